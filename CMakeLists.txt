@@ -8,12 +8,11 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
 option(FAULTLINE_TESTS "Tests (Catch2 and RapidCheck)" ON)
 option(FAULTLINE_WERROR "A compiler warning is an error (for CI, not for users, whose compiler may know more warnings)" OFF)
-option(FAULTLINE_SANITIZE "AddressSanitizer and UndefinedBehaviorSanitizer" OFF)
+option(FAULTLINE_SANITIZE "AddressSanitizer, UndefinedBehaviorSanitizer and, with clang, the fuzzers" OFF)
 option(FAULTLINE_TSAN "ThreadSanitizer (clang: gcc 12 costs 870 KB a fiber)" OFF)
-option(FAULTLINE_FUZZ "libFuzzer targets (clang)" OFF)
 set(FAULTLINE_PROFILE "" CACHE STRING "\"use\" the profile under cmake/, or \"record\" a new one (clang 19)")
 
-option(FAULTLINE_UNITY "Compile up to 16 sources of a folder at once: a whole build takes a third of the time, a small change more" ON)
+option(FAULTLINE_UNITY "Compile up to 16 sources of a folder at once: faster for all of them, slower for one" ON)
 
 set(CMAKE_UNITY_BUILD ${FAULTLINE_UNITY})
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 16)
@@ -26,6 +25,7 @@ endif()
 list(APPEND CMAKE_MODULE_PATH ${PROJECT_SOURCE_DIR}/cmake)
 include(Libraries)
 include(Profile)
+include(Precompiled)
 include(Component)
 enable_testing()
 

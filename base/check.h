@@ -1,8 +1,9 @@
 // ENSURE: a promise about our own state, always on, in every build. (Not named CHECK, which is Catch2's.)
 //
-// Bytes from a peer or a disk are data and are judged with Result (base/result.h); a ENSURE that fails means that this program
-// is wrong, and the only safe thing left is to stop. Write one condition per ENSURE, so that the message names the one that broke.
-// Whoever knows more than the line number (the simulator: node, virtual time, seed) installs a context printer.
+// Bytes from a peer or a disk are data, and an error in them is a Result (base/result.h). An ENSURE that fails means that this
+// program is wrong, and the only safe thing left is to stop. Write one condition per ENSURE, so that the message names the one
+// that broke. Code that knows more than the line number installs a context printer: the simulator prints node, virtual time and
+// seed.
 #pragma once
 
 namespace faultline {

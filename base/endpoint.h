@@ -1,4 +1,4 @@
-// Endpoint: where a server is to be found.
+// Endpoint: the address of a server.
 #pragma once
 
 #include <compare>

@@ -1,8 +1,9 @@
-// Exhibits: mistakes that others shipped, each behind one switch that puts it back into this program, in one place where that is enough.
+// Exhibits: mistakes that other systems have shipped. Each has a switch that puts it back into this program, in one place where
+// that is enough.
 //
-// A harness that cannot find the bugs which are known to have happened proves nothing by finding none. So each exhibit has a name, the
-// wrong rule and the right one, and a core reads its switch at one single line. A core gets its Exhibits with its configuration; the
-// set is empty everywhere but in the simulator and in tests, and no configuration file of a broker can name one.
+// If a harness cannot find bugs that are known to have happened, it proves nothing by finding none. An exhibit has a name, the
+// wrong rule and the right one. A core gets its Exhibits with its configuration, and asks for each switch in one line. The set is
+// empty everywhere but in the simulator and in tests, and no configuration file of a broker can name an exhibit.
 #pragma once
 
 #include <array>
@@ -107,7 +108,7 @@ class Exhibits {
     for (const Exhibit exhibit : exhibits) bits_ |= bit(exhibit);
   }
 
-  /// Whether the mistake is to be made. Each exhibit is asked for where it is made, kafka-14154 also by who would avoid it.
+  /// Whether the mistake is to be made. Only the code that makes it asks; for kafka-14154 also the code that would avoid it.
   constexpr bool on(Exhibit exhibit) const { return (bits_ & bit(exhibit)) != 0; }
   constexpr bool none() const { return bits_ == 0; }
   constexpr void insert(Exhibit exhibit) { bits_ |= bit(exhibit); }

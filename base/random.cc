@@ -70,7 +70,8 @@ Duration RandomStream::exponential(Duration mean) {
   ENSURE(mean.count() >= 0);
   constexpr std::uint64_t ln256 = 363409;  // in 1/65536
   std::uint64_t units = 0;
-  // Slice 0 stands for the whole tail beyond ln 256; the exponential has no memory, so add its start and draw again, twice at most.
+  // Slice 0 stands for the whole tail beyond ln 256; the exponential has no memory, so add its start and draw again, twice at
+  // most.
   for (int tail = 0; tail < 3; ++tail) {
     const std::uint64_t draw = below(256);
     if (draw != 0 || tail == 2) {

@@ -1,8 +1,8 @@
 // Result<T>: what can go wrong is a value.
 //
-// `Error::injected` tells a failure that the simulator staged from one that nobody ordered; in a simulated run an error that was
-// not staged and that reaches a driver is a surprise, and a surprise fails the run. Kafka's error codes are another enum
-// (broker/protocol); they are mapped from these once, at the edge of a request handler.
+// `Error::injected` marks a failure that the simulator has staged. Any other error that reaches a driver in a simulated run is a
+// surprise, and a surprise fails the run. Kafka's error codes are another enum (broker/protocol); they are mapped from these
+// once, at the edge of a request handler.
 #pragma once
 
 #include <boost/system/result.hpp>
@@ -17,7 +17,7 @@ enum class Errc : std::uint8_t {
   none,
   cancelled,           // the task was cancelled or its node crashed; sticky
   timed_out,           // the deadline passed; a write may still happen later
-  connection_refused,  // nobody listens there
+  connection_refused,  // no process listens there
   connection_reset,    // the peer or the network broke the connection
   unreachable,         // no route, unknown host
   closed,              // used after close or shutdown
@@ -43,8 +43,8 @@ enum class Errc : std::uint8_t {
 /// The lower-case name of `code`, as in the enum.
 std::string_view to_string(Errc code) noexcept;
 
-/// Every function that can fail handles errors in a dozen places. All of an error's own functions are cold, which makes the compiler move
-/// those places out of the way of what runs when nothing fails.
+/// Every function that can fail handles errors in a dozen places. The functions of Error are cold, so that the compiler moves
+/// those places away from the code that runs when nothing fails.
 struct Error {
   Errc code = Errc::none;
   bool injected = false;  // staged by the simulator
@@ -64,7 +64,7 @@ struct Error {
 /// "io_error: segment 00000000000000000000.log (injected)"
 std::string to_string(const Error& error);
 
-/// Called by boost::system::result::value() on an error: reading a value that is not there is a broken promise of ours.
+/// Called by boost::system::result::value() on an error: to read a value that is not there is a mistake of this program.
 [[noreturn]] void throw_exception_from_error(const Error& error, const boost::source_location& where);
 
 template <class T = void>

@@ -1,8 +1,8 @@
 // Slice: shared ownership of a run of bytes; Buffer: sole ownership of bytes that are still being filled.
 //
 // A produce request is received into one Buffer, frozen, cut into Slices, and those same bytes go to the disk and to consumers;
-// nothing is copied on the way. A disk write keeps its Slices alive until the device is done with them, which may be after the
-// caller gave up. The count is atomic, since the last owner may be the file thread.
+// nothing is copied on the way. A disk write keeps its Slices alive until the device has finished, which may be after the caller
+// has given up. The reference count is atomic, since the last owner may be the file thread.
 #pragma once
 
 #include <atomic>
@@ -67,7 +67,7 @@ class Slice {
   operator Bytes() const { return bytes(); }  // NOLINT(google-explicit-constructor): a Slice is bytes
   std::uint8_t operator[](std::size_t index) const { return data_[index]; }
 
-  /// What stays in memory for as long as this does: all of what the bytes are a part of.
+  /// How much memory this keeps alive: the whole buffer of which the bytes are a part.
   std::size_t held_bytes() const { return block_ == nullptr ? 0 : block_->capacity; }
 
   /// The part [offset, offset + count), sharing the bytes. Requires: it lies inside.
@@ -84,8 +84,8 @@ class Slice {
     return part(offset, size_ - offset);
   }
 
-  /// The same bytes, to be changed in place. Requires: nobody else reads them while the caller does; the leader stamps offset
-  /// and epoch into a freshly received batch this way.
+  /// The same bytes, to be changed in place: a leader stamps offset and epoch into a received batch this way. Requires: no other
+  /// code reads them meanwhile.
   MutableBytes writable() const { return {const_cast<std::uint8_t*>(data_), size_}; }
 
  private:

@@ -1,4 +1,5 @@
-// Strong<Tag, Rep>: an integer that cannot be mistaken for another. `struct LeaderEpochTag; using LeaderEpoch = Strong<LeaderEpochTag, int32_t>;`
+// Strong<Tag, Rep>: an integer that cannot be mistaken for another. `struct LeaderEpochTag; using LeaderEpoch =
+// Strong<LeaderEpochTag, int32_t>;`
 #pragma once
 
 #include <compare>

@@ -6,7 +6,7 @@
 namespace faultline {
 namespace {
 
-// Nobody mistypes a word of this length; words may come from a peer, and the distance costs time for each of their letters.
+// Longer words are not typing mistakes. They may come from a peer, and each letter costs time in edit_distance().
 constexpr std::size_t mistyped_letters_max = 100;
 
 std::size_t edit_distance(std::string_view a, std::string_view b) {

@@ -6,8 +6,8 @@
 
 namespace faultline {
 
-/// The candidate with the smallest edit distance (Levenshtein) to `word`, or "" if none is near: more than a third of the
-/// word's letters, and at least two, would have to change, or it is longer than any word that was mistyped.
+/// The candidate with the smallest edit distance (Levenshtein) to `word`, or "" if none is near: when more than a third of the
+/// word's letters, and more than two, would have to change. Also "" for very long words.
 std::string_view closest_word(std::string_view word, std::span<const std::string_view> candidates);
 
 }  // namespace faultline

@@ -1,5 +1,5 @@
-// How a partition is called: by its topic's name, for people, clients and the directory of its log; by its topic's id among brokers,
-// since a topic that is deleted and made again keeps its name and is another one.
+// The two names of a partition. People, clients and the directory of its log use the topic's name. Brokers use the topic's id
+// among each other: a topic that is deleted and created again has the same name, but is another topic.
 #pragma once
 
 #include <compare>

@@ -1,4 +1,4 @@
-// Uuid: the 16 bytes by which topics and log directories are named on the wire. Printed as Kafka's tools print it: URL-safe
+// Uuid: the 16 bytes that identify topics and log directories on the wire. Printed as Kafka's tools print it: URL-safe
 // base64 without padding.
 #pragma once
 

@@ -1,4 +1,4 @@
-// A program that a benchmark runs beside itself: the broker, which is this very program, or somebody else's client.
+// A program that a benchmark runs beside itself: the broker, which is this very program, or a client such as kcat.
 #pragma once
 
 #include <sys/types.h>

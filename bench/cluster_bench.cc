@@ -90,7 +90,7 @@ Result<> measure_trials(const Trials& trials, BenchResult& result) {
 
 // -- Three processes ------------------------------------------------------------------------------------------------------------
 
-// Kafka's defaults take several seconds to notice that somebody is gone.
+// With Kafka's defaults (9 s for a session) the controller takes several seconds to notice that a broker is gone.
 const std::vector<std::string> brisk{"controller.quorum.fetch.timeout.ms=300", "broker.session.timeout.ms=600",
                                      "broker.heartbeat.interval.ms=150"};
 
@@ -230,12 +230,12 @@ Result<> measure_latency(const LatencyCase& how, BenchResult& result) {
   return cluster.stop();
 }
 
-/// On the disk where temporary files go, and in memory: a disk that syncs for nothing, which leaves what the brokers themselves take.
+/// On the disk where temporary files go, and in memory, where a sync costs nothing, so that the brokers' own part is left.
 Result<> measure_latencies(BenchResult& result) {
   const std::string memory = "/dev/shm";
   constexpr std::uintmax_t bytes_needed = 1'000'000'000;
-  // With one request in flight to a broker (max.in.flight.requests.per.connection), what is sent meanwhile goes together with the next, and so
-  // do the fetches of followers: less work where brokers and client share the cores.
+  // With one request in flight to a broker (max.in.flight.requests.per.connection), records that are sent meanwhile go together
+  // with the next request, and so do the fetches of followers: less work where brokers and client share the cores.
   constexpr std::uint32_t alone = 1;
   TRY(measure_latency({"acks=all, synced, 10,000 messages/s of 1 KB", {}, 0ms, 4}, result));
   TRY(measure_latency({"the same, one request in flight", {}, 0ms, 4, alone}, result));

@@ -1,13 +1,14 @@
-// The log checkers on what seven processes see of one log: five send single records, two read on from where they are, at most eight at a
-// time, and half of the reads that reach the end say so. The last read has it all.
+// The log checkers on what seven processes see of one log: five send single records, two read on from where they are, at most
+// eight at a time, and half of the reads that reach the end say so. The last read has it all.
 #include <array>
+#include <initializer_list>
+#include <span>
 #include <string>
 #include <utility>
 
 #include "base/random.h"
 #include "bench/checkers_bench.h"
-#include "checkers/log/log_checker.h"
-#include "checkers/log/log_linearizability.h"
+#include "checkers/log/log_rules.h"
 
 namespace faultline::bench {
 
@@ -126,14 +127,19 @@ Figure timed(std::string name, double at_most, Verdict::Outcome expected, const 
 
 std::vector<Figure> log_figures() {
   std::vector<Figure> figures;
-  const auto linearizable = [](const LogHistory& history) { return checkers::check_linearizable(history).outcome; };
+  const auto judged_by = [](const LogHistory& history, std::initializer_list<checkers::LogRule> rules) {
+    checkers::LogPromises promises = checkers::LogPromises::idempotent();
+    promises.linearizable.emplace();
+    return judge_log(history, promises, std::span(rules.begin(), rules.size())).outcome;
+  };
+  const auto linearizable = [&](const LogHistory& history) { return judged_by(history, {checkers::check_linearizability}); };
   for (const auto& [size, bound] : {std::pair{10000u, 0.0}, {100000u, 10.0}, {1000000u, 150.0}}) {
     const LogHistory history = LogWriter({0, 1}, false).run(size);
     const std::string what = std::to_string(size) + " operations, offsets known";
     figures.push_back(
         timed("log linearizability: " + what, bound, Verdict::Outcome::valid, [&] { return linearizable(history); }));
     figures.push_back(timed("log checker: " + what, bound, Verdict::Outcome::valid,
-                            [&] { return check_log(history, checkers::LogRules::idempotent()).outcome; }));
+                            [&] { return judged_by(history, {checkers::check_contents, checkers::check_order}); }));
   }
   constexpr double small_bound = 20;
   const LogHistory wrong = LogWriter({5, 100}, true).run(1000);

@@ -20,7 +20,7 @@ Result<std::vector<std::uint16_t>> free_ports(std::size_t count) {
   return ports;
 }
 
-/// Any id will do, as long as they differ: "AAAAAAAAAAAAAAAAAAAAB1" and so on are 22 letters of base64 with two zero bits at the end.
+/// Any ids will do, as long as they differ. These have 22 letters of base64, with two zero bits at the end.
 std::string directory_id(std::int32_t node) { return std::string("AAAAAAAAAAAAAAAAAAAA") + static_cast<char>('B' + node) + "A"; }
 
 Result<> run_to_end(std::vector<std::string> command) {

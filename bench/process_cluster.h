@@ -14,7 +14,7 @@ namespace faultline::bench {
 
 class ProcessCluster {
  public:
-  /// Formats, starts and waits until every broker is ready. `options` are given to each. Their data go where temporary files do, or to
+  /// Formats, starts and waits until every broker is ready. Each gets `options`. Data go where temporary files do, or to
   /// `parent`.
   static Result<ProcessCluster> start(std::int32_t brokers, const std::vector<std::string>& options,
                                       const std::string& parent = {});
@@ -25,8 +25,8 @@ class ProcessCluster {
   /// kill -9, and a new process on the same directory and ports, which is ready when this returns.
   Result<> kill(std::int32_t node);
   Result<> start_again(std::int32_t node);
-  /// For a restart in good order while the caller does other things: asks the node to end; starts it once has_ended(), and does not
-  /// wait until it is ready.
+  /// For a restart in good order while the caller does other things: asks the node to end; starts it once has_ended(), and does
+  /// not wait until it is ready.
   void begin_stop(std::int32_t node) const;
   Result<bool> has_ended(std::int32_t node);
   Result<> begin_start(std::int32_t node);

@@ -1,4 +1,5 @@
-// The disk's own limit for replicated logs: a file for every replica, with a thread that appends what has come and syncs it, and nothing else.
+// The disk's own limit for replicated logs: for every replica a file, and a thread that does nothing but append what has come and
+// sync it.
 #pragma once
 
 #include <cstddef>

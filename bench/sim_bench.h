@@ -1,5 +1,5 @@
-// How fast the simulator is: messages through simulated streams per second of processor time, on one core, with the event hash, the
-// trace window, a deadline on every call and short reads switched on.
+// How fast the simulator is: messages through simulated streams per second of processor time, on one core, with the event hash,
+// the trace window, a deadline on every call and short reads switched on.
 //
 // A message is one write_some() of its size and the read_some()s of the other side that take it. Pairs stream one way: the writer
 // writes while the window has room, the reader reads message by message.

@@ -1,6 +1,6 @@
-// The rows of the transaction checker. The history has the shape of Elle's own generator: 20 clients, transactions of one to four reads and
-// appends over ten keys at a time, a key retired after 32 appends; served one at a time, so that it is strictly serializable and every edge
-// of it has to be looked at. A second one is all one component.
+// The rows of the transaction checker. The history has the shape of Elle's own generator: 20 clients, transactions of one to four
+// reads and appends over ten keys at a time, a key retired after 32 appends; served one at a time, so that it is strictly
+// serializable and every edge of it has to be looked at. A second one is all one component.
 #include <ctime>
 #include <string>
 #include <utility>

@@ -8,15 +8,14 @@
 #include <fstream>
 #include <set>
 #include <sstream>
+#include <utility>
 #include <vector>
 
 #include "campaign/seed_report.h"
 #include "checkers/formats/history_jsonl.h"
 #include "reports/spacetime.h"
 #include "reports/timeline.h"
-#include "trial/cluster_plan.h"
 #include "trial/draw.h"
-#include "trial/record_number.h"
 #include "trial/scenario_file.h"
 #include "trial/trial.h"
 
@@ -72,13 +71,6 @@ std::string scenario_text(trial::Scenario drawn, std::uint64_t seed, const std::
   return header + "\n" + trial::write_scenario(drawn);
 }
 
-reports::Context context_of(const RunResult& result, const Finding& finding, const std::vector<Happening>& happenings) {
-  reports::Context context{.happenings = happenings};
-  const auto seen = result.sightings.find(finding.anomaly);
-  if (seen != result.sightings.end()) context.seen = seen->second;
-  return context;
-}
-
 // A broker has one number everywhere. A controller that is a process of its own has another in the metadata than in its name.
 std::string legend(const trial::Scenario& drawn) {
   if (!drawn.cluster.controllers_apart.high) return {};
@@ -86,16 +78,21 @@ std::string legend(const trial::Scenario& drawn) {
   return fmt::format("{} is node {}, and so on\n", first, trial::server_id(first));
 }
 
+// The first finding that operations of clients show says most in a picture.
+const Finding& finding_to_draw(const std::vector<Finding>& findings) {
+  const auto shown = std::ranges::find_if(findings, [](const Finding& finding) { return !finding.witness.empty(); });
+  return shown == findings.end() ? findings.front() : *shown;
+}
+
 std::string timelines_text(const RunResult& result, const std::vector<Happening>& happenings) {
-  if (result.findings.empty()) return {};
-  std::string text = legend(result.drawn);
+  std::string text;
   std::set<std::string> kinds;
   for (const Finding& finding : result.findings) {
     if (kinds.size() == max_timelines || !kinds.insert(finding.anomaly).second) continue;
     text += fmt::format("{}{}:\n", text.empty() ? "" : "\n", finding.anomaly);
-    text += reports::timeline_text(result.history, finding, context_of(result, finding, happenings));
+    text += reports::timeline_text(result.history, finding, happenings);
   }
-  return trial::spell_record_numbers(text);
+  return text;
 }
 
 std::string report_text(const RunResult& result, const std::string& timelines) {
@@ -105,6 +102,34 @@ std::string report_text(const RunResult& result, const std::string& timelines) {
   for (const std::string& event : result.last_events) text += "  " + event + "\n";
   return text;
 }
+
+// The events of a run, written down as they happen.
+class Notes {
+ public:
+  explicit Notes(const std::filesystem::path& path) : path_(path), file_(path, std::ios::binary) {}
+
+  void add(const Happening& happening) {
+    all_.push_back(happening);
+    file_ << reports::happening_line(happening) << std::flush;
+  }
+
+  /// Times count from now on: what was written before is written again.
+  void begin(Duration set_up_time) {
+    file_ = std::ofstream(path_, std::ios::binary);
+    for (Happening& happening : std::exchange(all_, {})) {
+      happening.at -= set_up_time;
+      add(happening);
+    }
+  }
+
+  const std::vector<Happening>& all() const { return all_; }
+  bool written() const { return file_.good(); }
+
+ private:
+  const std::filesystem::path path_;
+  std::ofstream file_;
+  std::vector<Happening> all_;
+};
 
 std::string last_lines(const std::string& text, std::size_t count) {
   std::size_t begin = text.size();
@@ -124,25 +149,22 @@ Result<> write_artifact(const std::string& folder, const trial::Scenario& scenar
   // A process that dies on the way leaves what it has said, and the events up to there.
   if (std::freopen((path / "stderr.txt").c_str(), "w", stderr) == nullptr)
     return Error(Errc::io_error, folder + ": stderr.txt cannot be written");
-  std::ofstream notes(path / "events.txt", std::ios::binary);
-  std::vector<Happening> happenings;
-  const RunResult result =
-      trial::run_trial(scenario, seed, {.last_events = last_events, .on_happening = [&](const Happening& happening) {
-                                          happenings.push_back(happening);
-                                          notes << reports::happening_line(happening) << std::flush;
-                                        }});
-  if (!notes) return Error(Errc::io_error, folder + ": events.txt cannot be written");
+  Notes notes(path / "events.txt");
+  const RunResult result = trial::run_trial(scenario, seed,
+                                            {.last_events = last_events,
+                                             .on_happening = [&](const Happening& happening) { notes.add(happening); },
+                                             .on_begin = [&](Duration set_up_time) { notes.begin(set_up_time); }});
+  if (!notes.written()) return Error(Errc::io_error, folder + ": events.txt cannot be written");
   std::filesystem::remove(path / "stderr.txt", failure);
   const std::string how = fmt::format("verdict {}, hash 0x{:016x}", to_string(result.outcome), result.hash);
   TRY(write_file(path / "scenario.toml", scenario_text(result.drawn, result.seed, how, result.findings)));
-  const std::string timelines = timelines_text(result, happenings);
+  const std::string timelines = timelines_text(result, notes.all());
   TRY(write_file(path / "report.txt", report_text(result, timelines)));
   TRY(write_file(path / "history.jsonl", formats::write_history(result.history)));
   if (result.findings.empty()) return {};
   TRY(write_file(path / "timeline.txt", timelines));
-  const Finding& first = result.findings.front();
-  return write_file(path / "finding.dot", trial::spell_record_numbers(reports::spacetime_dot(
-                                              result.history, first, context_of(result, first, happenings), picture_limits)));
+  return write_file(path / "finding.dot",
+                    reports::spacetime_dot(result.history, finding_to_draw(result.findings), notes.all(), picture_limits));
 }
 
 Result<> finish_crashed_artifact(const std::string& folder, const trial::Scenario& scenario, std::uint64_t seed,

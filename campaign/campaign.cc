@@ -11,16 +11,19 @@ namespace faultline::campaign {
 namespace {
 
 struct Total {
+  std::string anomaly;
   std::uint64_t count = 0;
   std::vector<std::uint64_t> seeds;
   bool failure = false;
 };
 
-std::map<std::string, Total> totals_of(const std::map<std::uint64_t, SeedReport>& reports) {
-  std::map<std::string, Total> totals;
+// By rank: causes come before their consequences.
+std::map<std::size_t, Total> totals_of(const std::map<std::uint64_t, SeedReport>& reports) {
+  std::map<std::size_t, Total> totals;
   for (const auto& [seed, report] : reports) {
     for (const checkers::AnomalyCount& count : report.counts) {
-      Total& total = totals[count.anomaly];
+      Total& total = totals[checkers::rank_of(count.anomaly)];
+      total.anomaly = count.anomaly;
       total.count += count.count;
       total.seeds.push_back(seed);
       total.failure = total.failure || count.failure;
@@ -193,8 +196,8 @@ std::string Campaign::text(double wall_seconds) const {
   std::string text = fmt::format("\n{:<24}{:>8}\n", scenario_.name, "seeds");
   for (const Exhibit exhibit : scenario_.exhibits) text += exhibit_text(exhibit);
   for (const auto& [verdict, count] : verdicts) text += fmt::format("  {:<22}{:>8}\n", verdict, count);
-  for (const auto& [anomaly, total] : totals_of(reports_)) {
-    text += fmt::format("  {:<22}{:>8}  {} in all{}{}\n", anomaly, total.seeds.size(), total.count,
+  for (const auto& [rank, total] : totals_of(reports_)) {
+    text += fmt::format("  {:<22}{:>8}  {} in all{}{}\n", total.anomaly, total.seeds.size(), total.count,
                         total.failure ? "" : ", tolerated", reports_.size() > 1 ? where_text(total) : "");
   }
   text += "\n" + reports::vacuity_text(tested()) + core_text();

@@ -5,9 +5,10 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "reports/finding.h"
+#include "reports/json.h"
 #include "reports/text.h"
 #include "trial/enum_names.h"
-#include "trial/record_number.h"
 #include "trial/text_values.h"
 
 namespace faultline::campaign {
@@ -18,50 +19,14 @@ using nlohmann::ordered_json;
 // More lines of a schedule than that are in the artifact, not on the screen.
 constexpr std::size_t max_fault_lines = 40;
 
-ordered_json vacuity_json(const checkers::Vacuity& v) {
-  return {{"operations", v.operations},
-          {"sends", v.sends},
-          {"polls", v.polls},
-          {"ok", v.ok},
-          {"failed", v.failed},
-          {"indefinite", v.indefinite},
-          {"acknowledged", v.acknowledged},
-          {"acknowledged_read", v.acknowledged_read},
-          {"records_read", v.records_read},
-          {"ok_polls", v.ok_polls},
-          {"faults", v.faults},
-          {"faults_overlapping", v.faults_overlapping},
-          {"partitions", v.partitions},
-          {"never_polled", v.never_polled},
-          {"never_read_to_end", v.never_read_to_end}};
-}
-
-checkers::Vacuity vacuity_from(const ordered_json& json) {
-  checkers::Vacuity v;
-  json.at("operations").get_to(v.operations);
-  json.at("sends").get_to(v.sends);
-  json.at("polls").get_to(v.polls);
-  json.at("ok").get_to(v.ok);
-  json.at("failed").get_to(v.failed);
-  json.at("indefinite").get_to(v.indefinite);
-  json.at("acknowledged").get_to(v.acknowledged);
-  json.at("acknowledged_read").get_to(v.acknowledged_read);
-  json.at("records_read").get_to(v.records_read);
-  json.at("ok_polls").get_to(v.ok_polls);
-  json.at("faults").get_to(v.faults);
-  json.at("faults_overlapping").get_to(v.faults_overlapping);
-  json.at("partitions").get_to(v.partitions);
-  json.at("never_polled").get_to(v.never_polled);
-  json.at("never_read_to_end").get_to(v.never_read_to_end);
-  return v;
-}
+std::string dumped(const ordered_json& json) { return json.dump(-1, ' ', false, ordered_json::error_handler_t::replace); }
 
 /// For people: to the millisecond. The artifact has the exact values.
 std::string rounded(Duration duration) { return trial::format_duration(std::chrono::round<std::chrono::milliseconds>(duration)); }
 
 std::string fault_line(const trial::FaultSpec& fault) {
-  std::string line = fmt::format("  {:>10}  {:<20} {}", rounded(fault.at.low), trial::info_of(fault.kind).name,
-                                 fault.node.empty() ? "all nodes" : fault.node);
+  std::string line = fmt::format("  {:>14}  {:<20} {}", checkers::seconds_text(Time(fault.at.low)),
+                                 trial::info_of(fault.kind).name, fault.node.empty() ? "all nodes" : fault.node);
   if (!fault.peer.empty()) line += " <> " + fault.peer;
   const auto add = [&](const char* key, const auto& value) {
     if (value) line += fmt::format(", {} {}", key, rounded(value->low));
@@ -71,6 +36,16 @@ std::string fault_line(const trial::FaultSpec& fault) {
   add("latency", fault.latency);
   add("by", fault.by);
   return line + "\n";
+}
+
+// Of each broken rule the first finding: a campaign has many seeds, and their anomalies are counted.
+ordered_json examples_of(const trial::RunResult& result) {
+  ordered_json examples = ordered_json::array();
+  for (const checkers::Finding& finding : result.findings) {
+    const bool is_first = examples.empty() || examples.back()["anomaly"] != finding.anomaly;
+    if (is_first) examples.push_back(reports::finding_json(finding, &result.history));
+  }
+  return examples;
 }
 
 }  // namespace
@@ -91,9 +66,8 @@ std::string details_of(const trial::RunResult& result) {
   all.counts = result.counts;
   std::string text;
   for (const Exhibit exhibit : result.drawn.exhibits) text += exhibit_text(exhibit);
-  text += trial::spell_record_numbers(reports::findings_text(all, &result.history));
-  text += fmt::format("\nfaults of seed {}, from the start of the trial at {}:\n", result.seed,
-                      checkers::seconds_text(result.trial_began));
+  text += reports::findings_text(all, &result.history);
+  text += fmt::format("\nfaults of seed {}:\n", result.seed);
   std::size_t lines = 0;
   for (const trial::FaultSpec& fault : result.drawn.faults) {
     if (++lines > max_fault_lines) {
@@ -110,7 +84,6 @@ SeedReport report_of(const trial::RunResult& result) {
   report.seed = result.seed;
   report.outcome = result.outcome;
   report.counts = result.counts;
-  report.judges = result.judges;
   report.mask = result.mask;
   report.ordered = result.ordered;
   report.faults = result.faults;
@@ -122,6 +95,7 @@ SeedReport report_of(const trial::RunResult& result) {
   report.records_looked_up = result.records_looked_up;
   report.core = result.core;
   if (!result.findings.empty()) report.details = details_of(result);
+  report.findings = dumped(examples_of(result));
   return report;
 }
 
@@ -143,14 +117,15 @@ ordered_json public_json(const SeedReport& report) {
     json["anomalies"].push_back({{"name", count.anomaly},
                                  {"failure", count.failure},
                                  {"count", count.count},
-                                 {"checker", report.judges.at(count.anomaly)}});
+                                 {"checker", checkers::rule_of(count.anomaly).checker}});
   }
   json["ordered"] = ordered_json::object();
   for (const trial::FaultCount& fault : report.ordered) json["ordered"][fault.kind] = fault.count;
   json["faults"] = ordered_json::object();
   for (const trial::FaultCount& fault : report.faults) json["faults"][fault.kind] = fault.count;
   json["mask"] = report.mask;
-  json["tested"] = vacuity_json(report.vacuity);
+  json["findings"] = ordered_json::parse(report.findings);
+  json["tested"] = reports::vacuity_json(report.vacuity);
   if (report.core) {
     json["core"] = {
         {"frozen", report.core->frozen}, {"partitions", report.core->partitions}, {"demanded", report.core->demanded}};
@@ -165,7 +140,7 @@ std::string to_json(const SeedReport& report) {
   json["hash"] = report.hash;
   json["details"] = report.details;
   json["divergence"] = report.divergence;
-  return json.dump(-1, ' ', false, ordered_json::error_handler_t::replace);
+  return dumped(json);
 }
 
 SeedReport seed_report_from_json(const std::string& text) {
@@ -175,12 +150,12 @@ SeedReport seed_report_from_json(const std::string& text) {
   report.outcome = static_cast<SeedReport::Outcome>(json.at("outcome").get<int>());
   for (const ordered_json& count : json.at("anomalies")) {
     report.counts.push_back({count.at("name"), count.at("failure"), count.at("count")});
-    report.judges[count.at("name")] = count.at("checker");
   }
   json.at("mask").get_to(report.mask);
   for (const auto& [kind, count] : json.at("ordered").items()) report.ordered.push_back({kind, count});
   for (const auto& [kind, count] : json.at("faults").items()) report.faults.push_back({kind, count});
-  report.vacuity = vacuity_from(json.at("tested"));
+  report.findings = dumped(json.at("findings"));
+  report.vacuity = reports::vacuity_from(json.at("tested"));
   json.at("hash").get_to(report.hash);
   json.at("events").get_to(report.events);
   json.at("simulated_ns").get_to(report.simulated_ns);

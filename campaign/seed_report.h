@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
@@ -19,7 +18,6 @@ struct SeedReport {
   std::uint64_t seed = 0;
   Outcome outcome = Outcome::valid;
   std::vector<checkers::AnomalyCount> counts;
-  std::map<std::string, std::string> judges;  // by anomaly: which checker found it
   std::vector<std::string> mask;
   std::vector<trial::FaultCount> ordered;
   std::vector<trial::FaultCount> faults;
@@ -30,6 +28,7 @@ struct SeedReport {
   std::uint64_t broker_starts = 0;
   std::uint64_t records_looked_up = 0;
   std::optional<trial::CoreReport> core;
+  std::string findings;    // an example of each broken rule: a JSON array of what reports/finding.h makes
   std::string details;     // findings in prose and the faults of the run, if there were findings
   std::string divergence;  // of a second run, with --twice; empty if there was none
   std::string crash;       // how its worker died; everything else is unknown then

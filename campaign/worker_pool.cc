@@ -37,7 +37,7 @@ void write_all(int fd, const void* data, std::size_t bytes) {
   while (bytes > 0) {
     const ssize_t written = ::write(fd, at, bytes);
     if (written < 0 && errno == EINTR) continue;
-    if (written <= 0) ::_exit(1);  // the parent is gone: nobody wants the answer
+    if (written <= 0) ::_exit(1);  // the parent is gone, and the answer is of no use
     at += written;
     bytes -= static_cast<std::size_t>(written);
   }

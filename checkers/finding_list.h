@@ -5,6 +5,7 @@
 #pragma once
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <iterator>
 #include <string>
@@ -12,6 +13,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/check.h"
+#include "checkers/rules.h"
 #include "checkers/verdict.h"
 
 namespace faultline::checkers {
@@ -21,7 +24,8 @@ class FindingList {
   FindingList(const std::vector<std::string>& tolerated, std::uint32_t per_anomaly)
       : tolerated_(tolerated), per_anomaly_(per_anomaly) {}
 
-  /// Counts one instance of `name`; `make()` returns the Finding (its partition, witness and text) if it is to be spelled out.
+  /// Counts one instance of `name`, which is a rule; `make()` returns the Finding (its subject, witness and sentence) if it is to
+  /// be spelled out.
   template <class Make>
   void add(std::string_view name, Make make) {
     add_to(kind_of(name, !is_tolerated(name)), make);
@@ -36,21 +40,30 @@ class FindingList {
     return std::any_of(kinds_.begin(), kinds_.end(), [](const Kind& kind) { return kind.total.failure; });
   }
 
-  /// Moves all into `verdict`, failures first, and within them in the order in which each anomaly was first found.
+  /// The same for findings that are made already.
+  void add(std::vector<Finding> findings) {
+    for (Finding& finding : findings) {
+      const std::string name = finding.anomaly;
+      add(name, [&] { return std::move(finding); });
+    }
+  }
+
+  /// Moves all into `verdict`: failures first, causes before their consequences.
   void into(Verdict& verdict) && {
-    for (const bool failure : {true, false}) {
-      for (Kind& kind : kinds_) {
-        if (kind.total.failure != failure) continue;
-        verdict.counts.push_back(kind.total);
-        std::move(kind.findings.begin(), kind.findings.end(), std::back_inserter(verdict.findings));
-      }
+    std::sort(kinds_.begin(), kinds_.end(), [](const Kind& a, const Kind& b) { return a.place() < b.place(); });
+    for (Kind& kind : kinds_) {
+      verdict.counts.push_back(kind.total);
+      std::move(kind.findings.begin(), kind.findings.end(), std::back_inserter(verdict.findings));
     }
   }
 
  private:
   struct Kind {
     AnomalyCount total;
-    std::vector<Finding> findings;
+    std::size_t rank = 0;
+    std::vector<Finding> findings{};
+
+    std::pair<bool, std::size_t> place() const { return {!total.failure, rank}; }
   };
 
   template <class Make>
@@ -70,7 +83,9 @@ class FindingList {
     for (Kind& kind : kinds_) {
       if (kind.total.anomaly == name && kind.total.failure == failure) return kind;
     }
-    kinds_.push_back({{std::string(name), failure, 0}, {}});
+    const std::size_t rank = rank_of(name);
+    ENSURE(rank < all_rules().size());
+    kinds_.push_back({.total = {std::string(name), failure, 0}, .rank = rank});
     return kinds_.back();
   }
 

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <set>
 #include <utility>
 
 #include "base/check.h"
@@ -39,6 +41,18 @@ std::optional<PartitionIndex> LogHistory::find_partition(std::string_view name) 
   return std::nullopt;
 }
 
+void count_times_from(Time begin, LogHistory& history) {
+  const Duration shift = begin - Time{};
+  for (LogOperation& operation : history.operations) {
+    operation.invoked -= shift;
+    if (operation.completion_index != no_event) operation.completed -= shift;
+  }
+  for (FaultInterval& fault : history.faults) {
+    fault.begin = std::max(fault.begin, begin) - shift;
+    fault.end -= shift;
+  }
+}
+
 std::vector<EventRef> events_in_order(const LogHistory& history) {
   std::vector<EventRef> events(history.event_count);
   const auto place = [&](std::uint32_t index, EventRef event) {
@@ -55,11 +69,9 @@ std::vector<EventRef> events_in_order(const LogHistory& history) {
   return events;
 }
 
-std::string seconds_text(Time time) {
-  const std::int64_t ns = time.time_since_epoch().count();
-  const std::int64_t us = ns / 1000;
-  return fmt::format("{}{}.{:06} s", us < 0 ? "-" : "", us / 1000000 < 0 ? -(us / 1000000) : us / 1000000,
-                     us % 1000000 < 0 ? -(us % 1000000) : us % 1000000);
+Subject LogHistory::subject(PartitionIndex id) const {
+  const auto known = topic_partitions.find(id);
+  return known == topic_partitions.end() ? Subject(partitions[id.value()]) : Subject(partitions[id.value()], known->second);
 }
 
 namespace {
@@ -75,7 +87,7 @@ std::string records_text(const LogHistory& history, const LogOperation& operatio
     if (operation.kind == OperationKind::txn) text += shown < operation.sent_count ? " send" : " poll";
     text += fmt::format(" {}", history.partition_name(record.partition));
     if (record.offset != no_offset) text += fmt::format("@{}", record.offset);
-    if (has_values(operation.kind)) text += fmt::format("={}", record.value);
+    if (has_values(operation.kind)) text += "=" + history.names.value(record.value);
     ++shown;
   }
   return text.empty() ? " nothing" : text;
@@ -91,10 +103,9 @@ std::string group_text(const LogHistory& history, const LogOperation& operation)
 
 }  // namespace
 
-std::string describe(const LogHistory& history, std::uint32_t index) {
+std::string action_text(const LogHistory& history, std::uint32_t index) {
   const LogOperation& operation = history.operations[index];
-  std::string text = fmt::format("op {}, process {}: {}{}", index, operation.process, operation.final_read ? "final " : "",
-                                 to_string(operation.kind));
+  std::string text = fmt::format("{}{}", operation.final_read ? "final " : "", to_string(operation.kind));
   text += records_text(history, operation);
   if (operation.end_offset != no_offset) {
     text += fmt::format(", end of {} at {}", history.partition_name(operation.end_partition), operation.end_offset);
@@ -102,15 +113,36 @@ std::string describe(const LogHistory& history, std::uint32_t index) {
   text += group_text(history, operation);
   text += fmt::format(": {}", to_string(operation.outcome));
   if (operation.error != 0) text += fmt::format(" ({})", history.errors[operation.error]);
-  text += fmt::format(", {} to ", seconds_text(operation.invoked));
-  text += operation.completion_index == no_event ? std::string("the end") : seconds_text(operation.completed);
   return text;
 }
 
-PartitionIndex HistoryRecorder::partition(std::string_view name) {
+std::string describe(const LogHistory& history, std::uint32_t index) {
+  const LogOperation& operation = history.operations[index];
+  const std::string end = operation.completion_index == no_event ? std::string("the end") : seconds_text(operation.completed);
+  return fmt::format("op {}, {}: {}, {} to {}", index, history.names.process(operation.process), action_text(history, index),
+                     seconds_text(operation.invoked), end);
+}
+
+std::string to_text(const Sentence& sentence, const LogHistory& history) {
+  std::string text;
+  std::set<std::int32_t> told;  // clients
+  for (const Part& each : sentence.parts()) {
+    text += to_text(each, history.names);
+    if (const auto* process = std::get_if<part::Process>(&each)) told.insert(process->process);
+    const auto* operation = std::get_if<part::Operation>(&each);
+    if (operation == nullptr) continue;
+    const auto name = history.names.processes.find(history.operations[operation->index].process);
+    if (name != history.names.processes.end() && told.insert(name->first).second) text += " (" + name->second + ")";
+  }
+  return text;
+}
+
+PartitionIndex HistoryRecorder::partition(const Subject& subject) {
   const auto [entry, added] =
-      partition_ids_.try_emplace(std::string(name), PartitionIndex(static_cast<std::uint32_t>(partition_ids_.size())));
-  if (added) history_.partitions.emplace_back(name);
+      partition_ids_.try_emplace(subject.name, PartitionIndex(static_cast<std::uint32_t>(partition_ids_.size())));
+  if (!added) return entry->second;
+  history_.partitions.push_back(subject.name);
+  if (subject.partition) history_.topic_partitions.emplace(entry->second, *subject.partition);
   return entry->second;
 }
 

@@ -16,6 +16,7 @@
 
 #include <cstdint>
 #include <limits>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -25,6 +26,8 @@
 
 #include "base/strong.h"
 #include "base/time.h"
+#include "checkers/sentence.h"
+#include "checkers/subject.h"
 
 namespace faultline::checkers {
 
@@ -63,7 +66,7 @@ struct LogRecord {
   bool operator==(const LogRecord&) const = default;
 };
 
-/// What is known of a record beyond its place and value. `key`, `bytes` and `tombstone` are those of the value, whoever tells
+/// What is known of a record beyond its place and value. `key`, `bytes` and `tombstone` are those of the value, whichever operation tells
 /// them; producer, epoch, sequence and timestamp are as the log holds them (a poll) or as they were sent (a send).
 struct RecordAttributes {
   std::int64_t key = no_key;
@@ -141,6 +144,8 @@ struct LogHistory {
   std::vector<std::string> errors{""};
   std::vector<FaultInterval> faults;
   std::uint32_t event_count = 0;
+  std::map<PartitionIndex, TopicPartition> topic_partitions{};  // of the partitions, those that are known as such
+  Names names{};                                                // of clients, servers and values
 
   std::span<const LogRecord> records_of(const LogOperation& operation) const {
     return std::span(records).subspan(operation.first_record, operation.record_count);
@@ -167,6 +172,9 @@ struct LogHistory {
     return record < attributes.size() ? attributes[record] : RecordAttributes{};
   }
   std::string_view partition_name(PartitionIndex id) const { return partitions[id.value()]; }
+  /// A partition as the subject of a finding.
+  Subject subject(PartitionIndex id) const;
+  Subject subject(std::uint32_t partition) const { return subject(PartitionIndex(partition)); }
   /// The id of the partition called `name`, if the history has one. Linear in the number of partitions.
   std::optional<PartitionIndex> find_partition(std::string_view name) const;
 };
@@ -182,14 +190,20 @@ struct EventRef {
   bool completion = false;
 };
 
+/// Makes all times of `history` count from `begin`. Requires: nothing in it ended before.
+void count_times_from(Time begin, LogHistory& history);
+
 /// The events of `history` in order. Requires: the indices are dense (a HistoryRecorder and the JSONL reader see to it).
 std::vector<EventRef> events_in_order(const LogHistory& history);
 
-/// One line for people: "op 34, process 2: send t-0[17] ok at offset 5 (1.203000 s to 1.207000 s)".
+/// What an operation did and how it ended: "send t-0@5=17: ok".
+std::string action_text(const LogHistory& history, std::uint32_t operation);
+/// The same with its client and its time: "op 34, reader-1: poll t-0@5=17: ok, 1.203000 s to 1.207000 s".
 std::string describe(const LogHistory& history, std::uint32_t operation);
 
-/// "1.203000 s".
-std::string seconds_text(Time time);
+/// A sentence about `history`. An operation is followed by its client where that has a name and was not told before in the
+/// sentence: "op 34 (reader-1)".
+std::string to_text(const Sentence& sentence, const LogHistory& history);
 
 struct OperationIdTag;
 /// An operation of a recorder: the index it has in LogHistory::operations.
@@ -198,8 +212,8 @@ using OperationId = Strong<OperationIdTag, std::uint32_t>;
 /// Builds a history while a workload runs. One thread; a process may have several operations under way.
 class HistoryRecorder {
  public:
-  /// The id of the partition called `name`; the same for the same name. Look it up once per partition, not per operation.
-  PartitionIndex partition(std::string_view name);
+  /// The id of a partition; the same for the same name. Look it up once per partition, not per operation.
+  PartitionIndex partition(const Subject& subject);
 
   /// A send begins. `records` say what goes where; their offsets are ignored. Here and below `attributes` is empty or has one row
   /// per record.
@@ -238,10 +252,12 @@ class HistoryRecorder {
   void set_group(OperationId id, std::string_view group, std::int32_t generation = -1);
   /// The client of a txn asks, now, to commit or to abort it.
   void set_decided(OperationId id);
-  /// For who replays a history: `set_decided` as of `events` events.
+  /// The same for a history that is replayed: the client asked when `events` events had happened.
   void set_decided(OperationId id, std::uint32_t events);
 
   void add_fault(FaultInterval fault) { history_.faults.push_back(std::move(fault)); }
+  /// What clients, servers and values are called.
+  Names& names() { return history_.names; }
 
   const LogHistory& history() const { return history_; }
   LogHistory take() &&;

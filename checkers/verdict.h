@@ -1,50 +1,40 @@
 // What a checker answers: a verdict, the findings behind it, and how much the run has tested at all.
 //
-// Anomalies are named by text, not by an enum: every checker adds its own, reports and scenarios ("expect lost-write") treat all
-// alike. The names are those that the literature and the other checkers use (Adya, Elle, Jepsen's Kafka workload), so that a
-// finding can be looked up. A verdict is a value without pointers into the history it judges.
+// A finding is data: the rule that is broken (checkers/rules.h), what it is about, the operations that show it, and a sentence
+// whose parts are typed. Text, JSON and pictures are made from it by reports/. A verdict is a value without pointers into the
+// history that it judges.
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/random.h"
+#include "base/time.h"
+#include "checkers/rules.h"
+#include "checkers/sentence.h"
+#include "checkers/subject.h"
 
 namespace faultline::checkers {
 
-/// The names of the anomalies of a log. Defined in docs/formats/history.md ("What the log checker looks for").
-namespace anomaly {
-inline constexpr std::string_view inconsistent_offsets = "inconsistent-offsets";
-inline constexpr std::string_view duplicate = "duplicate";
-inline constexpr std::string_view aborted_read = "G1a";
-/// A value was read that nobody sent. Elle's word for it; the log workloads of others have no name for it.
-inline constexpr std::string_view garbage_read = "garbage-read";
-/// An operation polled what it sent itself, before it can have committed it.
-inline constexpr std::string_view precommitted_read = "precommitted-read";
-inline constexpr std::string_view lost_write = "lost-write";
-/// A lost-write, or unseen, after more faults at once than the configuration claims to survive.
-inline constexpr std::string_view lost_beyond_bound = "lost-beyond-bound";
-inline constexpr std::string_view unseen = "unseen";
-inline constexpr std::string_view poll_skip = "poll-skip";
-inline constexpr std::string_view nonmonotonic_poll = "nonmonotonic-poll";
-inline constexpr std::string_view int_poll_skip = "int-poll-skip";
-inline constexpr std::string_view int_nonmonotonic_poll = "int-nonmonotonic-poll";
-inline constexpr std::string_view nonmonotonic_send = "nonmonotonic-send";
-inline constexpr std::string_view int_nonmonotonic_send = "int-nonmonotonic-send";
-inline constexpr std::string_view int_send_skip = "int-send-skip";
-/// No order of the operations explains what they returned (checkers/log/log_linearizability.h).
-inline constexpr std::string_view not_linearizable = "not-linearizable";
-}  // namespace anomaly
+/// When something was seen that no operation of a client shows, and since when its causes may have happened.
+struct Sighting {
+  Time from{};
+  Time at{};
+
+  bool operator==(const Sighting&) const = default;
+};
 
 /// One instance of an anomaly.
 struct Finding {
-  std::string anomaly{};
+  std::string anomaly{};                 // the name of the broken rule
   bool failure = true;                   // false: worth telling, but allowed by the rules in force
-  std::string partition{};               // empty where the anomaly concerns no partition
+  Subject subject{};                     // the partition, key or object that it is about
   std::vector<std::uint32_t> witness{};  // the operations that suffice to see it: indices into LogHistory::operations
-  std::string text{};                    // what is wrong, in a sentence or two
+  Sentence sentence{};                   // what is wrong. The offsets, values, clients and nodes of a finding are its parts
+  std::optional<Sighting> seen{};        // of one that no operation shows
 };
 
 /// How often an anomaly occurred; the findings list only the first few of each.
@@ -78,7 +68,7 @@ struct Verdict {
 
   Outcome outcome = Outcome::valid;
   std::string reason;                // of `unknown`: why there is no answer
-  std::vector<Finding> findings;     // by anomaly in a fixed order, at most a few of each
+  std::vector<Finding> findings;     // causes before their consequences, failures first; at most a few of each anomaly
   std::vector<AnomalyCount> counts;  // every anomaly that occurred, in the same order
   Vacuity vacuity;
 

@@ -76,7 +76,7 @@ void add_leaders(CLI::App& app, LeadersOptions& options, Command& command) {
   elect->add_option("PARTITION", options.partitions, "TOPIC or TOPIC:PARTITION; all if none is named");
   CLI::Option* preferred_flag =
       elect->add_flag("--preferred")->description("The first of the replicas, if it is in sync (default)");
-  elect->add_flag("--unclean", options.unclean, "Anybody alive, where nobody can lead: records may be lost")
+  elect->add_flag("--unclean", options.unclean, "Any live replica, where no eligible one is left: records may be lost")
       ->excludes(preferred_flag);
   add_json(*elect, options.json);
   elect->footer(exit_codes);

@@ -90,7 +90,7 @@ ExitCode broker(const BrokerOptions& options) {
   if (!backend) return usage_error(backend.error().detail);
 
   allow_open_files();
-  std::signal(SIGPIPE, SIG_IGN);  // whoever reads the log may go; the broker stays
+  std::signal(SIGPIPE, SIG_IGN);  // the process that reads the log may end; the broker goes on
   Result<std::unique_ptr<RealWorld>> world = RealWorld::open({.backend = *backend,
                                                               .data_directory = options.data,
                                                               .trace_level = *level,

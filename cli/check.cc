@@ -125,6 +125,10 @@ Result<FileTask> common_task(const CheckOptions& options) {
     const Result<> added = require(text, task.required);
     if (!added) return Error(Errc::invalid_argument, fmt::format("--require {}: {}", text, added.error().detail));
   }
+  for (const std::string& name : options.tolerated) {
+    if (const std::string problem = checkers::misspelt(name); !problem.empty())
+      return Error(Errc::invalid_argument, fmt::format("--tolerate {}: {}", name, problem));
+  }
   task.tolerated = options.tolerated;
   for (const std::string& text : options.promised) {
     const Result<> added = add_promise(text, task.promises);
@@ -232,7 +236,7 @@ bool judge_all(std::vector<Job>& jobs, unsigned processes) {
   return started && done == jobs.size();
 }
 
-// Bad input first: whoever asked should mend the question before believing any answer.
+// Bad input comes first: the user has to mend the question before any answer counts.
 ExitCode exit_code_of(const std::vector<Job>& jobs) {
   const auto any = [&](Outcome outcome) {
     return std::ranges::any_of(jobs, [&](const Job& job) { return !job.expected && job.report.outcome == outcome; });

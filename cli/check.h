@@ -1,4 +1,4 @@
-// `faultline check`: judges recorded histories, ours or anybody's.
+// `faultline check`: judges recorded histories, also those of other tools.
 #pragma once
 
 #include <cstdint>

@@ -1,10 +1,11 @@
-// Reading, judging, and the limits of both: time is asked for now and then, memory is taken away by the system beyond the limit, and
-// the allocation that then fails makes the verdict `unknown`. Runs in a process of its own (cli/check.cc).
+// Reading, judging, and the limits of both: time is asked for now and then, memory is taken away by the system beyond the limit,
+// and the allocation that then fails makes the verdict `unknown`. Runs in a process of its own (cli/check.cc).
 #include "cli/check_file.h"
 
 #include <fmt/format.h>
 #include <sys/resource.h>
 
+#include <algorithm>
 #include <chrono>
 #include <memory>
 #include <new>
@@ -12,8 +13,7 @@
 #include "checkers/formats/to_log.h"
 #include "checkers/formats/to_operations.h"
 #include "checkers/formats/to_transactions.h"
-#include "checkers/log/log_checker.h"
-#include "checkers/log/log_rules.h"
+#include "checkers/log/judge.h"
 #include "checkers/transactions/check_transactions.h"
 #include "checkers/transactions/render_cycle.h"
 #include "cli/check_report.h"
@@ -47,15 +47,6 @@ void limit_memory([[maybe_unused]] std::uint64_t bytes) {
   const rlimit limit{bytes + program_bytes, bytes + program_bytes};
   ::setrlimit(RLIMIT_AS, &limit);
 #endif
-}
-
-// The verdict of a second checker on the same history joins that of the first.
-void add_verdict(checkers::Verdict more, checkers::Verdict& verdict) {
-  verdict.findings.insert(verdict.findings.end(), more.findings.begin(), more.findings.end());
-  verdict.counts.insert(verdict.counts.end(), more.counts.begin(), more.counts.end());
-  if (more.outcome == checkers::Verdict::Outcome::invalid || verdict.outcome == checkers::Verdict::Outcome::valid)
-    verdict.outcome = more.outcome;
-  if (verdict.reason.empty()) verdict.reason = more.reason;
 }
 
 class Judge {
@@ -122,25 +113,24 @@ class Judge {
         input.format() == formats::Format::jsonl ? formats::make_log_converter() : formats::make_kafka_converter();
     TRY(feed(*converter, input));
     if (timed_out_) return {};
-    const checkers::LogHistory history = std::move(*converter).take();
-    checkers::LogRules rules = checkers::LogRules::idempotent();
-    const bool is_jepsens = input.format() != formats::Format::jsonl;
-    rules.final_polls_are_whole = is_jepsens;
-    Result<log_rules::Promises> promises = promises_for(history, task_.promises, rules);
+    checkers::LogHistory history = std::move(*converter).take();
+    Result<checkers::LogPromises> promises = promises_for(history, task_.promises);
     if (!promises) return Error(promises.error().code, fmt::format("{}: --promise {}", name_, promises.error().detail));
-    rules.tolerated.insert(rules.tolerated.end(), task_.tolerated.begin(), task_.tolerated.end());
+    const bool is_jepsens = input.format() != formats::Format::jsonl;
+    promises->final_polls_are_whole = is_jepsens;
+    if (is_jepsens) promises->dependencies = checkers::Dependencies::reads;
+    promises->tolerated.insert(promises->tolerated.end(), task_.tolerated.begin(), task_.tolerated.end());
+    const bool retries_append_again = std::ranges::find(task_.tolerated, checkers::anomaly::duplicate) != task_.tolerated.end();
+    if (promises->linearizable) promises->linearizable->duplicates_allowed = retries_append_again;
     judgement_.checker = "log";
-    judgement_.is_log = true;
-    judgement_.verdict = check_log(history, rules);
-    promises->tolerated = task_.tolerated;
-    if (is_jepsens) promises->dependencies = log_rules::Dependencies::reads;
-    add_verdict(check_log_rules(history, *promises), judgement_.verdict);
+    judgement_.verdict = checkers::judge_log(history, *promises);
     if (!task_.promises.texts.empty())
       judgement_.said.push_back(fmt::format("promised      {}", fmt::join(task_.promises.texts, "  ")));
     judgement_.details = reports::findings_text(judgement_.verdict, &history);
     if (task_.picture && !judgement_.verdict.findings.empty()) {
       judgement_.dot = reports::spacetime_dot(history, judgement_.verdict.findings.front());
     }
+    judgement_.history = std::move(history);
     return {};
   }
 
@@ -176,7 +166,8 @@ class Judge {
     options.out_of_budget = [this] { return time_is_over(); };
     transactions::TransactionVerdict result = check_transactions(read.history, options);
     if (!lists && result.verdict.outcome == checkers::Verdict::Outcome::valid) {
-      // Registers do not tell the order of their versions. What the level promises of it may contradict the rest; then that level is ruled out.
+      // Registers do not tell the order of their versions. If the order that the level promises contradicts the rest, the level
+      // is ruled out.
       options.register_orders = transactions::orders_implied_by(task_.level);
       result = check_transactions(read.history, options);
       if (!result.ruled_out.empty()) result.ruled_out = {task_.level};
@@ -184,6 +175,9 @@ class Judge {
     judgement_.checker = fmt::format("{}, {}", lists ? "elle-list-append" : "elle-register", to_string(task_.level));
     judgement_.verdict = result.verdict;
     judgement_.verdict.vacuity = read.vacuity;
+    for (checkers::Finding& finding : judgement_.verdict.findings) {
+      for (std::uint32_t& operation : finding.witness) operation = read.history.transactions[operation].source;
+    }
     if (!result.ruled_out.empty()) {
       std::string levels;
       for (const transactions::ConsistencyLevel level : result.ruled_out)

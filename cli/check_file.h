@@ -21,7 +21,7 @@ struct FileTask {
   std::optional<formats::Workload> workload;
   transactions::ConsistencyLevel level = transactions::ConsistencyLevel::strict_serializable;
   std::vector<std::string> tolerated;
-  LogPromises promises;
+  GivenPromises promises;
   checkers::Requirements required;
   std::uint64_t memory_bytes = 0;
   std::int64_t timeout_ns = 0;  // 0: none

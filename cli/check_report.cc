@@ -49,7 +49,7 @@ std::string prose_of(const std::string& path, const Judgement& judgement, double
     counts += fmt::format("{}{} {}{}", counts.empty() ? "" : ", ", entry.anomaly, entry.count, entry.failure ? "" : " (allowed)");
   }
   text += fmt::format("  found         {}\n", counts.empty() ? "nothing" : counts);
-  text += judgement.is_log ? reports::vacuity_text(verdict.vacuity) : tested_text(verdict.vacuity);
+  text += judgement.history ? reports::vacuity_text(verdict.vacuity) : tested_text(verdict.vacuity);
   text += fmt::format("  took          {:.3f} s\n", seconds);
   for (const std::string& line : judgement.unmet) text += fmt::format("  not enough was tested: {}\n", line);
   if (!judgement.details.empty()) text += "\n" + judgement.details;
@@ -79,7 +79,7 @@ FileReport report_of(const std::string& path, const Judgement& judgement, double
   report.dot = judgement.dot;
   ordered_json json{{"file", path}, {"format", judgement.format}, {"checker", judgement.checker}};
   if (!judgement.guessed.empty()) json["guessed_from"] = judgement.guessed;
-  json.update(ordered_json::parse(reports::verdict_json(judgement.verdict, nullptr)));
+  json.update(reports::verdict_json(judgement.verdict, judgement.history ? &*judgement.history : nullptr));
   json["verdict"] = to_string(report.outcome);
   if (!judgement.unmet.empty()) json["unmet"] = judgement.unmet;
   json.update(judgement.extra);

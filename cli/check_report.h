@@ -2,9 +2,11 @@
 #pragma once
 
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "checkers/history.h"
 #include "checkers/verdict.h"
 #include "cli/check_file.h"
 
@@ -14,12 +16,12 @@ namespace faultline::cli {
 struct Judgement {
   std::string format;
   std::string checker;  // "log", "register, linearizable", "elle-list-append, strict-serializable"
-  std::string guessed;  // why, if nobody asked for this checker; else empty
+  std::string guessed;  // why this checker was chosen, if the user did not name one; else empty
   checkers::Verdict verdict;
-  std::string details;            // findings in prose, with their witnesses
-  std::vector<std::string> said;  // more lines for the head: the algorithm, what is ruled out
+  std::optional<checkers::LogHistory> history;  // of a log: it knows what its clients are called
+  std::string details;                          // findings in prose, with their witnesses
+  std::vector<std::string> said;                // more lines for the head: the algorithm, what is ruled out
   std::vector<std::string> unmet;
-  bool is_log = false;  // what was tested is told in records and polls
   nlohmann::ordered_json extra = nlohmann::ordered_json::object();
   std::string dot;
 };

@@ -38,8 +38,8 @@ ExitCode ClientSession::fail(std::string_view message) const {
 }
 
 ExitCode ClientSession::fail(const client::ClientError& error) const {
-  const bool nobody_there = error.is_transport() && error.transport == Errc::connection_refused;
-  return fail(to_string(error) + (nobody_there ? "; -b says where brokers are" : ""));
+  const bool refused = error.is_transport() && error.transport == Errc::connection_refused;
+  return fail(to_string(error) + (refused ? "; -b says where brokers are" : ""));
 }
 
 ExitCode ClientSession::usage(std::string_view message) const {

@@ -80,7 +80,8 @@ Result<> up(const ClusterOptions& options) {
   Result<> ready = cluster->start(started);
   if (ready) ready = cluster->wait_ready(all_nodes(*cluster), options.timeout_ms);
   if (!ready) {
-    // Nobody needs half of a cluster that has never served. One that holds records serves with a majority, and what is broken can be removed.
+    // Half of a cluster that has never served is of no use, so it is stopped. A cluster that holds records serves with a
+    // majority, and the broken node can be removed.
     if (is_new) static_cast<void>(stop(*cluster, started, options.timeout_ms));
     return ready.error();
   }
@@ -189,7 +190,7 @@ ExitCode ask(const LocalCluster& cluster, std::int64_t timeout_ms,
 }
 
 ClientResult<ExitCode> let_vote(const Administration& brokers, const ClusterNode& node) {
-  // A node that has just started is an observer that the quorum has yet to hear of: the identity is ours, so it need not be known.
+  // The quorum may not know a node yet that has just started. We have given it its directory id, so the quorum need not be asked.
   const Result<Uuid> directory = parse_uuid(node.directory_id);
   if (!directory) return directory.error();
   TRY(brokers.admin.add_voter({node.id, *directory, node.controller_listener}, brokers.deadline()));
@@ -237,7 +238,8 @@ ClientResult<ExitCode> take_leave(const Administration& brokers, const ClusterOp
   return ExitCode::ok;
 }
 
-/// Makes the cluster forget a broker that it has fenced. One that never registered, or that an earlier `remove` got this far with, is forgotten.
+/// Makes the cluster forget a broker that it has fenced. A broker that never registered, or that an earlier `remove` has
+/// unregistered, counts as forgotten.
 ClientResult<ExitCode> unregister(const Administration& brokers, std::int32_t id) {
   const ClientResult<> done = brokers.admin.unregister_broker(id, brokers.deadline());
   if (!done && done.error().code != protocol::ErrorCode::broker_id_not_registered) return done.error();

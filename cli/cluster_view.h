@@ -1,4 +1,4 @@
-// What a cluster says of itself, for `faultline cluster`: who serves, who leads what, who leads the quorum.
+// What a cluster says of itself, for `faultline cluster`: which brokers serve, what each leads, and which node leads the quorum.
 #pragma once
 
 #include <cstdint>
@@ -30,7 +30,7 @@ struct ClusterView {
   }
 };
 
-/// Asks whoever of `addresses` answers first, for so long.
+/// Asks the first broker of `addresses` that answers, for so long.
 ClusterView look_at_cluster(const std::vector<Endpoint>& addresses, std::int64_t timeout_ms);
 
 /// "127.0.0.1:9092,127.0.0.1:9093"

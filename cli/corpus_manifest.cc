@@ -47,6 +47,12 @@ Result<ManifestEntry> entry_of(const ordered_json& json, const std::filesystem::
     entry.task.level = *level;
   }
   if (json.contains("tolerate")) json.at("tolerate").get_to(entry.task.tolerated);
+  if (json.contains("anomalies")) json.at("anomalies").get_to(entry.expected.anomalies);
+  for (const std::vector<std::string>* names : {&entry.task.tolerated, &entry.expected.anomalies}) {
+    for (const std::string& name : *names) {
+      if (std::string problem = checkers::misspelt(name); !problem.empty()) return Error(Errc::malformed, std::move(problem));
+    }
+  }
   if (json.contains("promise")) {
     for (const std::string& text : json.at("promise").get<std::vector<std::string>>()) {
       const Result<> added = add_promise(text, entry.task.promises);
@@ -54,7 +60,6 @@ Result<ManifestEntry> entry_of(const ordered_json& json, const std::filesystem::
     }
   }
   entry.expected.outcome = TRY(parse_outcome(json.at("verdict").get<std::string>()));
-  if (json.contains("anomalies")) json.at("anomalies").get_to(entry.expected.anomalies);
   return entry;
 }
 

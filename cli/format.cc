@@ -31,7 +31,7 @@ Result<StorageFormat> parse(const FormatOptions& options) {
   storage.cluster_id = options.cluster_id;
   if (!options.initial_voters.empty()) storage.voters = TRY(parse_voters(options.initial_voters));
   storage.directory_id = TRY(directory_id_of(options, storage.voters));
-  // Who is no first voter learns of them from the quorum.
+  // A node that is no first voter learns the voters from the quorum.
   if (storage.voters.find(raft::NodeId(options.node_id)) == nullptr) storage.voters = raft::VoterSet();
   return storage;
 }

@@ -11,9 +11,9 @@ namespace faultline::cli {
 
 class FreePorts {
  public:
-  /// These are spoken for although nobody listens on them at present.
+  /// These are in use although no process listens on them at present.
   void leave_out(std::initializer_list<std::uint16_t> ports) { taken_.insert(ports); }
-  /// Nobody is kept from taking the port before it is used. Errors: io_error.
+  /// Another process may still take the port before it is used. Errors: io_error.
   Result<std::uint16_t> next();
 
  private:

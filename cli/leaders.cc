@@ -33,7 +33,7 @@ ExitCode leaders(const LeadersOptions& options) {
   using protocol::ElectionType;
   return administer("leaders", options.client, [&](const Administration& cluster) -> ClientResult<ExitCode> {
     const auto partitions = TRY(chosen(cluster, options.partitions));
-    // Without names the broker would call everything that has no leader, and what was lost with it would be lost at once.
+    // Without names the broker would elect a leader for every partition that has none, and lose records in all of them at once.
     if (options.unclean && !partitions)
       return Error(Errc::invalid_argument, "--unclean may lose records: name the topics or partitions");
     const ElectionType type = options.unclean ? ElectionType::unclean : ElectionType::preferred;

@@ -1,7 +1,7 @@
-// Lines of stdin for a fiber: the reactor goes on while nothing is there.
+// Lines of stdin for a fiber: the reactor goes on while no input is there.
 //
-// Asio cannot wait for a file, and stdin may be one; poll() answers for files, pipes and terminals alike. While there is nothing, the
-// fiber looks again every few milliseconds, which no person at a terminal can feel.
+// Asio cannot wait for a file, and stdin may be one; poll() answers for files, pipes and terminals alike. While no line is there,
+// the fiber looks again every few milliseconds, which a person at a terminal does not notice.
 #pragma once
 
 #include <poll.h>

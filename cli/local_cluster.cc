@@ -225,7 +225,7 @@ Result<> LocalCluster::start_one(ClusterNode& node) {
   return save();
 }
 
-// The others may not have noticed yet that it was away: what they say of it may be said of its predecessor.
+// The other brokers may not have noticed yet that it was away: what they say may be about the process before this one.
 bool LocalCluster::has_said_ready(std::int32_t id) const {
   const auto begins = log_begins_.find(id);
   if (begins == log_begins_.end()) return true;
@@ -292,7 +292,7 @@ Result<> LocalCluster::wait_ready(const std::vector<std::int32_t>& ids, std::int
   });
 }
 
-// The node itself is asked: it knows that it was away, others may still speak of its predecessor.
+// The node itself is asked: other brokers may still answer with the state of the process before this one.
 Result<> LocalCluster::wait_in_sync(std::int32_t id, std::int64_t timeout_ms) const {
   const ClusterNode& node = state_.nodes.at(id);
   if (!node.is_broker) return {};

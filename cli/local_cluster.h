@@ -1,7 +1,7 @@
 // LocalCluster: nodes of a cluster on this machine, each a process of its own, and the directory that they live in.
 //
-// What a node is started with is written down before it is started, and what was started is written down before anything else happens,
-// so that `down` finds everything that any earlier command has left running, however that command ended.
+// The settings of a node are written down before it is started, and its process is written down before anything else happens. So
+// `down` finds every process that an earlier command has left running, however that command ended.
 #pragma once
 
 #include <cstdint>
@@ -50,12 +50,14 @@ class LocalCluster {
 
   /// Starts those of `ids` that do not run, also when one cannot be started. Errors: io_error; invalid_argument.
   Result<> start(const std::vector<std::int32_t>& ids);
-  /// Waits until those of `ids` that were started here have said that they are ready, and the brokers among them serve. Errors: timed_out; closed: one has ended, with what it printed last.
+  /// Waits until those of `ids` that were started here have said that they are ready, and the brokers among them serve.
+  /// Errors: timed_out; closed: one has ended, with what it printed last.
   Result<> wait_ready(const std::vector<std::int32_t>& ids, std::int64_t timeout_ms);
   /// Waits until all replicas on this node are in sync: only then can another one stop without taking partitions below
   /// min.insync.replicas. Requires: wait_ready(). Errors: timed_out, with what is missing; closed, as above.
   Result<> wait_in_sync(std::int32_t id, std::int64_t timeout_ms) const;
-  /// Waits until the cluster no longer counts on a broker that has been stopped: one that was killed has a session still. Errors: timed_out.
+  /// Waits until the controller has fenced a broker that was stopped: the session of a killed broker goes on for a while.
+  /// Errors: timed_out.
   Result<> wait_fenced(std::int32_t id, std::int64_t timeout_ms) const;
   /// Has all of them end by themselves, at the same time. `progress` is told of each that has.
   /// Returns: those that had to be killed, since they had not by then.

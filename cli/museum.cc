@@ -122,7 +122,7 @@ class Guide {
   static std::vector<std::string> sightings(const campaign::SeedReport& report) {
     std::vector<std::string> seen;
     for (const checkers::AnomalyCount& count : report.counts) {
-      if (count.failure) seen.push_back(fmt::format("{} ({})", count.anomaly, report.judges.at(count.anomaly)));
+      if (count.failure) seen.push_back(fmt::format("{} ({})", count.anomaly, checkers::rule_of(count.anomaly).checker));
     }
     return seen;
   }

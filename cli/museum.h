@@ -1,4 +1,5 @@
-// `faultline museum`: puts each known mistake back and looks whether the checkers find it; and whether they find nothing without it.
+// `faultline museum`: puts each known mistake back and looks whether the checkers find it, and
+// whether they find nothing without it.
 #pragma once
 
 #include <cstdint>

@@ -60,8 +60,8 @@ Error failed(std::string_view what, int error) {
   return Error(Errc::io_error, fmt::format("{}: {}", what, std::strerror(error)));
 }
 
-/// How the new process starts out: in a session of its own, with default signals, its output in `log`, and no other file of its parent's:
-/// a lock or a pipe of whoever called that would stay open for as long as it runs.
+/// How the new process starts out: in a session of its own, with default signals, and its output in `log`. It gets no other file
+/// of its parent's: a lock or a pipe of the parent would stay open for as long as the new process runs.
 class SpawnPlan {
  public:
   explicit SpawnPlan(const std::string& log) {
@@ -115,7 +115,8 @@ ProcessState state_of(const Process& process) {
   static_cast<void>(waitpid(process.pid, nullptr, WNOHANG));
   const std::optional<Stat> stat = stat_of(process.pid);
   if (!stat || stat->beginning != process.beginning || stat->state == 'X') return ProcessState::gone;
-  // Its first thread ends at once when it is killed. One that waits for the disk does not, and holds the data directory's lock until then.
+  // The first thread of a killed process ends at once. A thread that waits for the disk does not, and holds the data directory's
+  // lock until then.
   if (stat->state == 'Z' && stat->threads <= 1) return ProcessState::gone;
   return stat->state == 'T' ? ProcessState::paused : ProcessState::running;
 }

@@ -35,7 +35,7 @@ Result<Duration> time_of(std::string_view text) {
   return milliseconds_of(*number, unit_ms);
 }
 
-Result<> set_retention(std::string_view text, log_rules::RetentionPolicy& policy) {
+Result<> set_retention(std::string_view text, checkers::RetentionPolicy& policy) {
   const std::size_t equals = text.find('=');
   const std::string_view name = text.substr(0, equals);
   const std::string_view value = equals == std::string_view::npos ? std::string_view() : text.substr(equals + 1);
@@ -61,10 +61,10 @@ Result<> set_retention(std::string_view text, log_rules::RetentionPolicy& policy
   return {};
 }
 
-Result<> add_retention(std::string_view text, LogPromises& promises) {
+Result<> add_retention(std::string_view text, GivenPromises& promises) {
   std::size_t comma = std::min(text.find(','), text.size());
   const std::string partition(text.substr(0, comma));
-  log_rules::RetentionPolicy policy;
+  checkers::RetentionPolicy policy;
   while (comma < text.size()) {
     const std::size_t begin = comma + 1;
     comma = std::min(text.find(',', begin), text.size());
@@ -84,12 +84,14 @@ Result<> add_retention(std::string_view text, LogPromises& promises) {
 
 }  // namespace
 
-Result<> add_promise(std::string_view text, LogPromises& promises) {
+Result<> add_promise(std::string_view text, GivenPromises& promises) {
   const std::size_t equals = text.find('=');
   const std::string_view name = text.substr(0, equals);
   const std::string_view value = equals == std::string_view::npos ? std::string_view() : text.substr(equals + 1);
   if (text == "key-order") {
     promises.of_all.key_order = true;
+  } else if (text == "linearizable") {
+    promises.of_all.linearizable.emplace();
   } else if (name == "recency") {
     promises.of_all.recency_bound = TRY(time_of(value));
   } else if (name == "writes") {
@@ -105,16 +107,15 @@ Result<> add_promise(std::string_view text, LogPromises& promises) {
     TRY(add_retention(value, promises));
   } else {
     return expected(
-        "key-order, recency=TIME, writes=TIME, produce-p99=TIME, ownership=TIME, exactly-once=GROUP or "
+        "key-order, linearizable, recency=TIME, writes=TIME, produce-p99=TIME, ownership=TIME, exactly-once=GROUP or "
         "retention=PARTITION,SETTING,...");
   }
   promises.texts.emplace_back(text);
   return {};
 }
 
-Result<log_rules::Promises> promises_for(const checkers::LogHistory& history, const LogPromises& promises,
-                                         checkers::LogRules& rules) {
-  log_rules::Promises result = promises.of_all;
+Result<checkers::LogPromises> promises_for(const checkers::LogHistory& history, const GivenPromises& promises) {
+  checkers::LogPromises result = promises.of_all;
   for (const std::string& group : result.exactly_once_groups) {
     if (std::find(history.groups.begin() + 1, history.groups.end(), group) == history.groups.end())
       return Error(Errc::invalid_argument, fmt::format("exactly-once={}: the history has no group of that name", group));
@@ -125,8 +126,8 @@ Result<log_rules::Promises> promises_for(const checkers::LogHistory& history, co
       return Error(Errc::invalid_argument, fmt::format("retention={}: the history has no partition of that name", name));
     result.retention.push_back(policy);
     result.retention.back().partition = *partition;
-    rules.retained_from.push_back({*partition, policy.log_start});
-    if (policy.compact) rules.compacted.push_back(*partition);
+    // What compaction has taken leaves holes that no append has to fill.
+    if (result.linearizable && policy.compact) result.linearizable->fill_holes = false;
   }
   return result;
 }

@@ -99,7 +99,7 @@ std::optional<std::string> make_artifact(const RunOptions& options, const trial:
   return std::nullopt;
 }
 
-/// Asked before the first seed, so that nobody waits for a finding that cannot be written down.
+/// Asked before the first seed: a user should not wait for a finding that cannot be written down.
 bool can_write_artifacts(const std::string& folder) {
   std::error_code failure;
   if (!folder.empty()) std::filesystem::create_directories(folder, failure);
@@ -213,7 +213,7 @@ ExitCode run(const RunOptions& options) {
   std::FILE* prose = options.json ? stderr : stdout;
   if (!options.json) std::printf("%s", campaign.text(seconds).c_str());
   const campaign::SeedReport* shown = campaign.seed_to_show();
-  // A seed that did what was expected is shown when somebody asks for it: alone, or as an artifact.
+  // A seed that did what was expected is shown when the user asked for it alone, or for an artifact or a smaller scenario.
   const bool asked = seeds->size() == 1 || !options.out.empty() || options.shrink;
   if (shown != nullptr && (campaign.exit_code() != ExitCode::ok || asked)) show_seed(options, *scenario, *shown, prose);
   nlohmann::ordered_json json = options.json ? campaign.json(seconds) : nlohmann::ordered_json();

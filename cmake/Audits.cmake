@@ -28,6 +28,9 @@ foreach(target IN LISTS components)
 endforeach()
 file(GENERATE OUTPUT ${CMAKE_BINARY_DIR}/audit/includes.txt CONTENT "${lines}")
 
+# What the audits look at, for a build that leaves the tests out.
+add_custom_target(audited DEPENDS ${libraries})
+
 set(audits ${PROJECT_SOURCE_DIR}/tests/support)
 add_test(NAME symbol_audit
   COMMAND ${FAULTLINE_PYTHON} ${audits}/symbol_audit.py --nm ${CMAKE_NM} --libraries ${CMAKE_BINARY_DIR}/audit/libraries.txt)

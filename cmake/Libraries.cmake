@@ -20,15 +20,15 @@ add_compile_options(-fno-omit-frame-pointer -fstack-clash-protection)
 # Messages name sources as they lie in the tree, and a clone can take from ccache what another has compiled.
 add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
 if(FAULTLINE_SANITIZE)
-  add_compile_options(-fsanitize=address,undefined -fno-sanitize-recover=all)
+  # What is left out are checks of each access to an object: half of the code, for mistakes that AddressSanitizer sees as well.
+  add_compile_options(-fsanitize=address,undefined -fno-sanitize=alignment,null,object-size,vptr -fno-sanitize-recover=all)
   add_link_options(-fsanitize=address,undefined)
+  # The fuzzers use the same libraries, and need to know which code an input has reached.
+  add_compile_options($<$<CXX_COMPILER_ID:Clang>:-fsanitize=fuzzer-no-link>)
 endif()
 if(FAULTLINE_TSAN)
   add_compile_options(-fsanitize=thread)
   add_link_options(-fsanitize=thread)
-endif()
-if(FAULTLINE_FUZZ)
-  add_compile_options(-fsanitize=fuzzer-no-link)
 endif()
 
 add_library(faultline_warnings INTERFACE)

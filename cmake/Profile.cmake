@@ -1,8 +1,9 @@
 # What the program spends its time in, for the compiler: docs/decisions/0013-profile.md.
 #
-# cmake/profile.tar.xz is written by `./dev profile`. What it says of a function counts until that function is changed; for the rest the
-# compiler guesses, as it does without a profile. A local function is known by the name of the file that was compiled, without its folder,
-# which is another one in every clone; with FAULTLINE_UNITY=OFF these files have other names, and the profile speaks of the others only.
+# cmake/profile.tar.xz is written by `./dev profile`. What it says of a function counts until that function is changed; for the
+# rest the compiler guesses, as it does without a profile. A local function is known by the name of the file that was compiled,
+# without its folder, which is another one in every clone; with FAULTLINE_UNITY=OFF these files have other names, and the profile
+# speaks of the others only.
 set(names "SHELL:-mllvm -static-func-full-module-prefix=false")
 
 if(FAULTLINE_PROFILE STREQUAL "record")

@@ -1,5 +1,6 @@
-"""Compiles each of our own sources by itself, without making code: what it uses, it has to include. A build with FAULTLINE_UNITY would
-not notice that an include is missing, since a neighbour's may help out; this also gives the warnings that such a build leaves out."""
+"""Compiles each of our own sources by itself, without making code: what it uses, it has to include. A build with FAULTLINE_UNITY
+would not notice that an include is missing, since a neighbour's may help out. This also gives the warnings that such a build
+leaves out."""
 
 import argparse
 import dataclasses
@@ -17,8 +18,8 @@ def alone(unit):
 
 
 def check(unit):
-    run = subprocess.run([*unit.command, "-Werror", "-fsyntax-only", str(unit.file)], cwd=unit.directory, capture_output=True, text=True,
-                         check=False)
+    run = subprocess.run([*unit.command, "-Werror", "-fsyntax-only", str(unit.file)], cwd=unit.directory, capture_output=True,
+                         text=True, check=False)
     return run.returncode == 0, run.stderr
 
 
@@ -26,8 +27,9 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--build", type=pathlib.Path, required=True, help="a configured build folder")
     parser.add_argument("--jobs", type=int, default=2)
+    parser.add_argument("--since", help="a commit: leave out what has not changed since")
     options = parser.parse_args()
-    units = [single for unit in source_check.units(options.build.resolve()) for single in alone(unit)]
+    units = [single for unit in source_check.units(options.build.resolve(), options.since) for single in alone(unit)]
     version = subprocess.run([units[0].command[0], "--version"], check=True, capture_output=True).stdout if units else b""
     return 0 if source_check.check_all("alone", units, version, check, options.jobs) else 1
 

@@ -1,8 +1,8 @@
 """What the checks of our own sources share: which there are, how each is compiled, and a memory of those that were clean.
 
-Such a check takes seconds a file, preprocessing a fraction of one. A file is only looked at again when its preprocessed text, its flags
-or the check itself have changed, so that linting after a small edit is quick. Clones share what is remembered, as they do with ccache:
-where a clone lies does not count. Tests are left out: Catch2's macros expand to what the checks dislike, and they never ship.
+Such a check takes seconds a file, preprocessing a fraction of one. A file is only looked at again when its preprocessed text, its
+flags or the check itself have changed, so that linting after a small edit is quick. Clones share what is remembered, as they do
+with ccache: where a clone lies does not count. Tests are left out: Catch2's macros expand to what the checks dislike.
 """
 
 import concurrent.futures
@@ -29,23 +29,30 @@ class Unit:
     directory: str
 
 
-def without_output(words):
+def plain(words):
+    """A compiler's command without its output and without precompiled headers, which would hide that an include is missing."""
     kept, words = [], list(words)
     while not pathlib.Path(words[0]).name.startswith(("clang", "g++", "c++")):
         words.pop(0)
     while words:
         word = words.pop(0)
-        if word in ("-o", "-c", "-MF", "-MT"):
+        if word in ("-o", "-c", "-MF", "-MT", "-include-pch"):
             words.pop(0)
         elif word != "-MD":
             kept.append(word)
     return kept
 
 
-def units(build):
-    """Those of a configured build folder that hold tracked sources, tests and fuzzers aside."""
-    tracked = subprocess.run(["git", "ls-files", "*.cc"], cwd=ROOT, check=True, capture_output=True, text=True).stdout.split()
-    ours = {ROOT / name for name in tracked if not name.startswith(("tests/", "fuzz/"))}
+def git(*arguments):
+    return subprocess.run(["git", *arguments], cwd=ROOT, check=True, capture_output=True, text=True).stdout.split()
+
+
+def units(build, since=None):
+    """Those of a configured build folder that hold tracked sources, tests and fuzzers aside. With `since` only the sources
+    that have changed after that commit, or whose header has."""
+    ours = {ROOT / name for name in git("ls-files", "*.cc") if not name.startswith(("cmake/", "tests/", "fuzz/"))}
+    if since:
+        ours &= {(ROOT / name).with_suffix(".cc") for name in git("diff", "--name-only", since, "--", "*.cc", "*.h")}
     seen = set()
     for entry in json.loads((build / "compile_commands.json").read_text()):
         file = pathlib.Path(entry["file"])
@@ -55,12 +62,13 @@ def units(build):
         inside = [source for source in inside if source in ours and source not in seen]
         if inside:
             seen.update(inside)
-            yield Unit(file, inside, without_output(shlex.split(entry["command"])), entry["directory"])
+            yield Unit(file, inside, plain(shlex.split(entry["command"])), entry["directory"])
 
 
 def fingerprint(unit, salt):
     # -C keeps the comments: some of them silence a check.
-    text = subprocess.run([*unit.command, "-E", "-C", str(unit.file)], cwd=unit.directory, capture_output=True, check=False).stdout
+    command = [*unit.command, "-E", "-C", str(unit.file)]
+    text = subprocess.run(command, cwd=unit.directory, capture_output=True, check=False).stdout
     seen = shlex.join(unit.command).encode() + text
     return hashlib.sha256(salt + seen.replace(str(ROOT).encode(), b".")).hexdigest()
 
@@ -91,4 +99,4 @@ def check_all(name, looked_at, salt, check, jobs):
                 print(said, flush=True)
     sources = sum(len(unit.sources) for unit in looked_at)
     print(f"{name}: {sources} sources, {f'findings in {dirty} units' if dirty else 'clean'}, {time.monotonic() - started:.0f} s")
-    return sources > 0 and dirty == 0
+    return dirty == 0

@@ -1,5 +1,5 @@
-"""Runs clang-tidy over our own sources. It mostly walks through the headers of libraries, so that sources that are compiled together
-cost little more than one."""
+"""Runs clang-tidy over our own sources. It mostly walks through the headers of libraries, so that sources that are compiled
+together cost little more than one."""
 
 import argparse
 import pathlib
@@ -23,10 +23,11 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--build", type=pathlib.Path, required=True, help="a configured build folder (clang's, for its flags)")
     parser.add_argument("--jobs", type=int, default=2)
+    parser.add_argument("--since", help="a commit: leave out what has not changed since")
     options = parser.parse_args()
     version = subprocess.run([TIDY, "--version"], check=True, capture_output=True).stdout
     salt = version + (source_check.ROOT / ".clang-tidy").read_bytes()
-    units = list(source_check.units(options.build.resolve()))
+    units = list(source_check.units(options.build.resolve(), options.since))
     return 0 if source_check.check_all("clang-tidy", units, salt, check, options.jobs) else 1
 
 

@@ -1,5 +1,5 @@
-// Messages to bytes and back. M is any request or response struct of this folder; the definitions are instantiated once per
-// API, in its .cc file, so that including a message header does not compile its codec.
+// Messages to bytes and back. M is a struct with a table of fields (schema.h). The definitions are instantiated once for each
+// message, in its .cc file, so that code that includes a message's header does not compile its codec.
 #pragma once
 
 #include <string>

@@ -219,14 +219,14 @@ void write_length(Encoder& encoder, std::size_t length, Format format) {
   encoder.integer(static_cast<Fixed>(length));
 }
 
-/// What a string of the plain form can say of `text`: its length has 16 bits. Only our own answers are ever longer, where they quote what
-/// a client sent in the compact form; a text that ends early is better than none. Never ends inside a character.
+/// The part of `text` that fits into a string field: in messages that are not flexible its length has 16 bits. Only answers that
+/// quote a client's compact string can be longer, and a text that ends early is better than none. Never ends inside a character.
 inline std::string_view what_fits(std::string_view text, Format format) {
   if (format.flexible || text.size() <= INT16_MAX) return text;
   std::size_t end = INT16_MAX;
   const auto goes_on = [&] {
     return (static_cast<std::uint8_t>(text[end]) & 0xC0) == 0x80;
-  };  // a byte that is no first one of UTF-8
+  };  // a UTF-8 character does not begin with such a byte
   while (end > 0 && goes_on()) --end;
   return text.substr(0, end);
 }
@@ -392,7 +392,7 @@ std::string print(const M& message, Version version) {
 
 }  // namespace faultline::codec
 
-// All that a message header promises, compiled here.
+// Compiles the codec of a message.
 #define FAULTLINE_MESSAGE(M)                            \
   template Result<M> decode<M>(const Slice&, Version);  \
   template void encode<M>(Encoder&, const M&, Version); \

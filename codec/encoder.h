@@ -1,7 +1,7 @@
 // Encoder: builds a frame as a list of Slices.
 //
 // Small values go into one growing buffer; big runs of records are spliced in between as shared bytes, so that a fetch answer
-// never copies what the log or the page cache handed out. `finish` cuts the buffer where the splices go.
+// never copies what the log has read. `finish` cuts the buffer where the splices go.
 #pragma once
 
 #include <concepts>
@@ -80,7 +80,8 @@ class Encoder {
 /// Bytes of the length in front of each frame; it does not count itself.
 inline constexpr std::size_t frame_length_bytes = 4;
 
-/// Writes the length of what was encoded behind `frame_length_bytes` of room into that room. Returns: the frame's bytes.
+/// Writes the frame's length into its first `frame_length_bytes` bytes. Returns: the frame. Requires: the encoder began with that
+/// many bytes of room.
 std::vector<Slice> finish_frame(Encoder encoder);
 
 }  // namespace faultline::codec

@@ -6,7 +6,7 @@
 //
 // Memory is bounded too. An array's count must fit the bytes that are left, and one message may hold at most
 // `max_array_elements` in all its arrays: a decoded element can be fifty times as large as its bytes, and without that limit
-// a 100 MiB frame of empty strings would become gigabytes. Whoever reads what it has written itself may lift that limit.
+// a 100 MiB frame of empty strings would become gigabytes. Code that reads what this program has written can lift that limit.
 #pragma once
 
 #include <concepts>
@@ -72,7 +72,7 @@ class Reader {
     return view(count, ignored);
   }
 
-  /// Tagged fields that nobody here knows: a count, then tag, size and bytes of each.
+  /// Skips a section of tagged fields that this program does not know: a count, then tag, size and bytes of each.
   bool skip_tagged_fields();
 
   /// Everything from here on.
@@ -86,12 +86,12 @@ class Reader {
     const std::uint8_t* outer_end = nullptr;
   };
   bool begin_scope(std::size_t count, Scope& scope);
-  /// Requires what lies inside to have been read to its end.
+  /// Requires: the bytes inside have been read to their end; else it fails.
   bool end_scope(Scope scope);
 
   /// Records a failure and returns false. The first one counts.
   bool fail(Errc code, std::string_view what = {});
-  /// Called on the way out of a failure: it happened inside `field`.
+  /// Adds to the path of the failure: it happened inside `field`.
   void failed_inside(std::string_view field);
   bool failed() const { return code_ != Errc::none; }
 

@@ -1,5 +1,5 @@
-// Small text files that say where a log stands. Text, so that an operator can read them during an incident; sealed with a version
-// and a CRC-32C, so that a rotten digit is noticed and not believed. Grammar: docs/formats/checkpoint.md.
+// Small text files about the state of a log. They are text so that an operator can read them during an incident, and sealed with
+// a version and a CRC-32C so that a damaged digit is not believed. Grammar: docs/formats/checkpoint.md.
 #pragma once
 
 #include <cstdint>

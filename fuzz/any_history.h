@@ -1,5 +1,5 @@
-// Any bytes as a history of one format: each event is read, twice over, and offered to every converter. Nothing may crash, an error
-// names its place, and what is read does not depend on where a chunk of the file ends.
+// Any bytes as a history of one format: each event is read, twice over, and offered to every converter. Nothing may crash, an
+// error names its place, and what is read does not depend on where a chunk of the file ends.
 #pragma once
 
 #include <algorithm>
@@ -43,7 +43,7 @@ void judge(Format format, std::string_view text, Converter converter) {
   std::move(converter).take();
 }
 
-// Into every format, as a history of every kind: either it can be said or there is an error.
+// Writes it in every format, as a history of every kind. Either that works or there is an error.
 inline void write_again(Format format, std::string_view text) {
   for (const Workload& workload :
        {Workload{WorkloadKind::log}, Workload{WorkloadKind::list_append}, Workload{WorkloadKind::rw_register},

@@ -2,7 +2,7 @@
 #include "checkers/formats/history_jsonl.h"
 
 #include "base/check.h"
-#include "checkers/log/log_checker.h"
+#include "checkers/log/judge.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace faultline;
@@ -13,7 +13,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     ENSURE(history.error().detail.starts_with("fuzz:"));
     return 0;
   }
-  check_log(*history, LogRules::idempotent());
+  judge_log(*history, LogPromises::idempotent());
   const std::string text = write_history(*history);
   const auto again = read_history(text, "again");
   ENSURE(again.has_value());

@@ -1,5 +1,5 @@
-// Any bytes as what a crash left of a segment: the first byte says how much of it the recovery point vouches for. Either the log is
-// refused, or what is served afterwards is a prefix of the file, batch by batch, and an append goes on behind it.
+// Any bytes as a segment after a crash. The first byte says how much of it lies below the recovery point. Recovery refuses the
+// log, or the log has a prefix of the file, batch by batch, and can append after it.
 #include <algorithm>
 #include <memory>
 
@@ -24,7 +24,7 @@ void check_prefix(LogFixture& node, Bytes file) {
   for (std::int64_t offset = node.log->log_start(); offset < node.log->log_end();) {
     const Result<ReadResult> result = node.read(offset);
     if (!result) {
-      // Below the recovery point only headers were walked: a wrong checksum there shows now.
+      // Below the recovery point recovery has only read headers: the read finds a wrong checksum there.
       ENSURE(result.error() == Errc::corrupt);
       return;
     }

@@ -1,4 +1,5 @@
-// Metadata records: what decodes is encoded to the same bytes again, and applying it breaks nothing but itself.
+// Any bytes as metadata records. Records that can be decoded are encoded to the same bytes, and the image accepts or refuses them
+// without breaking its invariants.
 #include <cstddef>
 #include <cstdint>
 

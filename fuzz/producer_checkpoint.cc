@@ -1,4 +1,4 @@
-// Any text, rightly sealed, as the file of a log's producers: it is refused, or means the same when it is written again.
+// Any text with a correct seal as the producer file of a log. It is refused, or has the same meaning when it is written again.
 #include "broker/log/producer_checkpoint.h"
 #include "base/check.h"
 #include "codec/text_checkpoint.h"

@@ -1,4 +1,5 @@
-// Any bytes as the files of the quorum's store: read, or refused as corrupt. What was read of a log can be read again, and is all of it.
+// Any bytes as the files of the quorum's store. They are read, or refused as corrupt. The part of a log that was read can be read
+// again, completely.
 #include "base/check.h"
 #include "quorum/store/files.h"
 

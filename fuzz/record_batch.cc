@@ -1,6 +1,6 @@
-// Any bytes as record batches, one after the other, as they lie in a segment; or, if the first byte is odd, as one batch whose length,
-// magic and checksum are made right first, without which the records would hardly ever be reached. What a broker accepts must be
-// readable and stay whole when stamped.
+// Any bytes as record batches, one after the other, as they lie in a segment; or, if the first byte is odd, as one batch whose
+// length, magic and checksum are corrected first, since the fuzzer would hardly ever reach the records otherwise. What a broker
+// accepts must be readable and stay whole when stamped.
 #include <algorithm>
 
 #include "base/check.h"

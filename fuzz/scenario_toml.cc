@@ -1,4 +1,4 @@
-// Scenario files come from anyone: whatever the bytes, reading ends in a scenario or in problems, and what was read without a
+// Any bytes as a scenario file. Reading ends in a scenario or in problems, and what was read without a
 // problem is written and read back equal.
 #include <string>
 

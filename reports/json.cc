@@ -2,64 +2,61 @@
 
 #include <nlohmann/json.hpp>
 
+#include "reports/finding.h"
+
 namespace faultline::reports {
 
-namespace {
+using nlohmann::ordered_json;
 
-using Json = nlohmann::ordered_json;
-
-Json witness_json(const checkers::Finding& finding, const checkers::LogHistory* history) {
-  Json witness = Json::array();
-  for (const std::uint32_t operation : finding.witness) {
-    if (history == nullptr) {
-      witness.push_back(operation);
-    } else {
-      witness.push_back(Json{{"op", operation}, {"text", checkers::describe(*history, operation)}});
-    }
-  }
-  return witness;
+ordered_json vacuity_json(const checkers::Vacuity& did) {
+  return {{"operations", did.operations},
+          {"sends", did.sends},
+          {"polls", did.polls},
+          {"ok", did.ok},
+          {"failed", did.failed},
+          {"indefinite", did.indefinite},
+          {"acknowledged", did.acknowledged},
+          {"acknowledged_read", did.acknowledged_read},
+          {"records_read", did.records_read},
+          {"ok_polls", did.ok_polls},
+          {"faults", did.faults},
+          {"faults_overlapping", did.faults_overlapping},
+          {"partitions", did.partitions},
+          {"never_polled", did.never_polled},
+          {"never_read_to_end", did.never_read_to_end}};
 }
 
-Json vacuity_json(const checkers::Vacuity& did) {
-  Json json;
-  json["operations"] = did.operations;
-  json["sends"] = did.sends;
-  json["polls"] = did.polls;
-  json["ok"] = did.ok;
-  json["failed"] = did.failed;
-  json["indefinite"] = did.indefinite;
-  json["acknowledged"] = did.acknowledged;
-  json["acknowledged_read"] = did.acknowledged_read;
-  json["records_read"] = did.records_read;
-  json["ok_polls"] = did.ok_polls;
-  json["faults"] = did.faults;
-  json["faults_overlapping"] = did.faults_overlapping;
-  json["partitions"] = did.partitions;
-  json["never_polled"] = did.never_polled;
-  json["never_read_to_end"] = did.never_read_to_end;
-  return json;
+checkers::Vacuity vacuity_from(const ordered_json& json) {
+  checkers::Vacuity v;
+  json.at("operations").get_to(v.operations);
+  json.at("sends").get_to(v.sends);
+  json.at("polls").get_to(v.polls);
+  json.at("ok").get_to(v.ok);
+  json.at("failed").get_to(v.failed);
+  json.at("indefinite").get_to(v.indefinite);
+  json.at("acknowledged").get_to(v.acknowledged);
+  json.at("acknowledged_read").get_to(v.acknowledged_read);
+  json.at("records_read").get_to(v.records_read);
+  json.at("ok_polls").get_to(v.ok_polls);
+  json.at("faults").get_to(v.faults);
+  json.at("faults_overlapping").get_to(v.faults_overlapping);
+  json.at("partitions").get_to(v.partitions);
+  json.at("never_polled").get_to(v.never_polled);
+  json.at("never_read_to_end").get_to(v.never_read_to_end);
+  return v;
 }
 
-}  // namespace
-
-std::string verdict_json(const checkers::Verdict& verdict, const checkers::LogHistory* history) {
-  Json json;
-  json["verdict"] = checkers::to_string(verdict.outcome);
+ordered_json verdict_json(const checkers::Verdict& verdict, const checkers::LogHistory* history) {
+  ordered_json json{{"verdict", to_string(verdict.outcome)}};
   if (!verdict.reason.empty()) json["reason"] = verdict.reason;
-  json["anomalies"] = Json::array();
+  json["anomalies"] = ordered_json::array();
   for (const checkers::AnomalyCount& entry : verdict.counts) {
-    json["anomalies"].push_back(Json{{"anomaly", entry.anomaly}, {"count", entry.count}, {"failure", entry.failure}});
+    json["anomalies"].push_back({{"anomaly", entry.anomaly}, {"count", entry.count}, {"failure", entry.failure}});
   }
-  json["findings"] = Json::array();
-  for (const checkers::Finding& finding : verdict.findings) {
-    Json item{{"anomaly", finding.anomaly}, {"failure", finding.failure}};
-    if (!finding.partition.empty()) item["partition"] = finding.partition;
-    item["text"] = finding.text;
-    item["witness"] = witness_json(finding, history);
-    json["findings"].push_back(std::move(item));
-  }
+  json["findings"] = ordered_json::array();
+  for (const checkers::Finding& finding : verdict.findings) json["findings"].push_back(finding_json(finding, history));
   json["tested"] = vacuity_json(verdict.vacuity);
-  return json.dump(-1, ' ', false, Json::error_handler_t::replace);
+  return json;
 }
 
 }  // namespace faultline::reports

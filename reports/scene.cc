@@ -19,11 +19,8 @@ struct Span {
   Time end = Time::max();
 };
 
-Span span_of(const LogHistory& history, const Finding& finding, const Context& context) {
-  if (finding.witness.empty()) {
-    if (context.seen) return {context.seen->from, context.seen->at};
-    return {};
-  }
+Span span_of(const LogHistory& history, const Finding& finding) {
+  if (finding.witness.empty()) return finding.seen ? Span{finding.seen->from, finding.seen->at} : Span{};
   Span span{Time::max(), Time::min()};
   for (const std::uint32_t index : finding.witness) {
     ENSURE(index < history.operations.size());
@@ -73,7 +70,10 @@ std::vector<std::uint32_t> operations_around(const LogHistory& history, const st
 }
 
 bool concerns(const Happening& happening, const Finding& finding) {
-  return happening.partition.empty() || finding.partition.empty() || happening.partition == finding.partition;
+  const checkers::Subject& one = happening.subject;
+  const checkers::Subject& other = finding.subject;
+  if (one.empty() || other.empty()) return true;
+  return one.partition && other.partition ? one.partition == other.partition : one.name == other.name;
 }
 
 std::vector<Scene::Event> happenings_in(std::span<const Happening> happenings, const Finding& finding, const Span& span) {
@@ -98,18 +98,19 @@ Time end_of(const LogOperation& operation) {
   return operation.completion_index == checkers::no_event ? operation.invoked : operation.completed;
 }
 
-Scene scene_of(const LogHistory& history, const Finding& finding, const Context& context, const SceneLimits& limits) {
+Scene scene_of(const LogHistory& history, const Finding& finding, std::span<const Happening> happenings,
+               const SceneLimits& limits) {
   Scene scene;
   scene.witness = finding.witness;
   std::sort(scene.witness.begin(), scene.witness.end());
   scene.witness.erase(std::unique(scene.witness.begin(), scene.witness.end()), scene.witness.end());
-  const Span span = span_of(history, finding, context);
+  const Span span = span_of(history, finding);
   if (!scene.witness.empty()) scene.operations = operations_around(history, scene.witness, span, limits.max_operations);
   for (const FaultInterval& fault : history.faults) {
     if (fault.begin <= span.end && fault.end >= span.begin) scene.faults.push_back(&fault);
   }
   scene.faults_left_out = keep_ends(scene.faults, limits.max_faults);
-  scene.happenings = happenings_in(context.happenings, finding, span);
+  scene.happenings = happenings_in(happenings, finding, span);
   scene.happenings_left_out = keep_ends(scene.happenings, limits.max_happenings);
   return scene;
 }

@@ -1,10 +1,9 @@
-// What is worth showing of a finding, out of a run of many thousand operations: what belongs to it, what was going on around it, and no
-// more than a person can read. Both the picture and the timeline are drawn from a scene.
+// What is worth showing of a finding, out of a run of many thousand operations: what belongs to it, what was going on around it,
+// and no more than a person can read. Both the picture and the timeline are drawn from a scene.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
-#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -19,12 +18,6 @@ struct SceneLimits {
   std::size_t max_operations = 24;  // the witness is always shown, whatever its size
   std::size_t max_faults = 24;
   std::size_t max_happenings = 40;
-};
-
-/// What is known besides the history.
-struct Context {
-  std::span<const checkers::Happening> happenings{};  // in order of time
-  std::optional<checkers::Sighting> seen{};           // of a finding without a witness
 };
 
 /// Operations and faults, each with its two moments, and happenings.
@@ -45,10 +38,12 @@ struct Scene {
 
 /// Shown is the time of the witness; without one, that of the sighting; without either, all of it.
 /// Happenings that concern other partitions than the finding's are left out.
-Scene scene_of(const checkers::LogHistory& history, const checkers::Finding& finding, const Context& context,
-               const SceneLimits& limits);
+///
+/// `happenings`: what is known besides the history, in order of time.
+Scene scene_of(const checkers::LogHistory& history, const checkers::Finding& finding,
+               std::span<const checkers::Happening> happenings, const SceneLimits& limits);
 
-/// When an operation was over, as far as anybody knows.
+/// When an operation was over, as far as the history tells.
 Time end_of(const checkers::LogOperation& operation);
 
 /// Whether the operation is part of the witness.

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "reports/dot_text.h"
+#include "reports/finding.h"
 
 namespace faultline::reports {
 
@@ -40,10 +41,10 @@ std::string wrapped(std::string_view text, std::size_t width, std::size_t lines_
 // The moments of a scene become rows, the lanes columns; Graphviz's neato keeps both where they are put ("pos" with '!').
 class Diagram {
  public:
-  Diagram(const LogHistory& history, const Finding& finding, const Context& context, const SceneLimits& limits)
-      : history_(history), finding_(finding), seen_(context.seen), scene_(scene_of(history, finding, context, limits)) {
+  Diagram(const LogHistory& history, const Finding& finding, std::span<const Happening> happenings, const SceneLimits& limits)
+      : history_(history), finding_(finding), scene_(scene_of(history, finding, happenings, limits)) {
     for (const std::uint32_t index : scene_.operations) {
-      lane(process_lane(index));
+      lane(client_of(index));
       row(history.operations[index].invoked);
       row(end_of(history.operations[index]));
     }
@@ -58,7 +59,7 @@ class Diagram {
     }
     if (seen_only()) {
       lane("finding");
-      row(seen_->at);
+      row(finding_.seen->at);
     }
     int number = 0;
     for (auto& [time, at] : rows_) at = number++;
@@ -66,7 +67,8 @@ class Diagram {
 
   std::string run() {
     text_ = "digraph spacetime {\n  layout=neato; splines=false; node [shape=box fontname=\"Helvetica\" fontsize=9];\n";
-    line("  label=\"{}\"; labelloc=t; fontname=\"Helvetica\";", escaped(finding_.anomaly + ": " + finding_.text));
+    line("  label=\"{}\"; labelloc=t; fontname=\"Helvetica\";",
+         escaped(finding_.anomaly + ": " + finding_text(finding_, &history_)));
     for (std::size_t i = 0; i < lanes_.size(); ++i) draw_lane(i);
     for (const auto& [time, at] : rows_) {
       line("  \"t{}\" [shape=plaintext fontcolor=gray40 label=\"{}\" pos=\"-1.9,{}!\"];", at, checkers::seconds_text(time),
@@ -76,7 +78,7 @@ class Diagram {
     for (std::size_t i = 0; i < scene_.faults.size(); ++i) draw_fault(i);
     for (std::size_t i = 0; i < scene_.happenings.size(); ++i) draw_happening(i);
     if (seen_only()) {
-      draw_box("finding", finding_.anomaly, lane("finding"), seen_->at, seen_->at, witness_style());
+      draw_box("finding", finding_.anomaly, lane("finding"), finding_.seen->at, finding_.seen->at, witness_style());
     }
     return text_ + "}\n";
   }
@@ -95,7 +97,7 @@ class Diagram {
     text_ += '\n';
   }
 
-  std::string process_lane(std::uint32_t index) const { return fmt::format("process {}", history_.operations[index].process); }
+  std::string client_of(std::uint32_t index) const { return history_.names.process(history_.operations[index].process); }
 
   std::size_t lane(const std::string& name) {
     const auto found = std::find(lanes_.begin(), lanes_.end(), name);
@@ -128,13 +130,10 @@ class Diagram {
 
   void draw_operation(std::uint32_t index) {
     const LogOperation& operation = history_.operations[index];
-    const std::string whole = checkers::describe(history_, index);
-    // "op 5, process 2: send ..., 1 s to 2 s": the process is the lane, the times are on the left.
-    const std::size_t colon = std::min(whole.find(": "), whole.size());
-    const std::string label = whole.substr(0, whole.find(',')) + whole.substr(colon, whole.rfind(", ") - colon);
+    const std::string label = fmt::format("op {}: {}", index, checkers::action_text(history_, index));
     const std::string_view style =
         !in_witness(scene_, index) ? "style=filled fillcolor=white color=gray60 fontcolor=gray40" : witness_style();
-    draw_box(fmt::format("op{}", index), label, lane(process_lane(index)), operation.invoked, end_of(operation), style);
+    draw_box(fmt::format("op{}", index), label, lane(client_of(index)), operation.invoked, end_of(operation), style);
   }
 
   void draw_fault(std::size_t i) {
@@ -150,7 +149,7 @@ class Diagram {
   }
 
   static std::string lane_of(const Happening& happening) { return happening.who.empty() ? "trial" : happening.who; }
-  bool seen_only() const { return scene_.witness.empty() && seen_.has_value(); }
+  bool seen_only() const { return scene_.witness.empty() && finding_.seen.has_value(); }
   std::string_view witness_style() const {
     return finding_.failure ? "style=filled fillcolor=\"#f7c6c5\" color=\"#b3261e\" penwidth=2"
                             : "style=filled fillcolor=\"#fff0c2\" color=\"#8a6d00\" penwidth=2";
@@ -158,7 +157,6 @@ class Diagram {
 
   const LogHistory& history_;
   const Finding& finding_;
-  const std::optional<checkers::Sighting> seen_;
   const Scene scene_;
   std::vector<std::string> lanes_;
   std::map<Time, int> rows_;
@@ -167,8 +165,9 @@ class Diagram {
 
 }  // namespace
 
-std::string spacetime_dot(const LogHistory& history, const Finding& finding, const Context& context, const SceneLimits& limits) {
-  return Diagram(history, finding, context, limits).run();
+std::string spacetime_dot(const LogHistory& history, const Finding& finding, std::span<const Happening> happenings,
+                          const SceneLimits& limits) {
+  return Diagram(history, finding, happenings, limits).run();
 }
 
 }  // namespace faultline::reports

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "reports/finding.h"
+
 namespace faultline::reports {
 
 using checkers::Vacuity;
@@ -71,19 +73,22 @@ std::string verdict_table(std::span<const NamedVerdict> verdicts) {
 
 std::string findings_text(const Verdict& verdict, const checkers::LogHistory* history) {
   std::string text;
-  for (const checkers::Finding& finding : verdict.findings) {
-    text += wrapped(finding.text, fmt::format("  {}{}: ", finding.anomaly, finding.failure ? "" : " (allowed)"), "    ");
-    if (history == nullptr) continue;
-    std::vector<std::uint32_t> witness = finding.witness;
-    std::sort(witness.begin(), witness.end());
-    witness.erase(std::unique(witness.begin(), witness.end()), witness.end());
-    for (const std::uint32_t operation : witness) text += wrapped(checkers::describe(*history, operation), "      ", "        ");
-  }
   for (const checkers::AnomalyCount& entry : verdict.counts) {
-    const auto spelled_out = static_cast<std::uint64_t>(
-        std::count_if(verdict.findings.begin(), verdict.findings.end(),
-                      [&](const checkers::Finding& finding) { return finding.anomaly == entry.anomaly; }));
-    if (entry.count > spelled_out) text += fmt::format("  {}: {} more like it\n", entry.anomaly, entry.count - spelled_out);
+    const auto finding = std::ranges::find_if(verdict.findings, [&](const checkers::Finding& each) {
+      return each.anomaly == entry.anomaly && each.failure == entry.failure;
+    });
+    if (finding == verdict.findings.end()) continue;
+    const checkers::Rule& rule = checkers::rule_of(finding->anomaly);
+    text += wrapped(finding_text(*finding, history), fmt::format("  {}{}: ", entry.anomaly, entry.failure ? "" : " (allowed)"),
+                    "    ");
+    text += wrapped(fmt::format("rule: {} ({})", rule.promise, rule.source), "      ", "        ");
+    std::vector<std::uint32_t> witness = finding->witness;
+    std::ranges::sort(witness);
+    witness.erase(std::unique(witness.begin(), witness.end()), witness.end());
+    for (const std::uint32_t operation : witness) {
+      if (history != nullptr) text += wrapped(checkers::describe(*history, operation), "      ", "        ");
+    }
+    if (entry.count > 1) text += fmt::format("      and {} more like it\n", entry.count - 1);
   }
   return text;
 }

@@ -20,7 +20,8 @@ struct NamedVerdict {
 /// One row per checker: verdict, and what was found ("lost-write 3, duplicate 2 (allowed)").
 std::string verdict_table(std::span<const NamedVerdict> verdicts);
 
-/// Each finding of `verdict`: its text, then the operations of its witness, one a line.
+/// Of each rule that is broken the first finding: its text, the rule, the operations of its witness, one a line, and how many
+/// more there are.
 ///
 /// `history`: the one that was judged; nullptr for findings whose witnesses are not in a history.
 std::string findings_text(const checkers::Verdict& verdict, const checkers::LogHistory* history);

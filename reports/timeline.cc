@@ -25,8 +25,9 @@ std::string happening_line(const Happening& happening) {
   return line_of(happening.at, (happening.fault ? "! " : "  ") + name_of(happening));
 }
 
-std::string timeline_text(const LogHistory& history, const Finding& finding, const Context& context, const SceneLimits& limits) {
-  const Scene scene = scene_of(history, finding, context, limits);
+std::string timeline_text(const LogHistory& history, const Finding& finding, std::span<const Happening> happenings,
+                          const SceneLimits& limits) {
+  const Scene scene = scene_of(history, finding, happenings, limits);
   std::multimap<Time, std::string> lines;  // equal times in order of insertion: faults first, they explain the rest
   for (const FaultInterval* fault : scene.faults) {
     const std::string until = fault->end == fault->begin ? "" : fmt::format(", until {}", checkers::seconds_text(fault->end));
@@ -40,8 +41,8 @@ std::string timeline_text(const LogHistory& history, const Finding& finding, con
     const char mark = in_witness(scene, index) ? '>' : ' ';
     lines.emplace(history.operations[index].invoked, fmt::format("{} {}", mark, checkers::describe(history, index)));
   }
-  if (scene.witness.empty() && context.seen)
-    lines.emplace(context.seen->at, fmt::format("> {}: {}", finding.anomaly, finding.text));
+  if (scene.witness.empty() && finding.seen)
+    lines.emplace(finding.seen->at, fmt::format("> {}: {}", finding.anomaly, to_text(finding.sentence, history)));
   std::string text;
   for (const auto& [time, what] : lines) text += line_of(time, what);
   if (scene.faults_left_out > 0) text += fmt::format("{:>14}  {} more faults in between\n", "...", scene.faults_left_out);

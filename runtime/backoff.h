@@ -1,5 +1,5 @@
-// Delays between attempts, with jitter so that clients that failed together do not come back together. Integer arithmetic, from a
-// named stream: a delay is the same on every machine.
+// Backoff: delays between attempts. They are random by 20 %, so that clients that failed together do not try again together.
+// Integer arithmetic and a named stream make them the same on every machine.
 #pragma once
 
 #include <algorithm>

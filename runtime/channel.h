@@ -1,5 +1,5 @@
 // Channel<T>: a bounded queue between fibers of one node. Senders wait while it is full, receivers while it is empty; after
-// close() what is inside can still be received, then receive() answers `closed`.
+// close() the values inside can still be received; then receive() returns `closed`.
 #pragma once
 
 #include <cstddef>

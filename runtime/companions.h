@@ -1,4 +1,4 @@
-// Companions: fibers of which none makes sense without the others. When the first of them ends, it is time to end them all.
+// Companions: fibers that need each other. When the first of them ends, the owner ends all.
 #pragma once
 
 #include <string_view>
@@ -26,9 +26,10 @@ class Companions {
 
   /// Suspends until one of them has ended. Errors: cancelled.
   Result<> wait() { return over_.wait(); }
-  /// The first error with which one has ended, if there is any so far.
+  /// The first error with which a fiber has ended, if there is one so far.
   const Result<>& outcome() const { return outcome_; }
-  /// Cancels those that are left and waits for them. Returns: outcome() as it was before: to be cancelled here is no error.
+  /// Cancels the fibers that still run and waits for them. Returns: outcome() from before, as it is no error to be cancelled
+  /// here.
   Result<> end() {
     const Result<> before = outcome_;
     fibers_.cancel();

@@ -15,7 +15,7 @@ Result<> create_directories(Disk& disk, std::string_view path, Time deadline) {
     made = disk.create_directory(path, deadline);
   }
   if (!made && !(made.error() == Errc::already_exists)) return made;
-  // Also when it existed: an earlier run may have crashed between making it and syncing its name.
+  // Also if it existed: an earlier run may have crashed after it created the directory, and before it synced its name.
   return disk.sync_dir(parent_path(path), deadline);
 }
 

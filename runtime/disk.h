@@ -4,11 +4,12 @@
 //   names   a created, renamed or removed name may be undone until sync_dir() of its directory succeeds.
 //   rename  replaces the target atomically: afterwards the name means the old file or the new one, never neither. The new file's
 //           data is only as durable as its own syncs.
-//   sync    that failed has told the truth once: the same call may succeed later without the data being on the disk. Whoever sees
-//           it fail must stop trusting the file (the fsync trap).
+//   sync    reports a failure only once: the next call may succeed without the data being on the disk. After a failed sync a
+//           caller must not trust the file any more (the fsync trap).
 //   deadline a call that timed out may still take effect later; its Slices stay alive until then.
 //
-// Paths are relative to the node's data directory, separated by '/', without "." or "..". Destroying a File closes it, without a sync.
+// Paths are relative to the node's data directory, separated by '/', without "." or "..". Destroying a File closes it, without a
+// sync.
 #pragma once
 
 #include <cstddef>
@@ -62,7 +63,7 @@ class File {
   virtual Result<std::uint64_t> size() = 0;
 };
 
-/// Held as long as it lives; given up when the process ends, however it ends.
+/// Released with this object, and when the process ends, however it ends.
 class DirectoryLock {
  public:
   virtual ~DirectoryLock() = default;
@@ -76,13 +77,15 @@ class Disk {
   virtual Result<std::unique_ptr<File>> open(std::string_view path, OpenMode mode, Time deadline) = 0;
   /// Replaces `to` if it exists. Errors: not_found, no_space, io_error, read_only, timed_out, cancelled.
   virtual Result<> rename(std::string_view from, std::string_view to, Time deadline) = 0;
-  /// Removes a file; open handles go on working. May take long for large files. Errors: not_found, io_error, read_only, timed_out, cancelled.
+  /// Removes a file; open handles go on working. May take long for large files. Errors: not_found, io_error, read_only,
+  /// timed_out, cancelled.
   virtual Result<> remove(std::string_view path, Time deadline) = 0;
   /// Errors: not_found (the parent), already_exists, no_space, io_error, read_only, timed_out, cancelled.
   virtual Result<> create_directory(std::string_view path, Time deadline) = 0;
   /// Errors: not_found, directory_not_empty, io_error, read_only, timed_out, cancelled.
   virtual Result<> remove_directory(std::string_view path, Time deadline) = 0;
-  /// The entries of a directory ("" is the root), sorted by name. Errors: not_found, not_a_directory, io_error, timed_out, cancelled.
+  /// The entries of a directory ("" is the root), sorted by name. Errors: not_found, not_a_directory, io_error, timed_out,
+  /// cancelled.
   virtual Result<std::vector<DirectoryEntry>> list(std::string_view path, Time deadline) = 0;
   /// Makes the names in a directory durable as they are now. Errors: not_found, io_error, no_space, timed_out, cancelled.
   virtual Result<> sync_dir(std::string_view path, Time deadline) = 0;

@@ -1,6 +1,7 @@
-// The seam. Everything a node can know or do of the world outside itself comes through an Env: one per node, handed to
-// constructors. There are two implementations, the simulator (sim/) and the real one (runtime/asio/), and no way to ask which
-// this is. A class that only stores takes Disk&, one that only waits takes Clock&; take the whole Env only to hand it on.
+// The seam. All that a node knows of the world outside, and does to it, goes through an Env. There is one for each node, and
+// constructors get it. There are two implementations, the simulator (sim/) and the real one (runtime/asio/), and no way to ask
+// which one this is. A class that only stores takes Disk&, one that only waits takes Clock&; take the whole Env only to hand it
+// on.
 #pragma once
 
 #include <string_view>
@@ -19,7 +20,7 @@ namespace faultline {
 class Buggify {
  public:
   virtual ~Buggify() = default;
-  /// Whether to do the rare thing now. `location` is a literal that names the place.
+  /// Whether to do the rare thing this time. `location` is a literal that names the place.
   virtual bool fires(std::string_view location) = 0;
 };
 

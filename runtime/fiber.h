@@ -1,13 +1,13 @@
-// Fibers: a call that waits looks like a call.
+// Fibers: code that waits is written as plain calls.
 //
 // A fiber runs on a stack of its own (Boost.Context's switch) and gives up the processor in exactly one place, park(). Everything
 // that waits, in either world, is written on top of park() and wake(); the worlds differ only in who calls wake().
 //
 //   who owns what   Tasks (runtime/tasks.h) owns the fibers of one node; TaskGroup joins some of them.
 //   cancellation    is a value and sticky: once cancelled, every later park() of that fiber returns Wake::cancelled at once.
-//   a crash         drops fibers: park() throws FiberUnwind, destructors run, nothing else does. A fiber that was joining a cancelled
-//                   group gets as far as its next park() or spawn. One that parks while it unwinds (a destructor that waits, a
-//                   catch (...) that swallows) stops the program.
+//   a crash         drops fibers: park() throws FiberUnwind, destructors run, nothing else does. A fiber that was joining a
+//                   cancelled group gets as far as its next park() or spawn. One that parks while it unwinds (a destructor that
+//                   waits, a catch (...) that swallows) stops the program.
 //   exceptions      each fiber has its own C++ exception globals, so that it may suspend inside a catch block.
 #pragma once
 
@@ -94,11 +94,11 @@ class Fiber {
   void* sanitizer_ = nullptr;  // AddressSanitizer: fake stack; ThreadSanitizer: its fiber
 };
 
-/// Parks the running fiber until wake(), the deadline or cancellation; at once if it is cancelled already. Spurious returns do
-/// not happen, but a timed-out or cancelled caller must take itself out of whatever queue it waits in.
+/// Parks the running fiber until wake(), the deadline or cancellation; at once if it is cancelled already. There are no spurious
+/// returns, but after a timeout or cancellation the caller must remove itself from the queue in which it waited.
 Wake park(Time deadline = no_deadline);
 
-/// The same, deaf to cancellation: for joining children, who must not outlive their parent.
+/// The same, but not ended by cancellation: for joining children, which must not outlive their parent.
 Wake park_uncancellable();
 
 /// Makes a parked fiber ready. No effect on one that is ready, running or finished. Requires: called on the fiber's own thread.

@@ -13,7 +13,8 @@ constexpr std::size_t page_bytes = 4096;
 constexpr std::size_t stacks_per_slab = 64;
 // Linux 6.13; Debian's headers are older than the kernels that this runs on.
 constexpr int madv_guard_install = 102;
-// The pool is a stack itself: the lowest ones rest longest. What is given back on top of this many is trimmed.
+// How many free stacks keep their pages. The pool reuses the last one first; a stack that comes back when so many are free is
+// trimmed.
 constexpr std::size_t warm_stacks = 256;
 
 void install_guard(std::byte* page) {

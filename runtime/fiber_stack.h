@@ -1,9 +1,9 @@
 // Pooled, guard-paged stacks for fibers.
 //
-// Stacks are carved from slabs: one mapping for many stacks, each with an inaccessible page below it, so that ten thousand fibers
-// stay far from the kernel's limit on mappings and a fork copies few of them. The guard is MADV_GUARD_INSTALL where the kernel
-// has it (6.13), which needs no mapping of its own, and mprotect elsewhere. A stack keeps the pages it has touched until it is
-// trimmed; the pool keeps some warm and trims the rest.
+// One mapping holds many stacks, each with an inaccessible page below it. So ten thousand fibers stay far below the kernel's
+// limit on mappings, and a fork copies few of them. The guard is MADV_GUARD_INSTALL where the kernel has it (6.13), which needs
+// no mapping of its own, and mprotect elsewhere. A stack keeps the pages it has touched until it is trimmed; the pool keeps some
+// warm and trims the rest.
 #pragma once
 
 #include <cstddef>
@@ -30,7 +30,7 @@ class FiberStackPool {
   FiberStackPool(const FiberStackPool&) = delete;
   FiberStackPool& operator=(const FiberStackPool&) = delete;
 
-  /// A stack, recycled if there is one. Stops the program when the kernel refuses memory: there is no way on.
+  /// A free stack, or a new one. Stops the program if the kernel refuses memory.
   FiberStack take();
   /// Requires: nothing runs on it any more.
   void give_back(FiberStack stack);

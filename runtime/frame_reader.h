@@ -1,5 +1,5 @@
-// Takes frames off a stream. Small answers are served from a buffer, several to one read; the body of a large one is read straight
-// into the memory that its records will share.
+// FrameReader: reads frames from a stream. Small frames come from a buffer, which one read fills with several of them. The rest
+// of a large frame is read directly into the memory that its records will share.
 #pragma once
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// HeldPermits: what was acquired from a semaphore, as a value that gives it back.
+// HeldPermits: acquired permits of a semaphore, as a value that releases them.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,7 @@
 
 namespace faultline {
 
-/// Permits of a semaphore, given back when this goes away.
+/// Releases its permits when it is destroyed.
 class HeldPermits {
  public:
   HeldPermits() = default;
@@ -26,7 +26,7 @@ class HeldPermits {
   }
 
   std::uint64_t count() const { return count_; }
-  /// Whether others wait for what is held here.
+  /// Whether other fibers wait for permits while some are held here.
   bool contended() const { return semaphore_ != nullptr && count_ > 0 && semaphore_->contended(); }
   /// Gives back all but `count`. Requires: count <= count().
   void shrink_to(std::uint64_t count) {

@@ -1,4 +1,4 @@
-// The network as a node sees it: TCP, with everything that goes wrong in it.
+// The network as a node sees it: TCP, with all of its failures.
 //
 // One fiber may read and another write the same stream at the same time; two readers or two writers may not. Destroying a
 // Stream or Listener releases it at once, without waiting: unread data or a pending write makes it a reset, as in TCP.
@@ -31,7 +31,8 @@ class Stream {
   /// Writes at least one byte of the pieces, in order. Suspends while the peer's window is full.
   /// Requires: the pieces hold at least one byte; they stay unchanged until it returns.
   /// Returns:  bytes written.
-  /// Errors:   connection_reset, timed_out (nothing was written; the stream stays usable), closed (after shutdown_write), cancelled.
+  /// Errors:   connection_reset, timed_out (nothing was written; the stream stays usable), closed (after shutdown_write),
+  /// cancelled.
   virtual Result<std::size_t> write_some(std::span<const Bytes> pieces, Time deadline) = 0;
 
   /// Sends end-of-stream after what was written. Reading goes on. Errors: connection_reset, closed, cancelled.

@@ -58,7 +58,7 @@ struct Semaphore::Request {
   std::uint64_t count;
   bool granted = false;
 
-  // A request that was not granted when its fiber gave up, or was dropped: those behind it may need less.
+  // If the fiber has given up, or was dropped, before the request was granted: the requests behind it may need fewer permits.
   ~Request() {
     if (granted) return;
     std::erase(semaphore->requests_, this);
@@ -74,7 +74,8 @@ Result<> Semaphore::acquire(std::uint64_t count, Time deadline) {
   ENSURE(request.fiber != nullptr);
   requests_.push_back(&request);
   const Wake woken = park(deadline);
-  // Granted in the same moment as it was cancelled: the permits are ours, the next suspension reports the cancellation.
+  // The request may be granted at the moment of its cancellation. The caller then has the permits, and its next suspension
+  // reports the cancellation.
   if (request.granted) return {};
   return to_result(woken);
 }

@@ -27,7 +27,7 @@ inline Result<> to_result(Wake wake) {
 class WaitQueue {
  public:
   WaitQueue() = default;
-  /// Requires: nobody waits, unless the node is being dropped.
+  /// Requires: no fiber waits, unless the node is being dropped.
   ~WaitQueue();
   WaitQueue(const WaitQueue&) = delete;
   WaitQueue& operator=(const WaitQueue&) = delete;
@@ -85,7 +85,7 @@ class Condition {
   WaitQueue queue_;
 };
 
-/// Permits, handed over in order of arrival: a large request is not starved by small ones behind it.
+/// Permits, which waiting fibers get in order of arrival, so that a large request is not starved by later small ones.
 class Semaphore {
  public:
   explicit Semaphore(std::uint64_t permits) : available_(permits) {}
@@ -97,7 +97,7 @@ class Semaphore {
   bool try_acquire(std::uint64_t count = 1);
   void release(std::uint64_t count = 1);
   std::uint64_t available() const { return available_; }
-  /// Whether somebody waits for permits.
+  /// Whether a fiber waits for permits.
   bool contended() const { return !requests_.empty(); }
 
  private:
@@ -108,7 +108,7 @@ class Semaphore {
   std::deque<Request*> requests_;
 };
 
-/// Held across suspensions; a lock over code that cannot suspend is not needed.
+/// For code that suspends while it holds the lock. Code that does not suspend needs none.
 class Mutex {
  public:
   class [[nodiscard]] Guard {

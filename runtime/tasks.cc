@@ -43,7 +43,8 @@ void wake(Fiber& fiber) { fiber.tasks().make_ready(fiber, Wake::ready); }
 Tasks::~Tasks() { ENSURE(fiber_count_ == 0); }
 
 Fiber& Tasks::place_fiber(std::string_view name, std::size_t callable_bytes, void (*body)(Fiber&)) {
-  // A dropped fiber that was let out of a wait which must not be cancelled ends here, not in a join for what it starts.
+  // A dropped fiber may go on after a wait that cannot be cancelled. It ends here, before it starts children that it would wait
+  // for.
   Fiber* const parent = Fiber::current_;
   if (parent != nullptr && parent->doomed_ && !parent->unwinding_) unwind(*parent);
   const FiberStack stack = stacks_.take();
@@ -107,7 +108,7 @@ Wake Tasks::park_current(Time deadline, bool cancellable) {
     if (deadline < earliest) on_earlier_timer(deadline);
   }
   switch_to_loop(fiber);
-  // A parent that joins is woken by its last child, even while all of them are dropped; it must finish its destructors.
+  // While all fibers are dropped, the last child still wakes a parent that joins it. The parent must go on with its destructors.
   if (fiber.doomed_ && cancellable) [[unlikely]]
     unwind(fiber);
   return fiber.wake_;
@@ -129,7 +130,7 @@ Wake Tasks::yield_current() {
 }
 
 void Tasks::unwind(Fiber& fiber) {
-  // A destructor that waits, or a catch (...) that swallowed FiberUnwind: there is nothing left to wait for.
+  // It fails if a destructor waits, or a catch (...) has swallowed FiberUnwind.
   ENSURE(!fiber.unwinding_);
   fiber.unwinding_ = true;
   throw FiberUnwind{};
@@ -198,7 +199,7 @@ void Tasks::run_ready() {
     }
     resume(*running_batch_[i]);
     if (escaped_ != nullptr) [[unlikely]] {
-      // The rest of the batch stays ready, in front of what became ready since.
+      // The rest of the batch stays ready, in front of the fibers that became ready since.
       const bool announced = !ready_.empty();
       ready_.insert(ready_.begin(), running_batch_.begin() + static_cast<std::ptrdiff_t>(i) + 1, running_batch_.end());
       running_batch_.clear();
@@ -228,7 +229,7 @@ void Tasks::drop_all() {
     Fiber& fiber = *newest_;
     fiber.doomed_ = true;
     resume(fiber);
-    // A fiber that was resumed to die and still lives has parked again, which park_current forbids.
+    // A fiber that was resumed to unwind is gone now: it cannot have parked again.
     ENSURE(newest_ != &fiber);
   }
   ready_.clear();

@@ -1,10 +1,11 @@
 // Tasks: the fibers of one node, and the loop that runs them. TaskGroup: fibers that are cancelled and joined together.
 //
-// A world derives from Tasks to learn two things, that some fiber became ready and that some timer is now the earliest, and calls
-// run_ready() and fire_timers() when it sees fit; all else about fibers is the same in both worlds.
+// A world derives from Tasks. It learns when the first fiber becomes ready and when an earlier timer is armed, and calls
+// run_ready() and fire_timers() when it wants to. Everything else about fibers is the same in both worlds.
 //
-// TaskGroup is structured concurrency: it is the last member of whoever owns the work, its destructor cancels the children and
-// waits for them. After a crash nothing is left to wait for: drop_all() unwinds the youngest fiber first, children before parents.
+// TaskGroup is structured concurrency: it is the last member of the object that owns the work, and its destructor cancels the
+// children and waits for them. After a crash there is nothing to wait for: drop_all() unwinds the youngest fiber first, so
+// children before parents.
 #pragma once
 
 #include <cstddef>
@@ -30,7 +31,8 @@ class Tasks {
   Tasks(const Tasks&) = delete;
   Tasks& operator=(const Tasks&) = delete;
 
-  /// Starts a fiber that belongs to nobody: a node's first. It runs at the next run_ready(). `name` must outlive the fiber: a literal.
+  /// Starts a fiber without a group: the first one of a node. It runs at the next run_ready(). `name` must outlive the fiber: a
+  /// literal.
   template <class Body>
   void spawn_root(std::string_view name, Body&& body) {
     make_fiber(name, nullptr, std::forward<Body>(body));
@@ -48,12 +50,12 @@ class Tasks {
   void fire_timers(Time now);
   /// Unwinds every fiber, youngest first. Requires: called outside of fibers; the node's Env is severed.
   void drop_all();
-  /// Cancels every fiber: the polite way to end a node.
+  /// Cancels every fiber: an orderly end of the node.
   void cancel_all();
-  /// Returns the unused stack pages of fibers that have not run since the last call, of at most `at_most` of them (about 1 us each),
-  /// and once each time they fall idle: call it every few seconds.
+  /// Gives the unused stack pages of fibers that have not run since the last call back to the kernel, once each time that they
+  /// fall idle. At most `at_most` fibers at a time (about 1 us each). Call it every few seconds.
   void trim_idle_stacks(std::size_t at_most);
-  /// From now on the next fiber is drawn from the ready ones instead of taken in order; nullptr for order.
+  /// From now on the next fiber is drawn at random from the ready ones; nullptr: they run in order.
   void set_schedule(RandomStream* schedule) { schedule_ = schedule; }
 
   /// Puts the running fiber behind every ready one; see yield() in runtime/sync.h.

@@ -1,8 +1,8 @@
 // The deadlines of one node's fibers: an indexed 4-ary heap ordered by (time, order of arming).
 //
-// A fiber has at most one timer. It is armed lazily: a park() whose deadline lies beyond the armed time leaves the timer alone,
-// and when it goes off too early it is armed again. A connection that sets a new deadline for every read thus touches the heap
-// about once per timeout instead of once per read.
+// A fiber has at most one timer. It is armed lazily: a park() whose deadline is later than the armed time does not touch the
+// timer; if the timer then goes off too early, it is armed again. A connection that sets a new deadline for every read thus
+// touches the heap about once per timeout instead of once per read.
 #pragma once
 
 #include <cstdint>

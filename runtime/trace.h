@@ -1,4 +1,4 @@
-// Trace, not log: one stream of structured events. The text log of a real broker, the timeline of a report and the determinism
+// Trace: one stream of structured events. The text log of a real broker, the timeline of a report and the determinism
 // hash of a simulated run are views of it. An event names a static TracePoint and carries integers and short texts; never a
 // pointer, never wall time.
 #pragma once

@@ -7,7 +7,7 @@ RandomChoices::RandomChoices(RandomStream& random) : random_(random) {
     const std::uint64_t draw = random_.below(4);
     mood = draw == 0 ? Mood::durable : draw == 1 ? Mood::newest : Mood::mixed;
   }
-  // Tearing and sectors are the mixture: one mood for all of them would be a choice between whole pages again.
+  // Torn pages are mixtures of versions. If all their sectors had the same mood, whole pages would be left again.
   moods_[static_cast<std::size_t>(Kind::torn_versions)] = Mood::mixed;
   moods_[static_cast<std::size_t>(Kind::sector)] = Mood::mixed;
   if (moods_[static_cast<std::size_t>(Kind::tear)] == Mood::newest) moods_[static_cast<std::size_t>(Kind::tear)] = Mood::mixed;
@@ -20,7 +20,7 @@ std::uint64_t RandomChoices::choose(Kind kind, std::uint64_t count) {
     case Mood::mixed: break;
   }
   if (kind == Kind::tear) return random_.below(4) == 0 ? 1 : 0;
-  if (kind == Kind::length) {  // the ends are where mistakes are made
+  if (kind == Kind::length) {  // most mistakes concern the two extremes
     const std::uint64_t draw = random_.below(4);
     if (draw == 0) return 0;
     if (draw == 1) return count - 1;

@@ -1,7 +1,7 @@
-// Where a power cut decides: every open question of what survives is asked through this interface.
+// Choices: decides what survives a power loss, one question at a time.
 //
-// A run answers from a random stream; a test answers with every possible sequence and thereby learns every image that the
-// simulator can produce.
+// In a run the answers come from a random stream. A test gives every possible sequence of answers, and so sees every state of the
+// disk that the simulator can produce.
 #pragma once
 
 #include <array>
@@ -21,8 +21,9 @@ class Choices {
   virtual std::uint64_t choose(Kind kind, std::uint64_t count) = 0;
 };
 
-/// Random answers. A real power cut often loses all that was not synced, or nothing; independent coins per page would almost
-/// never do either. So each kind of question first draws a mood for the whole crash: durable, newest, or mixed.
+/// Random answers. A real power loss often destroys everything that was not synced, or nothing. With an independent draw for each
+/// page, both would almost never happen. So the answers first draw a mood for each kind of question and the whole power loss:
+/// durable, newest, or mixed.
 class RandomChoices final : public Choices {
  public:
   explicit RandomChoices(RandomStream& random);

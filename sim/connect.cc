@@ -1,4 +1,5 @@
-// How connections come about: a request travels to the listener's machine, an answer travels back; what is lost is asked again.
+// How connections are made: a request travels to the listener's machine, and an answer back. If one is lost, the client asks
+// again.
 #include "sim/internet.h"
 #include "sim/sockets.h"
 
@@ -65,7 +66,7 @@ void Internet::retry_connect(Connection& connection, EventKind kind) {
   ++connection.attempts;
 }
 
-/// The connection attempt ends here and now, at the client.
+/// Ends the connection attempt at the client.
 void Internet::answer(Connection& connection, Errc failure, bool injected) {
   connection.failure = failure;
   connection.failure_injected = injected;
@@ -107,7 +108,7 @@ void Internet::on_connect_arrives(std::uint32_t slot, std::uint32_t generation) 
   } else {
     connection.phase = Connection::Phase::accepted;
     to.attached = true;
-    to.machine_lost = false;  // a request that was on its way through a power loss reaches whoever is back
+    to.machine_lost = false;  // a request that was on its way during a power loss reaches the machine when it has power again
     connection.pipe[1].last_arrival = answered;
     listener->pending_.emplace_back(connection.slot, connection.generation);
     listener->acceptors_.wake_one();
@@ -121,7 +122,7 @@ void Internet::on_connect_answers(std::uint32_t slot, std::uint32_t generation) 
   --connection.connect_events;
   if (connection.connector == nullptr) {
     if (connection.phase == Connection::Phase::accepted && !connection.half[0].broken) {
-      // The server believes in a connection whose client is gone. A machine without power cannot tell it.
+      // The server has a connection whose client is gone. The client's machine tells it so, if it has power.
       if (host(connection.half[0].host).up) send_reset(connection, 0, connection.half[0].machine_lost);
     }
     release_if_done(connection);
@@ -136,12 +137,12 @@ void Internet::on_connect_answers(std::uint32_t slot, std::uint32_t generation) 
     return;
   }
   answer(connection, Errc::none, false);
-  // The server may have closed, or crashed and come back, meanwhile: its segments follow in their own time.
+  // The server may have closed the connection meanwhile, or crashed and restarted: its segments arrive later.
 }
 
 void Internet::abandon(Connection& connection) {
   Half& client = connection.half[0];
-  if (client.attached) {  // established, but the client was cancelled in the same moment
+  if (client.attached) {  // the client was cancelled at the moment when the connection was established
     close(connection, 0, false);
     return;
   }
@@ -163,7 +164,7 @@ Connection* Internet::next_accepted(SimListener& listener) {
 
 void Internet::stop_listening(SimListener& listener) {
   std::erase(listener.host_.listeners, &listener);
-  if (listener.host_.severed) return;  // the machine's kernel deals with what waits, or nobody does
+  if (listener.host_.severed) return;  // the machine's kernel closes the waiting connections, if it has power
   while (Connection* connection = next_accepted(listener)) {
     send_reset(*connection, 1, false);
     connection->half[1].attached = false;

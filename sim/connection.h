@@ -2,8 +2,9 @@
 //
 // A pipe is a queue of bytes with three marks, taken <= arrived <= written: the reader has consumed up to `taken`, may read up to
 // `arrived`, and the rest is on the wire, cut into segments that arrive in order. The writer may be at most a window ahead of
-// `acknowledged`, which follows `taken` unless the way back is blocked. A connection lives in a pool slot until neither machine
-// nor wire knows it any more; generations tell events for an earlier tenant of the slot.
+// `acknowledged`, which follows `taken` unless the way back is blocked. A connection stays in its pool slot until neither machine
+// has state of it and nothing is on the wire. Then the slot is reused, and its generation tells events of the earlier connection
+// from those of the new one.
 #pragma once
 
 #include <array>
@@ -29,7 +30,7 @@ struct Segment {
   bool injected = false;  // reset: staged by the simulator
 };
 
-/// One stream per thing that is drawn: switching one kind of fault off moves no draw of another.
+/// One stream for each kind of draw, so that switching one kind of fault off moves no draw of another.
 struct PipeRandom {
   RandomStream latency;
   RandomStream short_read;
@@ -55,7 +56,7 @@ struct Pipe {
   std::uint64_t acknowledged = 0;
   bool ended = false;         // the end of the stream has arrived
   bool delivery_due = false;  // a deliver event is in the queue
-  bool held = false;          // what is on the wire waits for the link or the machine behind it
+  bool held = false;          // the bytes on the wire wait for the link, or for the machine behind it
   bool acknowledgement_held = false;
   Time last_arrival{};
   Fiber* reader = nullptr;  // suspended
@@ -69,10 +70,10 @@ struct Half {
   NodeId host = no_node;
   Endpoint local{};
   bool attached = false;      // a Stream, or the queue of a listener, holds it
-  bool machine_lost = false;  // its machine lost power: after the restart it knows nothing of this connection
+  bool machine_lost = false;  // its machine lost power: after the restart it has no state of this connection
   bool broken = false;        // reset, by either side
   bool aborted = false;       // reset by its own Stream
-  bool injected = false;      // why it broke was staged
+  bool injected = false;      // a staged fault broke it
   bool write_shut = false;
 };
 
@@ -83,7 +84,7 @@ struct Connection {
   std::uint32_t generation = 0;
   std::uint32_t serial = 0;  // names it in the trace
   bool in_use = false;
-  bool forgotten = false;  // by the network in between: nothing arrives any more, and nobody is told
+  bool forgotten = false;  // by the network in between: nothing arrives any more, and neither side gets an error
   Phase phase = Phase::connecting;
   std::uint8_t attempts = 0;
   std::uint8_t connect_events = 0;  // in the queue

@@ -205,7 +205,7 @@ void SimDisk::process_ended() {
   ++lock_serial_;
 }
 
-/// Nobody waits for it any more: it happens wholly, in part, or not.
+/// Its caller is gone: the operation happens completely, in part, or not at all.
 void SimDisk::interrupt(Operation& operation) {
   if (operation.done) return;
   const std::uint64_t draw = random_.kill.below(3);
@@ -225,7 +225,7 @@ void SimDisk::power_lost(Choices& choices) {
   process_ended();
   for (Operation& operation : operations_) {
     if (!operation.in_use || operation.done) continue;
-    // What was on its way into the page cache is as if it had just been written, or had not been.
+    // An operation on the page cache either has just happened or never happens.
     const bool harmless = operation.kind == Kind::write || operation.kind == Kind::truncate || operation.kind == Kind::rename;
     if (!operation.dead && harmless) perform(operation);
     operation.dead = true;
@@ -247,8 +247,8 @@ void SimDisk::power_lost(Choices& choices) {
 }
 
 void SimDisk::process_starts() {
-  // A process is not gone, and does not give up its lock, before the kernel is done with what it had submitted: nothing of it may
-  // land in files that the next process has taken over.
+  // A process ends, and releases its lock, only when the kernel has finished its operations. None of them can change files that
+  // the next process has taken over.
   for (Operation& operation : operations_) {
     if (!operation.in_use || operation.done || operation.dead) continue;
     perform(operation);

@@ -1,7 +1,8 @@
-// A node's disk: operations take time and can fail, stall, lie, and outlive whoever asked for them.
+// SimDisk: a node's disk. Operations take time, and can fail, stall, lie, and outlive their callers.
 //
-// An operation takes effect when its time is up, not when it is submitted. A caller who times out, is cancelled or is killed leaves
-// its operation to the kernel: it may still happen. What the operations do is in page_cache.h (content) and names.h (names).
+// An operation takes effect when its time is up, not when it is submitted. If a caller times out, is cancelled or is killed, the
+// kernel still has the operation, and it may happen later. What the operations do is in page_cache.h (content) and names.h
+// (names).
 #pragma once
 
 #include <cstdint>
@@ -19,7 +20,7 @@ namespace faultline::sim {
 
 struct Host;
 
-/// Asked before data is destroyed behind the back of the system: return false to spare it. The offset is that of a page.
+/// Is asked before the disk silently destroys data; returns false to spare it. The offset is that of a page.
 using DamageFilter = std::function<bool(NodeId node, std::string_view path, std::uint64_t offset)>;
 
 class SimDisk final : public Disk {
@@ -45,7 +46,7 @@ class SimDisk final : public Disk {
   void fail_next_sync(std::string path) { failing_sync_ = std::move(path); }
   /// The next sync of the directory `path` ("" is the root) fails, and the disk is read-only from then on.
   void fail_next_sync_dir(std::string path) { failing_sync_dir_ = std::move(path); }
-  /// A disk that can be written again has its journal back: what was not durable may become so.
+  /// When the disk can be written again its journal works, too: changes of names can become durable again.
   void set_read_only(bool read_only) {
     read_only_ = read_only;
     if (!read_only) names_stuck_ = false;
@@ -111,7 +112,7 @@ class SimDisk final : public Disk {
 
   bool refused() const;
   std::uint32_t submit(Operation&& operation, const Delay& time, std::uint64_t bytes);
-  /// Waits for an operation and returns its error; the slot is the caller's until release().
+  /// Waits for an operation and returns its error. The slot belongs to the caller until release().
   Result<> await(std::uint32_t slot, Time deadline);
   Result<> run(Operation&& operation, const Delay& time, Time deadline);
   void release(std::uint32_t slot);
@@ -135,7 +136,7 @@ class SimDisk final : public Disk {
   Kernel& kernel_;
   const Host& host_;
   const DamageFilter& may_damage_;
-  const Duration longest_calm_;  // what an operation takes at most while nothing is done to the disk
+  const Duration longest_calm_;  // the longest time that an operation takes while there is no fault
   // Volatile.
   DiskOptions options_;
   Random random_;

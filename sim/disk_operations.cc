@@ -14,7 +14,7 @@ void SimDisk::fail(Operation& operation, Errc code, FaultKind kind, std::string_
   kernel_.fault(kind, host_.id, no_node, kernel_.now, std::string(detail));
 }
 
-/// The file system's journal is broken: as Linux does it, it can be read from now on, and nothing else.
+/// The file system's journal is broken. As on Linux, the file system is read-only from now on.
 void SimDisk::names_fail(Operation& operation, FaultKind kind) {
   read_only_ = true;
   names_stuck_ = true;
@@ -203,7 +203,7 @@ void SimDisk::perform_sync_dir(Operation& operation) {
     if (ordered) failing_sync_dir_ = nothing;
     return names_fail(operation, FaultKind::sync_error);
   }
-  // A new name may need a block of the directory that was not there yet; to drop one takes none.
+  // A new name may need a new block for the directory; removing one does not.
   if (free_bytes() == 0 && names_->adds_to(**found, operation.version) && random_.no_space.below(2) == 0) {
     return fail(operation, Errc::no_space, FaultKind::no_space, operation.path);
   }

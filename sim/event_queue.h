@@ -1,8 +1,8 @@
-// What will happen in the world, in order of (virtual time, order of scheduling).
+// EventQueue: the future events of the world, in order of (virtual time, order of scheduling).
 //
-// Events are small typed values in one 4-ary heap: no allocation per event, no closure. They name what they concern by slot and
-// generation, so that an event which outlives its connection or node is recognised as stale and dropped; nothing is ever removed
-// from the middle of the heap.
+// Events are small typed values in one 4-ary heap: no allocation per event, no closure. An event names its connection or node by
+// slot and generation. So an event that outlives its target is recognised and dropped, and nothing is ever removed from the
+// middle of the heap.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// What was done to the system: every staged fault, so that a report can show it and a check can tell a test that tested nothing.
+// FaultLog: every staged fault, so that a report can show it, and a check can recognise a test that tested nothing.
 #pragma once
 
 #include <array>
@@ -71,7 +71,7 @@ class FaultLog {
     return events_.size() - 1;
   }
   void finish(std::size_t index, Time end) { events_[index].end = end; }
-  /// For what happens too often to be listed: only counted.
+  /// Only counts a fault, for kinds that happen too often to be listed.
   void count(FaultKind kind) { ++counts_[static_cast<std::size_t>(kind)]; }
 
   const std::vector<FaultEvent>& events() const { return events_; }

@@ -22,7 +22,7 @@ class SimFile final : public File {
   SimDisk& disk_;
   const std::shared_ptr<Inode> inode_;
   const bool writable_;
-  std::uint64_t failures_seen_;  // of inode_->failed_syncs: each open file is told once
+  std::uint64_t failures_seen_;  // of inode_->failed_syncs: each open file reports a failure once
 };
 
 class SimLock final : public DirectoryLock {

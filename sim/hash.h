@@ -1,7 +1,8 @@
-// The hashes behind "a run is a value": one over the payload of a message or a write, one rolling over every event of a run.
+// Two hashes: one over the payload of a message or a write, and a rolling one over all events of a run. Equal runs have equal
+// hashes.
 //
-// They only have to tell runs apart, not to resist an adversary; they are multiply-and-fold like the random streams, and equal on
-// every compiler and machine (words are read as little-endian, which every supported machine is).
+// They need not resist an attacker. They multiply and fold like the random streams, and are the same with every compiler and on
+// every supported machine, all of which are little-endian.
 #pragma once
 
 #include <bit>

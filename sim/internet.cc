@@ -1,4 +1,4 @@
-// Machines and links: who answers to which name, what a crash does to connections, what a blocked wire holds back.
+// Machines and links: which machine has which name, what a crash does to connections, and what a blocked link holds back.
 #include "sim/internet.h"
 
 #include <algorithm>
@@ -40,7 +40,7 @@ bool Internet::is_own_name(const Host& host, std::string_view name) const {
 }
 
 std::uint16_t Internet::free_port(Host& host) {
-  // A port is free enough if nobody listens on it: connections are told apart by slot, not by port.
+  // It is enough that no listener has the port: the simulator distinguishes connections by slot, not by port.
   for (;;) {
     const std::uint16_t port = host.next_port;
     host.next_port = port == UINT16_MAX ? first_ephemeral_port : static_cast<std::uint16_t>(port + 1);
@@ -89,7 +89,7 @@ void Internet::power_lost(NodeId id) {
       connection.pipe[1 - side].reader = nullptr;
       connection.pipe[side].writer = nullptr;
       if (side == 0) connection.connector = nullptr;
-      // What is on the wire arrives; what waited in the machine for a blocked link is gone with it.
+      // Segments on the wire still arrive. Those that waited in the machine for a blocked link are lost with it.
       if (connection.pipe[side].held) clear_pipe(connection.pipe[side]);
     }
     release_if_done(connection);
@@ -137,7 +137,7 @@ void Internet::unblock(NodeId from, NodeId to) {
 void Internet::retransmit(Connection& connection, std::size_t side) {
   Pipe& pipe = connection.pipe[side];
   const LinkOptions& options = pipe.link->options;
-  // The sender backs off while nobody answers: what was lost for long is sent again late, a minute at most (RFC 6298).
+  // While there is no answer the sender backs off: after a long loss it sends again late, by a minute at most (RFC 6298).
   const Duration lost_for = std::min<Duration>(kernel_.now - pipe.last_arrival, 60s);
   const Duration longest = std::max<Duration>({lost_for, 200ms, options.latency.min});
   const Time arrives = kernel_.now + pipe.random.retransmission.between(options.latency.min, longest);

@@ -1,9 +1,10 @@
-// All machines' kernels and the wires between them: TCP as a program sees it, with what goes wrong in it.
+// Internet: the kernels of all machines and the wires between them. TCP as a program sees it, with its failures.
 //
-// The model follows Linux where it shows: a reset does not take away what had arrived before it; closing with unread data resets,
-// closing otherwise sends the end of the stream and delivers what was written; data for a closed socket is answered with a reset.
-// A process that is killed leaves its kernel to do that; a machine that loses power says nothing, and answers with resets once it
-// is back. A blocked link holds segments, which arrive some time after it is opened again, as retransmissions do.
+// The model follows Linux where a program can notice: a reset does not discard data that had arrived before it; closing with
+// unread data resets, closing otherwise sends the end of the stream and delivers what was written; data for a closed socket is
+// answered with a reset. After a kill, the kernel of the process does the same. A machine that loses power sends nothing, and
+// answers with resets when it has power again. A blocked link holds segments back. They arrive some time after it is opened, as
+// retransmissions do.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +28,7 @@ struct Host {
   std::vector<std::string> names;
   bool up = true;          // its machine has power
   bool severed = true;     // no process runs on it: every call is refused
-  bool disturbed = false;  // a fault hit it: what its peers suffer was staged
+  bool disturbed = false;  // a fault hit it, so that errors of its peers count as staged
   std::uint16_t next_port = 0;
   std::vector<SimListener*> listeners;
 };
@@ -40,7 +41,7 @@ class Internet {
   Host& add_host(NodeId id, std::string node_name, std::vector<std::string> names);
   Host& host(NodeId id) { return *hosts_[id.value()]; }
   void set_names(NodeId id, std::vector<std::string> names) { host(id).names = std::move(names); }
-  /// The machine that answers to `name`, asked from `from`; no_node if there is none.
+  /// The machine that `name` means on machine `from`; no_node if there is none.
   NodeId resolve(NodeId from, std::string_view name) const;
   bool is_own_name(const Host& host, std::string_view name) const;
   /// The process is gone, its kernel closes its sockets.

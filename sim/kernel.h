@@ -1,4 +1,4 @@
-// What every part of the simulator shares: the time, the queue of what will happen, the trace, the list of faults, and the seed.
+// Kernel: what all parts of the simulator share: the time, the queue of events, the trace, the list of faults, and the seed.
 #pragma once
 
 #include "base/random.h"

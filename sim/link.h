@@ -1,4 +1,4 @@
-// One direction of the network between two machines, shared by all connections that use it.
+// Link: one direction of the network between two machines, shared by all connections between them.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +21,7 @@ struct Link {
         setup(link_random.stream("setup")) {}
 
   bool blocked() const { return blocks > 0; }
-  /// The streams of the next connection made over this link, or over the reverse of it.
+  /// The random streams of the next connection over this link, or over the one in the other direction.
   PipeRandom next_pipe_random();
   /// When `bytes` written now by `pipe` arrive; later than everything written to it before.
   Time arrival(Pipe& pipe, Time now, std::uint64_t bytes);

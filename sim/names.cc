@@ -121,14 +121,14 @@ void Names::settle(const Inode& directory, std::uint64_t version) {
     }
   }
   pending_.resize(kept);
-  // What happened inside a directory that is gone for good is history: nothing can undo it, and its room is free.
+  // Changes inside a directory whose removal is durable cannot be undone any more, and its space is free.
   std::erase_if(pending_, [&](const Change& change) {
     return std::all_of(change.edits.begin(), change.edits.end(),
                        [&](const Edit& edit) { return std::find(gone.begin(), gone.end(), edit.directory) != gone.end(); });
   });
 }
 
-/// The inode that a change takes the name from without giving it another; nothing if it was not durable.
+/// The inode whose last name the change removes; nothing if that name was not durable.
 std::shared_ptr<Inode> Names::removed_by(const Change& change) {
   if (change.edits.size() != 1 || change.edits.front().becomes != nullptr) return nullptr;
   const Edit& edit = change.edits.front();

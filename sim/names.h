@@ -1,9 +1,9 @@
-// The directory tree, as the kernel caches it and as the disk holds it.
+// Names: the directory tree, as the kernel caches it and as the disk holds it.
 //
-// Each change of names (create, remove, rename) is atomic and touches one or two names. Changes that touch a common name reach the
-// disk in order; others do in any order, or never, until sync_dir() of a directory they touch. What a power cut leaves is thus
-// any set of changes that is closed under "came before and touched the same name". A rename is one change: the target means the
-// old file or the new one, never neither.
+// Each change of names (create, remove, rename) is atomic and touches one or two names. Changes that touch a common name reach
+// the disk in order; others do in any order, or never, until sync_dir() of a directory they touch. So a power loss leaves any set
+// of changes that, with each change, contains all earlier ones that touched the same name. A rename is one change: the target
+// means the old file or the new one, never neither.
 #pragma once
 
 #include <cstdint>
@@ -34,7 +34,7 @@ struct Inode {
   Entries entries;   // of a directory, as the kernel sees it
   Entries durable;   // of a directory, on the disk
   std::uint64_t failed_syncs = 0;
-  bool overcommitted = false;  // it was written when the disk was full, and the next sync will say so
+  bool overcommitted = false;  // it was written when the disk was full, and the next sync will fail
 };
 
 class Names {
@@ -49,7 +49,7 @@ class Names {
 
   /// The number of the newest change.
   std::uint64_t version() const { return version_; }
-  /// Makes the changes up to `version` durable that touch `directory`, and those they build on.
+  /// Makes the changes up to `version` that touch `directory` durable, and the earlier ones that they depend on.
   void settle(const Inode& directory, std::uint64_t version);
   /// Whether settle() would make a new name durable.
   bool adds_to(const Inode& directory, std::uint64_t version) const;

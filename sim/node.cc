@@ -12,7 +12,7 @@ bool NodeBuggify::fires(std::string_view location) {
   if (options.site_enabled.numerator == 0) return false;
   auto site = sites_.find(location);
   if (site == sites_.end()) {
-    // A place is active in the whole world or nowhere; when it fires is each node's own affair.
+    // A place is active on all nodes or on none. When it fires is drawn for each node.
     RandomStream enabled = kernel_.random.child("buggify sites").stream(location);
     site = sites_.emplace(location, Site{enabled.chance(options.site_enabled), random_.stream(location)}).first;
   }
@@ -100,7 +100,7 @@ void Node::run_turn() {
   if (paused_ || !running()) return;
   run_ready();
   if (!root_returned_) return;
-  // As in a real process, what is left is cancelled and runs to its end.
+  // As in a real process, the other fibers are cancelled and run to their end.
   cancel_all();
   if (fiber_count() > 0) return;
   kernel_.record(id(), TraceKind::node_stop, incarnation_);
@@ -154,7 +154,7 @@ void Node::on_earlier_timer(Time at) {
 
 void Node::arm() {
   armed_ = no_deadline;
-  ++timer_generation_;  // whatever is in the queue does not count any more
+  ++timer_generation_;  // timer events in the queue are void now
   if (next_timer() != no_deadline) on_earlier_timer(next_timer());
 }
 

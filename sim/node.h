@@ -1,9 +1,9 @@
-// One simulated machine and the process on it: its fibers, clock, network, disk, trace, and the Env made of them.
+// Node: one simulated machine and the process on it: fibers, clock, network, disk, trace, and the Env made of them.
 //
 // A process is started by running the node's root function as its first fiber; it is over when that function returns, when it is
-// killed, or when the machine loses power. The order of ending is always the same: the Env is severed first, so that every call
-// answers `cancelled` and has no effect; then the fibers are dropped, whose destructors therefore do nothing to the world; then
-// kernel and disk decide what is left.
+// killed, or when the machine loses power. A process always ends in the same order. First the Env is severed: every call returns
+// `cancelled` and has no effect. Then the fibers are dropped, and their destructors cannot change the world. Then the kernel and
+// the disk decide what is left.
 #pragma once
 
 #include <functional>

@@ -1,8 +1,8 @@
-// Everything that can be set about a simulated world. A probability is an exact fraction, a time is integer nanoseconds: no
+// All settings of a simulated world. A probability is an exact fraction, a time is integer nanoseconds: no
 // floating point decides anything.
 //
-// The defaults are a calm world: fast network, sound disks, exact clocks. Faults are added by a scenario, by swarm sampling, or by
-// hand through World.
+// The defaults are a calm world: fast network, sound disks, exact clocks. Faults are added by a scenario, by swarm sampling, or
+// by hand through World.
 #pragma once
 
 #include <cstdint>
@@ -45,7 +45,7 @@ struct LinkOptions {
   Delay stall_time{200ms, 400ms, 5s};
   Ratio reset{};      // of writes that break the connection
   Ratio half_open{};  // of writes after which the network silently forgets the connection
-  Ratio refuse{};     // of connection attempts that are refused although somebody listens
+  Ratio refuse{};     // of connection attempts that are refused although there is a listener
 };
 
 struct DiskOptions {
@@ -75,7 +75,7 @@ struct ClockOptions {
   std::int32_t drift_ppm = 0;  // of both clocks; positive is fast
 };
 
-/// Of the places marked with env.buggify.fires(): which are active in this run, and how often an active one fires.
+/// How many of the places with env.buggify.fires() are active in a run, and how often an active one fires.
 struct BuggifyOptions {
   Ratio site_enabled{0, 1};
   Ratio fires{1, 20};

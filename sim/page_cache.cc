@@ -249,7 +249,7 @@ void PageCache::set_content(Page& page, Slice content) {
 }
 
 void PageCache::decide_page(Page& page, Choices& choices, Loss& loss) {
-  if (!page.dirty) {  // clean and lost: the disk has its own idea already
+  if (!page.dirty) {  // clean and lost: the disk already holds something else
     set_content(page, version_of(page, 0));
     ++loss.pages;
     return;
@@ -306,7 +306,7 @@ PageCache::Loss PageCache::power_loss(Choices& choices) {
   }
   unsettled_.clear();
   decide_length(choices, loss);
-  // What lies beyond the end does not come back when the file grows again.
+  // When the file grows again, the bytes behind the old end read as zeros.
   const std::size_t pages = static_cast<std::size_t>((size_ + page_bytes - 1) / page_bytes);
   if (pages_.size() > pages) pages_.resize(pages);
   if (const std::size_t rest = size_ % page_bytes; rest != 0 && pages_.size() == pages && !pages_.back().content.empty()) {

@@ -1,8 +1,9 @@
-// The content of one file as the kernel caches it, and how it differs from what the disk holds.
+// PageCache: the content of one file as the kernel caches it, and how it differs from the content on the disk.
 //
-// Only the newest content is stored. Each page remembers, oldest first, how to undo the writes that are not durable; what the disk
-// holds is the content with all of them undone. A sync forgets undo records and copies nothing, an append of 100 bytes copies 100
-// bytes, and a write of whole pages shares the writer's bytes. Undoing the newest few gives every intermediate version.
+// Only the newest content is stored. Each page remembers, oldest first, how to undo the writes that are not durable; what the
+// disk holds is the content with all of them undone. A sync forgets undo records and copies nothing, an append of 100 bytes
+// copies 100 bytes, and a write of whole pages shares the writer's bytes. Undoing the newest few gives every intermediate
+// version.
 //
 // A page with undo records is either dirty (a sync will write it) or clean and lost: the disk silently holds something else. That
 // second state is what a failed sync, a lost write and a misdirected write leave behind (after Rebello et al., "Can Applications
@@ -40,12 +41,12 @@ class PageCache {
   // --- what a sync that was issued at `version` does ---
   /// The pages it has to write, in order.
   std::vector<std::uint32_t> dirty_pages(std::uint64_t version) const;
-  /// It reached the disk.
+  /// The page has reached the disk.
   void settle_page(std::uint32_t page, std::uint64_t version);
   void settle_size(std::uint64_t version);
   /// Call it after the last settle_page().
   void sweep();
-  /// It is believed to have reached the disk: the page is clean and still reads new.
+  /// The page has not reached the disk, but the kernel believes so: it is clean, and still reads as the new content.
   void lose_page(std::uint32_t page, std::uint64_t version);
   /// The disk's copy of `victim` is overwritten with the content of `page`, unnoticed. Returns: false if victim is not clean.
   bool misdirect(std::uint32_t page, std::uint32_t victim);
@@ -65,7 +66,7 @@ class PageCache {
     std::size_t torn = 0;
     bool length = false;
   };
-  /// The power goes: what is not durable is decided by `choices`, and is durable then.
+  /// Power loss: `choices` decides about everything that is not durable. What is left is durable.
   Loss power_loss(Choices& choices);
 
   std::size_t page_count() const { return pages_.size(); }
@@ -81,7 +82,7 @@ class PageCache {
   struct Page {
     Slice content;             // page_bytes, or empty: zeros
     std::uint16_t filled = 0;  // bytes from here on are zeros
-    bool owned = false;        // content is ours alone and may be changed in place
+    bool owned = false;        // no other Slice shares the content: it can be changed in place
     bool dirty = false;
     bool listed = false;  // in unsettled_
     bool unreadable = false;

@@ -5,7 +5,7 @@
 namespace faultline::sim {
 namespace {
 
-/// Whether a call must be refused: its process is gone or its fiber was cancelled.
+/// Whether a call must fail: its process is gone, or its fiber was cancelled.
 bool refused(const Host& host) {
   const Fiber* fiber = Fiber::current();
   return host.severed || (fiber != nullptr && fiber->cancelled());

@@ -1,5 +1,5 @@
-// What a node holds of the simulated network: its Network, Listeners and Streams. They suspend and wake; what happens on the wire
-// is decided in sim/internet.h.
+// A node's side of the simulated network: Network, Listener and Stream. They suspend and wake fibers; Internet decides what
+// happens on the wire.
 #pragma once
 
 #include <deque>
@@ -39,7 +39,7 @@ class SimListener final : public Listener {
   const Endpoint& local() const override { return local_; }
   void close() override;
 
-  /// Linux's default for the queue of connections that nobody has accepted yet.
+  /// Linux's default for the number of connections that wait to be accepted.
   static constexpr std::size_t backlog = 4096;
 
  private:

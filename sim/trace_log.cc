@@ -1,6 +1,7 @@
 #include "sim/trace_log.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <utility>
 
 #include "sim/faults.h"
@@ -8,10 +9,11 @@
 namespace faultline::sim {
 namespace {
 
-std::string format_time(Time at) {
-  const std::int64_t ns = at.time_since_epoch().count();
+std::string format_time(Duration since_begin) {
+  const std::int64_t ns = std::abs(since_begin.count());
   std::string fraction = std::to_string(ns % 1'000'000'000);
-  return std::to_string(ns / 1'000'000'000) + "." + std::string(9 - std::min<std::size_t>(9, fraction.size()), '0') + fraction;
+  return (since_begin < Duration::zero() ? "-" : "") + std::to_string(ns / 1'000'000'000) + "." +
+         std::string(9 - std::min<std::size_t>(9, fraction.size()), '0') + fraction;
 }
 
 std::string numbered(std::string_view word, std::uint64_t number) {
@@ -73,10 +75,10 @@ void RunLog::clear() {
   texts_.clear();
 }
 
-std::string RunLog::format(std::size_t index) const {
+std::string RunLog::format(std::size_t index, const TraceLegend& legend) const {
   const TraceRecord& record = records_[index];
-  std::string line = format_time(record.at);
-  if (record.node != no_node) line += " n" + std::to_string(record.node.value());
+  std::string line = format_time(record.at - legend.begin);
+  if (record.node != no_node) line += " " + legend.nodes.at(record.node.value());
   if (record.kind != TraceKind::point) return line + " " + std::string(to_string(record.kind)) + arguments_of(record);
   const Point& point = points_[record.a];
   line += " " + std::string(point.point->name);
@@ -103,7 +105,7 @@ void TraceLog::add_point(Time at, NodeId node, const TracePoint& point, std::ini
   if (listener_ && point.level > TraceLevel::debug) listener_(news);
   if (std::find(watched_.begin(), watched_.end(), &point) != watched_.end()) watcher_(news);
   if (keep_ == TraceKeep::none) return;
-  // The record first: it may turn the generations over, and the fields must be in the same one.
+  // The record first: it may begin a new generation, and the fields must be in the same one as the record.
   store(TraceRecord{at, TraceKind::point, node, 0, content, hash_.value()});
   young_.records_.back().a = young_.points_.size();
   young_.points_.push_back(
@@ -126,13 +128,16 @@ std::vector<std::string> TraceLog::last(std::size_t limit) const {
   for (const RunLog* log : {&old_, &young_}) {
     for (std::size_t i = 0; i < log->records_.size(); ++i) {
       const std::size_t newer = log->records_.size() - i + (log == &old_ ? young_.records_.size() : 0);
-      if (newer <= limit) lines.push_back(log->format(i));
+      if (newer <= limit) lines.push_back(log->format(i, legend_));
     }
   }
   return lines;
 }
 
-RunLog TraceLog::take() { return std::exchange(young_, {}); }
+RunLog TraceLog::take() {
+  young_.legend_ = legend_;
+  return std::exchange(young_, {});
+}
 
 std::optional<Divergence> first_divergence(const RunLog& first, const RunLog& second) {
   const std::size_t common = std::min(first.records().size(), second.records().size());

@@ -1,9 +1,9 @@
-// The one stream of events of a run: what the simulator does and what nodes emit through Env::trace.
+// TraceLog: the stream of events of a run, of what the simulator does and of what nodes emit through Env::trace.
 //
-// Every event goes into the rolling hash; which of them also stay in memory is an option. They are kept as small binary records
-// and become text only when somebody asks. The window of the last events is kept as two generations of records: when the younger
-// is full, the older is forgotten. The few events that an operator would write down are told at once to whoever listens: those are
-// not lost with a process that dies of the next one.
+// Every event goes into the rolling hash; options say which of them also stay in memory. They are kept as small binary records,
+// and formatted as text only on request. The window of the last events consists of two generations of records: when the newer one
+// is full, the older one is forgotten. A listener gets the few events that an operator would write down at once, so that they are
+// not lost if the next event ends the process.
 #pragma once
 
 #include <array>
@@ -63,8 +63,8 @@ struct TraceRecord {
   std::uint64_t hash;  // of the run, up to and including this event
 };
 
-/// An event that an operator would write down: a process starts or has ended, a fault strikes, or code on trial emits something above
-/// debug level. Valid during the call only.
+/// An event that an operator would write down: a process starts or has ended, a fault strikes, or code on trial emits something
+/// above debug level. Valid during the call only.
 struct News {
   Time at;
   NodeId node;
@@ -77,14 +77,20 @@ struct News {
 /// "key=value key=value".
 std::string format_fields(std::span<const TraceField> fields);
 
+/// What an event's text says that its record does not hold.
+struct TraceLegend {
+  Time begin{};                    // from which its times count
+  std::vector<std::string> nodes;  // their names, by NodeId
+};
+
 /// The events of a run that stayed in memory; it outlives its world.
 class RunLog {
  public:
   const std::vector<TraceRecord>& records() const { return records_; }
   /// How many events happened before the first record.
   std::uint64_t skipped() const { return skipped_; }
-  /// One line of text: "0.001250000 n2 write connection 7, 100 bytes".
-  std::string format(std::size_t index) const;
+  /// One line of text: "0.001250000 broker-1 write connection 7, 100 bytes".
+  std::string format(std::size_t index) const { return format(index, legend_); }
 
  private:
   friend class TraceLog;
@@ -101,12 +107,14 @@ class RunLog {
   };
 
   void clear();
+  std::string format(std::size_t index, const TraceLegend& legend) const;
 
   std::uint64_t skipped_ = 0;
   std::vector<TraceRecord> records_;
   std::vector<Point> points_;  // what `a` of a `point` record indexes
   std::vector<Field> fields_;
   std::string texts_;
+  TraceLegend legend_;  // of a log that was taken
 };
 
 class TraceLog {
@@ -123,14 +131,19 @@ class TraceLog {
   }
   void add_point(Time at, NodeId node, const TracePoint& point, std::initializer_list<TraceField> fields);
 
-  /// `listener` is told of what is news from now on; it must not call the world.
+  /// From now on `listener` gets all News. It must not call the world.
   void on_news(std::function<void(const News&)> listener) { listener_ = std::move(listener); }
 
-  /// `listener` is told of every event of these points, whatever their level; it must not call the world, but for schedule().
+  /// From now on `listener` gets every event of these points, whatever its level. It must not call the world, but for schedule().
   void on_points(std::vector<const TracePoint*> points, std::function<void(const News&)> listener) {
     watched_ = std::move(points);
     watcher_ = std::move(listener);
   }
+
+  /// A node was added; its number is the next one.
+  void name_node(std::string name) { legend_.nodes.push_back(std::move(name)); }
+  /// Times in texts count from `begin`.
+  void count_times_from(Time begin) { legend_.begin = begin; }
 
   std::uint64_t hash() const { return hash_.value(); }
   std::uint64_t count() const { return count_; }
@@ -162,9 +175,10 @@ class TraceLog {
   std::uint64_t count_ = 0;
   RunLog young_;
   RunLog old_;
+  TraceLegend legend_;
 };
 
-/// Where two runs of the same seed part.
+/// The first difference between two runs of the same seed.
 struct Divergence {
   std::uint64_t index;  // of the event, from zero
   std::string first;    // the event of either run, "(the run ended)" for the shorter one

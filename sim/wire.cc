@@ -116,7 +116,7 @@ bool Internet::apply(Connection& connection, std::size_t side, const Segment& se
   switch (segment.kind) {
     case Segment::Kind::data:
       if (to.broken || !to.attached) {
-        // Nobody can read it any more; a kernel without the socket says so.
+        // No process can read the data any more. A kernel that has no such socket answers with a reset.
         const bool tell = !to.broken;
         clear_pipe(pipe);
         if (tell) send_reset(connection, 1 - side, to.injected);
@@ -176,7 +176,7 @@ void Internet::acknowledge(Connection& connection, std::size_t side) {
   Pipe& pipe = connection.pipe[side];
   pipe.acknowledgement_held = false;
   pipe.acknowledged = pipe.taken;
-  // As Linux does, a writer is woken once a good part of the window is free, not for every byte.
+  // As on Linux, a writer is woken when a good part of the window is free, not for every byte.
   if (pipe.writer != nullptr && pipe.room() * 2 >= pipe.window) wake(*pipe.writer);
 }
 
@@ -243,7 +243,7 @@ void Internet::release_if_done(Connection& connection) {
   for (std::size_t side = 0; side < 2; ++side) {
     if (connection.half[side].attached) return;
     const Pipe& pipe = connection.pipe[side];
-    // What is still on its way to a machine that will answer keeps the connection.
+    // The connection stays while segments are on their way to a machine that will answer them.
     if (pipe.delivery_due) return;
     if (!pipe.segments.empty() && !connection.forgotten) return;
   }

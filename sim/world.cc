@@ -11,10 +11,11 @@ namespace faultline::sim {
 
 namespace {
 
-// Whoever waits for nothing, again and again, keeps the time from passing: without an end to it that would hang the run.
+// A fiber that yields again and again keeps virtual time from passing. Without this limit it would hang the run.
 constexpr std::uint64_t most_steps_at_an_instant = 1'000'000;
 
-/// While a world runs, a broken promise names it. Nested runs (a world inside a world's code) are not supported.
+/// While a world runs, a failed ENSURE prints its seed, time and node. Nested runs (a world inside a world's code) are not
+/// supported.
 class CheckContext {
  public:
   CheckContext(CheckContextPrinter printer, void* state) { set_check_context(printer, state); }
@@ -116,6 +117,7 @@ NodeId World::add_node(std::string name, std::vector<std::string> hosts, Program
   Host& host = s.internet.add_host(id, std::move(name), std::move(hosts));
   s.nodes.push_back(std::make_unique<Node>(s.kernel, s.stacks, s.ready, s.internet, host, node_options.disk, node_options.clock,
                                            s.may_damage, std::move(program)));
+  s.kernel.trace.name_node(s.nodes.back()->name());
   if (node_options.start) s.nodes.back()->start();
   return id;
 }
@@ -135,6 +137,7 @@ void World::on_points(std::vector<const TracePoint*> points, std::function<void(
   state_->kernel.trace.on_points(std::move(points), std::move(listener));
 }
 std::vector<std::string> World::last_events(std::size_t limit) const { return state_->kernel.trace.last(limit); }
+void World::count_times_from(Time begin) { state_->kernel.trace.count_times_from(begin); }
 RunLog World::take_log() { return state_->kernel.trace.take(); }
 std::size_t World::open_connections() const { return state_->internet.connection_count(); }
 LinkOptions& World::link(NodeId from, NodeId to) { return state_->internet.link(from, to).options; }

@@ -1,4 +1,4 @@
-// The simulated world: many nodes, one thread, virtual time, one seed. This is the simulator's public face.
+// World: many simulated nodes, one thread, virtual time, one seed. This is the simulator's public interface.
 //
 //   sim::World world({.seed = 7});
 //   const sim::NodeId server = world.add_node("server", {"server.example"}, [](Env& env) { serve(env); });
@@ -6,8 +6,8 @@
 //   world.run_for(60s);
 //
 // A node's code sees nothing but its Env. Everything that happens is decided by the seed; two worlds with equal options and calls
-// have equal hash(). Faults may be ordered at any time, also from inside a node's code: what ends a process is then put off until
-// its fibers have had their turn. docs/SIMULATOR.md is the guide.
+// have equal hash(). Faults can be ordered at any time, also from a node's own code. If such a fault ends the node's process, it
+// waits until the process's fibers have run. docs/SIMULATOR.md is the guide.
 #pragma once
 
 #include <cstdint>
@@ -48,8 +48,9 @@ class World {
   World& operator=(const World&) = delete;
 
   // --- nodes ---
-  /// Adds a machine that answers to `hosts` and runs `program` on it, as the first fiber of every start. The process is over when
-  /// the program has returned and what it left running, which is cancelled then, has ended. Names of nodes and hosts are unique; the node's name, not its id, selects its random streams.
+  /// Adds a machine that answers to `hosts` and runs `program` on it, as the first fiber of every start. When the program
+  /// returns, its other fibers are cancelled, and the process is over when they have ended. Names of nodes and hosts are unique.
+  /// The node's name, not its id, selects its random streams.
   NodeId add_node(std::string name, std::vector<std::string> hosts, Program program);
   NodeId add_node(std::string name, std::vector<std::string> hosts, Program program, const NodeOptions& options);
   std::size_t node_count() const;
@@ -60,33 +61,33 @@ class World {
 
   // --- time ---
   Time now() const;
-  /// Runs everything that happens up to and including `end`. An exception that escapes a node's code comes out here.
+  /// Runs everything that happens up to and including `end`. An exception that escapes a node's code is rethrown here.
   void run_until(Time end);
   void run_for(Duration duration) { run_until(after(now(), duration)); }
-  /// Runs until nothing is left to happen, or `end`. Returns: whether the world is idle.
+  /// Runs until there are no more events, or until `end`. Returns: whether the world is idle.
   bool run_until_idle(Time end);
-  /// Calls `callback`, outside of any fiber, at `at` (now, if that is over).
+  /// Calls `callback`, outside of any fiber, at `at`, or now if that is past.
   void schedule(Time at, std::function<void()> callback);
 
   // --- processes and machines ---
-  /// Power loss: the process is gone, peers hear nothing, the disk keeps what it must and some of the rest.
+  /// Power loss: the process is gone, its peers get no message, and the disk keeps all durable data and some of the rest.
   void crash(NodeId node);
-  /// The process is gone; its machine, kernel and page cache are not.
+  /// Ends the process only: machine, kernel and page cache go on.
   void kill(NodeId node);
   /// Starts the process again after `delay`, with power if it had none. No effect on one that runs then.
   void restart(NodeId node, Duration delay);
   /// Stops the process without ending it, as SIGSTOP does; its kernel goes on.
   void pause(NodeId node);
   void resume(NodeId node);
-  /// Its processor and disk take `factor` times as long; 1 is normal.
+  /// Makes the node's processor and disk `factor` times as slow; 1 is normal.
   void slow(NodeId node, std::uint32_t factor);
   /// Replaces its disk by an empty one. Requires: it is not running.
   void wipe(NodeId node);
-  /// From now on it answers to `hosts` only, as after a change of DNS. Established connections stay.
+  /// From now on the node has the names `hosts` only, as after a change of DNS. Established connections stay.
   void rename_hosts(NodeId node, std::vector<std::string> hosts);
 
   // --- network ---
-  /// The options of one direction; what is set applies from now on, windows to connections made from now on.
+  /// The options of one direction. Changes apply from now on; those of windows, to new connections.
   LinkOptions& link(NodeId from, NodeId to);
   NetworkPartition partition(const std::vector<NodeId>& first, const std::vector<NodeId>& second,
                              Direction direction = Direction::both);
@@ -100,7 +101,7 @@ class World {
   /// Nothing passes from one node to the other until unclog().
   void clog(NodeId from, NodeId to);
   void unclog(NodeId from, NodeId to);
-  /// Clogs all traffic of the nodes, one after the other in random order within `over`, and releases them in another order after it.
+  /// Clogs all traffic of the nodes, one after the other in random order within `over`, and then releases them in another order.
   void swizzle(const std::vector<NodeId>& nodes, Duration over);
   /// Breaks all connections between two nodes.
   void reset_connections(NodeId a, NodeId b);
@@ -108,19 +109,19 @@ class World {
   void forget_connections(NodeId a, NodeId b);
 
   // --- disks ---
-  /// What is set applies from now on.
+  /// Changes apply from now on.
   DiskOptions& disk(NodeId node);
   void fail_next_sync(NodeId node, std::string path);
   /// The next sync of the directory `path` ("" is the root) fails; the disk is read-only from then on.
   void fail_next_sync_dir(NodeId node, std::string path);
   void fail_next_write(NodeId node, std::string path);
   void stall_disk(NodeId node, Duration duration);
-  /// Also ends what a failed change of names did to the disk.
+  /// `false` also repairs the disk after a failed change of names.
   void set_read_only(NodeId node, bool read_only);
   /// Flips a bit of a file at rest, whose path contains `path`. Returns: whether there was one to flip.
   bool rot(NodeId node, std::string_view path);
   std::uint64_t disk_used_bytes(NodeId node) const;
-  /// Asked before data is destroyed behind the system's back.
+  /// The filter is asked before a disk silently destroys data.
   void set_damage_filter(DamageFilter filter);
   /// As crash(), but what survives is decided by `choices`.
   void crash(NodeId node, Choices& choices);
@@ -132,19 +133,21 @@ class World {
   void unfreeze_clock(NodeId node);
 
   // --- what happened ---
-  /// `listener` is told of what is news from now on; it must not call the world, but for name_of().
+  /// From now on `listener` gets all News. It must not call the world, but for name_of().
   void on_news(std::function<void(const News&)> listener);
-  /// `listener` is told of every event of these points, whatever their level; it must not call the world, but for schedule().
+  /// From now on `listener` gets every event of these points, whatever its level. It must not call the world, but for schedule().
   void on_points(std::vector<const TracePoint*> points, std::function<void(const News&)> listener);
   const Options& options() const;
-  /// The family of random streams that belongs to `name`: for nemeses, so that they draw nothing that others draw.
+  /// The family of random streams with this name. Code that orders faults has its own, so that it moves no draw of others.
   RandomSource random(std::string_view name) const;
   const FaultLog& faults() const;
   std::uint64_t hash() const;
   std::uint64_t event_count() const;
+  /// Times in the texts of events count from `begin`, and not from the start of the run.
+  void count_times_from(Time begin);
   /// The newest events as text, oldest first.
   std::vector<std::string> last_events(std::size_t limit) const;
-  /// Gives away what was traced, for first_divergence(). Complete only with TraceKeep::all.
+  /// Moves the traced events out, for first_divergence(). Complete only with TraceKeep::all.
   RunLog take_log();
   std::size_t open_connections() const;
 

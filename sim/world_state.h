@@ -15,7 +15,7 @@ namespace faultline::sim {
 struct World::State {
   explicit State(const Options& options) : kernel(options), internet(kernel) {}
   ~State() {
-    // Processes end without a word: connections and disks are still there for what destructors touch.
+    // Processes end without a trace event. Connections and disks still exist then, for the destructors.
     nodes.clear();
   }
 
@@ -62,7 +62,7 @@ struct World::State {
   std::vector<std::uint32_t> free_callbacks;
   std::vector<Partition> partitions;
   std::vector<Clog> clogs;
-  std::uint64_t times_healed = 0;                                   // what was to come of a fault before has been called off
+  std::uint64_t times_healed = 0;  // a delayed part of a fault from before the last heal_all() does not happen
   std::map<std::pair<NodeId, FaultKind>, std::size_t> open_faults;  // lasting ones, by index into the fault log
   const Node* running = nullptr;
 };

@@ -63,13 +63,13 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
     look_ = &look;
     looking.spawn("probe", [&] {
       while (look.wait() && broker_ != nullptr) {
-        probe_.look_at_producers(name(), broker);
+        probe_.look_at_producers(broker);
         look.reset();
       }
     });
     if (!state_.scenario.checks.invariants) return;
     broker.quorum().on_step([this](const raft::Core& core, const raft::Effects& effects) { votes_.stepped(core, effects); });
-    if (broker.config().has_broker_role()) probe_.look_at_all(name(), incarnation_, broker);
+    if (broker.config().has_broker_role()) probe_.look_at_all(incarnation_, broker);
   };
   watch.on_ready = [this](Broker&, const BrokerServer&) { ready_ = true; };
   watch.on_going = [&] {
@@ -106,7 +106,7 @@ void BrokerHost::judge_end(const Error& error) {
 void BrokerHost::tick() {
   Broker* const broker = this->broker();
   if (broker == nullptr || !ready_ || !broker->config().has_broker_role()) return;
-  if (state_.scenario.checks.invariants) probe_.look(name(), incarnation_, *broker);
+  if (state_.scenario.checks.invariants) probe_.look(incarnation_, *broker);
   if (broker->replicas().offline().empty()) {
     offline_since_ = no_deadline;
     patience_ = patience_min;

@@ -35,7 +35,7 @@ class BrokerHost {
   void look_at_producers();
   /// The process is about to be ended: takes down what its logs have made durable.
   void before_end() {
-    if (broker() != nullptr) probe_.restarts().before_end(name(), *broker());
+    if (broker() != nullptr) probe_.restarts().before_end(*broker());
   }
   bool is_looking() const { return look_ != nullptr && look_->is_set(); }
 

@@ -4,7 +4,7 @@
 #include <variant>
 
 #include "base/random.h"
-#include "checkers/log/log_checker.h"
+#include "checkers/invariants/partition_finding.h"
 #include "sim/hash.h"
 #include "trial/cluster_plan.h"
 #include "trial/replaceable.h"
@@ -65,35 +65,17 @@ ClusterProbe::ClusterProbe(TrialState& state)
     : state_(state),
       commits_(state),
       decisions_(state),
-      votes_([this](std::vector<checkers::Finding> findings) { add(std::move(findings)); }),
-      findings_(state.scenario.checks.tolerate, checkers::LogRules{}.findings_per_anomaly) {}
-
-void ClusterProbe::add(std::vector<checkers::Finding> findings) {
-  for (checkers::Finding& finding : findings) {
-    const std::string anomaly = finding.anomaly;
-    state_.sighted(anomaly);
-    findings_.add(anomaly, [&] {
-      finding.text = "at " + checkers::seconds_text(state_.now()) + ", " + finding.text;
-      return std::move(finding);
-    });
-  }
-}
-
-checkers::Verdict ClusterProbe::take_findings() {
-  checkers::Verdict verdict;
-  std::move(findings_).into(verdict);
-  return verdict;
-}
+      votes_([&state](std::vector<checkers::Finding> findings) { state.report(std::move(findings)); }) {}
 
 void ClusterProbe::look(std::span<const RunningServer> servers) {
   look_at_newest(servers);
-  add(metadata_.look(servers));
+  state_.report(metadata_.look(servers));
   for (const RunningServer& server : servers) {
     if (server.broker->config().has_broker_role()) look_at_broker(server);
   }
   look_at_quorum(servers);
   look_at_decisions(servers);
-  add(commits_.look(servers, decided_));
+  state_.report(commits_.look(servers, decided_));
 }
 
 void ClusterProbe::look_at(const TopicPartition& partition, std::span<const RunningServer> servers, LogProbe& logs) {
@@ -107,13 +89,13 @@ void ClusterProbe::look_at(const TopicPartition& partition, std::span<const Runn
     if (!server.broker->config().has_broker_role()) continue;
     const auto found = server.broker->replicas().partition(topic->id, partition.partition);
     if (!found || (*found)->being_cut()) continue;
-    logs.look_at(server.name, server.incarnation, *found);
+    logs.look_at(server.broker->node_id(), server.incarnation, *found);
     running.push_back({&server, *found});
   }
-  add(commits_.look_at({topic->id, partition.partition}, running, decided_));
+  state_.report(commits_.look_at({topic->id, partition.partition}, running, decided_));
 }
 
-// Returns: the newest metadata, which have been looked at; nullptr if nobody runs.
+// Returns: the newest metadata, which have been looked at; nullptr if no process runs.
 const metadata::ClusterImage* ClusterProbe::look_at_newest(std::span<const RunningServer> servers) {
   const metadata::ClusterImage* image = newest_image(servers);
   if (image == nullptr || image->applied() <= applied_) return image;
@@ -124,7 +106,7 @@ const metadata::ClusterImage* ClusterProbe::look_at_newest(std::span<const Runni
 }
 
 void ClusterProbe::look_at_decisions(std::span<const RunningServer> servers) {
-  add(decisions_.look(servers));
+  state_.report(decisions_.look(servers));
   decided_.elected_uncleanly.insert(decisions_.elected_uncleanly().begin(), decisions_.elected_uncleanly().end());
 }
 
@@ -138,11 +120,11 @@ void ClusterProbe::look_at_views(const metadata::ClusterImage& image) {
   for (const auto& [id, topic] : image.topics()) {
     for (const metadata::PartitionRecord& record : topic.partitions) {
       checkers::PartitionView view = view_of(image, topic.name, record);
-      view.partition = state_.remade.name_of({topic.name, record.partition}, id);
+      view.partition = state_.remade.subject({topic.name, record.partition}, id);
       if (view.recovering) decided_.elected_uncleanly.insert(view.partition);
-      add(checkers::check_view(view));
+      state_.report(checkers::check_view(view));
       const auto [before, is_new] = decided_.partitions.try_emplace({id, record.partition});
-      if (!is_new) add(checkers::check_view_progress(before->second, view));
+      if (!is_new) state_.report(checkers::check_view_progress(before->second, view));
       if (is_new || before->second.leader_epoch != view.leader_epoch || before->second.isr != view.isr) note(view);
       before->second = std::move(view);
     }
@@ -152,11 +134,11 @@ void ClusterProbe::look_at_views(const metadata::ClusterImage& image) {
 void ClusterProbe::look_at_broker(const RunningServer& server) {
   Broker& broker = *server.broker;
   if (broker.lifecycle().epoch() >= 0)
-    add(watch_.observe_broker(broker.node_id(), server.incarnation, broker.lifecycle().epoch()));
+    state_.report(watch_.observe_broker(broker.node_id(), server.incarnation, broker.lifecycle().epoch()));
   const auto known = decided_.broker_epochs.find(broker.node_id());
   const bool decided_of_it = known != decided_.broker_epochs.end() && known->second == broker.lifecycle().epoch();
   if (decided_of_it && !decided_.fenced.contains(broker.node_id()))
-    add(checkers::check_unfenced(broker.node_id(), known->second, broker.replicas().applied()));
+    state_.report(checkers::check_unfenced(broker.node_id(), known->second, broker.replicas().applied()));
   look_at_roles(broker);
   for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) {
     if (!partition->leads()) continue;
@@ -164,7 +146,7 @@ void ClusterProbe::look_at_broker(const RunningServer& server) {
     replica.node = broker.node_id();
     replica.leads = true;
     replica.leader_epoch = partition->leader_epoch();
-    add(watch_.observe_leader(to_string(partition->topic_id()) + "-" + std::to_string(partition->id().partition), replica));
+    state_.report(watch_.observe_leader(subject_with_id(partition->topic_partition(), partition->topic_id()), replica));
   }
 }
 
@@ -174,13 +156,13 @@ void ClusterProbe::look_at_roles(Broker& broker) {
   for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) {
     checkers::CarriedOut replica;
     replica.node = broker.node_id();
-    replica.partition = partition->name();
+    replica.partition = partition->topic_partition();
     replica.applied = image.applied();
     if (const auto* record = image.partition(partition->topic_id(), partition->id().partition)) {
       replica.decided = {record->leader, record->leader_epoch};
     }
     if (partition->leader_epoch() != replication::no_epoch) replica.held = {partition->leader(), partition->leader_epoch()};
-    for (const auto& [key, value] : image.config(metadata::ConfigScope::topic, partition->id().topic)) {
+    for (const auto& [key, value] : image.config(metadata::ConfigScope::topic, partition->topic_partition().topic)) {
       if (const auto* known = topic_config_table().find(key)) {
         replica.settings.push_back({key, value, topic_config_table().get(partition->config(), *known)});
       }
@@ -192,20 +174,17 @@ void ClusterProbe::look_at_roles(Broker& broker) {
       replica.settings.push_back(
           {"retention.bytes", std::to_string(told.retention_bytes), std::to_string(in_force.retention_bytes)});
     }
-    add(checkers::check_carried_out(replica));
+    state_.report(checkers::check_carried_out(replica));
   }
 }
 
 void ClusterProbe::note(const checkers::PartitionView& view) const {
-  const auto ids = [](const std::vector<std::int32_t>& brokers) {
-    std::string text;
-    for (const std::int32_t id : brokers) text += " " + std::to_string(id);
-    return text.empty() ? " nobody" : text;
-  };
-  const std::string leader = view.leader < 0 ? "nobody leads" : "broker " + std::to_string(view.leader) + " leads";
+  const checkers::Names& names = state_.recorder.history().names;
+  const auto list = [&](const std::vector<std::int32_t>& brokers) { return to_text(checkers::list_of(brokers), names); };
+  const std::string leader = view.leader < 0 ? "no broker" : names.node(view.leader);
   state_.note("metadata",
-              leader + " " + view.partition + " in epoch " + std::to_string(view.leader_epoch) + ", in sync:" + ids(view.isr) +
-                  (view.elr.empty() ? "" : ", eligible:" + ids(view.elr)),
+              leader + " leads " + view.partition.name + " in leader epoch " + std::to_string(view.leader_epoch) +
+                  ", ISR: " + list(view.isr) + (view.elr.empty() ? "" : ", ELR: " + list(view.elr)),
               view.partition);
 }
 
@@ -215,12 +194,12 @@ void ClusterProbe::note_standings(const metadata::ClusterImage& image) {
     std::string& before = standings_[id];
     if (before == standing) continue;
     before = standing;
-    state_.note("metadata",
-                "broker " + std::to_string(id) + " is " + standing + ", with epoch " + std::to_string(broker.broker_epoch));
+    state_.note("metadata", state_.recorder.history().names.node(id) + " is " + standing + ", with broker epoch " +
+                                std::to_string(broker.broker_epoch));
   }
 }
 
-// A term that nobody was told of, and an entry that was committed by others, may go with the process.
+// A process may forget a term that it had told no other node, and that an entry was committed which others had committed.
 void ClusterProbe::forget_volatile(QuorumMark& mark) {
   mark.snapshot.term = 0;
   mark.snapshot.commit_index = std::min(mark.snapshot.commit_index, mark.durable_index);
@@ -230,16 +209,16 @@ void ClusterProbe::look_at_quorum(std::span<const RunningServer> servers) {
   std::vector<checkers::QuorumSnapshot> nodes;
   for (const RunningServer& server : servers) {
     nodes.push_back(snapshot_of(server));
-    add(elections_.observe(nodes.back()));
+    state_.report(elections_.observe(nodes.back()));
     // A node that lost its directory is another one.
     QuorumMark& before = quorum_[server.name + " " + server.broker->log_directory()];
     if (before.snapshot.incarnation != 0) {
       if (before.snapshot.incarnation != server.incarnation) forget_volatile(before);
-      add(checkers::check_quorum_progress(before.snapshot, nodes.back()));
+      state_.report(checkers::check_quorum_progress(before.snapshot, nodes.back()));
     }
     before = {nodes.back(), server.broker->quorum().core().durable_index().value()};
   }
-  add(checkers::check_quorum(nodes));
+  state_.report(checkers::check_quorum(nodes));
 }
 
 void ClusterProbe::before_power_loss(std::span<const RunningServer> servers) {
@@ -247,11 +226,10 @@ void ClusterProbe::before_power_loss(std::span<const RunningServer> servers) {
   for (const RunningServer& server : servers) {
     if (!server.broker->config().has_broker_role()) continue;
     for (const std::shared_ptr<Partition>& partition : server.broker->replicas().partitions()) {
-      const TopicIdPartition key = partition->topic_id_partition();
+      const TopicIdPartition key = partition->id();
       watermarks_[key][server.broker->node_id()] = partition->high_watermark();
       if (knows_what_is_committed(key, server.broker->node_id(), *partition)) {
-        const std::string& name = decided_.partitions.at(key).partition;
-        acknowledged_[key] = state_.acknowledged_in({name.substr(0, name.rfind('-')), key.partition});
+        acknowledged_[key] = state_.acknowledged_in(*decided_.partitions.at(key).partition.partition);
       }
     }
   }
@@ -276,7 +254,7 @@ void ClusterProbe::judge_partition(const TopicIdPartition& key, const LogProbe::
   const auto view = decided_.partitions.find(key);
   const auto topic = recovered.find(key.topic_id);
   if (view == decided_.partitions.end() || topic == recovered.end()) return;
-  const std::string name = view->second.partition.substr(0, view->second.partition.rfind('-'));
+  const std::string& name = view->second.partition.partition->topic;
   const auto logs = topic->second.find(key.partition);
   if (logs == topic->second.end() || !state_.syncs(name)) return;
   std::vector<checkers::ReplicaSnapshot> replicas;
@@ -292,14 +270,14 @@ void ClusterProbe::judge_partition(const TopicIdPartition& key, const LogProbe::
   }
   checkers::ReplicationRules rules;
   rules.unclean_election = state_.allows_unclean_election(name);
-  add(checkers::check_replication(view->second, replicas, rules));
+  state_.report(checkers::check_replication(view->second, replicas, rules));
   const auto acknowledged = acknowledged_.find(key);
   if (acknowledged == acknowledged_.end()) return;
   records_looked_up_ += acknowledged->second.size();
   std::int64_t highest = 0;
   for (const auto& [node, watermark] : watermarks_.at(key)) highest = std::max(highest, watermark);
   std::erase_if(replicas, [&](const checkers::ReplicaSnapshot& replica) { return forgetful_.contains(replica.node); });
-  add(checkers::check_acknowledged_committed(view->second, highest, replicas, acknowledged->second));
+  state_.report(checkers::check_acknowledged_committed(view->second, highest, replicas, acknowledged->second));
 }
 
 const metadata::ClusterImage* newest_image(std::span<const RunningServer> servers) {
@@ -342,7 +320,7 @@ std::vector<std::int32_t> ids_of(const Target& target, std::span<const RunningSe
 std::string not_converged(std::span<const TopicPartition> partitions, std::span<const RunningServer> servers,
                           const std::function<bool(std::int32_t broker)>& counts) {
   const metadata::ClusterImage* image = newest_image(servers);
-  if (image == nullptr) return "nobody knows the cluster's metadata";
+  if (image == nullptr) return "no process runs that knows the cluster's metadata";
   for (const TopicPartition& partition : partitions) {
     const metadata::TopicImage* topic = image->topic(partition.topic);
     if (topic == nullptr) return "there is no topic " + partition.topic;

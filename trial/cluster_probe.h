@@ -1,9 +1,9 @@
-// Looks at a cluster from the inside, all its processes at once, and holds it to the white-box invariants of replication and of the
-// quorum (checkers/invariants/cluster_invariants.h, checkers/invariants/quorum_invariants.h).
+// Looks at a cluster from the inside, all its processes at once, and holds it to the white-box invariants of replication and of
+// the quorum (checkers/invariants/cluster_invariants.h, checkers/invariants/quorum_invariants.h).
 //
-// Ten times a second, and whenever a quorum elects a leader: who leads what in which epoch, what the committed metadata say, what the
-// quorum's nodes hold. After the last power loss, when every log has been read from its disk: is everything committed and everything
-// acknowledged on all replicas that count?
+// Ten times a second, and whenever a quorum elects a leader: who leads what in which epoch, what the committed metadata say, what
+// the quorum's nodes hold. After the last power loss, when every log has been read from its disk: is everything committed and
+// everything acknowledged on all replicas that count?
 #pragma once
 
 #include <functional>
@@ -15,7 +15,6 @@
 #include <vector>
 
 #include "broker/node/broker.h"
-#include "checkers/finding_list.h"
 #include "checkers/invariants/cluster_invariants.h"
 #include "checkers/invariants/quorum_invariants.h"
 #include "trial/commit_probe.h"
@@ -34,8 +33,8 @@ class ClusterProbe {
 
   /// Does not suspend.
   void look(std::span<const RunningServer> servers);
-  /// Looks at the replicas of one partition, of which something has just moved: at their logs, and whether they have what is committed.
-  /// Does not suspend.
+  /// Looks at the replicas of one partition, of which something has just moved: at their logs, and whether they have what is
+  /// committed. Does not suspend.
   void look_at(const TopicPartition& partition, std::span<const RunningServer> servers, LogProbe& logs);
   /// Every step of every node of the quorum is to be shown to it.
   VoteProbe& votes() { return votes_; }
@@ -45,7 +44,6 @@ class ClusterProbe {
   /// Judges what the recovered logs hold by that. Requires: before_power_loss().
   void judge_recovered(const LogProbe::RecoveredLogs& recovered);
 
-  checkers::Verdict take_findings();
   std::uint64_t records_looked_up() const { return records_looked_up_; }
 
  private:
@@ -65,7 +63,6 @@ class ClusterProbe {
   bool knows_what_is_committed(const TopicIdPartition& key, std::int32_t node, const Partition& partition) const;
   void look_at_quorum(std::span<const RunningServer> servers);
   void judge_partition(const TopicIdPartition& key, const LogProbe::RecoveredLogs& recovered);
-  void add(std::vector<checkers::Finding> findings);
 
   TrialState& state_;
   DecidedViews decided_;                                                         // as last seen
@@ -76,28 +73,28 @@ class ClusterProbe {
   // Whose disk did not keep what it had confirmed: no witness for what was acknowledged.
   std::set<std::int32_t> forgetful_;
   // Before the power loss, where a leader knew what was committed.
-  std::map<TopicIdPartition, std::vector<checkers::RecordDigest>> acknowledged_;
+  std::map<TopicIdPartition, std::vector<checkers::RecordAt>> acknowledged_;
   CommitProbe commits_;
   DecisionProbe decisions_;
   MetadataProbe metadata_;
   VoteProbe votes_;
   checkers::ClusterWatch watch_;
   checkers::ElectionWatch elections_;
-  checkers::FindingList findings_;
   std::uint64_t records_looked_up_ = 0;
 };
 
-/// The newest of the committed images; nullptr if nobody runs.
+/// The newest of the committed images; nullptr if no process runs.
 const metadata::ClusterImage* newest_image(std::span<const RunningServer> servers);
 
-/// Node ids of those whom a target means now; nothing if there is nobody.
+/// The nodes that a target means now, by their ids; it may be none.
 std::vector<std::int32_t> ids_of(const Target& target, std::span<const RunningServer> servers);
 
 /// What still keeps those replicas of the partitions that count from being all in sync, in a sentence; empty if nothing does.
 std::string not_converged(std::span<const TopicPartition> partitions, std::span<const RunningServer> servers,
                           const std::function<bool(std::int32_t broker)>& counts);
 
-/// Of partitions that have converged: whether one is not yet what was asked for, in a sentence: with all of its replicas, and led by the first.
+/// Of partitions that have converged: whether one is not yet what was asked for, in a sentence: with all of its replicas, and led
+/// by the first.
 std::string not_as_asked(const Scenario& scenario, std::span<const TopicPartition> partitions,
                          std::span<const RunningServer> servers);
 

@@ -37,7 +37,7 @@ checkers::ReplicaMarks marks_of(const Partition& partition, bool with_producers)
   return marks;
 }
 
-// A leader may have learned of its controller what nobody's image holds yet.
+// A leader may have learned from the controller what no process has applied yet.
 void learn(checkers::PartitionView& view, const Partition& partition) {
   if (!partition.leads()) return;
   const replication::PartitionState& committed = partition.leading()->isr().committed();
@@ -69,13 +69,13 @@ std::vector<checkers::Finding> CommitProbe::look(std::span<const RunningServer> 
   std::vector<checkers::Finding> findings;
   if (!judges_) return findings;
   ++looks_;
-  for (const std::string& partition : decided.elected_uncleanly) watch_.give_up(partition);
+  for (const checkers::Subject& partition : decided.elected_uncleanly) watch_.give_up(partition);
   const std::map<TopicIdPartition, std::vector<RunningReplica>> running = replicas_of(servers);
   const bool with_producers = looks_ % looks_per_producers == 0;
   for (const auto& [key, view] : decided.partitions) {
     const auto found = running.find(key);
     const auto replicas = found == running.end() ? std::span<const RunningReplica>() : std::span(found->second);
-    for (checkers::Finding& finding : judge(view, key.partition, replicas, decided.broker_epochs, with_producers))
+    for (checkers::Finding& finding : judge(view, replicas, decided.broker_epochs, with_producers))
       findings.push_back(std::move(finding));
   }
   return findings;
@@ -86,7 +86,7 @@ std::vector<checkers::Finding> CommitProbe::look_at(const TopicIdPartition& key,
   const auto view = decided.partitions.find(key);
   const bool judged = judges_ && view != decided.partitions.end() && !decided.elected_uncleanly.contains(view->second.partition);
   if (!judged) return {};
-  return judge(view->second, key.partition, running, decided.broker_epochs, false);
+  return judge(view->second, running, decided.broker_epochs, false);
 }
 
 // Of topics that their brokers know of: what is left of another is on its way out.
@@ -96,7 +96,7 @@ std::map<TopicIdPartition, std::vector<CommitProbe::RunningReplica>> CommitProbe
   for (const RunningServer& server : servers) {
     if (!server.broker->config().has_broker_role()) continue;
     for (std::shared_ptr<Partition>& partition : server.broker->replicas().partitions()) {
-      const TopicIdPartition key = partition->topic_id_partition();
+      const TopicIdPartition key = partition->id();
       if (partition->being_cut() || !server.broker->replicas().partition(key.topic_id, key.partition)) continue;
       replicas[key].push_back({&server, std::move(partition)});
     }
@@ -104,11 +104,10 @@ std::map<TopicIdPartition, std::vector<CommitProbe::RunningReplica>> CommitProbe
   return replicas;
 }
 
-std::vector<checkers::Finding> CommitProbe::judge(const checkers::PartitionView& decided, std::int32_t index,
-                                                  std::span<const RunningReplica> running,
+std::vector<checkers::Finding> CommitProbe::judge(const checkers::PartitionView& decided, std::span<const RunningReplica> running,
                                                   const std::map<std::int32_t, std::int64_t>& broker_epochs,
                                                   bool with_producers) {
-  const TopicPartition name{decided.partition.substr(0, decided.partition.rfind('-')), index};
+  const TopicPartition& name = *decided.partition.partition;
   if (!state_.syncs(name.topic) || state_.allows_unclean_election(name.topic)) return {};
   checkers::PartitionView view = decided;
   std::vector<checkers::ReplicaMarks> replicas;

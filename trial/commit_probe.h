@@ -1,7 +1,7 @@
 // Holds the replicas that run to what has been committed, while the trial goes on (checkers/invariants/commit_watch.h).
 //
-// What is committed is known from the watermarks of the replicas and from what producers were told; who must have it, from the newest
-// metadata that any process has applied and from what leaders have learned beyond them.
+// What is committed is known from the watermarks of the replicas and from what producers were told; who must have it, from the
+// newest metadata that any process has applied and from what leaders have learned beyond them.
 #pragma once
 
 #include <cstdint>
@@ -30,11 +30,11 @@ struct DecidedViews {
   std::map<TopicIdPartition, checkers::PartitionView> partitions;
   std::map<std::int32_t, std::int64_t> broker_epochs;
   std::set<std::int32_t> fenced;
-  std::set<std::string> elected_uncleanly;  // partitions that have been, at some time
+  std::set<checkers::Subject> elected_uncleanly;  // partitions that have been, at some time
 };
 
-/// Whether no fault takes away what a disk has promised, so that what is committed stays so. A wiped broker of a cluster is a newcomer, which
-/// the others know; a sole broker has nobody who knows.
+/// Whether no fault takes away what a disk has promised, so that what is committed stays so. A wiped broker of a cluster is a
+/// newcomer, which the others know; of a sole broker nothing is left.
 bool disks_keep_promises(const Scenario& scenario);
 /// The same of the metadata log, which finds out by its checksums what has rotted in it.
 bool metadata_keep_promises(const Scenario& scenario);
@@ -56,8 +56,7 @@ class CommitProbe {
 
  private:
   static std::map<TopicIdPartition, std::vector<RunningReplica>> replicas_of(std::span<const RunningServer> servers);
-  std::vector<checkers::Finding> judge(const checkers::PartitionView& decided, std::int32_t index,
-                                       std::span<const RunningReplica> running,
+  std::vector<checkers::Finding> judge(const checkers::PartitionView& decided, std::span<const RunningReplica> running,
                                        const std::map<std::int32_t, std::int64_t>& broker_epochs, bool with_producers);
   std::int64_t acknowledged_end(const TopicPartition& partition) const;
 

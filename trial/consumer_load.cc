@@ -21,7 +21,7 @@ class ConsumerLoad {
         state_(state),
         spec_(spec),
         node_(node),
-        process_(state.new_process()),
+        process_(state.new_process(node)),
         partitions_(state.partitions_of(spec.topics)),
         pauses_(state.client_source(node).child(std::to_string(starts)).stream("pause")),
         seeks_(state.client_source(node).child(std::to_string(starts)).stream("seek")),

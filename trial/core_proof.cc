@@ -21,8 +21,8 @@ std::vector<RunningServer> running_servers(const Hosts& hosts) {
 }
 
 CoreProof::CoreProof(TrialState& state, const Hosts& hosts, std::uint32_t number) : state_(state), hosts_(hosts) {
-  reader_ =
-      state_.add_stopped("core-reader", [this, number](Env& env) { run_final_reads(env, state_, number, demanded_, reads_); });
+  reader_ = state_.add_stopped(
+      "core-reader", [this, number](Env& env) { run_final_reads(env, state_, "core-reader", number, demanded_, reads_); });
   admin_ = state_.add_stopped("core-admin", [this](Env& env) {
     const std::size_t replicas = std::min(core_.brokers(), proof_replicas);
     run_metadata_changes(env, state_, static_cast<std::int16_t>(replicas), metadata_changed_);

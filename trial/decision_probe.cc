@@ -19,10 +19,11 @@ checkers::BrokerView view_of(const metadata::BrokerRecord& record) {
           .shutting_down = record.shutting_down};
 }
 
-// A topic that was made again has its old name.
-std::string unique_name(const std::string& partition, const Uuid& topic) { return partition + " (" + to_string(topic) + ")"; }
-
 }  // namespace
+
+checkers::Subject subject_with_id(const TopicPartition& partition, const Uuid& topic_id) {
+  return {to_string(partition) + " (" + to_string(topic_id) + ")", partition};
+}
 
 checkers::PartitionView view_of(const metadata::ClusterImage& image, const std::string& topic,
                                 const metadata::PartitionRecord& record) {
@@ -31,7 +32,7 @@ checkers::PartitionView view_of(const metadata::ClusterImage& image, const std::
     const metadata::BrokerRecord* broker = image.broker(replica);
     if (broker != nullptr && broker->fenced) fenced.push_back(replica);
   }
-  return {.partition = topic + "-" + std::to_string(record.partition),
+  return {.partition = TopicPartition{topic, record.partition},
           .leader = record.leader,
           .leader_epoch = record.leader_epoch,
           .partition_epoch = record.partition_epoch,
@@ -111,7 +112,7 @@ void DecisionProbe::judge(const metadata::PartitionRecord& record) {
   if (topic == nullptr || before == nullptr) return;  // it is created
   checkers::PartitionView from = view_of(image_, topic->name, *before);
   checkers::PartitionView to = view_of(image_, topic->name, record);
-  to.partition = state_.remade.name_of({topic->name, record.partition}, record.topic_id);
+  to.partition = state_.remade.subject({topic->name, record.partition}, record.topic_id);
   for (const std::int32_t node : from.replicas) {
     if (!replication::contains(to.replicas, node)) state_.taken_away[{to.partition, node}] = false;
   }
@@ -120,7 +121,7 @@ void DecisionProbe::judge(const metadata::PartitionRecord& record) {
     if (taken != state_.taken_away.end()) taken->second = true;
   }
   if (to.recovering) elected_uncleanly_.insert(to.partition);
-  from.partition = to.partition = unique_name(to.partition, record.topic_id);
+  from.partition = to.partition = subject_with_id({topic->name, record.partition}, record.topic_id);
   add(watch_.decided(from, to, brokers_, state_.allows_unclean_election(topic->name)));
 }
 
@@ -155,11 +156,11 @@ void DecisionProbe::judge_beliefs(const RunningServer& server) {
   for (const std::shared_ptr<Partition>& partition : server.broker->replicas().partitions()) {
     if (!partition->leads()) continue;
     const replication::PartitionState& committed = partition->leading()->isr().committed();
-    const TopicIdPartition key = partition->topic_id_partition();
+    const TopicIdPartition key = partition->id();
     std::int32_t& judged = believed_.try_emplace({server.broker->node_id(), key}, -1).first->second;
     if (std::exchange(judged, committed.partition_epoch) == committed.partition_epoch) continue;
     checkers::PartitionView belief;
-    belief.partition = unique_name(partition->name(), partition->topic_id());
+    belief.partition = subject_with_id(partition->topic_partition(), partition->topic_id());
     belief.leader = committed.leader;
     belief.leader_epoch = committed.leader_epoch;
     belief.partition_epoch = committed.partition_epoch;

@@ -1,8 +1,8 @@
 // Follows the controller's decisions one by one, from the committed entries of the quorum's log, and holds each to what it may do
 // (checkers/invariants/decision_watch.h).
 //
-// The entries are read from whichever process has committed the most. When all of them have put entries that were not looked at yet into a
-// snapshot, the probe goes on from the newest image: what lies between is not judged.
+// The entries are read from whichever process has committed the most. When all of them have put entries that were not looked at
+// yet into a snapshot, the probe goes on from the newest image: what lies between is not judged.
 #pragma once
 
 #include <map>
@@ -23,14 +23,17 @@ namespace faultline::trial {
 checkers::PartitionView view_of(const metadata::ClusterImage& image, const std::string& topic,
                                 const metadata::PartitionRecord& record);
 
+/// A partition of a topic with this id: topics that are made again have their old names.
+checkers::Subject subject_with_id(const TopicPartition& partition, const Uuid& topic_id);
+
 class DecisionProbe {
  public:
   explicit DecisionProbe(TrialState& state) : state_(state), judges_(metadata_keep_promises(state.scenario)) {}
 
   /// Does not suspend.
   std::vector<checkers::Finding> look(std::span<const RunningServer> servers);
-  /// Partitions that were elected uncleanly, by name, at some time.
-  const std::set<std::string>& elected_uncleanly() const { return elected_uncleanly_; }
+  /// Partitions that were elected uncleanly at some time.
+  const std::set<checkers::Subject>& elected_uncleanly() const { return elected_uncleanly_; }
 
  private:
   void follow_to(const raft::Core& furthest, std::span<const RunningServer> servers);
@@ -59,7 +62,7 @@ class DecisionProbe {
   };
   std::map<std::int32_t, Registered> to_be_asked_;
   std::map<std::pair<std::int32_t, TopicIdPartition>, std::int32_t> believed_;  // partition epochs that leaders have been held to
-  std::set<std::string> elected_uncleanly_;
+  std::set<checkers::Subject> elected_uncleanly_;
   std::vector<checkers::Finding> findings_;
 };
 

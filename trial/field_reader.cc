@@ -1,6 +1,7 @@
 #include "trial/field_reader.h"
 
 #include "base/suggest.h"
+#include "checkers/rules.h"
 #include "trial/text_values.h"
 
 namespace faultline::trial {
@@ -61,9 +62,11 @@ std::string unknown_word(std::string_view what, std::string_view word, const std
   return message;
 }
 
-void read_value(Reading& reading, const Node& node, const std::string& path, std::string& value, const Limits&) {
+void read_value(Reading& reading, const Node& node, const std::string& path, std::string& value, const Limits& limits) {
   if (node.kind != Node::Kind::text) return reading.expected(path, node, "a text");
   value = node.text;
+  if (!limits.names_rule) return;
+  if (std::string problem = checkers::misspelt(value); !problem.empty()) reading.complain(path, node.at, std::move(problem));
 }
 
 void read_value(Reading& reading, const Node& node, const std::string& path, bool& value, const Limits&) {

@@ -17,10 +17,12 @@ struct Limits {
   std::int64_t min = 0;
   std::int64_t max = std::numeric_limits<std::int64_t>::max();
   bool required = false;
+  bool names_rule = false;  // of a text: it is the name of a finding (checkers/rules.h)
 };
 
 inline constexpr Limits required{.required = true};
 inline constexpr Limits at_least_one{.min = 1};
+inline constexpr Limits finding_name{.names_rule = true};
 inline constexpr Limits any_sign{.min = std::numeric_limits<std::int64_t>::min()};
 /// A thousand nodes are far more than a seed is worth.
 inline constexpr Limits node_count{.min = 1, .max = 1000};
@@ -163,7 +165,7 @@ void describe(V& v, std::type_identity<Checks>) {
   v("log", &Checks::log);
   v("invariants", &Checks::invariants);
   v("produce_p99", &Checks::produce_p99, at_least_one);
-  v("tolerate", &Checks::tolerate);
+  v("tolerate", &Checks::tolerate, finding_name);
   v("min_deletions", &Checks::min_deletions);
   v("min_started_over", &Checks::min_started_over);
   v("min_recreated", &Checks::min_recreated);
@@ -172,9 +174,9 @@ void describe(V& v, std::type_identity<Checks>) {
 
 template <class V>
 void describe(V& v, std::type_identity<Expect>) {
-  v("finding", &Expect::finding);
+  v("finding", &Expect::finding, finding_name);
   v("share", &Expect::share);
-  v("also", &Expect::also);
+  v("also", &Expect::also, finding_name);
 }
 
 template <class V>

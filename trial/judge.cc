@@ -1,113 +1,99 @@
 #include "trial/judge.h"
 
 #include <algorithm>
+#include <iterator>
+#include <map>
 
-#include "checkers/log/log_checker.h"
-#include "checkers/log/log_rules.h"
-#include "checkers/log/names.h"
-#include "trial/record_number.h"
+#include "checkers/log/judge.h"
 #include "trial/text_values.h"
 
 namespace faultline::trial {
 namespace {
 
+namespace anomaly = checkers::anomaly;
 using checkers::Finding;
+using checkers::say;
+using checkers::Severity;
 
-// What is counted and is no failure. A duplicate is a failure of those producers that are idempotent (rules_of).
+// What is counted and is no failure. A duplicate is a failure of those producers that are idempotent (promises_of).
 std::vector<std::string> tolerated(const Scenario& scenario) {
   std::vector<std::string> names = scenario.checks.tolerate;
-  names.emplace_back(checkers::anomaly::int_send_skip);
+  names.emplace_back(anomaly::int_send_skip);
   return names;
 }
 
 bool tolerates(const Scenario& scenario, std::string_view anomaly) {
   const std::vector<std::string> names = tolerated(scenario);
-  return std::find(names.begin(), names.end(), anomaly) != names.end();
+  return std::ranges::find(names, anomaly) != names.end();
 }
 
-checkers::LogRules rules_of(TrialState& state) {
-  checkers::LogRules rules;
-  rules.tolerated = tolerated(state.scenario);
-  if (!tolerates(state.scenario, checkers::anomaly::duplicate)) {
-    rules.tolerated.emplace_back(checkers::anomaly::duplicate);
-    rules.idempotent_processes = state.idempotent_processes;
-  }
-  for (const auto& [partition, offset] : state.deleted_below) {
-    rules.retained_from.push_back({state.history_partition(partition), offset});
-  }
-  for (const auto& [partition, offset] : state.entered_at) rules.retained_from.push_back({partition, offset});
-  return rules;
-}
-
-// A producer sends a partition's batches one after the other, so that records of a key keep their order whatever happens.
-log_rules::Promises promises_of(const Scenario& scenario) {
-  log_rules::Promises promises;
+checkers::LogPromises promises_of(TrialState& state) {
+  const Scenario& scenario = state.scenario;
+  checkers::LogPromises promises;
   promises.tolerated = tolerated(scenario);
+  if (!tolerates(scenario, anomaly::duplicate)) {
+    promises.tolerated.emplace_back(anomaly::duplicate);
+    promises.idempotent_processes = state.idempotent_processes;
+  }
+  const auto retains_from = [&](checkers::PartitionIndex partition, std::int64_t offset) {
+    promises.retention.push_back({.partition = partition, .log_start = offset, .deleted_below = offset});
+  };
+  for (const auto& [partition, offset] : state.deleted_below) retains_from(state.history_partition(partition), offset);
+  for (const auto& [partition, offset] : state.entered_at) retains_from(partition, offset);
   promises.produce_p99 = scenario.checks.produce_p99;
-  promises.key_order = std::any_of(scenario.producers.begin(), scenario.producers.end(),
-                                   [](const Producer& producer) { return producer.keys > 0; });
+  // A producer sends a partition's batches one after the other, so that records of a key keep their order whatever happens.
+  promises.key_order = std::ranges::any_of(scenario.producers, [](const Producer& producer) { return producer.keys > 0; });
   promises.write_bound = scenario.liveness.write_stall;
   return promises;
 }
 
 class Judgement {
  public:
-  Judgement(RunResult& result, const Scenario& scenario) : result_(result), scenario_(scenario) {}
+  explicit Judgement(const Scenario& scenario) : scenario_(scenario) {}
 
-  void add(Finding finding) {
-    const auto entry = std::find_if(result_.counts.begin(), result_.counts.end(),
-                                    [&](const checkers::AnomalyCount& count) { return count.anomaly == finding.anomaly; });
-    result_.judges.try_emplace(finding.anomaly, "trial");
-    finding.failure = !tolerates(scenario_, finding.anomaly);
-    if (entry == result_.counts.end()) {
-      result_.counts.push_back({finding.anomaly, finding.failure, 1});
-    } else {
-      ++entry->count;
-    }
-    if (finding.failure) result_.findings.push_back(std::move(finding));
+  void add(std::string_view anomaly, checkers::Sentence what, std::optional<checkers::Sighting> seen = {}) {
+    const bool failure = !tolerates(scenario_, anomaly);
+    Broken& rule = broken_[checkers::rank_of(anomaly)];
+    if (rule.counts.empty()) rule.counts.push_back({std::string(anomaly), failure, 0});
+    ++rule.counts.front().count;
+    if (failure) rule.findings.push_back({.anomaly = std::string(anomaly), .sentence = std::move(what), .seen = seen});
   }
 
-  /// What `judge` has judged already.
-  void add(const checkers::Verdict& verdict, std::string_view judge) {
-    for (const checkers::AnomalyCount& count : verdict.counts) result_.judges.try_emplace(count.anomaly, judge);
-    result_.counts.insert(result_.counts.end(), verdict.counts.begin(), verdict.counts.end());
-    for (const Finding& found : verdict.findings) {
-      if (found.failure) result_.findings.push_back(found);
+  void add(const checkers::Verdict& verdict) {
+    for (const checkers::AnomalyCount& count : verdict.counts) broken_[checkers::rank_of(count.anomaly)].counts.push_back(count);
+    for (const Finding& finding : verdict.findings) {
+      if (finding.failure) broken_[checkers::rank_of(finding.anomaly)].findings.push_back(finding);
     }
-    if (verdict.outcome == checkers::Verdict::Outcome::unknown) add(finding::surprise, verdict.reason);
+    if (verdict.outcome == checkers::Verdict::Outcome::unknown) add(anomaly::surprise, verdict.reason);
   }
 
-  void add(std::string_view name, std::string text) { add({.anomaly = std::string(name), .text = std::move(text)}); }
+  /// Causes come before their consequences.
+  void into(RunResult& result) && {
+    for (auto& [rank, rule] : broken_) {
+      std::ranges::move(rule.counts, std::back_inserter(result.counts));
+      std::ranges::move(rule.findings, std::back_inserter(result.findings));
+    }
+  }
 
  private:
-  RunResult& result_;
-  const Scenario& scenario_;
-};
+  struct Broken {
+    std::vector<checkers::AnomalyCount> counts;
+    std::vector<Finding> findings;
+  };
 
-bool is_of_liveness(std::string_view anomaly) {
-  return anomaly == finding::no_progress || anomaly == log_rules::anomaly::write_stall ||
-         anomaly == log_rules::anomaly::slow_produce;
-}
+  const Scenario& scenario_;
+  std::map<std::size_t, Broken> broken_;  // rules, by rank
+};
 
 // Safety before liveness before the rest: what a run is known for is the worst that it showed.
 RunResult::Outcome outcome_of(const std::vector<Finding>& findings) {
-  bool liveness = false;
-  bool internal = false;
-  bool hollow = false;
-  for (const Finding& found : findings) {
-    if (is_of_liveness(found.anomaly)) {
-      liveness = true;
-    } else if (found.anomaly == finding::surprise) {
-      internal = true;
-    } else if (found.anomaly == finding::vacuous) {
-      hollow = true;  // what did not move could not be tested either: only alone does it count
-    } else {
-      return RunResult::Outcome::safety;
-    }
-  }
-  if (internal) return RunResult::Outcome::internal;
-  if (liveness) return RunResult::Outcome::liveness;
-  return hollow ? RunResult::Outcome::hollow : RunResult::Outcome::valid;
+  const auto any = [&](Severity severity) {
+    return std::ranges::any_of(findings, [&](const Finding& f) { return checkers::rule_of(f.anomaly).severity == severity; });
+  };
+  if (any(Severity::safety)) return RunResult::Outcome::safety;
+  if (any(Severity::internal)) return RunResult::Outcome::internal;
+  if (any(Severity::liveness)) return RunResult::Outcome::liveness;
+  return any(Severity::hollow) ? RunResult::Outcome::hollow : RunResult::Outcome::valid;
 }
 
 /// Why the healed system is not where it should be; empty if it is.
@@ -126,54 +112,54 @@ std::string missing_progress(const Scenario& scenario, const Evidence& evidence)
   return evidence.not_converged.empty() ? std::string() : healed + evidence.not_converged;
 }
 
+// What was seen from the inside, with times that count from the start of the trial.
+checkers::Verdict seen_inside(TrialState& state) {
+  checkers::Verdict verdict;
+  std::move(state.seen_inside).into(verdict);
+  for (Finding& finding : verdict.findings)
+    finding.seen = checkers::Sighting{state.since_begin(finding.seen->from), state.since_begin(finding.seen->at)};
+  return verdict;
+}
+
 }  // namespace
 
 void judge(RunResult& result, TrialState& state, const Evidence& evidence) {
   const Scenario& scenario = state.scenario;
-  const checkers::LogRules rules = rules_of(state);
+  const checkers::LogPromises promises = promises_of(state);
   result.history = std::move(state.recorder).take();
-  Judgement judgement(result, scenario);
-  if (scenario.checks.log) {
-    result.log = checkers::check_log(result.history, rules);
-    judgement.add(result.log, "log checker");
-    judgement.add(log_rules::check_log_rules(result.history, promises_of(scenario)), "log rules");
-  } else {
-    result.log.vacuity = checkers::measure_vacuity(result.history);
-  }
-  judgement.add(evidence.probe.take_findings(), "invariants of logs");
-  judgement.add(evidence.cluster_probe.take_findings(), "invariants of the cluster");
-  judgement.add(evidence.retention.take_findings(), "invariants of logs");
-  result.sightings = std::move(state.sightings);
-  for (const Finding& found : evidence.reads.findings) judgement.add(found);
-  if (std::string missing = missing_progress(scenario, evidence); !missing.empty()) {
-    judgement.add(finding::no_progress, std::move(missing));
-    result.sightings.emplace(finding::no_progress, evidence.proof);
+  checkers::count_times_from(state.began, result.history);
+  result.log = scenario.checks.log ? judge_log(result.history, promises) : judge_log(result.history, promises, {});
+  Judgement judgement(scenario);
+  judgement.add(result.log);
+  judgement.add(seen_inside(state));
+  if (const std::string missing = missing_progress(scenario, evidence); !missing.empty()) {
+    judgement.add(anomaly::no_progress, missing,
+                  checkers::Sighting{state.since_begin(evidence.proof.from), state.since_begin(evidence.proof.at)});
   }
   for (const Surprise& surprise : state.surprises) {
-    judgement.add(finding::surprise, checkers::seconds_text(surprise.at) + ", " + surprise.node + ": " + surprise.what);
-    result.sightings.emplace(finding::surprise,
-                             checkers::Sighting{after(surprise.at, -TrialState::sighting_background), surprise.at});
+    const Time at = state.since_begin(surprise.at);
+    judgement.add(anomaly::surprise, say("{}: {}", surprise.node, surprise.what),
+                  checkers::Sighting{after(at, -TrialState::sighting_background), at});
   }
   if (evidence.set_up && !evidence.clients_achieved) {
-    judgement.add(finding::vacuous, std::string("during the trial no record was acknowledged to a client, and none was read") +
+    judgement.add(anomaly::vacuous, std::string("during the trial no record was acknowledged to a client, and none was read") +
                                         (scenario.producers.empty() ? ": the scenario has no [[producer]]" : ""));
   }
   for (const std::string& unmet : checkers::unmet(scenario.checks.require, result.log.vacuity)) {
-    judgement.add(finding::vacuous, unmet);
-  }
-  if (result.core && result.core->demanded < static_cast<std::uint64_t>(scenario.liveness.min_demanded)) {
-    judgement.add(finding::vacuous, std::to_string(result.core->demanded) + " partitions owed progress to the core, " +
-                                        std::to_string(scenario.liveness.min_demanded) + " are required");
+    judgement.add(anomaly::vacuous, unmet);
   }
   const auto require_often = [&](std::uint64_t times, std::int64_t required, std::string_view what) {
     if (times >= static_cast<std::uint64_t>(required)) return;
-    judgement.add(finding::vacuous,
-                  std::string(what) + " " + std::to_string(times) + " times, " + std::to_string(required) + " are required");
+    judgement.add(anomaly::vacuous, say("{} {} times, {} are required", what, times, required));
   };
+  if (result.core && result.core->demanded < static_cast<std::uint64_t>(scenario.liveness.min_demanded)) {
+    judgement.add(anomaly::vacuous, say("{} partitions owed progress to the core, {} are required", result.core->demanded,
+                                        scenario.liveness.min_demanded));
+  }
   require_often(evidence.retention.deletions(), scenario.checks.min_deletions, "retention has deleted");
   require_often(evidence.retention.started_over(), scenario.checks.min_started_over, "followers have started over");
   require_often(state.remade.count(), scenario.checks.min_recreated, "topics were made again");
-  for (Finding& found : result.findings) found.text = spell_record_numbers(found.text);
+  std::move(judgement).into(result);
   result.outcome = outcome_of(result.findings);
 }
 

@@ -1,8 +1,6 @@
 // From what a trial has seen to what it means.
 #pragma once
 
-#include "trial/cluster_probe.h"
-#include "trial/log_probe.h"
 #include "trial/retention_probe.h"
 #include "trial/setup_load.h"
 #include "trial/trial.h"
@@ -11,9 +9,7 @@
 namespace faultline::trial {
 
 struct Evidence {
-  LogProbe& probe;  // its findings are taken
-  ClusterProbe& cluster_probe;
-  RetentionProbe& retention;
+  const RetentionProbe& retention;
   const FinalReads& reads;
   const std::string& not_converged;  // why not all replicas were in sync when time was up; empty if they were
   std::string core_failure;          // what was promised to the core and did not come; empty if all did

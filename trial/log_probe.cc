@@ -10,24 +10,23 @@ namespace {
 
 constexpr std::size_t read_bytes = 1 << 20;
 
-checkers::PartitionSnapshot marks_of(const std::string& node, std::uint64_t incarnation, Partition& partition) {
+checkers::PartitionSnapshot marks_of(std::int32_t node, std::uint64_t incarnation, Partition& partition) {
   checkers::PartitionSnapshot snapshot;
   snapshot.node = node;
-  snapshot.partition = partition.name();
+  snapshot.partition = partition.topic_partition();
   snapshot.incarnation = incarnation;
   snapshot.log_start = partition.log_start_offset();
   snapshot.high_watermark = partition.high_watermark();
   snapshot.durable_end = partition.log().durable_end();
   snapshot.log_end = partition.log().log_end();
-  snapshot.compacted = true;  // batches are not looked at: none is missed
   return snapshot;
 }
 
 // What a log says of itself.
 checkers::Finding at_odds(const checkers::PartitionSnapshot& now, const std::string& broken) {
   return {.anomaly = std::string(checkers::anomaly::log_at_odds),
-          .partition = now.partition,
-          .text = now.partition + " on " + now.node + " is at odds with itself: " + broken};
+          .subject = now.partition,
+          .sentence = checkers::say("{} on {}: {}", now.partition.name, checkers::part::Node{now.node}, broken)};
 }
 
 checkers::NumberedBatch numbered(const protocol::BatchView& batch) {
@@ -56,7 +55,7 @@ void for_each_partition(Broker& broker, Use&& use) {
 }
 
 // The numbers of a batch's records. Returns: false if it cannot be read.
-bool add_records(const protocol::BatchView& batch, std::vector<checkers::RecordDigest>& records) {
+bool add_records(const protocol::BatchView& batch, std::vector<checkers::RecordAt>& records) {
   Result<protocol::RecordIterator> iterator = protocol::RecordIterator::open(batch);
   if (!iterator) return false;
   for (protocol::RawRecord record;;) {
@@ -64,88 +63,71 @@ bool add_records(const protocol::BatchView& batch, std::vector<checkers::RecordD
     if (!found || !*found) return found.has_value();
     const Bytes payload = record.value.value_or(Bytes());
     const std::optional<std::int64_t> number = peek_payload(payload);  // the checksum of its batch was right
-    records.push_back({protocol::wrapping_sum(batch.base_offset(), record.offset_delta),
-                       static_cast<std::uint64_t>(number ? *number : number_of_garbage(payload))});
+    records.push_back(
+        {protocol::wrapping_sum(batch.base_offset(), record.offset_delta), number ? *number : number_of_garbage(payload)});
   }
 }
 
 }  // namespace
 
-void LogProbe::add(std::vector<checkers::Finding> findings) {
-  for (checkers::Finding& finding : findings) {
-    const std::string anomaly = finding.anomaly;
-    state_.sighted(anomaly);
-    findings_.add(anomaly, [&] {
-      finding.text = "at " + checkers::seconds_text(state_.now()) + ", " + finding.text;
-      return std::move(finding);
-    });
-  }
+void LogProbe::look(std::uint64_t incarnation, Broker& broker) {
+  for_each_partition(broker, [&](const auto& partition) { look_at(broker.node_id(), incarnation, partition); });
 }
 
-checkers::Verdict LogProbe::take_findings() {
-  checkers::Verdict verdict;
-  std::move(findings_).into(verdict);
-  return verdict;
-}
-
-void LogProbe::look(const std::string& node, std::uint64_t incarnation, Broker& broker) {
-  for_each_partition(broker, [&](const auto& partition) { look_at(node, incarnation, partition); });
-}
-
-void LogProbe::look_at(const std::string& node, std::uint64_t incarnation, const std::shared_ptr<Partition>& partition) {
+void LogProbe::look_at(std::int32_t node, std::uint64_t incarnation, const std::shared_ptr<Partition>& partition) {
   if (partition->being_cut()) return;
   checkers::PartitionSnapshot now = marks_of(node, incarnation, *partition);
-  add(checkers::check_snapshot(now));
-  if (const std::optional<std::string> broken = partition->log().check_invariants()) add({at_odds(now, *broken)});
+  state_.report(checkers::check_snapshot(now));
+  if (const std::optional<std::string> broken = partition->log().check_invariants()) state_.report({at_odds(now, *broken)});
   Marks& before = last_marks_[{node, now.partition}];
-  if (before.replica.lock() == partition) add(checkers::check_progress(before.snapshot, now));
+  if (before.replica.lock() == partition) state_.report(checkers::check_progress(before.snapshot, now));
   before = {partition, std::move(now)};
   ++looks_;
 }
 
-void LogProbe::look_at_all(const std::string& node, std::uint64_t incarnation, Broker& broker) {
+void LogProbe::look_at_all(std::uint64_t incarnation, Broker& broker) {
+  const std::int32_t node = broker.node_id();
   for (auto& [topic, partitions] : recovered_) {
-    for (auto& [index, logs] : partitions) logs.erase(broker.node_id());
+    for (auto& [index, logs] : partitions) logs.erase(node);
   }
-  add(restarts_.look_at_recovered(node, broker));
-  forget_taken_away(node, broker.node_id());
+  state_.report(restarts_.look_at_recovered(broker));
+  forget_taken_away(node);
   for_each_partition(broker, [&](const std::shared_ptr<Partition>& shared) {
     Partition& partition = *shared;
     Contents contents = read(partition);
     if (!contents.whole) return;
     checkers::PartitionSnapshot now = marks_of(node, incarnation, partition);
-    now.partition = state_.remade.name_of(partition.id(), partition.topic_id());
-    now.compacted = false;
+    now.partition = state_.remade.subject(partition.topic_partition(), partition.topic_id());
     now.batches = std::move(contents.batches);
-    add(checkers::check_snapshot(now));
+    state_.report(checkers::check_snapshot(now));
     judge_acknowledged(partition, now, contents.records);
     compare_producers(node, partition, contents);
-    recovered_[partition.topic_id()][partition.id().partition][broker.node_id()] = {.log_start = now.log_start,
-                                                                                    .records = std::move(contents.records)};
-    if (!state_.taken_away.contains({now.partition, broker.node_id()})) compare(std::move(now));
+    recovered_[partition.topic_id()][partition.id().partition][node] = {.log_start = now.log_start,
+                                                                        .records = std::move(contents.records)};
+    if (!state_.taken_away.contains({now.partition, node})) compare(std::move(now));
     ++looks_;
   });
 }
 
-void LogProbe::look_at_producers(const std::string& node, Broker& broker) {
+void LogProbe::look_at_producers(Broker& broker) {
   const std::vector<std::shared_ptr<Partition>> partitions = broker.replicas().partitions();
   for (const std::shared_ptr<Partition>& partition : partitions) {
     if (partition->being_cut() || partition->log().fenced()) continue;
     const std::int64_t end = partition->log_end_offset();
     Contents contents = read(*partition);
-    if (contents.whole && partition->log_end_offset() == end) compare_producers(node, *partition, contents);
+    if (contents.whole && partition->log_end_offset() == end) compare_producers(broker.node_id(), *partition, contents);
   }
 }
 
-void LogProbe::compare_producers(const std::string& node, const Partition& partition, Contents& contents) {
-  add(checkers::check_producers({.node = node,
-                                 .partition = partition.name(),
-                                 .log_start = partition.log_start_offset(),
-                                 .logged = std::move(contents.numbered),
-                                 .remembered = remembered_by(partition)}));
+void LogProbe::compare_producers(std::int32_t node, const Partition& partition, Contents& contents) {
+  state_.report(checkers::check_producers({.node = node,
+                                           .partition = partition.topic_partition(),
+                                           .log_start = partition.log_start_offset(),
+                                           .logged = std::move(contents.numbered),
+                                           .remembered = remembered_by(partition)}));
 }
 
-void LogProbe::look_at_refusal(const std::string& node, Broker& broker, const sim::News& news) {
+void LogProbe::look_at_refusal(Broker& broker, const sim::News& news) {
   std::string name;
   checkers::NumberedBatch refused;
   for (const TraceField& field : news.fields) {
@@ -157,34 +139,35 @@ void LogProbe::look_at_refusal(const std::string& node, Broker& broker, const si
   }
   for_each_partition(broker, [&](const std::shared_ptr<Partition>& partition) {
     if (partition->name() != name) return;
-    if (auto finding = checkers::check_refusal(node, name, refused, remembered_by(*partition))) add({*std::move(finding)});
+    if (auto finding =
+            checkers::check_refusal(broker.node_id(), partition->topic_partition(), refused, remembered_by(*partition)))
+      state_.report({*std::move(finding)});
   });
 }
 
 // What a reassignment has taken away and put back is another log.
-void LogProbe::forget_taken_away(const std::string& node, std::int32_t id) {
+void LogProbe::forget_taken_away(std::int32_t node) {
   std::erase_if(state_.taken_away, [&](const auto& entry) {
     const auto& [replica, given_back] = entry;
-    if (replica.second == id) last_whole_.erase({node, replica.first});
-    return replica.second == id && given_back;
+    if (replica.second == node) last_whole_.erase({node, replica.first});
+    return replica.second == node && given_back;
   });
 }
 
 // One copy has everything that was acknowledged. Where there are several, it takes the knowledge of who counts: ClusterProbe.
 void LogProbe::judge_acknowledged(const Partition& partition, const checkers::PartitionSnapshot& now,
-                                  const std::vector<checkers::RecordDigest>& records) {
-  if (is_cluster(state_.scenario) || !state_.syncs(partition.id().topic)) return;
-  if (!state_.remade.is_newest(partition.id().topic, partition.topic_id())) return;  // on its way out
-  const std::vector<checkers::RecordDigest> acknowledged = state_.acknowledged_in(partition.id());
+                                  const std::vector<checkers::RecordAt>& records) {
+  if (is_cluster(state_.scenario) || !state_.syncs(partition.topic_partition().topic)) return;
+  if (!state_.remade.is_newest(partition.topic_partition().topic, partition.topic_id())) return;  // on its way out
+  const std::vector<checkers::RecordAt> acknowledged = state_.acknowledged_in(partition.topic_partition());
   records_looked_up_ += acknowledged.size();
-  add(checkers::check_acknowledged(now, acknowledged, records));
+  state_.report(checkers::check_acknowledged(now, acknowledged, records));
 }
 
 void LogProbe::compare(checkers::PartitionSnapshot now) {
-  auto& before = last_whole_[{now.node, now.partition}];
-  if (!before.node.empty() && state_.syncs(now.partition.substr(0, now.partition.rfind('-'))))
-    add(checkers::check_progress(before, now));
-  before = std::move(now);
+  const auto [before, is_first] = last_whole_.try_emplace({now.node, now.partition});
+  if (!is_first && state_.syncs(now.partition.partition->topic)) state_.report(checkers::check_progress(before->second, now));
+  before->second = std::move(now);
 }
 
 LogProbe::Contents LogProbe::read(Partition& partition) {

@@ -1,8 +1,9 @@
 // Looks into a broker's logs from the inside and holds them to the white-box invariants (checkers/invariants/log_invariants.h).
 //
 // Two looks: a cheap one at the marks (log start, watermark, ends), taken many times a second, and a whole one at every batch,
-// taken when a broker has recovered, also after one last power loss at the end. The whole look also asks what matters most after a power loss: is every
-// acknowledged record of a topic that syncs before it acknowledges still there, with the content that was acknowledged?
+// taken when a broker has recovered, also after one last power loss at the end. The whole look also asks what matters most after
+// a power loss: is every acknowledged record of a topic that syncs before it acknowledges still there, with the content that was
+// acknowledged?
 #pragma once
 
 #include <map>
@@ -12,10 +13,8 @@
 #include <vector>
 
 #include "broker/node/broker.h"
-#include "checkers/finding_list.h"
 #include "checkers/invariants/log_invariants.h"
 #include "checkers/invariants/producer_invariants.h"
-#include "checkers/log/log_checker.h"
 #include "sim/trace_log.h"
 #include "trial/restart_probe.h"
 #include "trial/trial_state.h"
@@ -24,38 +23,35 @@ namespace faultline::trial {
 
 class LogProbe {
  public:
-  explicit LogProbe(TrialState& state)
-      : state_(state), restarts_(state), findings_(state.scenario.checks.tolerate, checkers::LogRules{}.findings_per_anomaly) {}
+  explicit LogProbe(TrialState& state) : state_(state), restarts_(state) {}
 
   /// What of a log has to outlast its process.
   RestartProbe& restarts() { return restarts_; }
 
   /// Looks at the marks. Does not suspend.
-  void look(const std::string& node, std::uint64_t incarnation, Broker& broker);
+  void look(std::uint64_t incarnation, Broker& broker);
   /// The same, at one partition. Does not suspend.
-  void look_at(const std::string& node, std::uint64_t incarnation, const std::shared_ptr<Partition>& partition);
+  void look_at(std::int32_t node, std::uint64_t incarnation, const std::shared_ptr<Partition>& partition);
   /// Looks at everything. Suspends: reads all logs.
   /// Requires: called on a fiber of the broker's node, before it serves: nothing is appended meanwhile.
-  void look_at_all(const std::string& node, std::uint64_t incarnation, Broker& broker);
+  void look_at_all(std::uint64_t incarnation, Broker& broker);
 
   /// The node has lost its disk: what its logs held says nothing of those that it will have.
-  void forget(const std::string& node) {
+  void forget(std::int32_t node) {
     std::erase_if(last_whole_, [&](const auto& entry) { return entry.first.first == node; });
     restarts_.wiped(node);
   }
   /// Looks at what logs remember of their producers. Suspends: reads all logs.
   /// Requires: called on a fiber of the broker's node; nothing is appended meanwhile.
-  void look_at_producers(const std::string& node, Broker& broker);
+  void look_at_producers(Broker& broker);
   /// Looks into a refusal that the broker has just noted (partition.out_of_order). Does not suspend.
-  void look_at_refusal(const std::string& node, Broker& broker, const sim::News& news);
+  void look_at_refusal(Broker& broker, const sim::News& news);
 
-  /// Gives away what was found: all of it counted, the first few of each kind spelled out.
-  checkers::Verdict take_findings();
   std::uint64_t looks() const { return looks_; }
   /// What a replica held when it was last recovered, in full: by topic, partition and node id.
   struct Recovered {
     std::int64_t log_start = 0;
-    std::vector<checkers::RecordDigest> records;
+    std::vector<checkers::RecordAt> records;
   };
   using RecoveredLogs = std::map<Uuid, std::map<std::int32_t, std::map<std::int32_t, Recovered>>>;
   const RecoveredLogs& recovered() const { return recovered_; }
@@ -66,29 +62,28 @@ class LogProbe {
  private:
   struct Contents {
     std::vector<checkers::BatchSnapshot> batches;
-    std::vector<checkers::RecordDigest> records;
+    std::vector<checkers::RecordAt> records;
     std::vector<checkers::NumberedBatch> numbered;
     bool whole = false;  // nothing stood in the way of reading
   };
 
-  void add(std::vector<checkers::Finding> findings);
-  void forget_taken_away(const std::string& node, std::int32_t id);
+  void forget_taken_away(std::int32_t node);
   void compare(checkers::PartitionSnapshot snapshot);
   static Contents read(Partition& partition);
-  void compare_producers(const std::string& node, const Partition& partition, Contents& contents);
+  void compare_producers(std::int32_t node, const Partition& partition, Contents& contents);
   void judge_acknowledged(const Partition& partition, const checkers::PartitionSnapshot& now,
-                          const std::vector<checkers::RecordDigest>& records);
+                          const std::vector<checkers::RecordAt>& records);
 
   TrialState& state_;
   struct Marks {
     std::weak_ptr<Partition> replica;  // a replica that is taken away and put back is another one
     checkers::PartitionSnapshot snapshot;
   };
-  std::map<std::pair<std::string, std::string>, Marks> last_marks_;  // by node and partition
-  std::map<std::pair<std::string, std::string>, checkers::PartitionSnapshot> last_whole_;
+  using Replica = std::pair<std::int32_t, checkers::Subject>;  // node and partition
+  std::map<Replica, Marks> last_marks_;
+  std::map<Replica, checkers::PartitionSnapshot> last_whole_;
   RecoveredLogs recovered_;
   RestartProbe restarts_;
-  checkers::FindingList findings_;
   std::uint64_t looks_ = 0;
   std::uint64_t records_looked_up_ = 0;
 };

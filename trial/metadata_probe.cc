@@ -64,7 +64,7 @@ std::vector<checkers::Finding> MetadataProbe::look(std::span<const RunningServer
   return findings;
 }
 
-// Whoever has as many records holds the same, so that only the first one is asked for more than that.
+// Processes with as many records have the same metadata, so that only the first one is asked for more than that.
 std::vector<checkers::Finding> MetadataProbe::look_at(std::int32_t node, const metadata::ClusterImage& image) {
   const checkers::MetadataSnapshot now{.node = node, .applied = image.applied(), .digest = digest_of(image)};
   if (watch_.knows(now.applied)) return watch_.observe(now);

@@ -10,7 +10,7 @@
 namespace faultline::trial {
 namespace {
 
-// Trace points of which nobody wants to know here, by how they begin.
+// Trace points that say nothing about the cluster, by how they begin.
 constexpr std::array unwanted{std::string_view("client."), std::string_view("consumer."), std::string_view("producer."),
                               std::string_view("server.")};
 
@@ -30,7 +30,7 @@ std::string partition_of(const sim::News& news) {
 
 void note_news(const TrialState& state, const sim::News& news) {
   if (!state.on_happening) return;
-  checkers::Happening happening{.at = news.at, .who = {}, .what = {}};
+  checkers::Happening happening{.at = state.since_begin(news.at), .who = {}, .what = {}};
   if (news.node != sim::no_node) happening.who = state.world.name_of(news.node);
   const std::vector<std::string> servers = server_names(state.scenario);
   const bool of_server = std::find(servers.begin(), servers.end(), happening.who) != servers.end();
@@ -50,7 +50,7 @@ void note_news(const TrialState& state, const sim::News& news) {
       if (std::any_of(unwanted.begin(), unwanted.end(), [&](std::string_view prefix) { return name.starts_with(prefix); }))
         return;
       happening.what = std::string(name) + " " + sim::format_fields(news.fields);
-      happening.partition = partition_of(news);
+      happening.subject = partition_of(news);
     }
   }
   state.on_happening(happening);

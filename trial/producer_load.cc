@@ -37,7 +37,7 @@ class ProducerLoad {
         node_(node),
         number_(number),
         sent_(sent),
-        process_(state.new_process()),
+        process_(state.new_process(node)),
         partitions_(state.partitions_of(spec.topics)),
         pauses_(stream("pause")),
         batches_(stream("batch")),
@@ -46,6 +46,7 @@ class ProducerLoad {
         codecs_(stream("codec")),
         slots_(static_cast<std::uint64_t>(spec.in_flight)),
         sends_(env.tasks) {
+    state.name_sender(number, node);
     for (const Codec codec : spec.codecs) add_producer(codec);
     if (idempotent()) state.idempotent_processes.push_back(process_);
   }

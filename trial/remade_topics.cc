@@ -46,15 +46,16 @@ bool RemadeTopics::is_newest(const std::string& topic, const Uuid& id) const {
   return found == topics_.end() || found->second.newest == id;
 }
 
-std::string RemadeTopics::name_of(const TopicPartition& partition, const Uuid& id) const {
+checkers::Subject RemadeTopics::subject(const TopicPartition& partition, const Uuid& id) const {
   const auto found = topics_.find(partition.topic);
-  if (found == topics_.end() || found->second.first == id) return to_string(partition);
-  return fmt::format("{} ({:02x}{:02x}{:02x}{:02x})", to_string(partition), id.bytes[0], id.bytes[1], id.bytes[2], id.bytes[3]);
+  if (found == topics_.end() || found->second.first == id) return partition;
+  return {fmt::format("{} ({:02x}{:02x}{:02x}{:02x})", to_string(partition), id.bytes[0], id.bytes[1], id.bytes[2], id.bytes[3]),
+          partition};
 }
 
-std::string RemadeTopics::name_of(const TopicPartition& partition) const {
+checkers::Subject RemadeTopics::subject(const TopicPartition& partition) const {
   const auto found = topics_.find(partition.topic);
-  return found == topics_.end() ? to_string(partition) : name_of(partition, found->second.newest);
+  return found == topics_.end() ? partition : subject(partition, found->second.newest);
 }
 
 }  // namespace faultline::trial

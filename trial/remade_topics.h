@@ -13,6 +13,7 @@
 
 #include "base/uuid.h"
 #include "broker/client/record.h"
+#include "checkers/subject.h"
 
 namespace faultline::trial {
 
@@ -38,10 +39,10 @@ class RemadeTopics {
   /// How often one was made again.
   std::uint64_t count() const { return count_; }
 
-  /// "orders-0", and of an incarnation that is not the first "orders-0 (5c1f90ab)".
-  std::string name_of(const TopicPartition& partition, const Uuid& id) const;
+  /// A partition as findings name it: "orders-0", and of an incarnation that is not the first "orders-0 (5c1f90ab)".
+  checkers::Subject subject(const TopicPartition& partition, const Uuid& id) const;
   /// The same of the newest that has stood.
-  std::string name_of(const TopicPartition& partition) const;
+  checkers::Subject subject(const TopicPartition& partition) const;
 
  private:
   struct Topic {

@@ -16,29 +16,30 @@ checkers::DurableMarks marks_of(const PartitionLog& log) {
 
 RestartProbe::RestartProbe(const TrialState& state) : state_(state), judges_(disks_keep_promises(state.scenario)) {}
 
-void RestartProbe::before_end(const std::string& node, Broker& broker) {
+void RestartProbe::before_end(Broker& broker) {
   if (!judges_ || !broker.config().has_broker_role()) return;
-  std::map<TopicIdPartition, Ended>& logs = ended_[node];
+  std::map<TopicIdPartition, Ended>& logs = ended_[broker.node_id()];
   logs.clear();
   for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) {
     if (partition->being_cut()) continue;
-    const std::string name = state_.remade.name_of(partition->id(), partition->topic_id());
-    logs[partition->topic_id_partition()] = {name, marks_of(partition->log())};
+    logs[partition->id()] = {state_.remade.subject(partition->topic_partition(), partition->topic_id()),
+                             marks_of(partition->log())};
   }
 }
 
-std::vector<checkers::Finding> RestartProbe::look_at_recovered(const std::string& node, Broker& broker) {
+std::vector<checkers::Finding> RestartProbe::look_at_recovered(Broker& broker) {
   std::vector<checkers::Finding> findings;
+  const std::int32_t node = broker.node_id();
   const auto ended = ended_.extract(node);
   if (ended.empty()) return findings;
   const auto before = [&](const TopicIdPartition& key) -> const Ended* {
     const auto found = ended.mapped().find(key);
     // A replica that was taken away meanwhile, and given back, is another log.
-    const bool same = found != ended.mapped().end() && !state_.taken_away.contains({found->second.partition, broker.node_id()});
+    const bool same = found != ended.mapped().end() && !state_.taken_away.contains({found->second.partition, node});
     return same ? &found->second : nullptr;
   };
   for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) {
-    const Ended* log = before(partition->topic_id_partition());
+    const Ended* log = before(partition->id());
     if (log == nullptr) continue;
     std::ranges::move(check_restart(node, log->partition, log->marks, marks_of(partition->log())), std::back_inserter(findings));
   }

@@ -1,4 +1,5 @@
-// Remembers what the logs of a process had made durable when a fault ended it, and asks its next start for that (checkers/invariants/restart_watch.h).
+// Remembers what the logs of a process had made durable when a fault ended it, and asks its next start for that
+// (checkers/invariants/restart_watch.h).
 #pragma once
 
 #include <map>
@@ -17,21 +18,21 @@ class RestartProbe {
   explicit RestartProbe(const TrialState& state);
 
   /// The process is about to end without a word. Does not suspend.
-  void before_end(const std::string& node, Broker& broker);
+  void before_end(Broker& broker);
   /// Its logs are recovered, and nothing has been done to them yet. Does not suspend.
-  std::vector<checkers::Finding> look_at_recovered(const std::string& node, Broker& broker);
+  std::vector<checkers::Finding> look_at_recovered(Broker& broker);
   /// Its disk is empty now.
-  void wiped(const std::string& node) { ended_.erase(node); }
+  void wiped(std::int32_t node) { ended_.erase(node); }
 
  private:
   struct Ended {
-    std::string partition;
+    checkers::Subject partition;
     checkers::DurableMarks marks;
   };
 
   const TrialState& state_;
   const bool judges_;
-  std::map<std::string, std::map<TopicIdPartition, Ended>> ended_;  // by node
+  std::map<std::int32_t, std::map<TopicIdPartition, Ended>> ended_;  // by node
 };
 
 }  // namespace faultline::trial

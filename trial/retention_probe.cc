@@ -5,7 +5,6 @@
 
 #include "broker/log/trace_points.h"
 #include "checkers/invariants/retention_invariants.h"
-#include "checkers/log/log_checker.h"
 
 namespace faultline::trial {
 namespace {
@@ -36,10 +35,7 @@ std::shared_ptr<Partition> find(Broker* broker, const std::string& directory) {
 
 }  // namespace
 
-RetentionProbe::RetentionProbe(TrialState& state)
-    : state_(state), findings_(state.scenario.checks.tolerate, checkers::LogRules{}.findings_per_anomaly) {}
-
-void RetentionProbe::take_note(const std::string& node, Broker* broker, const sim::News& news) {
+void RetentionProbe::take_note(std::int32_t node, Broker* broker, const sim::News& news) {
   if (news.point == &trace_log_retention) judge({node, directory_of(news)}, broker, news);
   if (news.point != &trace_log_start_raised) return;
   const LogName log{node, directory_of(news)};
@@ -53,7 +49,7 @@ void RetentionProbe::judge(const LogName& log, Broker* broker, const sim::News& 
   const std::shared_ptr<Partition> partition = find(broker, log.second);
   checkers::RetentionStep step;
   step.node = log.first;
-  step.partition = to_string(name);
+  step.partition = name;
   step.log_start = number_of(news, "log_start");
   step.segment_start = number_of(news, "segment");
   step.high_watermark = partition == nullptr ? step.log_start : partition->high_watermark();
@@ -62,17 +58,11 @@ void RetentionProbe::judge(const LogName& log, Broker* broker, const sim::News& 
       std::stoll(std::string(state_.topic_setting(name.topic, "retention.bytes", "log.retention.bytes", "-1")));
   announced_[log] = step.log_start;
   std::vector<checkers::Finding> found = checkers::check_retention(step);
-  for (checkers::Finding& finding : found) {
-    const std::string anomaly = finding.anomaly;
-    state_.sighted(anomaly);
-    findings_.add(anomaly, [&] {
-      finding.text = "at " + checkers::seconds_text(state_.now()) + ", " + finding.text;
-      return std::move(finding);
-    });
-  }
+  const bool allowed = found.empty();
+  state_.report(std::move(found));
   const bool of_scenario =
       std::ranges::any_of(state_.scenario.topics, [&](const Topic& topic) { return topic.name == name.topic; });
-  if (!found.empty() || !of_scenario) return;
+  if (!allowed || !of_scenario) return;
   std::int64_t& deleted_below = state_.deleted_below[name];
   deleted_below = std::max(deleted_below, step.log_start);
 }
@@ -85,12 +75,6 @@ void RetentionProbe::count(const LogName& log, std::int64_t log_start, const Par
   } else if (partition != nullptr && partition->being_cut()) {
     ++started_over_;
   }
-}
-
-checkers::Verdict RetentionProbe::take_findings() {
-  checkers::Verdict verdict;
-  std::move(findings_).into(verdict);
-  return verdict;
 }
 
 }  // namespace faultline::trial

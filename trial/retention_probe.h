@@ -1,7 +1,8 @@
-// Follows what retention does to the logs of all brokers, and holds it to the policy (checkers/invariants/retention_invariants.h).
+// Follows what retention does to the logs of all brokers, and holds it to the policy
+// (checkers/invariants/retention_invariants.h).
 //
-// What it was right to delete is owed no more: the judge of the clients' history is told so, and of nothing else. It also counts, since a
-// scenario about retention proves nothing if nothing was deleted.
+// What it was right to delete is owed no more: the judge of the clients' history is told so, and of nothing else. It also counts,
+// since a scenario about retention proves nothing if nothing was deleted.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +11,6 @@
 #include <utility>
 
 #include "broker/node/broker.h"
-#include "checkers/finding_list.h"
 #include "sim/trace_log.h"
 #include "trial/trial_state.h"
 
@@ -18,27 +18,25 @@ namespace faultline::trial {
 
 class RetentionProbe {
  public:
-  explicit RetentionProbe(TrialState& state);
+  explicit RetentionProbe(TrialState& state) : state_(state) {}
 
   /// What the log of a broker has just noted; most of it is of no interest here. `broker` is nullptr while it comes or goes.
   /// Does not suspend.
-  void take_note(const std::string& node, Broker* broker, const sim::News& news);
+  void take_note(std::int32_t node, Broker* broker, const sim::News& news);
 
-  checkers::Verdict take_findings();
   /// How often a log start was raised by retention.
   std::uint64_t deletions() const { return deletions_; }
   /// How often a follower dropped its log to begin again where its leader's starts.
   std::uint64_t started_over() const { return started_over_; }
 
  private:
-  using LogName = std::pair<std::string, std::string>;  // node and directory
+  using LogName = std::pair<std::int32_t, std::string>;  // node and directory
 
   void judge(const LogName& log, Broker* broker, const sim::News& news);
   void count(const LogName& log, std::int64_t log_start, const Partition* partition);
 
   TrialState& state_;
   std::map<LogName, std::int64_t> announced_;  // where retention wants a log to start
-  checkers::FindingList findings_;
   std::uint64_t deletions_ = 0;
   std::uint64_t started_over_ = 0;
 };

@@ -30,18 +30,20 @@ constexpr std::size_t probe_bytes = 16;
 
 class FinalReader {
  public:
-  FinalReader(Env& env, TrialState& state, std::uint32_t number, std::vector<TopicPartition> partitions, FinalReads& reads)
+  FinalReader(Env& env, TrialState& state, const std::string& client, std::uint32_t number,
+              std::vector<TopicPartition> partitions, FinalReads& reads)
       : env_(env),
         state_(state),
         number_(number),
         partitions_(std::move(partitions)),
         reads_(reads),
-        process_(state.new_process()),
+        process_(state.new_process(client)),
         admin_(env, state.cluster_config("final-reader", own_request_timeout), "final"),
         consumer_(env, consumer_config(state), "final"),
         producer_(env, producer_config(state), "final"),
-        survey_(env, state, reads.findings) {
+        survey_(env, state) {
     state.idempotent_processes.push_back(process_);
+    state.name_sender(number, client);
   }
 
   void run() {
@@ -180,8 +182,8 @@ class FinalReader {
     const std::string value = entry == entries->end() ? "" : entry->value.value_or("");
     if (state_.settings.may_be(topic, key, value)) return true;
     if (env_.clock.now() < patience) return false;
-    reads_.findings.push_back({.anomaly = std::string(finding::wrong_setting),
-                               .text = topic + ": " + key + " is '" + value + "', which is not what was confirmed last"});
+    state_.report({{.anomaly = std::string(checkers::anomaly::wrong_setting),
+                    .sentence = checkers::say("{}: {} is '{}', which is not what was confirmed last", topic, key, value)}});
     return true;
   }
 
@@ -265,9 +267,9 @@ void remake_topic(Env& env, TrialState& state, client::Admin& admin, const std::
   }
 }
 
-void run_final_reads(Env& env, TrialState& state, std::uint32_t number, std::vector<TopicPartition> partitions,
-                     FinalReads& reads) {
-  FinalReader(env, state, number, std::move(partitions), reads).run();
+void run_final_reads(Env& env, TrialState& state, const std::string& client, std::uint32_t number,
+                     std::vector<TopicPartition> partitions, FinalReads& reads) {
+  FinalReader(env, state, client, number, std::move(partitions), reads).run();
 }
 
 void run_metadata_changes(Env& env, TrialState& state, std::int16_t replication, bool& done) {

@@ -27,13 +27,12 @@ struct FinalReads {
   std::size_t read = 0;     // partitions that were read to their end
   bool done = false;
   std::string last_error;
-  std::vector<checkers::Finding> findings;
 };
 
 /// Writes to each of `partitions`, then reads each from its beginning to the end that ListOffsets gives, trying until it works.
-/// `number` tells its records from those of the producers.
-void run_final_reads(Env& env, TrialState& state, std::uint32_t number, std::vector<TopicPartition> partitions,
-                     FinalReads& reads);
+/// `client` is its name, and `number` tells its records from those of the producers.
+void run_final_reads(Env& env, TrialState& state, const std::string& client, std::uint32_t number,
+                     std::vector<TopicPartition> partitions, FinalReads& reads);
 
 /// Creates a topic of so many replicas and deletes it again, trying until it works: proves that the metadata can be changed, and that so many
 /// brokers are let in. Sets `done`.

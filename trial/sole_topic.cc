@@ -12,7 +12,7 @@ bool has_moved_on(const RunningServer& server, const metadata::TopicImage& newes
   const metadata::TopicImage* known = server.broker->image().topic(newest.name);
   if (known == nullptr || known->id != newest.id) return false;
   return std::ranges::none_of(server.broker->replicas().partitions(), [&](const std::shared_ptr<Partition>& partition) {
-    const bool of_older = partition->id().topic == newest.name && partition->topic_id() != newest.id;
+    const bool of_older = partition->topic_partition().topic == newest.name && partition->topic_id() != newest.id;
     return of_older && partition->leader_epoch() != replication::no_epoch;
   });
 }

@@ -12,6 +12,8 @@
 namespace faultline::trial {
 namespace {
 
+using checkers::say;
+using checkers::part::Offset;
 using client::ClientResult;
 using client::ConsumerRecord;
 using protocol::ErrorCode;
@@ -27,33 +29,29 @@ bool is_same(const ConsumerRecord& one, const ConsumerRecord& other) {
 
 }  // namespace
 
-Survey::Survey(Env& env, TrialState& state, std::vector<checkers::Finding>& findings)
-    : env_(env),
-      state_(state),
-      findings_(findings),
-      cluster_(env, state.cluster_config("final-reader", own_request_timeout), "survey") {}
+Survey::Survey(Env& env, TrialState& state)
+    : env_(env), state_(state), cluster_(env, state.cluster_config("final-reader", own_request_timeout), "survey") {}
 
 Time Survey::soon() const { return after(env_.clock.now(), answer_timeout); }
 
-void Survey::add(std::string_view anomaly, const TopicPartition& partition, const std::string& text) {
-  const std::string name = to_string(partition);
-  findings_.push_back({.anomaly = std::string(anomaly), .partition = name, .text = name + ": " + text});
+void Survey::add(std::string_view anomaly, const TopicPartition& partition, const checkers::Sentence& what) {
+  state_.report({{.anomaly = std::string(anomaly), .subject = partition, .sentence = say("{}: {}", to_string(partition), what)}});
 }
 
 ClientResult<> Survey::ask(const TopicPartition& partition, const Records& records) {
   if (records.empty()) return {};
   const auto gone = state_.gone_below.find(partition);
   if (gone != state_.gone_below.end() && records.front().offset < gone->second) {
-    add(finding::deleted_record_returned, partition,
-        "offset " + std::to_string(records.front().offset) + " was read at the end, and everything below " +
-            std::to_string(gone->second) + " had been deleted");
+    add(checkers::anomaly::deleted_record_returned, partition,
+        say("offset {} was read at the end, and everything below {} had been deleted", Offset{records.front().offset},
+            Offset{gone->second}));
   }
   const auto asked = state_.deleted_below.find(partition);
   const std::int64_t deleted_below = asked == state_.deleted_below.end() ? 0 : asked->second;
   if (records.front().offset > deleted_below) {
-    add(finding::deleted_unasked, partition,
-        "the first record is at offset " + std::to_string(records.front().offset) + ", and only what is below " +
-            std::to_string(deleted_below) + " was to be deleted");
+    add(checkers::anomaly::deleted_unasked, partition,
+        say("the first record is at offset {}, and only what is below {} was to be deleted", Offset{records.front().offset},
+            Offset{deleted_below}));
   }
   TRY(ask_by_time(partition, records));
   TRY(ask_for_epochs(partition, records));
@@ -68,14 +66,14 @@ ClientResult<client::FoundOffset> Survey::look_up(const TopicPartition& partitio
 
 // A leader that has been followed by another, and does not know it yet, answers what it knew; and retention may have taken something since it was
 // read. Neither stays so while everything is read and asked again.
-ClientResult<> Survey::doubt(std::string_view anomaly, const TopicPartition& partition, const std::string& text) {
+ClientResult<> Survey::doubt(std::string_view anomaly, const TopicPartition& partition, const checkers::Sentence& what) {
   const Time since = doubted_.emplace(std::pair(partition, anomaly), env_.clock.now()).first->second;
   if (env_.clock.now() - since >= answer_timeout) {
-    add(anomaly, partition, text);
+    add(anomaly, partition, what);
     return {};
   }
   cluster_.mark_stale(partition.topic);
-  return client::ClientError(ErrorCode::offset_not_available, text);
+  return client::ClientError(ErrorCode::offset_not_available, to_text(what));
 }
 
 ClientResult<> Survey::ask_by_time(const TopicPartition& partition, const Records& records) {
@@ -83,9 +81,9 @@ ClientResult<> Survey::ask_by_time(const TopicPartition& partition, const Record
   const ConsumerRecord& first = *std::ranges::find_if(records, [&](const auto& record) { return record.timestamp_ms >= wanted; });
   const client::FoundOffset answer = TRY(look_up(partition, wanted));
   if (answer.offset == first.offset) return {};
-  return doubt(finding::wrong_time_lookup, partition,
-               "the first record at or after " + std::to_string(wanted) + " ms is at offset " + std::to_string(first.offset) +
-                   ", and ListOffsets answers " + std::to_string(answer.offset));
+  return doubt(checkers::anomaly::wrong_time_lookup, partition,
+               say("the first record at or after {} ms is at offset {}, and ListOffsets answers {}", wanted, Offset{first.offset},
+                   Offset{answer.offset}));
 }
 
 // An epoch ends where the next one begins (KIP-101), which is at its first record: there are no offsets without one.
@@ -109,10 +107,9 @@ ClientResult<> Survey::ask_for_epochs(const TopicPartition& partition, const Rec
     const bool is_newest = epoch == records.back().leader_epoch;
     const bool is_end = answer.end_offset == end || (is_newest && answer.end_offset > end);
     if (answer.leader_epoch == epoch && is_end) continue;
-    TRY(doubt(finding::wrong_epoch_end, partition,
-              "leader epoch " + std::to_string(epoch) + " ends at " + std::to_string(end) +
-                  ", and OffsetForLeaderEpoch answers epoch " + std::to_string(answer.leader_epoch) + ", " +
-                  std::to_string(answer.end_offset)));
+    TRY(doubt(checkers::anomaly::wrong_epoch_end, partition,
+              say("leader epoch {} ends at {}, and OffsetForLeaderEpoch answers epoch {}, {}", epoch, Offset{end},
+                  answer.leader_epoch, Offset{answer.end_offset})));
   }
   return {};
 }
@@ -145,9 +142,9 @@ void Survey::read_from_followers(const TopicPartition& partition, const Records&
       if (record.offset > records.back().offset) break;
       const auto same = std::ranges::lower_bound(records, record.offset, {}, &ConsumerRecord::offset);
       if (same != records.end() && same->offset == record.offset && is_same(*same, record)) continue;
-      add(finding::wrong_follower_read, partition,
-          "broker " + std::to_string(broker) + ", in sync, gives something else at offset " + std::to_string(record.offset) +
-              " than the leader");
+      add(checkers::anomaly::wrong_follower_read, partition,
+          say("{}, which is in sync, returns another record at offset {} than the leader", checkers::part::Node{broker},
+              Offset{record.offset}));
       break;
     }
   }

@@ -17,8 +17,7 @@ namespace faultline::trial {
 
 class Survey {
  public:
-  /// Findings go to `findings`, which outlives this.
-  Survey(Env& env, TrialState& state, std::vector<checkers::Finding>& findings);
+  Survey(Env& env, TrialState& state);
 
   /// Requires: `records` are all there are in the partition, and nobody writes to it any more.
   /// Returns: an error if not everything was answered; it is to be read and asked again then. Suspends.
@@ -27,17 +26,16 @@ class Survey {
  private:
   using Records = std::vector<client::ConsumerRecord>;
 
-  client::ClientResult<> doubt(std::string_view anomaly, const TopicPartition& partition, const std::string& text);
+  client::ClientResult<> doubt(std::string_view anomaly, const TopicPartition& partition, const checkers::Sentence& what);
   client::ClientResult<> ask_by_time(const TopicPartition& partition, const Records& records);
   client::ClientResult<> ask_for_epochs(const TopicPartition& partition, const Records& records);
   void read_from_followers(const TopicPartition& partition, const Records& records);
   client::ClientResult<client::FoundOffset> look_up(const TopicPartition& partition, std::int64_t timestamp);
-  void add(std::string_view anomaly, const TopicPartition& partition, const std::string& text);
+  void add(std::string_view anomaly, const TopicPartition& partition, const checkers::Sentence& what);
   Time soon() const;
 
   Env& env_;
   TrialState& state_;
-  std::vector<checkers::Finding>& findings_;
   client::Cluster cluster_;
   std::map<std::pair<TopicPartition, std::string_view>, Time> doubted_;  // since when an answer has been wrong
 };

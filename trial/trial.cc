@@ -105,7 +105,7 @@ class Trial {
         .stop = [this](const std::string& name, Duration restart_after) { host_of(name).stop(restart_after); },
         .wiped =
             [this](const std::string& name, Duration restart_after) {
-              probe_.forget(name);
+              probe_.forget(host_of(name).node_id());
               create_topics_again(restart_after);
             },
         .move = [this](const std::string& name) { host_of(name).move(); },
@@ -129,7 +129,9 @@ class Trial {
     world_.restart(setup_, Duration{});
     set_up = set_up && state_.wait_until([this] { return set_up_; }, within(bound));
     if (set_up) {
-      trial_began_ = world_.now();
+      state_.began = world_.now();
+      world_.count_times_from(state_.began);
+      if (options_.on_begin) options_.on_begin(state_.began - Time{});
       state_.note({}, "the trial begins");
       work();
       const bool core_is_alive = !core_ || prove_core();
@@ -148,6 +150,7 @@ class Trial {
       const sim::NodeId node = world_.add_node(host.name(), host.hosts(), [&host](Env& env) { host.run(env); });
       nodes_[host.name()] = node;
       host.set_node(node);
+      state_.recorder.names().nodes[host.node_id()] = host.name();
     }
   }
 
@@ -198,8 +201,9 @@ class Trial {
       });
     }
     setup_ = state_.add_stopped("setup", [this](Env& env) { run_setup(env, state_, set_up_); });
-    reader_ = state_.add_stopped(
-        "final-reader", [this, number](Env& env) { run_final_reads(env, state_, number, state_.partitions_of({}), reads_); });
+    reader_ = state_.add_stopped("final-reader", [this, number](Env& env) {
+      run_final_reads(env, state_, "final-reader", number, state_.partitions_of({}), reads_);
+    });
     if (drawn_.scenario.liveness.core != CoreKind::all) core_.emplace(state_, hosts_, number + 1);
   }
 
@@ -232,7 +236,7 @@ class Trial {
   void look_at_refusal(const sim::News& news) {
     if (!drawn_.scenario.checks.invariants) return;
     for (const auto& host : hosts_) {
-      if (host->node() == news.node && host->broker() != nullptr) probe_.look_at_refusal(host->name(), *host->broker(), news);
+      if (host->node() == news.node && host->broker() != nullptr) probe_.look_at_refusal(*host->broker(), news);
     }
   }
 
@@ -256,7 +260,7 @@ class Trial {
 
   void look_at_retention(const sim::News& news) {
     for (const auto& host : hosts_) {
-      if (host->node() == news.node) retention_.take_note(host->name(), host->broker(), news);
+      if (host->node() == news.node) retention_.take_note(host->node_id(), host->broker(), news);
     }
   }
 
@@ -391,20 +395,18 @@ class Trial {
     result.hash = world_.hash();
     result.events = world_.event_count();
     result.simulated = world_.now() - Time{};
-    result.trial_began = trial_began_;
+    result.set_up_time = state_.began - Time{};
     result.broker_starts = broker_starts();
     result.probe_looks = probe_.looks();
     result.records_looked_up = probe_.records_looked_up() + cluster_probe_.records_looked_up();
     if (core_ && set_up) result.core = core_->report();
     add_faults(result);
     judge(result, state_,
-          {.probe = probe_,
-           .cluster_probe = cluster_probe_,
-           .retention = retention_,
+          {.retention = retention_,
            .reads = reads_,
            .not_converged = not_converged_,
            .core_failure = core_ ? core_->failure() : std::string(),
-           .proof = {trial_began_, proved_},
+           .proof = {state_.began, proved_},
            .set_up = set_up,
            .clients_finished = clients_finished_,
            .clients_achieved = clients_achieved_});
@@ -423,8 +425,8 @@ class Trial {
   // Faults enter the history, where their overlap with operations is measured; what is counted but not listed enters the counts.
   void add_faults(RunResult& result) {
     for (const sim::FaultEvent& event : world_.faults().events()) {
-      if (event.start >= proved_) continue;
       const Time end = event.end == no_deadline ? world_.now() : event.end;
+      if (event.start >= proved_ || end < state_.began) continue;
       state_.recorder.add_fault(
           {.name = std::string(sim::to_string(event.kind)), .target = target_of(event), .begin = event.start, .end = end});
     }
@@ -461,7 +463,6 @@ class Trial {
   std::string not_converged_;  // when time was up
   std::optional<CoreProof> core_;
   std::set<std::string> moved_;  // logs, since the last look at them
-  Time trial_began_{};
   Time proved_ = no_deadline;
   bool set_up_ = false;
   bool clients_finished_ = false;

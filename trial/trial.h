@@ -12,7 +12,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -24,28 +23,6 @@
 #include "trial/scenario.h"
 
 namespace faultline::trial {
-
-/// Names of the findings that come from the trial itself.
-namespace finding {
-/// The healed system did not get everything done within the bound.
-inline constexpr std::string_view no_progress = "no-progress";
-/// An error that no fault explains.
-inline constexpr std::string_view surprise = "surprise";
-/// The run did not do what its scenario requires of a run that means something.
-inline constexpr std::string_view vacuous = "vacuous";
-/// What DeleteRecords had answered as deleted was read again after everything had healed.
-inline constexpr std::string_view deleted_record_returned = "deleted-record-returned";
-/// The first record of a partition lies above all that anybody asked to be deleted, and above what retention took.
-inline constexpr std::string_view deleted_unasked = "deleted-unasked";
-/// ListOffsets by time does not name the record that reading everything finds.
-inline constexpr std::string_view wrong_time_lookup = "wrong-time-lookup";
-/// OffsetForLeaderEpoch does not say where the records of an epoch end.
-inline constexpr std::string_view wrong_epoch_end = "wrong-epoch-end";
-/// A follower in sync gives a consumer other records than the leader.
-inline constexpr std::string_view wrong_follower_read = "wrong-follower-read";
-/// A setting of a topic is not what was confirmed last, nor what was asked for without an answer.
-inline constexpr std::string_view wrong_setting = "wrong-setting";
-}  // namespace finding
 
 struct FaultCount {
   std::string kind;
@@ -62,8 +39,11 @@ struct CoreReport {
 struct TrialOptions {
   bool keep_trace = false;      // every event, for first_divergence()
   std::size_t last_events = 0;  // how many of the newest to keep as text
-  /// Told of everything worth knowing at once, so that it is known also of a run that its process does not survive.
+  /// Told of everything worth knowing at once, so that it is known also of a run that its process does not survive. Times count
+  /// from the start of the trial; those of what is told before on_begin, from the start of the run.
   std::function<void(const checkers::Happening&)> on_happening{};
+  /// The trial begins, so long after the start of the run.
+  std::function<void(Duration set_up_time)> on_begin{};
 };
 
 struct RunResult {
@@ -73,9 +53,8 @@ struct RunResult {
   std::uint64_t seed = 0;
   Outcome outcome = Outcome::valid;
   checkers::Verdict log;                       // of the history
-  std::vector<checkers::Finding> findings;     // all that are failures, the log checker's and the others', worst first
+  std::vector<checkers::Finding> findings;     // all that are failures, causes before their consequences
   std::vector<checkers::AnomalyCount> counts;  // of every anomaly that occurred, tolerated ones too
-  std::map<std::string, std::string> judges;   // by anomaly: which checker found it
   std::vector<std::string> mask;               // what the swarm and the knobs did
   std::vector<FaultCount> ordered;             // what the scenario's faults did, by kind
   std::vector<FaultCount> faults;              // what came of it in the world, by the simulator's kinds
@@ -87,8 +66,9 @@ struct RunResult {
   std::uint64_t records_looked_up = 0;  // acknowledged records found again in recovered logs
   std::optional<CoreReport> core;       // if there was one
 
-  std::map<std::string, checkers::Sighting> sightings;  // by anomaly, of the first that no operation shows
-  Time trial_began{};                                   // times of the scenario's faults count from here
+  /// How long the set-up took. All times of the result count from its end, the start of the trial, as those of the scenario's
+  /// faults do; if the trial never began, from the start of the run.
+  Duration set_up_time{};
 
   Scenario drawn;  // the explicit scenario of this run
   checkers::LogHistory history;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "trial/cluster_plan.h"
+#include "trial/record_number.h"
 #include "trial/topic_settings.h"
 
 namespace faultline::trial {
@@ -19,24 +20,22 @@ constexpr Duration wait_step = 20ms;
 }  // namespace
 
 checkers::PartitionIndex TrialState::history_partition(const TopicPartition& partition) {
-  if (remade.any()) return recorder.partition(remade.name_of(partition));
+  if (remade.any()) return recorder.partition(remade.subject(partition));
   const auto [entry, added] = partition_ids.try_emplace(partition);
-  if (added) entry->second = recorder.partition(to_string(partition));
+  if (added) entry->second = recorder.partition(partition);
   return entry->second;
 }
 
 checkers::PartitionIndex TrialState::history_partition(const TopicPartition& partition, const Uuid& topic_id) {
-  return remade.any() ? recorder.partition(remade.name_of(partition, topic_id)) : history_partition(partition);
+  return remade.any() ? recorder.partition(remade.subject(partition, topic_id)) : history_partition(partition);
 }
 
 std::vector<checkers::LogRecord> TrialState::positions_in(const TopicPartition& partition, std::int64_t offset) {
   const checkers::PartitionIndex newest = history_partition(partition);
   std::vector<checkers::LogRecord> records{{newest, offset}};
-  const std::vector<std::string>& names = recorder.history().partitions;
-  const std::string first = to_string(partition);
-  for (std::size_t i = 0; remade.any() && i < names.size(); ++i) {
-    const checkers::PartitionIndex id(static_cast<std::uint32_t>(i));
-    if (id != newest && (names[i] == first || names[i].starts_with(first + " ("))) records.push_back({id, offset});
+  if (!remade.any()) return records;
+  for (const auto& [id, name] : recorder.history().topic_partitions) {
+    if (id != newest && name == partition) records.push_back({id, offset});
   }
   return records;
 }
@@ -47,7 +46,7 @@ void TrialState::note_read(checkers::PartitionIndex partition, std::int64_t numb
   if (sent == sent_to.end() || sent->second.settled || sent->second.partition == partition) return;
   if (!strays.insert({partition, number}).second) return;
   const std::vector<checkers::LogRecord> records{{partition, checkers::no_offset, number}};
-  recorder.invoke_send(new_process(), now(), records);
+  recorder.invoke_send(new_process(recorder.history().names.sender(number)), now(), records);
 }
 
 void TrialState::topic_goes(const std::string& topic, const std::string& node) {
@@ -56,6 +55,23 @@ void TrialState::topic_goes(const std::string& topic, const std::string& node) {
   std::erase_if(acknowledged, of_topic);
   std::erase_if(deleted_below, of_topic);
   std::erase_if(gone_below, of_topic);
+}
+
+std::int32_t TrialState::new_process(const std::string& client) {
+  recorder.names().processes[next_process] = client;
+  return next_process++;
+}
+
+void TrialState::name_sender(std::uint32_t number, const std::string& client) {
+  recorder.names().senders[record_number(number, 0)] = client;
+}
+
+// The causes lie in the last seconds; or anywhere, if only the audit looks at such things.
+void TrialState::report(std::vector<checkers::Finding> findings) {
+  for (checkers::Finding& finding : findings) {
+    finding.seen = checkers::Sighting{auditing ? Time{} : after(now(), -sighting_background), now()};
+  }
+  seen_inside.add(std::move(findings));
 }
 
 sim::NodeId TrialState::add_stopped(const std::string& name, sim::Program program) {
@@ -113,11 +129,11 @@ bool TrialState::allows_unclean_election(const std::string& topic) const {
   return topic_setting(topic, "unclean.leader.election.enable", "unclean.leader.election.enable", "false") == "true";
 }
 
-std::vector<checkers::RecordDigest> TrialState::acknowledged_in(const TopicPartition& partition) const {
-  std::vector<checkers::RecordDigest> records;
+std::vector<checkers::RecordAt> TrialState::acknowledged_in(const TopicPartition& partition) const {
+  std::vector<checkers::RecordAt> records;
   const auto found = acknowledged.find(partition);
   if (found == acknowledged.end()) return records;
-  for (const auto& [offset, number] : found->second) records.push_back({offset, static_cast<std::uint64_t>(number)});
+  for (const auto& [offset, number] : found->second) records.push_back({offset, number});
   return records;
 }
 

@@ -17,6 +17,7 @@
 #include "broker/client/config.h"
 #include "broker/client/error.h"
 #include "broker/client/record.h"
+#include "checkers/finding_list.h"
 #include "checkers/happening.h"
 #include "checkers/history.h"
 #include "checkers/invariants/log_invariants.h"
@@ -36,7 +37,7 @@ struct Surprise {
 
 struct TrialState {
   TrialState(const Scenario& drawn, std::uint64_t run_seed, sim::World& simulated)
-      : scenario(drawn), seed(run_seed), world(simulated) {}
+      : scenario(drawn), seed(run_seed), world(simulated), seen_inside(drawn.checks.tolerate, findings_spelled_out) {}
 
   Time now() const { return world.now(); }
   /// A node that runs when somebody starts it.
@@ -52,18 +53,19 @@ struct TrialState {
   void note_read(checkers::PartitionIndex partition, std::int64_t number);
   /// `node` is about to delete the topic, and to make it again: what is known of it is over.
   void topic_goes(const std::string& topic, const std::string& node);
-  /// A process of the history; every start of a client is a new one.
-  std::int32_t new_process() { return next_process++; }
+  /// A process of the history for `client`; every start of a client is a new one.
+  std::int32_t new_process(const std::string& client);
+  /// The records that have numbers of this client (trial/record_number.h) are those of `client`.
+  void name_sender(std::uint32_t number, const std::string& client);
   void surprise(const std::string& node, std::string what) { surprises.push_back({now(), node, std::move(what)}); }
-  /// Tells whoever follows the run.
-  void note(std::string who, std::string what, std::string partition = {}) const {
-    if (on_happening) on_happening({now(), std::move(who), std::move(what), std::move(partition)});
+  /// Adds to the notes on the run, if anybody follows them.
+  void note(std::string who, std::string what, checkers::Subject partition = {}) const {
+    if (on_happening) on_happening({since_begin(now()), std::move(who), std::move(what), std::move(partition)});
   }
-  /// Takes down that such a finding was made now, if it is the first. Its causes lie in the last seconds; or anywhere, if only the audit
-  /// looks at such things.
-  void sighted(const std::string& anomaly) {
-    sightings.try_emplace(anomaly, checkers::Sighting{auditing ? Time{} : after(now(), -sighting_background), now()});
-  }
+  /// `at` as reports have it: since the start of the trial; before that, since the start of the run.
+  Time since_begin(Time at) const { return at - (began - Time{}); }
+  /// Takes down what a look at the system from the inside has found just now.
+  void report(std::vector<checkers::Finding> findings);
   /// Notes errors that a client must never see, whatever the faults.
   void judge_error(const std::string& node, const client::ClientError& error);
   /// All partitions of those topics (of all topics if there are none), in order.
@@ -74,7 +76,7 @@ struct TrialState {
   std::int32_t min_insync_replicas(const std::string& topic) const;
   bool allows_unclean_election(const std::string& topic) const;
   /// What was acknowledged of a partition, by offset.
-  std::vector<checkers::RecordDigest> acknowledged_in(const TopicPartition& partition) const;
+  std::vector<checkers::RecordAt> acknowledged_in(const TopicPartition& partition) const;
   RandomSource client_source(const std::string& node) const { return RandomSource(seed).child("client").child(node); }
 
   std::string_view topic_setting(std::string_view topic, std::string_view key, std::string_view broker_key,
@@ -82,6 +84,7 @@ struct TrialState {
 
   // What is seen from the inside is looked for ten times a second, and the fault that led to it usually lasted some seconds.
   static constexpr Duration sighting_background = 5s;
+  static constexpr std::uint32_t findings_spelled_out = 8;  // of each anomaly
 
   // Constant after construction.
   const Scenario& scenario;
@@ -92,9 +95,10 @@ struct TrialState {
   std::function<std::optional<Uuid>(const std::string& topic)> sole_topic;
 
   // Volatile.
+  Time began{};  // of the trial, since the start of the run; until then 0
   checkers::HistoryRecorder recorder;
   std::vector<Surprise> surprises;
-  std::map<std::string, checkers::Sighting> sightings;  // by anomaly, of the first that no operation shows
+  checkers::FindingList seen_inside;  // times are since the start of the run
   std::map<TopicPartition, checkers::PartitionIndex> partition_ids;
   /// What was asked to be deleted: records below it are owed no more.
   std::map<TopicPartition, std::int64_t> deleted_below;
@@ -117,7 +121,7 @@ struct TrialState {
   std::map<TopicPartition, std::map<std::int64_t, std::int64_t>> acknowledged;
   /// Replicas that the controller took from a broker, by partition and node id, and whether it gave them back. An entry stays until then, and until
   /// that broker's logs are read in full: it may come back with the log that it had, and drop it only after.
-  std::map<std::pair<std::string, std::int32_t>, bool> taken_away;
+  std::map<std::pair<checkers::Subject, std::int32_t>, bool> taken_away;
   /// Processes of the history that send with idempotence.
   std::vector<std::int32_t> idempotent_processes;
   std::int32_t next_process = 0;

@@ -20,7 +20,8 @@ void VoteProbe::stepped(const raft::Core& core, const raft::Effects& effects) {
   look_at_log(core);
 }
 
-// A vote that a crash takes back before anybody has heard of it was none. A candidate tells of its own by asking for others.
+// A vote counts once another node was told of it: a crash may take it back before that. A candidate tells of its own vote by
+// asking for others.
 void VoteProbe::look_at_votes(const raft::Core& core, const raft::Effects& effects) {
   const checkers::Elector self = elector(core.self());
   if (effects.writes.hard_state && effects.writes.hard_state->vote) {

@@ -16,7 +16,7 @@ class VoteProbe {
   /// `report` is called in the middle of a step: it must not suspend.
   explicit VoteProbe(std::function<void(std::vector<checkers::Finding>)> report) : report_(std::move(report)) {}
 
-  /// A node has made a step, of which nobody has heard yet. Does not suspend.
+  /// A node has made a step, of which no other node has heard yet. Does not suspend.
   void stepped(const raft::Core& core, const raft::Effects& effects);
 
  private:

@@ -1,8 +1,8 @@
-// Administration: topics, partitions, configurations, offsets, the cluster itself.
+// Admin: changes and describes topics, partitions, configurations, offsets and the cluster.
 //
-// Each call finds the broker that can answer (the controller, a leader, the broker in question, any) and tries again after what
-// passes by itself, until its deadline. A request that changes something may have been carried out although its answer was lost;
-// the error of the retry then speaks of the second attempt (TOPIC_ALREADY_EXISTS), which is why `definite` is false there.
+// Each call finds the broker that can answer (the controller, a leader, the broker in question, any) and tries again after errors
+// that pass, until its deadline. A request that changes something may have been carried out although its answer was lost; the
+// error is then that of the second attempt (TOPIC_ALREADY_EXISTS), and so `definite` is false.
 //
 // Every call suspends until it is answered or its deadline has passed. Errors: the broker's; transport; cancelled.
 #pragma once
@@ -55,7 +55,7 @@ struct ConfigChange {
 struct BrokerDescription {
   Endpoint endpoint;
   std::optional<std::string> rack;
-  bool is_fenced = false;  // registered, but not heard from
+  bool is_fenced = false;  // registered, but its session has ended
 };
 
 struct ClusterDescription {
@@ -78,7 +78,7 @@ struct LogDirDescription {
   std::vector<ReplicaSize> replicas;
 };
 
-/// More than metadata says of a partition: who may lead it when the in-sync set is empty (KIP-966).
+/// Metadata and more: the replicas that may lead the partition when its in-sync set is empty (KIP-966).
 struct PartitionDescription {
   protocol::ErrorCode error = protocol::ErrorCode::none;
   std::int32_t leader = -1;
@@ -107,11 +107,11 @@ struct TopicState {
   std::map<std::int32_t, Bounds> offsets;  // of those partitions whose leader has answered
 };
 
-/// What became of each partition of a request about several.
+/// The outcome for each partition of a request.
 using PartitionOutcomes = std::map<TopicPartition, ClientResult<>>;
 
 struct Reassignment {
-  std::vector<std::int32_t> replicas;  // those on their way in and out among them
+  std::vector<std::int32_t> replicas;  // also those that are being added or removed
   std::vector<std::int32_t> adding;
   std::vector<std::int32_t> removing;
 };
@@ -153,9 +153,9 @@ class Admin {
 
   ClientResult<> create_topic(const NewTopic& topic, Time deadline, bool validate_only = false);
   ClientResult<> delete_topic(const std::string& topic, Time deadline);
-  /// That one and no other of its name, however late the request arrives.
+  /// Deletes exactly this topic. A late request cannot delete a newer topic of the same name.
   ClientResult<> delete_topic(const Uuid& id, Time deadline);
-  /// `total` partitions, not that many more.
+  /// `total` is the new number of partitions, not the increase.
   ClientResult<> create_partitions(const std::string& topic, std::int32_t total, Time deadline);
   /// All topics, internal ones too.
   ClientResult<std::map<std::string, TopicMetadata, std::less<>>> list_topics(Time deadline);
@@ -165,14 +165,14 @@ class Admin {
   /// All topics if `topics` is empty. Gathers as many pages as it takes; errors of a single topic are in its description.
   ClientResult<std::map<std::string, TopicDescription>> describe_topic_partitions(const std::vector<std::string>& topics,
                                                                                   Time deadline);
-  /// Everything before `offset` (-1: before the high watermark) goes. Returns: the new beginning.
+  /// Deletes all records before `offset` (-1: before the high watermark). Returns: the new log start offset.
   ClientResult<std::int64_t> delete_records(const TopicPartition& partition, std::int64_t offset, Time deadline);
   /// See list_offsets() in broker/client/offsets.h.
   ClientResult<std::map<TopicPartition, ClientResult<FoundOffset>>> offsets(const std::map<TopicPartition, std::int64_t>& wanted,
                                                                             Time deadline,
                                                                             Isolation isolation = Isolation::read_uncommitted);
 
-  // Who holds and who leads partitions (admin_partitions.cc).
+  // Replicas and leaders of partitions (admin_partitions.cc).
 
   /// For all partitions if none are given; then those that need no election are left out of the outcomes.
   ClientResult<PartitionOutcomes> elect_leaders(protocol::ElectionType type,
@@ -189,14 +189,14 @@ class Admin {
   ClientResult<> add_voter(const QuorumVoter& voter, Time deadline);
   /// Requires: `directory` is the voter's; describe_quorum() tells it.
   ClientResult<> remove_voter(std::int32_t id, const Uuid& directory, Time deadline);
-  /// The cluster forgets a broker that is gone for good.
+  /// Removes a broker from the metadata that will not come back.
   ClientResult<> unregister_broker(std::int32_t id, Time deadline);
   /// All of the changes or none.
   ClientResult<> update_features(const std::map<std::string, FeatureChange>& changes, Time deadline, bool validate_only = false);
 
   // The cluster and its configuration (admin_configs.cc).
 
-  /// With the fenced brokers too, where the broker that answers can tell of them.
+  /// Includes fenced brokers, if the version of the answering broker can name them.
   ClientResult<ClusterDescription> describe_cluster(Time deadline);
   /// Errors of a single directory are in its description.
   ClientResult<std::vector<LogDirDescription>> describe_log_dirs(std::int32_t broker, Time deadline);
@@ -208,7 +208,7 @@ class Admin {
                                 bool validate_only = false);
 
  private:
-  /// Calls `attempt()` again after what passes by itself. That a topic does not exist is an answer here; producers wait for it.
+  /// Calls `attempt()` again after errors that pass. Unlike for producers, UNKNOWN_TOPIC_OR_PARTITION is final here.
   template <class Attempt>
   auto retrying(Time deadline, Attempt&& attempt) {
     const auto look_elsewhere = [&] {

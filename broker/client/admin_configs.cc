@@ -17,7 +17,7 @@ using protocol::ErrorCode;
 constexpr std::int8_t topic_config_source = 1;
 constexpr std::int8_t default_config_source = 5;
 
-/// What brokers have in common is a default to each topic.
+/// Whether the value is a default for the resource: a broker's setting is the default of its topics.
 bool is_default(ResourceType type, std::int8_t source) {
   return type == ResourceType::topic ? source != topic_config_source : source == default_config_source;
 }
@@ -35,7 +35,7 @@ auto about(const Resources& resources, const ConfigResource& resource) -> Client
 
 }  // namespace
 
-/// A broker's own configuration is known to that broker only, a topic's to all.
+/// Only the broker itself knows its configuration. Every broker knows that of a topic.
 template <class Request>
 ClientResult<Answer<Request>> Admin::call_for(const ConfigResource& resource, const Request& request, Time deadline) {
   std::int32_t broker = -1;

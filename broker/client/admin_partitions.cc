@@ -48,7 +48,7 @@ PartitionDescription describe(const protocol::DescribeTopicPartitionsResponse::T
   return partition;
 }
 
-/// Whether the next page begins behind the last one: a cursor that does not move would be followed for ever.
+/// Whether the next page begins after the last one. With a cursor that does not move, the client would ask for ever.
 bool advances(const std::optional<protocol::DescribeTopicPartitionsCursor>& from,
               const protocol::DescribeTopicPartitionsCursor& to) {
   return !from || std::pair(from->topic_name, from->partition_index) < std::pair(to.topic_name, to.partition_index);

@@ -1,4 +1,4 @@
-// What administrators are told of a change that a broker refuses.
+// The error for administrators when a broker refuses a change.
 #pragma once
 
 #include <optional>
@@ -8,8 +8,8 @@
 
 namespace faultline::client {
 
-/// Of `subject`, in the broker's own words if it has any. After REQUEST_TIMED_OUT, or an error that the broker cannot name, the change may still be
-/// carried out.
+/// An error about `subject`, with the broker's message if there is one. After REQUEST_TIMED_OUT or an unknown error, the change
+/// may still be made.
 inline ClientError refusal(protocol::ErrorCode code, const std::string& subject, const std::optional<std::string>& message = {}) {
   using protocol::ErrorCode;
   return ClientError(code, message.value_or(subject))

@@ -9,10 +9,11 @@ namespace {
 
 using protocol::ErrorCode;
 
-// A broker that asks for a longer pause than this is not taken at its word.
+// The longest pause that a broker can ask for.
 constexpr Duration throttle_max = 30s;
 
-// How long a broker may take to be reached while there are others to try: one that stands still takes connections and says nothing.
+// How long to wait for a connection while there are other brokers to try: a broker whose process is stopped accepts connections
+// and never answers.
 constexpr Duration wait_with_others_max = 1s;
 
 }  // namespace
@@ -86,7 +87,7 @@ ClientResult<> Cluster::refresh(Time deadline) {
   const Mutex::Guard guard = TRY(refreshing_.lock(deadline));
   // Two further refreshes: the second began after this call and knew all of its topics.
   if (refreshes_ >= seen + 2) return {};
-  // Only what is still in use: to ask for a topic that was deleted long ago would create it again.
+  // Only topics that are still in use: a request for a topic that was deleted long ago could create it again.
   std::erase_if(wanted_at_, [&](const auto& entry) { return after(entry.second, config_.metadata_age_max) < clock_.now(); });
   protocol::MetadataRequest request;
   request.topics.emplace();
@@ -99,7 +100,7 @@ ClientResult<> Cluster::refresh(Time deadline) {
 }
 
 ClientResult<protocol::MetadataResponse> Cluster::ask_metadata(const protocol::MetadataRequest& request, Time deadline) {
-  // In turn: a broker that is cut off from its cluster tells old news for as long as it is asked.
+  // Asks the brokers in turn: one that is cut off from its cluster always answers with old metadata.
   protocol::MetadataResponse answer = TRY(call_next(informant_, request, {.deadline = deadline}));
   if (answer.brokers.empty()) return ClientError(ErrorCode::broker_not_available, "the broker knows of no broker");
   return answer;
@@ -145,7 +146,7 @@ std::vector<std::int32_t> Cluster::candidates(std::optional<std::int32_t> avoide
   const auto found = avoided ? std::ranges::find(ids, *avoided) : ids.end();
   if (found == ids.end()) return ids;
   const Endpoint left_out = *endpoint_of(*avoided);
-  std::ranges::rotate(ids, found);  // those behind it come first, so that whoever avoids the last one each time gets round to all
+  std::ranges::rotate(ids, found);  // the brokers after it come first, so that repeated calls try all of them
   std::vector<std::int32_t> others = ids;
   std::erase_if(others, [&](std::int32_t id) { return *endpoint_of(id) == left_out; });
   return others.empty() ? ids : others;
@@ -157,7 +158,8 @@ ClientResult<std::int32_t> Cluster::any_broker(Time deadline, std::optional<std:
     const auto found = connections_.find({id, Lane::normal});
     if (found != connections_.end() && found->second.usable()) return id;
   }
-  // Where to begin changes from attempt to attempt: a broker that swallows connections must not be the only one ever tried.
+  // Each attempt begins with another broker. Otherwise a broker that accepts connections and never answers could be the only one
+  // that is tried.
   ClientError last;
   const std::size_t start = next_candidate_++;
   for (std::size_t i = 0; i < candidates.size(); ++i) {
@@ -167,7 +169,7 @@ ClientResult<std::int32_t> Cluster::any_broker(Time deadline, std::optional<std:
     ClientResult<std::shared_ptr<Connection>> opened = connection(id, Lane::normal, patience);
     if (opened) return id;
     last = std::move(opened).error();
-    // Those who had no time left have not failed, and need no pause before the next attempt.
+    // Brokers that were not tried for lack of time have not failed, and need no pause before the next attempt.
     if (last.is_cancelled() || clock_.now() >= deadline) break;
   }
   return last;

@@ -1,9 +1,9 @@
-// The cluster as one client sees it: where brokers are, who leads what, and a connection to each of them when it is needed.
+// Cluster: one client's view of the cluster: brokers, leaders, and a connection to each broker that is needed.
 //
-// Producer, consumer and admin each own one. Metadata is fetched when somebody asks for a topic that is unknown, stale or old; those
-// who ask while a request is on its way share its answer. Connections are opened on first use and replaced when they broke, after a
-// delay that grows with the failures in a row. A long poll would hold up every answer behind it, so fetches have a connection of
-// their own.
+// Producer, consumer and admin each own one. It fetches metadata when a topic is needed that is unknown, stale or old; callers
+// that come while a request is under way share its answer. It opens connections on first use, and replaces broken ones after a
+// delay that grows with the failures in a row. Fetches have a connection of their own, since a long poll would delay all answers
+// behind it.
 #pragma once
 
 #include <cstdint>
@@ -41,7 +41,7 @@ class Cluster {
 
   const Metadata& metadata() const { return metadata_; }
 
-  /// The leader if it is known and nothing speaks against it.
+  /// The leader, if it is known and its metadata are not stale.
   std::optional<Leader> known_leader(const TopicPartition& partition) const;
   /// The leader, asking brokers until one is known. Suspends.
   /// Errors: the last reason why it is not known, when the deadline passes or retrying cannot help.
@@ -71,14 +71,14 @@ class Cluster {
     const std::int32_t id = TRY(any_broker(options.deadline));
     return call(id, request, options);
   }
-  /// One attempt with another broker than `last`, if one can be reached. `last` then names the one that was asked: whoever is refused
-  /// and asks again gets round to all.
+  /// One attempt with another broker than `last`, if one can be reached. Sets `last` to the broker that was asked, so that
+  /// repeated calls try all brokers.
   template <class Request>
   ClientResult<Answer<Request>> call_next(std::optional<std::int32_t>& last, const Request& request, const CallOptions& options) {
     const std::int32_t id = TRY(next_broker(last, options.deadline));
     return call(id, request, options);
   }
-  /// One attempt with the controller. While none is known, or none that answers, any broker will do: it passes requests on.
+  /// One attempt with the controller or, if none is known or it does not answer, with any broker: brokers forward such requests.
   template <class Request>
   ClientResult<Answer<Request>> call_controller(const Request& request, const CallOptions& options) {
     const std::int32_t id = TRY(controller(options.deadline));
@@ -86,7 +86,7 @@ class Cluster {
     if (!answer) avoid_controller();
     return answer;
   }
-  /// The broker that was taken for the controller is not, or cannot be reached: the next attempt is made with another.
+  /// That broker is not the controller, or cannot be reached: the next attempt goes to another one.
   void avoid_controller() {
     if (metadata_.controller >= 0) avoided_controller_ = metadata_.controller;
   }
@@ -96,7 +96,8 @@ class Cluster {
     return connection->send_only(request, options);
   }
 
-  /// Calls `attempt()` until it succeeds, fails in a way that does not pass, or the deadline comes before the next try. Suspends.
+  /// Calls `attempt()` until it succeeds, fails with an error that does not pass, or there is no time for another attempt.
+  /// Suspends.
   template <class Attempt>
   auto retrying(
       Time deadline, Attempt&& attempt,
@@ -120,7 +121,7 @@ class Cluster {
   ClientResult<std::shared_ptr<Connection>> connection(std::int32_t id, Lane lane, Time deadline);
   ClientResult<Endpoint> endpoint_of(std::int32_t id) const;
   std::vector<std::int32_t> candidates(std::optional<std::int32_t> avoided) const;
-  /// Not `avoided`, if there is another one.
+  /// Any broker but `avoided`, if there is another one.
   ClientResult<std::int32_t> any_broker(Time deadline, std::optional<std::int32_t> avoided = std::nullopt);
   ClientResult<std::int32_t> next_broker(std::optional<std::int32_t>& last, Time deadline);
   ClientResult<std::int32_t> controller(Time deadline);
@@ -141,7 +142,7 @@ class Cluster {
   Mutex refreshing_;
   std::map<std::pair<std::int32_t, Lane>, KeptConnection> connections_;  // negative ids: -1 - index into the bootstrap list
   std::uint32_t next_candidate_ = 0;
-  std::optional<std::int32_t> informant_;           // whom metadata were last asked of
+  std::optional<std::int32_t> informant_;           // the broker that was last asked for metadata
   std::optional<std::int32_t> avoided_controller_;  // until another one is named
   Backoff retry_;
   Backoff reconnect_;

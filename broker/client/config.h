@@ -1,5 +1,5 @@
-// What every client is configured with. Kafka's own names are in the comments; a program that reads them from a file or a command
-// line maps them here.
+// The settings of every client. Kafka's names are in the comments; a program that reads them from a file or a command line maps
+// them to these members.
 #pragma once
 
 #include <cstddef>

@@ -20,7 +20,7 @@ constexpr TracePoint connected_point{"client.connected", TraceLevel::info};
 constexpr const char* software_name = "faultline";
 constexpr const char* software_version = "0.1";
 
-/// Unless disarmed, a call whose fiber leaves, or is dropped, is forgotten.
+/// Removes a call whose fiber gives up or is dropped, unless it was disarmed.
 template <class Core, class Call>
 struct Abandon {
   Core& core;
@@ -48,7 +48,7 @@ ClientResult<std::unique_ptr<Connection>> Connection::open(const Env& env, TaskG
 }
 
 ClientResult<> Connection::agree_on_versions(Time deadline) {
-  // A broker that does not know our version says which one it knows, or at least that version 0 will do.
+  // A broker that does not know this version answers with the versions that it knows, or at least in version 0.
   Version version = protocol::api_info(ApiKey::api_versions).max_version;
   while (version > 0) {
     const Version lower = TRY(try_version(version, deadline));
@@ -70,7 +70,7 @@ ClientResult<Version> Connection::try_version(Version version, Time deadline) {
   std::int16_t code = 0;
   if (!peek.integer(code)) return not_understood(ApiKey::api_versions, peek.error());
   const bool refused = static_cast<ErrorCode>(code) == ErrorCode::unsupported_version;
-  // A refusal is always written in version 0.
+  // The broker always writes a refusal in version 0.
   const Result<protocol::ApiVersionsResponse> answer =
       protocol::decode<protocol::ApiVersionsResponse>(body, refused ? Version{0} : version);
   if (!answer) return not_understood(ApiKey::api_versions, answer.error());
@@ -104,7 +104,7 @@ ClientResult<Version> Connection::version_of(ApiKey key, Version version_max) co
 ClientResult<Slice> Connection::exchange(const Sent& sent, std::vector<Slice> frame, const CallOptions& options) {
   Core& core = *core_;
   const Time now = core.clock.now();
-  // Found only now that somebody asks again: a fiber whose own deadline is short does not wait for this.
+  // The expiry of an earlier request is only noticed at the next call, if its fiber had a shorter deadline and is gone.
   if (!core.in_flight.empty() && core.in_flight.front().expires <= now)
     core.fail(Error(Errc::timed_out, "no answer to an earlier request"));
   if (core.broken.has_value()) return ClientError(*core.broken);

@@ -1,12 +1,12 @@
-// One connection to a broker: versions are agreed on first, then any number of fibers call at the same time.
+// Connection: one connection to a broker. It first agrees on versions; then any number of fibers can call at the same time.
 //
 // Requests leave in the order of the calls and brokers answer in that order, so the oldest call in flight owns the next frame;
 // the correlation id only confirms it. One fiber writes and one reads. They live in the caller's group and share the state of the
 // connection with the handle, so that no destructor here has to wait for them.
 //
-//   deadline         of a call: the caller goes away, the connection stays, the answer is dropped when it comes
-//   request_timeout  no answer for so long: the connection is given up, as Kafka's own client does. Behind a missing answer all
-//                    others are late too, and a half-open connection is found in no other way
+//   deadline         of a call: the call fails, the connection stays, and a late answer is dropped
+//   request_timeout  no answer for so long: the connection is closed, as Kafka's own client does. A missing answer also delays
+//                    all later ones, and a half-open connection can only be found in this way
 //   broken           every call in flight fails; the error is definite for those of which no byte was written
 #pragma once
 
@@ -28,7 +28,7 @@ inline constexpr protocol::Version highest_version = protocol::never;
 
 struct CallOptions {
   Time deadline = no_deadline;
-  protocol::Version version_max = highest_version;  // the message cannot be said in a later one
+  protocol::Version version_max = highest_version;  // the highest version that can carry the message
   Duration broker_may_wait{};                       // how long the broker was asked to hold the answer back
 };
 
@@ -44,7 +44,7 @@ class Connection {
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
-  /// Sends `request` in the highest version both sides speak and returns the answer to it. The broker's error codes are in the
+  /// Sends `request` in the highest common version and returns the answer. The broker's error codes are in the
   /// answer. Suspends.
   ///
   /// Errors: unsupported (no common version; definite); timed_out, cancelled, connection_reset, closed, malformed, ... of which
@@ -73,7 +73,7 @@ class Connection {
   /// The version in which call() would send. Errors: unsupported.
   ClientResult<protocol::Version> version_of(protocol::ApiKey key, protocol::Version version_max = highest_version) const;
 
-  /// False once anything went wrong: open another one.
+  /// False after any failure: open another connection.
   bool usable() const;
   const Endpoint& peer() const;
 
@@ -96,7 +96,7 @@ class Connection {
   std::int32_t next_correlation_id();
   const std::string& client_id() const;
 
-  std::shared_ptr<Core> core_;  // shared with the two fibers, which notice a moment later that it is over
+  std::shared_ptr<Core> core_;  // shared with the two fibers, which may end a moment after this
 };
 
 }  // namespace faultline::client

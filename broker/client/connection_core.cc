@@ -11,7 +11,7 @@ namespace {
 
 constexpr TracePoint broken_point{"client.connection_broken", TraceLevel::info};
 
-// One gathered write takes so many pieces at most; what is queued beyond waits for the next.
+// The most pieces in one gathered write. The rest of the queue waits for the next one.
 constexpr std::size_t pieces_per_write = 64;
 
 }  // namespace
@@ -21,7 +21,7 @@ void Connection::Core::fail(const Error& error) {
   broken = error;
   trace.emit(broken_point,
              {{"broker", to_string(stream->peer())}, {"error", to_string(error.code)}, {"in_flight", in_flight.size()}});
-  // What was sent with acks=0 may still be on its way, and a reset would take it back.
+  // Requests with acks=0 may still be on their way, and a reset would discard them.
   const bool only_leaves = error == Errc::cancelled && in_flight.empty() && queued.empty();
   if (!only_leaves) stream->reset();
   const auto end_call = [&](Call* call) {
@@ -47,7 +47,7 @@ void Connection::Core::abandon(const Call& call) {
 }
 
 Result<> Connection::Core::deliver(const Slice& frame) {
-  if (in_flight.empty()) return Error(Errc::malformed, "an answer that nobody asked for");
+  if (in_flight.empty()) return Error(Errc::malformed, "an answer without a request");
   const InFlight oldest = in_flight.front();
   protocol::Reader reader(frame);
   const std::int32_t correlation_id = TRY(protocol::decode_response_header(reader, oldest.sent.key, oldest.sent.version));

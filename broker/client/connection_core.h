@@ -1,4 +1,4 @@
-// What the handle of a connection, its writer and its reader share. Private to connection*.cc.
+// The state that a connection's handle, writer and reader share. Private to connection*.cc.
 #pragma once
 
 #include <deque>
@@ -13,7 +13,7 @@
 
 namespace faultline::client {
 
-/// A call that waits; lives on the stack of its fiber.
+/// A waiting call. It lies on the stack of its fiber.
 struct Connection::Call {
   Event done;
   bool was_written = false;  // at least a part of it may have reached the broker
@@ -27,7 +27,7 @@ struct Connection::Core {
     Call* call;
     Time expires;
   };
-  /// Written, or being written; `call` is nullptr once its fiber has gone away.
+  /// A request that is written, or being written. `call` is nullptr when its fiber has given up.
   struct InFlight {
     Sent sent;
     Call* call;
@@ -39,7 +39,7 @@ struct Connection::Core {
 
   /// Ends the connection: every call fails, both fibers end. The first reason counts.
   void fail(const Error& error);
-  /// `call` goes away. A request that was not written is taken back.
+  /// The fiber of `call` gives up. If the request was not written yet, it is removed.
   void abandon(const Call& call);
   /// The next frame belongs to the oldest call in flight.
   Result<> deliver(const Slice& frame);

@@ -1,12 +1,13 @@
-// The consumer: reads the partitions it is assigned, each from where it was told to begin.
+// Consumer: reads the partitions that are assigned to it, each from a given position.
 //
-// Fetches run in the background, one at a time to each broker, and continue while the user looks at what poll() returned: the next
-// one starts when all that came from that broker has been handed out. They go to the leader, or to a replica near by that the leader names
-// (client.rack). Each says of which leader epoch the last record was, so that a log that has lost what was read from it is noticed (KIP-320): the
-// position goes back to where the logs part, or the user is told if there is no offset_reset. Group membership is not part of this class.
+// Fetches run in the background, one at a time to each broker, and continue while the user looks at what poll() returned: the
+// next one starts when all that came from that broker has been handed out. They go to the leader, or to a replica near by that
+// the leader names (client.rack). Each fetch names the leader epoch of the last record, so that the broker can notice when its
+// log has lost records that were read (KIP-320). Then the position goes back to where the logs diverge or, without an
+// offset_reset, the user gets an error. Group membership is not part of this class.
 //
-//   retried here      broken connections, moved leaders, whatever else passes; Polled::retrying names the last such error
-//   told to the user  what concerns one partition and does not pass by itself: Polled::errors. A batch that fails its checksum is
+//   retried here      errors that pass: broken connections, new leaders; Polled::retrying names the last one
+//   given to the user errors of one partition that do not pass: Polled::errors. A batch that fails its checksum is
 //                     an error at its offset, never data; the position stays there, and the next poll fetches it again
 //   skipped           control batches and, with read_committed, aborted transactions; the position passes over them
 #pragma once
@@ -26,7 +27,7 @@
 
 namespace faultline::client {
 
-/// A place in a partition, as the user names it.
+/// A position in a partition, as the user gives it.
 struct Place {
   enum class Kind : std::uint8_t { offset, time, earliest, latest };
   Kind kind = Kind::latest;
@@ -48,7 +49,7 @@ struct PartitionError {
 struct Polled {
   std::vector<ConsumerRecord> records;  // in order within each partition
   std::vector<PartitionError> errors;
-  std::optional<ClientError> retrying;  // why some partition had nothing to give, for people; it is being tried again
+  std::optional<ClientError> retrying;  // why a partition had no records, for people; the consumer tries again
 };
 
 class Consumer {
@@ -58,10 +59,10 @@ class Consumer {
   Consumer(const Consumer&) = delete;
   Consumer& operator=(const Consumer&) = delete;
 
-  /// Reads exactly these from now on. Partitions that were assigned before keep their position, new ones begin where
+  /// Reads exactly these partitions from now on. Partitions that were assigned before keep their position, new ones begin where
   /// offset_reset says unless seek() is called.
   void assign(const std::vector<TopicPartition>& partitions);
-  /// Continues there; forgets what was fetched ahead. Requires: the partition is assigned.
+  /// Continues at `place`, and drops records that were fetched ahead. Requires: the partition is assigned.
   void seek(const TopicPartition& partition, Place place);
 
   /// Records, as soon as there are any. Suspends until then, `wait_max` at most. Returns: nothing after that time.
@@ -96,22 +97,23 @@ class Consumer {
     FetchedBatches fetched;
     Uuid topic_id;  // of what was fetched
     std::int64_t end = -1;
-    std::int32_t near = -1;  // the replica that the leader of `near_epoch` has named, until `near_until`
+    std::int32_t near =
+        -1;  // the replica in the client's rack that the leader of `near_epoch` has named; valid until `near_until`
     std::int32_t near_epoch = -1;
     Time near_until{};
-    Time far_until{};  // a near replica has failed: the leader is not told the rack until then, or it would name it again
+    Time far_until{};            // after a near replica has failed: until then the leader is not told the rack
     std::uint32_t failures = 0;  // in a row
     Time not_before{};
-    std::optional<ClientError> error;  // to be told
+    std::optional<ClientError> error;  // for the next poll()
   };
-  /// What was asked of one broker, for judging its answer.
+  /// A request to one broker, kept to judge its answer.
   struct Asked {
     TopicPartition partition;
     std::uint64_t assignment;
     std::int64_t position;
     std::int32_t last_epoch;
     Leader leader;
-    bool from_leader;  // who is not to name a near replica
+    bool from_leader;  // the leader must not name a near replica
   };
 
   Polled take(std::size_t records_max);
@@ -137,9 +139,10 @@ class Consumer {
   // Volatile.
   Cluster cluster_;
   std::map<TopicPartition, Partition> partitions_;
-  std::optional<TopicPartition> served_last_;        // poll() begins after it
-  std::map<std::int32_t, TopicPartition> fed_last_;  // by broker: who got records last. The next request begins behind it
-  std::set<std::int32_t> fetching_;                  // brokers
+  std::optional<TopicPartition> served_last_;  // poll() begins after it
+  std::map<std::int32_t, TopicPartition>
+      fed_last_;                     // by broker: the partition that got records last. The next request begins after it
+  std::set<std::int32_t> fetching_;  // brokers
   std::uint64_t last_assignment_ = 0;
   std::optional<ClientError> retrying_;
   Condition arrived_;

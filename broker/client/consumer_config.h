@@ -1,4 +1,4 @@
-// What a consumer is configured with.
+// The settings of a consumer.
 #pragma once
 
 #include <cstddef>
@@ -10,7 +10,7 @@
 
 namespace faultline::client {
 
-/// Where to go on when the position is not set, or no longer in the log.
+/// Where to continue when there is no position, or it is not in the log any more.
 enum class OffsetReset : std::uint8_t { latest, earliest, none };
 
 struct ConsumerConfig {
@@ -22,7 +22,7 @@ struct ConsumerConfig {
   std::size_t fetch_bytes_max = 50 << 20;                // fetch.max.bytes
   std::size_t partition_bytes_max = 1 << 20;             // max.partition.fetch.bytes
   Duration fetch_wait_max{500ms};                        // fetch.max.wait.ms
-  std::size_t decompressed_batch_bytes_max = 256 << 20;  // a batch that unfolds to more is taken for an attack
+  std::size_t decompressed_batch_bytes_max = 256 << 20;  // a batch that decompresses to more is refused
 
   /// Errors: invalid_argument; the detail names the setting.
   Result<> validate() const;

@@ -1,4 +1,4 @@
-// The fetching half of the consumer: decides whom to ask for what, and files the answers.
+// The fetching half of the consumer: decides which broker to ask for which partitions, and keeps the answers.
 #include <algorithm>
 #include <set>
 
@@ -15,7 +15,7 @@ constexpr TracePoint reset_point{"consumer.offset_reset", TraceLevel::info};
 constexpr TracePoint truncated_point{"consumer.log_truncated", TraceLevel::warning};
 constexpr TracePoint corrupt_point{"consumer.bad_batch", TraceLevel::warning};
 
-// The last version that names topics; later ones need their ids.
+// The last version with the names of topics. Later ones have their ids.
 constexpr protocol::Version last_version_with_names = 12;
 
 // How long a partition is read from its leader after a near replica has failed.
@@ -23,12 +23,12 @@ constexpr Duration far_time = 30s;
 
 }  // namespace
 
-/// Starts what is missing, in the background. Returns: when to look again. Does not suspend.
+/// Starts the fetches that are missing, in the background. Returns: when to look again. Does not suspend.
 Time Consumer::start_fetches() {
   const Time now = clock_.now();
   Time next = no_deadline;
   std::map<std::int32_t, std::vector<Asked>> by_broker;
-  std::set<std::int32_t> has_leftovers;  // records of theirs are still to be handed out; the fetch waits for all to be gone
+  std::set<std::int32_t> has_leftovers;  // brokers whose records were not all returned by poll(): the next fetch waits for that
   for (auto& [name, partition] : partitions_) {
     const bool is_placed = partition.place.has_value() || partition.position >= 0;
     if (!is_placed || partition.preparing || partition.error.has_value()) continue;
@@ -37,7 +37,8 @@ Time Consumer::start_fetches() {
       continue;
     }
     const std::optional<Leader> leader = cluster_.known_leader(name);
-    // A new leader first looks whether its log still has what was read (KIP-320); a follower may not know yet that its own will lose it.
+    // After a new election the leader is asked first, as it knows whether its log still has the records that were read (KIP-320).
+    // A follower may still have records that it is about to lose.
     if (leader.has_value() && leader->epoch != partition.near_epoch) partition.near_until = {};
     const std::int32_t broker = partition.near_until > now ? partition.near : leader.value_or(Leader()).broker;
     if (leader.has_value() && !partition.fetched.empty()) {
@@ -138,7 +139,8 @@ void Consumer::fetch(std::int32_t broker, const std::vector<Asked>& asked) {
   CallOptions options{.broker_may_wait = config_.fetch_wait_max};
   for (const Asked& one : asked) {
     if (one.leader.topic_id.is_zero()) options.version_max = last_version_with_names;
-    if (one.from_leader) request.rack_id.clear();  // for all of them: to read others from farther away does no harm
+    if (one.from_leader)
+      request.rack_id.clear();  // for all partitions of the request: it does no harm to read the others from the leader, too
     if (request.topics.empty() || request.topics.back().topic != one.partition.topic) {
       request.topics.push_back({one.partition.topic, one.leader.topic_id, {}});
     }
@@ -178,7 +180,7 @@ void Consumer::accept(std::int32_t broker, const Asked& asked, const FetchRespon
   Partition* partition = still_asked(asked.partition, asked.assignment);
   if (partition == nullptr || partition->place.has_value() || partition->position != asked.position) return;
   if (said.error_code != ErrorCode::none && broker != asked.leader.broker) {
-    // Whatever a follower refuses, an offset that it has not got or has deleted: the leader knows better.
+    // After any error of a follower, such as an offset that it does not have, the consumer asks the leader.
     return fail(*partition, asked.partition,
                 ClientError(ErrorCode::offset_not_available, std::string(to_string(said.error_code))));
   }
@@ -186,7 +188,7 @@ void Consumer::accept(std::int32_t broker, const Asked& asked, const FetchRespon
     return accept_divergence(*partition, asked.partition, said.diverging_epoch);
   }
   if (said.error_code == ErrorCode::none && said.preferred_read_replica >= 0) {
-    // It may be one that the metadata do not list yet. Then asking it fails at once, which has them refreshed.
+    // The metadata may not have this broker yet. Then the next fetch fails at once, and they are refreshed.
     partition->near = said.preferred_read_replica;
     partition->near_epoch = asked.leader.epoch;
     partition->near_until = after(clock_.now(), config_.cluster.metadata_age_max);
@@ -206,7 +208,7 @@ void Consumer::accept(std::int32_t broker, const Asked& asked, const FetchRespon
     aborted = *said.aborted_transactions;
   Result<FetchedBatches> fetched = FetchedBatches::cut(said.records.joined(), asked.position, std::move(aborted));
   if (!fetched) {
-    // Garbage inside a well-formed answer: another connection would bring the same.
+    // The answer is well-formed, but its records are not: another connection would give the same.
     ClientError error(ErrorCode::corrupt_message, to_string(asked.partition) + ": " + to_string(fetched.error()));
     return fail(*partition, asked.partition, std::move(error));
   }
@@ -216,8 +218,8 @@ void Consumer::accept(std::int32_t broker, const Asked& asked, const FetchRespon
   partition->failures = 0;
 }
 
-/// The log has lost something that was read from it, as after an unclean election. Whoever has said where to go on when a position is gone goes on
-/// where the logs part, and reads what came in its place.
+/// The log has lost records that were read from it, as after an unclean election. With an offset_reset the consumer continues
+/// where the logs diverge, and reads the records that have taken their place.
 void Consumer::accept_divergence(Partition& partition, const TopicPartition& name,
                                  const FetchResponse::Topic::Partition::EpochEndOffset& parts_at) {
   trace_.emit(truncated_point, {{"partition", to_string(name)}, {"position", partition.position}, {"end", parts_at.end_offset}});
@@ -229,7 +231,7 @@ void Consumer::accept_divergence(Partition& partition, const TopicPartition& nam
   partition.last_epoch = parts_at.epoch;
 }
 
-/// What went wrong with a partition: is tried again after a while, or told to the user at the next poll.
+/// After an error of a partition: tries again after a pause, or gives the error to the user at the next poll.
 void Consumer::fail(Partition& partition, const TopicPartition& name, ClientError error) {
   ++partition.failures;
   partition.not_before = after(clock_.now(), cluster_.retry_delay(partition.failures));

@@ -21,7 +21,7 @@ struct Acknowledgement {
   bool maybe_duplicated = false;
 };
 
-/// What became of a batch; shared by the producer and the Deliveries of its records, whichever live longer.
+/// The outcome of a batch. The producer and the Deliveries of its records share it, as either may live longer.
 struct BatchOutcome {
   Event done;
   std::optional<ClientResult<Acknowledgement>> result;  // of the first record
@@ -35,7 +35,7 @@ class Delivery {
 
   bool done() const { return outcome_->result.has_value(); }
 
-  /// Suspends until the record is acknowledged or given up.
+  /// Suspends until the record is acknowledged or has failed.
   /// Errors: those of the record; of this wait: timed_out, cancelled (indefinite, the record is still on its way).
   ClientResult<Acknowledgement> wait(Time deadline = no_deadline) const {
     const std::shared_ptr<BatchOutcome> outcome = outcome_;  // this Delivery may be destroyed meanwhile

@@ -63,7 +63,7 @@ bool wants_metadata(ErrorCode code) {
 
 bool append_may_have_happened(ErrorCode code) {
   switch (code) {
-    // Refused on sight of the request, or by a check that precedes the append.
+    // Brokers refuse with these codes when they read the request, or check it before the append.
     case ErrorCode::corrupt_message:
     case ErrorCode::message_too_large:
     case ErrorCode::record_list_too_large:
@@ -95,7 +95,7 @@ bool ClientError::retriable() const {
     case Errc::connection_reset:
     case Errc::unreachable:
     case Errc::closed:
-    case Errc::malformed:  // garbage on a connection: the next one may be clean
+    case Errc::malformed:  // bad data on a connection: another connection may work
     case Errc::truncated:
     case Errc::resource_exhausted: return true;
     default: return false;
@@ -103,7 +103,7 @@ bool ClientError::retriable() const {
 }
 
 bool ClientError::wants_metadata() const {
-  // A broker that cannot be reached may have handed its partitions to another one.
+  // If a broker cannot be reached, another one may lead its partitions by now.
   return is_transport() ? retriable() : client::wants_metadata(code);
 }
 

@@ -1,9 +1,9 @@
-// What a client is told when something did not work: the broker's own code, or why there was no usable answer, and whether the
-// operation may have taken effect all the same.
+// ClientError: the error of an operation: the broker's code, or why there was no usable answer, and whether the operation may
+// have taken effect all the same.
 //
-// `definite` is what a checker of histories needs. A request whose answer never came may have been carried out, and may yet be;
-// so may one that was refused, if an earlier attempt of the same operation vanished. Only when no attempt can have had an effect
-// is an error definite. Reads are definite always: there is nothing to take effect.
+// Checkers of histories need `definite`. A request without an answer may have been carried out, or may still be. So may one that
+// was refused, if an earlier attempt of the same operation had no answer. An error is definite only if no attempt can have had an
+// effect. Errors of reads are always definite.
 #pragma once
 
 #include <string>
@@ -22,7 +22,7 @@ struct ClientError {
   bool definite = true;                                  // no attempt of the operation can have taken effect
 
   ClientError() = default;
-  /// Nothing came of it, and nothing was sent: bad arguments, no memory, no connection.
+  /// An error before anything was sent: bad arguments, no memory, no connection.
   ClientError(Error error) : transport(std::move(error)) {}  // NOLINT(google-explicit-constructor): lets TRY pass errors on
   ClientError(protocol::ErrorCode error_code, std::string error_detail) : code(error_code), detail(std::move(error_detail)) {}
 
@@ -36,7 +36,7 @@ struct ClientError {
   bool is_cancelled() const { return is_transport() && transport == Errc::cancelled; }
   /// Trying again may help: the connection broke, or the broker named a condition that passes.
   bool retriable() const;
-  /// What this client believes about the topic is out of date.
+  /// This client's metadata of the topic are out of date.
   bool wants_metadata() const;
 };
 
@@ -46,17 +46,17 @@ std::string to_string(const ClientError& error);
 template <class T = void>
 using ClientResult = boost::system::result<T, ClientError>;
 
-/// Called by value() of an error, which is a broken promise of ours.
+/// Called by value() of an error, which is a mistake of this program.
 [[noreturn]] void throw_exception_from_error(const ClientError& error, const boost::source_location& where);
 
-/// Whether the broker expects the condition to pass: retrying is what clients are for.
+/// Whether the condition passes by itself, so that clients should try again.
 bool is_retriable(protocol::ErrorCode code);
 
 /// Whether `code` says that the client asked the wrong broker or knows an old epoch.
 bool wants_metadata(protocol::ErrorCode code);
 
-/// Whether a produce request that was answered with `code` may have been appended, or may yet be read by someone: true unless the
-/// broker is known to refuse with this code before it touches the log.
+/// Whether a produce request that was answered with `code` may have been appended, or may still be read by a consumer: true
+/// unless the broker is known to refuse with this code before it touches the log.
 bool append_may_have_happened(protocol::ErrorCode code);
 
 }  // namespace faultline::client

@@ -22,7 +22,7 @@ Result<FetchedBatches> FetchedBatches::cut(const Slice& records, std::int64_t po
   protocol::BatchIterator batches(records);
   for (;;) {
     Result<std::optional<protocol::BatchView>> next = batches.next();
-    // What comes before an error can be read; it is told when the position has reached it.
+    // Batches before the error can be read. The error is reported when the position has reached it.
     if (!next && fetched.batches_.empty()) return std::move(next).error();
     if (!next || !next->has_value()) break;
     if ((*next)->next_offset() > position) fetched.batches_.push_back(**std::move(next));

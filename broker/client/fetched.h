@@ -1,5 +1,5 @@
-// What was fetched from one partition and not yet handed out. Batches are checked and unpacked one at a time, when their turn comes,
-// so that a large answer does not become a much larger heap of records.
+// FetchedBatches: batches of one partition whose records were not returned to the user yet. They are checked and decoded one at a
+// time, when their records are needed, so that a large answer does not need much more memory.
 //
 // read_committed: the broker lists the transactions in the answer that were aborted, by producer and first offset. Their batches
 // are left out until the producer's abort marker ends them; several transactions of one producer follow one another (KIP-98).
@@ -29,7 +29,7 @@ class FetchedBatches {
   /// The leader epoch of what take() moved the position past last; -1 if that was nothing.
   std::int32_t last_epoch() const { return last_epoch_; }
 
-  /// Moves at most `records_max` records to `out` and `position` past them, and past whatever is not for the user.
+  /// Moves at most `records_max` records to `out`, and `position` past them and past batches that are not for the user.
   /// Errors: of the first batch that is not what it should be: as decode_batch. What came before it has been moved.
   Result<> take(const TopicPartition& partition, std::size_t records_max, std::size_t batch_bytes_max, std::int64_t& position,
                 std::vector<ConsumerRecord>& out);

@@ -1,4 +1,5 @@
-// A connection to one broker that is opened when it is first needed, and again after it broke, with growing pauses in between.
+// KeptConnection: a connection to one broker. It is opened when it is first needed and again when it has broken, with growing
+// pauses.
 #pragma once
 
 #include <algorithm>
@@ -25,7 +26,7 @@ class KeptConnection {
     Backoff& reconnect;
   };
 
-  /// The open connection, or a new one to where `endpoint()` says that the broker is now. Suspends, unless one is open.
+  /// The open connection, or a new one to the broker's present address, `endpoint()`. Suspends, unless one is open.
   /// Errors: those of `endpoint` and of Connection::open; timed_out (the pause after the last failure is not over).
   template <class EndpointOf>
   ClientResult<std::shared_ptr<Connection>> get(const Shared& shared, EndpointOf&& endpoint_of, Time deadline) {
@@ -41,7 +42,7 @@ class KeptConnection {
     return connection_;
   }
 
-  /// How often opening one has failed, ever: whoever knows several addresses of the broker takes the next one each time.
+  /// How many attempts to connect have failed. A caller that knows several addresses takes the next one after each.
   std::uint32_t missed() const { return missed_; }
   bool usable() const { return connection_ != nullptr && connection_->usable(); }
   /// Nothing is sent before `time`: the broker has asked for a pause.

@@ -1,7 +1,8 @@
-// What a client knows about the cluster: brokers, topics, leaders. A value; Cluster (broker/client/cluster.h) keeps it fresh.
+// Metadata: what a client knows about the cluster: brokers, topics, leaders. A value; Cluster (broker/client/cluster.h) keeps it
+// fresh.
 //
-// Two rules protect it from old answers, which a broker that lags behind may give at any time: a partition's leader epoch never goes
-// back while the topic is the same, and a topic that was made anew is recognised by its id.
+// Two rules protect it from old answers, which a broker that lags behind may give at any time: a partition's leader epoch never
+// goes back while the topic is the same, and a topic that was deleted and created again is recognised by its id.
 #pragma once
 
 #include <cstdint>

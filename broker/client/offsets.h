@@ -23,7 +23,8 @@ struct FoundOffset {
   std::int32_t leader_epoch = -1;
 };
 
-/// For each partition the offset of the first record at or after its timestamp (milliseconds), or of what the constants above name.
+/// For each partition the offset of the first record at or after its timestamp (milliseconds), or of what the constants above
+/// name.
 ///
 /// Suspends; asks all leaders at the same time and tries again where that may help, until the deadline.
 /// Errors: of each partition its own; of the call: cancelled.

@@ -1,6 +1,6 @@
-// Which partition a record without a key goes to: one partition for a batch's worth of bytes, then another one at random ("sticky",
-// KIP-480 and KIP-794). That fills batches better than round-robin does and gives each partition the same share in the long run.
-// Records with a key: broker/protocol/partitioner.h.
+// Which partition a record without a key goes to: one partition for a batch's worth of bytes, then another one at random
+// ("sticky", KIP-480 and KIP-794). That fills batches better than round-robin does and gives each partition the same share in the
+// long run. Records with a key: broker/protocol/partitioner.h.
 #pragma once
 
 #include <cstddef>

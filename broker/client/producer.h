@@ -1,15 +1,17 @@
-// The producer: takes records, groups them into batches by partition, and sends them until they are acknowledged or their time is up.
+// Producer: groups records into batches by partition, and sends these until they are acknowledged or their time is up.
 //
-//   order        Records of a partition are appended in the order of send(), under retries too. Up to five numbered batches of a partition
-//                are on their way at a time, in order, to one leader; a broker takes none whose predecessor it misses, and what comes back
-//                goes again one by one. A partition whose batches are not numbered has one on its way.
+//   order        Records of a partition are appended in the order of send(), under retries too. Up to five numbered batches of a
+//                partition are on their way at a time, in order, to one leader; a broker refuses a batch if it lacks the one
+//                before it, and refused batches are sent again one by one. A partition whose batches are not numbered has one on
+//                its way.
 //   retries      A batch is sent again after a broken connection, a missing answer or an error that passes, until
 //                delivery_timeout or `retries`. Batches are numbered, so that brokers know one that comes again (idempotence,
 //                KIP-98). Without that an attempt whose outcome is unknown may have been appended, and a retry then appends
 //                again: Acknowledgement::maybe_duplicated says when that can have happened.
-//   numbers      Each partition is numbered on its own, under an epoch of its own. A batch that is given up with an unknown outcome may
-//                still arrive, so the next one begins a new epoch, which fences it (KIP-360). Only what is certainly not there is ever
-//                numbered again. After the last of 32768 epochs comes a new producer id, which fences nothing.
+//   numbers      Each partition is numbered on its own, under an epoch of its own. A batch that is given up with an unknown
+//                outcome may still arrive, so the next one begins a new epoch, which fences it (KIP-360). A batch gets a new
+//                number only if it is certainly in no log. After the last of 32768 epochs comes a new producer id, which fences
+//                nothing.
 //   errors       A record that failed has a definite error only if none of its attempts can have been appended.
 //   back-pressure send() waits while buffer_bytes are taken by records that are not settled yet.
 #pragma once
@@ -36,7 +38,7 @@ class Producer {
  public:
   /// Requires: config.validate() succeeds; `env` outlives this. `name` tells two producers of one node apart.
   Producer(const Env& env, ProducerConfig config, std::string_view name = "producer");
-  /// Gives up what is not settled: those records fail with `closed`.
+  /// Records that are not settled fail with `closed`.
   ~Producer() noexcept(false);
   Producer(const Producer&) = delete;
   Producer& operator=(const Producer&) = delete;
@@ -48,11 +50,11 @@ class Producer {
   /// send(), then the outcome.
   ClientResult<Acknowledgement> send_and_wait(ProducerRecord record);
 
-  /// Sends without lingering and waits until every record handed over so far is settled, well or badly. Suspends.
+  /// Sends without lingering, and waits until all earlier records are acknowledged or have failed. Suspends.
   /// Errors: timed_out, cancelled.
   ClientResult<> flush(Time deadline);
 
-  /// flush(), then send() fails. What is not settled by the deadline is given up.
+  /// flush(), then send() fails. Records that are not settled by the deadline fail.
   ClientResult<> close(Time deadline);
 
  private:
@@ -71,7 +73,7 @@ class Producer {
     std::uint32_t attempts = 0;
     bool maybe_appended = false;
     Time not_before{};
-    std::optional<Time> gap_patience;  // until when it goes again although a broker misses what came before it
+    std::optional<Time> gap_patience;  // until when it is sent again although a broker lacks the batches before it
   };
   struct Queue {
     TopicPartition partition;
@@ -135,7 +137,7 @@ class Producer {
   std::uint64_t batches_sent_ = 0;
   std::optional<std::int64_t> producer_id_;
   bool asking_producer_id_ = false;
-  Condition changed_;  // something for the sender to look at
+  Condition changed_;  // notified when the sender has something to do
   std::uint32_t flushing_ = 0;
   bool closed_ = false;
   TaskGroup tasks_;

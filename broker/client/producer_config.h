@@ -1,4 +1,4 @@
-// What a producer is configured with.
+// The settings of a producer.
 #pragma once
 
 #include <cstddef>
@@ -21,7 +21,7 @@ struct ProducerConfig {
   Duration block_max{60s};                              // max.block.ms
   Duration delivery_timeout{120s};                      // delivery.timeout.ms
   std::uint32_t retries = INT32_MAX;                    // retries
-  std::optional<bool> idempotence;                      // enable.idempotence; if not said, on where acks and retries allow it
+  std::optional<bool> idempotence;                      // enable.idempotence; by default on, if acks and retries allow it
   std::uint32_t requests_in_flight_max = 5;             // max.in.flight.requests.per.connection
 
   /// Whether records are written once, whatever happens to requests and answers.

@@ -1,5 +1,5 @@
-// How an idempotent producer numbers its batches: a batch gets its number when it is first sent and keeps it under all retries, so that
-// brokers know it again (KIP-98). What breaks the row of numbers is answered with a new epoch (KIP-360).
+// How an idempotent producer numbers its batches: a batch gets its number when it is first sent and keeps it under all retries,
+// so that brokers recognise it (KIP-98). After a gap in the numbers a new epoch begins (KIP-360).
 #include "base/sequence.h"
 #include "broker/client/producer.h"
 #include "broker/protocol/init_producer_id.h"
@@ -28,12 +28,12 @@ void Producer::number(Queue& queue, Batch& batch) const {
   queue.numbering->base_sequence = sequence_after(queue.numbering->base_sequence, batch.records.size());
 }
 
-/// Suspends until there is an id, or it is certain that there will be none: what waits for one is given up then.
+/// Suspends until there is an id, or it is certain that there will be none. Then the batches that wait for one fail.
 void Producer::ask_producer_id() {
   protocol::InitProducerIdRequest request;
   request.transaction_timeout_ms = INT32_MAX;  // there is no transaction
   const Time deadline = after(clock_.now(), config_.delivery_timeout);
-  std::optional<std::int32_t> asked;  // a broker that its controller cannot reach may have none left
+  std::optional<std::int32_t> asked;  // a broker without a connection to the controller may have no ids left
   const auto attempt = [&]() -> ClientResult<std::int64_t> {
     const protocol::InitProducerIdResponse answer = TRY(cluster_.call_next(asked, request, {.deadline = deadline}));
     if (answer.error_code != ErrorCode::none) return ClientError(answer.error_code, "InitProducerId");
@@ -46,7 +46,7 @@ void Producer::ask_producer_id() {
   } else if (id.error().is_cancelled()) {
     return;
   } else {
-    // Nothing of a batch without a number has been sent: the error of the question is a definite one for its records.
+    // A batch without a number was never sent, so the error is definite for its records.
     ClientError error = id.error();
     error.definite = true;
     for (auto& [partition, queue] : queues_) {
@@ -60,17 +60,19 @@ void Producer::ask_producer_id() {
   changed_.notify_all();
 }
 
-/// Whether a batch may be sent again after `error`. Numbers follow each other, so a broker that misses what came before a batch
-///   - has not taken that either, and both go again, in order, if there is something before it still;
-///   - else it has lost that, or has forgotten this producer. Under an epoch of its own the batch begins anew, if it is certainly not there.
-///     If it may be, the broker may be a leader that was deposed, and the next one would take the batch for another: it goes again as it is, to
-///     whoever leads then, for as long as one request may take, and then nobody knows what became of it. (Kafka's own client begins anew with
-///     that one too, and may write it twice.)
+/// Whether a batch may be sent again after `error`. Numbers follow each other. If a broker refuses a batch because it lacks the
+/// one before it,
+///   - and this producer still has earlier batches that are not settled, all of them are sent again, in order;
+///   - else the broker has lost the earlier batch, or has forgotten this producer. If the refused batch is certainly in no log,
+///     it is sent under a new epoch. If it may be in one, the broker may be a deposed leader, and the next leader would append
+///     the batch a second time under a new epoch. So it is sent again as it is, to the present leader, for as long as one request
+///     may take. After that its outcome is unknown. (Kafka's own client uses a new epoch here, too, and may write the batch
+///     twice.)
 bool Producer::goes_again(Queue& queue, Batch& batch, const ClientError& error) {
   const bool gap = error.code == ErrorCode::out_of_order_sequence_number || error.code == ErrorCode::unknown_producer_id;
   const bool fenced = error.code == ErrorCode::invalid_producer_epoch;
   if (!batch.number.has_value() || !(gap || fenced)) return error.retriable();
-  // Its epoch was ended here, while it was on its way.
+  // This producer has ended the batch's epoch while the batch was under way.
   const bool outdated = !queue.numbering.has_value() || !batch.number->same_epoch(*queue.numbering);
   if (outdated && !batch.maybe_appended) return true;
   if (fenced) return false;
@@ -84,8 +86,8 @@ bool Producer::goes_again(Queue& queue, Batch& batch, const ClientError& error) 
   return true;
 }
 
-/// A batch has failed for good. If it is certainly not there, and none behind it was numbered, its numbers are the next batch's; else the
-/// row is broken.
+/// A batch has failed for good. If it is certainly not there, and none behind it was numbered, its numbers are the next batch's;
+/// else the row is broken.
 void Producer::numbers_left_over(Queue& queue, const Batch& batch, const ClientError& error) {
   if (!batch.number.has_value() || !queue.numbering.has_value() || !batch.number->same_epoch(*queue.numbering)) return;
   const bool fenced = error.code == ErrorCode::invalid_producer_epoch;

@@ -13,10 +13,11 @@ using protocol::ErrorCode;
 constexpr TracePoint retry_point{"producer.retry", TraceLevel::info};
 constexpr TracePoint failed_point{"producer.failed", TraceLevel::info};
 
-// So many of a producer's last batches a broker knows again (KIP-98). One that comes again is known as long as no more than these were
+// A broker recognises the last five batches of a producer (KIP-98). So a repeated batch is recognised if at most this many were
 // numbered from it on.
 constexpr std::uint64_t batches_known_again = 5;
-// A broker forgets a producer that has written nothing for producer.id.expiration.ms: a day by default, and hardly ever less than this.
+// A broker forgets a producer that has written nothing for producer.id.expiration.ms: a day by default, and hardly ever less than
+// this.
 constexpr Duration brokers_remember_for = 5min;
 
 }  // namespace
@@ -29,7 +30,7 @@ void Producer::run_sender() {
   }
 }
 
-/// Sends what is ready. Returns: when something else will be. Does not suspend, so that no notification is missed.
+/// Sends all ready batches. Returns: when the next one will be ready. Does not suspend, so that no notification is missed.
 Time Producer::dispatch() {
   const Time now = clock_.now();
   Time next = no_deadline;
@@ -40,7 +41,8 @@ Time Producer::dispatch() {
              ClientError(Error(Errc::timed_out, "delivery.timeout.ms has passed")).indefinite_if(late.maybe_appended));
     }
   }
-  // What others wait behind goes first, so that a few partitions with much to send do not keep the rest from a busy broker.
+  // The first batch of each partition comes before all further ones. Otherwise a few partitions with many batches could block the
+  // others at a busy broker.
   for (const Sends which : {Sends::first, Sends::following}) {
     while (send_some(which, now, next)) {
     }
@@ -48,7 +50,7 @@ Time Producer::dispatch() {
   return next;
 }
 
-/// The next batch of each partition that has one ready; of those that have not sent for longest first.
+/// The next ready batch of each partition. Partitions that have not sent for the longest time come first.
 std::vector<Producer::Addressed> Producer::ready_batches(Sends which, Time now, Time& next) {
   std::vector<Addressed> ready;
   for (auto& [partition, queue] : queues_) {
@@ -96,8 +98,8 @@ bool Producer::send_some(Sends which, Time now, Time& next) {
   return any;
 }
 
-/// The first batch that is not on its way, if its time has come; if not, `next` is lowered to when to look again. One that could still grow
-/// does so while others are on their way before it, so that batches are as large as the load is high.
+/// The first batch that is not on its way, if its time has come; if not, `next` is lowered to when to look again. One that could
+/// still grow does so while others are on their way before it, so that batches are as large as the load is high.
 std::shared_ptr<Producer::Batch> Producer::next_batch(const Queue& queue, Time now, Time& next) const {
   const auto found = std::ranges::find_if(queue.batches, [](const auto& batch) { return !batch->in_flight; });
   if (found == queue.batches.end()) return nullptr;
@@ -115,9 +117,9 @@ std::shared_ptr<Producer::Batch> Producer::next_batch(const Queue& queue, Time n
   return *found;
 }
 
-/// Whether `batch` may leave while all before it are on their way. The brokers see to the order by the numbers, but one that knows nothing of a
-/// producer takes any number of it: until a leader has acknowledged a batch of the epoch, one goes alone. What has been numbered before may
-/// have others behind it, and goes alone as well.
+/// Whether `batch` may leave while all before it are on their way. Brokers keep the order by the numbers. But a broker that does
+/// not know the producer accepts any number, so until a leader has acknowledged a batch of the epoch, only one is under way. A
+/// batch that was numbered earlier may be followed by others, and is sent alone, too.
 bool Producer::may_follow(const Queue& queue, const Batch& batch, const Leader& leader) const {
   if (!config_.idempotent() || !queue.numbering.has_value() || batch.number.has_value()) return false;
   const Batch& oldest = *queue.batches.front();
@@ -128,7 +130,7 @@ bool Producer::may_follow(const Queue& queue, const Batch& batch, const Leader& 
   });
 }
 
-/// Suspends until the leader is known, or nothing waits for it any more.
+/// Suspends until the leader is known, or no batch waits for it any more.
 void Producer::find_leader(Queue& queue) {
   const Time deadline = after(clock_.now(), config_.cluster.connection.request_timeout);
   ClientResult<Leader> leader = cluster_.leader(queue.partition, deadline);
@@ -154,7 +156,7 @@ protocol::ProduceRequest Producer::encode(const Request& request) {
       std::chrono::ceil<std::chrono::milliseconds>(config_.cluster.connection.request_timeout).count(), INT32_MAX));
   // In the order of their partitions: those of one topic are neighbours.
   for (const auto& [queue, batch] : request.batches) {
-    if (!batch->in_flight) continue;  // given up before this fiber ran
+    if (!batch->in_flight) continue;  // it has failed before this fiber ran
     if (!batch->encoded.has_value()) {
       Result<Slice> encoded = encode_batch(batch->records, config_.compression, batch->number.value_or(BatchNumber()));
       if (!encoded) {
@@ -182,7 +184,7 @@ void Producer::send_request(const Request& request) {
   std::optional<ClientError> error;
   std::optional<protocol::ProduceResponse> answer;
   if (message.topic_data.empty()) {
-    // Nothing could be encoded, and all of it is settled.
+    // No batch could be encoded, and all have failed.
   } else if (config_.acks == 0) {
     ClientResult<> sent = cluster_.send_only(request.broker, message, {.deadline = deadline});
     if (!sent) error = std::move(sent).error();
@@ -231,7 +233,7 @@ void Producer::settle(const Request& request, const protocol::ProduceResponse& a
   }
 }
 
-/// An attempt failed: the batch goes again, later, or is given up.
+/// An attempt has failed: the batch is sent again later, or fails.
 void Producer::settle(Queue& queue, Batch& batch, ClientError error) {
   batch.in_flight = false;
   if (!error.definite) {
@@ -280,7 +282,7 @@ void Producer::fail_everything(const Error& error) {
   for (auto& [partition, queue] : queues_) {
     while (!queue.batches.empty()) {
       Batch& batch = *queue.batches.front();
-      // A batch whose answer is still awaited may have been appended, or may yet be.
+      // A batch without an answer may have been appended, or may still be.
       const bool awaited = std::exchange(batch.in_flight, false) && batch.attempts > 0;
       finish(queue, batch, ClientError(error).indefinite_if(batch.maybe_appended || awaited));
     }

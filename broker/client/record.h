@@ -1,5 +1,5 @@
-// Records as the user of a client sees them. Keys, values and headers are shared bytes: what a consumer gets points into the answer
-// it came with (or into what was decompressed from it), and keeps that alive.
+// Records as the user of a client sees them. Keys, values and headers are shared bytes: a consumer's record points into the
+// answer it came with, or into its decompressed batch, and keeps that in memory.
 #pragma once
 
 #include <compare>

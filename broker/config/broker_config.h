@@ -1,4 +1,4 @@
-// What can be set per broker, under the names of Kafka's server.properties. Topic defaults are the topic keys with Kafka's "log."
+// The settings of a broker, under the names of Kafka's server.properties. Topic defaults are the topic keys with Kafka's "log."
 // names; they fill `topic_defaults`.
 #pragma once
 
@@ -24,7 +24,7 @@ struct BrokerConfig {
   std::string controller_listeners;                 // HOST:PORT; needed for the role of a controller in a cluster
   std::string controller_quorum_bootstrap_servers;  // ID@HOST:PORT,...; empty: a cluster of one
   std::string listeners = "localhost:9092";         // HOST:PORT, with or without PLAINTEXT://
-  std::string advertised_listeners;                 // what clients are told; empty: the listener
+  std::string advertised_listeners;                 // the address for clients; empty: that of the listener
   std::string rack;
   std::int32_t num_partitions = 1;
   bool auto_create_topics_enable = true;
@@ -55,7 +55,7 @@ struct BrokerConfig {
   TopicConfig topic_defaults;
   Exhibits exhibits;  // has no key: only a simulated run or a test sets it
 
-  /// Everything that one value alone cannot show. Errors: invalid_argument.
+  /// Checks values against each other. Errors: invalid_argument.
   Result<> validate() const;
   bool has_broker_role() const { return process_roles != "controller"; }
   bool has_controller_role() const { return process_roles != "broker"; }

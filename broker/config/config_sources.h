@@ -1,4 +1,4 @@
-// Where the value of a setting comes from. DescribeConfigs tells each place that has one, the one that is in force first.
+// ConfigSources: where the value of a setting comes from. DescribeConfigs lists all places that have one; the first is in force.
 #pragma once
 
 #include <optional>

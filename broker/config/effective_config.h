@@ -1,5 +1,5 @@
-// Which settings are in force: what the broker was started with, and on top of it what the metadata say, for all brokers, for this
-// one, and for the topic. The later of these wins.
+// The settings in force: those that the broker was started with and, on top of them, those in the metadata for all brokers, for
+// this broker, and for the topic. The last one wins.
 #pragma once
 
 #include <string_view>
@@ -10,7 +10,7 @@
 
 namespace faultline {
 
-/// What a topic of this broker has where nothing is set for the topic itself. Settings that this build does not know are left out: only
+/// The defaults for topics on this broker. Settings that this build does not know are left out: only
 /// a controller of a later one can have accepted them.
 TopicConfig effective_topic_defaults(const BrokerConfig& config, const metadata::ClusterImage& image);
 

@@ -1,6 +1,6 @@
-// What can be set per topic, under Kafka's names and with Kafka's defaults, except flush.messages: ours is 1, so that an
-// acknowledged write is on the disk. Keys of what this broker does not do (compaction, recompression) are unknown to it rather
-// than accepted without effect.
+// The settings of a topic, with Kafka's names and defaults. Only flush.messages is 1 here, so that an acknowledged write is on
+// the disk. Settings for features that this broker does not have (compaction, recompression) are refused, and not accepted
+// without effect.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// AlterPartition: a leader reports which replicas are in sync, and the controller decides. The checks, and their order, are those of
-// docs/decisions/0007-controller.md; all of them look at one and the same image.
+// AlterPartition: a leader reports which replicas are in sync, and the controller decides. The checks, and their order, are those
+// of docs/decisions/0007-controller.md; all of them look at one and the same image.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -23,7 +23,7 @@ Outcome<std::vector<BrokerId>> Controller::eligible_isr(const AlterPartition& re
   const bool recovering_alone = !request.recovering || (isr.size() == 1 && partition.recovering);
   if (!within || !distinct || !contains(isr, partition.leader) || !recovering_alone) {
     return Refusal(ErrorCode::invalid_request,
-                   "an ISR is made of replicas, each once, the leader among them, and nobody else while it recovers");
+                   "an ISR is made of replicas, each once, the leader among them, and no other replica while it recovers");
   }
   for (const IsrMember& member : request.isr) {
     const BrokerRecord* broker = image_.broker(member.broker_id);
@@ -43,7 +43,7 @@ Outcome<PartitionRecord> Controller::alter_partition(const AlterPartition& reque
   if (found == nullptr) return Refusal(ErrorCode::unknown_topic_id);
   const PartitionRecord partition = *found;
   if (request.leader_epoch > partition.leader_epoch || request.partition_epoch > partition.partition_epoch) {
-    // The wrong rule: one who is behind takes what is ahead of it for something old.
+    // The mistake: a controller that is behind takes a newer epoch for an old one.
     if (config_.exhibits.on(Exhibit::kafka_14154)) return Refusal(ErrorCode::fenced_leader_epoch);
     return Refusal(ErrorCode::not_controller, "the leader knows of a later epoch: this controller is not the active one");
   }
@@ -55,18 +55,19 @@ Outcome<PartitionRecord> Controller::alter_partition(const AlterPartition& reque
   wanted.isr = TRY(eligible_isr(request, partition));
   wanted.recovering = request.recovering;
   complete_reassignment(partition, min_insync_replicas(partition.topic_id), wanted);
-  // Accepted is accepted: a new partition epoch, also for the ISR that was, so that a late copy of the request is refused.
+  // Every accepted request begins a new partition epoch, even if the ISR is the same, so that a late copy of the request is
+  // refused.
   PartitionRecord next = settle(partition, wanted, rules_of(partition)).value_or(partition);
   next.partition_epoch = partition.partition_epoch + 1;
-  // Whatever was asked before this partition epoch began, of whichever leader epoch, has been refused.
+  // Requests from before this partition epoch, of any leader epoch, were refused above.
   ENSURE(next.partition_epoch == request.partition_epoch + 1);
   ENSURE(partition.leader_epoch == request.leader_epoch);
   decide(std::move(next));
   return *image_.partition(request.partition.topic_id, request.partition.partition);
 }
 
-Outcome<> Controller::elect_leader(const TopicIdPartition& name, Election election) {
-  const PartitionRecord* found = image_.partition(name.topic_id, name.partition);
+Outcome<> Controller::elect_leader(const TopicIdPartition& id, Election election) {
+  const PartitionRecord* found = image_.partition(id.topic_id, id.partition);
   if (found == nullptr) return Refusal(ErrorCode::unknown_topic_or_partition);
   const PartitionRecord partition = *found;
   const bool needed =
@@ -75,7 +76,7 @@ Outcome<> Controller::elect_leader(const TopicIdPartition& name, Election electi
   PartitionChange wanted;
   wanted.election = election;
   change(partition, wanted);
-  const BrokerId leader = image_.partition(name.topic_id, name.partition)->leader;
+  const BrokerId leader = image_.partition(id.topic_id, id.partition)->leader;
   if (election == Election::preferred && leader != partition.replicas.front()) {
     return Refusal(ErrorCode::preferred_leader_not_available);
   }

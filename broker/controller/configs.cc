@@ -14,7 +14,7 @@ using metadata::ConfigValues;
 
 namespace {
 
-// The two that have a say in who may lead.
+// The two settings that decide which replicas may lead.
 constexpr std::string_view minimum_key = "min.insync.replicas";
 constexpr std::string_view unclean_key = "unclean.leader.election.enable";
 
@@ -37,8 +37,8 @@ Outcome<> check_place(const metadata::ClusterImage& image, ConfigScope scope, co
   return Refusal(ErrorCode::broker_id_not_registered, fmt::format("there is no broker '{}'", name));
 }
 
-// Who is eligible follows from these: a leader that went by another minimum than the controller could commit what nobody eligible has
-// (KIP-966 does away with them on single brokers for the same reason).
+// Which replicas are eligible depends on these settings. If a leader had another minimum than the controller, it could commit
+// records that no eligible replica has (KIP-966 removes these settings from single brokers for the same reason).
 Outcome<> check_not_shared(ConfigScope scope, const std::string& name, const std::vector<ConfigEdit>& edits) {
   if (scope != ConfigScope::broker || name.empty()) return {};
   for (const ConfigEdit& edit : edits) {
@@ -53,9 +53,10 @@ Outcome<> check_not_shared(ConfigScope scope, const std::string& name, const std
 
 }  // namespace
 
-// Processes are started with files that an operator changes one after the other. Where leaders went by theirs, and the controller by its own,
-// one with a lower minimum would commit what nobody eligible has. So the files say only how a cluster begins; Kafka does the same where
-// KIP-966 is on. A cluster of an earlier version of this program gets the record when its next controller is elected.
+// An operator changes the configuration files of the processes one after the other. If each process used its own file, a leader
+// with a lower minimum than the controller would commit records that no eligible replica has. So the files only give the first
+// value of a cluster; Kafka does the same with KIP-966. A cluster of an earlier version of this program gets the record when its
+// next controller is elected.
 void Controller::begin_shared_settings() {
   if (image_.config(ConfigScope::broker, "").contains(minimum_key)) return;
   decide(ConfigRecord{ConfigScope::broker, "", std::string(minimum_key), std::to_string(config_.default_min_insync_replicas)});
@@ -95,7 +96,8 @@ Outcome<> Controller::alter_config(ConfigScope scope, const std::string& name, c
     if (!wanted.contains(key)) decide(ConfigRecord{scope, name, key, std::nullopt});
   }
   if (!concerns_leaders) return {};
-  // Who is eligible was found under the old minimum. And where unclean elections are allowed now, there may be somebody to elect.
+  // The eligible replicas were found with the old minimum. And if unclean elections are allowed now, there may be a replica to
+  // elect.
   change_partitions(
       [&](const PartitionRecord& partition) {
         return partition.leader == metadata::no_broker ||
@@ -105,7 +107,7 @@ Outcome<> Controller::alter_config(ConfigScope scope, const std::string& name, c
         const std::int32_t minimum = min_insync_replicas(partition.topic_id);
         PartitionChange change;
         change.forget_elr = minimum_before[partition.topic_id] != minimum;
-        // It may have been all that a move was waiting for.
+        // A reassignment may have waited only for this.
         if (partition.leader != metadata::no_broker) complete_reassignment(partition, minimum, change);
         return change;
       });

@@ -31,8 +31,9 @@ std::int64_t number_in(const ConfigValues& values, std::string_view key, std::in
 Controller::Controller(ControllerConfig config, RandomStream random)
     : config_(std::move(config)), random_(random), sessions_(config_.session_timeout) {}
 
-// A process that dies as controller and broker would otherwise lead its partitions for an election longer than one that dies as broker.
-// Half a session is left to it in any case: where the election took long, it may just be looking for its new controller.
+// If the last controller's process has died, its broker's session goes on from when it was last heard, so that its partitions
+// need not wait for a whole session after the election. It has half a session in any case: after a long election, the broker may
+// still be looking for the new controller.
 void Controller::lead(Time now, ClusterImage committed, std::optional<LastController> last) {
   resign();
   leading_ = true;
@@ -72,7 +73,7 @@ Outcome<const BrokerRecord*> Controller::current_broker(BrokerId broker, BrokerE
   return found;
 }
 
-// A broker that has a default of its own goes by that; under which name is said in broker/config/broker_config.cc.
+// A broker's own default comes first. broker/config/broker_config.cc has its name.
 std::int64_t Controller::flush_messages(const Uuid& topic, BrokerId broker) const {
   constexpr std::string_view default_key = "log.flush.interval.messages";
   const std::int64_t of_all = number_in(image_.config(ConfigScope::broker, ""), default_key, config_.default_flush_messages);
@@ -89,11 +90,11 @@ ElectionRules Controller::rules_of(const PartitionRecord& partition) const {
   ElectionRules rules{image_};
   rules.min_insync_replicas = min_insync_replicas(partition.topic_id);
   rules.unclean_allowed = flag_in(image_.config(ConfigScope::topic, image_.topic(partition.topic_id)->name), of_all);
-  const TopicIdPartition name{partition.topic_id, partition.partition};
-  rules.longest_log = longest_log(name, partition.replicas);
+  const TopicIdPartition id{partition.topic_id, partition.partition};
+  rules.longest_log = longest_log(id, partition.replicas);
   std::vector<BrokerId> established = partition.replicas;
   std::erase_if(established, [&](BrokerId id) { return metadata::contains(partition.adding, id); });
-  rules.longest_established = longest_log(name, established);
+  rules.longest_established = longest_log(id, established);
   rules.exhibits = config_.exhibits;
   return rules;
 }
@@ -108,16 +109,16 @@ void Controller::change(const PartitionRecord& partition, const PartitionChange&
   std::optional<PartitionRecord> next = settle(partition, change, rules_of(partition));
   if (!next) return;
   if (next->leader != metadata::no_broker) {
-    // The election may have been all that a move was waiting for.
+    // A reassignment may have waited only for the election.
     PartitionChange finish;
     complete_reassignment(*next, min_insync_replicas(next->topic_id), finish);
     if (finish.replicas) next = settle(*next, finish, rules_of(*next)).value_or(*next);
   }
-  // Where logs ended before somebody led says nothing of where they end after that. And who has told before it was to decide may have
-  // followed somebody still.
+  // Log ends from before there was a leader are not valid after it. And a replica that has reported before the log ends were to
+  // decide may still have followed a leader.
   const bool logs_decide = needs_log_ends(*next) && !needs_log_ends(partition);
   if (next->leader != metadata::no_broker || logs_decide) log_ends_.erase({next->topic_id, next->partition});
-  // A replica that has gone takes its log along; should it come back, it is another one.
+  // The log of a removed replica is gone. If the replica comes back, it has another log.
   if (const auto ends = log_ends_.find({next->topic_id, next->partition}); ends != log_ends_.end())
     std::erase_if(ends->second, [&](const auto& end) { return !metadata::contains(next->replicas, end.first); });
   decide(std::move(*next));

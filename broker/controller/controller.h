@@ -1,15 +1,16 @@
-// The controller: decides on brokers, topics, leaders and in-sync replicas. A state machine on the quorum's log, and pure: time comes
-// in, records come out.
+// Controller: decides on brokers, topics, leaders and in-sync replicas. It is a state machine on the quorum's log, and pure:
+// requests and the time go in, records come out.
 //
-// The leader of the quorum is the active controller. Each request is judged against the image of everything that was decided so far,
-// committed or not, so that decisions are one after the other though commits are under way; what is decided is at once part of that
-// image, and waits in take_records(). The driver
+// The leader of the quorum is the active controller. It judges each request by the image of all earlier decisions, committed or
+// not, so that decisions follow each other while commits are under way. A new decision is part of that image at once, and waits
+// in take_records(). The driver
 //
-//   1. calls one of the functions below, and then take_records(): proposes them as *one* entry of the quorum's log, before anything else
-//      is asked of the controller (no suspension in between);
-//   2. answers the request when that entry is committed and applied; if the proposal is lost, the outcome is unknown to the requester;
-//   3. calls resign() when leadership is lost, which forgets everything that is not committed, and lead() with the committed image when
-//      it is won and the entry of the new term is applied.
+//   1. calls one of the functions below, and then take_records(): proposes them as *one* entry of the quorum's log, before
+//      anything else is asked of the controller (no suspension in between);
+//   2. answers the request when that entry is committed and applied; if the proposal is lost, the outcome is unknown to the
+//      requester;
+//   3. calls resign() when leadership is lost, which forgets everything that is not committed, and lead() with the committed
+//      image when it is won and the entry of the new term is applied.
 //
 // A function that refuses has decided nothing. Error codes are those that Kafka's controller answers with.
 #pragma once
@@ -45,12 +46,12 @@ struct ControllerConfig {
   bool default_unclean_election = false;
   std::int64_t default_flush_messages = 1;
   std::int32_t producer_id_block = 1000;
-  /// What this program knows; a new cluster begins with all of it, at the highest level.
+  /// The features of this program. A new cluster begins with all of them at their highest levels.
   std::vector<metadata::FeatureRange> features = metadata::supported_features();
   Exhibits exhibits;
-  /// Whether these values, all that would be set there, are legal. Errors: INVALID_CONFIG.
+  /// Whether these values are legal together: they are all that would be set for the resource. Errors: INVALID_CONFIG.
   std::function<Outcome<>(metadata::ConfigScope, const metadata::ConfigValues&)> check_config;
-  /// Whether there is such a setting: of one that is to go back to its default, and may have been misspelt. Errors: INVALID_CONFIG.
+  /// Whether there is such a setting: for one that is reset to its default, whose name may be misspelt. Errors: INVALID_CONFIG.
   std::function<Outcome<>(metadata::ConfigScope, std::string_view)> check_config_key;
 };
 
@@ -61,9 +62,9 @@ class Controller {
 
   // --- role ---
 
-  /// Becomes the active controller on top of what is committed. Every unfenced broker gets a whole session, but for the one in whose
-  /// process the last controller was: its session goes on from when that was heard. In a new cluster this is the first decision: on the
-  /// features, and on the min.insync.replicas of all brokers.
+  /// Becomes the active controller, on top of the committed image. Every unfenced broker gets a whole session, but for the broker
+  /// in the process of the last controller: its session goes on from when that was last heard. In a new cluster this also makes
+  /// the first decisions, on the features and on the min.insync.replicas of all brokers.
   void lead(Time now, ClusterImage committed, std::optional<LastController> last = std::nullopt);
   void resign();
   bool leading() const { return leading_; }
@@ -86,8 +87,8 @@ class Controller {
   Outcome<HeartbeatAnswer> heartbeat(Time now, const Heartbeat& request);
   /// Errors: STALE_BROKER_EPOCH, UNKNOWN_TOPIC_ID.
   Outcome<> report_log_end(const LogEndReport& report);
-  /// Fences who was silent for too long; gives preferred leaders their partitions back. To be called at next_deadline(): if it comes much later,
-  /// this process has stood still, and what brokers said meanwhile is still to be heard.
+  /// Fences brokers whose session has ended, and gives preferred leaders their partitions back. Call it at next_deadline(). If
+  /// the call comes much later, this process has stood still, and the brokers' heartbeats are still waiting to be read.
   void tick(Time now);
   Time next_deadline() const;
 
@@ -102,15 +103,15 @@ class Controller {
   ///                                    INVALID_REPLICATION_FACTOR.
   Outcome<> create_partitions(std::string_view topic, std::int32_t count, const std::vector<std::vector<BrokerId>>& assignment,
                               bool validate_only);
-  /// Errors: UNKNOWN_TOPIC_OR_PARTITION, BROKER_ID_NOT_REGISTERED, INVALID_CONFIG (also for what has to be set for all brokers, and is to be
-  ///         unset there, or set for one).
+  /// Errors: UNKNOWN_TOPIC_OR_PARTITION, BROKER_ID_NOT_REGISTERED, INVALID_CONFIG (also for what has to be set for all brokers,
+  ///         and is to be unset there, or set for one).
   Outcome<> alter_config(metadata::ConfigScope scope, const std::string& name, const std::vector<ConfigEdit>& edits,
                          bool validate_only);
 
   // --- leaders and replicas (alter_partition.cc, reassignment.cc) ---
 
-  /// Errors, in the order in which they are looked for: STALE_BROKER_EPOCH, UNKNOWN_TOPIC_ID, NOT_CONTROLLER (the leader knows of later
-  /// epochs: this controller is behind), FENCED_LEADER_EPOCH, INVALID_REQUEST (not the leader), INVALID_UPDATE_VERSION,
+  /// Errors, in the order in which they are looked for: STALE_BROKER_EPOCH, UNKNOWN_TOPIC_ID, NOT_CONTROLLER (the leader knows of
+  /// later epochs: this controller is behind), FENCED_LEADER_EPOCH, INVALID_REQUEST (not the leader), INVALID_UPDATE_VERSION,
   /// INVALID_REQUEST (an ISR that cannot be), INELIGIBLE_REPLICA (KIP-841, KIP-903).
   Outcome<PartitionRecord> alter_partition(const AlterPartition& request);
   /// As configured by now; what a leader goes by may be older. Requires: there is such a topic.
@@ -182,8 +183,9 @@ class Controller {
   std::vector<metadata::Record> decided_;
   std::size_t validated_ = 0;  // partitions that were only asked about since they were taken
   Sessions sessions_;
-  Time noticed_{};                               // when the driver was last here
-  std::map<BrokerId, std::int64_t> shut_downs_;  // who wants to go, once everybody has replayed up to here
+  Time noticed_{};  // when the driver was last here
+  std::map<BrokerId, std::int64_t>
+      shut_downs_;  // brokers that want to leave, and may when all have applied the metadata up to here
   std::map<TopicIdPartition, std::map<BrokerId, std::pair<BrokerEpoch, LogEnd>>> log_ends_;
   Time next_balance_ = no_deadline;
 };

@@ -51,7 +51,7 @@ class Settlement {
 
   void shrink_isr() {
     const auto keeps_data = [&](BrokerId id) { return contains(next_.replicas, id) && !lost(id); };
-    // Who may be in a new ISR has been looked at by whoever accepted it; from the present one leaves who is not there.
+    // The members of a new ISR were checked when it was accepted. From the present ISR, inactive brokers are removed.
     next_.isr = change_.isr.has_value()
                     ? filtered(*change_.isr, keeps_data)
                     : filtered(before_.isr, [&](BrokerId id) { return keeps_data(id) && rules_.image.active(id); });
@@ -65,7 +65,8 @@ class Settlement {
     const auto still_has_all = [&](BrokerId id) { return contains(next_.replicas, id) && !contains(next_.isr, id) && !lost(id); };
     next_.elr = filtered(had_all, still_has_all);
     if (rules_.exhibits.on(Exhibit::kip_966)) trust_the_last();
-    // Nothing has been committed since these had all of it. Should nobody be left who still has, what they have kept is worth waiting for.
+    // These replicas had all committed records, and nothing was committed since. If no replica has all of them any more, it is
+    // worth waiting for what these have kept.
     const std::vector<BrokerId> worth_asking =
         change_.ask_all ? next_.replicas : united(before_.last_known_elr, united(before_.elr, before_.isr));
     next_.last_known_elr = filtered(worth_asking, [&](BrokerId id) {
@@ -74,7 +75,7 @@ class Settlement {
     });
   }
 
-  // The wrong rule: the last member of the ISR may lead again whatever became of its disk, and nobody else may.
+  // The mistake: the last member of the ISR may lead again, whatever has happened to its disk, and no other replica may.
   void trust_the_last() {
     next_.elr.clear();
     if (!next_.isr.empty()) return;
@@ -94,7 +95,8 @@ class Settlement {
     const bool allowed =
         rules_.unclean_allowed || change_.election == Election::unclean || rules_.exhibits.on(Exhibit::kafka_0_8);
     if (!allowed) return no_broker;
-    // One that is only being added may hold next to nothing. It leads if somebody asks for that, who knows that the others are gone.
+    // A replica that is only being added may have almost no records. It leads only if an operator asks for it, who knows that the
+    // others are lost.
     const bool asked_for = change_.election == Election::unclean;
     if (asked_for && present(rules_.longest_log)) return rules_.longest_log;
     const auto established = [&](BrokerId id) { return present(id) && !contains(next_.adding, id); };
@@ -114,7 +116,7 @@ class Settlement {
       next_.leader = clean_candidate();
       if (next_.leader == no_broker) elect_uncleanly();
     }
-    if (next_.leader == no_broker) return ask_anybody();
+    if (next_.leader == no_broker) return ask_all_replicas();
     if (contains(next_.isr, next_.leader)) return;
     next_.isr = {next_.leader};
     std::erase(next_.elr, next_.leader);
@@ -123,8 +125,9 @@ class Settlement {
     next_.last_known_elr.clear();
   }
 
-  // All who had everything last have lost their disks since: then one that was left behind earlier has more than they do.
-  void ask_anybody() {
+  // All replicas that last had every record have lost their disks since. Then a replica that had fallen behind has more than they
+  // do.
+  void ask_all_replicas() {
     if (next_.isr.empty() && next_.elr.empty() && next_.last_known_elr.empty()) next_.last_known_elr = next_.replicas;
   }
 

@@ -1,4 +1,5 @@
-// Levels of features: what the cluster has agreed on. A level may rise once every registered broker knows it, and falls only if it is asked to.
+// Levels of features: what the cluster has agreed on. A level may rise once every registered broker knows it, and falls only if
+// it is asked to.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -17,7 +18,7 @@ const FeatureRange* find(const std::vector<FeatureRange>& ranges, std::string_vi
   return found == ranges.end() ? nullptr : &*found;
 }
 
-// Whoever knows no such feature can only work without it.
+// A broker that does not know the feature can only work without it.
 bool knows(const std::vector<FeatureRange>& ranges, const FeatureUpdate& update) {
   const FeatureRange* range = find(ranges, update.name);
   return range == nullptr ? update.level == 0 : range->contains(update.level);

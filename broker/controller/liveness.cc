@@ -1,4 +1,4 @@
-// Who is there: heartbeats, fencing, going down in order, and leaders for partitions that nobody is known to have whole.
+// Heartbeats, fencing, orderly shutdown, and leaders for partitions of which no replica is known to have all records.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -13,7 +13,7 @@ using metadata::no_broker;
 
 namespace {
 
-TopicIdPartition name_of(const PartitionRecord& partition) { return {partition.topic_id, partition.partition}; }
+TopicIdPartition id_of(const PartitionRecord& partition) { return {partition.topic_id, partition.partition}; }
 
 }  // namespace
 
@@ -61,7 +61,7 @@ void Controller::unfence(BrokerRecord broker) {
       [](const PartitionRecord&) { return PartitionChange{}; });
 }
 
-// It stays until every broker knows that it leads nothing any more.
+// The broker stays until all brokers know that it does not lead any more.
 void Controller::begin_shut_down(BrokerRecord broker) {
   broker.shutting_down = true;
   const BrokerId id = broker.broker_id;
@@ -83,33 +83,35 @@ std::vector<TopicIdPartition> Controller::log_ends_wanted(BrokerId broker) const
   for (const auto& [id, topic] : image_.topics()) {
     for (const PartitionRecord& partition : topic.partitions) {
       if (partition.leader != no_broker || !contains(partition.replicas, broker)) continue;
-      // Somebody may also decide not to wait for those who have everything: then the longest of the other logs is the best there is.
-      const TopicIdPartition name = name_of(partition);
+      // An operator may decide not to wait for the replicas that have all records. Then the longest of the other logs is the
+      // best.
+      const TopicIdPartition id = id_of(partition);
       const bool decides = needs_log_ends(partition) && contains(partition.last_known_elr, broker);
-      const bool helps = image_.active(broker) && !reported_end(name, broker);
-      if (decides || helps) wanted.push_back(name);
+      const bool helps = image_.active(broker) && !reported_end(id, broker);
+      if (decides || helps) wanted.push_back(id);
     }
   }
   return wanted;
 }
 
-// With all of the last ISR and ELR there, and whoever else is, the one with the longest log has everything that any of them has. What was committed
-// may be lost all the same, so the election is an unclean one.
+// When all members of the last ISR and ELR have reported, the replica with the longest log has everything that any of them has.
+// Committed records may be lost all the same, so the election is an unclean one.
 Outcome<> Controller::report_log_end(const LogEndReport& report) {
   TRY(current_broker(report.broker_id, report.broker_epoch));
   const PartitionRecord* partition = image_.partition(report.partition.topic_id, report.partition.partition);
   if (partition == nullptr) return Refusal(ErrorCode::unknown_topic_id);
   if (partition->leader != no_broker || !contains(partition->replicas, report.broker_id)) return {};
   const bool has_no_log = report.end.offset < 0;
-  // Somebody may bring back what it had: nobody decides without it on his own.
+  // An operator may still restore this log, so the controller does not elect without it.
   if (has_no_log && contains(partition->last_known_elr, report.broker_id)) return {};
   log_ends_[report.partition][report.broker_id] = {report.broker_epoch, report.end};
   if (!needs_log_ends(*partition)) return {};
-  // Of those who had everything, a log may have been replaced, and be shorter by now than that of one who was left behind.
+  // The log of a replica that had all records may have been replaced, and be shorter by now than that of a replica that had
+  // fallen behind.
   const bool all_known = std::ranges::all_of(partition->replicas, [&](BrokerId replica) {
     const bool had_everything = contains(partition->last_known_elr, replica);
     const std::optional<LogEnd> end = reported_end(report.partition, replica);
-    // That it has no log may have been said while nobody waited for it yet.
+    // The report that there is no log may be older than the question.
     return had_everything ? end && end->offset >= 0 : end || !image_.active(replica);
   });
   if (!all_known) return {};
@@ -121,7 +123,7 @@ Outcome<> Controller::report_log_end(const LogEndReport& report) {
   return {};
 }
 
-/// Where the log of a broker that is there ends, if this incarnation of it has said so.
+/// The end of an active broker's log, if its present incarnation has reported it.
 std::optional<LogEnd> Controller::reported_end(const TopicIdPartition& partition, BrokerId broker) const {
   const auto ends = log_ends_.find(partition);
   if (ends == log_ends_.end() || !image_.active(broker)) return std::nullopt;
@@ -130,7 +132,8 @@ std::optional<LogEnd> Controller::reported_end(const TopicIdPartition& partition
   return end->second.second;
 }
 
-/// Of `candidates` that are there, the one with the most, as far as they have said where their logs end; of equals, the first. Nobody: none has.
+/// Of the active `candidates`, the one with the longest log, as far as they have reported their log ends; of equals, the first.
+/// no_broker: none has reported.
 BrokerId Controller::longest_log(const TopicIdPartition& partition, const std::vector<BrokerId>& candidates) const {
   if (!log_ends_.contains(partition)) return no_broker;
   constexpr LogEnd unasked{-1, 1};  // it may have something; an empty log has not
@@ -146,8 +149,8 @@ BrokerId Controller::longest_log(const TopicIdPartition& partition, const std::v
   return longest;
 }
 
-// This process may have stood still, for as long as a session or longer. Then nobody was heard, and what they said is still to be read: its own
-// silence is not theirs.
+// This process may have stood still for a session or longer. The brokers' heartbeats are then still waiting to be read, so their
+// sessions have not ended.
 void Controller::notice_time(Time now) {
   if (now > after(noticed_, config_.session_timeout / 2)) sessions_.renew_all(now);
   noticed_ = std::max(noticed_, now);

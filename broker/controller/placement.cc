@@ -17,7 +17,7 @@ class Rack {
   void add(BrokerId id) { brokers_.push_back(id); }
   void shuffle(RandomStream& random) { random.shuffle(std::span(brokers_)); }
 
-  /// Whose turn it is next.
+  /// Sets the broker whose turn is next.
   void begin_at(std::size_t turn) { turn_ = turn; }
 
   /// The next broker in turn that is not among `taken`; no_broker if all are.

@@ -1,8 +1,8 @@
-// On which brokers the replicas of a new partition go.
+// place_replicas(): chooses the brokers for the replicas of new partitions.
 //
-// Replicas of a partition lie on distinct brokers, and on as many racks as there are before a rack gets a second one. First replicas
-// (the preferred leaders) go round all racks, and within a rack round its brokers, from a random start, so that leadership and
-// load spread evenly where racks are of equal size.
+// Replicas of a partition lie on distinct brokers, and on as many racks as there are before a rack gets a second one. First
+// replicas (the preferred leaders) go round all racks, and within a rack round its brokers, from a random start, so that
+// leadership and load spread evenly where racks are of equal size.
 #pragma once
 
 #include <cstdint>

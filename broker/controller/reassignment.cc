@@ -40,14 +40,14 @@ void complete_reassignment(const PartitionRecord& partition, std::int32_t min_in
   change.isr = isr;
 }
 
-Outcome<> Controller::reassign(const TopicIdPartition& name, const std::optional<std::vector<BrokerId>>& replicas) {
-  const PartitionRecord* found = image_.partition(name.topic_id, name.partition);
+Outcome<> Controller::reassign(const TopicIdPartition& id, const std::optional<std::vector<BrokerId>>& replicas) {
+  const PartitionRecord* found = image_.partition(id.topic_id, id.partition);
   if (found == nullptr) return Refusal(ErrorCode::unknown_topic_or_partition);
   const PartitionRecord partition = *found;
   const std::vector<BrokerId> present = replicas_before_move(partition);
   if (!replicas.has_value() && !reassigning(partition)) return Refusal(ErrorCode::no_reassignment_in_progress);
   const std::vector<BrokerId> wanted = replicas.value_or(present);
-  // Those of before may be gone for good: that is no reason to go on with the move.
+  // When a move is cancelled, its old replicas are not checked: they may be lost, and that is no reason to go on with the move.
   if (replicas.has_value()) TRY(check_assignment({wanted}, wanted.size()));
 
   PartitionChange move;
@@ -56,7 +56,7 @@ Outcome<> Controller::reassign(const TopicIdPartition& name, const std::optional
   move.replicas = wanted;
   move.replicas->insert(move.replicas->end(), move.removing->begin(), move.removing->end());
   const auto stays = [&](BrokerId id) { return contains(*move.replicas, id); };
-  // With nobody in sync it is those who are eligible that have everything; and with none of them left, any of those who had it last may have kept
+  // If the ISR is empty, the eligible replicas have all records. If there are none, any replica that last had them may have kept
   // the most.
   const std::vector<BrokerId>& complete = partition.isr.empty() ? partition.elr : partition.isr;
   const bool kept = complete.empty() ? std::all_of(partition.last_known_elr.begin(), partition.last_known_elr.end(), stays)
@@ -64,11 +64,11 @@ Outcome<> Controller::reassign(const TopicIdPartition& name, const std::optional
   if (!kept) {
     return Refusal(ErrorCode::invalid_replica_assignment, "a replica that may be the only one with everything would go");
   }
-  // Replicas of a move that was under way and are wanted no more go at once: they were only being added.
+  // Replicas that an earlier move was adding, and that are not wanted any more, are removed at once.
   std::vector<BrokerId> isr_left;
   std::copy_if(partition.isr.begin(), partition.isr.end(), std::back_inserter(isr_left), stays);
   move.isr = isr_left;
-  complete_reassignment(partition, min_insync_replicas(name.topic_id), move);
+  complete_reassignment(partition, min_insync_replicas(id.topic_id), move);
   change(partition, move);
   return {};
 }

@@ -1,7 +1,7 @@
 // Moving a partition to other brokers (KIP-455): first the new replicas are added and catch up, then the old ones go.
 //
-// While it is under way `replicas` holds both, the wanted ones first. It is done when all that are being added are in the ISR, and
-// what is left of the ISR without those that go is as large as the minimum asks.
+// While it is under way `replicas` holds both, the wanted ones first. It is done when all that are being added are in the ISR,
+// and what is left of the ISR without those that go is as large as the minimum asks.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@
 namespace faultline::controller {
 
 bool reassigning(const PartitionRecord& partition);
-/// The replicas without those that a move under way would add: where a move that is taken back ends.
+/// The replicas without those that the present move adds: the result of cancelling it.
 std::vector<BrokerId> replicas_before_move(const PartitionRecord& partition);
 
 /// Makes `change` also finish the move, if with it (its ISR, replicas, adding, removing) nothing is missing any more.

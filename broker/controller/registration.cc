@@ -1,7 +1,8 @@
-// Registration: a broker says who it is, gets an epoch for this incarnation, and tells what it may have lost.
+// Registration: a broker sends its identity and the logs that may lack records, and gets an epoch for this incarnation.
 //
 // A new incarnation begins fenced: it leads nothing that it led before, not even for a moment, until it has replayed its own
-// registration. Otherwise a fast restart would go on in an epoch in which others already hold other records at the same offsets.
+// registration. Otherwise, after a fast restart, it could go on in an epoch in which other replicas already have other records at
+// the same offsets.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -33,7 +34,7 @@ Outcome<> check_directories(const metadata::ClusterImage& image, const Registrat
   return {};
 }
 
-// Whoever cannot work at the level of the cluster could not read what the others write.
+// A broker that does not know the cluster's feature levels could not read what the others write.
 Outcome<> check_features(const metadata::ClusterImage& image, const Registration& request) {
   for (const auto& [name, level] : image.features()) {
     const auto range = std::find_if(request.features.begin(), request.features.end(),
@@ -59,8 +60,8 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
   notice_time(now);
   const BrokerRecord* known = image_.broker(request.broker_id);
   const bool again = known != nullptr && known->incarnation == request.incarnation;
-  // One process holds the lock of a directory: a later one that has it proves that the earlier one is dead. But what the earlier one had sent may
-  // arrive after that. Where a clock has been set back the two look the same, and the session decides.
+  // One process holds the lock of a directory: a later one that has it proves that the earlier one is dead. But what the earlier
+  // one had sent may arrive after that. Where a clock has been set back the two look the same, and the session decides.
   const bool succeeds = known != nullptr && known->directories == request.directories && request.incarnation > known->incarnation;
   if (!again && !succeeds && known != nullptr && sessions_.alive(request.broker_id, now)) {
     return Refusal(ErrorCode::duplicate_broker_registration,
@@ -74,14 +75,14 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
   record.rack = request.rack;
   record.directories = request.directories;
   record.features = request.features;
-  if (again) {  // the answer was lost, or it has moved
+  if (again) {  // the answer was lost, or the broker's address has changed
     if (!(record == *known)) decide(record);
     return record.broker_epoch;
   }
 
   const std::optional<BrokerRecord> before = known == nullptr ? std::nullopt : std::optional(*known);
   record.broker_epoch = image_.applied();
-  // The wrong rule: it goes on where its predecessor stopped, in the same leader epochs.
+  // The mistake: the new incarnation goes on in the leader epochs of the old one.
   record.fenced = !(config_.exhibits.on(Exhibit::epoch_led_twice) && before.has_value() && before->active());
   decide(record);
   sessions_.end(request.broker_id);
@@ -94,7 +95,7 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
       },
       [&](const PartitionRecord& partition) {
         PartitionChange change;
-        if (!before.has_value()) {  // it was unregistered: on which disk it had been is forgotten
+        if (!before.has_value()) {  // it was unregistered: its earlier directories are not known any more
           change.lost_data = {record.broker_id};
           change.ask_all = true;
         } else if (before->directories != request.directories) {
@@ -107,12 +108,12 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
   return record.broker_epoch;
 }
 
-// An interrupted write at the end of a log that acknowledges only what is synced takes nothing that was acknowledged. Everything else
-// that can go wrong between two incarnations may.
+// If a log acknowledges only synced records, an interrupted write at its end does not cost any of them. Every other failure
+// between two incarnations may.
 bool Controller::may_have_lost_data(const Registration& request, const BrokerRecord& before,
                                     const PartitionRecord& partition) const {
-  const TopicIdPartition name{partition.topic_id, partition.partition};
-  if (std::find(request.damaged.begin(), request.damaged.end(), name) != request.damaged.end()) return true;
+  const TopicIdPartition id{partition.topic_id, partition.partition};
+  if (std::find(request.damaged.begin(), request.damaged.end(), id) != request.damaged.end()) return true;
   const bool clean = request.previous_epoch == before.broker_epoch;
   const bool acknowledges_unsynced = flush_messages(partition.topic_id, request.broker_id) > 1;
   return acknowledges_unsynced && !clean;

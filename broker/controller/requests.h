@@ -1,4 +1,4 @@
-// What is asked of the controller, and what it answers. Plain values: the wire's messages become these at the handler's edge.
+// The controller's requests and answers as plain values. Handlers convert the messages of the wire.
 #pragma once
 
 #include <cstdint>
@@ -23,14 +23,14 @@ struct Registration {
   std::optional<std::string> rack;
   std::vector<Uuid> directories;
   std::vector<metadata::FeatureRange> features;
-  /// The epoch of the incarnation before, if it went down in order: it wrote everything to the disk and then noted its epoch.
+  /// The epoch of the previous incarnation, if it was shut down in order: it has synced everything, and then noted its epoch.
   BrokerEpoch previous_epoch = metadata::no_broker_epoch;
-  /// Logs that may lack what they acknowledged: a sync failed, a bad batch lay before good ones, or they ended below a point that they
-  /// had noted as reached. Not those of which only an interrupted write was cut off.
+  /// Logs that may lack acknowledged records: a sync has failed, a bad batch was found before good ones, or the log ends below
+  /// its noted high watermark. Not logs of which recovery has only cut off an interrupted write.
   std::vector<TopicIdPartition> damaged;
 };
 
-/// Who led before, as the one knows who leads now and has followed it.
+/// The last controller, as the present one has followed it.
 struct LastController {
   BrokerId node = metadata::no_broker;  // of its process, which may be a broker as well
   Time heard;
@@ -48,11 +48,11 @@ struct HeartbeatAnswer {
   bool caught_up = false;  // has replayed its own registration
   bool fenced = true;
   bool may_shut_down = false;
-  /// Partitions of which nobody is known to have everything: the broker is to say where its logs of them end.
+  /// Partitions of which no replica is known to have all records: the broker has to report the ends of its logs.
   std::vector<TopicIdPartition> log_ends_wanted;
 };
 
-/// Where a log ends, for the choice of the longest one.
+/// The end of a log, for the choice of the longest one.
 struct LogEnd {
   std::int32_t leader_epoch = -1;  // of its last batch
   std::int64_t offset = 0;         // -1: there is no log that could be opened

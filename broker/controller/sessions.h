@@ -1,7 +1,7 @@
-// Which brokers the active controller has heard of lately.
+// Sessions: which brokers have sent a heartbeat to the active controller lately.
 //
-// Passing knowledge, never recorded: a new controller gives brokers a whole session from the moment it takes over, since it cannot know
-// who was silent before; but for the one in the process of its predecessor, which it has followed itself.
+// This is never recorded in the metadata. A new controller gives all brokers a whole session when it takes over, since it does
+// not know their last heartbeats. The exception is the broker in the process of its predecessor, which it has followed itself.
 #pragma once
 
 #include <cstdint>
@@ -21,17 +21,17 @@ class Sessions {
   /// `broker` was heard at `now`, having applied `applied` metadata records.
   void touch(metadata::BrokerId broker, Time now, std::int64_t applied);
   void end(metadata::BrokerId broker) { sessions_.erase(broker); }
-  /// Nobody counts as silent before `now`.
+  /// All sessions begin anew at `now`.
   void renew_all(Time now);
   void clear() { sessions_.clear(); }
 
-  /// Whether it was heard of less than a session timeout ago.
+  /// Whether its last heartbeat is less than a session timeout old.
   bool alive(metadata::BrokerId broker, Time now) const;
-  /// How much metadata it had applied when it was last heard of; nothing if there is no session.
+  /// How much metadata it had applied at its last heartbeat; nothing if there is no session.
   std::optional<std::int64_t> applied(metadata::BrokerId broker) const;
 
   std::vector<metadata::BrokerId> expired(Time now) const;
-  /// When the first session expires unless its broker is heard of.
+  /// When the first session expires unless its broker sends a heartbeat.
   std::optional<Time> next_expiry() const;
 
  private:

@@ -106,7 +106,7 @@ void Controller::add_partition(const Uuid& topic, std::int32_t index, const std:
   partition.topic_id = topic;
   partition.partition = index;
   partition.replicas = replicas;
-  // Nothing is written yet, so all who are there have everything.
+  // There are no records yet, so that all active replicas are in sync.
   for (const BrokerId id : replicas) {
     if (image_.active(id)) partition.isr.push_back(id);
   }

@@ -24,7 +24,7 @@ controller::AlterPartition parse(const AlterPartitionRequest& request, const Alt
     const metadata::BrokerRecord* broker = image.broker(id);
     return broker == nullptr ? metadata::no_broker_epoch : broker->broker_epoch;
   };
-  // Who names no epoch, as version 2 cannot, means whoever is there now.
+  // Version 2 has no broker epochs. A member without one means the broker's present incarnation.
   constexpr std::int64_t unchecked = -1;
   for (const auto& member : wanted.new_isr_with_epochs) {
     const bool named = member.broker_epoch != unchecked;

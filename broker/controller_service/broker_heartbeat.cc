@@ -1,5 +1,5 @@
-// BrokerHeartbeat on the wire and as the controller has it. Logs' ends travel with it: they are asked for in one answer and told in the next
-// request.
+// BrokerHeartbeat on the wire and as the controller has it. The controller also asks for log ends in an answer, and gets them
+// with the next request.
 #include "broker/protocol/broker_heartbeat.h"
 
 #include <algorithm>
@@ -13,7 +13,7 @@ namespace {
 using protocol::BrokerHeartbeatRequest;
 using protocol::BrokerHeartbeatResponse;
 
-/// A broker whose directories, or one of them, have failed serves nothing any more: it is fenced as if it had asked for it.
+/// A broker with a failed directory cannot serve any more: it is fenced, as if it had asked for it.
 controller::Heartbeat parse(const BrokerHeartbeatRequest& request) {
   controller::Heartbeat heartbeat;
   heartbeat.broker_id = request.broker_id;
@@ -24,8 +24,8 @@ controller::Heartbeat parse(const BrokerHeartbeatRequest& request) {
   return heartbeat;
 }
 
-/// Whether the broker goes on as it is, and asks again soon. Then it does no harm to have been told what was true a moment ago; and a
-/// hundred brokers that have nothing to say cost the voters nothing.
+/// Whether the broker's state stays the same. It sends the next heartbeat soon, so that a slightly old answer does no harm, and
+/// the heartbeats of a hundred idle brokers need no round of the quorum.
 bool changes_nothing(const BrokerHeartbeatResponse& response) {
   return response.error_code == ErrorCode::none && !response.should_shut_down;
 }

@@ -30,8 +30,8 @@ ControllerChannel::Addressee ControllerChannel::addressee() const {
   return {core.leader() ? std::optional(core.leader()->node) : std::nullopt, local_ != nullptr && local_->active()};
 }
 
-// Exhibit kafka-14154, the half without which it does not show: where the way to the controller is looked up, one that is behind is never
-// asked by somebody who knows more. Kafka's brokers went on asking whoever had answered, until it failed them.
+// The second half of exhibit kafka-14154: Kafka's brokers kept the controller that had last answered until a call failed. If a
+// broker always looks up the present controller, it never asks one that knows less than itself, and the mistake does not show.
 std::optional<raft::NodeId> ControllerChannel::controller() const {
   const raft::Core& core = node_.core();
   if (asked_ && core.config().exhibits.on(Exhibit::kafka_14154)) return asked_;
@@ -46,7 +46,7 @@ client::ClientResult<std::shared_ptr<client::Connection>> ControllerChannel::con
   client::KeptConnection& connection = connections_[{*leader, is_held_back}];
   const auto endpoint = [&]() -> client::ClientResult<Endpoint> {
     if (const std::optional<Endpoint> at = node_.endpoint_of(*leader, connection.missed())) return *at;
-    return Error(Errc::unreachable, fmt::format("nobody knows where node {} listens", leader->value()));
+    return Error(Errc::unreachable, fmt::format("the address of node {} is not known", leader->value()));
   };
   return connection.get({env_, tasks_, config_, reconnect_}, endpoint, deadline);
 }

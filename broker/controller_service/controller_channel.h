@@ -1,12 +1,13 @@
-// ControllerChannel: a broker's way to whoever is the active controller just now. Straight into the service of its own process if that is
-// the one, else over a connection that is kept, to the node that the quorum says leads.
+// ControllerChannel: sends a broker's requests to the active controller. If that is in the same process it calls the service
+// directly; else it uses a kept connection to the leader of the quorum.
 //
-// Leaders change, and the quorum's followers hear of it at different times. So an attempt that finds no leader, the wrong one or a broken
-// connection is followed by another, until the deadline: as soon as there is somebody else to ask, else after a pause. An attempt that
-// waits for a controller is over when that has a successor: one that stands still breaks no connection.
+// Leaders change, and the nodes learn of it at different times. So after an attempt that finds no leader, the wrong one or a
+// broken connection, there is another one, until the deadline: at once if another node leads now, else after a pause. An attempt
+// also ends when another node leads, because a controller whose process stands still does not close its connections.
 //
-// What was sent and not answered may be carried out at any later time, by a controller that leads again when the network lets it through. So
-// it is only sent again if a late copy does no harm (may_be_repeated); of anything else the client is told that nobody knows.
+// A request without an answer may be carried out at any later time, by a controller that leads again when the network delivers
+// it. So it is sent again only if a late copy does no harm (may_be_repeated). For other requests the client is told that the
+// outcome is unknown.
 #pragma once
 
 #include <algorithm>
@@ -27,7 +28,7 @@
 
 namespace faultline::control {
 
-/// Whether an answer says that the wrong node was asked. Where only the parts of an answer have codes, one of them is enough.
+/// Whether an answer has NOT_CONTROLLER. If only its parts have error codes, one of them is enough.
 template <class Response>
 bool is_not_controller(const Response& response) {
   const auto says_it = [](const auto& part) { return part.error_code == ErrorCode::not_controller; };
@@ -46,15 +47,17 @@ bool is_not_controller(const Response& response) {
 template <class T, class... Types>
 inline constexpr bool is_any_of = (std::is_same_v<T, Types> || ...);
 
-/// Whether a copy that is carried out late changes nothing: what brokers ask for themselves says for which epoch it is, and a question is
-/// only a question. A change of settings would undo a newer one; a deletion by name would meet the next topic of that name.
+/// Whether a late copy of the request changes nothing. That holds for queries, and for requests that brokers make for themselves,
+/// which name their epoch. But a late change of settings would undo a newer one, and a late deletion by name would delete the
+/// next topic of that name.
 template <class Request>
 inline constexpr bool may_be_repeated =
     is_any_of<Request, protocol::AllocateProducerIdsRequest, protocol::AlterPartitionRequest, protocol::BrokerHeartbeatRequest,
               protocol::BrokerRegistrationRequest, protocol::DescribeClusterRequest, protocol::DescribeQuorumRequest,
               protocol::ListPartitionReassignmentsRequest>;
 
-/// Whether a controller may hold the answer back for long. Answers come in the order of the requests: those of others must not queue behind it.
+/// Whether the controller may delay the answer for long. Answers come in the order of the requests, so that such a request needs
+/// its own connection.
 template <class Request>
 inline constexpr bool is_held_back = is_any_of<Request, protocol::AddRaftVoterRequest, protocol::RemoveRaftVoterRequest>;
 
@@ -66,10 +69,10 @@ class ControllerChannel {
   ControllerChannel(const ControllerChannel&) = delete;
   ControllerChannel& operator=(const ControllerChannel&) = delete;
 
-  /// Suspends. Returns: the controller's answer, or that of the last one asked, which says NOT_CONTROLLER. `repeated` is set if there was
-  /// more than one attempt: then a copy of the request may still be carried out, whatever the answer says.
-  /// Errors: timed_out (the detail says what was the matter last), closed, cancelled; unsupported (the controller does not speak it); any
-  /// other: the request may have been carried out, or may yet be.
+  /// Suspends. Returns: the controller's answer, or that of the last one asked, which says NOT_CONTROLLER. `repeated` is set if
+  /// there was more than one attempt: then a copy of the request may still be carried out, whatever the answer says.
+  /// Errors: timed_out (the detail says what was the matter last), closed, cancelled; unsupported (the controller does not speak
+  /// it); any other: the request may have been carried out, or may yet be.
   template <class Request>
   Result<client::Answer<Request>> call(const Request& request, Time deadline, bool* repeated = nullptr) {
     for (std::uint32_t failures = 1;; ++failures) {
@@ -93,10 +96,11 @@ class ControllerChannel {
   void close();
 
  private:
-  /// A controller that has a successor and is alive hears of it as soon as we do, and can say then what became of a request.
+  /// How long to wait for an answer when another controller was elected: if the old one is alive it learns of that at the same
+  /// time, and then answers its requests.
   static constexpr Duration last_words = 50ms;
 
-  /// Whom a call is for, as far as this node knows.
+  /// The controller that a call should go to, as far as this node knows.
   struct Addressee {
     std::optional<raft::NodeId> leader;
     bool local = false;  // it has taken over the controller's role in this process
@@ -132,13 +136,13 @@ class ControllerChannel {
   }
 
   Addressee addressee() const;
-  /// Whom to ask, if it is not this process.
+  /// The controller's node, if it is not this process.
   std::optional<raft::NodeId> controller() const;
   client::ClientResult<std::shared_ptr<client::Connection>> connection_to(std::optional<raft::NodeId> leader, bool is_held_back,
                                                                           Time deadline);
-  /// Whether another attempt may do better.
+  /// Whether another attempt may succeed.
   bool may_pass(const Error& error) const;
-  /// Ends early when a call is for somebody else than `asked`.
+  /// Ends early when another controller than `asked` is known.
   /// Errors: timed_out (there is no time for another attempt), closed, cancelled.
   Result<> pause(const Addressee& asked, std::uint32_t failures, Time deadline);
 
@@ -153,9 +157,10 @@ class ControllerChannel {
   Backoff retry_;
   Backoff reconnect_;
   bool closed_ = false;
-  std::optional<raft::NodeId> asked_;                                            // who was asked last, until an attempt fails
-  std::map<std::pair<raft::NodeId, bool>, client::KeptConnection> connections_;  // a second one for what is held back
-  Condition news_;   // a call was answered, or the log has changed, or who leads
+  std::optional<raft::NodeId> asked_;  // the node that was asked last, until an attempt fails
+  std::map<std::pair<raft::NodeId, bool>, client::KeptConnection>
+      connections_;  // the second one is for requests whose answers may be delayed
+  Condition news_;   // notified when a call is answered, the log has changed, or another node leads
   TaskGroup tasks_;  // last: the fibers of the connections
 };
 

@@ -15,7 +15,7 @@ namespace {
 constexpr TracePoint active_point{"control.active", TraceLevel::info};
 constexpr TracePoint resigned_point{"control.resigned", TraceLevel::info};
 
-/// Whether it leads and hands leadership to nobody just now: it would take no entries.
+/// Whether the node leads and is not handing leadership over: then it would accept no entries.
 bool takes_entries(const raft::Core& core) {
   const auto* leader = std::get_if<raft::Leader>(&core.role());
   return leader != nullptr && !leader->transfer.has_value();
@@ -41,7 +41,7 @@ Result<> ControllerService::run() {
       controller_.tick(env_.clock.now());
       propose_decided();
     }
-    // A transfer of leadership that comes to nothing changes nothing that would be reported.
+    // A failed transfer of leadership is not reported, so this looks again after a while.
     constexpr Duration transfer_poll = 100ms;
     const bool waits_for_transfer = node_.core().leads() && !active();
     const Time next = waits_for_transfer ? after(env_.clock.now(), transfer_poll) : controller_.next_deadline();
@@ -57,13 +57,13 @@ void ControllerService::follow() {
   const raft::Core& core = node_.core();
   if (controller_.leading() && !active()) resign();
   if (active()) {
-    // Everything that was decided is applied: those who replay it must see what was decided.
+    // All decisions are applied, so that the new controller sees them.
     const bool caught_up = log_.position().index >= last_decided_.index;
     if (caught_up) ENSURE(log_.image().applied() == controller_.image().applied());
     return;
   }
-  // An applied entry of this term is behind all that earlier leaders have left. And what was decided earlier in this term, before
-  // an entry was not taken, is in the log and has to be seen too.
+  // An applied entry of this term comes after all entries of earlier leaders. Earlier decisions of this term, from before an
+  // entry was refused, are in the log and have to be applied, too.
   const bool seen_all = log_.position().term == core.term() && log_.position() >= last_decided_;
   if (!takes_entries(core) || !seen_all) return;
   term_ = core.term();
@@ -114,8 +114,8 @@ Outcome<> ControllerService::commit(Time deadline, Knowledge needed) {
 }
 
 Outcome<> ControllerService::confirm_leadership(Time deadline) {
-  // Exhibits kafka-14154 and raft-single-server-change: what a controller that is behind says, or changes on the word of somebody who has
-  // asked it, matters only if it answers at all.
+  // Exhibits kafka-14154 and raft-single-server-change need the answers and changes of a controller that is behind, so it must
+  // not refuse here.
   const Exhibits& exhibits = node_.core().config().exhibits;
   if (exhibits.on(Exhibit::kafka_14154) || exhibits.on(Exhibit::raft_single_server_change)) return {};
   if (node_.read_index(deadline)) return {};

@@ -1,12 +1,14 @@
-// ControllerService: the requests that change the cluster's metadata, answered by whoever leads the quorum.
+// ControllerService: answers the requests that change the cluster's metadata, if this node leads the quorum.
 //
-// The decisions are broker/controller's; this is their driver. One request is one decision and one entry of the quorum's log, made without a
-// suspension in between, and is answered when that entry is applied here, so on a majority's disks. Whoever decides nothing (a refusal, a
-// read) waits for what was decided before it all the same: it was judged by that. And a majority has to confirm that this node still
-// leads (quorum::Node::read_index): one that was cut off believes so, and knows nothing of what its successor has decided.
+// The decisions are broker/controller's; this is their driver. One request is one decision and one entry of the quorum's log,
+// made without a suspension in between, and is answered when that entry is applied here, and so is on the disks of a majority. An
+// answer without a decision (a refusal, a read) also waits until earlier decisions are applied, since it is based on them. And a
+// majority has to confirm that this node still leads (quorum::Node::read_index): a leader that is cut off does not know the
+// decisions of its successor.
 //
 //   lead     as soon as this node leads and has applied an entry of its term: all earlier ones are then applied too
-//   resign   when that is over, or an entry is not taken: what was decided and is not in the log is forgotten
+//   resign   when this node does not lead any more, or the quorum refuses an entry: decisions that are not in the log are
+//            forgotten
 //
 // Conversions between the wire and the controller's own values: one file per API, named after it. They all follow the same lines
 // (decisions.h).
@@ -33,18 +35,20 @@ class ControllerService {
   ControllerService(const ControllerService&) = delete;
   ControllerService& operator=(const ControllerService&) = delete;
 
-  /// Takes over and gives up the controller's role as this node wins and loses the quorum, and lets brokers' sessions end. Suspends.
+  /// Takes over and gives up the controller's role as this node wins and loses the quorum, and lets brokers' sessions end.
+  /// Suspends.
   /// Errors: cancelled.
   Result<> run();
 
   /// Whether this node decides now.
   bool active() const;
 
-  // Each suspends until what was decided is committed, and says in its answer, where the API has a place for it, how much metadata that
-  // makes (metadata_applied).
+  // Each suspends until what was decided is committed, and says in its answer, where the API has a place for it, how much
+  // metadata that makes (metadata_applied).
   //
-  // Errors, in the answer: NOT_CONTROLLER: this node does not decide, or another one was elected first; nothing was done. Unknown what
-  // becomes of it: REQUEST_TIMED_OUT; to brokers NOT_CONTROLLER, as they ask again in either case. Otherwise those of broker/controller.
+  // Errors, in the answer: NOT_CONTROLLER: this node does not decide, or another one was elected first; nothing was done. Unknown
+  // what becomes of it: REQUEST_TIMED_OUT; to brokers NOT_CONTROLLER, as they ask again in either case. Otherwise those of
+  // broker/controller.
 
   // Brokers.
   protocol::BrokerRegistrationResponse handle(const protocol::BrokerRegistrationRequest& request);
@@ -72,7 +76,7 @@ class ControllerService {
   protocol::DescribeClusterResponse handle(const protocol::DescribeClusterRequest& request);
 
  private:
-  /// What an answer with which nothing was decided goes by.
+  /// How new the metadata behind an answer have to be, if nothing was decided.
   enum class Knowledge : std::uint8_t {
     current,  // what the quorum's leader knows, as a majority confirms
     own,      // what this node knows, though another may lead by now
@@ -88,12 +92,12 @@ class ControllerService {
   Outcome<> commit(Time deadline, Knowledge needed);
   /// Suspends until a majority has confirmed, after this call, that this node leads. Errors: NOT_CONTROLLER.
   Outcome<> confirm_leadership(Time deadline);
-  /// When a request that allows itself this much time is given up; one that leaves it at 0 has no wish.
+  /// The deadline of a request with this timeout; 0: the default timeout.
   Time deadline_in(std::int32_t timeout_ms) const;
   /// The course of every request; defined in decisions.h. `needs(response)` is a Knowledge.
   template <class Decide, class Refuse, class Needs = decltype(always_current)>
   auto decided(Time deadline, Decide&& decide, Refuse&& refuse, const Needs& needs = always_current);
-  /// A change of the quorum's voters, asked for again while the reason to refuse it may pass.
+  /// A change of the quorum's voters. It is proposed again while the reason for a refusal may pass.
   template <class Propose>
   Outcome<> change_voters(Time deadline, Propose&& propose);
 

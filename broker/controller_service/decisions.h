@@ -1,4 +1,5 @@
-// The course of a request to the controller: refuse if this node does not decide, decide, commit, answer. Private to the APIs' files.
+// The course of a request to the controller: refuse if this node does not decide, decide, commit, answer. Private to the APIs'
+// files.
 #pragma once
 
 #include <utility>
@@ -9,7 +10,7 @@ namespace faultline::control {
 
 using controller::Controller;
 
-/// What a request is given that names no time itself.
+/// The timeout of a request that has none.
 inline constexpr std::int32_t default_timeout_ms = 5000;
 
 template <class Decide, class Refuse, class Needs>

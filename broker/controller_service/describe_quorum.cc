@@ -1,5 +1,5 @@
-// DescribeQuorum: how far everybody is, as the leader of the quorum knows it. Kafka counts offsets from 0 and names the one behind the last;
-// the quorum's indexes start at 1, so the same number is the last index plus one.
+// DescribeQuorum: the log ends of all nodes, as the leader of the quorum knows them. Kafka counts offsets from 0 and names the
+// one behind the last; the quorum's indexes start at 1, so the same number is the last index plus one.
 #include "broker/protocol/describe_quorum.h"
 
 #include <string_view>

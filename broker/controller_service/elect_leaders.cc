@@ -1,4 +1,5 @@
-// ElectLeaders on the wire and as the controller has it. Asked for all partitions, it is silent about those that need no election.
+// ElectLeaders on the wire and as the controller has it. Asked for all partitions, it is silent about those that need no
+// election.
 #include "broker/protocol/elect_leaders.h"
 
 #include "broker/controller_service/decisions.h"

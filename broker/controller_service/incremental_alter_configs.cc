@@ -1,4 +1,5 @@
-// IncrementalAlterConfigs on the wire and as the controller has it. No setting of ours is a list, so there is nothing to append to.
+// IncrementalAlterConfigs on the wire and as the controller has it. No setting of ours is a list, so there is nothing to append
+// to.
 #include "broker/protocol/incremental_alter_configs.h"
 
 #include "broker/controller_service/config_resources.h"

@@ -1,4 +1,4 @@
-// MetadataLog: the quorum's log as the picture of the cluster that it adds up to. Every node has one, whatever its role: brokers follow
+// MetadataLog: applies the quorum's log to an image of the cluster. Every node has one, whatever its role: brokers follow
 // it, and the controller begins with it.
 #pragma once
 

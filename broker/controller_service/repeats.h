@@ -1,5 +1,5 @@
-// A request that names a topic or a resource more than once: nobody can tell which of the wishes was meant, so it is left alone and
-// answered once, with INVALID_REQUEST. Source: Kafka's ControllerApis, as its tests (ControllerApisTest) have it.
+// A request that names a topic or a resource more than once: it is unclear which of them was meant, so nothing is changed and
+// there is one answer, INVALID_REQUEST. Source: Kafka's ControllerApis, as its tests (ControllerApisTest) have it.
 #pragma once
 
 #include <map>

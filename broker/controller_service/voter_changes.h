@@ -1,5 +1,5 @@
-// Changes of the quorum's voters. The core allows one at a time and refuses rather than to wait; here it is asked again until the request's
-// time is over, if the reason may pass.
+// Changes of the quorum's voters. The core allows one at a time, and refuses others. If the reason may pass, this proposes the
+// change again until the request's timeout.
 #pragma once
 
 #include "broker/controller_service/decisions.h"
@@ -31,13 +31,13 @@ inline Refusal refusal_of(raft::Refusal refusal) {
 
 template <class Propose>
 Outcome<> ControllerService::change_voters(Time deadline, Propose&& propose) {
-  constexpr Duration pause = 20ms;  // one that is to vote has answered by then, and will hardly have died since
+  constexpr Duration pause = 20ms;  // by then the new voter has answered, if it is alive
   for (;;) {
     const raft::ProposalOutcome outcome = propose();
     if (outcome.refusal == raft::Refusal::none) return wait_committed(outcome.last, deadline);
     Refusal refusal = refusal_of(outcome.refusal);
     const bool may_pass = refusal.code == ErrorCode::request_timed_out;
-    if (!may_pass) TRY(confirm_leadership(deadline));  // who votes is what this node knows
+    if (!may_pass) TRY(confirm_leadership(deadline));  // the refusal is based on the voters that this node knows
     const Time next = after(env_.clock.now(), pause);
     if (!may_pass || next > deadline || !sleep_until(next)) return refusal;
   }

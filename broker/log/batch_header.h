@@ -1,8 +1,8 @@
 // The 61 bytes in front of every record batch (magic 2), as far as a log must understand them: where the batch lies in the
-// sequence of offsets, how long it is, which leader wrote it, its newest timestamp, its producer and its checksum. What is inside is the
-// producer's business. The checksum covers everything from the attributes to the end, so that base offset and leader epoch can
-// be stamped by the leader without touching it. protocol::BatchView wants a whole batch; here the header alone is enough, which is
-// what lets the log walk over a segment without reading it all.
+// sequence of offsets, how long it is, which leader wrote it, its newest timestamp, its producer and its checksum. The checksum
+// covers everything from the attributes to the end, so that base offset and leader epoch can be stamped by the leader without
+// touching it. protocol::BatchView wants a whole batch; here the header alone is enough, which is what lets the log walk over a
+// segment without reading it all.
 //
 // Reference: Kafka documentation, "Record Batch"; docs/formats/segment.md.
 #pragma once

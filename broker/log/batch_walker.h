@@ -1,7 +1,7 @@
-// BatchWalker: from batch to batch through a file, by headers alone or with every checksum.
+// BatchWalker: reads a file batch by batch, by headers alone or with every checksum.
 //
-// Reads in runs, so that small batches cost no call each, and jumps over the bodies of large ones when only headers are wanted.
-// The file is outside data: the walker believes nothing but what fits between where it stands and the end it was given.
+// It reads many small batches with one call, and skips the bodies of large ones if only headers are wanted. The file may be
+// damaged: a batch has to fit between the walker's position and the given end.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@
 
 namespace faultline {
 
-/// How to wait for the disk: every call gets the same time.
+/// How long to wait for the disk: the same time for every call.
 struct DiskPatience {
   Clock& clock;
   Duration timeout;
@@ -30,7 +30,7 @@ class BatchWalker {
   BatchWalker(File& file, DiskPatience patience, std::uint64_t position, std::uint64_t end)
       : file_(file), patience_(patience), position_(position), end_(end) {}
 
-  /// The batch at position(), over which it then steps; nothing at the end.
+  /// Reads the batch at position() and moves on to the next one. Returns: nothing at the end.
   /// Suspends: a read now and then.
   /// Errors: corrupt (no whole, right batch here; position() stays on it); else as File::read_at.
   Result<std::optional<BatchHeader>> next(Depth depth);
@@ -39,7 +39,7 @@ class BatchWalker {
   std::uint64_t position() const { return position_; }
   /// The bytes of the batch that next() gave, after a walk with checksums. Shared.
   Slice batch() const { return batch_; }
-  /// Goes on from elsewhere. Requires: position <= end.
+  /// Continues at `position`. Requires: position <= end.
   void seek(std::uint64_t position) { position_ = position; }
 
  private:

@@ -1,8 +1,8 @@
-// What must hold in any state of one log, whatever of it is under way. What must hold between two states of a log, or between two replicas,
-// is the business of whoever sees them all: the invariants of a simulated run.
+// What must hold in every state of one log, whatever work is under way. What must hold between two states of a log, or between
+// replicas, is checked by the invariants of a simulated run (checkers/invariants/).
 //
-// Most mistakes in here cost nothing for a long time: an epoch that outlived a cut, a checkpoint that claims too much, a file whose name
-// was never synced are only missed after a crash at the wrong moment. This says so at once.
+// Most such mistakes stay hidden for long: an epoch that outlived a cut, a checkpoint that claims too much, or a file whose name
+// was never synced only matters after a crash at the wrong moment. These checks find them at once.
 #include <fmt/format.h>
 
 #include "broker/log/partition_log.h"
@@ -10,15 +10,15 @@
 namespace faultline {
 
 std::optional<std::string> PartitionLog::check_invariants() const {
-  if (fence_.has_value() || closed_) return std::nullopt;  // it stopped half-way: recovery judges what there is
+  if (fence_.has_value() || closed_) return std::nullopt;  // it may have stopped half-way: recovery judges what is left
   if (log_start_ > durable_end_ || durable_end_ > written_end_ || written_end_ > log_end_) {
     return fmt::format("start {}, durable end {}, written end {} and end {} are out of order", log_start_, durable_end_,
                        written_end_, log_end_);
   }
   if (auto broken = check_caches()) return broken;
   if (auto broken = check_checkpoints()) return broken;
-  if (cut_to_.has_value()) return std::nullopt;  // the files are still to follow
-  return check_segments();
+  if (cut_to_.has_value()) return std::nullopt;  // the files are not cut yet
+  return segments_.check_invariants(log_start_, durable_end_, written_end_);
 }
 
 std::optional<std::string> PartitionLog::check_caches() const {
@@ -49,42 +49,19 @@ std::optional<std::string> PartitionLog::check_caches() const {
   return std::nullopt;
 }
 
-// A crash now leaves no more than what is durable; whatever the checkpoints claim beyond it would be taken for damage, or worse, be believed.
+// A crash now would leave only what is durable. If a checkpoint claimed more, recovery would take the rest for lost, or worse,
+// believe the claim.
 std::optional<std::string> PartitionLog::check_checkpoints() const {
-  if (checkpoint_.recovery_point > durable_end_) {
-    return fmt::format("the recovery point {} is beyond the durable end {}", checkpoint_.recovery_point, durable_end_);
+  const auto& [log, epochs, producers] = checkpoints_.contents();
+  if (log && log->recovery_point > durable_end_) {
+    return fmt::format("the recovery point {} is beyond the durable end {}", log->recovery_point, durable_end_);
   }
-  if (has_checkpoint_ && checkpoint_.log_start != log_start_) {
-    return fmt::format("the log starts at {}, and at {} by the checkpoint", log_start_, checkpoint_.log_start);
+  if (log && log->log_start != log_start_) {
+    return fmt::format("the log starts at {}, and at {} by the checkpoint", log_start_, log->log_start);
   }
-  if (saved_producers_ && saved_producers_->end_offset > durable_end_) {
-    return fmt::format("the producers are saved as of {}, beyond the durable end {}", saved_producers_->end_offset, durable_end_);
+  if (producers && producers->end_offset > durable_end_) {
+    return fmt::format("the producers are saved as of {}, beyond the durable end {}", producers->end_offset, durable_end_);
   }
-  return std::nullopt;
-}
-
-std::optional<std::string> PartitionLog::check_segments() const {
-  std::int64_t written = std::max(segments_.front()->base_offset, log_start_);
-  for (std::size_t i = 0; i < segments_.size(); ++i) {
-    const Segment& segment = *segments_[i];
-    if (segment.synced_bytes > segment.written_bytes || segment.written_bytes > segment.assigned_bytes) {
-      return fmt::format("{}: {} bytes synced, {} written, {} assigned", segment.path, segment.synced_bytes,
-                         segment.written_bytes, segment.assigned_bytes);
-    }
-    if (!segment.knows_its_bytes()) return segment.path + ": batches are looked for behind its end, or out of order";
-    const bool whole = segment.written_bytes == segment.assigned_bytes;
-    if (i + 1 < segments_.size() && whole && segment.next_offset != segments_[i + 1]->base_offset) {
-      return fmt::format("{} ends at {}, the next begins at {}", segment.path, segment.next_offset,
-                         segments_[i + 1]->base_offset);
-    }
-    if (segment.written_bytes == 0) continue;
-    written = segment.next_offset;
-    const bool synced = segment.synced_bytes == segment.written_bytes && segment.name_durable;
-    if (segment.next_offset <= durable_end_ && !synced) {
-      return fmt::format("{} counts as durable to its end {}, and was never synced", segment.path, segment.next_offset);
-    }
-  }
-  if (written != written_end_) return fmt::format("the segments end at {}, the log says {}", written, written_end_);
   return std::nullopt;
 }
 

@@ -1,7 +1,7 @@
-// LogConfig: what decides when a partition's log is cut into segments, made durable and thrown away.
+// LogConfig: when a log begins a new segment, syncs, and deletes old records.
 //
-// The names and defaults of the first group are Kafka's topic settings (segment.bytes, retention.ms ...), those of the second are
-// ours. A plain value: the owner validates it once, swarm sampling draws it, and the log never changes it.
+// The first group are Kafka's topic settings with their names and defaults (segment.bytes, retention.ms ...), the second are this
+// program's own.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +22,7 @@ struct LogConfig {
   std::int64_t index_interval_bytes = 4096;
   std::int64_t retention_ms = std::int64_t{7} * 24 * 3600 * 1000;  // -1: for ever
   std::int64_t retention_bytes = -1;                               // -1: no limit
-  std::int64_t flush_messages = 1;                                 // 1: group commit; more: the page cache until that many
+  std::int64_t flush_messages = 1;  // 1: sync before acknowledging (group commit); more: sync after so many records
   std::int64_t max_message_bytes = 1048588;
   std::int64_t file_delete_delay_ms = 60000;
 

@@ -1,4 +1,4 @@
-// LogContext: what a log needs of the node it lives on. A log waits, stores and tells; it never sees the network.
+// LogContext: what a log uses of its node's Env. It has no network.
 #pragma once
 
 #include "runtime/env.h"

@@ -3,13 +3,14 @@
 //   log start        offsets below it are gone for good (DeleteRecords, retention); files below it are leftovers
 //   recovery point   every byte below it was covered by a successful sync. After a crash, damage below it is corruption and is
 //                    never repaired by cutting; at or above it, damage is an interrupted write and is cut off
-//   high watermark   as far as this replica knew it: what is below it was committed. A log that ends below it has lost something that
-//                    counted, however whole it looks
+//   high watermark   as this replica knew it: records below it were committed. A log that ends below it has lost committed
+//                    records, even if it looks complete
 //   clean            the log was closed at the recovery point and nothing was written after
-//   page cache       records have been acknowledged before they were synced since: whoever finds this after a crash cannot tell what is missing,
-//                    whatever the settings of the topic are by then
+//   page cache       records have been acknowledged before their sync. After a crash it is unknown which are missing, whatever
+//                    the topic's settings are by then
 //
-// A checkpoint may lag behind the log; it must never run ahead. Who cuts the log below the recovery point lowers that first.
+// A checkpoint may be older than the log, but must never claim more. Before the log is cut below the recovery point, that is
+// lowered.
 #pragma once
 
 #include <cstdint>
@@ -37,10 +38,10 @@ struct LogCheckpoint {
 };
 
 inline constexpr std::string_view checkpoint_file = "log-checkpoint";
-/// There while the log may lack something that it acknowledged, and the cluster may not know that yet. Empty.
+/// An empty file. It is there while the log may lack acknowledged records and the cluster may not know it.
 inline constexpr std::string_view damage_file = "damaged";
 inline constexpr std::string_view epoch_file = "leader-epoch-checkpoint";
-/// Larger than any checkpoint of ours: what is larger is not one.
+/// Larger than any checkpoint. Recovery ignores larger files.
 inline constexpr std::size_t checkpoint_bytes_max = 64 << 20;
 
 }  // namespace faultline

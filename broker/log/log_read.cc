@@ -1,4 +1,4 @@
-// Reading: from memory if the batches are still there, else from the segment, verified.
+// Reading: from the tail cache if the batches are still there, else from the segment, verified.
 #include <algorithm>
 
 #include "broker/log/partition_log.h"
@@ -7,8 +7,8 @@
 namespace faultline {
 namespace {
 
-/// What a search of the files finds. It fails for no reason of its own if they are cut meanwhile, or removed; so a failure is only believed when
-/// it happens again after the end of that.
+/// The result of a search in the files. A search can fail only because files are cut or removed meanwhile. So after a failure it
+/// waits for the end of that, and searches once more.
 template <class Search>
 auto undisturbed(Mutex& cutting, const Search& search) -> decltype(search()) {
   if (auto found = search(); found || found.error() == Errc::cancelled) return found;
@@ -19,14 +19,6 @@ auto undisturbed(Mutex& cutting, const Search& search) -> decltype(search()) {
 }
 
 }  // namespace
-
-PartitionLog::SegmentPtr PartitionLog::segment_of(std::int64_t offset) const {
-  const auto after =
-      std::upper_bound(segments_.begin(), segments_.end(), offset,
-                       [](std::int64_t wanted, const SegmentPtr& segment) { return wanted < segment->base_offset; });
-  ENSURE(after != segments_.begin());
-  return *std::prev(after);
-}
 
 Result<ReadResult> PartitionLog::read(std::int64_t offset, const ReadLimits& asked) {
   for (;;) {
@@ -41,13 +33,13 @@ Result<ReadResult> PartitionLog::read(std::int64_t offset, const ReadLimits& ask
     const bool from_disk = limits.from_disk || context_.buggify.fires("log.skip_tail");
     if (tail_.holds(offset) && !from_disk) return tail_.read(offset, limits);
 
-    const SegmentPtr segment = segment_of(offset);
+    const SegmentPtr segment = segments_.holding(offset);
     const std::uint64_t generation = taken_back_.generation();
     const std::uint64_t cuts = segment->cuts();
     Result<ReadResult> result = segment->read(context_.disk, patience(), offset, limits);
-    // Meanwhile the end may have been cut and its offsets given to other batches, or the segment removed.
+    // During the read the end may have been cut and its offsets given to other batches, or the segment removed.
     if (generation != taken_back_.generation() || offset < log_start_) continue;
-    // Or the file is being cut behind an end that was taken back before: it is shorter then than the segment knows.
+    // Or the file is being cut, after appends were taken back earlier: it is shorter then than the segment knows.
     const bool was_cut = cuts != segment->cuts() || cuts % 2 != 0;
     if (!result && result.error() == Errc::corrupt && was_cut) {
       const Mutex::Guard cut_is_over = TRY(write_lock_.lock());
@@ -64,7 +56,7 @@ Result<ReadResult> PartitionLog::read(std::int64_t offset, const ReadLimits& ask
   }
 }
 
-// A batch's leader epoch lies outside its checksum, so that rot in it shows only here.
+// The leader epoch of a batch lies outside its checksum. Only this check finds damage in it.
 Result<> PartitionLog::check_epochs(Segment& segment, const ReadResult& result) const {
   for (const Slice& batch : result.batches) {
     const BatchHeader header = TRY(read_batch_header(batch));
@@ -81,16 +73,7 @@ Result<> PartitionLog::check_epochs(Segment& segment, const ReadResult& result) 
 std::uint64_t PartitionLog::bytes_between(std::int64_t offset, std::int64_t end) const {
   if (offset >= end) return 0;
   if (tail_.holds(offset)) return tail_.bytes_between(offset, end);
-  const auto position = [](const Segment& segment, std::int64_t wanted) -> std::uint64_t {
-    if (wanted >= segment.next_offset) return segment.written_bytes;
-    const SparseIndex::Entry* entry = segment.index.at_or_before(wanted);
-    return entry == nullptr ? 0 : entry->position;
-  };
-  std::uint64_t bytes = 0;
-  for (auto segment = segments_.rbegin(); segment != segments_.rend() && (*segment)->next_offset > offset; ++segment) {
-    bytes += position(**segment, end) - position(**segment, offset);
-  }
-  return std::max<std::uint64_t>(bytes, 1);
+  return segments_.bytes_between(offset, end);
 }
 
 Result<std::optional<TimestampPlace>> PartitionLog::batch_below(std::int64_t batch_offset, std::int64_t upper_bound) {
@@ -102,7 +85,7 @@ Result<std::optional<TimestampPlace>> PartitionLog::batch_below(std::int64_t bat
 Result<std::optional<TimestampPlace>> PartitionLog::find_timestamp(std::int64_t timestamp, std::int64_t upper_bound,
                                                                    std::int64_t from) {
   const auto search = [&]() -> Result<std::int64_t> {
-    const std::vector<SegmentPtr> segments = segments_;  // they may change while this waits
+    const std::vector<SegmentPtr> segments = segments_.all();  // a copy: they may change while this waits
     for (const SegmentPtr& segment : segments) {
       const std::int64_t begin = std::max(from, log_start_);
       if (segment->next_offset <= begin || segment->index.max_timestamp() < timestamp) continue;
@@ -118,7 +101,7 @@ Result<std::optional<TimestampPlace>> PartitionLog::find_timestamp(std::int64_t 
 
 Result<std::optional<TimestampPlace>> PartitionLog::find_max_timestamp(std::int64_t upper_bound, std::int64_t from) {
   const auto search = [&]() -> Result<Segment::Newest> {
-    const std::vector<SegmentPtr> segments = segments_;
+    const std::vector<SegmentPtr> segments = segments_.all();
     Segment::Newest newest;
     for (const SegmentPtr& segment : segments) {
       const std::int64_t begin = std::max(from, log_start_);

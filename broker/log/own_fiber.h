@@ -1,5 +1,5 @@
-// Work that must not stop half-way because whoever asked for it does: a disk operation that is cancelled may still happen later, and would
-// then land in what somebody else has begun meanwhile.
+// on_own_fiber(): runs work that must not stop half-way when its caller is cancelled. A cancelled disk operation may still happen
+// later, and would then change files that other work is using by then.
 #pragma once
 
 #include <memory>

@@ -1,24 +1,29 @@
-// Opening, closing, waiting and the fence. The stages of a log's life have files of their own: append.cc, writer.cc, flusher.cc,
-// cut.cc, log_read.cc, trim.cc.
+// Opening, waiting, the fence, settings and closing. Each other part of a log's work has a file of its own: append.cc, writer.cc,
+// flusher.cc, save.cc, log_read.cc, take_back.cc, truncate.cc, trim.cc, repair.cc.
 #include "broker/log/partition_log.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "broker/log/trace_points.h"
 
 namespace faultline {
+namespace {
+
+CheckpointFiles::Contents take_contents(RecoveredLog& recovered) {
+  return {.log = recovered.has_checkpoint ? std::optional(recovered.checkpoint) : std::nullopt,
+          .epochs = std::move(recovered.saved_epochs),
+          .producers = std::move(recovered.saved_producers)};
+}
+
+}  // namespace
 
 PartitionLog::PartitionLog(const LogContext& context, std::string directory, const LogConfig& config, RecoveredLog&& recovered)
     : context_(context),
       directory_(std::move(directory)),
       config_(config),
-      segments_(std::move(recovered.segments)),
-      checkpoint_(recovered.checkpoint),
-      has_checkpoint_(recovered.has_checkpoint),
+      segments_(context, directory_, config_, std::move(recovered.segments)),
+      checkpoints_(context, directory_, config_, take_contents(recovered)),
       page_cache_(recovered.checkpoint.page_cache || !config.group_commit()),
-      saved_epochs_(recovered.saved_epochs),
-      saved_producers_(std::move(recovered.saved_producers)),
       epochs_(std::move(recovered.epochs)),
       log_start_(recovered.checkpoint.log_start),
       log_end_(recovered.log_end),
@@ -26,7 +31,8 @@ PartitionLog::PartitionLog(const LogContext& context, std::string directory, con
       durable_end_(recovered.log_end),
       high_watermark_(recovered.checkpoint.high_watermark),
       tail_(static_cast<std::size_t>(config.tail_cache_bytes)),
-      wall_(context.clock.now(), context.clock.wall_now()),
+      retention_(context, config_),
+      deleted_(context, config_, closing_, tasks_),
       tasks_(context.tasks) {
   producers_.restore(std::move(recovered.producers), context.clock.now());
 }
@@ -49,14 +55,14 @@ Result<std::unique_ptr<PartitionLog>> PartitionLog::open(const LogContext& conte
                       {"detail", report.detail}});
   if (!recovered) return recovered.error();
   std::unique_ptr<PartitionLog> log(new PartitionLog(context, std::move(directory), config, std::move(*recovered)));
-  // The checkpoint's presence is what tells a new log from one that lost its files. After a repair it only saves the next opening
-  // the work: a disk that is full must not keep a sound log from being served.
+  // A new log needs its checkpoint: without one, a log counts as having lost its files. After a repair the checkpoint only saves
+  // the next opening some work, so that a full disk must not keep a sound log from being served.
   if (report.verdict == RecoveryReport::Verdict::created) {
     TRY(log->save_checkpoint(Closing::no));
   } else if (report.checked_bytes + report.cut_bytes != 0) {
     (void)log->save_checkpoint(Closing::no);
   }
-  // What is not noted must not happen: until configure() succeeds, everything is synced first.
+  // Records must not be acknowledged before their sync if that cannot be noted. Until configure() succeeds, the log syncs first.
   if (!config.group_commit() && !log->note_page_cache(true)) log->config_.flush_messages = 1;
   return log;
 }
@@ -87,19 +93,19 @@ Result<> PartitionLog::wait_durable(const AppendTicket& ticket, Time deadline) {
     if (std::optional<Error> failure = failure_of(ticket)) return *failure;
     if (durable_end_ >= ticket.end_offset) return {};
     if (fence_.has_value()) return *fence_;  // written, but never synced
-    start_flusher();                         // with flush.messages above 1 nobody else may ask for it for a long time
+    start_flusher();                         // with flush.messages above 1 the next sync may be far away
     TRY(progress_.wait(deadline));
   }
 }
 
-Result<> PartitionLog::wait_stable(const AppendTicket& ticket, Time deadline) {
+Result<> PartitionLog::wait_acknowledgeable(const AppendTicket& ticket, Time deadline) {
   if (!config_.group_commit()) TRY(wait_written(ticket, deadline));
-  return config_.group_commit() ? wait_durable(ticket, deadline) : Result<>();  // it may have changed meanwhile
+  return config_.group_commit() ? wait_durable(ticket, deadline) : Result<>();  // the setting may have changed meanwhile
 }
 
 void PartitionLog::fence(const Error& cause) {
   if (fence_.has_value()) return;
-  // Damage stays what it is: the disk did all that was asked of it, and recovery will say what is left.
+  // Damage keeps its error code: the disk did all that was asked of it, and recovery will find out what is left.
   const Errc code = cause == Errc::corrupt ? Errc::corrupt : Errc::io_error;
   fence_ = Error(code, directory_ + " is fenced: " + to_string(cause), cause.injected);
   context_.trace.emit(trace_log_fenced, {{"log", directory_}, {"cause", to_string(cause.code)}, {"durable_end", durable_end_}});
@@ -120,40 +126,21 @@ Result<> PartitionLog::begin_epoch(std::int32_t epoch) {
                                     ", and is now to be led in " + std::to_string(epoch));
   }
   epochs_.assign(epoch, log_end_);
-  // Also if it was entered before: that attempt may have failed.
-  return epochs_.entries() == saved_epochs_ ? Result<>() : save_checkpoint(Closing::no);
+  // The cache may have the epoch already, from an attempt whose save failed.
+  return epochs_.entries() == checkpoints_.contents().epochs ? Result<>() : save_checkpoint(Closing::no);
 }
 
-Result<bool> PartitionLog::mark_damaged() {
-  const auto file = context_.disk.open(directory_ + "/" + std::string(damage_file), OpenMode::create_new, patience().deadline());
-  if (!file && !(file.error() == Errc::already_exists)) return file.error();
-  TRY(context_.disk.sync_dir(directory_, patience().deadline()));
-  return file.has_value();
-}
-
-Result<> PartitionLog::unmark_damaged() {
-  const Result<> removed = context_.disk.remove(directory_ + "/" + std::string(damage_file), patience().deadline());
-  if (!removed && removed.error() == Errc::not_found) return {};
-  TRY(removed);
-  return context_.disk.sync_dir(directory_, patience().deadline());
-}
-
-// A new start has a mark of its own, and takes it back.
+// start_over_at() makes and removes a mark of its own, and must not run meanwhile.
 Result<> PartitionLog::note_damage() {
-  const Mutex::Guard nobody_starts_over = TRY(trim_lock_.lock());
-  TRY(mark_damaged());
+  const Mutex::Guard segments_stay = TRY(segments_.lock());
+  TRY(checkpoints_.mark_damaged());
   return {};
 }
 
 Result<> PartitionLog::forget_damage() {
-  const Mutex::Guard nobody_starts_over = TRY(trim_lock_.lock());
-  TRY(write_checkpoint());  // which may still have the watermark that the log ended below
-  return unmark_damaged();
-}
-
-Result<> PartitionLog::write_checkpoint() {
-  TRY(check_open());
-  return save_checkpoint(Closing::no);
+  const Mutex::Guard segments_stay = TRY(segments_.lock());
+  TRY(write_checkpoint());  // the old one may have a high watermark above the log's end, which counts as damage
+  return checkpoints_.unmark_damaged();
 }
 
 Result<> PartitionLog::close() {
@@ -165,7 +152,8 @@ Result<> PartitionLog::close() {
   return save_checkpoint(Closing::yes);
 }
 
-// The fibers are waited for, not cancelled: a disk operation that is cancelled may still happen later, by its path.
+// Waits for the fibers instead of cancelling them: a disk operation that is cancelled may still happen later, on the file that
+// has the path by then.
 void PartitionLog::abandon() {
   closed_ = true;
   closing_.set();
@@ -181,8 +169,8 @@ Result<> PartitionLog::configure(const LogConfig& config) {
   if (!config.group_commit()) TRY(note_page_cache(true));
   const LogConfig before = std::exchange(config_, config);
   if (config.group_commit() && !before.group_commit()) {
-    // What is stable stays so, and cannot be taken back; what comes from now on waits for its sync. So one flush is enough, however much
-    // is being written meanwhile.
+    // What was acknowledgeable stays so, and cannot be taken back. Later appends wait for their sync, so that one flush is
+    // enough.
     acknowledged_end_ = written_end_;
     if (const Result<> flushed = flush(); !flushed) {
       config_ = before;
@@ -192,18 +180,6 @@ Result<> PartitionLog::configure(const LogConfig& config) {
   tail_.set_limit(static_cast<std::size_t>(config.tail_cache_bytes));
   if (must_flush()) start_flusher();
   return config.group_commit() ? note_page_cache(false) : Result<>();
-}
-
-Result<> PartitionLog::note_page_cache(bool used) {
-  if (has_checkpoint_ && page_cache_ == used && checkpoint_.page_cache == used) return {};
-  page_cache_ = used;
-  return save_checkpoint(Closing::no);
-}
-
-std::uint64_t PartitionLog::size_bytes() const {
-  std::uint64_t bytes = 0;
-  for (const SegmentPtr& segment : segments_) bytes += segment->assigned_bytes;
-  return bytes;
 }
 
 }  // namespace faultline

@@ -1,5 +1,6 @@
-// What a log remembers of its producers, as a file: so that it survives the batches it came from, which retention takes, and so that
-// fewer batches must be looked at after a start. The state and its rules are replication's (broker/replication/producer_state.h).
+// ProducerCheckpoint: the state of a log's producers as a file. It survives the batches that it came from, which retention
+// removes, and with it recovery has to read fewer batches. The state and its rules are replication's
+// (broker/replication/producer_state.h).
 // Grammar: docs/formats/checkpoint.md.
 #pragma once
 

@@ -41,7 +41,7 @@ class Recovery {
   Result<> cut(std::size_t first_removed);
   Result<> drop_all();
   Result<> make_durable();
-  /// Below the log start nothing is promised any more.
+  /// Whether the checkpoint promises any records: those below the log start do not count.
   bool promises() const { return log_.checkpoint.recovery_point > log_.checkpoint.log_start; }
   Error corrupt(std::string detail);
   std::shared_ptr<Segment> make_segment(std::int64_t base_offset) const {
@@ -74,7 +74,7 @@ Error Recovery::corrupt(std::string detail) {
   return Error(Errc::corrupt, directory_ + ": " + std::move(detail));
 }
 
-// Of a file of which the batches know all that counts: that it is not there, or too large to be believed, is no failure of the disk.
+// For files whose content can be restored from the batches: a missing or much too large file is no failure of the disk.
 bool can_do_without(const Error& error) { return error == Errc::not_found || error == Errc::too_large; }
 
 Result<> Recovery::read_checkpoints() {
@@ -92,7 +92,7 @@ Result<> Recovery::read_checkpoints() {
 
   bytes = read_whole(context_.disk, path_of(epoch_file), checkpoint_bytes_max, patience_.deadline());
   if (bytes.has_value()) {
-    // A damaged one is not missed: the batches carry their epochs.
+    // A damaged epoch file is ignored: the batches have their epochs.
     if (Result<EpochCache> epochs = decode_epochs(*bytes)) {
       log_.saved_epochs = epochs->entries();
       saved_epochs_ = std::move(*epochs);
@@ -103,7 +103,7 @@ Result<> Recovery::read_checkpoints() {
   return read_producers();
 }
 
-// A damaged file is not missed as long as the batches are there: they name their producers.
+// A damaged producer file is ignored: the batches name their producers.
 Result<> Recovery::read_producers() {
   Result<Slice> bytes = read_whole(context_.disk, path_of(producer_file), checkpoint_bytes_max, patience_.deadline());
   if (bytes.has_value()) {
@@ -137,7 +137,7 @@ Result<> Recovery::list_directory() {
       leftovers_.push_back(entry.name);
     }
   }
-  // An empty one in the middle is left of a log that went on from elsewhere, or has lost what was in it: the offsets behind it will tell.
+  // An empty segment in the middle is a leftover, or has lost its content. The offsets of the next segment show which.
   for (std::size_t i = 0; i + 1 < found_.size();) {
     if (found_[i].bytes != 0) {
       ++i;
@@ -146,7 +146,7 @@ Result<> Recovery::list_directory() {
     leftovers_.push_back(segment_file_name(found_[i].base_offset));
     found_.erase(found_.begin() + static_cast<std::ptrdiff_t>(i));
   }
-  // Removed, but the removal was undone; or about to be removed.
+  // Segments below the log start: their removal was undone by the crash, or was still to come.
   const auto below_start = [&](std::size_t i) {
     return i + 1 < found_.size() && found_[i + 1].base_offset <= log_.checkpoint.log_start;
   };
@@ -173,8 +173,8 @@ Result<> Recovery::check_batch(const BatchHeader& header, std::int64_t expected)
   return {};
 }
 
-// Else a segment that grows slowly would never be old enough to be closed on a broker that is started again now and then, and retention
-// would never get it. Older than that does not matter.
+// Without this, on a broker that is restarted now and then, a segment that grows slowly would never be old enough to be closed,
+// and retention could never remove it. A greater age than segment.ms does not matter.
 Duration Recovery::age_of(const BatchHeader& first) const {
   if (first.max_timestamp < 0) return {};
   const std::int64_t age_ms = to_unix_ms(context_.clock.wall_now()) - first.max_timestamp;
@@ -195,7 +195,7 @@ Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes, 
     Result<> sound = next.has_value() ? Result<>() : Result<>(next.error());
     if (next.has_value() && next->has_value()) sound = check_batch(**next, end_);
     const bool crosses = next.has_value() && next->has_value() && durable && (*next)->next_offset() > must_end_at;
-    if (crosses && !promises()) {  // the log starts inside of this batch: nobody has said that it is durable
+    if (crosses && !promises()) {  // the log starts inside this batch, which was never promised to be durable
       must_end_at = end_;
       walker.seek(position);
       continue;
@@ -215,7 +215,7 @@ Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes, 
     if (!durable) {
       report_.checked_bytes += (*next)->bytes;
       const Slice batch = walker.batch();
-      // See the head of recovery.h: what the page cache shows need not be on the disk.
+      // See recovery.h: bytes in the page cache need not be on the disk.
       TRY(file->write_at(position, std::span<const Slice>(&batch, 1), patience_.deadline()));
     }
     log_.epochs.assign((*next)->leader_epoch, end_);
@@ -226,13 +226,14 @@ Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes, 
   }
 }
 
-// Is there a whole batch behind the bad one? It tells an interrupted write at the very end from one in the middle, or rot.
+// Looks for a whole batch after the bad one. If there is one, the bad batch is not just an interrupted write at the end of the
+// log.
 Result<> Recovery::look_behind(File& file, std::uint64_t from, std::uint64_t to) {
   report_.valid_after_cut = TRY(has_later_batch(file, patience_, from, to, end_));
   return report_.valid_after_cut ? note_damage() : Result<>();
 }
 
-// Durable before the repair: afterwards there is nothing to be seen any more, should the next crash come before the cluster was told.
+// Durable before the repair: if another crash comes before the cluster knows, the repaired log shows no damage any more.
 Result<> Recovery::note_damage() {
   if (report_.damaged) return {};
   TRY(context_.disk.open(path_of(damage_file), OpenMode::create, patience_.deadline()));
@@ -245,7 +246,7 @@ Result<> Recovery::walk_all() {
   const LogCheckpoint& checkpoint = log_.checkpoint;
   end_ = found_.empty() ? checkpoint.log_start : found_.front().base_offset;
   if (!found_.empty() && found_.front().base_offset > checkpoint.log_start) {
-    // Nothing below the recovery point may be missing; above it the first file can be a stray of an undone truncation.
+    // Below the recovery point nothing may be missing. Above it, the first file can be a leftover of an undone truncation.
     if (checkpoint.recovery_point > checkpoint.log_start) return corrupt("the first segment is missing");
     end_ = checkpoint.log_start;
   }
@@ -269,7 +270,7 @@ Result<> Recovery::walk_all() {
   return end_ < checkpoint.log_start ? drop_all() : Result<>();
 }
 
-// All that is there lies below the log start.
+// Drops all segments, which lie below the log start.
 Result<> Recovery::drop_all() {
   for (const auto& segment : log_.segments) {
     report_.cut_bytes += segment->written_bytes;
@@ -303,16 +304,16 @@ Result<> Recovery::cut(std::size_t first_removed) {
 
 Result<> Recovery::make_durable() {
   for (const std::string& name : leftovers_) {
-    // What a process that was killed had on its way to the disk may have arrived since.
+    // Not found: an operation of a killed process may have removed the file meanwhile.
     const Result<> removed = context_.disk.remove(path_of(name), patience_.deadline());
     if (!removed && !(removed.error() == Errc::not_found)) return removed.error();
   }
-  // A last segment that is empty may have been made since the close, by a process that was killed before it could write to it.
+  // An empty last segment may have been created after the close, by a process that was killed before it wrote anything.
   const bool may_be_new = !log_.segments.empty() && log_.segments.back()->written_bytes == 0;
   const bool untouched = report_.verdict == RecoveryReport::Verdict::clean && leftovers_.empty() && !may_be_new;
   for (const auto& segment : log_.segments) {
     const bool above_recovery_point = segment->next_offset > log_.checkpoint.recovery_point || segment == log_.segments.back();
-    const bool believed = config_.exhibits.on(Exhibit::kafka_10101);  // the mistake: what could be read counts as synced
+    const bool believed = config_.exhibits.on(Exhibit::kafka_10101);  // the mistake: batches that could be read count as synced
     if (!untouched && above_recovery_point && !believed) {
       const std::shared_ptr<File> file = TRY(segment->writable_file(context_.disk, patience_));
       TRY(file->sync(patience_.deadline()));
@@ -330,7 +331,7 @@ Result<> Recovery::make_durable() {
 Result<RecoveredLog> Recovery::run() {
   TRY(read_checkpoints());
   TRY(list_directory());
-  // It is written, durably, before anything else is: without it this is no log, or one that lost data.
+  // The checkpoint is written before the first segment: without it this is no log, or one that has lost files.
   if (!log_.has_checkpoint && !found_.empty()) return corrupt("segments without a checkpoint");
   if (!log_.has_checkpoint && mode_ == LogOpen::existing) return corrupt("no checkpoint");
   TRY(walk_all());
@@ -344,8 +345,8 @@ Result<RecoveredLog> Recovery::run() {
                     : report_.cut_bytes != 0 ? Verdict::torn_tail
                     : closed_here            ? Verdict::clean
                                              : Verdict::recovered;
-  // What speaks of more producers' batches than there are was written for a log that has lost something since. It goes, or it would be believed
-  // once the log is as long again.
+  // If the producer file is newer than the log's end, the log has lost batches since. The file is removed, or recovery would
+  // believe it once the log is as long again.
   const bool file_fits = log_.saved_producers.end_offset <= end_;
   if (!file_fits) {
     leftovers_.emplace_back(producer_file);
@@ -353,7 +354,7 @@ Result<RecoveredLog> Recovery::run() {
   }
   TRY(make_durable());
 
-  // Epochs that were entered without a batch of their own are only in the checkpoint.
+  // Epochs without batches are only in the epoch file.
   EpochCache epochs;
   for (const EpochStart& entry : log_.saved_epochs) {
     if (entry.start_offset <= end_) epochs.assign(entry.epoch, entry.start_offset);

@@ -1,16 +1,17 @@
-// Recovery: from whatever a crash left in a partition's directory to a log that can be served.
+// Recovery: turns the files that a crash has left in a partition's directory into a log that can be served.
 //
-// What may be there (runtime/disk.h): a torn or zero-filled stretch anywhere above the last sync, a file longer or shorter than its
-// data, batches of an undone truncation behind newer ones, names that came back or never became durable, temporary files. What
-// must be there: everything below the recovery point of the checkpoint. So
+// What may be there (runtime/disk.h): a torn or zero-filled stretch anywhere above the last sync, a file longer or shorter than
+// its data, batches of an undone truncation behind newer ones, names that came back or never became durable, temporary files.
+// What must be there: everything below the recovery point of the checkpoint. So
 //
-//   below the recovery point   headers are walked. Anything wrong is corruption: the log is refused, since cutting would drop data
-//                              that was acknowledged. (The checksums of these batches are checked whenever they are read.)
+//   below the recovery point   headers are walked. Anything wrong is corruption: the log is refused, since cutting would drop
+//                              data that was acknowledged. (The checksums of these batches are checked whenever they are read.)
 //   from there on              every checksum is verified, offsets must go on without a gap and epochs must not fall. At the
 //                              first batch for which that fails the log ends; the rest is an interrupted write and is cut off.
 //
-// What was kept above the recovery point is written once more in place and synced: after a failed sync the page cache can show
-// bytes that the disk does not have and that a later sync does not write (the fsync trap). Nothing is served before that.
+// Batches that are kept above the recovery point are written once more in place and synced: after a failed sync the page cache
+// can show bytes that the disk does not have and that a later sync does not write (the fsync trap). The log is not served before
+// that.
 #pragma once
 
 #include <cstdint>
@@ -28,7 +29,7 @@
 
 namespace faultline {
 
-/// What an opening found. Filled as far as it came, also when it failed.
+/// What recovery has found. Filled in as far as it came, also when it failed.
 struct RecoveryReport {
   enum class Verdict : std::uint8_t {
     created,    // there was nothing
@@ -45,8 +46,8 @@ struct RecoveryReport {
   std::uint64_t checked_bytes = 0;  // whose checksums were verified
   std::uint64_t cut_bytes = 0;
   std::uint32_t segments_removed = 0;  // behind the cut, or below the log start
-  bool damaged = false;  // may lack what was acknowledged: a sync had failed, whole batches lay behind a bad one, the end is
-                         // below the watermark that was noted, or it was acknowledged from the page cache. Noted on the disk
+  bool damaged = false;  // may lack acknowledged records: a sync had failed, whole batches lay behind a bad one, the end is
+                         // below the noted watermark, or records were acknowledged before their sync. Noted on the disk
                          // before anything is repaired
   bool valid_after_cut = false;  // whole batches lay behind the first bad one: an interrupted write of several, or bit rot
                                  // in data that was newer than the checkpoint
@@ -55,7 +56,7 @@ struct RecoveryReport {
 
 std::string_view to_string(RecoveryReport::Verdict verdict);
 
-/// What a log starts from.
+/// The state with which a PartitionLog starts.
 struct RecoveredLog {
   std::vector<std::shared_ptr<Segment>> segments;  // at least one; all durable
   EpochCache epochs;

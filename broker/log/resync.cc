@@ -6,9 +6,10 @@ namespace faultline {
 
 namespace {
 constexpr std::uint64_t looked_at_bytes_max = 16 << 20;
-// Batches further ahead than this would not fit in what is looked at, at a byte for each offset.
+// A batch with a higher offset could not lie in the searched bytes, at one byte for each offset.
 constexpr std::int64_t offsets_ahead_max = looked_at_bytes_max;
-// Records can be full of what looks like the beginnings of large batches. Each would be summed up to its end.
+// Records may contain many byte sequences that look like headers of large batches. This limits the bytes whose checksum is
+// computed.
 constexpr std::uint64_t summed_bytes_max = 16 * looked_at_bytes_max;
 }  // namespace
 

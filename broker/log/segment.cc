@@ -11,7 +11,7 @@ namespace faultline {
 namespace {
 constexpr std::size_t name_digits = 20;
 constexpr std::string_view log_suffix = ".log";
-// Sealed segments are read in long runs: an entry for so many bytes is enough.
+// Closed segments are read in long runs: one index entry for so many bytes is enough.
 constexpr std::uint64_t sealed_index_interval_bytes = 64 << 10;
 }  // namespace
 
@@ -43,7 +43,7 @@ void Segment::add(const BatchHeader& header) {
 Result<> Segment::create(Disk& disk, DiskPatience patience) {
   ENSURE(written_bytes == 0);
   std::shared_ptr<File> made = TRY(disk.open(path, OpenMode::create, patience.deadline()));
-  // Left behind by an earlier attempt that ran out of space.
+  // An earlier attempt has left the file when the disk was full.
   if (TRY(made->size()) != 0) TRY(made->truncate(0, patience.deadline()));
   file_ = std::move(made);
   writable_ = true;
@@ -77,7 +77,8 @@ Error Segment::corrupt_at(std::uint64_t position, std::string_view what) const {
 }
 
 // Calls visit(position, header) for batch after batch from `position`, where `expected` starts, until it returns false or the
-// written part ends. Only headers are looked at; they must follow each other. Where one does not, it may be damaged, or the one that led to it.
+// written part ends. Only headers are looked at; they must follow each other. Where one does not, it may be damaged, or the one
+// that led to it.
 template <class Visit>
 Result<> Segment::walk(Disk& disk, DiskPatience patience, std::uint64_t position, std::int64_t expected, Visit&& visit) {
   const std::shared_ptr<File> opened = TRY(file(disk, patience));
@@ -146,7 +147,7 @@ Result<ReadResult> Segment::read(Disk& disk, DiskPatience patience, std::int64_t
     if (header.has_value() && !whole && header->bytes <= left - at) break;  // larger than what was asked for
     const bool in_place = whole && header->base_offset == expected;
     if (!in_place || !batch_checksum_matches(run.part(at, header->bytes))) {
-      // What came before is sound; the next read starts here and reports it.
+      // The batches before it are sound. The next read starts here and reports the damage.
       if (!result.batches.empty()) break;
       return corrupt_at(start + at, "not the batch that was written here, or damaged");
     }
@@ -158,7 +159,7 @@ Result<ReadResult> Segment::read(Disk& disk, DiskPatience patience, std::int64_t
     expected = header->next_offset();
     at += header->bytes;
   }
-  // After a cut these places are of batches that are gone; and with nothing read no batch need begin at `offset`.
+  // Not after a cut: these batches may be gone. Not if nothing was read: no batch need begin at `offset`.
   if (cuts == cuts_ && !result.batches.empty()) {
     read_on_offset_ = result.next_offset;
     read_on_position_ = start + at;

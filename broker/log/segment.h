@@ -1,8 +1,8 @@
 // Segment: one file of a partition's log, batches back to back, named after the offset of its first.
 //
 // A segment knows how far its file is written and how far it is synced; it decides nothing. Only the last segment of a log grows.
-// Bytes that come back from the disk are never believed: each batch must carry the offset that is expected at its place (a
-// misdirected write shows here) and the right checksum (bit rot shows here), or the read answers `corrupt`.
+// Every read checks that a batch has the expected offset (which finds misdirected writes) and the right checksum (which finds bit
+// rot), and else fails with `corrupt`.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +23,7 @@ std::string segment_file_name(std::int64_t base_offset);
 /// The base offset in such a name, or -1.
 std::int64_t parse_segment_file_name(std::string_view name);
 
-/// What a removed segment's name ends in until its file is removed.
+/// The end of a removed segment's file name, until the file is removed.
 inline constexpr std::string_view deleted_suffix = ".deleted";
 
 class Segment {
@@ -38,19 +38,19 @@ class Segment {
   std::int64_t next_offset;          // of what is written
   std::uint64_t written_bytes = 0;   // of whole batches in the file
   std::uint64_t synced_bytes = 0;    // of these, covered by a successful sync
-  std::uint64_t assigned_bytes = 0;  // written, being written and waiting
+  std::uint64_t assigned_bytes = 0;  // written, being written, or queued
   bool name_durable = false;
-  Time first_append;  // by the monotonic clock; in an earlier incarnation: as long ago as the first batch says
+  Time first_append;  // by the monotonic clock; after a restart, by the timestamp of the first batch
   Time last_append;
   SparseIndex index;
-  std::set<std::int64_t> suspects;  // offsets at or near which reading has met other bytes than were written
+  std::set<std::int64_t> suspects;  // offsets at or near which a read has found other bytes than were written
 
-  /// Tells of a batch whose write has completed.
+  /// Adds a batch whose write has completed.
   void add(const BatchHeader& header);
 
-  /// Opens the file for reading and writing, made if need be and emptied if it was there. Requires: nothing is written yet.
+  /// Opens the file for reading and writing: creates it, or empties an existing one. Requires: nothing is written yet.
   Result<> create(Disk& disk, DiskPatience patience);
-  /// The open file, to read from; opens it if it is not: for reading only, which a disk that refuses all changes still allows.
+  /// The open file, to read from. Opens it for reading only, if it is not open: a read-only disk still allows that.
   /// Errors: as Disk::open.
   Result<std::shared_ptr<File>> file(Disk& disk, DiskPatience patience);
   /// The same, to change it.
@@ -58,7 +58,7 @@ class Segment {
   bool is_open() const { return file_ != nullptr; }
   /// Whether a file of its name may be there.
   bool has_file() const { return written_bytes != 0 || is_open(); }
-  /// It will not grow any more: thins the index and lets go of the file; a read that is under way keeps it.
+  /// Call it when the segment does not grow any more: thins the index and closes the file, once running reads have ended.
   void seal();
 
   /// Whole batches from the one that holds `offset` on.
@@ -75,7 +75,8 @@ class Segment {
     std::int64_t batch_offset = 0;
   };
   Result<Newest> newest_batch(Disk& disk, DiskPatience patience, std::int64_t from, std::int64_t to);
-  /// Cuts the file so that `offset`, or the start of the batch that holds it, is the end, and indexes again what is left. No sync.
+  /// Cuts the file so that `offset`, or the start of the batch that holds it, is the end, and indexes again what is left. No
+  /// sync.
   /// Requires: base_offset <= offset < next_offset.
   Result<> cut(Disk& disk, DiskPatience patience, std::int64_t offset);
   /// How many cuts have begun and how many have ended, taken together: odd while the file may be shorter than written_bytes says.
@@ -84,7 +85,7 @@ class Segment {
   /// Indexes the file again, by the headers in it. Errors: as find; the index has not changed then.
   Result<> index_again(Disk& disk, DiskPatience patience);
 
-  /// Batches from one entry of the index to the next. Where they begin and end is known without believing a byte of them.
+  /// The batches from one entry of the index to the next. Their position is known without reading them.
   struct Run {
     std::int64_t base_offset = 0;
     std::int64_t next_offset = 0;
@@ -94,7 +95,7 @@ class Segment {
   /// The one that holds `offset`. Requires: base_offset <= offset < next_offset.
   Run run_of(std::int64_t offset) const;
 
-  /// Whether what helps to find batches speaks of bytes that are there.
+  /// Whether the index and the place of the last read lie inside the file.
   bool knows_its_bytes() const {
     return index.ends_below(written_bytes) && (read_on_offset_ < 0 || read_on_position_ <= written_bytes);
   }

@@ -5,7 +5,8 @@
 namespace faultline {
 namespace {
 
-// How many times its own size a batch may keep in memory. To copy all batches that did not come alone would cost producers a tenth.
+// How many times its own size a batch may keep in memory. To copy every batch that shares its request would cost producers a
+// tenth of their throughput.
 constexpr std::size_t held_times_max = 4;
 
 }  // namespace

@@ -1,9 +1,9 @@
 // TailCache: the newest batches of a partition, kept in memory as they were received.
 //
-// Most consumers read what was just written. They get the very bytes that came from the producer and went to the disk: no read, no
-// copy, no checksum. Bounded by bytes; the oldest batch goes first. A Slice keeps the whole buffer alive that it was received in, be it a request
-// for a hundred partitions: a batch that is a small part of one is copied out of it, so that the true use of memory stays within a few
-// times the bound.
+// Most consumers read what was just written. They get the very bytes that came from the producer and went to the disk: no read,
+// no copy, no checksum. The cache has a limit in bytes, and drops the oldest batch first. A Slice keeps the whole buffer of its
+// request in memory, which may be for a hundred partitions. So a batch that is a small part of its request is copied, and the
+// real use of memory stays within a few times the limit.
 #pragma once
 
 #include <cstdint>
@@ -15,19 +15,19 @@
 
 namespace faultline {
 
-/// What a read gives: whole batches, one after the other.
+/// The result of a read: whole batches, one after the other.
 struct ReadResult {
   std::vector<Slice> batches;    // the first holds the offset that was asked for
   std::size_t bytes = 0;         // of all of them
   std::int64_t next_offset = 0;  // where to go on; the offset asked for if there are none
 };
 
-/// What a read may give.
+/// The limits of a read.
 struct ReadLimits {
   std::int64_t upper_bound = 0;  // only batches that end at or before it
   std::size_t max_bytes = 0;
   bool min_one_batch = true;  // the first batch even if it is larger than max_bytes
-  bool from_disk = false;     // also what is in memory
+  bool from_disk = false;     // reads the disk even if the batches are in memory
 };
 
 class TailCache {

@@ -1,5 +1,7 @@
-// Tickets: an append is decided before it is written, so it can be taken back, and its offsets are then given to others. A ticket
-// remembers in which generation of the log's end the append was made; TakenBack remembers what each later generation took back.
+// AppendTicket: names an append that is not written yet. If the disk is full the log takes the append back, and gives its offsets
+// to other batches, so that an offset alone does not say which append is meant. Whenever the log takes appends back, a new
+// generation of its end begins; a ticket has the generation in which its append was made, and TakenBack knows what each
+// generation lost.
 #pragma once
 
 #include <cstdint>
@@ -19,9 +21,9 @@ class TakenBack {
  public:
   std::uint64_t generation() const { return generation_; }
 
-  /// Everything from `offset` on is taken back, because of `why`.
+  /// All appends from `offset` on are taken back, because of `why`. Begins a new generation.
   void add(std::int64_t offset, Errc why) {
-    // An older entry at a higher offset is covered by this one for every ticket that it could judge.
+    // Every ticket that an older entry with a higher offset would judge is judged by this one, too.
     while (!entries_.empty() && entries_.back().offset >= offset) entries_.pop_back();
     entries_.push_back({generation_, offset, why});
     ++generation_;

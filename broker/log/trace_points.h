@@ -1,4 +1,4 @@
-// What a log tells the trace. Appends are not in it: the requests that cause them are.
+// Trace points of logs. Appends are not traced: the requests that cause them are.
 #pragma once
 
 #include "runtime/trace.h"

@@ -3,7 +3,7 @@
 namespace faultline {
 
 WallTime TrustedWall::at(Time now, WallTime wall) {
-  // What a clock is slowly corrected by in a day is not another jump.
+  // A clock is corrected slowly by up to this much in a day. That is no new jump.
   constexpr Duration same = 2min;
   const WallTime expected = believed_ + (now - believed_at_);
   const Duration ahead = wall - expected;

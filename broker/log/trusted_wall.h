@@ -1,7 +1,8 @@
-// The time of day, as far as data may be deleted by it.
+// TrustedWall: the wall-clock time by which data may be deleted.
 //
-// A wall clock that jumps ahead must not age the data: it counts at most as much time as the clock that does not step has seen pass since it was
-// last believed. One that stays as far ahead is right in the end: the process began before the time was set, or the machine slept.
+// A wall clock that jumps ahead must not make data look older. So time passes at most as fast as on the monotonic clock since the
+// wall clock was last trusted. If the wall clock stays ahead for a day, it is trusted again: the process may have started before
+// the time was set, or the machine was suspended.
 #pragma once
 
 #include <optional>
@@ -14,10 +15,10 @@ class TrustedWall {
  public:
   TrustedWall(Time now, WallTime wall) : believed_at_(now), believed_(wall) {}
 
-  /// Requires: `now` does not go back. To be asked more often than once in `patience`, for a jump to be believed after that.
+  /// Requires: `now` does not go back. Call it more often than once in `patience`, so that a jump can be trusted after that time.
   WallTime at(Time now, WallTime wall);
 
-  /// Long enough for somebody to notice a wrong clock.
+  /// Long enough for an operator to notice a wrong clock.
   static constexpr Duration patience = 24h;
 
  private:

@@ -1,11 +1,12 @@
-// The writer: one fiber that brings what is queued to the file, as many batches in a call as there are. It runs while there is
-// something to do. One writer, so that batches reach the file in the order of their offsets.
+// The writer: a fiber that writes the queued batches to the active segment, as many in one call as there are. It runs while
+// batches are queued. There is only one, so that batches reach the file in the order of their offsets.
 #include "broker/log/partition_log.h"
 
 namespace faultline {
 
 namespace {
-// Gathered writes take at most 1024 pieces (IOV_MAX); fewer bytes, so that the first waiters are not kept for long.
+// A gathered write takes at most 1024 pieces (IOV_MAX). The bytes are limited so that the first appends of a group do not wait
+// for long.
 constexpr std::size_t group_batches_max = 512;
 constexpr std::size_t group_bytes_max = 8 << 20;
 }  // namespace
@@ -40,7 +41,7 @@ std::vector<PartitionLog::Queued> PartitionLog::next_group() {
   return group;
 }
 
-// A failure has been dealt with when this returns.
+// When this returns an error, the appends have failed already.
 Result<> PartitionLog::write_group(std::vector<Queued>& group) {
   const SegmentPtr segment = group.front().segment;
   std::vector<Slice> pieces;
@@ -48,18 +49,18 @@ Result<> PartitionLog::write_group(std::vector<Queued>& group) {
   for (const Queued& queued : group) pieces.push_back(queued.batch);
 
   const auto write = [&]() -> Result<> {
-    // An epoch is on the disk before the first batch of it: a batch's own word for its epoch lies outside its checksum, and
-    // recovery believes it only where the epoch file says the same.
+    // The epoch file comes before the first batch of an epoch. A batch has its epoch outside its checksum, and recovery believes
+    // it only if the epoch file says the same.
     TRY(save_epochs());
-    // Nor is there a first batch before it is sure where the log starts.
-    if (!has_checkpoint_ && segment == segments_.front() && segment->written_bytes == 0) TRY(save_checkpoint(Closing::no));
-    if (segment->written_bytes == 0 && !segment->is_open()) TRY(segment->create(context_.disk, patience()));
-    const std::shared_ptr<File> file = TRY(segment->writable_file(context_.disk, patience()));
-    return file->write_at(segment->written_bytes, pieces, patience().deadline());
+    // The log start comes before the first batch of the log.
+    const bool is_first = segment == segments_.first() && segment->written_bytes == 0;
+    if (is_first && !checkpoints_.contents().log) TRY(save_checkpoint(Closing::no));
+    return segments_.write(*segment, pieces);
   };
   Result<> written = write();
-  if (fence_.has_value()) return *fence_;     // by the flusher, meanwhile: these appends have failed already
-  if (cut_to_.has_value()) return *no_room_;  // and so have they
+  // The flusher may have fenced the log meanwhile, or found the disk full. These appends have failed then.
+  if (fence_.has_value()) return *fence_;
+  if (cut_to_.has_value()) return *no_room_;
   if (!written) {
     if (written.error() == Errc::no_space) {
       take_back(written_end_, written.error());
@@ -74,7 +75,8 @@ Result<> PartitionLog::write_group(std::vector<Queued>& group) {
     bytes_since_checkpoint_ += queued.header.bytes;
   }
   written_end_ = segment->next_offset;
-  // With flush.messages above 1 nobody may ever ask for a sync; what must be kept in mind until there is one would grow for ever.
+  // With flush.messages above 1 there may be no sync for a long time. The checkpoint limits what the log has to remember until
+  // then.
   if (must_flush() || must_checkpoint()) start_flusher();
   if (written_listener_) written_listener_();
   if (config_.group_commit()) {

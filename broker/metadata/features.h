@@ -1,5 +1,5 @@
-// Features: what every member of the cluster must be able to do before anybody may do it (KIP-584). Brokers say at their registration
-// which levels they know; the controller keeps the level that all of them work at.
+// Features: abilities that all brokers must have before one of them may use it (KIP-584). Brokers report at their registration
+// which levels they know; the controller records the level that the whole cluster uses.
 #pragma once
 
 #include <vector>
@@ -11,7 +11,7 @@ namespace faultline::metadata {
 /// Which records there are and what they mean. Level 1: all of records.h.
 inline constexpr std::string_view metadata_version = "metadata.version";
 
-/// What this program knows.
+/// The features and levels of this program.
 std::vector<FeatureRange> supported_features();
 
 }  // namespace faultline::metadata

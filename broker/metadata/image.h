@@ -1,7 +1,7 @@
-// The image: the cluster as the metadata records up to some point describe it.
+// ClusterImage: the state of the cluster after a number of metadata records.
 //
-// Controller and brokers build it from the same records in the same order, so two images with the same number of applied records are
-// equal. It holds decisions only; who was heard of when is the active controller's own, passing knowledge.
+// Controller and brokers build it from the same records in the same order, so two images with the same number of applied records
+// are equal. It has decisions only: the brokers' sessions are known to the active controller alone.
 #pragma once
 
 #include <cstdint>
@@ -35,14 +35,16 @@ struct TopicImage {
 class ClusterImage {
  public:
   /// Takes in the next record.
-  /// Errors: corrupt: it does not fit what came before, which a log of the controller's own making never does. The image is as before.
+  /// Errors: corrupt: it does not fit the earlier records, which never happens in a log of the controller. The image is
+  /// unchanged.
   Result<> apply(const Record& record);
 
   /// How many records were applied since the cluster began. The next record's number is this.
   std::int64_t applied() const { return applied_; }
 
   const std::map<BrokerId, BrokerRecord>& brokers() const { return brokers_; }
-  /// What applied() was when a broker was last added, changed or removed; it may be more. Two images that say the same have the same brokers.
+  /// What applied() was when a broker was last added, changed or removed; it may be more. Two images that say the same have the
+  /// same brokers.
   std::int64_t brokers_as_of() const { return brokers_as_of_; }
   const BrokerRecord* broker(BrokerId id) const;
   bool active(BrokerId id) const;
@@ -54,7 +56,7 @@ class ClusterImage {
   const TopicImage* similar_topic(std::string_view name) const;
   const PartitionRecord* partition(const Uuid& topic, std::int32_t index) const;
 
-  /// What was set there; defaults are not known here.
+  /// The values that were set for the resource, without defaults.
   const ConfigValues& config(ConfigScope scope, std::string_view name) const;
 
   std::int64_t next_producer_id() const { return next_producer_id_; }
@@ -68,7 +70,7 @@ class ClusterImage {
 
   bool operator==(const ClusterImage& other) const;
 
-  /// What is broken of the rules in records.h, and between records; empty if nothing is.
+  /// The broken invariants, of single records (records.h) and between them; empty if there are none.
   std::vector<std::string> broken_invariants() const;
 
  private:

@@ -1,9 +1,9 @@
-// The records of the cluster's metadata: what the controller decides, one committed record after the other, and every broker
-// replays into the same picture (broker/metadata/image.h).
+// The records of the cluster's metadata. The controller writes its decisions as records, and every broker applies the committed
+// ones to the same image (broker/metadata/image.h).
 //
-// A record holds the whole new state of one thing, not a change of it: applying is then a plain replacement, a snapshot is the list of
-// what there is, and nothing has to be added up twice in the same way. Each record is described once, by its table, as Kafka's own
-// messages are; new fields are tagged ones. Format: docs/formats/metadata.md.
+// A record has the whole new state of one thing, not a change of it. So to apply it means to replace the old state, and a
+// snapshot is a list of the present states. Each record is described once, by its table, as Kafka's own messages are; new fields
+// are tagged ones. Format: docs/formats/metadata.md.
 #pragma once
 
 #include <cstdint>
@@ -67,8 +67,8 @@ struct BrokerRecord {
   std::vector<Endpoint> endpoints;
   std::optional<std::string> rack;
   std::vector<Uuid> directories;
-  bool fenced = true;          // leads nothing, is in no ISR: silent for too long, or not yet caught up with the metadata
-  bool shutting_down = false;  // has asked to go, and gives its leaderships away
+  bool fenced = true;          // leads nothing and is in no ISR: its session has ended, or it has not applied the metadata yet
+  bool shutting_down = false;  // has asked to leave, and gives its leaderships away
   std::vector<FeatureRange> features;
 
   bool operator==(const BrokerRecord&) const = default;
@@ -122,20 +122,22 @@ struct RemoveTopicRecord {
   }
 };
 
-/// Invariants: isr, elr, last_known_elr, adding and removing are parts of replicas; the first three are disjoint; the leader is in the ISR.
+/// Invariants: isr, elr, last_known_elr, adding and removing are parts of replicas; the first three are disjoint; the leader is
+/// in the ISR.
 struct PartitionRecord {
   Uuid topic_id;
   std::int32_t partition = 0;
   std::vector<BrokerId> replicas;  // in order of preference; those of a reassignment under way included
   std::vector<BrokerId> adding;
   std::vector<BrokerId> removing;
-  std::vector<BrokerId> isr;             // the committed one
-  std::vector<BrokerId> elr;             // eligible leader replicas (KIP-966): out of the ISR, but with all that is committed
-  std::vector<BrokerId> last_known_elr;  // had all of it last, and may have kept the most, should ISR and ELR be empty
+  std::vector<BrokerId> isr;  // the committed one
+  std::vector<BrokerId> elr;  // eligible leader replicas (KIP-966): out of the ISR, but with all that is committed
+  std::vector<BrokerId>
+      last_known_elr;  // the last replicas that had all records: if ISR and ELR are empty, they may have kept the most
   BrokerId leader = no_broker;
   std::int32_t leader_epoch = 0;     // grows with every change of the leader, also to none
   std::int32_t partition_epoch = 0;  // grows with every change
-  bool recovering = false;           // elected uncleanly; until the leader has said that it is done, it is alone in the ISR
+  bool recovering = false;  // elected uncleanly; the leader is alone in the ISR until it has reported the end of its recovery
 
   bool operator==(const PartitionRecord&) const = default;
 
@@ -169,7 +171,7 @@ struct ConfigRecord {
   }
 };
 
-/// All producer ids below this one are given away.
+/// All producer ids below this one have been allocated.
 struct ProducerIdsRecord {
   std::int64_t next_producer_id = 0;
 
@@ -181,7 +183,7 @@ struct ProducerIdsRecord {
   }
 };
 
-/// The first record of a snapshot: how many records are behind the picture that follows.
+/// The first record of a snapshot: how many records were applied to the state that follows.
 struct SnapshotRecord {
   std::int64_t applied = 0;
 

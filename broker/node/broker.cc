@@ -17,11 +17,11 @@ namespace {
 constexpr TracePoint retention_failed{"node.retention_failed", TraceLevel::warning};
 constexpr TracePoint formatted{"node.formatted", TraceLevel::info};
 
-// A leader is heard of this many times in the time after which it counts as lost. As in Kafka, where followers ask
+// How many messages a leader sends within the time after which it counts as lost. As in Kafka, where followers ask
 // every 500 ms (KafkaRaftClient) and controller.quorum.fetch.timeout.ms is 2000.
 constexpr int heartbeats_per_timeout = 4;
 
-// How long a voter that may go stays for others that may not yet, and for answers that are on their way to them.
+// How long a voter that may leave stays for other brokers that may not leave yet, and for its answers to reach them.
 constexpr Duration patience_with_leavers = 1s;
 constexpr Duration last_words = 100ms;
 
@@ -33,7 +33,8 @@ Uuid draw_id(RandomStream& ids) {
   return Uuid::of(high, low);
 }
 
-/// Whether there is such a setting, and it can be changed while a broker runs: of a broker's own only the defaults of topics can.
+/// Whether there is such a setting, and it can be changed while a broker runs. Of a broker's settings only the defaults of topics
+/// can.
 Outcome<> check_config_key(metadata::ConfigScope scope, std::string_view key) {
   if (scope == metadata::ConfigScope::topic) {
     if (topic_config_table().find(key) != nullptr) return {};
@@ -47,7 +48,7 @@ Outcome<> check_config_key(metadata::ConfigScope scope, std::string_view key) {
   return Refusal(ErrorCode::invalid_config, set_broker_config(unused, key, "").error().detail);
 }
 
-/// Whether these settings, all that would be set there, are legal.
+/// Whether these settings are legal together: they are all that would be set for the resource.
 Outcome<> check_config(metadata::ConfigScope scope, const metadata::ConfigValues& values) {
   for (const auto& [key, value] : values) {
     TRY(check_config_key(scope, key));
@@ -77,8 +78,8 @@ Result<std::unique_ptr<Broker>> Broker::open(Env& env, const BrokerConfig& confi
   return broker;
 }
 
-// A directory that was never used becomes the only voter of a cluster of its own, or a newcomer without a vote: what an earlier
-// directory of this node has promised, this one does not know.
+// A new directory becomes the only voter of its own cluster, or joins a cluster without a vote: it does not have the votes that
+// an earlier directory of this node has given.
 Result<> Broker::open_directory() {
   const Duration disk_timeout = milliseconds(config_.disk_timeout_ms);
   Result<std::unique_ptr<DataDirectory>> directory = DataDirectory::open(env_, config_.node_id, disk_timeout);
@@ -214,7 +215,7 @@ BrokerReports Broker::reports() {
           .log_end = [this](const TopicIdPartition& partition) { return replicas_->log_end(partition); }};
 }
 
-/// Called after each step of the quorum that changed the image, and when this incarnation has got its epoch.
+/// Called after each step of the quorum that has changed the image, and when this incarnation has got its broker epoch.
 void Broker::follow_metadata() { replicas_->learn(metadata_.image(), lifecycle_->epoch()); }
 
 Result<> Broker::run() {
@@ -239,7 +240,7 @@ Result<> Broker::wait_ready(Time deadline) {
 Result<> Broker::wait_metadata(std::int64_t applied, Time deadline) { return replicas_->wait_applied(applied, deadline); }
 
 void Broker::leave(Duration patience) {
-  // A controller that has gone has a successor within about two of its timeouts; if there is none by then, nobody is left to ask.
+  // A lost controller has a successor after about two election timeouts. If there is none by then, there is no controller to ask.
   const Duration unheard = 2 * milliseconds(config_.controller_quorum_fetch_timeout_ms);
   if (lifecycle_ != nullptr) lifecycle_->leave(after(env_.clock.now(), patience), unheard);
   resign();
@@ -258,16 +259,17 @@ bool Broker::others_leave() const {
   });
 }
 
-// A whole cluster is stopped at once: that a broker may go has to be committed, and the last ones would wait for a majority in vain.
+// All brokers of a cluster may be stopped at once. The permission to leave has to be committed, and without this wait the last
+// brokers would have no majority for it.
 void Broker::wait_for_others() {
   if (!others_leave()) return;
   static_cast<void>(metadata_.wait_until([this] { return !others_leave(); }, after(env_.clock.now(), patience_with_leavers)));
-  // They are still to be told.
+  // The answers to the other brokers may still be on their way.
   static_cast<void>(sleep_until(after(env_.clock.now(), last_words)));
 }
 
-// An active controller that goes without a word costs the cluster an election timeout, in which nothing is decided. To hand over takes
-// some syncs; should it take half of that timeout, to wait any longer gains nobody anything.
+// When an active controller ends without handing over, the cluster cannot decide anything for an election timeout. Handing over
+// takes some syncs. If it takes half of that timeout, it is not worth waiting longer.
 void Broker::hand_over_quorum() {
   std::set<raft::NodeId> leaving;
   for (const auto& [id, broker] : metadata_.image().brokers()) {

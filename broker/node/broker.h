@@ -1,8 +1,8 @@
-// Broker: what one process holds and does, without the sockets: its place in the metadata quorum, its replicas, and, where it has the
-// role, the controller. broker/server puts it on the network.
+// Broker: one process of a cluster without its sockets: its part in the metadata quorum, its replicas and, if it has that role,
+// its controller. broker/server puts it on the network.
 //
 //   quorum::Node       this process in the quorum, as voter or observer
-//   MetadataLog        the cluster as the quorum has decided it
+//   MetadataLog        the cluster's metadata, as the quorum has committed them
 //   ControllerService  decides, while this node leads the quorum (role controller)
 //   Replicas           the partitions that the metadata give to this broker (role broker)
 //   Lifecycle          registration, heartbeats, leaving in good order (role broker)
@@ -31,24 +31,26 @@ namespace faultline {
 
 class Broker {
  public:
-  /// Takes the data directory, recovers its logs and joins the quorum. A directory that was never formatted is formatted: as the only
-  /// voter of a cluster of its own, or as a newcomer to the cluster that the configuration names.
+  /// Takes the data directory, recovers its logs and joins the quorum. A directory that was never formatted is formatted: as the
+  /// only voter of a cluster of its own, or as a newcomer to the cluster that the configuration names.
   /// Errors: locked (another broker runs on it), corrupt, io_error, no_space, invalid_argument (the configuration), cancelled.
   static Result<std::unique_ptr<Broker>> open(Env& env, const BrokerConfig& config);
 
-  /// Works until cancelled, or until it can no longer: registers, heartbeats, follows the metadata, ticks the controller.
+  /// Works until it is cancelled or fails: registers, sends heartbeats, follows the metadata, ticks the controller.
   /// Errors: of the quorum's disk or protocol; cancelled.
   Result<> run();
-  /// Suspends until clients can be served: registered, unfenced, everything up to there carried out. A process without the role of a
-  /// broker is ready at once. Errors: timed_out, cancelled; invalid_argument (the cluster refuses this broker).
+  /// Suspends until clients can be served: this broker is registered and unfenced, and has carried out the metadata up to there.
+  /// A process without the role of a broker is ready at once. Errors: timed_out, cancelled; invalid_argument (the cluster refuses
+  /// this broker).
   Result<> wait_ready(Time deadline);
   /// Suspends until this broker has carried out the first `applied` metadata records. Requires: the role of a broker.
   /// Errors: timed_out, cancelled.
   Result<> wait_metadata(std::int64_t applied, Time deadline);
-  /// Gives leaderships away, if others can take them, waits at most `patience` for that, and leads nothing any more. A voter stays a little
-  /// longer for others that are leaving as well, and need a majority for it. Who leads the quorum hands that over last. Suspends.
+  /// Gives its leaderships to other brokers, if they can take them, and waits at most `patience` for that. After that it leads
+  /// nothing any more. A voter stays a little longer for other brokers that are leaving too, and need a majority for it. The
+  /// leader of the quorum hands that role over last. Suspends.
   void leave(Duration patience);
-  /// Leads nothing any more: whoever waits for that is answered. For a broker whose run() has ended by itself. Suspends.
+  /// Ends all roles, so that waiting requests are answered. For a broker whose run() has ended by itself. Suspends.
   void resign();
   /// Syncs and closes every log, so that the next start need not scan them. Errors: io_error; the next start recovers then.
   Result<> close();
@@ -62,18 +64,18 @@ class Broker {
     if (advertised_.port == 0) advertised_.port = local.port;
   }
 
-  /// The cluster as this broker knows it: committed, and carried out here or about to be.
+  /// The committed metadata that this broker knows. It has carried them out, or is about to.
   const metadata::ClusterImage& image() const { return metadata_.image(); }
   control::MetadataLog& metadata() { return metadata_; }
   quorum::Node& quorum() { return *quorum_; }
   /// The way to the active controller, wherever it is.
   control::ControllerChannel& controller() { return *channel_; }
-  /// This process's own; nullptr without the role. It may not be the active one.
+  /// The controller of this process, active or not; nullptr without the role.
   control::ControllerService* controller_service() { return service_.get(); }
   Replicas& replicas() { return *replicas_; }
   ProducerIds& producer_ids() { return *producer_ids_; }
   const Lifecycle& lifecycle() const { return *lifecycle_; }
-  /// How tools are told of the data directory: its path is the operator's business, its id is enough.
+  /// The name of the data directory for tools: its id. The path is not for clients.
   std::string log_directory() const { return to_string(directory_->directory_id()); }
 
  private:
@@ -105,7 +107,7 @@ class Broker {
   std::unique_ptr<control::ControllerService> service_;
   std::unique_ptr<control::ControllerChannel> channel_;
   std::unique_ptr<PeerConnections> peers_;
-  std::unique_ptr<Lifecycle> lifecycle_;  // before what tells it things
+  std::unique_ptr<Lifecycle> lifecycle_;  // before the members that call it
   std::unique_ptr<Replicas> replicas_;
   std::unique_ptr<ProducerIds> producer_ids_;
   TaskGroup tasks_;

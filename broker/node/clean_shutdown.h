@@ -1,5 +1,6 @@
-// The note that a broker leaves behind when it goes down in order: everything is on the disk, and this was its epoch. At its next
-// registration it is the proof that the logs lack nothing, not even of what was acknowledged from the page cache (KIP-966).
+// The file that a broker writes at the end of an orderly shutdown, when everything is on the disk. It holds the broker epoch. At
+// the next registration it proves that the logs lack nothing, not even records that were acknowledged before their sync
+// (KIP-966).
 //
 //   clean-shutdown    "broker-epoch N" in the form of the log's checkpoints: docs/formats/checkpoint.md
 #pragma once
@@ -11,8 +12,8 @@
 
 namespace faultline {
 
-/// The epoch of the incarnation before, if it went down in order; the note is gone, durably, when this returns: it speaks of one
-/// shutdown only. Errors: as the disk. A note that cannot be read proves nothing, and is no error.
+/// The epoch of the previous incarnation, if it was shut down in order. Removes the file, durably, since it is about one shutdown
+/// only. Errors: as the disk. A file that cannot be read proves nothing, and is no error.
 Result<metadata::BrokerEpoch> take_clean_shutdown(Disk& disk, Time deadline);
 
 /// Durable when it returns. Requires: every log is closed. Errors: as replace_file.

@@ -1,4 +1,4 @@
-// DataDirectory: who owns the directory, and whose it is.
+// DataDirectory: the lock and the identity of a node's data directory.
 //
 //   meta.properties            cluster id, node id and directory id, written once (format.h)
 //   quorum/                    the metadata quorum's (quorum/store)
@@ -19,8 +19,8 @@ namespace faultline {
 class DataDirectory {
  public:
   /// Takes the directory.
-  /// Errors: not_found (it was never formatted), locked (another process runs on it), invalid_argument (it belongs to another node id),
-  /// corrupt, io_error, cancelled.
+  /// Errors: not_found (it was never formatted), locked (another process runs on it), invalid_argument (it belongs to another
+  /// node id), corrupt, io_error, cancelled.
   static Result<std::unique_ptr<DataDirectory>> open(Env& env, std::int32_t node_id, Duration disk_timeout);
 
   const std::string& cluster_id() const { return cluster_id_; }

@@ -27,7 +27,7 @@ Result<> format_storage(Env& env, const StorageFormat& format, Duration disk_tim
   node.self = replica_key(format.node_id, format.directory_id);
   node.io_timeout = disk_timeout;
   TRY(quorum::Node::format(env, node, format.voters));
-  // Last: without this file the directory counts as never used.
+  // This file comes last: without it the directory counts as new.
   const std::string text = "# Written once, when the directory was formatted.\nversion=1\ncluster.id=" + format.cluster_id +
                            "\nnode.id=" + std::to_string(format.node_id) + "\ndirectory.id=" + to_string(format.directory_id) +
                            "\n";

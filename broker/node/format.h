@@ -1,5 +1,5 @@
-// What happens to a data directory before its first use: it gets its identity and the first entry of the quorum's log, if it is
-// that of a first voter. `faultline format`, and a broker that finds an empty directory.
+// Formatting: a data directory gets its identity before its first use and, if it is that of a first voter, the first entry of the
+// quorum's log. `faultline format` does this, and a broker that finds an empty directory.
 #pragma once
 
 #include <cstdint>
@@ -14,17 +14,17 @@
 
 namespace faultline {
 
-/// The file that says whose a data directory is; a directory without it was never formatted.
+/// The file with the identity of a data directory. A directory without it was never formatted.
 inline constexpr std::string_view meta_file = "meta.properties";
 
 struct StorageFormat {
   std::int32_t node_id = 0;
   std::string cluster_id;
   Uuid directory_id;
-  raft::VoterSet voters;  // the first of a new cluster, the same on each of them; empty: an observer, that joins one
+  raft::VoterSet voters;  // the first voters of a new cluster, the same on each of them; empty: an observer that joins a cluster
 };
 
-/// Durable when it returns; what a crash leaves half done counts as never formatted. Suspends.
+/// Durable when it returns. After a crash in between, the directory counts as never formatted. Suspends.
 /// Errors: already_exists (it has an identity); invalid_argument; as the disk.
 Result<> format_storage(Env& env, const StorageFormat& format, Duration disk_timeout);
 

@@ -19,17 +19,17 @@ constexpr TracePoint registration_refused{"broker.registration_refused", TraceLe
 constexpr TracePoint standing_changed{"broker.standing", TraceLevel::info};
 constexpr TracePoint disk_failed_point{"broker.disk_failed", TraceLevel::error};
 
-// The name under which clients and replicas are told of the one listener.
+// The name of the only listener in the metadata.
 constexpr const char* listener_name = "PLAINTEXT";
 
 // Between attempts to register: an earlier incarnation may still have a session.
 constexpr Duration registration_pause = 200ms;
-// Between heartbeats while something is about to change: unfencing, leaving.
+// Between heartbeats while the broker waits for a change: to be unfenced, or to leave.
 constexpr Duration eager_pause = 50ms;
-// How long the cluster is told that the disk has failed, before the process ends without having been heard.
+// How long the broker tries to report a failed disk to the controller before its process ends.
 constexpr Duration resignation_patience = 2s;
 
-/// Whether asking again can help.
+/// Whether another attempt cannot help.
 bool is_final(ErrorCode code) {
   return code == ErrorCode::inconsistent_cluster_id || code == ErrorCode::invalid_registration ||
          code == ErrorCode::unsupported_version;
@@ -40,7 +40,7 @@ bool is_final(ErrorCode code) {
 Lifecycle::Lifecycle(Env& env, control::ControllerChannel& channel, BrokerIdentity identity, BrokerReports reports,
                      Duration heartbeat_interval)
     : env_(env), channel_(channel), identity_(std::move(identity)), reports_(std::move(reports)), interval_(heartbeat_interval) {
-  // As in a UUID of version 7: 48 bits of milliseconds, and chance.
+  // As in a UUID of version 7: 48 bits of milliseconds, and random bits.
   constexpr int chance_bits = 16;
   RandomStream ids = env.random.stream("incarnation");
   const auto started = static_cast<std::uint64_t>(to_unix_ms(env.clock.wall_now()));
@@ -54,7 +54,7 @@ Result<> Lifecycle::run(const Endpoint& advertised, const std::function<void(Bro
     on_epoch(epoch_);
     while (TRY(heartbeat())) {
     }
-    // The cluster has forgotten this incarnation: an operator has unregistered it.
+    // An operator has unregistered this broker.
   }
 }
 
@@ -132,7 +132,7 @@ Result<bool> Lifecycle::heartbeat() {
   if (leaving_ && answer->should_shut_down) may_go_.set();
   log_ends_wanted_.clear();
   for (const auto& wanted : answer->log_ends_wanted) log_ends_wanted_.push_back({wanted.topic_id, wanted.partition});
-  // Of a log that is not there the controller may ask for as long as it is not.
+  // The controller may go on asking for the end of a log that this broker does not have.
   const bool can_tell =
       std::ranges::any_of(log_ends_wanted_, [&](const auto& name) { return reports_.log_end(name).has_value(); });
   const bool eager = fenced_ || can_tell || (leaving_ && !may_go_.is_set());
@@ -144,7 +144,7 @@ void Lifecycle::carried_out(std::int64_t applied) {
   if (fenced_ && !caught_up(told_applied_) && caught_up(applied)) hurry_.set();
 }
 
-/// Errors: cancelled. A call to a controller of this process does not suspend, so nothing else would notice.
+/// Errors: cancelled. Calls to a controller in the same process do not suspend, so that only this notices a cancellation.
 Result<> Lifecycle::wait_for_next(Duration pause) {
   const Result<> hurried = hurry_.wait(after(env_.clock.now(), pause));
   hurry_.reset();
@@ -152,7 +152,7 @@ Result<> Lifecycle::wait_for_next(Duration pause) {
   return {};
 }
 
-// Should it go without having been heard, the cluster takes over when the session ends.
+// If no controller answers, the broker leaves all the same, and other brokers lead when its session has ended.
 void Lifecycle::leave(Time deadline, Duration unheard) {
   leaving_ = true;
   heard_ = env_.clock.now();

@@ -1,10 +1,10 @@
-// Lifecycle: a broker's standing in its cluster. It registers its incarnation, heartbeats, is fenced and unfenced, and leaves in good
-// order.
+// Lifecycle: a broker's membership in its cluster. It registers its incarnation, sends heartbeats, is fenced and unfenced, and
+// leaves in order.
 //
-//   registering   the controller is asked for a broker epoch until it gives one
+//   registering   asks the controller for a broker epoch until it gets one
 //   fenced        has an epoch; leads and replicates nothing until it has carried out the metadata up to its own registration
 //   active        unfenced
-//   leaving       asked to go: leaderships are given away, then the controller says that it may
+//   leaving       has asked to leave: other brokers take its leaderships, then the controller lets it go
 #pragma once
 
 #include <cstdint>
@@ -25,7 +25,7 @@
 
 namespace faultline {
 
-/// Who registers.
+/// The broker that registers.
 struct BrokerIdentity {
   std::int32_t broker_id = -1;
   std::string cluster_id;
@@ -35,7 +35,7 @@ struct BrokerIdentity {
   std::vector<TopicIdPartition> damaged;
 };
 
-/// What a broker tells with its heartbeats.
+/// What a broker reports with its heartbeats.
 struct BrokerReports {
   std::function<std::int64_t()> applied;  // metadata records that are carried out
   std::function<std::optional<Error>()> disk_failure;
@@ -47,16 +47,17 @@ class Lifecycle {
   Lifecycle(Env& env, control::ControllerChannel& channel, BrokerIdentity identity, BrokerReports reports,
             Duration heartbeat_interval);
 
-  /// Registers and heartbeats until cancelled. `on_epoch` is called with every new epoch of this incarnation, before anything else
-  /// is asked. Suspends. Errors: invalid_argument (the cluster refuses this broker for good); that of the disk, once it has failed and
-  /// the cluster knows it, or could not be told; cancelled.
+  /// Registers and sends heartbeats until cancelled. `on_epoch` is called with every new epoch of this incarnation, before the
+  /// next request. Suspends. Errors: invalid_argument (the cluster refuses this broker for good); the disk's, when the controller
+  /// knows of its failure, or could not be reached; cancelled.
   Result<> run(const Endpoint& advertised, const std::function<void(metadata::BrokerEpoch)>& on_epoch);
 
-  /// BrokerReports::applied has moved. The controller hears at once of what it waits for before it unfences.
+  /// BrokerReports::applied has moved. If the controller waits for it before it unfences this broker, it is told at once.
   void carried_out(std::int64_t applied);
-  /// BrokerReports::disk_failure has something to tell. The controller hears at once, so that others lead soon.
+  /// BrokerReports::disk_failure has an error. The controller is told at once, so that other brokers lead soon.
   void disk_failed() { hurry_.set(); }
-  /// Asks to leave and waits until the controller agrees, or the deadline, or until for `unheard` no controller has answered. Suspends.
+  /// Asks to leave, and waits until the controller agrees, the deadline passes, or no controller has answered for `unheard`.
+  /// Suspends.
   void leave(Time deadline, Duration unheard);
 
   metadata::BrokerEpoch epoch() const { return epoch_; }
@@ -85,7 +86,7 @@ class Lifecycle {
   Time heard_{};                   // when a controller last answered
   std::int64_t told_applied_ = 0;  // by the last heartbeat
   std::vector<TopicIdPartition> log_ends_wanted_;
-  Event hurry_;  // there is something to say that cannot wait
+  Event hurry_;  // the next heartbeat has news that cannot wait
   Event active_;
   Event may_go_;
 };

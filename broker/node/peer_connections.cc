@@ -5,7 +5,7 @@
 namespace faultline {
 namespace {
 
-// A peer that is back is to be found soon: its followers hold the watermark back.
+// Reconnects soon when a peer is back: its followers hold the high watermark back.
 constexpr BackoffConfig reconnect_pauses{.min = 50ms, .max = 500ms};
 
 client::ConnectionConfig connection_config() {
@@ -14,7 +14,7 @@ client::ConnectionConfig connection_config() {
   // Both well below the time after which a follower that does not fetch leaves the ISR.
   config.request_timeout = 5s;
   config.setup_timeout = 2s;
-  config.response_bytes_max = INT32_MAX;  // a batch can be as large as a broker was told to take
+  config.response_bytes_max = INT32_MAX;  // a batch can be as large as brokers are configured to accept
   return config;
 }
 

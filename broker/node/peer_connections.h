@@ -1,5 +1,5 @@
-// PeerConnections: one connection to each other broker that this one replicates from, to where the metadata say that it listens; and one
-// more to those that help to repair a log, since a fetch holds the first one up for as long as it waits for records.
+// PeerConnections: a connection to each broker that this one replicates from, at the endpoint in the metadata. A second one is
+// for repairs, because a fetch that waits for records blocks the first one.
 #pragma once
 
 #include <map>

@@ -1,5 +1,5 @@
-// ProducerIds: hands out the numbers by which idempotent producers are told apart. The controller gives each broker a block at a
-// time, so that no number is given twice in the cluster, not even after a crash: what is left of a block is forgotten with the process.
+// ProducerIds: gives each idempotent producer its id. The controller gives a broker one block of ids at a time, so that no id is
+// given twice in the cluster. After a crash the rest of a block is never used.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +22,8 @@ class ProducerIds {
 
   explicit ProducerIds(TakeBlock take_block) : take_block_(std::move(take_block)) {}
 
-  /// A number that nobody has. Suspends: for the first of a block. Errors: COORDINATOR_LOAD_IN_PROGRESS (no block in time), as take_block.
+  /// An id that no producer has. Suspends: for the first of a block. Errors: COORDINATOR_LOAD_IN_PROGRESS (no block in time), as
+  /// take_block.
   Outcome<std::int64_t> next(Time deadline);
 
  private:

@@ -1,4 +1,4 @@
-// AllocateProducerIds: a broker gets a block of producer ids that nobody else gets (KIP-730).
+// AllocateProducerIds: a broker gets a block of producer ids that no other broker gets (KIP-730).
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
-// AlterPartition: a leader asks the controller to change the ISR of its partitions (KIP-497). Topics go by id (version 2, KIP-841);
-// from version 3 each member comes with the broker epoch that the leader knows, so that a broker that has restarted since cannot
-// slip into the ISR (KIP-903).
+// AlterPartition: a leader asks the controller to change the ISR of its partitions (KIP-497). Topics go by id (version 2,
+// KIP-841); from version 3 each member comes with the broker epoch that the leader knows, so that a broker that has restarted
+// since cannot slip into the ISR (KIP-903).
 #pragma once
 
 #include <cstdint>
@@ -15,10 +15,10 @@
 
 namespace faultline::protocol {
 
-/// What a leader is to its partition's past.
+/// How a leader was elected.
 enum class LeaderRecoveryState : std::int8_t {
   recovered = 0,
-  recovering = 1,  // elected from outside the ISR, not yet done with what follows from that (KIP-704)
+  recovering = 1,  // elected from outside the ISR, and has not finished its recovery (KIP-704)
 };
 
 struct AlterPartitionRequest {
@@ -28,7 +28,7 @@ struct AlterPartitionRequest {
     struct Partition {
       struct BrokerState {
         std::int32_t broker_id = 0;
-        std::int64_t broker_epoch = -1;  // -1: not to be checked
+        std::int64_t broker_epoch = -1;  // -1: the controller does not check it
 
         bool operator==(const BrokerState&) const = default;
 
@@ -92,7 +92,7 @@ struct AlterPartitionResponse {
       std::vector<std::int32_t> isr;
       LeaderRecoveryState leader_recovery_state = LeaderRecoveryState::recovered;
       std::int32_t partition_epoch = 0;
-      std::int32_t min_insync_replicas = 0;  // ours: by which the controller has decided
+      std::int32_t min_insync_replicas = 0;  // ours: the minimum by which the controller has decided
 
       bool operator==(const Partition&) const = default;
 

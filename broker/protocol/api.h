@@ -1,5 +1,5 @@
-// The APIs this build speaks, one row each. Everything else that depends on versions (headers, codecs, what ApiVersions answers)
-// looks here. Which of them a listener serves, and so advertises, is its dispatcher's business.
+// The APIs of this build, one row each. Everything that depends on versions (headers, codecs, the answer to ApiVersions) uses
+// this table. Each listener's dispatcher says which of them it serves and advertises.
 //
 // Reference: the message definitions of Apache Kafka; docs/formats/wire.md says where our ranges are narrower and why.
 #pragma once
@@ -13,7 +13,7 @@
 
 namespace faultline::protocol {
 
-// Kafka's messages are described, read and written in the words of codec/.
+// Kafka's messages use the schema and the codecs of codec/.
 using namespace codec;
 
 enum class ApiKey : std::int16_t {
@@ -102,7 +102,7 @@ constexpr const ApiInfo* find_api(ApiKey key) {
   return nullptr;
 }
 
-/// The row of a key that is known to be in the table.
+/// The row of `key`. Requires: it is in the table.
 constexpr ApiInfo api_info(ApiKey key) { return *find_api(key); }
 
 /// How the codec writes a request or response of Kafka's. Requires: `version` is one that `apis` lists for M.

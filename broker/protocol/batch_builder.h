@@ -33,7 +33,7 @@ class BatchBuilder {
               std::span<const RecordHeader> headers = {});
 
   std::int32_t count() const { return count_; }
-  /// What the batch would take without compression.
+  /// The size of the batch without compression.
   std::size_t size() const { return encoder_.size(); }
 
   /// The finished batch. Requires: count() > 0. Errors: as compress().

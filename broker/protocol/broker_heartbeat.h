@@ -1,5 +1,5 @@
-// BrokerHeartbeat: keeps a broker's session with the controller alive, and carries its wishes to be fenced or to leave, and the
-// directories that have failed (KIP-631, KIP-858).
+// BrokerHeartbeat: keeps a broker's session with the controller alive. The broker can also ask to be fenced or to leave, and
+// report directories that have failed (KIP-631, KIP-858).
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@ namespace faultline::protocol {
 struct BrokerHeartbeatRequest {
   static constexpr ApiKey api_key = ApiKey::broker_heartbeat;
 
-  /// Where a log ends that the controller has asked for. Ours: see docs/formats/wire.md.
+  /// The end of a log, if the controller has asked for it. Ours: see docs/formats/wire.md.
   struct LogEnd {
     Uuid topic_id;
     std::int32_t partition = 0;
@@ -39,7 +39,7 @@ struct BrokerHeartbeatRequest {
   bool want_fence = false;
   bool want_shut_down = false;
   std::vector<Uuid> offline_log_dirs;
-  std::vector<LogEnd> log_ends;  // what the last answer wanted
+  std::vector<LogEnd> log_ends;  // as asked for in the last answer
 
   bool operator==(const BrokerHeartbeatRequest&) const = default;
 
@@ -56,7 +56,7 @@ struct BrokerHeartbeatRequest {
 struct BrokerHeartbeatResponse {
   static constexpr ApiKey api_key = ApiKey::broker_heartbeat;
 
-  /// A partition of which nobody is known to have everything. Ours: see docs/formats/wire.md.
+  /// A partition of which no replica is known to have all committed records. Ours: see docs/formats/wire.md.
   struct WantedLogEnd {
     Uuid topic_id;
     std::int32_t partition = 0;
@@ -74,7 +74,7 @@ struct BrokerHeartbeatResponse {
   bool is_caught_up = false;
   bool is_fenced = true;
   bool should_shut_down = false;
-  std::vector<WantedLogEnd> log_ends_wanted;  // the next heartbeat is to say where these end
+  std::vector<WantedLogEnd> log_ends_wanted;  // the next heartbeat has to report the ends of these logs
 
   bool operator==(const BrokerHeartbeatResponse&) const = default;
 

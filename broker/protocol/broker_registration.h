@@ -1,6 +1,6 @@
-// BrokerRegistration: a broker that has started tells the controller who it is, where it listens and which directories it has, and
-// gets a broker epoch, by which everything it says from now on is told from what earlier incarnations said (KIP-631). Version 3 names
-// the epoch of a clean shutdown before (KIP-966), version 4 is for features whose lowest level is 0 (version 3 and below leave them out).
+// BrokerRegistration: a broker that has started sends its id, its listeners and its directories to the controller, and gets a
+// broker epoch. The epoch tells its requests from those of earlier incarnations (KIP-631). Version 3 names the epoch of a clean
+// shutdown before (KIP-966), version 4 is for features whose lowest level is 0 (version 3 and below leave them out).
 #pragma once
 
 #include <cstdint>

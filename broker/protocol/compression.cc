@@ -50,7 +50,7 @@ class Output {
   std::size_t used_ = 0;
 };
 
-// What compressed records usually grow by; a wrong guess costs one copy.
+// The usual ratio of decompressed records. A wrong guess costs one copy.
 constexpr std::size_t expected_ratio = 4;
 
 Error too_large(std::size_t bytes_max) {
@@ -93,7 +93,7 @@ Result<Slice> gzip_decompress(Bytes bytes, std::size_t bytes_max) {
   Output out(bytes.size() * expected_ratio, bytes_max);
   while (true) {
     const std::size_t room = std::min<std::size_t>(out.room(), UINT_MAX);
-    std::uint8_t nowhere = 0;  // shows whether output is left when the limit is used up
+    std::uint8_t nowhere = 0;  // shows whether there is more output when the limit is reached
     stream.next_out = room == 0 ? &nowhere : out.at();
     stream.avail_out = room == 0 ? 1 : static_cast<uInt>(room);
     const int status = inflate(&stream, Z_NO_FLUSH);
@@ -140,7 +140,7 @@ Result<> snappy_block(Bytes block, Output& out, std::size_t bytes_max) {
   const auto* data = reinterpret_cast<const char*>(block.data());
   std::size_t length = 0;
   if (!snappy::GetUncompressedLength(data, block.size(), &length)) return Error(Errc::malformed, "snappy: no length");
-  // The promised length is only believed once the block is known to be whole: checking costs less than a gigabyte of zeros.
+  // The block is checked before its length is believed: a check costs less than a gigabyte of zeros.
   if (length > bytes_max) return too_large(bytes_max);
   if (!snappy::IsValidCompressedBuffer(data, block.size())) return Error(Errc::malformed, "snappy: bad block");
   if (!out.reserve(length)) return too_large(bytes_max);
@@ -218,7 +218,7 @@ Result<Slice> zstd_compress(Bytes bytes) {
 Result<Slice> zstd_decompress(Bytes bytes, std::size_t bytes_max) {
   const std::unique_ptr<ZSTD_DCtx, decltype(&ZSTD_freeDCtx)> context(ZSTD_createDCtx(), ZSTD_freeDCtx);
   if (context == nullptr) return library_failure("zstd", "no context");
-  // A frame's window is allocated before anything is produced; one wider than the limit is of no use to a batch that fits.
+  // A frame's window is allocated before anything is produced; a batch within the limit never needs a wider one.
   constexpr int window_log_min = 10;
   const int window_log = std::clamp(static_cast<int>(std::bit_width(bytes_max)), window_log_min, 27);
   ZSTD_DCtx_setParameter(context.get(), ZSTD_d_windowLogMax, window_log);

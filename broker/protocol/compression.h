@@ -1,8 +1,8 @@
 // The four codecs of record batches, each in the framing that Java clients write and read: gzip; snappy in the blocks of
 // snappy-java (librdkafka sends it bare: both are read); lz4 frames with independent blocks; zstd frames.
 //
-// A few bytes can stand for gigabytes, so whoever decompresses says how much is too much; memory grows with the output and not
-// with what the header promises.
+// A few bytes can decompress to gigabytes, so the caller sets a limit. Memory grows with the output, not with the size in the
+// header.
 #pragma once
 
 #include <cstddef>
@@ -26,7 +26,7 @@ std::string_view to_string(Codec codec);
 /// Errors: unsupported for a number without a codec; internal if the library fails.
 Result<Slice> compress(Codec codec, Bytes bytes);
 
-/// What `bytes` stand for; Codec::none copies.
+/// The decompressed bytes; Codec::none copies.
 ///
 /// Errors: malformed; too_large if the result has more than `bytes_max` bytes; unsupported for a number without a codec.
 Result<Slice> decompress(Codec codec, Bytes bytes, std::size_t bytes_max);

@@ -1,6 +1,6 @@
-// DescribeQuorum: who leads the metadata quorum, and how far its voters and observers are (KIP-595). Version 1 tells when each
-// of them was last heard and last had everything (KIP-836), version 2 the directory that holds its promises and where to reach it
-// (KIP-853). Times are those of the leader's wall clock, in milliseconds; -1 where it has none.
+// DescribeQuorum: the leader of the metadata quorum, and how much of the log its voters and observers have (KIP-595). Version 1
+// tells when each of them was last heard and last had everything (KIP-836), version 2 the directory that holds its promises and
+// where to reach it (KIP-853). Times are those of the leader's wall clock, in milliseconds; -1 where it has none.
 #pragma once
 
 #include <cstdint>

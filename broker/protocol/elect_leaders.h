@@ -16,7 +16,7 @@ namespace faultline::protocol {
 
 enum class ElectionType : std::int8_t {
   preferred = 0,  // the first of the replicas, if it is in the ISR
-  unclean = 1,    // anybody alive, if nobody leads: what only others held is lost
+  unclean = 1,    // if there is no leader, any live replica: records that only other replicas have are lost
 };
 
 struct ElectLeadersRequest {

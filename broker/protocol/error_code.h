@@ -152,7 +152,7 @@ enum class ErrorCode : std::int16_t {
 /// The protocol's name, "OFFSET_OUT_OF_RANGE"; "?" for a number that it does not define.
 std::string_view to_string(ErrorCode code);
 
-/// What a client is told when an operation failed with `code` and the handler knows nothing better.
+/// The error code for a client when an operation has failed with `code`, and the handler has no better one.
 ErrorCode error_code_of(Errc code);
 
 }  // namespace faultline::protocol

@@ -1,5 +1,5 @@
-// Outcome<T>: what a request handler gets from the broker or the controller: a value, or the error code and sentence that the client
-// is told. What lies below them speaks Result and Errc; the mapping happens here, once.
+// Outcome<T>: what a request handler gets from the broker or the controller: a value, or an error code and a sentence for the
+// client. Lower layers use Result and Errc; the mapping happens here, once.
 #pragma once
 
 #include <boost/system/result.hpp>
@@ -19,7 +19,7 @@ struct Refusal {
 
   Refusal() = default;
   Refusal(ErrorCode error_code, std::string text = {}) : code(error_code), message(std::move(text)) {}
-  /// What clients are told of a failure that no handler foresaw.
+  /// The error for clients after a failure that no handler has foreseen.
   explicit Refusal(const Error& error) : code(protocol::error_code_of(error.code)), message(error.detail) {}
 };
 

@@ -1,5 +1,4 @@
-// What a broker demands of a batch before it appends it. Replication does not come here: a follower takes what its leader has
-// accepted.
+// The checks of a producer's batch before a broker appends it. Followers do not check again what their leader has accepted.
 #pragma once
 
 #include <cstddef>
@@ -22,7 +21,7 @@ struct ProduceRules {
 
 struct ProducedBatch {
   BatchView batch;
-  std::int64_t max_timestamp;  // of the records themselves; the header's may be wrong
+  std::int64_t max_timestamp;  // of the records; the one in the header may be wrong
 };
 
 /// Checks the `records` of one partition in a produce request: exactly one batch of version 2, its checksum, no control batch, a

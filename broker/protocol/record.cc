@@ -7,7 +7,7 @@
 namespace faultline::protocol {
 namespace {
 
-/// Reads the varints and byte strings of one record. After a call that returned false, no other makes sense.
+/// Reads the varints and byte strings of one record. Do not use it after a call that has returned false.
 class Cursor {
  public:
   explicit Cursor(Bytes bytes) : at_(bytes.data()), end_(bytes.data() + bytes.size()) {}

@@ -66,7 +66,7 @@ class RecordIterator {
   ///
   /// Errors: malformed, also when the batch holds more or less than it counts. No further calls after an error.
   Result<bool> next(Record& record);
-  /// The same for whoever needs little of it: nothing is copied. Errors are found except in headers.
+  /// The same without a copy of the record's bytes. Errors in headers are not found.
   Result<bool> next(RawRecord& record);
 
  private:

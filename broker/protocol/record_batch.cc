@@ -20,7 +20,7 @@ constexpr std::uint16_t log_append_time_bit = 8;
 Result<std::size_t> claimed_batch_size(Bytes bytes) {
   if (bytes.size() < batch_prefix_bytes) return Error(Errc::truncated, "batch: cut before its length");
   const auto length = load_be<std::int32_t>(bytes.data() + 8);
-  // Older batches are shorter; they are refused by their version, which must be there to be read.
+  // Batches of older versions are shorter. They are refused because of their version, so only that has to be there.
   if (length < static_cast<std::int32_t>(magic_at + 1 - batch_prefix_bytes)) {
     return Error(Errc::malformed, "batch: length " + std::to_string(length));
   }

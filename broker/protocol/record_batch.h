@@ -1,9 +1,9 @@
 // Record batches, version 2: the unit that is produced, stored, replicated and fetched. docs/formats/record_batch.md has the
 // layout.
 //
-// A batch is never rebuilt on its way through the broker. BatchView reads the header in place; what the leader assigns (base
-// offset, its epoch) lies outside the checksum and is stamped into the received bytes, and a topic that wants its own timestamps
-// costs one rewrite of the checksum. Records are only looked at to check them, or by a client.
+// A batch is never rebuilt on its way through the broker. BatchView reads the header in place. The leader writes base offset and
+// leader epoch into the received bytes, outside the checksum. Only a topic with append timestamps needs a new checksum. The
+// broker reads the records only to check them.
 #pragma once
 
 #include <cstddef>
@@ -17,7 +17,7 @@
 
 namespace faultline::protocol {
 
-/// Base offset and length: what has to be read to know how long a batch is.
+/// Base offset and length: enough to know how long a batch is.
 inline constexpr std::size_t batch_prefix_bytes = 12;
 /// Everything before the records.
 inline constexpr std::size_t batch_header_bytes = 61;
@@ -77,7 +77,7 @@ class BatchView {
   /// Whether the checksum over everything from the attributes on is right.
   bool crc_matches() const { return crc() == computed_crc(); }
 
-  // What the leader writes before it appends. Requires: nobody else reads these bytes yet.
+  // What the leader writes before it appends. Requires: no other code reads these bytes yet.
 
   /// Assigns offset and epoch; both lie outside the checksum.
   void stamp(std::int64_t base_offset, std::int32_t leader_epoch) const;

@@ -1,4 +1,4 @@
-// UnregisterBroker: the cluster forgets a broker that is gone for good (KIP-500).
+// UnregisterBroker: removes a broker from the metadata that will not come back (KIP-500).
 #pragma once
 
 #include <cstdint>

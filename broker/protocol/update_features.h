@@ -27,7 +27,7 @@ struct UpdateFeaturesRequest {
 
   struct FeatureUpdate {
     std::string feature;
-    std::int16_t max_version_level = 0;  // below 1: the feature is to be switched off
+    std::int16_t max_version_level = 0;  // below 1: switches the feature off
     bool allow_downgrade = false;
     FeatureUpgradeType upgrade_type = FeatureUpgradeType::upgrade;
 

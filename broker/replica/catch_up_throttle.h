@@ -1,7 +1,8 @@
-// CatchUpThrottle: keeps replicas that are far behind from taking the whole network from those that are in sync.
+// CatchUpThrottle: limits how much replicas that are far behind fetch, so that those in sync have enough of the network.
 //
-// A bucket of bytes for the whole broker, filled at a fixed rate. What was fetched for replicas outside of the ISR is taken out after
-// the fact, so that it may go below zero; while it is, they are left out of fetches. In whole numbers: decisions depend on it.
+// A bucket of bytes for the whole broker, filled at a fixed rate. What was fetched for replicas outside of the ISR is taken out
+// after the fact, so that it may go below zero; while it is, they are left out of fetches. In whole numbers: decisions depend on
+// it.
 #pragma once
 
 #include <algorithm>

@@ -30,11 +30,11 @@ Answer::Kind kind_of(ErrorCode code) {
 }
 
 /// What `response` says of a partition; nothing if it does not name it.
-const Response::Topic::Partition* find(const Response& response, const TopicIdPartition& name) {
+const Response::Topic::Partition* find(const Response& response, const TopicIdPartition& id) {
   for (const Response::Topic& topic : response.topics) {
-    if (topic.topic_id != name.topic_id) continue;
+    if (topic.topic_id != id.topic_id) continue;
     for (const Response::Topic::Partition& partition : topic.partitions) {
-      if (partition.partition_index == name.partition) return &partition;
+      if (partition.partition_index == id.partition) return &partition;
     }
   }
   return nullptr;
@@ -43,7 +43,7 @@ const Response::Topic::Partition* find(const Response& response, const TopicIdPa
 }  // namespace
 
 void IsrUpdates::submit(Partition& partition, const replication::IsrProposal& proposal) {
-  pending_[partition.topic_id_partition()] = {partition.weak_from_this(), proposal};
+  pending_[partition.id()] = {partition.weak_from_this(), proposal};
   news_.set();
 }
 
@@ -74,12 +74,12 @@ protocol::AlterPartitionRequest IsrUpdates::request_for(const Batch& batch) cons
   protocol::AlterPartitionRequest request;
   request.broker_id = self_;
   request.broker_epoch = broker_epoch_;
-  for (const auto& [name, pending] : batch) {
-    if (request.topics.empty() || request.topics.back().topic_id != name.topic_id) {
-      request.topics.emplace_back().topic_id = name.topic_id;
+  for (const auto& [id, pending] : batch) {
+    if (request.topics.empty() || request.topics.back().topic_id != id.topic_id) {
+      request.topics.emplace_back().topic_id = id.topic_id;
     }
     auto& partition = request.topics.back().partitions.emplace_back();
-    partition.partition_index = name.partition;
+    partition.partition_index = id.partition;
     partition.leader_epoch = pending.proposal.leader_epoch;
     partition.partition_epoch = pending.proposal.partition_epoch;
     for (const replication::IsrMember& member : pending.proposal.isr) {
@@ -92,10 +92,10 @@ protocol::AlterPartitionRequest IsrUpdates::request_for(const Batch& batch) cons
 // Tells each leader what became of its proposal. Returns: whether something is to be tried again.
 bool IsrUpdates::take_in(const Batch& batch, const Response& response, bool repeated) {
   bool again = false;
-  for (const auto& [name, pending] : batch) {
+  for (const auto& [id, pending] : batch) {
     const std::shared_ptr<Partition> partition = pending.partition.lock();
     if (partition == nullptr) continue;
-    const Response::Topic::Partition* found = response.error_code == ErrorCode::none ? find(response, name) : nullptr;
+    const Response::Topic::Partition* found = response.error_code == ErrorCode::none ? find(response, id) : nullptr;
     const ErrorCode code = found != nullptr                         ? found->error_code
                            : response.error_code != ErrorCode::none ? response.error_code
                                                                     : ErrorCode::unknown_server_error;

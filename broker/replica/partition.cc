@@ -8,7 +8,7 @@
 namespace faultline {
 
 LogConfig log_config_of(const TopicConfig& config, Duration disk_timeout, Exhibits exhibits) {
-  // Kafka's users write the greatest number there is for "never".
+  // Kafka's users write the greatest 64-bit number for "never".
   const auto time = [](std::int64_t ms) { return std::min(ms, longest_ms); };
   LogConfig log;
   log.segment_bytes = config.segment_bytes;
@@ -24,22 +24,23 @@ LogConfig log_config_of(const TopicConfig& config, Duration disk_timeout, Exhibi
   return log;
 }
 
-Partition::Partition(PartitionHost& host, Uuid topic_id, TopicPartition id, const TopicConfig& config,
+Partition::Partition(PartitionHost& host, Uuid topic_id, TopicPartition name, const TopicConfig& config,
                      std::unique_ptr<PartitionLog> log)
     : host_(host),
       topic_id_(topic_id),
-      id_(std::move(id)),
-      name_(to_string(id_)),
+      topic_partition_(std::move(name)),
+      name_(to_string(topic_partition_)),
       config_(config),
       log_(std::move(log)),
       high_watermark_(log_->noted_high_watermark()),
       watched_start_(log_->log_start()),
+      repairs_([this] { host_.repair(*this); }, progress_),
       tasks_(host.env.tasks) {
   log_->on_progress([this] { on_log_progress(); });
   log_->on_written([this] { on_log_written(); });
 }
 
-// What is under way ends with the tasks, and has nobody left to tell.
+// The log may still move while the tasks end: it must not call this any more.
 Partition::~Partition() {
   role_.emplace<Idle>();
   log_->on_progress({});
@@ -47,19 +48,19 @@ Partition::~Partition() {
 }
 
 const replication::Leader* Partition::leading() const {
-  const auto* role = std::get_if<Leading>(&role_);
+  const auto* role = std::get_if<LeaderRole>(&role_);
   return role == nullptr ? nullptr : &role->rules;
 }
 
 const replication::Follower* Partition::following() const {
-  const auto* role = std::get_if<Following>(&role_);
-  return role == nullptr ? nullptr : &role->rules;
+  const auto* role = std::get_if<FollowerRole>(&role_);
+  return role == nullptr ? nullptr : &role->rules();
 }
 
 BrokerId Partition::leader() const {
   if (leads()) return host_.self;
-  const auto* role = std::get_if<Following>(&role_);
-  return role == nullptr ? replication::no_broker : role->leader;
+  const auto* role = std::get_if<FollowerRole>(&role_);
+  return role == nullptr ? replication::no_broker : role->leader();
 }
 
 std::int32_t Partition::leader_epoch() const {
@@ -72,7 +73,8 @@ std::int64_t Partition::high_watermark() const {
   if (const replication::Leader* rules = leading()) return rules->high_watermark();
   const replication::Follower* rules = following();
   const std::int64_t known = rules == nullptr ? high_watermark_ : rules->high_watermark();
-  // What lies before the log's start was committed, or nobody would have deleted it; a log that is being cut ends where it is cut.
+  // Records below the log start were committed before they were deleted. And while the log is cut, the old watermark may lie
+  // above its end.
   return std::clamp(known, log_->log_start(), log_->log_end());
 }
 
@@ -102,24 +104,22 @@ void Partition::on_log_progress() {
     failure_told_ = true;
     host_.log_failed(*this);
   }
-  if (auto* role = std::get_if<Leading>(&role_)) {
+  if (auto* role = std::get_if<LeaderRole>(&role_)) {
     const replication::LeaderEffects effects = role->rules.log_moved(leader_log(), host_.env.clock.now());
     role->rules.check_invariants();
     take(effects);
-    // Whoever waits for the leader's disk alone is waiting for this.
+    // Produce requests with acks=1 wait for the leader's disk alone.
     progress_.notify_all();
-  } else if (std::holds_alternative<Following>(role_)) {
-    stored();
+  } else {
+    note_stored();
   }
-  // A consumer has nothing of records that are durable here alone.
-  if (std::exchange(watched_start_, log_->log_start()) != log_->log_start() || log_->fenced()) wake_watchers(watchers_);
-  wake_watchers(replica_watchers_);
+  // Not whenever records become durable: consumers can only read them once the watermark has moved.
+  if (std::exchange(watched_start_, log_->log_start()) != log_->log_start() || log_->fenced()) watchers_.wake(Reader::consumer);
+  watchers_.wake(Reader::follower);
 }
 
-// What is written can be fetched by followers, while it is being synced here.
-void Partition::on_log_written() {
-  if (!replica_watchers_.empty()) wake_watchers(replica_watchers_);
-}
+// Followers can fetch what is written, while this broker's sync still runs.
+void Partition::on_log_written() { watchers_.wake(Reader::follower); }
 
 void Partition::take(const replication::LeaderEffects& effects) {
   if (effects.watermark_moved) {
@@ -130,14 +130,10 @@ void Partition::take(const replication::LeaderEffects& effects) {
   if (effects.propose) host_.propose(*this, *effects.propose);
 }
 
-void Partition::wake_watchers(const std::vector<Event*>& watchers) {
-  for (Event* watcher : watchers) watcher->set();
-}
-
 void Partition::wake_all() {
   progress_.notify_all();
-  wake_watchers(watchers_);
-  wake_watchers(replica_watchers_);
+  watchers_.wake(Reader::consumer);
+  watchers_.wake(Reader::follower);
 }
 
 // --- trimming and settings ---

@@ -20,16 +20,16 @@ constexpr std::string_view deleted_prefix = "deleted~";  // no topic's name has 
 constexpr std::size_t partition_file_bytes_max = 64 * 1024;
 
 /// The partition whose log would lie in a directory of that name.
-std::optional<TopicPartition> parse_partition_directory(std::string_view name) {
-  const std::size_t dash = name.rfind('-');
+std::optional<TopicPartition> parse_partition_directory(std::string_view directory) {
+  const std::size_t dash = directory.rfind('-');
   if (dash == std::string_view::npos) return std::nullopt;
-  TopicPartition id;
-  id.topic = name.substr(0, dash);
-  const std::string_view digits = name.substr(dash + 1);
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), id.partition);
+  TopicPartition name;
+  name.topic = directory.substr(0, dash);
+  const std::string_view digits = directory.substr(dash + 1);
+  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), name.partition);
   const bool whole = error == std::errc() && end == digits.data() + digits.size();
-  if (!whole || to_string(id) != name || !metadata::check_topic_name(id.topic)) return std::nullopt;
-  return id;
+  if (!whole || to_string(name) != directory || !metadata::check_topic_name(name.topic)) return std::nullopt;
+  return name;
 }
 
 Slice encode_partition_metadata(const Uuid& topic_id) {
@@ -63,8 +63,8 @@ Result<std::vector<PartitionDirectories::FoundDirectory>> PartitionDirectories::
       remove_in_background(entry.name);
       continue;
     }
-    std::optional<TopicPartition> id = parse_partition_directory(entry.name);
-    if (!id) continue;
+    std::optional<TopicPartition> name = parse_partition_directory(entry.name);
+    if (!name) continue;
     const std::string path = entry.name + "/" + std::string(partition_file);
     const Result<Slice> bytes = read_whole(env_.disk, path, partition_file_bytes_max, deadline());
     if (!bytes && bytes.error() == Errc::not_found) {
@@ -77,7 +77,7 @@ Result<std::vector<PartitionDirectories::FoundDirectory>> PartitionDirectories::
       TRY(remove_leftover(entry.name));
       continue;
     }
-    found.push_back({std::move(*id), *topic_id});
+    found.push_back({std::move(*name), *topic_id});
   }
   return found;
 }
@@ -88,8 +88,8 @@ Result<> PartitionDirectories::remove_leftover(const std::string& directory) {
   return env_.disk.sync_dir("", deadline());
 }
 
-// Nothing is in there before partition.metadata is: a log without it has lost it, and is not to be thrown away for that. Anything else is
-// somebody's whose directory only has such a name.
+// partition.metadata is the first file of a directory. If there is a log without it, the file was lost, and the log must not be
+// removed. If there are other files, the directory is not a partition's and only has such a name.
 Result<> PartitionDirectories::remove_half_made(const std::string& directory) {
   for (const DirectoryEntry& entry : TRY(env_.disk.list(directory, deadline()))) {
     if (entry.name == checkpoint_file || parse_segment_file_name(entry.name) >= 0) {
@@ -103,7 +103,8 @@ Result<> PartitionDirectories::remove_half_made(const std::string& directory) {
   return remove_leftover(directory);
 }
 
-// The checkpoint comes last when a log is made, and nothing is appended before. Without one, a log that holds something has lost it.
+// The checkpoint is the last file of a new log, and nothing is appended before it. If a log has records but no checkpoint, the
+// checkpoint was lost.
 Result<bool> PartitionDirectories::was_never_finished(const std::string& directory) {
   for (const DirectoryEntry& entry : TRY(env_.disk.list(directory, deadline()))) {
     if (entry.name == checkpoint_file) return false;
@@ -116,20 +117,20 @@ Result<bool> PartitionDirectories::was_never_finished(const std::string& directo
 
 Result<PartitionDirectories::FoundLog> PartitionDirectories::open_log(const FoundDirectory& found, const LogConfig& config) {
   RecoveryReport report;
-  const std::string directory = to_string(found.id);
+  const std::string directory = to_string(found.name);
   Result<std::unique_ptr<PartitionLog>> log =
       PartitionLog::open(LogContext::of(env_), directory, LogOpen::existing, config, report);
-  if (log) return FoundLog{found.id, found.topic_id, std::move(*log), false, report.damaged};
+  if (log) return FoundLog{found.name, found.topic_id, std::move(*log), false, report.damaged};
   if (log.error() == Errc::cancelled) return log.error();
   env_.trace.emit(
       log_refused,
       {{"log", directory}, {"verdict", to_string(report.verdict)}, {"end", report.log_end}, {"detail", report.detail}});
-  return FoundLog{found.id, found.topic_id, nullptr, log.error() == Errc::corrupt, true};
+  return FoundLog{found.name, found.topic_id, nullptr, log.error() == Errc::corrupt, true};
 }
 
-Result<std::unique_ptr<PartitionLog>> PartitionDirectories::create_log(const TopicPartition& id, const Uuid& topic_id,
+Result<std::unique_ptr<PartitionLog>> PartitionDirectories::create_log(const TopicPartition& name, const Uuid& topic_id,
                                                                        const LogConfig& config) {
-  const std::string directory = to_string(id);
+  const std::string directory = to_string(name);
   Result<> made = env_.disk.create_directory(directory, deadline());
   if (!made && made.error() == Errc::already_exists) {
     TRY(put_away(directory));
@@ -143,9 +144,9 @@ Result<std::unique_ptr<PartitionLog>> PartitionDirectories::create_log(const Top
   return PartitionLog::open(LogContext::of(env_), directory, LogOpen::create, config, report);
 }
 
-Result<> PartitionDirectories::delete_log(const TopicPartition& id) {
-  Result<> away = put_away(to_string(id));
-  // Not there: an earlier attempt that reported a failure after all.
+Result<> PartitionDirectories::delete_log(const TopicPartition& name) {
+  Result<> away = put_away(to_string(name));
+  // Not found: an earlier attempt has renamed the directory and reported a failure all the same.
   if (!away && away.error() == Errc::not_found) return {};
   return away;
 }
@@ -158,13 +159,13 @@ Result<> PartitionDirectories::put_away(const std::string& directory) {
   return {};
 }
 
-// One at a time, and for as long as it takes: a large log can take a minute, and others share the threads that do it.
+// One directory at a time and without a deadline: a large log can take a minute, and other work shares the threads of the disk.
 void PartitionDirectories::remove_in_background(const std::string& away) {
   removals_.spawn("directory removal", [this, away] {
     const Result<Mutex::Guard> others_are_done = removing_.lock();
     if (!others_are_done) return;
     Result<> removed = remove_tree(env_.disk, away, no_deadline);
-    if (removed) removed = env_.disk.sync_dir("", deadline());  // so that its room is free soon
+    if (removed) removed = env_.disk.sync_dir("", deadline());  // so that its space is free soon
     // The next start removes what is left.
     if (!removed) env_.trace.emit(removal_failed, {{"directory", away}, {"error", to_string(removed.error().code)}});
   });

@@ -1,12 +1,13 @@
 // PartitionDirectories: which partition's log lies where in the data directory.
 //
 //   TOPIC-INDEX/               one partition's log
-//     partition.metadata       whose it is: the topic's id. Written, durably, before anything else in there
-//   deleted~ID/                a log on its way out
+//     partition.metadata       the topic's id. Written, durably, before all other files of the directory
+//   deleted~ID/                a log that is being removed
 //
-// Which partitions there should be, the metadata say; this only finds what is there. A directory without partition.metadata is one that a
-// crash has left half made, and never held a record. A directory that goes is renamed first, durably, so that nothing of it can come back
-// under the name of a topic that is made again. Format: docs/formats/partition.md.
+// The metadata say which partitions there should be; this class only finds the ones that are there. If a directory has no
+// partition.metadata, a crash has interrupted its creation, and it has never had a record. To remove a directory, it is first
+// renamed, durably, so that its files cannot come back under the name of a topic that is created again. Format:
+// docs/formats/partition.md.
 #pragma once
 
 #include <memory>
@@ -29,24 +30,26 @@ class PartitionDirectories {
 
   /// The log of a partition that was here before.
   struct FoundLog {
-    TopicPartition id;
+    TopicPartition name;
     Uuid topic_id;
-    std::unique_ptr<PartitionLog> log;  // none: it cannot be opened
-    bool refused = false;               // because of what is in it, not for a passing reason
-    bool damaged = false;               // it may lack what it acknowledged
+    std::unique_ptr<PartitionLog> log;  // nullptr: it cannot be opened
+    bool refused = false;               // because of its content, and not because of an error that may pass
+    bool damaged = false;               // it may lack acknowledged records
   };
-  /// Every partition's directory. What a crash has left of others is removed. Suspends. Errors: as the disk.
+  /// Every partition's directory. Removes directories that a crash has left unfinished. Suspends. Errors: as the disk.
   struct FoundDirectory {
-    TopicPartition id;
+    TopicPartition name;
     Uuid topic_id;
   };
   Result<std::vector<FoundDirectory>> find_logs();
-  /// Recovers a log that is here. Suspends. A log that cannot be opened is no error, but `log` is none then. Errors: cancelled.
+  /// Recovers a log that is here. Suspends. If the log cannot be opened, that is no error, but FoundLog::log is nullptr. Errors:
+  /// cancelled.
   Result<FoundLog> open_log(const FoundDirectory& found, const LogConfig& config);
-  /// An empty log, durably there. Requires: no log of that name is in use. A leftover of that name is put out of the way first.
-  Result<std::unique_ptr<PartitionLog>> create_log(const TopicPartition& id, const Uuid& topic_id, const LogConfig& config);
-  /// Takes the name away, durably, and removes the files in the background; who reads from them can go on.
-  Result<> delete_log(const TopicPartition& id);
+  /// Creates an empty log, durably. Requires: no log of that name is in use. A leftover directory of that name is moved away
+  /// first.
+  Result<std::unique_ptr<PartitionLog>> create_log(const TopicPartition& name, const Uuid& topic_id, const LogConfig& config);
+  /// Renames the directory, durably, and removes its files in the background. Running reads can go on.
+  Result<> delete_log(const TopicPartition& name);
 
  private:
   Result<> remove_leftover(const std::string& directory);

@@ -1,5 +1,4 @@
-// Following: what comes from the leader is judged by the follower's rules and stored. A fetch goes out only when all that the log holds
-// is durable, and no cut is under way: its offset tells the leader what this replica has.
+// Following: what a partition does with the leader's answers. When it may fetch is the business of FollowerRole.
 #include <algorithm>
 #include <utility>
 
@@ -11,9 +10,6 @@ namespace {
 
 constexpr TracePoint not_stored{"partition.not_stored", TraceLevel::warning};
 constexpr TracePoint cut_failed{"partition.cut_failed", TraceLevel::warning};
-
-// After a failure; doubled with every further one, up to the configured pause.
-constexpr Duration first_pause = 5ms;
 
 using PartitionAnswer = protocol::FetchResponse::Topic::Partition;
 
@@ -43,43 +39,39 @@ replication::FetchAnswer as_rules_see_it(const PartitionAnswer& answer) {
 }  // namespace
 
 Time Partition::fetch_due(BrokerId leader) const {
-  const auto* role = std::get_if<Following>(&role_);
-  const bool may = role != nullptr && role->leader == leader && role->stage == Stage::fetching && !role->rules.awaits_metadata();
-  return may ? role->not_before : no_deadline;
+  const auto* role = std::get_if<FollowerRole>(&role_);
+  return role != nullptr && role->leader() == leader ? role->fetch_due() : no_deadline;
 }
 
-bool Partition::busy_following(BrokerId leader) const {
-  const auto* role = std::get_if<Following>(&role_);
-  return role != nullptr && role->leader == leader && (role->stage == Stage::storing || role->stage == Stage::cutting);
+bool Partition::waits_for_disk(BrokerId leader) const {
+  const auto* role = std::get_if<FollowerRole>(&role_);
+  return role != nullptr && role->leader() == leader && role->waits_for_disk();
 }
 
-bool Partition::catches_up() const {
-  const auto* role = std::get_if<Following>(&role_);
-  return role != nullptr && role->leader_watermark > log_->log_end();
+bool Partition::lacks_committed() const {
+  const auto* role = std::get_if<FollowerRole>(&role_);
+  return role != nullptr && role->lacks_committed(log_->log_end());
 }
 
 replication::FetchPosition Partition::fetch_position() const { return following()->position(follower_log()); }
 
 void Partition::fetch_failed(const replication::FetchPosition& asked) {
-  auto* role = std::get_if<Following>(&role_);
-  if (role != nullptr && role->rules.leader_epoch() == asked.leader_epoch) pause(*role);
+  auto* role = std::get_if<FollowerRole>(&role_);
+  if (role != nullptr && role->rules().leader_epoch() == asked.leader_epoch) pause(*role);
 }
 
-// Mostly it is a new leader that is not ready yet, and clients wait until its followers have come: little is lost by asking again soon.
-void Partition::pause(Following& role) {
-  role.last_pause = std::min(std::max(2 * role.last_pause, first_pause), host_.fetch_backoff);
-  role.not_before = after(host_.env.clock.now(), role.last_pause);
-}
+void Partition::pause(FollowerRole& role) { role.pause(host_.env.clock.now(), host_.fetch_backoff); }
 
 void Partition::tell_may_fetch() {
-  if (auto* role = std::get_if<Following>(&role_)) host_.may_fetch(*this, role->leader);
+  if (auto* role = std::get_if<FollowerRole>(&role_)) host_.may_fetch(*this, role->leader());
 }
 
 void Partition::fetched(const replication::FetchPosition& asked, const PartitionAnswer& answer) {
-  auto* role = std::get_if<Following>(&role_);
-  // While something is being stored or cut, only an answer from before can come: of an earlier role, with the same leader or another.
-  if (role == nullptr || role->stage != Stage::fetching) return;
-  const replication::FollowerStep step = role->rules.judge(asked, as_rules_see_it(answer), follower_log());
+  auto* role = std::get_if<FollowerRole>(&role_);
+  // An answer that comes while records are stored, or the log is cut, was asked for in an earlier role, of the same leader or
+  // another.
+  if (role == nullptr || !role->fetching()) return;
+  const replication::FollowerStep step = role->rules().judge(asked, as_rules_see_it(answer), follower_log());
   if (std::holds_alternative<replication::AppendRecords>(step)) {
     store(*role, answer);
   } else if (const auto* truncate = std::get_if<replication::TruncateLog>(&step)) {
@@ -91,10 +83,9 @@ void Partition::fetched(const replication::FetchPosition& asked, const Partition
   }
 }
 
-void Partition::store(Following& role, const PartitionAnswer& answer) {
-  role.leader_watermark = answer.high_watermark;
-  role.stored_end = log_->log_end();
-  role.leader_start = answer.log_start_offset;
+void Partition::store(FollowerRole& role, const PartitionAnswer& answer) {
+  role.answered(answer.high_watermark, answer.log_start_offset);
+  std::int64_t end = log_->log_end();
   if (!answer.records.empty()) {
     const Result<AppendInfo> appended = log_->append_as_follower(answer.records.joined());
     if (!appended) {
@@ -102,41 +93,29 @@ void Partition::store(Following& role, const PartitionAnswer& answer) {
       host_.env.trace.emit(not_stored, {{"partition", name_}, {"why", why}});
       return pause(role);
     }
-    role.stored_end = appended->ticket.end_offset;
+    end = appended->ticket.end_offset;
   }
-  role.stage = Stage::storing;
-  stored();
+  role.begin_storing(end);
+  note_stored();
 }
 
 // Called whenever the log has moved.
-void Partition::stored() {
-  auto* role = std::get_if<Following>(&role_);
-  if (role == nullptr || role->stage != Stage::storing) return;
-  if (log_->fenced()) {
-    role->stage = Stage::failed;
-    return;
-  }
-  // The disk was full: what was taken back is asked for again, after what is left of it has become durable.
-  const bool taken_back = log_->log_end() < role->stored_end;
-  if (taken_back) {
-    role->stored_end = log_->log_end();
-    pause(*role);
-  }
-  if (log_->acknowledgeable_end() < role->stored_end) return;
-  role->stage = Stage::fetching;
-  if (!taken_back) role->last_pause = {};
-  const std::int64_t before = role->rules.high_watermark();
-  role->rules.appended(log_->log_end(), role->leader_watermark);
-  if (role->rules.high_watermark() != before) {
-    note_watermark(role->rules.high_watermark(), false);
+void Partition::note_stored() {
+  auto* role = std::get_if<FollowerRole>(&role_);
+  if (role == nullptr || !role->check_stored(*log_, host_.env.clock.now(), host_.fetch_backoff)) return;
+  const std::int64_t before = role->rules().high_watermark();
+  role->rules().appended(log_->log_end(), role->leader_watermark());
+  const std::int64_t watermark = role->rules().high_watermark();
+  if (watermark != before) {
+    note_watermark(watermark, false);
     wake_all();
   }
-  follow_log_start(std::min(role->leader_start, role->rules.high_watermark()));
+  follow_log_start(std::min(role->leader_start(), watermark));
   tell_may_fetch();
 }
 
-// That of a log which a cut has emptied stays below its end until records come: by that epoch_held() tells it from one of which everything
-// was deleted.
+// The noted watermark of a log that a cut has emptied stays below the log's end until records come. By that epoch_held() tells it
+// from a log whose records were all deleted.
 void Partition::note_watermark(std::int64_t watermark, bool was_cut) {
   const std::int64_t end = log_->log_end();
   const bool is_empty = log_->log_start() == end && end > 0;
@@ -145,9 +124,9 @@ void Partition::note_watermark(std::int64_t watermark, bool was_cut) {
 }
 
 void Partition::cut(std::int64_t offset, bool start_over) {
-  auto& role = std::get<Following>(role_);
-  role.stage = Stage::cutting;
-  tasks_.spawn("partition.cut", [this, offset, start_over, epoch = role.rules.leader_epoch()] {
+  auto& role = std::get<FollowerRole>(role_);
+  role.begin_cut();
+  tasks_.spawn("partition.cut", [this, offset, start_over, epoch = role.rules().leader_epoch()] {
     const Result<> done = cut_log(offset, start_over, epoch);
     if (!done && !(done.error() == Errc::cancelled)) {
       const std::string why = to_string(done.error());
@@ -158,26 +137,26 @@ void Partition::cut(std::int64_t offset, bool start_over) {
 
 Result<> Partition::cut_log(std::int64_t offset, bool start_over, std::int32_t epoch) {
   const Mutex::Guard guard = TRY(changing_.lock());
-  // The role may have ended while this waited for its turn: what was to be cut is another's to decide.
+  // The role may have ended while this waited for the lock. Then the next role decides about cuts.
   if (leader_epoch() != epoch || leads()) return {};
   being_cut_ = true;
   const std::int64_t before = log_->log_end();
   const Result<> done = start_over ? log_->start_over_at(offset) : log_->truncate_to(offset);
   if (done && replication::notes_epoch_after_cut(follower_log(), host_.exhibits)) {
-    // If there is no space for it, memory keeps it until a checkpoint succeeds.
+    // If there is no space for it on the disk, memory keeps the epoch until a checkpoint succeeds.
     static_cast<void>(log_->begin_epoch(epoch));
   }
   const std::int64_t end = log_->log_end();
-  // Refused, as its start has risen meanwhile, or for want of space: the next fetch shows what to do. Else it has failed half-way, for the
-  // next fetch or the next start to go on with.
+  // The log may refuse the cut, because its start has risen or the disk is full, and stay as it was: the next fetch shows what to
+  // do. After any other failure it is cut half-way, and the next fetch or the next start goes on with it.
   const bool refused = !done && (done.error() == Errc::invalid_argument || done.error() == Errc::no_space) && end == before;
   if (done || refused) being_cut_ = false;
   high_watermark_ = std::min(high_watermark_, end);
-  auto* role = std::get_if<Following>(&role_);
-  if (role == nullptr || role->rules.leader_epoch() != epoch) return done;
-  role->rules.truncated(end);
-  note_watermark(role->rules.high_watermark(), done.has_value());
-  role->stage = log_->fenced() ? Stage::failed : Stage::fetching;
+  auto* role = std::get_if<FollowerRole>(&role_);
+  if (role == nullptr || role->rules().leader_epoch() != epoch) return done;
+  role->rules().truncated(end);
+  note_watermark(role->rules().high_watermark(), done.has_value());
+  role->end_cut(*log_);
   if (!done) pause(*role);
   tell_may_fetch();
   return done;

@@ -1,4 +1,4 @@
-// Producing: a leader appends what clients send, and tells them when it is safe.
+// Producing: a leader appends the batches of clients, and lets their requests wait until the records are safe.
 #include <algorithm>
 
 #include "broker/protocol/produced_batch.h"
@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::int16_t acks_all = -1;
 
-// Produce requests say with their version whether the client knows zstd (KIP-110).
+// Clients that know zstd use this version of Produce or a later one (KIP-110).
 constexpr protocol::Version zstd_since = 7;
 
 Refusal producer_refusal(const replication::ProducerBatch& batch, replication::ProducerRefusal why) {
@@ -48,7 +48,7 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
     appended.log_append_time_ms = to_unix_ms(host_.env.clock.wall_now());
     batch.set_timestamps(protocol::TimestampType::log_append_time, appended.log_append_time_ms);
   } else {
-    // The header's claim is not believed: lookups by time and retention rest on it.
+    // The greatest timestamp comes from the records, not from the client's header: searches by time and retention depend on it.
     batch.set_timestamps(protocol::TimestampType::create_time, checked->max_timestamp);
   }
   const Result<AppendInfo> info = log_->append(batch, rules->leader_epoch());
@@ -85,7 +85,7 @@ Outcome<std::optional<AppendedBatch>> Partition::judge_producer(const protocol::
   AppendedBatch appended;
   appended.base_offset = duplicate->original.base_offset;
   appended.log_append_time_ms = duplicate->original.timestamp_ms;
-  // The original may not be safe yet: the retry waits for what the original waits for.
+  // The original may not be safe yet: the retry waits for it, too.
   const bool early = host_.exhibits.on(Exhibit::duplicate_acknowledged_early);
   appended.ticket = {log_->ticket_up_to(early ? log_->log_start() : duplicate->original.last_offset + 1), leader_epoch()};
   return std::optional(appended);
@@ -106,13 +106,14 @@ Outcome<> Partition::wait_committed(const CommitTicket& ticket, std::int16_t ack
     const bool stable = log_->acknowledgeable_end() >= ticket.append.end_offset;
     if (acks != acks_all && stable) return {};
     if (acks == acks_all) {
-      const replication::Completion completion = rules->completion_of({ticket.leader_epoch, ticket.append.end_offset});
+      const replication::Completion completion = rules->completion_of(ticket.leader_epoch, ticket.append.end_offset);
       if (completion == replication::Completion::done) return {};
       if (completion == replication::Completion::not_enough_replicas_after_append) {
         return Refusal(ErrorCode::not_enough_replicas_after_append);
       }
     }
-    // Nothing more becomes durable here, and soon somebody else leads: whoever still waits for followers should look for that one now.
+    // Nothing more becomes durable on this broker, and another one will lead soon. The client should look for that one now
+    // instead of waiting for followers.
     if (log_->fenced()) return append_failure(log_->fence_reason());
     const Result<> woken = progress_.wait(deadline);
     if (woken) continue;

@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/protocol/record.h"
 #include "broker/replica/partition.h"
 #include "broker/replication/read_replica.h"
 
@@ -23,25 +22,25 @@ Refusal read_refusal(const Error& error) { return Refusal(read_error_code(error)
 
 }  // namespace
 
-std::size_t Partition::readable_bytes(std::int64_t offset, bool for_replica) const {
-  const std::int64_t end = for_replica ? log_->written_end() : high_watermark();
+std::size_t Partition::readable_bytes(std::int64_t offset, Reader reader) const {
+  const std::int64_t end = reader == Reader::follower ? log_->written_end() : high_watermark();
   return offset >= end ? 0 : static_cast<std::size_t>(log_->bytes_between(offset, end));
 }
 
-/// Calls `read`, and again for as long as the damage that it meets is repaired.
+/// Calls `read`, and calls it again as long as the damage that it meets is repaired.
 template <class Read>
 std::invoke_result_t<Read> Partition::read_repaired(Read&& read) {
   const std::int32_t epoch = leader_epoch();
   const Time give_up = after(host_.env.clock.now(), host_.repair_patience);
   for (;;) {
-    const std::uint64_t times_mended = times_mended_;
+    const std::uint64_t times_repaired = repairs_.times_progressed();
     auto found = read();
     const bool is_damaged = !found && found.error().code == ErrorCode::corrupt_message;
     if (!is_damaged) return found;
-    const bool is_mended = wait_mended(times_mended, epoch, give_up);
-    // That may have taken long, and whoever asks has been told that this epoch is the present one.
+    const bool is_repaired = repairs_.wait(times_repaired, give_up, [&] { return leader_epoch() != epoch; });
+    // The client's epoch was checked before the repair, which may have taken long.
     if (leader_epoch() != epoch) return Refusal(ErrorCode::not_leader_or_follower, "the leader epoch has ended meanwhile");
-    if (!is_mended) return found;
+    if (!is_repaired) return found;
   }
 }
 
@@ -57,7 +56,7 @@ Outcome<PartitionRead> Partition::read_once(std::int64_t offset, std::size_t max
   read.high_watermark = high_watermark();
   read.log_start_offset = log_start_offset();
   if (offset > log_->log_end() && !leads()) return Refusal(ErrorCode::offset_not_available, "this follower is behind");
-  // Between the watermark and the log end there is nothing to see yet, which is not an error.
+  // An offset between the watermark and the log end is no error: there are no records for the consumer yet.
   if (offset < read.log_start_offset || offset > log_->log_end()) {
     return Refusal(ErrorCode::offset_out_of_range, "the log holds " + std::to_string(read.log_start_offset) + " to " +
                                                        std::to_string(read.high_watermark) + ", not " + std::to_string(offset));
@@ -68,6 +67,12 @@ Outcome<PartitionRead> Partition::read_once(std::int64_t offset, std::size_t max
   if (!found) return read_refusal(found.error());
   for (Slice& batch : found->batches) read.records.append(std::move(batch));
   return read;
+}
+
+Result<std::int64_t> Partition::scrub(std::int64_t offset, std::size_t bytes) {
+  const std::int64_t next = TRY(log_->scrub(offset, bytes));
+  if (log_->has_damage()) repairs_.start();
+  return next;
 }
 
 std::optional<EpochEnd> Partition::diverging(std::int64_t offset, std::int32_t last_epoch) const {
@@ -87,11 +92,11 @@ ErrorCode Partition::check_replica(const ReplicaFetch& fetch) const {
 
 ReplicaRead Partition::read_for_replica(const ReplicaFetch& fetch) {
   ReplicaRead answer;
-  const auto stand = [&] {
+  const auto put_bounds = [&] {
     answer.high_watermark = high_watermark();
     answer.log_start_offset = log_start_offset();
   };
-  stand();
+  put_bounds();
   answer.error_code = check_replica(fetch);
   if (answer.error_code != ErrorCode::none) return answer;
   const replication::FetchCheck check = replication::check_fetch(fetch.follower.fetch_offset, fetch.last_fetched_epoch,
@@ -107,14 +112,14 @@ ReplicaRead Partition::read_for_replica(const ReplicaFetch& fetch) {
   Result<ReadResult> found =
       log_->read(fetch.follower.fetch_offset,
                  {.upper_bound = log_->written_end(), .max_bytes = fetch.max_bytes, .min_one_batch = fetch.at_least_one});
-  // The reading may have taken long.
+  // The read may have taken long: the role can have changed.
   answer.error_code = check_replica(fetch);
   if (answer.error_code != ErrorCode::none) return answer;
   note_fetch(fetch, found ? replication::ReadOutcome::done : replication::ReadOutcome::failed);
-  stand();
+  put_bounds();
   if (!found) {
     answer.error_code = read_error_code(found.error());
-    if (found.error() == Errc::corrupt) start_repair();
+    if (found.error() == Errc::corrupt) repairs_.start();
     return answer;
   }
   if (!found->batches.empty()) log_->shared_up_to(found->next_offset);
@@ -123,7 +128,7 @@ ReplicaRead Partition::read_for_replica(const ReplicaFetch& fetch) {
 }
 
 void Partition::note_fetch(const ReplicaFetch& fetch, replication::ReadOutcome outcome) {
-  auto& rules = std::get<Leading>(role_).rules;
+  auto& rules = std::get<LeaderRole>(role_).rules;
   const auto log_start = [&] { return rules.followers().at(fetch.follower.replica).log_start(); };
   const std::optional<std::int64_t> before = log_start();
   take(rules.fetched(fetch.follower, outcome, leader_log(), host_.env.clock.now()));
@@ -131,17 +136,17 @@ void Partition::note_fetch(const ReplicaFetch& fetch, replication::ReadOutcome o
   rules.check_invariants();
 }
 
-void Partition::note_told(BrokerId follower, std::int64_t high_watermark, std::int64_t log_start) {
-  if (auto* role = std::get_if<Leading>(&role_)) role->told[follower] = {high_watermark, log_start};
+void Partition::note_bounds_sent(BrokerId follower, std::int64_t high_watermark, std::int64_t log_start) {
+  if (auto* role = std::get_if<LeaderRole>(&role_)) role->sent[follower] = {high_watermark, log_start};
 }
 
-bool Partition::owes_news(BrokerId follower) const {
-  const auto* role = std::get_if<Leading>(&role_);
+bool Partition::has_new_bounds_for(BrokerId follower) const {
+  const auto* role = std::get_if<LeaderRole>(&role_);
   if (role == nullptr) return false;
-  const auto told = role->told.find(follower);
-  if (told == role->told.end() || told->second.log_start < log_->log_start()) return true;
+  const auto sent = role->sent.find(follower);
+  if (sent == role->sent.end() || sent->second.log_start < log_->log_start()) return true;
   const auto is_read_by_consumers = [&] { return !host_.rack_of(follower).empty(); };
-  return told->second.high_watermark < role->rules.high_watermark() && is_read_by_consumers();
+  return sent->second.high_watermark < role->rules.high_watermark() && is_read_by_consumers();
 }
 
 std::optional<BrokerId> Partition::preferred_read_replica(std::string_view rack, std::int64_t fetch_offset) const {
@@ -181,54 +186,13 @@ Outcome<OffsetAndTimestamp> Partition::find_offset_once(std::int64_t timestamp, 
   if (timestamp == earliest_timestamp || timestamp == earliest_local_timestamp) {
     return OffsetAndTimestamp{log_start_offset(), -1, epoch_at(log_start_offset())};
   }
-  const Result<std::optional<OffsetAndTimestamp>> found =
-      timestamp == max_timestamp ? newest_record(high_watermark()) : first_record_since(timestamp, high_watermark());
+  const Result<std::optional<OffsetAndTimestamp>> found = timestamp == max_timestamp
+                                                              ? newest_record(*log_, high_watermark())
+                                                              : first_record_since(*log_, timestamp, high_watermark());
   if (!found) return read_refusal(found.error());
   if (*found) return **found;
   if (!end_known) return not_yet;
   return OffsetAndTimestamp{};
-}
-
-// Where retention or DeleteRecords has taken the front of a batch, the record that was looked for may be gone with it: the next may do.
-Result<std::optional<OffsetAndTimestamp>> Partition::first_record_since(std::int64_t timestamp, std::int64_t end) {
-  for (std::int64_t from = 0;;) {
-    const std::optional<TimestampPlace> place = TRY(log_->find_timestamp(timestamp, end, from));
-    if (!place) return std::optional<OffsetAndTimestamp>();
-    const protocol::BatchView batch = TRY(protocol::BatchView::parse(place->batch));
-    std::optional<OffsetAndTimestamp> found;
-    TRY(visit_records(batch, [&](const OffsetAndTimestamp& record) {
-      if (record.timestamp_ms >= timestamp) found = record;
-      return !found;
-    }));
-    if (found) return found;
-    from = batch.next_offset();
-  }
-}
-
-Result<std::optional<OffsetAndTimestamp>> Partition::newest_record(std::int64_t end) {
-  std::optional<OffsetAndTimestamp> newest;
-  for (std::int64_t from = 0;;) {
-    const std::optional<TimestampPlace> place = TRY(log_->find_max_timestamp(end, from));
-    if (!place) return newest;
-    const protocol::BatchView batch = TRY(protocol::BatchView::parse(place->batch));
-    TRY(visit_records(batch, [&](const OffsetAndTimestamp& record) {
-      if (!newest || record.timestamp_ms > newest->timestamp_ms) newest = record;
-      return true;
-    }));
-    if (batch.base_offset() >= log_start_offset()) return newest;
-    from = batch.next_offset();  // what is left of this one need not be the newest
-  }
-}
-
-/// Calls `visit` for each record that is still there, until it returns false.
-template <class Visit>
-Result<> Partition::visit_records(const protocol::BatchView& batch, Visit&& visit) const {
-  protocol::RecordIterator records = TRY(protocol::RecordIterator::open(batch));
-  for (protocol::Record record; TRY(records.next(record));) {
-    if (record.offset < log_start_offset()) continue;
-    if (!visit(OffsetAndTimestamp{record.offset, record.timestamp, batch.partition_leader_epoch()})) return {};
-  }
-  return {};
 }
 
 std::int32_t Partition::epoch_at(std::int64_t offset) const { return log_->epochs().epoch_at(offset).value_or(-1); }

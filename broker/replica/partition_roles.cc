@@ -25,8 +25,8 @@ Result<> Partition::begin_leading(const replication::PartitionState& state) {
   ENSURE(state.leader == host_.self);
   const Mutex::Guard guard = TRY(changing_.lock());
   ENSURE(std::holds_alternative<Idle>(role_));
-  // What a follower was about to store counts from here on as the leader's own: all of it or, if the disk is full, none.
-  TRY(log_->wait_stable(log_->ticket_up_to(log_->log_end()), no_deadline));
+  // Records that this replica was still storing as a follower count as its own now: all of them or, if the disk is full, none.
+  TRY(log_->wait_acknowledgeable(log_->ticket_up_to(log_->log_end()), no_deadline));
   // A leader's epoch is on the disk before it serves (KAFKA-7415).
   if (replication::enters_epoch_at_election(host_.exhibits)) TRY(log_->begin_epoch(state.leader_epoch));
   const replication::LeaderConfig config{.self = host_.self,
@@ -34,14 +34,14 @@ Result<> Partition::begin_leading(const replication::PartitionState& state) {
                                          .lag_time_max = host_.lag_time_max,
                                          .exhibits = host_.exhibits};
   const Time now = host_.env.clock.now();
-  role_.emplace<Leading>(Leading{replication::Leader(config, state, host_.brokers, log_->log_end(),
-                                                     std::min(high_watermark_, log_->log_end()), leader_log(), now),
-                                 {}});
+  role_.emplace<LeaderRole>(LeaderRole{replication::Leader(config, state, host_.brokers, log_->log_end(),
+                                                           std::min(high_watermark_, log_->log_end()), leader_log(), now),
+                                       {}});
   in_sync_ = true;
   host_.env.trace.emit(
       began_leading,
       {{"partition", name_}, {"epoch", state.leader_epoch}, {"end", log_->log_end()}, {"watermark", high_watermark()}});
-  auto& rules = std::get<Leading>(role_).rules;
+  auto& rules = std::get<LeaderRole>(role_).rules;
   take(rules.tick(now));
   rules.check_invariants();
   wake_all();
@@ -51,11 +51,12 @@ Result<> Partition::begin_leading(const replication::PartitionState& state) {
 Result<> Partition::begin_following(const replication::PartitionState& state) {
   const Mutex::Guard guard = TRY(changing_.lock());
   ENSURE(std::holds_alternative<Idle>(role_));
-  // A follower fetches for a log that is durable to its end: what a leader had not synced yet, either is now or is gone.
-  TRY(log_->wait_stable(log_->ticket_up_to(log_->log_end()), no_deadline));
+  // A follower's log is durable to its end when it fetches. If this replica has led, its last appends become durable now, or are
+  // taken back.
+  TRY(log_->wait_acknowledgeable(log_->ticket_up_to(log_->log_end()), no_deadline));
   replication::Follower rules(state.leader_epoch, std::min(high_watermark_, log_->log_end()), host_.exhibits);
   const replication::FollowerStep first = rules.first_step(follower_log());
-  role_.emplace<Following>(Following{.rules = std::move(rules), .leader = state.leader});
+  role_.emplace<FollowerRole>(std::move(rules), state.leader);
   in_sync_ = replication::contains(state.isr, host_.self);
   host_.env.trace.emit(began_following, {{"partition", name_},
                                          {"epoch", state.leader_epoch},
@@ -72,23 +73,23 @@ Result<> Partition::begin_following(const replication::PartitionState& state) {
 }
 
 void Partition::learn(const replication::PartitionState& state, std::int32_t min_insync_replicas) {
-  if (auto* role = std::get_if<Leading>(&role_)) {
+  if (auto* role = std::get_if<LeaderRole>(&role_)) {
     if (role->rules.leader_epoch() != state.leader_epoch) return;
     const std::int32_t known = role->rules.isr().committed().partition_epoch;
     take(role->rules.learned(state, min_insync_replicas, host_.env.clock.now()));
     role->rules.check_invariants();
-    // The controller has told its leader of newer decisions, directly, than the metadata have brought here.
+    // The controller's answers to this leader may be newer than the metadata.
     ENSURE(role->rules.isr().committed().partition_epoch >= known);
-    progress_.notify_all();  // a broker that has gone is not waited for any more
-  } else if (std::holds_alternative<Following>(role_)) {
+    progress_.notify_all();  // requests do not wait any more for a broker that is gone
+  } else if (std::holds_alternative<FollowerRole>(role_)) {
     const bool before = std::exchange(in_sync_, replication::contains(state.isr, host_.self));
-    // From now on acknowledgements wait for it, and its next fetch may have been put off to slow it down.
+    // Acknowledgements wait for this replica from now on, and the throttle may have put off its next fetch.
     if (in_sync_ && !before) tell_may_fetch();
   }
 }
 
 void Partition::tick() {
-  auto* role = std::get_if<Leading>(&role_);
+  auto* role = std::get_if<LeaderRole>(&role_);
   if (role == nullptr) return;
   const Time now = host_.env.clock.now();
   take(role->rules.log_moved(leader_log(), now));
@@ -97,7 +98,7 @@ void Partition::tick() {
 }
 
 void Partition::isr_answered(std::int32_t leader_epoch, const replication::IsrAnswer& answer) {
-  auto* role = std::get_if<Leading>(&role_);
+  auto* role = std::get_if<LeaderRole>(&role_);
   if (role == nullptr || role->rules.leader_epoch() != leader_epoch) return;
   take(role->rules.answered(answer, host_.env.clock.now()));
   role->rules.check_invariants();

@@ -1,7 +1,8 @@
-// Trimming: records go because a client asks for it, because they are too old, or because the leader has let them go.
+// Trimming: records are deleted because a client asks for it, because they are too old, or because the leader has deleted them.
 //
-// What a client deletes is gone for good only when every replica that may lead next has let it go too; the answer waits for that. A leader
-// tells its log start with each answer to a follower, at once if it has moved, and a follower tells its own with each fetch.
+// Records that a client deletes are gone for good only when every replica that may lead next has deleted them, too. The answer
+// waits for that. A leader sends its log start with each answer to a follower, at once if it has moved, and a follower sends its
+// own with each fetch.
 #include <algorithm>
 
 #include "broker/replica/partition.h"
@@ -44,20 +45,20 @@ Outcome<std::int64_t> Partition::wait_deleted(const Deletion& deletion, Time dea
 
 Result<> Partition::tidy(Duration producer_age) {
   const Mutex::Guard guard = TRY(trimming_.lock());
-  // Retention by other settings than the topic's would throw away what should stay.
+  // Before the topic's settings are in force, retention could delete records that should stay.
   if (retired_ || !configured_ || log_->fenced()) return {};
   log_->expire_producers(producer_age);
   TRY(log_->apply_retention(high_watermark()));
   return log_->write_checkpoint();
 }
 
-// What the leader has deleted goes here too, beside the fetching.
+// Deletes what the leader has deleted, in the background: fetching goes on.
 void Partition::follow_log_start(std::int64_t start) {
   if (start <= log_->log_start() || trims_) return;
   trims_ = true;
   tasks_.spawn("partition.trim", [this, start] {
     if (const Result<Mutex::Guard> guard = trimming_.lock()) {
-      // A failure is tried again at the next answer.
+      // After a failure the leader's next answer leads to another attempt.
       static_cast<void>(log_->delete_records_before(start, std::max(start, high_watermark())));
     }
     trims_ = false;

@@ -1,4 +1,4 @@
-// Peers: how the replicas of a broker reach the others. Functions, so that replication can be tried without connections.
+// Peers: how the replicas of a broker reach other brokers. Functions, so that replication can be tried without connections.
 #pragma once
 
 #include <functional>
@@ -19,7 +19,8 @@ struct Peers {
   /// The same as one who reads, from any replica; it must not wait for a fetch that is under way.
   std::function<Result<protocol::FetchResponse>(replication::BrokerId replica, const protocol::FetchRequest&, Time deadline)>
       read;
-  /// To the active controller. One call at a time. Sets `repeated` if it had to be sent more than once: a copy may still be carried out.
+  /// To the active controller. One call at a time. Sets `repeated` if it had to be sent more than once: a copy may still be
+  /// carried out.
   std::function<Result<protocol::AlterPartitionResponse>(const protocol::AlterPartitionRequest&, Time deadline, bool& repeated)>
       alter_partition;
 };

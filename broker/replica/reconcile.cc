@@ -1,6 +1,6 @@
-// How replicas follow the metadata. A comparison never suspends: it ends roles that are over, hands on what needs no disk, and leaves the
-// rest to a fiber for each partition. Such a job works towards the target as it is when it looks, until there is nothing left to do, so
-// that of several changes in a row only the last is carried out.
+// How replicas follow the metadata. A comparison never suspends. It ends roles that are over, passes on changes that need no
+// disk, and leaves the rest to a fiber for each partition. That fiber always works towards the present target until nothing is
+// left to do, so that of several changes in a row only the last is carried out.
 #include <algorithm>
 #include <utility>
 
@@ -43,22 +43,22 @@ void Replicas::follow_metadata() {
 
 void Replicas::compare() {
   const metadata::BrokerRecord* self = image_->broker(config_.broker_id);
-  // What an earlier incarnation did is no business of this one: until the metadata know it, nothing in them is for it.
+  // Until the metadata have the registration of this incarnation, they are about an earlier one.
   const bool registered = self != nullptr && self_epoch_ != metadata::no_broker_epoch && self->broker_epoch == self_epoch_;
   compared_before_ = std::exchange(compared_, image_->applied());
   const bool brokers_changed = learn_brokers();
   isr_updates_.set_broker_epoch(registered ? self_epoch_ : metadata::no_broker_epoch);
   for (auto& [leader, fetcher] : fetchers_) fetcher->set_broker_epoch(self_epoch_);
   if (!registered) {
-    for (auto& [name, slot] : slots_) {
+    for (auto& [id, slot] : slots_) {
       if (slot.partition != nullptr) slot.partition->end_role();
     }
   } else {
     if (!std::exchange(damage_reported_, true)) forget_damage();
     for (const auto& [id, topic] : image_->topics()) compare_topic(topic, brokers_changed);
-    for (auto& [name, slot] : slots_) {
-      const metadata::PartitionRecord* record = image_->partition(name.topic_id, name.partition);
-      if (record == nullptr || !replication::contains(record->replicas, config_.broker_id)) aim(name, slot, std::nullopt);
+    for (auto& [id, slot] : slots_) {
+      const metadata::PartitionRecord* record = image_->partition(id.topic_id, id.partition);
+      if (record == nullptr || !replication::contains(record->replicas, config_.broker_id)) aim(id, slot, std::nullopt);
     }
   }
   move_applied();
@@ -91,7 +91,7 @@ void Replicas::compare_topic(const metadata::TopicImage& topic, bool brokers_cha
     const bool stuck = same_state && !slot.job_runs && !hopeless(slot) && !carried_out(slot);  // its role was taken from it
     if (!same_state || slot.target->config != *config || stuck) {
       aim({record.topic_id, record.partition}, slot,
-          Target{.id = {topic.name, record.partition}, .state = state_of(record), .config = *config});
+          Target{.name = {topic.name, record.partition}, .state = state_of(record), .config = *config});
     } else if (brokers_changed && slot.partition != nullptr) {
       slot.partition->learn(slot.target->state, slot.target->config.min_insync_replicas);
     }
@@ -109,7 +109,7 @@ TopicConfig Replicas::settings_of(const std::string& topic) const {
 }
 
 // Does at once what can be done at once: a role that is over ends now, and an in-sync set of the same epoch needs no disk.
-void Replicas::aim(const TopicIdPartition& name, Slot& slot, std::optional<Target> target) {
+void Replicas::aim(const TopicIdPartition& id, Slot& slot, std::optional<Target> target) {
   if (!target && !slot.target && slot.job_runs) return;  // it goes already
   Partition* const partition = slot.partition.get();
   if (partition != nullptr) {
@@ -120,7 +120,7 @@ void Replicas::aim(const TopicIdPartition& name, Slot& slot, std::optional<Targe
   slot.target = std::move(target);
   ++slot.version;
   if (!slot.target) slot_freed_.notify_all();  // it waits for the name of another in vain
-  if (!slot.job_runs && !carried_out(slot)) start_job(name, slot);
+  if (!slot.job_runs && !carried_out(slot)) start_job(id, slot);
 }
 
 /// Whether nothing is left to do for the target.
@@ -133,28 +133,29 @@ bool Replicas::carried_out(const Slot& slot) {
   return partition.leader_epoch() == state.leader_epoch && partition.leader() == state.leader;
 }
 
-/// Whether others are trusted with what its refused log holds, so that it can be fetched anew. A log that a disk kept from being opened stays
-/// where it is: operations of that attempt may still come to land under its name.
+/// Whether a refused log can be deleted and fetched again from another broker that leads. A log that could not be opened because
+/// of a disk error stays: operations of that attempt may still change files under its name.
 bool Replicas::replaceable(const Slot& slot) const {
   if (!slot.refused || !slot.target) return false;
   const BrokerId leader = slot.target->state.leader;
   return leader != replication::no_broker && leader != config_.broker_id;
 }
 
-/// A failed disk does not get better, and a log that is refused stays refused: somebody has to look, or another target comes.
+/// Whether another attempt cannot help: a failed disk stays failed, and a refused log stays refused, until an operator acts or
+/// the target changes.
 bool Replicas::hopeless(const Slot& slot) const {
   if (!slot.target) return false;  // what is not wanted any more goes, sooner or later
   return (slot.bad_log && !replaceable(slot)) || (slot.partition != nullptr && slot.partition->log().fenced());
 }
 
-void Replicas::start_job(const TopicIdPartition& name, Slot& slot) {
+void Replicas::start_job(const TopicIdPartition& id, Slot& slot) {
   slot.job_runs = true;
   const std::int64_t since = compared_before_;
   under_way_.insert(since);
-  jobs_.spawn("replicas.change", [this, name, since] { work_on(name, since); });
+  jobs_.spawn("replicas.change", [this, id, since] { work_on(id, since); });
 }
 
-void Replicas::work_on(const TopicIdPartition& name, std::int64_t since) {
+void Replicas::work_on(const TopicIdPartition& id, std::int64_t since) {
   bool waited_for = true;
   // Metadata count as carried out also if a disk stands in the way: that partition is offline then.
   const auto tried = [&] {
@@ -163,15 +164,15 @@ void Replicas::work_on(const TopicIdPartition& name, std::int64_t since) {
     move_applied();
   };
   for (;;) {
-    Slot& slot = slots_.at(name);  // stays where it is while its job runs
+    Slot& slot = slots_.at(id);  // stays where it is while its job runs
     if (slot.bad_log) tried();
     const std::uint64_t version = slot.version;
-    const Result<> done = slot.target ? step(name, slot) : remove(slot);
+    const Result<> done = slot.target ? step(id, slot) : remove(slot);
     if (!done && done.error() == Errc::cancelled) return;
     if (!done) {
-      const std::string text = to_string(slot.id);
+      const std::string name = to_string(slot.name);
       const std::string why = to_string(done.error());
-      env_.trace.emit(step_failed, {{"partition", text}, {"why", why}});
+      env_.trace.emit(step_failed, {{"partition", name}, {"why", why}});
     }
     if (done && slot.version != version) continue;
     tried();
@@ -181,26 +182,26 @@ void Replicas::work_on(const TopicIdPartition& name, std::int64_t since) {
       continue;
     }
     slot.job_runs = false;
-    if (done && !slot.target) slots_.erase(name);
+    if (done && !slot.target) slots_.erase(id);
     slot_freed_.notify_all();
     return;
   }
 }
 
 /// One partition's way to its target. Suspends; the target may be another one afterwards.
-Result<> Replicas::step(const TopicIdPartition& name, Slot& slot) {
+Result<> Replicas::step(const TopicIdPartition& id, Slot& slot) {
   const Target target = *slot.target;
   if (slot.bad_log) {
     if (!replaceable(slot)) return Error(Errc::corrupt, "its log cannot be opened");
-    // Until its session ends, the metadata name a leader that may have died together with the controller, and its disk with it: what is here
-    // would be all that is left.
-    TRY(confirm_leader(peers_, name, target.state, self_epoch_, after(env_.clock.now(), config_.fetch_timeout)));
+    // Until its session ends, the metadata name a leader that may be dead, and its disk lost. Then this log could be the only
+    // copy.
+    TRY(confirm_leader(peers_, id, target.state, self_epoch_, after(env_.clock.now(), config_.fetch_timeout)));
     if (!slot.target || *slot.target != target) return {};
-    env_.trace.emit(log_dropped, {{"partition", to_string(slot.id)}, {"leader", target.state.leader}});
-    TRY(directory_.delete_log(slot.id));
+    env_.trace.emit(log_dropped, {{"partition", to_string(slot.name)}, {"leader", target.state.leader}});
+    TRY(directory_.delete_log(slot.name));
     slot.bad_log = false;
   }
-  if (slot.partition == nullptr) TRY(make(name, slot, target));
+  if (slot.partition == nullptr) TRY(make(id, slot, target));
   if (slot.partition == nullptr) return {};
   const std::shared_ptr<Partition> partition = slot.partition;
   if (partition->leader_epoch() != target.state.leader_epoch) partition->end_role();
@@ -214,39 +215,40 @@ Result<> Replicas::step(const TopicIdPartition& name, Slot& slot) {
                                                   : partition->begin_following(target.state);
 }
 
-Result<> Replicas::make(const TopicIdPartition& name, Slot& slot, const Target& target) {
+Result<> Replicas::make(const TopicIdPartition& id, Slot& slot, const Target& target) {
   // A topic of the same name that is on its way out still has the directory.
   TRY(slot_freed_.wait_until([&] {
     return !slot.target ||
-           std::ranges::none_of(slots_, [&](const auto& other) { return other.first != name && other.second.id == target.id; });
+           std::ranges::none_of(slots_, [&](const auto& other) { return other.first != id && other.second.name == target.name; });
   }));
   if (!slot.target) return {};
-  slot.id = target.id;
+  slot.name = target.name;
   const LogConfig config = log_config_of(target.config, config_.disk_timeout, config_.exhibits);
-  std::unique_ptr<PartitionLog> log = TRY(directory_.create_log(target.id, name.topic_id, config));
-  slot.partition = std::make_shared<Partition>(host_, name.topic_id, target.id, target.config, std::move(log));
+  std::unique_ptr<PartitionLog> log = TRY(directory_.create_log(target.name, id.topic_id, config));
+  slot.partition = std::make_shared<Partition>(host_, id.topic_id, target.name, target.config, std::move(log));
   return slot.partition->configure(target.config);
 }
 
 Result<> Replicas::remove(Slot& slot) {
   if (slot.partition != nullptr) {
-    // In the slot, not on this fiber: a crash drops the youngest fiber first, which must not take the log from under the others.
+    // The slot keeps the partition, and not this fiber: a crash drops the youngest fiber first, and other fibers may still use
+    // the log.
     slot.leaving = std::exchange(slot.partition, nullptr);
     slot.leaving->retire();
     slot.leaving = nullptr;
   }
-  if (slot.id == TopicPartition{}) return {};  // it was never made
-  TRY(directory_.delete_log(slot.id));
-  env_.trace.emit(log_removed, {{"partition", to_string(slot.id)}});
-  slot.id = {};
+  if (slot.name == TopicPartition{}) return {};  // it was never made
+  TRY(directory_.delete_log(slot.name));
+  env_.trace.emit(log_removed, {{"partition", to_string(slot.name)}});
+  slot.name = {};
   slot.bad_log = false;
   return {};
 }
 
 // The controller has been told, and what it decided upon that is in the metadata.
 void Replicas::forget_damage() {
-  for (const TopicIdPartition& name : damaged_) {
-    const std::shared_ptr<Partition> partition = slots_.at(name).partition;
+  for (const TopicIdPartition& id : damaged_) {
+    const std::shared_ptr<Partition> partition = slots_.at(id).partition;
     if (partition == nullptr) continue;
     jobs_.spawn("replicas.damage", [partition] { static_cast<void>(partition->log().forget_damage()); });
   }

@@ -59,35 +59,36 @@ Repair::Repair(Env& env, const Peers& peers, Partition& partition, RepairConfig 
     : env_(env), peers_(peers), partition_(partition), config_(std::move(config)) {}
 
 void Repair::run() {
-  const std::string name = to_string(partition_.id());
+  const std::string name = partition_.name();
   std::set<std::int64_t> given_up;  // others that read here may meet the same again and again, while they are asked
-  while (const std::optional<PartitionLog::Damage> damage = partition_.log().take_damage()) {
+  while (const std::optional<LogDamage> damage = partition_.log().take_damage()) {
     if (given_up.contains(damage->begin)) continue;
     env_.trace.emit(repair_began, {{"partition", name}, {"begin", damage->begin}, {"end", damage->end}});
     const Result<BrokerId> from = repair(*damage);
     if (from) {
       env_.trace.emit(repair_done, {{"partition", name}, {"begin", damage->begin}, {"from", *from}});
-      partition_.mended();
+      partition_.repairs().progressed();
     } else {
       given_up.insert(damage->begin);
       const std::string why = to_string(from.error());
       env_.trace.emit(repair_failed, {{"partition", name}, {"begin", damage->begin}, {"why", why}});
     }
   }
-  partition_.repair_ended();
+  partition_.repairs().ended();
 }
 
 /// Returns: who had a good copy. Errors: those of the last that was asked.
-Result<BrokerId> Repair::repair(const PartitionLog::Damage& damage) {
+Result<BrokerId> Repair::repair(const LogDamage& damage) {
   Error last(Errc::not_found, "there is no other replica to ask");
   for (const BrokerId other : config_.others) {
     const Time deadline = after(env_.clock.now(), config_.patience);
-    // Either will do if it is whole. But one may be damaged too, in front of this place, or not know yet that all behind it is committed.
+    // Either will do if it is whole. But one may be damaged too, in front of this place, or not know yet that all behind it is
+    // committed.
     for (const std::int64_t begin : {damage.met_at, damage.begin}) {
       const Result<Slice> copy = copy_from(other, begin, damage, deadline);
-      const Result<bool> mended = copy ? partition_.log().mend(*copy) : Result<bool>(copy.error());
-      if (mended && *mended) return other;
-      last = mended ? Error(Errc::not_found, "others hold the same") : mended.error();
+      const Result<bool> repaired = copy ? partition_.log().repair(*copy) : Result<bool>(copy.error());
+      if (repaired && *repaired) return other;
+      last = repaired ? Error(Errc::not_found, "others hold the same") : repaired.error();
       if (last == Errc::cancelled) return last;
     }
   }
@@ -95,7 +96,7 @@ Result<BrokerId> Repair::repair(const PartitionLog::Damage& damage) {
 }
 
 /// What `other` holds from `begin` to the end of the stretch, as far as it can be read and is known there to be committed.
-Result<Slice> Repair::copy_from(BrokerId other, std::int64_t begin, const PartitionLog::Damage& damage, Time deadline) {
+Result<Slice> Repair::copy_from(BrokerId other, std::int64_t begin, const LogDamage& damage, Time deadline) {
   std::vector<Slice> batches;
   for (std::int64_t offset = begin; offset < damage.end;) {
     const Result<protocol::Records> records = read(other, offset, damage.bytes, deadline);
@@ -116,7 +117,7 @@ Result<Slice> Repair::copy_from(BrokerId other, std::int64_t begin, const Partit
 }
 
 Result<protocol::Records> Repair::read(BrokerId other, std::int64_t offset, std::size_t bytes, Time deadline) {
-  const PeerRead read{.partition = partition_.topic_id_partition(),
+  const PeerRead read{.partition = partition_.id(),
                       .self_epoch = config_.self_epoch,
                       .offset = offset,
                       .bytes_max = static_cast<std::int32_t>(std::min<std::size_t>(bytes, INT32_MAX))};

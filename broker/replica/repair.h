@@ -1,10 +1,11 @@
-// Repair: what one replica's disk has lost is fetched from the others and written where it was. The replica keeps its standing.
+// Repair: fetches batches that one replica's disk has lost from other replicas, and writes them to the same place. The replica
+// goes on leading or following.
 //
-//   a read meets damage -> Partition -> Repair -> Peers::read, one replica after the other -> PartitionLog::mend -> the read goes on
+//   a read meets damage -> Partition -> Repair -> Peers::read, replica by replica -> PartitionLog::repair -> the read goes on
 //
-// The others are read from as consumers read (KIP-392): any replica will do, and gives only what it knows to be committed. Whether what they
-// give is what was here is judged by the log. Two replicas can be damaged in the same place and ask each other: so a read for a repair is
-// answered as it is, and starts no repair there that could wait for this one (OnDamage::refuse).
+// The others are read from as consumers read (KIP-392): any replica will do, and gives only what it knows to be committed.
+// Whether what they give is what was here is judged by the log. Two replicas can be damaged in the same place and ask each other.
+// So a read for a repair never starts another repair, which could wait for this one (OnDamage::refuse).
 #pragma once
 
 #include <cstdint>
@@ -35,8 +36,8 @@ class Repair {
   void run();
 
  private:
-  Result<BrokerId> repair(const PartitionLog::Damage& damage);
-  Result<Slice> copy_from(BrokerId other, std::int64_t begin, const PartitionLog::Damage& damage, Time deadline);
+  Result<BrokerId> repair(const LogDamage& damage);
+  Result<Slice> copy_from(BrokerId other, std::int64_t begin, const LogDamage& damage, Time deadline);
   Result<protocol::Records> read(BrokerId other, std::int64_t offset, std::size_t bytes, Time deadline);
 
   // Constant after construction.

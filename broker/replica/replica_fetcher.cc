@@ -8,8 +8,8 @@ namespace {
 
 constexpr TracePoint fetch_failed{"fetcher.failed", TraceLevel::debug};
 
-// While a log is late, others are fetched for without waiting at the leader for longer than this, and the late ones are waited for
-// no longer than this before the others go on without them.
+// While a log is late, others are fetched for without waiting at the leader for longer than this, and the late ones are waited
+// for no longer than this before the others go on without them.
 constexpr Duration late_log_patience = 20ms;
 
 // Less is not asked for: a whole batch comes in any case.
@@ -24,8 +24,8 @@ ReplicaFetcher::ReplicaFetcher(Env& env, const Peers& peers, const FetcherConfig
     : env_(env), peers_(peers), config_(config), leader_(leader), throttle_(throttle), bytes_max_(config.bytes_max) {}
 
 void ReplicaFetcher::add(Partition& partition) {
-  // While a fetch was under way one can have gone and come back: what is known under its name is the one that went.
-  partitions_.insert_or_assign(partition.topic_id_partition(), partition.shared_from_this());
+  // During a fetch the partition may have been removed and created again: the entry may be the old one.
+  partitions_.insert_or_assign(partition.id(), partition.shared_from_this());
   news_.set();
 }
 
@@ -39,7 +39,7 @@ void ReplicaFetcher::run() {
       if (!woken && woken.error() == Errc::cancelled) return;
       continue;
     }
-    // Not longer than until somebody else can join.
+    // The request waits at the leader only until another partition can join.
     const Time now = env_.clock.now();
     const Duration wait = std::min(config_.wait_max, std::max(Duration(0), round.next_due - now));
     round.request.max_wait_ms = static_cast<std::int32_t>(std::chrono::ceil<std::chrono::milliseconds>(wait).count());
@@ -56,7 +56,7 @@ void ReplicaFetcher::run() {
     if (!response && response.error() == Errc::timed_out) ask_for_less();
     const std::string_view why = response ? protocol::to_string(response->error_code) : to_string(response.error().code);
     env_.trace.emit(fetch_failed, {{"leader", leader_}, {"why", why}});
-    for (auto& [name, asked] : round.asked) asked.partition->fetch_failed(asked.position);
+    for (auto& [id, asked] : round.asked) asked.partition->fetch_failed(asked.position);
   }
 }
 
@@ -64,7 +64,7 @@ void ReplicaFetcher::ask_for_less() { bytes_max_ = std::max(bytes_max_ / 2, std:
 
 void ReplicaFetcher::ask_for_more() { bytes_max_ += std::min(std::max(bytes_max_ / growth, 1), config_.bytes_max - bytes_max_); }
 
-// Those that were fetched together can usually be fetched together again.
+// Partitions that were fetched together can usually be fetched together again.
 Result<> ReplicaFetcher::wait_for_logs() {
   const Time give_up = after(env_.clock.now(), late_log_patience);
   while (any_busy()) {
@@ -77,7 +77,7 @@ Result<> ReplicaFetcher::wait_for_logs() {
 }
 
 bool ReplicaFetcher::any_busy() const {
-  return std::ranges::any_of(partitions_, [&](const auto& entry) { return entry.second->busy_following(leader_); });
+  return std::ranges::any_of(partitions_, [&](const auto& entry) { return entry.second->waits_for_disk(leader_); });
 }
 
 ReplicaFetcher::Round ReplicaFetcher::gather() {
@@ -101,24 +101,24 @@ ReplicaFetcher::Round ReplicaFetcher::gather() {
   return round;
 }
 
-void ReplicaFetcher::add_to(Round& round, const TopicIdPartition& name, const std::shared_ptr<Partition>& partition, Time now) {
+void ReplicaFetcher::add_to(Round& round, const TopicIdPartition& id, const std::shared_ptr<Partition>& partition, Time now) {
   Time due = partition->fetch_due(leader_);
-  if (due != no_deadline && partition->catches_up()) due = std::max(due, throttle_.due(now));
+  if (due != no_deadline && partition->lacks_committed()) due = std::max(due, throttle_.due(now));
   if (due > now) {
-    round.next_due = std::min(round.next_due, partition->busy_following(leader_) ? after(now, late_log_patience) : due);
+    round.next_due = std::min(round.next_due, partition->waits_for_disk(leader_) ? after(now, late_log_patience) : due);
     return;
   }
   const replication::FetchPosition position = partition->fetch_position();
   auto& topics = round.request.topics;
-  if (topics.empty() || topics.back().topic_id != name.topic_id) topics.emplace_back().topic_id = name.topic_id;
+  if (topics.empty() || topics.back().topic_id != id.topic_id) topics.emplace_back().topic_id = id.topic_id;
   auto& wanted = topics.back().partitions.emplace_back();
-  wanted.partition = name.partition;
+  wanted.partition = id.partition;
   wanted.current_leader_epoch = position.leader_epoch;
   wanted.fetch_offset = position.fetch_offset;
   wanted.last_fetched_epoch = position.last_fetched_epoch;
   wanted.log_start_offset = partition->log_start_offset();
   wanted.partition_max_bytes = config_.partition_bytes_max;
-  round.asked[name] = {partition, position};
+  round.asked[id] = {partition, position};
 }
 
 void ReplicaFetcher::take_in(Round& round, const protocol::FetchResponse& response) {
@@ -126,21 +126,21 @@ void ReplicaFetcher::take_in(Round& round, const protocol::FetchResponse& respon
   bool late_took = false;
   for (const auto& topic : response.responses) {
     for (const auto& answer : topic.partitions) {
-      const TopicIdPartition name{topic.topic_id, answer.partition_index};
-      const auto asked = round.asked.find(name);
+      const TopicIdPartition id{topic.topic_id, answer.partition_index};
+      const auto asked = round.asked.find(id);
       if (asked == round.asked.end()) continue;
       Partition& partition = *asked->second.partition;
       if (!answer.records.empty()) {
         if (!partition.in_sync()) throttle_.took(static_cast<std::int64_t>(answer.records.size()), env_.clock.now());
         (partition.in_sync() ? in_sync_took : late_took) = true;
-        // The leader serves nobody behind one that has more than the answer has room for: that one is the next to be first.
-        start_at_[partition.in_sync()] = {name.topic_id, name.partition + 1};
+        // The leader stops at the first partition that does not fit. The next request starts there.
+        start_at_[partition.in_sync()] = {id.topic_id, id.partition + 1};
       }
       partition.fetched(asked->second.position, answer);
       round.asked.erase(asked);
     }
   }
-  for (auto& [name, asked] : round.asked) asked.partition->fetch_failed(asked.position);
+  for (auto& [id, asked] : round.asked) asked.partition->fetch_failed(asked.position);
   late_first_ = in_sync_took && !late_took && !late_first_;
 }
 

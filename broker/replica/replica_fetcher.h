@@ -1,12 +1,13 @@
 // ReplicaFetcher: fetches from one leader for all partitions that this broker follows there. One request at a time.
 //
-// A request asks for every partition whose log is ready for more, and waits at the leader until there is something, so that an idle
-// pair of brokers exchanges two requests a second, however many partitions they share. What comes is appended to all the logs at once;
-// then their disks are waited for together. A log whose disk is slower than the others, or that has to be cut first, does not hold
-// them up for long: the next request goes without it, and does not wait at the leader, so that the late one can join soon.
+// A request asks for every partition whose log is ready for more, and waits at the leader until there is something, so that an
+// idle pair of brokers exchanges two requests a second, however many partitions they share. The fetcher appends the answer to all
+// logs at once, and then waits for their syncs together. A log whose sync is slower than the others, or that has to be cut first,
+// does not delay them for long: the next request leaves it out, and does not wait at the leader, so that the log can join again
+// soon.
 //
-// Answers are limited. Those in sync come first in them, since producers wait for those, and among equals those that had nothing last time.
-// On a slow network an answer has to become smaller until it arrives in time.
+// Answers have a limited size. Partitions in sync come first, since producers wait for them; among equals, those that got nothing
+// last time. On a slow network the fetcher asks for smaller answers, until they arrive in time.
 #pragma once
 
 #include <array>
@@ -59,7 +60,7 @@ class ReplicaFetcher {
   Round gather();
   void ask_for_less();
   void ask_for_more();
-  void add_to(Round& round, const TopicIdPartition& name, const std::shared_ptr<Partition>& partition, Time now);
+  void add_to(Round& round, const TopicIdPartition& id, const std::shared_ptr<Partition>& partition, Time now);
   Result<> wait_for_logs();
   bool any_busy() const;
   void take_in(Round& round, const protocol::FetchResponse& response);

@@ -85,27 +85,27 @@ Result<> Replicas::open_one(const PartitionDirectories::FoundDirectory& found) {
   const TopicConfig& settings = config_.topic_defaults;
   PartitionDirectories::FoundLog log =
       TRY(directory_.open_log(found, log_config_of(settings, config_.disk_timeout, config_.exhibits)));
-  const TopicIdPartition name{log.topic_id, log.id.partition};
-  const std::string text = to_string(log.id);
+  const TopicIdPartition id{log.topic_id, log.name.partition};
+  const std::string name = to_string(log.name);
   if (log.damaged) {
-    damaged_.insert(name);
-    env_.trace.emit(partition_damaged, {{"partition", text}});
+    damaged_.insert(id);
+    env_.trace.emit(partition_damaged, {{"partition", name}});
   }
-  Slot& slot = slots_[name];
-  slot.id = log.id;
+  Slot& slot = slots_[id];
+  slot.name = log.name;
   slot.bad_log = log.log == nullptr;
   slot.refused = log.refused;
   if (slot.bad_log) {
-    env_.trace.emit(partition_offline, {{"partition", text}});
+    env_.trace.emit(partition_offline, {{"partition", name}});
     return {};
   }
-  slot.partition = std::make_shared<Partition>(host_, log.topic_id, log.id, settings, std::move(log.log));
+  slot.partition = std::make_shared<Partition>(host_, log.topic_id, log.name, settings, std::move(log.log));
   return {};
 }
 
 std::vector<TopicIdPartition> Replicas::damaged() const { return {damaged_.begin(), damaged_.end()}; }
 
-// What these refuse with is repeated for each partition of a request, so it names nothing: a long name would be repeated as often.
+// These messages are repeated for each partition of a request, so they do not contain names, which may be long.
 Outcome<std::shared_ptr<Partition>> Replicas::in_slot(const metadata::TopicImage& topic, std::int32_t index) const {
   if (index < 0 || static_cast<std::size_t>(index) >= topic.partitions.size()) {
     return Refusal(ErrorCode::unknown_topic_or_partition, "the topic has no such partition");
@@ -132,7 +132,7 @@ Outcome<std::shared_ptr<Partition>> Replicas::partition(const Uuid& topic, std::
 std::vector<std::shared_ptr<Partition>> Replicas::partitions() const {
   std::vector<std::shared_ptr<Partition>> all;
   all.reserve(slots_.size());
-  for (const auto& [name, slot] : slots_) {
+  for (const auto& [id, slot] : slots_) {
     if (slot.partition != nullptr) all.push_back(slot.partition);
   }
   return all;
@@ -140,22 +140,22 @@ std::vector<std::shared_ptr<Partition>> Replicas::partitions() const {
 
 std::vector<TopicIdPartition> Replicas::refused() const {
   std::vector<TopicIdPartition> names;
-  for (const auto& [name, slot] : slots_) {
-    if (slot.refused) names.push_back(name);
+  for (const auto& [id, slot] : slots_) {
+    if (slot.refused) names.push_back(id);
   }
   return names;
 }
 
 std::vector<TopicIdPartition> Replicas::offline() const {
   std::vector<TopicIdPartition> names;
-  for (const auto& [name, slot] : slots_) {
-    if (slot.bad_log) names.push_back(name);
+  for (const auto& [id, slot] : slots_) {
+    if (slot.bad_log) names.push_back(id);
   }
   return names;
 }
 
-std::optional<controller::LogEnd> Replicas::log_end(const TopicIdPartition& name) const {
-  const auto found = slots_.find(name);
+std::optional<controller::LogEnd> Replicas::log_end(const TopicIdPartition& id) const {
+  const auto found = slots_.find(id);
   if (found == slots_.end() || found->second.partition == nullptr) return std::nullopt;
   const PartitionLog& log = found->second.partition->log();
   if (log.fenced()) return std::nullopt;
@@ -163,7 +163,7 @@ std::optional<controller::LogEnd> Replicas::log_end(const TopicIdPartition& name
   return controller::LogEnd{replication::epoch_held(held, log.noted_high_watermark()), log.log_end()};
 }
 
-// Also noted on the disk, if that still works: after a failed sync this log is not one that has kept what it promised.
+// Also notes the damage on the disk, if that still works: after a failed sync the log may lack acknowledged records.
 void Replicas::note_failure(Partition& partition) {
   jobs_.spawn("replicas.damage", [kept = partition.shared_from_this()] { static_cast<void>(kept->log().note_damage()); });
   if (disk_failure_) return;
@@ -173,7 +173,7 @@ void Replicas::note_failure(Partition& partition) {
 
 void Replicas::tick_leaders() {
   while (sleep_until(after(env_.clock.now(), config_.lag_time_max / ticks_per_lag_time))) {
-    for (auto& [name, slot] : slots_) {
+    for (auto& [id, slot] : slots_) {
       if (slot.partition != nullptr) slot.partition->tick();
     }
   }
@@ -181,12 +181,12 @@ void Replicas::tick_leaders() {
 
 void Replicas::repair(Partition& partition) {
   jobs_.spawn("replicas.repair", [this, kept = partition.shared_from_this()] {
-    // Half of the time that a read waits: one that does not answer leaves time for another one.
+    // Half of the time that a read waits, so that there is time for a second broker if the first does not answer.
     Repair(env_, peers_, *kept, {others_with(*kept), self_epoch_, config_.fetch_timeout / 2}).run();
   });
 }
 
-/// Brokers that may hold what this one has lost of a partition. The best first: the leader, then who is in sync.
+/// Brokers that may have the batches that this one has lost. The best come first: the leader, then the members of the ISR.
 std::vector<BrokerId> Replicas::others_with(const Partition& partition) const {
   const metadata::PartitionRecord* record =
       image_ == nullptr ? nullptr : image_->partition(partition.topic_id(), partition.id().partition);

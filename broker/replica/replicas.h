@@ -1,14 +1,15 @@
-// Replicas: all partitions that this broker holds, and what keeps them in step with the cluster's metadata.
+// Replicas: all partitions of this broker. They follow the cluster's metadata.
 //
-// The metadata say who holds, leads and follows what. learn() only takes note of them; a fiber compares them with what is here, and
-// whatever has to wait for the disk (a new log, a new role, a log that goes) is done by a fiber for each partition, so that one of them does
-// not wait for the disk of another. applied() says how far all of that has come.
+// The metadata say which brokers have, lead and follow each partition. learn() only notes that they are newer. A fiber compares
+// them with the partitions that are here. Work that waits for the disk (a new log, a new role, a removed log) is done by a fiber
+// for each partition, so that no partition waits for another. applied() says how much of the metadata was carried out.
 //
 //   image -> learn() -> compare -> a fiber for each partition that changes -> Partition
 //                                    fetchers, one for each leader         -> Partition   (replica_fetcher.h)
 //                                    IsrUpdates, one for the broker        <- Partition   (isr_updates.h)
 //
-// Before the metadata contain the registration of this incarnation they are old news: nothing is led, followed or deleted on their word.
+// Until the metadata have the registration of this incarnation they are too old: this broker does not lead, follow or delete
+// anything because of them.
 #pragma once
 
 #include <cstdint>
@@ -61,11 +62,12 @@ class Replicas {
   Replicas(const Replicas&) = delete;
   Replicas& operator=(const Replicas&) = delete;
 
-  /// Logs that may lack what they acknowledged: to be said at the registration.
+  /// Logs that may lack acknowledged records, for the registration.
   std::vector<TopicIdPartition> damaged() const;
 
-  /// There are newer metadata. `image`, which outlives this or the next call, is looked at now and later: it may only change where nobody
-  /// suspends. `self_epoch` is that of this incarnation, or -1 before it is registered. Does not suspend.
+  /// Notes that there are newer metadata. `image` is also read later: it outlives this object or the next call, and never changes
+  /// during a call that does not suspend. `self_epoch` is that of this incarnation, or -1 before it is registered. Does not
+  /// suspend.
   void learn(const metadata::ClusterImage& image, metadata::BrokerEpoch self_epoch);
   /// Metadata records that are carried out.
   std::int64_t applied() const { return applied_; }
@@ -87,7 +89,7 @@ class Replicas {
   std::vector<TopicIdPartition> refused() const;
 
   /// Where the log of a partition ends, for the choice of the longest. Nothing if it is not here or cannot be read.
-  std::optional<controller::LogEnd> log_end(const TopicIdPartition& name) const;
+  std::optional<controller::LogEnd> log_end(const TopicIdPartition& id) const;
 
   /// What has failed under a log, if anything has: this broker must give up what it leads, and be started again.
   const std::optional<Error>& disk_failure() const { return disk_failure_; }
@@ -102,7 +104,7 @@ class Replicas {
  private:
   /// What the metadata want of one partition.
   struct Target {
-    TopicPartition id;
+    TopicPartition name;
     replication::PartitionState state;
     TopicConfig config;
 
@@ -110,11 +112,13 @@ class Replicas {
   };
   /// A partition that is here, comes or goes.
   struct Slot {
-    std::shared_ptr<Partition> partition;  // shared with requests under way; none while it is made, and if its log is bad
-    std::shared_ptr<Partition> leaving;    // its log may be written by older fibers than the one that takes it away
-    TopicPartition id;
+    std::shared_ptr<Partition>
+        partition;  // shared with requests under way; nullptr while it is created, and if its log cannot be opened
+    std::shared_ptr<Partition>
+        leaving;  // while it is removed: fibers that are older than the one that removes it may still write to its log
+    TopicPartition name;
     std::optional<Target> target;  // none: it is to go
-    bool bad_log = false;          // it could not be opened; its files are kept
+    bool bad_log = false;          // the log could not be opened; its files are kept
     bool refused = false;          // because of what is in it
     bool job_runs = false;
     std::uint64_t version = 0;  // of the target
@@ -137,14 +141,14 @@ class Replicas {
   bool learn_brokers();
   void compare_topic(const metadata::TopicImage& topic, bool brokers_changed);
   TopicConfig settings_of(const std::string& topic) const;
-  void aim(const TopicIdPartition& name, Slot& slot, std::optional<Target> target);
+  void aim(const TopicIdPartition& id, Slot& slot, std::optional<Target> target);
   static bool carried_out(const Slot& slot);
   bool replaceable(const Slot& slot) const;
   bool hopeless(const Slot& slot) const;
-  void start_job(const TopicIdPartition& name, Slot& slot);
-  void work_on(const TopicIdPartition& name, std::int64_t since);
-  Result<> step(const TopicIdPartition& name, Slot& slot);
-  Result<> make(const TopicIdPartition& name, Slot& slot, const Target& target);
+  void start_job(const TopicIdPartition& id, Slot& slot);
+  void work_on(const TopicIdPartition& id, std::int64_t since);
+  Result<> step(const TopicIdPartition& id, Slot& slot);
+  Result<> make(const TopicIdPartition& id, Slot& slot, const Target& target);
   Result<> remove(Slot& slot);
   void forget_damage();
   void move_applied();

@@ -50,7 +50,7 @@ bool Scrubber::scrub(const std::weak_ptr<Partition>& partition, Duration pause) 
       if (kept == nullptr) return true;
       end = std::min(end, kept->log().durable_end());
       if (offset >= end) return true;
-      const Result<std::int64_t> next = kept->check(offset, piece_bytes);
+      const Result<std::int64_t> next = kept->scrub(offset, piece_bytes);
       if (!next) return !(next.error() == Errc::cancelled);  // the next pass may do better
       offset = *next;
     }

@@ -1,7 +1,8 @@
-// Scrubber: reads all that this broker stores, again and again, so that what has rotted is found while others still have it.
+// Scrubber: reads all logs of this broker again and again, so that damage is found while other replicas still have the records.
 //
-// Old records may not be read by anybody else for weeks, and the other disks rot as well. It goes from piece to piece with pauses, so that one
-// pass takes a given time, however much there is; who stores little has next to nothing to do. What it finds is the partition's business.
+// Consumers may not read old records for weeks, and other disks decay, too. The scrubber reads piece by piece with pauses, so
+// that one pass takes a given time, however much there is; a broker with few records has almost nothing to do. The partition
+// repairs the damage that is found.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Trace points of partitions that others than people look at.
+// Trace points of partitions that programs read.
 #pragma once
 
 #include "runtime/trace.h"

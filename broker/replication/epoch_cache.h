@@ -1,7 +1,7 @@
 // The leader epoch cache: which leader epoch starts at which offset (KIP-101, KIP-279).
 //
-// Epochs and their starts both grow. A leader enters (epoch, log end) before it serves anything; after that the batches themselves
-// carry the epoch, so what was lost of its file (broker/log/epoch_checkpoint.h) can be read back from the log.
+// Epochs and their starts both grow. A leader enters (epoch, log end) before it serves. After that the batches themselves have
+// the epoch, so that a lost epoch file (broker/log/epoch_checkpoint.h) can be restored from the log.
 #pragma once
 
 #include <cstdint>
@@ -27,8 +27,8 @@ struct EpochEnd {
 
 class EpochCache {
  public:
-  /// Enters `epoch` at `start_offset` unless it is known or older than the newest. Returns: whether anything changed.
-  /// An epoch that was entered at or after `start_offset` without a batch of its own does not hide the later one.
+  /// Enters `epoch` at `start_offset`, unless it is known or older than the newest one. Removes epochs that start at or after
+  /// `start_offset`: they have no batches. Returns: whether anything changed.
   bool assign(std::int32_t epoch, std::int64_t start_offset);
 
   /// After a cut of the log: forgets epochs that start at or after `end_offset`.
@@ -38,16 +38,16 @@ class EpochCache {
   /// After the log start moved: forgets epochs that end at or before it; the first that is left starts there.
   void drop_before(std::int64_t log_start);
 
-  /// Takes in what `noted` says of epochs without a batch, where this cache has been read back from the batches of a log that ends at
-  /// `log_end`. The batches are right: an epoch that is said to start below the end, where a batch of a lower epoch lies, is left
-  /// from a time before that batch was there, and would claim it.
+  /// Adds epochs without batches from `noted`, the epoch file, to a cache that was made from the batches of a log up to
+  /// `log_end`. The batches are right: if `noted` says that an epoch starts where there is a batch of a lower epoch, its entry is
+  /// older than that batch, and is ignored.
   void merge_noted(const EpochCache& noted, std::int64_t log_end);
 
   std::optional<std::int32_t> latest() const;
-  /// The epoch that a batch at `offset` was written in; nothing if the cache does not reach back so far.
+  /// The epoch of the batch at `offset`; nothing if the cache does not reach back so far.
   std::optional<std::int32_t> epoch_at(std::int64_t offset) const;
-  /// The epoch of the last batch of a log from `log_start` to `log_end`, also if that has been deleted since; nothing if there never was one,
-  /// or if the cache does not say.
+  /// The epoch of the last batch of a log from `log_start` to `log_end`, also if that has been deleted since; nothing if there
+  /// never was one, or if the cache does not say.
   std::optional<std::int32_t> last_written(std::int64_t log_start, std::int64_t log_end) const;
   /// The last offset + 1 of the largest known epoch that is at most `asked`. `log_end` ends the newest one.
   EpochEnd end_offset_for(std::int32_t asked, std::int64_t log_end) const;

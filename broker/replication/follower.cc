@@ -9,12 +9,13 @@
 namespace faultline::replication {
 namespace {
 
-// Whether the leader has deleted all that this log has below `end`, and there is something.
+// Whether this log has records below `end`, and the leader has deleted all of them.
 bool all_deleted(std::int64_t end, const FetchAnswer& answer, const FollowerLog& log) {
   return log.start < answer.log_start && end <= answer.log_start;
 }
 
-// What lies below an empty log cannot be told from what the leader has there if no epoch says so: a crash came between a cut and its note.
+// An empty log without an epoch cannot be compared with the leader's. It is left when a crash comes after a cut, and before the
+// epoch is noted.
 bool cannot_be_compared(const FollowerLog& log, const Exhibits& exhibits) {
   return notes_epoch_after_cut(log, exhibits) && !log.epochs.latest();
 }
@@ -24,7 +25,7 @@ bool cannot_be_compared(const FollowerLog& log, const Exhibits& exhibits) {
 Follower::Follower(std::int32_t leader_epoch, std::int64_t high_watermark, Exhibits exhibits)
     : leader_epoch_(leader_epoch),
       high_watermark_(high_watermark),
-      // Before KIP-101 a follower cut to its own watermark and never asked.
+      // Before KIP-101 a follower truncated to its own watermark, and did not ask the leader.
       settled_(exhibits.on(Exhibit::kip_101)),
       exhibits_(exhibits) {}
 
@@ -50,7 +51,8 @@ FollowerStep Follower::judge(const FetchPosition& asked, const FetchAnswer& answ
       return AppendRecords{};
     }
     case FetchAnswer::Kind::diverging: {
-      // Before KIP-279 the answer did not name its epoch: it was taken for the one that was asked about, and the matter for settled.
+      // Before KIP-279 the answer did not name its epoch. The follower took it for the epoch in its request, and did not ask
+      // again.
       settled_ = exhibits_.on(Exhibit::kip_279);
       const std::int64_t point =
           settled_ ? std::min(answer.diverging.end_offset, log.end) : truncation_point(answer.diverging, log);
@@ -75,19 +77,20 @@ void Follower::appended(std::int64_t log_end, std::int64_t leader_watermark) {
 void Follower::truncated(std::int64_t log_end) { high_watermark_ = std::min(high_watermark_, log_end); }
 
 bool notes_epoch_after_cut(const FollowerLog& log, const Exhibits& exhibits) {
-  // A leader that does not enter its epoch either would not know what it is asked about.
+  // If leaders do not enter their epochs either, they would not know this one.
   return log.start == log.end && log.end > 0 && enters_epoch_at_election(exhibits);
 }
 
 std::int32_t epoch_held(const FollowerLog& log, std::int64_t high_watermark) {
-  // Whether it was emptied by deletions, or by a cut after which nothing has come yet: then it names an epoch that others have records of.
+  // An empty log was emptied by deletions, or by a cut after which no records have come. In the second case its epoch belongs to
+  // records of other replicas.
   const bool awaits_records = log.start == log.end && high_watermark < log.end;
   return awaits_records ? no_epoch : log.epochs.last_written(log.start, log.end).value_or(no_epoch);
 }
 
 std::int64_t truncation_point(const EpochEnd& leaders, const FollowerLog& log) {
   const EpochEnd own = log.epochs.end_offset_for(leaders.epoch, log.end);
-  // Undefined: the leader speaks of an epoch above all of ours, so that all we have may be its.
+  // Undefined: the leader's epoch is above all epochs of this log, so that the leader may have all of its records.
   const std::int64_t own_end = own == EpochEnd() ? log.end : own.end_offset;
   if (own.epoch != leaders.epoch && own != EpochEnd()) return std::min(own_end, log.end);
   return std::min({leaders.end_offset, own_end, log.end});

@@ -1,20 +1,22 @@
-// Follower: how a replica comes to hold what its leader holds. It says what to fetch, and what to do with an answer.
+// Follower: the rules by which a replica copies its leader's log. They say what to fetch, and what to do with an answer.
 //
-//   - An answer counts only if the leader epoch and the fetch offset are still those that were asked with: a late one, from before
-//     an election or a truncation, speaks of another log, or fences an epoch that is over (KAFKA-7786).
-//   - Logs that have parted are cut where their epochs part, never at an offset that is merely a number: not at the own
-//     watermark (KIP-101), and not at the end of an epoch that the follower has never had (KIP-279): then it cuts back to
-//     what it has of the epoch before, and asks again.
-//   - A log of which everything has been deleted is compared like any other: a leader that was elected uncleanly may end before it starts, and
-//     what it appends up to there must not be missing.
-//   - A log that a cut leaves empty notes its leader's epoch, as that of whatever its offsets stood for: or the next leader would have nothing to
-//     compare it by. One that has none, as a crash came before the note, begins where the leader does.
-//   - The cut, files and directory, is durable before the next fetch, which tells the leader the new end.
-//   - A cut comes before any watermark of the answer: the watermark speaks of the leader's records.
-//   - A leader that starts behind the follower's end has deleted what the follower lacks: everything goes, and it starts there. If
-//     a fetch is out of range for any other reason it is asked again; a log is never cut to the leader's end as a number.
-//   - A leader that starts inside a batch no longer knows where its first epoch began, and a follower can have parted from it before that.
-//     If nothing would be kept but what the leader has deleted, or the leader's batch does not fit its end, it starts there, too.
+//   - An answer counts only if leader epoch and fetch offset are still those of the request: a late answer, from before an
+//     election or a truncation, is about another log, or fences an epoch that is over (KAFKA-7786).
+//   - A diverging log is truncated where the epochs diverge, and never at another offset: not at the follower's own watermark
+//     (KIP-101), and not at the end of an epoch that the follower has never had (KIP-279). In that case it truncates to the end
+//     of the epoch before it, and asks again.
+//   - A log whose records were all deleted is compared like any other: an uncleanly elected leader's log may end before this one
+//     starts, and the follower must not miss what the leader appends up to there.
+//   - A log that is empty after a cut notes its leader's epoch, so that the next leader has an epoch to compare. If a crash comes
+//     before the note, the log starts over where the leader's log starts.
+//   - A cut, of files and directory, is durable before the next fetch, since that tells the leader the new log end.
+//   - A cut comes before the answer's high watermark is taken over: that is about the leader's records.
+//   - If the leader's log starts after the follower's end, the leader has deleted records that the follower lacks: the follower
+//     drops everything and starts over there. If a fetch is out of range for another reason, the follower fetches again; it never
+//     truncates to the leader's end.
+//   - A leader whose log starts inside a batch does not know any more where its first epoch began, and a follower may have
+//     diverged before that. If the follower would keep only records that the leader has deleted, or the leader's batch does not
+//     fit its end, it starts over there, too.
 #pragma once
 
 #include <cstdint>
@@ -33,7 +35,7 @@ struct FollowerLog {
   const EpochCache& epochs;
 };
 
-/// What a follower asks with.
+/// The position in a follower's request.
 struct FetchPosition {
   std::int32_t leader_epoch = 0;
   std::int64_t fetch_offset = 0;
@@ -65,7 +67,7 @@ struct StartOver {
 };
 /// Fetch again after a pause; newer metadata may have come by then.
 struct FetchAgain {};
-/// The leader is ahead of us: fetching goes on when the metadata name its epoch, with another Follower.
+/// The leader has a newer epoch. Fetching goes on when the metadata have it too, with another Follower.
 struct AwaitMetadata {};
 using FollowerStep = std::variant<IgnoreAnswer, AppendRecords, TruncateLog, StartOver, FetchAgain, AwaitMetadata>;
 
@@ -91,19 +93,21 @@ class Follower {
  private:
   const std::int32_t leader_epoch_;
   std::int64_t high_watermark_;
-  bool settled_;  // never but in an exhibit: its log counts as a part of the leader's, unasked
+  bool settled_;  // only in exhibits: the follower does not ask whether its log diverges
   bool awaits_metadata_ = false;
   const Exhibits exhibits_;
 };
 
-/// Whether a follower whose log was cut enters its leader's epoch at the end of it, durably, before it fetches.
+/// Whether a follower, after a cut, enters its leader's epoch at its log end, durably, before it fetches.
 bool notes_epoch_after_cut(const FollowerLog& log, const Exhibits& exhibits);
 
-/// The leader epoch that a log has to show where the most complete one is looked for; no_epoch: nothing of any.
+/// The leader epoch by which the controller compares this log with others, to find the most complete one; no_epoch: the log has
+/// no records of any epoch.
 std::int32_t epoch_held(const FollowerLog& log, std::int64_t high_watermark);
 
-/// Where a follower cuts its log, given where the leader says that an epoch ends.
-/// Returns: log.end or less; below log.start if nothing of it can stay. If it has nothing of that epoch, there may be more to cut: the next fetch asks.
+/// Where a follower truncates its log, if the leader's answer says that an epoch ends at `leaders`.
+/// Returns: log.end or less; below log.start if nothing can stay. If the follower has no records of that epoch, there may be more
+/// to truncate: the next fetch shows it.
 std::int64_t truncation_point(const EpochEnd& leaders, const FollowerLog& log);
 
 }  // namespace faultline::replication

@@ -1,9 +1,9 @@
 // FollowerProgress: what a leader knows of one follower, from that follower's fetches alone.
 //
 // A follower appends, syncs, and only then fetches, so its fetch offset is at once its log end and its durable end. It counts as
-// caught up if it asks for the leader's end as it is now, or for the end as it was at its previous fetch; then it was caught up *at
-// that time*. Without the second half a follower under a steady load of small writes would never be in sync: by the time that it
-// asks, the leader has always got a little more.
+// caught up if it asks for the leader's end as it is now, or for the end as it was at its previous fetch; then it was caught up
+// *at that time*. Without the second half a follower under a steady load of small writes would never be in sync: by the time that
+// it asks, the leader has always got a little more.
 //
 // Source: Kafka's Replica.updateFetchState; KIP-903 for the broker epoch.
 #pragma once
@@ -26,7 +26,7 @@ struct FollowerFetch {
 
 class FollowerProgress {
  public:
-  /// At an election: members of the ISR have the benefit of the doubt for one lag time, others have to fetch first.
+  /// At an election: members of the ISR count as caught up for one lag time, others have to fetch first.
   static FollowerProgress at_election(bool in_sync, Time now);
 
   /// Takes in a fetch that was answered while the leader's log ended at `leader_end`.

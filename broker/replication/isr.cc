@@ -35,7 +35,7 @@ IsrProposal Isr::propose(std::vector<IsrMember> isr) {
 std::optional<IsrProposal> Isr::answered(const IsrAnswer& answer) {
   if (in_flight_ != answer.number) return std::nullopt;
   const bool overtaken = !pending_.has_value();
-  // Metadata that overtook the answer have settled the matter; the request has been answered all the same (KAFKA-12751).
+  // Newer metadata came before the answer, and have decided the proposal. The answer ends the request all the same (KAFKA-12751).
   if (overtaken && exhibits_.on(Exhibit::kafka_12751)) return std::nullopt;
   in_flight_.reset();
   if (overtaken) return std::nullopt;

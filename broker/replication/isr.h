@@ -1,17 +1,17 @@
-// Isr: a leader's in-sync set between what is committed and what it has asked for (KIP-497).
+// Isr: a leader's in-sync set: the committed one, and the one that it has proposed (KIP-497).
 //
-// A change is a proposal to the controller, one at a time, compared and set against the partition epoch. Until it is known what became
-// of it, two sets matter: the *committed* ISR, which the controller would elect from, and the *maximal* ISR, committed and proposed
-// together, whose every member the watermark waits for. A proposed addition counts at once, since the controller may have taken it in
-// already; a proposed removal counts until it is committed, since that member may still be elected.
+// A change is a proposal to the controller, one at a time, compared and set against the partition epoch. Until its outcome is
+// known, two sets matter: the *committed* ISR, which the controller would elect from, and the *maximal* ISR, committed and
+// proposed together, whose every member the watermark waits for. A proposed addition counts at once, since the controller may
+// have taken it in already; a proposed removal counts until it is committed, since that member may still be elected.
 //
 //   accepted            the answer's ISR is committed
 //   INELIGIBLE_REPLICA  the controller says that the partition epoch was right and nothing was done: back to the committed set.
-//                       But if the proposal was sent more than once, another copy may still be on its way and be accepted when the
-//                       member has become eligible again: its members count until a further change, if need be one that
-//                       changes nothing but the partition epoch, has made every copy void
-//   may be retried      lost, timed out, not the controller: nobody knows whether it was done; the same proposal is sent again
-//   refused             anything else: nobody knows either; the maximal set stays until newer metadata come
+//                       But if the proposal was sent more than once, another copy may still arrive, and be accepted when the
+//                       member is eligible again. So its members count until another change has made every copy void. If need be,
+//                       that change only raises the partition epoch
+//   may be retried      lost, timed out, not the controller: the outcome is unknown, and the same proposal is sent again
+//   refused             anything else: the outcome is unknown, too; the maximal set stays until newer metadata come
 #pragma once
 
 #include <cstdint>
@@ -46,12 +46,12 @@ struct IsrAnswer {
 
   std::uint64_t number = 0;
   Kind kind = Kind::retriable;
-  // Of an accepted one.
+  // Only of an accepted proposal.
   std::int32_t leader_epoch = 0;
   std::int32_t partition_epoch = 0;
   BrokerIds isr;
-  std::int32_t min_insync_replicas = 0;  // that the controller has decided by; 0: not said
-  bool repeated = false;                 // of any: there may be another copy of the request on its way
+  std::int32_t min_insync_replicas = 0;  // the minimum by which the controller has decided; 0: unknown
+  bool repeated = false;                 // of any answer: another copy of the request may still arrive
 };
 
 class Isr {
@@ -63,7 +63,7 @@ class Isr {
   BrokerIds maximal() const;
   /// Whether a new proposal may be made: none is under way, and none is left whose outcome is unknown.
   bool may_propose() const { return !in_flight_.has_value() && !pending_.has_value(); }
-  /// Whether one must be made, even if it only proposes what is committed.
+  /// Whether a proposal must be made, even if it only repeats the committed set.
   bool must_propose() const { return may_propose() && (!doubtful_.empty() || committed_.recovering); }
   /// The request that has not been answered.
   std::optional<std::uint64_t> in_flight() const { return in_flight_; }
@@ -83,7 +83,7 @@ class Isr {
   std::optional<IsrProposal> pending_;      // counts towards the maximal ISR
   std::optional<std::uint64_t> in_flight_;  // has not been answered
   bool sent_again_ = false;                 // pending_ was
-  BrokerIds doubtful_;                      // of proposals of which a copy may still be accepted
+  BrokerIds doubtful_;                      // members of proposals of which a copy may still be accepted
   std::uint64_t last_number_ = 0;
   const Exhibits exhibits_;
 };

@@ -37,7 +37,8 @@ LeaderEffects Leader::fetched(const FollowerFetch& fetch, ReadOutcome read, cons
   if (read == ReadOutcome::done) {
     follower.fetched(fetch, log.end, now);
   } else if (config_.exhibits.on(Exhibit::kafka_8400)) {
-    // The fields of an answer that was never filled: -1 has reached -1, so the follower is caught up.
+    // The mistake: the answer was never filled. The fetch offset -1 has reached the end -1, so that the follower counts as caught
+    // up.
     follower.fetched({fetch.replica, fetch.broker_epoch, -1, -1}, -1, now);
   }
   return settle(now);
@@ -52,7 +53,7 @@ LeaderEffects Leader::log_moved(const LeaderLog& log, Time now) {
 
 LeaderEffects Leader::tick(Time now) {
   LeaderEffects effects = settle(now);
-  // While it may ask for another ISR, it waits for nobody who has been behind for longer than that.
+  // A leader that can propose another ISR never waits for a follower that has been behind for longer than that.
   if (isr_.may_propose()) {
     for (const auto& [id, follower] : followers_) {
       if (!contains(isr_.committed().isr, id)) continue;
@@ -66,13 +67,13 @@ LeaderEffects Leader::tick(Time now) {
 LeaderEffects Leader::answered(const IsrAnswer& answer, Time now) {
   const std::int32_t before = isr_.committed().partition_epoch;
   LeaderEffects effects;
-  // Who left the in-sync set below this minimum stays eligible: nothing may be committed without them.
+  // Replicas that have left the ISR while it was below this minimum stay eligible: nothing may be committed without them.
   const bool news = answer.kind == IsrAnswer::Kind::accepted && answer.partition_epoch > learned_epoch_;
   if (news) told_ = {answer.min_insync_replicas, answer.partition_epoch};
   effects.propose = isr_.answered(answer);
   effects.watermark_moved = advance_watermark(now);
   effects.isr_changed = isr_.committed().partition_epoch != before;
-  // What was found ineligible a moment ago still is: the next proposal waits for a fetch, a tick or newer metadata.
+  // A replica that was ineligible a moment ago still is: the next proposal waits for a fetch, a tick or newer metadata.
   if (!effects.propose && answer.kind != IsrAnswer::Kind::ineligible_replica) effects.propose = propose_change(now);
   return effects;
 }
@@ -90,8 +91,8 @@ LeaderEffects Leader::learned(const PartitionState& state, std::int32_t min_insy
   return effects;
 }
 
-// What the controller has told holds until the metadata have come as far, whatever they say of the minimum on the way there.
-// Returns: whether the minimum is another one now.
+// The minimum in a controller's answer holds until the metadata are as new as that answer, whatever they say before.
+// Returns: whether the minimum has changed.
 bool Leader::learn_minimum(const PartitionState& state, std::int32_t min_insync_replicas) {
   const std::int32_t before = minimum();
   min_insync_replicas_ = min_insync_replicas;
@@ -100,8 +101,8 @@ bool Leader::learn_minimum(const PartitionState& state, std::int32_t min_insync_
   return minimum() != before;
 }
 
-// What an earlier incarnation had fetched says nothing about the one that runs now: it has to show its log end itself, for a lag
-// time with the benefit of the doubt if it is still a member.
+// The position of a follower's earlier incarnation does not count for the present one: that has to fetch first. If it is still in
+// the ISR it counts as caught up for one lag time.
 void Leader::forget_old_incarnations(Time now) {
   for (auto& [id, follower] : followers_) {
     const auto broker = brokers_.find(id);
@@ -145,10 +146,10 @@ bool Leader::may_join(BrokerId id, const FollowerProgress& progress) const {
   return *progress.broker_epoch() == unknown_broker_epoch || *progress.broker_epoch() == broker->second.epoch;
 }
 
-// Else records that were deleted on request could be read again when it leads.
+// Otherwise records that a client has deleted could be read again when that follower leads.
 bool Leader::has_log_start(const FollowerProgress& progress) const { return progress.log_start().value_or(-1) >= log_.start; }
 
-// With an ISR that is too small, one that has left it may be eligible still, and lead when it is back.
+// While the ISR is below the minimum, replicas that have left it may still be eligible, and lead when they are back.
 std::optional<std::int64_t> Leader::low_watermark() const {
   const bool others_eligible = !enough_replicas();
   std::int64_t least = log_.start;
@@ -176,7 +177,7 @@ bool Leader::belongs(BrokerId id, Time now) const {
   return end >= high_watermark_ && end >= epoch_start_ && has_log_start(follower) && may_join(id, follower);
 }
 
-// One that has not fetched from this leader yet goes by what the metadata say of it.
+// A follower that has not fetched from this leader yet has the broker epoch of the metadata.
 IsrMember Leader::member(BrokerId id) const {
   const auto follower = followers_.find(id);
   if (follower != followers_.end() && follower->second.broker_epoch()) return {id, *follower->second.broker_epoch()};
@@ -196,9 +197,9 @@ std::optional<IsrProposal> Leader::propose_change(Time now) {
   return isr_.propose(std::move(wanted));
 }
 
-Completion Leader::completion_of(const ProduceTicket& ticket) const {
-  if (ticket.leader_epoch != leader_epoch()) return Completion::not_leader_or_follower;
-  if (high_watermark_ < ticket.end_offset) return Completion::waiting;
+Completion Leader::completion_of(std::int32_t leader_epoch, std::int64_t end_offset) const {
+  if (leader_epoch != this->leader_epoch()) return Completion::not_leader_or_follower;
+  if (high_watermark_ < end_offset) return Completion::waiting;
   return enough_replicas() ? Completion::done : Completion::not_enough_replicas_after_append;
 }
 

@@ -15,19 +15,20 @@ using BrokerId = std::int32_t;
 using BrokerIds = std::vector<BrokerId>;
 
 inline constexpr BrokerId no_broker = -1;
-/// A fetch of an old version names no broker epoch, and is not judged by one.
+/// Fetches of old versions have no broker epoch, and it is not checked.
 inline constexpr std::int64_t unknown_broker_epoch = -1;
 
 inline bool contains(const BrokerIds& ids, BrokerId id) { return std::find(ids.begin(), ids.end(), id) != ids.end(); }
 
-/// The committed state of a partition. Epochs only grow: the leader epoch with every leader, the partition epoch with every change.
+/// The committed state of a partition. Epochs only grow: the leader epoch with every leader, the partition epoch with every
+/// change.
 struct PartitionState {
   BrokerId leader = no_broker;
   std::int32_t leader_epoch = 0;
   std::int32_t partition_epoch = 0;
   BrokerIds replicas;  // in the order of preference
   BrokerIds isr;
-  bool recovering = false;  // the leader was elected uncleanly, and has not said yet that it is done with that
+  bool recovering = false;  // the leader was elected uncleanly, and has not reported the end of its recovery
 
   bool operator==(const PartitionState&) const = default;
 };
@@ -41,8 +42,8 @@ struct BrokerStatus {
 };
 using BrokerStatuses = std::map<BrokerId, BrokerStatus>;
 
-/// How many in-sync replicas a partition needs before a write counts. A topic that asks for more than it has replicas gets all of
-/// them. The one definition, for leaders (watermark, acks=all) and for the controller (eligible leader replicas, KIP-966).
+/// How many in-sync replicas a partition needs to commit. If the topic's minimum is above its number of replicas, all of them.
+/// Leaders (watermark, acks=all) and the controller (eligible leader replicas, KIP-966) use this one definition.
 inline std::size_t effective_min_isr(std::int32_t min_insync_replicas, std::size_t replica_count, const Exhibits& exhibits = {}) {
   // Kafka 0.8 had no minimum: a leader on its own acknowledged everything.
   if (exhibits.on(Exhibit::kafka_0_8)) return 1;

@@ -27,7 +27,7 @@ ProducerVerdict ProducerStates::judge(const ProducerBatch& batch, const Exhibits
   const ProducerEntry& entry = found->second;
   if (batch.epoch < entry.epoch) return ProducerRefusal::invalid_producer_epoch;
   const bool same_epoch = batch.epoch == entry.epoch;
-  // Without the memory a batch that comes again looks as if it were out of order.
+  // The mistake: without the remembered batches, a repeated batch looks out of order.
   if (same_epoch && !exhibits.on(Exhibit::redpanda_3039)) {
     for (const RememberedBatch& known : entry.batches()) {
       const bool same = known.first_sequence == batch.first_sequence && known.last_sequence == batch.last_sequence;

@@ -1,17 +1,17 @@
 // ProducerStates: what one partition remembers of its idempotent producers (KIP-98, KIP-360).
 //
-// A producer numbers its records per partition and sends each batch until it is answered. The partition remembers the last five batches
-// of each producer, so that a batch which comes again is answered like the first time instead of being appended again, and a gap is
-// refused instead of being closed over.
+// A producer numbers its records per partition and sends each batch until it is answered. The partition remembers the last five
+// batches of each producer, so that a repeated batch gets the first answer again instead of being appended twice, and a batch
+// after a gap is refused.
 //
 //   (epoch, first, last) of a remembered batch    a duplicate: answered with the original's offsets
 //   an epoch below the producer's                 INVALID_PRODUCER_EPOCH: a zombie, or a batch given up long ago
-//   a new epoch, or nothing but a marker of it    starts at sequence 0
-//   the same epoch                                goes on behind the last sequence, which wraps after INT32_MAX
+//   a new epoch, or one with only a marker so far  starts at sequence 0
+//   the same epoch                                continues after the last sequence, which wraps after INT32_MAX
 //   an unknown producer                           accepted at any sequence: its state may have expired with its batches
 //
-// The state is a function of the log: it changes with an append and is taken back with it, and it is rebuilt from the batches. Followers
-// take over what the leader has accepted, without judging it.
+// The state is a function of the log: it changes with each append, is undone when the append is taken back, and can be rebuilt
+// from the batches. Followers do not check again what the leader has accepted.
 #pragma once
 
 #include <array>
@@ -31,7 +31,7 @@ namespace faultline::replication {
 
 using ProducerId = std::int64_t;
 
-/// How many batches of a producer are remembered: as many as a client may have on their way at once.
+/// How many batches of a producer are remembered: as many as a client may have in flight.
 inline constexpr std::size_t remembered_batches = 5;
 
 /// What a batch's header says of its producer.
@@ -86,34 +86,34 @@ using ProducerEntries = std::map<ProducerId, ProducerEntry>;
 
 class ProducerStates {
  public:
-  /// What a client's batch is, before it is appended. Changes nothing.
+  /// Whether to accept a client's batch, before it is appended. Changes nothing.
   ProducerVerdict judge(const ProducerBatch& batch, const Exhibits& exhibits = {}) const;
 
   /// A batch has been appended, by a client or by replication, or was found in the log. Requires: batch.producer_id >= 0.
   void appended(const ProducerBatch& batch, Time now);
 
-  /// Nothing below `offset` will be taken back but by a truncation.
+  /// Only a truncation can take back appends below `offset` from now on.
   void settle(std::int64_t offset);
 
-  /// Everything from `end` on has been taken back, or cut off.
-  /// Returns: the producers of which too little is left to say what they had before. They are forgotten, and must be read back from the
-  ///          log. None if `end` is at or above what was settled.
+  /// Appends from `end` on were taken back, or truncated.
+  /// Returns: the producers whose earlier state is not known any more. They are forgotten, and must be read back from the log.
+  /// None if `end` is at or above the settled offset.
   std::vector<ProducerId> take_back(std::int64_t end);
 
-  /// Forgets producers that have been idle for `age`; never one with an open transaction. The age is by the clock that does not
-  /// step, from the last append or from when the state was loaded.
+  /// Forgets producers that have been idle for `age`; never one with an open transaction. The age is by the monotonic clock, from
+  /// the last append or from when the state was loaded.
   void expire(Time now, Duration age);
 
   const ProducerEntries& entries() const { return entries_; }
   /// The entries as they were when the log ended at `offset`. Requires: offset is at or above what was settled.
   ProducerEntries entries_at(std::int64_t offset) const;
   void restore(ProducerEntries entries, Time now);
-  /// One that had to be read back.
+  /// Puts a producer back whose state was read from the log.
   void put(ProducerId id, const ProducerEntry& entry, Time now);
 
  private:
   struct Undo {
-    std::int64_t last_offset;  // not the first: a log can start, and so be cut back to its start, inside of a batch
+    std::int64_t last_offset;  // not the first: a log can start, and be truncated to its start, inside a batch
     ProducerId producer_id;
     std::optional<ProducerEntry> before;
   };

@@ -1,4 +1,4 @@
-// Which replica a consumer should read from (KIP-392): one in its own rack, if there is one that has what it asks for.
+// The replica that a consumer should read from (KIP-392): one in its own rack, if that has the records.
 #pragma once
 
 #include <cstdint>

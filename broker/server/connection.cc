@@ -30,7 +30,7 @@ void Connection::run() {
   const Result<> ended = answer_requests();
   trace_end("writer", ended);
   if (ended) {
-    static_cast<void>(stream_->shutdown_write());  // the peer may be gone already, which is as good
+    static_cast<void>(stream_->shutdown_write());  // an error means that the peer is gone, which is fine
   } else {
     stream_->reset();
   }
@@ -41,7 +41,8 @@ void Connection::run() {
 }
 
 void Connection::stop_reading() {
-  // Never in the middle of starting a request: a log append that is cancelled half-way leaves its log with an unknown tail.
+  // The reading fiber is cancelled only while it waits for a frame: a log append that is cancelled half-way would leave the log
+  // with an unknown tail.
   stopping_ = true;
   polls_.end();
   if (may_be_cancelled_) readers_.cancel();
@@ -57,7 +58,7 @@ Result<std::optional<Frame>> Connection::next_frame() {
 bool Connection::taken_over(Frame& first) {
   const Slice bytes = first.bytes;
   const NextFrame next = [this, &first]() -> Result<Slice> {
-    first.memory = {};  // whoever takes the stream over has limits of its own
+    first.memory = {};  // the code that takes over the stream has its own limits
     const std::optional<Frame> frame = TRY(frames_.next());
     if (!frame) return Error(Errc::closed, "end of stream");
     return frame->bytes;
@@ -96,7 +97,7 @@ Result<> Connection::send(const Reply& reply) {
   const Time begin = env_.clock.now();
   const Time end = after(begin, limits_.send_timeout);
   PendingWrite rest(reply.frame);
-  // One look after each patience, so that whoever waits for this memory, or for the broker to stop, need not wait for longer.
+  // Checks the peer after each timeout, so that requests that wait for this memory, or a broker that stops, do not wait longer.
   for (Time look = after(begin, limits_.contended_timeout);; look = after(look, limits_.contended_timeout)) {
     const std::uint64_t before = rest.written();
     const Result<> sent = rest.write_all(*stream_, std::min(look, end));
@@ -107,8 +108,8 @@ Result<> Connection::send(const Reply& reply) {
 }
 
 void Connection::linger() {
-  // A socket that is closed with unread requests in it takes back the answers that are still on their way: wait for the peer to
-  // see the end, and throw away what it had sent beyond the requests that were read. It gets no answer, and knows that.
+  // If a socket is closed while it has unread requests, TCP discards answers that are still on their way. So this waits for the
+  // peer to see the end of the stream, and drops its unread requests. They get no answer, and had no effect.
   std::array<std::uint8_t, 4096> ignored;
   const Time deadline = after(env_.clock.now(), limits_.linger);
   for (;;) {

@@ -1,13 +1,13 @@
 // One client connection: a fiber that reads and starts requests, and one that finishes and answers them, in order.
 //
-// Requests of a connection are answered in the order they came. Producers keep many of them in flight, and with a sync before
-// each acknowledgement one after the other would cost a disk sync each; so a produce request is *started* (checked and appended)
-// when it arrives and *finished* (its sync waited for) when its turn to be answered comes. All other requests do everything when
-// their turn comes, and so see the effects of all that was sent before them. The price: a produce sent behind a CreateTopics on
-// the same connection, without waiting for that answer, does not find the topic yet.
+// Requests of a connection are answered in the order they came. Producers have many requests in flight, and each acknowledgement
+// waits for a sync. So that they can share syncs, a produce request is *started* (checked and appended) when it arrives, and
+// *finished* (its sync waited for) when its turn to be answered comes. All other requests do everything at their turn, and so see
+// the effects of all earlier requests. The price: a produce request that follows a CreateTopics on the same connection, without
+// waiting for its answer, does not find the topic yet.
 //
-// A client that has gone is noticed by the reading fiber, which then ends what the other one waits for. What is on its way to a
-// client that reads slowly holds memory that other answers may be waiting for: such a client has the patience of a few seconds.
+// The reading fiber notices when the client has gone, and ends the waits of the other one. An answer to a client that reads
+// slowly holds memory, for which other answers may be waiting: then the client has only a few seconds.
 #pragma once
 
 #include <cstdint>
@@ -33,26 +33,27 @@ struct Reply {
 /// Does the second half of a request. Errors: anything; the connection is closed without an answer.
 using FinishRequest = std::function<Result<Reply>()>;
 
-/// The next frame of a stream, without its length. Suspends. Errors: any, at the stream's end too.
+/// Returns the next frame of a stream, without its length. Suspends. Errors: any, also at the end of the stream.
 using NextFrame = std::function<Result<Slice>()>;
 
 class RequestStarter {
  public:
   virtual ~RequestStarter() = default;
-  /// Does the first half of a request; what it waits for in the second half ends with `polls`.
+  /// Does the first half of a request. Waits in the second half end when `polls` do.
   /// Errors: anything; the connection is closed after the answers before it.
   virtual Result<FinishRequest> start(const Slice& frame, LongPolls& polls) = 0;
-  /// Whether the first frame is of another protocol than Kafka's. If it is, this returns when the stream is to be closed. Suspends.
+  /// Whether the first frame is not of Kafka's protocol. In that case this serves the stream, and returns when it can be closed.
+  /// Suspends.
   virtual bool take_over(Stream& /*stream*/, const Slice& /*first_frame*/, const NextFrame& /*next*/) { return false; }
 };
 
 struct ConnectionLimits {
   FrameLimits frame;
   std::size_t requests_in_flight_max = 0;
-  Duration send_timeout{};       // a peer that has not taken an answer after this long loses its connection
-  Duration contended_timeout{};  // after which one that takes nothing loses it while others wait for that memory; any, at a stop
-  Duration contended_send_timeout{};  // the same for one that takes too little
-  Duration linger{};                  // how long a peer may go on sending after the last answer
+  Duration send_timeout{};            // if a peer has not received an answer after this time, its connection is closed
+  Duration contended_timeout{};       // the same if it receives nothing, and others wait for the memory or the broker stops
+  Duration contended_send_timeout{};  // the same for a peer that receives too little
+  Duration linger{};                  // how long the connection stays open after the last answer
 };
 
 class Connection {
@@ -62,7 +63,7 @@ class Connection {
   /// Serves until the peer goes, an error or stop_reading(). Suspends.
   void run();
 
-  /// Ends the connection politely: what was received is still answered.
+  /// Ends the connection in order: requests that were received are still answered.
   void stop_reading();
 
  private:

@@ -7,14 +7,14 @@ constexpr TracePoint listening{"server.listening", TraceLevel::info};
 constexpr TracePoint accept_failed{"server.accept_failed", TraceLevel::warning};
 constexpr TracePoint connection_refused{"server.connection_refused", TraceLevel::warning};
 
-// A producer may have this many requests waiting for their sync; what comes on top waits in the socket.
+// So many requests of a connection can be started and not yet answered. More requests wait in the socket.
 constexpr std::size_t requests_in_flight_max = 64;
-// Out of descriptors: connections end all the time, so look again soon.
+// The pause when there are no descriptors left. Connections end all the time, so it is short.
 constexpr Duration accept_pause = 100ms;
-// How long a client that neither reads nor sends may hold memory that others wait for, or hold up a stop. Well under the 30 s that clients wait
-// for an answer.
+// How long a client that neither reads nor sends may hold memory for which other requests wait, or delay a stop. Well below the
+// 30 s that clients wait for an answer.
 constexpr Duration stalled_peer_patience = 5s;
-// Clients wait no longer for an answer by default (request.timeout.ms), and then ask again on another connection.
+// As long as clients wait for an answer by default (request.timeout.ms). Then they try again on another connection.
 constexpr Duration slow_peer_patience = 30s;
 // How long a client has to notice that the connection has ended.
 constexpr Duration linger_time = 1s;
@@ -67,7 +67,7 @@ void ConnectionServer::serve(std::unique_ptr<Stream> stream) {
     return;
   }
   serving_.spawn("connection", [this, held = std::make_shared<std::unique_ptr<Stream>>(std::move(stream))] {
-    if (stopping_) return;  // accepted in the last moment: nobody would tell this connection to stop
+    if (stopping_) return;  // accepted while this stops: the connection would miss the call to stop
     Connection connection(env_, std::move(*held), starter_, request_memory_, limits());
     const std::uint64_t number = next_connection_++;
     connections_.emplace(number, &connection);

@@ -1,4 +1,4 @@
-// ConnectionServer: accepts connections on one listener, and ends them in good order.
+// ConnectionServer: accepts connections on one listener, and ends them in order.
 #pragma once
 
 #include <cstdint>
@@ -19,10 +19,10 @@ class ConnectionServer {
 
   /// Binds the listener. Errors: as Network::listen.
   Result<> listen(const Endpoint& endpoint);
-  /// Where it listens, with the port that was chosen if 0 was asked for. Requires: listen() succeeded.
+  /// The address on which it listens. If port 0 was asked for, it has the port that was chosen. Requires: listen() succeeded.
   const Endpoint& local() const { return listener_->local(); }
-  /// Serves until stop() or the task is cancelled. When it returns, every request that was taken in has been answered. A connection
-  /// takes in as many as it may have in flight; what a client sent on top of that is unread, has no effect, and gets no answer.
+  /// Serves until stop() or the task is cancelled. When it returns, all requests that were read have been answered. A connection
+  /// reads as many as it may have in flight. Later requests stay unread: they have no effect, and get no answer.
   Result<> run();
   void stop();
 

@@ -18,8 +18,8 @@ struct ControllerContext {
 };
 using ControllerCall = Call<ControllerContext>;
 
-/// For what the active controller decides; this node's refuses if it is not the active one. All requests of a connection are under way
-/// at once, each in a fiber, though answered in order: a decision that takes its time must not hold up the heartbeats behind it.
+/// For requests that the active controller decides. If this node's controller is not active, it refuses them. All requests of a
+/// connection run at once, each in a fiber, and are answered in order: a slow decision must not delay the heartbeats behind it.
 template <class Request>
 Result<FinishRequest> start_decision(ControllerCall call) {
   struct Decision {
@@ -27,7 +27,7 @@ Result<FinishRequest> start_decision(ControllerCall call) {
     client::Answer<Request> answer;
     Event made;
   };
-  const auto decision = std::make_shared<Decision>();  // shared with a connection that may have gone when it is made
+  const auto decision = std::make_shared<Decision>();  // shared with the connection, which may be gone before the decision
   decision->request = TRY(protocol::decode<Request>(call.body, call.header.api_version));
   call.context.decisions.spawn("decision", [decision, &service = *call.context.broker.controller_service()] {
     decision->answer = service.handle(decision->request);

@@ -1,5 +1,5 @@
-// ControllerServer: a controller on the network. One port takes the brokers' requests to the active controller, in Kafka's protocol, and
-// the streams of the metadata quorum, which tell themselves apart by their first frame (quorum/wire/frame.h).
+// ControllerServer: a controller on the network. One port accepts the brokers' requests to the active controller, in Kafka's
+// protocol, and the streams of the metadata quorum. The first frame tells them apart (quorum/wire/frame.h).
 #pragma once
 
 #include "broker/node/broker.h"

@@ -3,6 +3,7 @@
 #include <array>
 
 #include "broker/server/dispatch_table.h"
+#include "broker/server/handlers/forward.h"
 
 namespace faultline {
 namespace {
@@ -11,7 +12,7 @@ using protocol::ApiKey;
 using BrokerCall = Call<HandlerContext>;
 
 template <class Request>
-Result<FinishRequest> start_plain(BrokerCall call) {
+Result<FinishRequest> start_handled(BrokerCall call) {
   return start_with<Request>(std::move(call), [](const BrokerCall& taken, const Request& request) {
     if constexpr (requires { handle(taken.context, request, taken.header.api_version); }) {
       return handle(taken.context, request, taken.header.api_version);
@@ -19,6 +20,13 @@ Result<FinishRequest> start_plain(BrokerCall call) {
       return handle(taken.context, request);
     }
   });
+}
+
+/// For the APIs that the active controller answers (broker/controller_service).
+template <class Request>
+Result<FinishRequest> start_forwarded(BrokerCall call) {
+  return start_with<Request>(std::move(call),
+                             [](const BrokerCall& taken, const Request& request) { return forward(taken.context, request); });
 }
 
 Result<FinishRequest> start_fetch(BrokerCall call) {
@@ -43,34 +51,35 @@ Result<FinishRequest> start_produce_request(BrokerCall call) {
 
 Result<FinishRequest> start_versions(BrokerCall call);
 
-/// What a broker serves. ApiVersions tells clients exactly this.
+/// The APIs that a broker serves. ApiVersions answers with exactly this list.
 constexpr std::array broker_rows{
     ServedApi<HandlerContext>{ApiKey::produce, start_produce_request},
     ServedApi<HandlerContext>{ApiKey::fetch, start_fetch},
-    ServedApi<HandlerContext>{ApiKey::list_offsets, start_plain<protocol::ListOffsetsRequest>},
-    ServedApi<HandlerContext>{ApiKey::metadata, start_plain<protocol::MetadataRequest>},
-    ServedApi<HandlerContext>{ApiKey::find_coordinator, start_plain<protocol::FindCoordinatorRequest>},
+    ServedApi<HandlerContext>{ApiKey::list_offsets, start_handled<protocol::ListOffsetsRequest>},
+    ServedApi<HandlerContext>{ApiKey::metadata, start_handled<protocol::MetadataRequest>},
+    ServedApi<HandlerContext>{ApiKey::find_coordinator, start_handled<protocol::FindCoordinatorRequest>},
     ServedApi<HandlerContext>{ApiKey::api_versions, start_versions},
-    ServedApi<HandlerContext>{ApiKey::create_topics, start_plain<protocol::CreateTopicsRequest>},
-    ServedApi<HandlerContext>{ApiKey::delete_topics, start_plain<protocol::DeleteTopicsRequest>},
-    ServedApi<HandlerContext>{ApiKey::delete_records, start_plain<protocol::DeleteRecordsRequest>},
-    ServedApi<HandlerContext>{ApiKey::init_producer_id, start_plain<protocol::InitProducerIdRequest>},
-    ServedApi<HandlerContext>{ApiKey::offset_for_leader_epoch, start_plain<protocol::OffsetForLeaderEpochRequest>},
-    ServedApi<HandlerContext>{ApiKey::describe_configs, start_plain<protocol::DescribeConfigsRequest>},
-    ServedApi<HandlerContext>{ApiKey::alter_configs, start_plain<protocol::AlterConfigsRequest>},
-    ServedApi<HandlerContext>{ApiKey::describe_log_dirs, start_plain<protocol::DescribeLogDirsRequest>},
-    ServedApi<HandlerContext>{ApiKey::create_partitions, start_plain<protocol::CreatePartitionsRequest>},
-    ServedApi<HandlerContext>{ApiKey::elect_leaders, start_plain<protocol::ElectLeadersRequest>},
-    ServedApi<HandlerContext>{ApiKey::incremental_alter_configs, start_plain<protocol::IncrementalAlterConfigsRequest>},
-    ServedApi<HandlerContext>{ApiKey::alter_partition_reassignments, start_plain<protocol::AlterPartitionReassignmentsRequest>},
-    ServedApi<HandlerContext>{ApiKey::list_partition_reassignments, start_plain<protocol::ListPartitionReassignmentsRequest>},
-    ServedApi<HandlerContext>{ApiKey::describe_quorum, start_plain<protocol::DescribeQuorumRequest>},
-    ServedApi<HandlerContext>{ApiKey::update_features, start_plain<protocol::UpdateFeaturesRequest>},
-    ServedApi<HandlerContext>{ApiKey::describe_cluster, start_plain<protocol::DescribeClusterRequest>},
-    ServedApi<HandlerContext>{ApiKey::unregister_broker, start_plain<protocol::UnregisterBrokerRequest>},
-    ServedApi<HandlerContext>{ApiKey::describe_topic_partitions, start_plain<protocol::DescribeTopicPartitionsRequest>},
-    ServedApi<HandlerContext>{ApiKey::add_raft_voter, start_plain<protocol::AddRaftVoterRequest>},
-    ServedApi<HandlerContext>{ApiKey::remove_raft_voter, start_plain<protocol::RemoveRaftVoterRequest>},
+    ServedApi<HandlerContext>{ApiKey::create_topics, start_handled<protocol::CreateTopicsRequest>},
+    ServedApi<HandlerContext>{ApiKey::delete_topics, start_handled<protocol::DeleteTopicsRequest>},
+    ServedApi<HandlerContext>{ApiKey::delete_records, start_handled<protocol::DeleteRecordsRequest>},
+    ServedApi<HandlerContext>{ApiKey::init_producer_id, start_handled<protocol::InitProducerIdRequest>},
+    ServedApi<HandlerContext>{ApiKey::offset_for_leader_epoch, start_handled<protocol::OffsetForLeaderEpochRequest>},
+    ServedApi<HandlerContext>{ApiKey::describe_configs, start_handled<protocol::DescribeConfigsRequest>},
+    ServedApi<HandlerContext>{ApiKey::alter_configs, start_forwarded<protocol::AlterConfigsRequest>},
+    ServedApi<HandlerContext>{ApiKey::describe_log_dirs, start_handled<protocol::DescribeLogDirsRequest>},
+    ServedApi<HandlerContext>{ApiKey::create_partitions, start_forwarded<protocol::CreatePartitionsRequest>},
+    ServedApi<HandlerContext>{ApiKey::elect_leaders, start_forwarded<protocol::ElectLeadersRequest>},
+    ServedApi<HandlerContext>{ApiKey::incremental_alter_configs, start_forwarded<protocol::IncrementalAlterConfigsRequest>},
+    ServedApi<HandlerContext>{ApiKey::alter_partition_reassignments,
+                              start_forwarded<protocol::AlterPartitionReassignmentsRequest>},
+    ServedApi<HandlerContext>{ApiKey::list_partition_reassignments, start_forwarded<protocol::ListPartitionReassignmentsRequest>},
+    ServedApi<HandlerContext>{ApiKey::describe_quorum, start_forwarded<protocol::DescribeQuorumRequest>},
+    ServedApi<HandlerContext>{ApiKey::update_features, start_handled<protocol::UpdateFeaturesRequest>},
+    ServedApi<HandlerContext>{ApiKey::describe_cluster, start_handled<protocol::DescribeClusterRequest>},
+    ServedApi<HandlerContext>{ApiKey::unregister_broker, start_forwarded<protocol::UnregisterBrokerRequest>},
+    ServedApi<HandlerContext>{ApiKey::describe_topic_partitions, start_handled<protocol::DescribeTopicPartitionsRequest>},
+    ServedApi<HandlerContext>{ApiKey::add_raft_voter, start_forwarded<protocol::AddRaftVoterRequest>},
+    ServedApi<HandlerContext>{ApiKey::remove_raft_voter, start_forwarded<protocol::RemoveRaftVoterRequest>},
 };
 constexpr std::span<const ServedApi<HandlerContext>> broker_apis{broker_rows};
 

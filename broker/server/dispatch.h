@@ -11,7 +11,7 @@ class Dispatcher : public RequestStarter {
   Dispatcher(Env& env, Broker& broker, Semaphore& response_memory)
       : env_(env), broker_(broker), response_memory_(response_memory) {}
 
-  /// Errors: unsupported (an API or version we do not serve), malformed, truncated: the connection is to be closed.
+  /// Errors: unsupported (an API or version that is not served), malformed, truncated: the connection is to be closed.
   Result<FinishRequest> start(const Slice& frame, LongPolls& polls) override;
 
  private:

@@ -1,4 +1,5 @@
-// What the dispatchers of the two listeners have in common: a table that says which APIs are served, and the ways to start one.
+// What the dispatchers of the two listeners have in common: a table of the APIs that are served, and functions that start a
+// request.
 #pragma once
 
 #include <functional>
@@ -35,7 +36,7 @@ Reply reply_to(const protocol::RequestHeader& header, const Response& response) 
   return Reply{protocol::response_frame(header.correlation_id, header.api_version, response), {}};
 }
 
-/// For the handlers that do all their work when their turn comes: `answer(call, request)` is the response.
+/// For handlers that do all their work when the request's turn comes: `answer(call, request)` returns the response.
 template <class Request, class Context, class Answer>
 Result<FinishRequest> start_with(Call<Context> call, Answer answer) {
   return FinishRequest([call = std::move(call), answer]() -> Result<Reply> {
@@ -44,8 +45,8 @@ Result<FinishRequest> start_with(Call<Context> call, Answer answer) {
   });
 }
 
-/// Tells which APIs are served, and what the cluster has agreed on. A client that is newer than we are is told our range of this API, in
-/// the one form that every client reads.
+/// Answers ApiVersions with the APIs that are served and the cluster's features. If the client's version is newer than this
+/// build's, the answer has version 0, which every client can read, and this API's range.
 Result<FinishRequest> start_api_versions(const protocol::RequestHeader& header, const Slice& body,
                                          std::vector<protocol::ApiKey> served, const metadata::ClusterImage& image);
 

@@ -10,7 +10,7 @@
 namespace faultline {
 namespace {
 
-// A follower that asks for 20,000 partitions at once needs less.
+// A follower's fetch of 20,000 partitions is smaller.
 constexpr std::size_t question_bytes_max = 1 << 20;
 
 }  // namespace
@@ -37,7 +37,7 @@ Result<bool> RequestReader::fill_at_least(std::size_t count, Time first_byte_dea
 
 /// The budget of the request that follows, all of `size` bytes.
 Result<Semaphore*> RequestReader::memory_for(std::size_t size) {
-  if (size < sizeof(std::int16_t)) return &memory_.questions;  // none of anybody's
+  if (size < sizeof(std::int16_t)) return &memory_.questions;  // too small for an API key: it will be refused
   if (!TRY(fill_at_least(sizeof(std::int16_t), after(clock_.now(), limits_.receive_timeout))))
     return Error(Errc::truncated, "end of stream inside a request");
   const auto key = static_cast<protocol::ApiKey>(load_be<std::int16_t>(buffer_.data() + begin_));
@@ -45,7 +45,7 @@ Result<Semaphore*> RequestReader::memory_for(std::size_t size) {
   return question ? &memory_.questions : &memory_.records;
 }
 
-/// What is still missing of a body. A few peers that announce large requests and send nothing must not keep all others waiting.
+/// Reads the rest of a body. A few peers that announce large requests and send nothing must not block all others.
 Result<> RequestReader::receive(MutableBytes rest, const HeldPermits& memory) {
   const Time deadline = after(clock_.now(), limits_.receive_timeout);
   while (!rest.empty()) {
@@ -71,7 +71,7 @@ Result<std::optional<Frame>> RequestReader::next() {
 
   const auto size = static_cast<std::size_t>(length);
   Semaphore& budget = *TRY(memory_for(size));
-  // No deadline: those who hold the memory have one, and closing this connection would punish the wrong one.
+  // No deadline: the requests that hold the memory have one, and this connection is not the cause.
   TRY(budget.acquire(size));
   HeldPermits memory(budget, size);
   Buffer body(size);

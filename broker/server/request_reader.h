@@ -1,9 +1,9 @@
-// Reads length-prefixed request frames from a stream.
+// RequestReader: reads length-prefixed request frames from a stream.
 //
 // Small frames are served from a small buffer, one read for many; the body of a large one is read straight into memory of its
 // own, where it stays: record batches are not copied on their way to the disk. Memory for a body is asked for from a budget
-// before the body is read, so that many large requests at once wait instead of exhausting the machine. Which budget that is, the first
-// field says: the API key.
+// before the body is read, so that many large requests at once wait instead of exhausting the machine. The first field, the API
+// key, decides which budget that is.
 #pragma once
 
 #include <array>
@@ -25,12 +25,12 @@ struct Frame {
   HeldPermits memory;
 };
 
-/// What all requests of a listener may take together, those with records and all others. Those with records wait, with what they hold, until
-/// followers have fetched them: what followers ask with must not have to wait for the same memory.
+/// The memory of all requests of a listener, with one budget for those with records and one for all others. Requests with records
+/// keep their memory until followers have fetched the records, so the followers' fetches must not wait for the same budget.
 struct RequestMemory {
   explicit RequestMemory(std::uint64_t bytes) : records(bytes), questions(bytes) {}
 
-  Semaphore records;  // and whatever is too large for a question
+  Semaphore records;  // and of all requests that are too large for the other budget
   Semaphore questions;
 };
 
@@ -38,7 +38,7 @@ struct FrameLimits {
   std::int32_t frame_bytes_max = 0;
   Duration idle_timeout{};     // from the end of one frame to the start of the next
   Duration receive_timeout{};  // from the first byte of a frame to its last
-  Duration stalled_timeout{};  // without a byte, while others wait for the memory of this frame
+  Duration stalled_timeout{};  // without a byte, while other requests wait for this frame's memory
 };
 
 class RequestReader {

@@ -8,7 +8,7 @@
 namespace faultline {
 namespace {
 
-/// Everything of a process that listens, from the moment that it does.
+/// Runs the broker and its listeners, from the moment when they are bound.
 Result<> serve(Env& env, Broker& broker, Event& stop, const BrokerWatch& watch) {
   BrokerServer server(env, broker);
   std::optional<ControllerServer> controllers;
@@ -35,7 +35,7 @@ Result<> serve(Env& env, Broker& broker, Event& stop, const BrokerWatch& watch) 
   if (stop.is_set() && parts.outcome()) {
     broker.leave(std::chrono::milliseconds(broker.config().controlled_shutdown_max_wait_ms));
   } else {
-    broker.resign();  // or answers would wait for what does not come any more
+    broker.resign();  // otherwise answers would wait for records that cannot be committed any more
   }
   server.stop();
   if (broker.config().has_broker_role()) TRY(answered.wait());

@@ -1,4 +1,4 @@
-// A process of a cluster from start to stop, the same on real sockets and in the simulator.
+// run_broker(): a process of a cluster from start to stop, on real sockets and in the simulator.
 #pragma once
 
 #include <functional>
@@ -11,18 +11,18 @@
 
 namespace faultline {
 
-/// What whoever runs a broker wants to see of it. All may be absent.
+/// Callbacks for the code that runs a broker. All may be absent.
 struct BrokerWatch {
   /// The logs are recovered; nothing is served or changed before this returns. May suspend.
   std::function<void(Broker&)> on_opened = {};
   /// Clients are served: the broker is registered and not fenced.
   std::function<void(Broker&, const BrokerServer&)> on_ready = {};
-  /// The broker, if it was opened, is about to go, which may take a while: it must not be looked at any more.
+  /// The broker, if it was opened, is about to be destroyed, which may take a while. It must not be used any more.
   std::function<void()> on_going = {};
 };
 
-/// Opens the data directory, listens, and serves until `stop` is set; then gives leaderships away, answers what was received, syncs and
-/// closes the logs. A task that is cancelled ends without the closing.
+/// Opens the data directory, listens, and serves until `stop` is set. Then it gives its leaderships away, answers the requests
+/// that it has received, and syncs and closes the logs. If the task is cancelled, it ends without that.
 /// Errors: as Broker::open, BrokerServer::listen, Broker::run, Broker::close.
 Result<> run_broker(Env& env, const BrokerConfig& config, Event& stop, const BrokerWatch& watch);
 

@@ -1,6 +1,4 @@
 // The bridge from what was read to the checker of its model.
-#include <charconv>
-#include <string>
 #include <variant>
 
 #include "base/check.h"
@@ -37,31 +35,13 @@ lin::Result check_model(const ReadOperations& read, const lin::Options& options)
   return {};
 }
 
-// The checker knows objects by number ("key 3"); the file had names, or one object without any.
-std::string with_key_names(std::string text, const std::vector<std::string>& names) {
-  constexpr std::string_view word = "key ";
-  for (std::size_t at = text.find(word); at != std::string::npos; at = text.find(word, at + 1)) {
-    std::size_t number = 0;
-    const char* digits = text.data() + at + word.size();
-    const auto [end, error] = std::from_chars(digits, text.data() + text.size(), number);
-    if (error != std::errc{} || number >= names.size()) continue;
-    const auto length = static_cast<std::size_t>(end - (text.data() + at));
-    const std::string name = names[number].empty() ? std::string("the object") : std::string(word) + names[number];
-    text.replace(at, length, name);
-  }
-  return text;
-}
-
 }  // namespace
 
-lin::Result check(const ReadOperations& read, const lin::Options& options) {
-  lin::Result result = check_model(read, options);
-  const auto restored = [&](std::string text) { return read.values.restore(with_key_names(std::move(text), read.keys)); };
-  result.text = restored(std::move(result.text));
-  result.reason = restored(std::move(result.reason));
-  result.object = restored(std::move(result.object));
-  for (lin::WitnessOperation& operation : result.witness) operation.text = read.values.restore(std::move(operation.text));
-  return result;
+checkers::Names names_of(const ReadOperations& read) { return {.keys = read.keys, .texts = read.values.texts()}; }
+
+lin::Result check(const ReadOperations& read, lin::Options options) {
+  options.names = names_of(read);
+  return check_model(read, options);
 }
 
 }  // namespace faultline::formats

@@ -1,4 +1,4 @@
-// Event: one line of a history, whatever the format: somebody began an operation, or was told how it ended.
+// Event: one line of a history, whatever the format: a client began an operation, or was told how it ended.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@ std::string_view to_string(EventType type);
 /// What an event says. Its values live until the reader reads the next one.
 struct Event {
   EventType type = EventType::invoke;
-  bool client = true;                   // false: the nemesis, or whoever else is no client
+  bool client = true;                   // false: of the nemesis, or another process that is no client
   std::optional<std::int32_t> process;  // of a client; none: the file does not say
   std::optional<std::int64_t> index;    // as stated in the file: ascending, but perhaps with gaps
   std::optional<std::int64_t> time;     // nanoseconds

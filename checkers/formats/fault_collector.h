@@ -1,4 +1,4 @@
-// FaultCollector: what was done to the system, out of the events of those who are no clients.
+// FaultCollector: what was done to the system, out of the events of processes that are no clients.
 //
 // In our own format a fault is one line with its end. Jepsen's nemesis leaves two :info events an operation, and an operation often
 // begins what another one ends (:start-partition and :stop-partition, :kill and :start, :pause and :resume): the fault lasts from

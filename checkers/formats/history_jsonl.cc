@@ -36,7 +36,8 @@ class Writer {
   }
 
   void run() && {
-    line(R"({{"format":"faultline-history","version":1,"partitions":[{}]}})", fmt::join(partitions_, ","));
+    line(R"({{"format":"faultline-history","version":1,"partitions":[{}]{}{}}})", fmt::join(partitions_, ","),
+         names("clients", history_.names.processes), names("senders", history_.names.senders));
     for (const checkers::FaultInterval& fault : history_.faults) write_fault(fault);
     const std::vector<EventRef> events = events_in_order(history_);
     for (std::uint32_t index = 0; index < events.size(); ++index) write_event(index, events[index]);
@@ -63,6 +64,14 @@ class Writer {
     if (text_.size() < piece_bytes) return;
     sink_(text_);
     text_.clear();
+  }
+
+  template <class Names>
+  static std::string names(std::string_view key, const Names& names) {
+    if (names.empty()) return {};
+    std::string pairs;
+    for (const auto& [number, name] : names) pairs += fmt::format("{}[{},{}]", pairs.empty() ? "" : ",", number, quoted(name));
+    return fmt::format(R"(,"{}":[{}])", key, pairs);
   }
 
   void write_fault(const checkers::FaultInterval& fault) {

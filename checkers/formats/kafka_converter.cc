@@ -1,5 +1,5 @@
-// The dialect of Jepsen's workload `kafka`. What an operation is follows from its micro-operations, not from its name: the workload
-// calls a transaction of sends only :send.
+// The dialect of Jepsen's workload `kafka`. What an operation is follows from its micro-operations, not from its name: the
+// workload calls a transaction of sends only :send.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -42,6 +42,7 @@ class KafkaConverter final : public LogConverter {
   LogHistory take() && override {
     for (checkers::FaultInterval& fault : std::move(faults_).take(now_)) builder_.recorder().add_fault(std::move(fault));
     LogHistory history = std::move(builder_.recorder()).take();
+    history.names.texts = values_.texts();
     mark_final_reads(history);
     if (!tells_rebalances_) forget_positions_of_members(history);
     return history;
@@ -168,7 +169,8 @@ class KafkaConverter final : public LogConverter {
     return {};
   }
 
-  // Who has subscribed may own other partitions at each poll. Where the history never says when that happened, it may always have.
+  // Who has subscribed may own other partitions at each poll. Where the history never says when that happened, it may always
+  // have.
   static void forget_positions_of_members(LogHistory& history) {
     std::set<std::int32_t> members;
     for (LogOperation& operation : history.operations) {

@@ -1,5 +1,5 @@
-// Our own dialect: every field is checked, and replayed into a HistoryRecorder, so that what comes out keeps the promises of every
-// recorded history. Grammar: docs/formats/history.md.
+// Our own dialect: every field is checked, and replayed into a HistoryRecorder, so that what comes out keeps the promises of
+// every recorded history. Grammar: docs/formats/history.md.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -92,6 +92,23 @@ class OwnConverter final : public LogConverter {
       return reader_->error("\"partitions\" of the header must be an array of names");
     }
     for (const Value& name : partitions.items()) builder_.partition(name.text());
+    checkers::Names& names = builder_.recorder().names();
+    TRY(read_names("clients", [&](std::int64_t number, std::string_view name) {
+      names.processes[static_cast<std::int32_t>(number)] = name;
+    }));
+    return read_names("senders", [&](std::int64_t number, std::string_view name) { names.senders[number] = name; });
+  }
+
+  // Calls add(number, name) for each [number, name] in that list of the header.
+  template <class Add>
+  Result<> read_names(std::string_view key, Add add) {
+    const Value pairs = reader_->header().find(key);
+    const bool fits = std::ranges::all_of(pairs.items(), [](const Value& pair) {
+      return pair.items().size() == 2 && pair.items()[0].is_integer() && pair.items()[1].kind() == Kind::text;
+    });
+    if (!pairs.is_nil() && (!pairs.is_sequence() || !fits))
+      return reader_->error(fmt::format("\"{}\" of the header must be an array of [number, name]", key));
+    for (const Value& pair : pairs.items()) add(pair.items()[0].integer(), pair.items()[1].text());
     return {};
   }
 

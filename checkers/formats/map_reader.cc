@@ -163,7 +163,7 @@ class MapReader final : public EventReader {
     } else if (value.is_name()) {
       event.client = false;
     } else if (!value.is_nil()) {
-      return error(value, "\"process\" must be an integer, or a name for those who are no clients");
+      return error(value, "\"process\" must be an integer, or a name for a process that is no client");
     }
     return {};
   }

@@ -1,6 +1,6 @@
 // Several files that are clients of one run, as one history: their events in the order of their times.
 //
-// Every client wrote down what it did by one clock. Where two events of different files have the same time nobody knows which was
+// Every client wrote down what it did by one clock. Where two events of different files have the same time, it is not known which was
 // first: a call is taken to be before a return then, so that the operations overlap, as in Porcupine. Where the order within the files
 // does not allow that, the clock was too coarse, and the history is refused rather than guessed at. So is a process that two files
 // have: its operations would be taken for those of one client.

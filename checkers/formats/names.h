@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "checkers/formats/value.h"
+#include "checkers/sentence.h"
 
 namespace faultline::formats {
 
@@ -44,16 +45,15 @@ class ValueNumbers {
  public:
   std::int64_t number(const Value& value) {
     if (value.is_integer() && value.integer() >= first_free) return value.integer();
-    return first + std::int64_t{names_.number(to_edn(value))};
+    return checkers::first_text_value + std::int64_t{texts_.number(to_edn(value))};
   }
-  /// `text` with the numbers that stand for something else replaced by that.
-  std::string restore(std::string text) const;
+  /// What the numbers from checkers::first_text_value on stand for.
+  const std::vector<std::string>& texts() const { return texts_.names(); }
 
  private:
-  static constexpr std::int64_t first = std::numeric_limits<std::int64_t>::min() + 1;  // the least of all is the checkers' nil
-  static constexpr std::int64_t first_free = first + std::numeric_limits<std::uint32_t>::max();
+  static constexpr std::int64_t first_free = checkers::first_text_value + std::numeric_limits<std::uint32_t>::max();
 
-  NameTable names_;
+  NameTable texts_;
 };
 
 }  // namespace faultline::formats

@@ -2,7 +2,7 @@
 //
 // The notation knows what committed and, write by write, what aborted. It knows no time, so of a history with invocations only the order
 // within a process is kept. It has no word for nothing: a read of the initial value is a read of 0, which is right only as long as
-// nobody writes 0 to that key.
+// no transaction writes 0 to that key.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -49,7 +49,7 @@ class SessionWriter final : public EventWriter {
       return Error(Errc::unsupported, "the format sessions has no word for a transaction that never ended and writes");
     for (const auto& [key, zero] : zeros_) {
       if (zero.written && zero.nothing_read) return about_zero(key, "is written as 0 and was read before it had a value");
-      if (!zero.written && zero.read && !zero.nothing_read) return about_zero(key, "was read as 0, which nobody wrote");
+      if (!zero.written && zero.read && !zero.nothing_read) return about_zero(key, "was read as 0, which was never written");
     }
     flush();
     return {};

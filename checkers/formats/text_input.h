@@ -2,7 +2,7 @@
 //
 // Parsers see one contiguous piece at a time and never wait: a form that does not end inside the window is parsed again when the
 // window has grown, which costs nothing that matters, as a window holds thousands of forms. Memory is one chunk plus the largest
-// form, and a form has a limit. Nothing here opens files: whoever has bytes gives a function that reads them.
+// form, and a form has a limit. Nothing here opens files: the caller gives a function that reads the bytes.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-// Where writers of histories put their text: whoever has a file, a socket or a string gives a function.
+// Where writers of histories put their text: a function that the caller gives, for a file, a socket or a string.
 #pragma once
 
 #include <cstddef>

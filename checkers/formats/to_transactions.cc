@@ -162,7 +162,7 @@ void TransactionConverter::add_known(const Open& open) {
   }
 }
 
-// The session notation has no word for "nothing": where nobody writes 0, a read of 0 is one of the initial value.
+// The session notation has no word for "nothing": where no transaction writes 0, a read of 0 is one of the initial value.
 void TransactionConverter::settle_initial_zero(TransactionHistory& history) const {
   std::vector<bool> zero_written(history.keys.size(), false);
   for (const transactions::MicroOperation& operation : history.operations) {

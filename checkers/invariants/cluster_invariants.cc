@@ -1,7 +1,5 @@
 #include "checkers/invariants/cluster_invariants.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "base/check.h"
@@ -27,22 +25,22 @@ const ReplicaSnapshot* furthest(std::span<const ReplicaSnapshot> replicas) {
   return result;
 }
 
-std::span<const RecordDigest> between(const std::vector<RecordDigest>& records, std::int64_t begin, std::int64_t end) {
-  const auto below = [](const RecordDigest& record, std::int64_t offset) { return record.offset < offset; };
+std::span<const RecordAt> between(const std::vector<RecordAt>& records, std::int64_t begin, std::int64_t end) {
+  const auto below = [](const RecordAt& record, std::int64_t offset) { return record.offset < offset; };
   const auto first = std::lower_bound(records.begin(), records.end(), begin, below);
   const auto last = std::lower_bound(first, records.end(), std::max(begin, end), below);
   return {first, last};
 }
 
 // The first offset from `begin` to `end` at which `other` does not hold what `model` holds, or `end`.
-std::int64_t first_difference(const std::vector<RecordDigest>& model, const std::vector<RecordDigest>& other, std::int64_t begin,
+std::int64_t first_difference(const std::vector<RecordAt>& model, const std::vector<RecordAt>& other, std::int64_t begin,
                               std::int64_t end) {
-  const std::span<const RecordDigest> expected = between(model, begin, end);
-  const std::span<const RecordDigest> held = between(other, begin, end);
+  const std::span<const RecordAt> expected = between(model, begin, end);
+  const std::span<const RecordAt> held = between(other, begin, end);
   for (std::size_t i = 0; i < std::max(expected.size(), held.size()); ++i) {
     if (i == expected.size()) return held[i].offset;
     if (i == held.size()) return expected[i].offset;
-    if (expected[i].offset == held[i].offset && expected[i].digest == held[i].digest) continue;
+    if (expected[i].offset == held[i].offset && expected[i].value == held[i].value) continue;
     return std::min(expected[i].offset, held[i].offset);
   }
   return end;
@@ -55,16 +53,16 @@ void check_member(const PartitionView& view, const ReplicaSnapshot& model, const
   const std::int64_t missing = first_difference(model.records, member.records, begin, end);
   if (missing < end) {
     add(findings, anomaly::committed_not_replicated, view.partition,
-        "offset {} lies below the watermark {} of node {}, and node {}, which counts as in sync or eligible, does not hold the "
-        "same",
-        missing, end, model.node, member.node);
+        "offset {} is below the high watermark {} of {}, and {}, which counts as in sync or eligible, does not have the same "
+        "record",
+        part::Offset{missing}, part::Offset{end}, part::Node{model.node}, part::Node{member.node});
   }
   if (!rules.synced) return;
   const std::int64_t volatile_from = first_difference(model.records, member.durable, begin, end);
   if (volatile_from < end) {
     add(findings, anomaly::committed_not_durable, view.partition,
-        "offset {} lies below the watermark {} of node {}, and is not in the durable image of node {}", volatile_from, end,
-        model.node, member.node);
+        "offset {} is below the high watermark {} of {}, and is not on the disk of {}", part::Offset{volatile_from},
+        part::Offset{end}, part::Node{model.node}, part::Node{member.node});
   }
 }
 
@@ -74,18 +72,18 @@ std::vector<Finding> check_view(const PartitionView& view) {
   std::vector<Finding> findings;
   for (const std::int32_t node : view.isr) {
     if (!contains(view.replicas, node))
-      add(findings, anomaly::isr_outside_replicas, view.partition, "node {} is in the ISR, and no replica", node);
+      add(findings, anomaly::isr_outside_replicas, view.partition, "{} is in the ISR, and is no replica", part::Node{node});
     if (contains(view.fenced, node))
-      add(findings, anomaly::fenced_in_isr, view.partition, "node {} is in the ISR, and fenced", node);
+      add(findings, anomaly::fenced_in_isr, view.partition, "{} is in the ISR, and is fenced", part::Node{node});
   }
   for (const std::int32_t node : view.elr) {
     if (!contains(view.replicas, node) || contains(view.isr, node)) {
-      add(findings, anomaly::isr_outside_replicas, view.partition, "node {} is eligible, and {}", node,
-          contains(view.isr, node) ? "in the ISR as well" : "no replica");
+      add(findings, anomaly::isr_outside_replicas, view.partition, "{} is in the ELR, and {}", part::Node{node},
+          contains(view.isr, node) ? "in the ISR as well" : "is no replica");
     }
   }
   if (view.leader >= 0 && !contains(view.isr, view.leader))
-    add(findings, anomaly::leader_outside_isr, view.partition, "the leader, node {}, is not in the ISR", view.leader);
+    add(findings, anomaly::leader_outside_isr, view.partition, "the leader, {}, is not in the ISR", part::Node{view.leader});
   return findings;
 }
 
@@ -97,8 +95,8 @@ std::vector<Finding> check_view_progress(const PartitionView& before, const Part
         after.leader_epoch);
   }
   if (after.leader != before.leader && after.leader >= 0 && after.leader_epoch == before.leader_epoch) {
-    add(findings, anomaly::leader_without_epoch, after.partition, "the leader went from node {} to node {} in leader epoch {}",
-        before.leader, after.leader, after.leader_epoch);
+    add(findings, anomaly::leader_without_epoch, after.partition, "the leader went from {} to {} in leader epoch {}",
+        before.leader < 0 ? "none" : Sentence(part::Node{before.leader}), part::Node{after.leader}, after.leader_epoch);
   }
   return findings;
 }
@@ -122,8 +120,8 @@ std::vector<Finding> check_replication(const PartitionView& view, std::span<cons
       const std::int64_t different = first_difference(a.records, b.records, std::max(a.log_start, b.log_start), end);
       if (different >= end) continue;
       add(findings, anomaly::replicas_differ, view.partition,
-          "node {} and node {} do not hold the same at offset {}, though both have a watermark of at least {}", a.node, b.node,
-          different, end);
+          "{} and {} have different records at offset {}, though both have a high watermark of at least {}", part::Node{a.node},
+          part::Node{b.node}, part::Offset{different}, part::Offset{end});
     }
   }
   return findings;
@@ -131,18 +129,18 @@ std::vector<Finding> check_replication(const PartitionView& view, std::span<cons
 
 std::vector<Finding> check_acknowledged_committed(const PartitionView& view, std::int64_t high_watermark,
                                                   std::span<const ReplicaSnapshot> replicas,
-                                                  std::span<const RecordDigest> acknowledged) {
+                                                  std::span<const RecordAt> acknowledged) {
   std::vector<Finding> findings;
   const ReplicaSnapshot* model = furthest(replicas);
   if (model == nullptr) return findings;
-  for (const RecordDigest& record : acknowledged) {
+  for (const RecordAt& record : acknowledged) {
     if (record.offset < model->log_start) continue;
-    const std::span<const RecordDigest> held = between(model->records, record.offset, record.offset + 1);
-    const bool same = !held.empty() && held.front().digest == record.digest;
+    const std::span<const RecordAt> held = between(model->records, record.offset, record.offset + 1);
+    const bool same = !held.empty() && held.front().value == record.value;
     if (record.offset < high_watermark && same) continue;
     add(findings, anomaly::acknowledged_not_committed, view.partition,
-        "offset {} was acknowledged, and {} (the highest watermark is {})", record.offset,
-        same ? "is not committed" : "is not what was acknowledged", high_watermark);
+        "offset {} was acknowledged, and {} (the highest high watermark is {})", part::Offset{record.offset},
+        same ? "is not committed" : "holds another record", part::Offset{high_watermark});
     break;
   }
   return findings;
@@ -151,9 +149,8 @@ std::vector<Finding> check_acknowledged_committed(const PartitionView& view, std
 std::vector<Finding> check_unfenced(std::int32_t node, std::int64_t broker_epoch, std::int64_t applied) {
   std::vector<Finding> findings;
   if (applied <= broker_epoch) {
-    findings.push_back({.anomaly = std::string(anomaly::unfenced_too_early),
-                        .text = fmt::format("node {} is unfenced in broker epoch {}, and has carried out {} metadata records",
-                                            node, broker_epoch, applied)});
+    add(findings, anomaly::unfenced_too_early, {}, "{} is unfenced in broker epoch {}, and has applied {} metadata records",
+        part::Node{node}, broker_epoch, applied);
   }
   return findings;
 }
@@ -161,24 +158,24 @@ std::vector<Finding> check_unfenced(std::int32_t node, std::int64_t broker_epoch
 std::vector<Finding> check_carried_out(const CarriedOut& replica) {
   std::vector<Finding> findings;
   if (!replica.held) return findings;
-  const auto broken = [&](const std::string& what) {
-    add(findings, anomaly::metadata_not_carried_out, replica.partition,
-        "node {} says that it has carried out all metadata up to {}, and {}", replica.node, replica.applied, what);
+  const auto broken = [&](const Sentence& what) {
+    add(findings, anomaly::metadata_not_carried_out, replica.partition, "{} reports {} metadata records as applied, and {}",
+        part::Node{replica.node}, replica.applied, what);
   };
-  if (replica.decided != replica.held) broken(fmt::format("has a role of epoch {}, which is over", replica.held->leader_epoch));
+  if (replica.decided != replica.held) broken(say("has a role of leader epoch {}, which is over", replica.held->leader_epoch));
   for (const CarriedOut::Setting& setting : replica.settings) {
-    if (setting.in_force != setting.decided) broken(fmt::format("works without {} = {}", setting.key, setting.decided));
+    if (setting.in_force != setting.decided) broken(say("works without {} = {}", setting.key, setting.decided));
   }
   return findings;
 }
 
-std::vector<Finding> ClusterWatch::observe_leader(const std::string& partition, const ReplicaSnapshot& replica) {
+std::vector<Finding> ClusterWatch::observe_leader(const Subject& partition, const ReplicaSnapshot& replica) {
   std::vector<Finding> findings;
   if (!replica.leads) return findings;
   const auto [entry, first] = leaders_.try_emplace({partition, replica.leader_epoch}, replica.node);
   if (entry->second != replica.node) {
-    add(findings, anomaly::two_leaders_in_epoch, partition, "node {} and node {} both led in leader epoch {}", entry->second,
-        replica.node, replica.leader_epoch);
+    add(findings, anomaly::two_leaders_in_epoch, partition, "{} and {} both led in leader epoch {}", part::Node{entry->second},
+        part::Node{replica.node}, replica.leader_epoch);
   }
   return findings;
 }
@@ -188,11 +185,9 @@ std::vector<Finding> ClusterWatch::observe_broker(std::int32_t node, std::uint64
   const std::pair<std::int32_t, std::uint64_t> holder{node, incarnation};
   const auto [entry, first] = holders_.try_emplace(broker_epoch, holder);
   if (entry->second != holder) {
-    findings.push_back(
-        {.anomaly = std::string(anomaly::broker_epoch_reused),
-         .text = fmt::format("broker epoch {} was that of incarnation {} of node {}, and is that of incarnation {} "
-                             "of node {}",
-                             broker_epoch, entry->second.second, entry->second.first, incarnation, node)});
+    add(findings, anomaly::broker_epoch_reused, {},
+        "broker epoch {} was that of incarnation {} of {}, and is that of incarnation {} of {}", broker_epoch,
+        entry->second.second, part::Node{entry->second.first}, incarnation, part::Node{node});
   }
   return findings;
 }

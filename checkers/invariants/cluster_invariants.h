@@ -1,7 +1,8 @@
 // White-box invariants of replicated partitions: what the controller holds of them against what the replicas hold.
 //
-// Whoever knows the cluster fills in the snapshots: the controller's view of a partition, and of each replica its marks, its records
-// and its durable image. Of one moment, and between two, each in a function of its own; what concerns a whole run is a watch.
+// A probe that knows the cluster fills in the snapshots: the controller's view of a partition, and of each replica its marks, its
+// records and its durable image. Of one moment, and between two, each in a function of its own; what concerns a whole run is a
+// watch.
 #pragma once
 
 #include <cstdint>
@@ -17,25 +18,9 @@
 
 namespace faultline::checkers {
 
-namespace anomaly {
-inline constexpr std::string_view isr_outside_replicas = "isr-outside-replicas";
-inline constexpr std::string_view leader_outside_isr = "leader-outside-isr";
-inline constexpr std::string_view fenced_in_isr = "fenced-in-isr";
-inline constexpr std::string_view leader_epoch_went_back = "leader-epoch-went-back";
-inline constexpr std::string_view leader_without_epoch = "leader-without-epoch";
-inline constexpr std::string_view two_leaders_in_epoch = "two-leaders-in-epoch";
-inline constexpr std::string_view committed_not_replicated = "committed-not-replicated";
-inline constexpr std::string_view committed_not_durable = "committed-not-durable";
-inline constexpr std::string_view replicas_differ = "replicas-differ";
-inline constexpr std::string_view acknowledged_not_committed = "acknowledged-not-committed";
-inline constexpr std::string_view broker_epoch_reused = "broker-epoch-reused";
-inline constexpr std::string_view unfenced_too_early = "unfenced-too-early";
-inline constexpr std::string_view metadata_not_carried_out = "metadata-not-carried-out";
-}  // namespace anomaly
-
 /// A partition as the controller has it.
 struct PartitionView {
-  std::string partition;
+  Subject partition;
   std::int32_t leader = -1;  // a node, or none
   std::int32_t leader_epoch = 0;
   std::int32_t partition_epoch = 0;
@@ -54,12 +39,12 @@ struct ReplicaSnapshot {
   std::int32_t leader_epoch = 0;
   std::int64_t log_start = 0;
   std::int64_t high_watermark = 0;
-  std::vector<RecordDigest> records;  // as it would serve them
-  std::vector<RecordDigest> durable;  // as they would be there after a power loss
+  std::vector<RecordAt> records;  // as it would serve them
+  std::vector<RecordAt> durable;  // as they would be there after a power loss
 };
 
-/// Invariants of the controller's view: ISR and ELR are replicas, no node is in both, none in the ISR is fenced, and the leader is in
-/// the ISR.
+/// Invariants of the controller's view: ISR and ELR are replicas, no node is in both, none in the ISR is fenced, and the leader
+/// is in the ISR.
 std::vector<Finding> check_view(const PartitionView& view);
 
 /// Invariants between two views of one partition: the leader epoch never goes back, and a new leader has a new one.
@@ -72,21 +57,22 @@ struct ReplicationRules {
   bool unclean_election = false;  // there was one: replicas may differ
 };
 
-/// Invariants of one moment: every record below the highest watermark is on every member of ISR and ELR, the same one, and in synced topics in
-/// its durable image; any two replicas are identical below the smaller of their watermarks, where both retain it.
+/// Invariants of one moment: every record below the highest watermark is on every member of ISR and ELR, the same one, and in
+/// synced topics in its durable image; any two replicas are identical below the smaller of their watermarks, where both retain
+/// it.
 ///
 /// Members of which there is no snapshot are not judged.
 std::vector<Finding> check_replication(const PartitionView& view, std::span<const ReplicaSnapshot> replicas,
                                        const ReplicationRules& rules);
 
-/// Acknowledged (acks=all) implies committed: below `high_watermark`, the highest that there was, and on the replica that is furthest, or below the log
-/// start. Who had that watermark need not be among the replicas.
+/// Acknowledged (acks=all) implies committed: below `high_watermark`, the highest that there was, and on the replica that is
+/// furthest, or below the log start. Who had that watermark need not be among the replicas.
 std::vector<Finding> check_acknowledged_committed(const PartitionView& view, std::int64_t high_watermark,
                                                   std::span<const ReplicaSnapshot> replicas,
-                                                  std::span<const RecordDigest> acknowledged);
+                                                  std::span<const RecordAt> acknowledged);
 
-/// A broker that the controller has unfenced has carried out the metadata records up to its own registration, which is the one with the
-/// number of its epoch.
+/// A broker that the controller has unfenced has carried out the metadata records up to its own registration, which is the one
+/// with the number of its epoch.
 std::vector<Finding> check_unfenced(std::int32_t node, std::int64_t broker_epoch, std::int64_t applied);
 
 /// A replica on a broker that says of metadata that it has carried them out.
@@ -104,7 +90,7 @@ struct CarriedOut {
   };
 
   std::int32_t node = -1;
-  std::string partition;
+  Subject partition;
   std::int64_t applied = 0;     // up to where the metadata are carried out
   std::optional<Role> decided;  // nothing: the partition is gone
   std::optional<Role> held;     // nothing: it waits for a disk, and tries again from time to time
@@ -117,11 +103,11 @@ std::vector<Finding> check_carried_out(const CarriedOut& replica);
 /// Over a whole run: a partition has one leader in a leader epoch, and an incarnation of a broker one epoch, which no other had.
 class ClusterWatch {
  public:
-  std::vector<Finding> observe_leader(const std::string& partition, const ReplicaSnapshot& replica);
+  std::vector<Finding> observe_leader(const Subject& partition, const ReplicaSnapshot& replica);
   std::vector<Finding> observe_broker(std::int32_t node, std::uint64_t incarnation, std::int64_t broker_epoch);
 
  private:
-  std::map<std::pair<std::string, std::int32_t>, std::int32_t> leaders_;    // by partition and leader epoch
+  std::map<std::pair<Subject, std::int32_t>, std::int32_t> leaders_;        // by partition and leader epoch
   std::map<std::int64_t, std::pair<std::int32_t, std::uint64_t>> holders_;  // by broker epoch: node and incarnation
 };
 

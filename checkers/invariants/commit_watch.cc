@@ -25,8 +25,8 @@ void compare_epochs(const PartitionView& view, const ReplicaMarks& a, const Repl
   const std::int64_t offset = first_other_epoch(a.epochs, b.epochs, std::max(a.log_start, b.log_start), end);
   if (offset >= end) return;
   add(findings, anomaly::epochs_differ, view.partition,
-      "offset {}, which is committed, is of leader epoch {} on node {} and of {} on node {}", offset, epoch_at(a.epochs, offset),
-      a.node, epoch_at(b.epochs, offset), b.node);
+      "offset {}, which is committed, is of leader epoch {} on {} and of {} on {}", part::Offset{offset},
+      epoch_at(a.epochs, offset), part::Node{a.node}, epoch_at(b.epochs, offset), part::Node{b.node});
 }
 
 // Whether both know the same of a producer, as far as its batches lie in both logs.
@@ -58,8 +58,8 @@ void compare_producers(const PartitionView& view, const ReplicaMarks& a, const R
     const bool known = other != b.producers.end() && other->producer == mark.producer;
     if (known && same_producer(mark, *other, retained)) continue;
     add(findings, anomaly::producers_differ, view.partition,
-        "both end at {}, all of it committed, and of producer {} node {} knows {}; node {} {}", a.log_end, mark.producer, a.node,
-        spelled(mark), b.node, known ? spelled(*other) : std::string("nothing"));
+        "both logs end at {}, all of it committed, and of producer {} {} knows {}, and {} {}", part::Offset{a.log_end},
+        mark.producer, part::Node{a.node}, spelled(mark), part::Node{b.node}, known ? spelled(*other) : std::string("nothing"));
     return;
   }
 }
@@ -82,8 +82,9 @@ void CommitWatch::check_joined(const PartitionView& view, std::span<const Replic
     const bool joined = replica.registered && contains(view.isr, replica.node) && !from_before.contains(replica.node);
     if (!joined || replica.safe_end >= leader->epochs.back().start) continue;
     add(findings, anomaly::joined_too_early, view.partition,
-        "node {} has joined the ISR in leader epoch {}, which starts at {} on node {}, and holds what is below {}", replica.node,
-        view.leader_epoch, leader->epochs.back().start, leader->node, replica.safe_end);
+        "{} has joined the ISR in leader epoch {}, which starts at {} on {}, and has only what is below {}",
+        part::Node{replica.node}, view.leader_epoch, part::Offset{leader->epochs.back().start}, part::Node{leader->node},
+        part::Offset{replica.safe_end});
   }
 }
 
@@ -96,12 +97,12 @@ std::vector<Finding> CommitWatch::observe(const PartitionView& view, std::span<c
   for (const ReplicaMarks& replica : replicas) {
     if (replica.leads && replica.high_watermark > replica.safe_end) {
       add(findings, anomaly::committed_beyond_durable, view.partition,
-          "the watermark {} of node {}, which leads, is beyond its own durable end {}", replica.high_watermark, replica.node,
-          replica.safe_end);
+          "the high watermark {} of {}, which leads, is beyond its own durable end {}", part::Offset{replica.high_watermark},
+          part::Node{replica.node}, part::Offset{replica.safe_end});
     }
     if (replica.leads && (replica.epochs.empty() || replica.epochs.back().epoch != replica.leader_epoch)) {
       add(findings, anomaly::leader_without_its_epoch, view.partition,
-          "node {} leads in epoch {}, and its log's newest epoch is {}", replica.node, replica.leader_epoch,
+          "{} leads in leader epoch {}, and the newest one in its log is {}", part::Node{replica.node}, replica.leader_epoch,
           replica.epochs.empty() ? -1 : replica.epochs.back().epoch);
     }
     if (replica.high_watermark > committed.end) committed = {replica.high_watermark, replica.node};
@@ -113,16 +114,18 @@ std::vector<Finding> CommitWatch::observe(const PartitionView& view, std::span<c
     if (!must_have_all(view, replica)) continue;
     if (replica.safe_end < committed.end) {
       add(findings, anomaly::member_lacks_committed, view.partition,
-          "everything below {} was {}, and node {}, which {} in leader epoch {}, holds what is below {}", committed.end,
-          committed.node < 0 ? "acknowledged" : fmt::format("committed, says node {}", committed.node), replica.node,
-          leads_now(view, replica) ? "leads" : "could be elected", view.leader_epoch, replica.safe_end);
+          "everything below {} was {}, and {}, which {} in leader epoch {}, has only what is below {}",
+          part::Offset{committed.end},
+          committed.node < 0 ? "acknowledged" : say("committed according to {}", part::Node{committed.node}),
+          part::Node{replica.node}, leads_now(view, replica) ? "leads" : "could be elected", view.leader_epoch,
+          part::Offset{replica.safe_end});
     }
     if (replica.log_start < deleted_below) {
       add(findings, anomaly::member_keeps_deleted, view.partition,
-          "DeleteRecords has answered that nothing below {} is left, and the log of node {}, which {} in leader epoch {}, starts "
-          "at {}",
-          deleted_below, replica.node, leads_now(view, replica) ? "leads" : "could be elected", view.leader_epoch,
-          replica.log_start);
+          "DeleteRecords has answered that nothing below {} is left, and the log of {}, which {} in leader epoch {}, starts at "
+          "{}",
+          part::Offset{deleted_below}, part::Node{replica.node}, leads_now(view, replica) ? "leads" : "could be elected",
+          view.leader_epoch, part::Offset{replica.log_start});
     }
     if (first == nullptr) {
       first = &replica;

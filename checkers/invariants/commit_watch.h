@@ -1,10 +1,11 @@
-// White-box invariants of replication while it goes on: what was committed once is where it must be at every later moment, not only when
-// everything has healed.
+// White-box invariants of replication while it goes on: what was committed once is where it must be at every later moment, not
+// only when everything has healed.
 //
-// A loss is made long before it is seen. A member joins the ISR without a record, or is let in again under an old number: only if it is
-// elected, and the others are gone, does a client miss something. The promise is broken at the first of these steps, and this is where
-// the watch sees it: every member of ISR and ELR that the controller could elect now is asked, by its marks, for everything that was
-// ever committed. Marks are numbers that a replica has at hand, so that this can be asked many times a second.
+// A loss is made long before it is seen. A member joins the ISR without a record, or is let in again under an old number: only if
+// it is elected, and the others are gone, does a client miss something. The promise is broken at the first of these steps, and
+// this is where the watch sees it: every member of ISR and ELR that the controller could elect now is asked, by its marks, for
+// everything that was ever committed. Marks are numbers that a replica has at hand, so that this can be asked many times a
+// second.
 #pragma once
 
 #include <array>
@@ -22,16 +23,6 @@
 #include "checkers/verdict.h"
 
 namespace faultline::checkers {
-
-namespace anomaly {
-inline constexpr std::string_view committed_beyond_durable = "committed-beyond-durable";
-inline constexpr std::string_view member_lacks_committed = "member-lacks-committed";
-inline constexpr std::string_view epochs_differ = "epochs-differ";
-inline constexpr std::string_view leader_without_its_epoch = "leader-without-its-epoch";
-inline constexpr std::string_view producers_differ = "producers-differ";
-inline constexpr std::string_view joined_too_early = "joined-too-early";
-inline constexpr std::string_view member_keeps_deleted = "member-keeps-deleted";
-}  // namespace anomaly
 
 /// What a log knows of a producer.
 struct ProducerMark {
@@ -68,7 +59,7 @@ class CommitWatch {
  public:
   /// What was acknowledged with acks=all up to `end` is committed, and so is what lies below any replica's watermark:
   ///   a leader's watermark is not beyond its own safe end;
-  ///   every registered member of ISR and ELR, and whoever leads in the view's epoch, has all that was ever committed, safely;
+  ///   every registered member of ISR and ELR, and the leader in the view's epoch, has all that was ever committed, safely;
   ///   each of them has let go of what lies below `deleted_below`, as DeleteRecords has answered;
   ///   any two of them have it in the same leader epochs;
   ///   a leader has entered its epoch;
@@ -81,7 +72,7 @@ class CommitWatch {
                                std::int64_t deleted_below = 0);
 
   /// The partition was elected uncleanly, which gives up what was promised: it is not judged any more.
-  void give_up(const std::string& partition) { given_up_.insert(partition); }
+  void give_up(const Subject& partition) { given_up_.insert(partition); }
 
  private:
   struct Committed {
@@ -95,9 +86,9 @@ class CommitWatch {
   void note_members(const PartitionView& view);
   void check_joined(const PartitionView& view, std::span<const ReplicaMarks> replicas, std::vector<Finding>& findings) const;
 
-  std::map<std::string, Committed> committed_;
-  std::map<std::string, Members> members_;
-  std::set<std::string> given_up_;
+  std::map<Subject, Committed> committed_;
+  std::map<Subject, Members> members_;
+  std::set<Subject> given_up_;
 };
 
 }  // namespace faultline::checkers

@@ -1,8 +1,5 @@
 #include "checkers/invariants/decision_watch.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 
 #include "checkers/invariants/partition_finding.h"
@@ -26,15 +23,16 @@ void check_new_leader(const PartitionView& before, const PartitionView& after, c
     for (const std::int32_t node : before.last_known) {
       if (active(brokers, node)) continue;
       add(findings, anomaly::elected_unheard, after.partition,
-          "node {} was elected uncleanly, and node {}, which may have more, is not there to be compared", after.leader, node);
+          "{} was elected uncleanly, and {}, which may have more records, is not there to be compared", part::Node{after.leader},
+          part::Node{node});
     }
     return;
   }
   const bool vouched_for = before.leader >= 0 && contains(after.isr, after.leader);
   if (vouched_for) return;
   add(findings, anomaly::elected_unheard, after.partition,
-      "node {} was elected in epoch {}, was in neither ISR nor ELR, and nothing says that the election was unclean", after.leader,
-      after.leader_epoch);
+      "{} was elected in leader epoch {}, was in neither ISR nor ELR, and the election is not marked as unclean",
+      part::Node{after.leader}, after.leader_epoch);
 }
 
 void check_members(const PartitionView& before, const PartitionView& after, const DecisionWatch::Brokers& brokers,
@@ -42,15 +40,16 @@ void check_members(const PartitionView& before, const PartitionView& after, cons
   for (const std::int32_t node : after.isr) {
     if (contains(before.isr, node)) continue;
     if (!active(brokers, node)) {
-      add(findings, anomaly::admitted_unheard, after.partition, "node {} is new in the ISR, and is fenced or going down", node);
+      add(findings, anomaly::admitted_unheard, after.partition, "{} is new in the ISR, and is fenced or shutting down",
+          part::Node{node});
     } else if (before.leader < 0 && node != after.leader) {
-      add(findings, anomaly::admitted_unheard, after.partition, "node {} is new in the ISR, and there was no leader to say so",
-          node);
+      add(findings, anomaly::admitted_unheard, after.partition, "{} is new in the ISR, and there was no leader to admit it",
+          part::Node{node});
     }
   }
   for (const std::int32_t node : after.elr) {
     if (had_all(before, node)) continue;
-    add(findings, anomaly::admitted_unheard, after.partition, "node {} is new in the ELR, and was not in the ISR", node);
+    add(findings, anomaly::admitted_unheard, after.partition, "{} is new in the ELR, and was not in the ISR", part::Node{node});
   }
 }
 
@@ -74,8 +73,8 @@ std::vector<Finding> DecisionWatch::decided(const PartitionView& before, const P
   const auto [known, first] = leaders_.try_emplace({after.partition, after.leader_epoch}, who);
   if (known->second != who) {
     add(findings, anomaly::led_twice, after.partition,
-        "leader epoch {} is that of node {} (broker epoch {}), and was that of node {} ({})", after.leader_epoch, who.first,
-        who.second, known->second.first, known->second.second);
+        "leader epoch {} is that of {} (broker epoch {}), and was that of {} (broker epoch {})", after.leader_epoch,
+        part::Node{who.first}, who.second, part::Node{known->second.first}, known->second.second);
   }
   return findings;
 }
@@ -84,19 +83,19 @@ std::vector<Finding> DecisionWatch::registered(const BrokerView* before, const B
                                                std::span<const PartitionView> partitions) {
   std::vector<Finding> findings;
   if (after.epoch <= newest_broker_) {
-    add(findings, anomaly::broker_epoch_went_back, "", "node {} was given broker epoch {} after one had been given {}",
-        after.node, after.epoch, newest_broker_);
+    add(findings, anomaly::broker_epoch_went_back, {}, "{} was given broker epoch {} after one had been given {}",
+        part::Node{after.node}, after.epoch, newest_broker_);
   }
   newest_broker_ = std::max(newest_broker_, after.epoch);
   const bool other_disk = before != nullptr && before->disk != after.disk;
   for (const PartitionView& partition : partitions) {
     if (partition.leader == after.node) {
-      add(findings, anomaly::incarnation_kept, partition.partition,
-          "a new incarnation of node {} (broker epoch {}) leads at once", after.node, after.epoch);
+      add(findings, anomaly::incarnation_kept, partition.partition, "a new incarnation of {} (broker epoch {}) leads at once",
+          part::Node{after.node}, after.epoch);
     }
     if (other_disk && had_all(partition, after.node)) {
       add(findings, anomaly::incarnation_kept, partition.partition,
-          "node {} came back on another disk (broker epoch {}), and is in the ISR or the ELR", after.node, after.epoch);
+          "{} came back on another disk (broker epoch {}), and is in the ISR or the ELR", part::Node{after.node}, after.epoch);
     }
   }
   return findings;
@@ -112,10 +111,11 @@ std::vector<Finding> DecisionWatch::believed(std::int32_t node, const PartitionV
   if (decided->leader == belief.leader && decided->leader_epoch == belief.leader_epoch && decided->isr == belief.isr)
     return findings;
   add(findings, anomaly::leader_misinformed, belief.partition,
-      "in partition epoch {} node {} leads in epoch {} with [{}] in sync, and it was decided that node {} leads in epoch {} with "
-      "[{}]",
-      belief.partition_epoch, node, belief.leader_epoch, fmt::join(belief.isr, " "), decided->leader, decided->leader_epoch,
-      fmt::join(decided->isr, " "));
+      "in partition epoch {}, {} leads in leader epoch {} with an ISR of {}, and the controller has decided on {}, leader epoch "
+      "{} "
+      "and an ISR of {}",
+      belief.partition_epoch, part::Node{node}, belief.leader_epoch, list_of(belief.isr),
+      decided->leader < 0 ? "no leader" : Sentence(part::Node{decided->leader}), decided->leader_epoch, list_of(decided->isr));
   return findings;
 }
 
@@ -124,14 +124,14 @@ std::vector<Finding> DecisionWatch::reported_damage(std::int32_t node, std::int6
   std::vector<Finding> findings;
   if (!had_all(partition, node)) return findings;
   add(findings, anomaly::damage_kept_standing, partition.partition,
-      "node {} came back with a damaged log (broker epoch {}), and is in the ISR or the ELR", node, broker_epoch);
+      "{} came back with a damaged log (broker epoch {}), and is in the ISR or the ELR", part::Node{node}, broker_epoch);
   return findings;
 }
 
 std::vector<Finding> DecisionWatch::gave_producer_ids(std::int64_t next) {
   std::vector<Finding> findings;
   if (next <= next_producer_id_) {
-    add(findings, anomaly::producer_ids_reused, "", "producer ids up to {} are given away, those up to {} had been already", next,
+    add(findings, anomaly::producer_ids_reused, {}, "producer ids up to {} are given away, those up to {} had been already", next,
         next_producer_id_);
   }
   next_producer_id_ = std::max(next_producer_id_, next);

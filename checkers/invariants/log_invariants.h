@@ -2,31 +2,18 @@
 //
 // The other half of the black-box checkers: they see only answers, these see the log itself, after every event if one likes. An
 // invariant of one state (check_snapshot) is kept apart from one between two states (check_progress) and from one between the
-// log and what clients were promised (check_acknowledged). Whoever knows the broker fills in the snapshots; nothing here does.
+// log and what clients were promised (check_acknowledged). A probe that knows the broker fills in the snapshots.
 // Where the two halves disagree, one of the checkers has a bug.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <span>
-#include <string>
 #include <vector>
 
 #include "checkers/verdict.h"
 
 namespace faultline::checkers {
-
-/// The names of the findings of this file.
-namespace anomaly {
-inline constexpr std::string_view bounds_out_of_order = "bounds-out-of-order";
-inline constexpr std::string_view offsets_not_contiguous = "offsets-not-contiguous";
-inline constexpr std::string_view epoch_went_back = "epoch-went-back";
-inline constexpr std::string_view watermark_went_back = "watermark-went-back";
-inline constexpr std::string_view log_start_went_back = "log-start-went-back";
-inline constexpr std::string_view batch_changed = "batch-changed";
-inline constexpr std::string_view acknowledged_not_durable = "acknowledged-not-durable";
-inline constexpr std::string_view log_at_odds = "log-at-odds";
-}  // namespace anomaly
 
 /// One record batch as it lies in a log.
 struct BatchSnapshot {
@@ -40,21 +27,22 @@ struct BatchSnapshot {
 
 /// One replica of one partition at one moment.
 struct PartitionSnapshot {
-  std::string node;
-  std::string partition;
-  std::uint64_t incarnation = 0;       // grows when the node restarts
-  std::int64_t log_start = 0;          // offset of the first record it still owes
-  std::int64_t high_watermark = 0;     // consumers see what lies below
-  std::int64_t durable_end = 0;        // what lies below survives a power loss
-  std::int64_t log_end = 0;            // offset of the next record
-  bool compacted = false;              // holes are allowed
-  std::vector<BatchSnapshot> batches;  // in the order in which they lie in the log; the first may reach below log_start
+  std::int32_t node = 0;
+  Subject partition;
+  std::uint64_t incarnation = 0;    // grows when the node restarts
+  std::int64_t log_start = 0;       // offset of the first record it still owes
+  std::int64_t high_watermark = 0;  // consumers see what lies below
+  std::int64_t durable_end = 0;     // what lies below survives a power loss
+  std::int64_t log_end = 0;         // offset of the next record
+  bool compacted = false;           // by log compaction: holes are allowed
+  /// In the order in which they lie in the log; the first may reach below log_start. Nothing: only the marks were looked at.
+  std::optional<std::vector<BatchSnapshot>> batches{};
 };
 
-/// What the durable image of a replica holds at an offset: enough to tell one record from another.
-struct RecordDigest {
+/// What lies at an offset of a log.
+struct RecordAt {
   std::int64_t offset = 0;
-  std::uint64_t digest = 0;  // of the record's bytes, or simply the workload's value
+  std::int64_t value = 0;  // that the workload gave the record: no other has it
 };
 
 /// Invariants of one state: log start <= watermark <= log end; log start and durable end within the log; batches contiguous from
@@ -67,12 +55,12 @@ std::vector<Finding> check_snapshot(const PartitionSnapshot& snapshot);
 /// Requires: the same node and partition; `before` was taken first.
 std::vector<Finding> check_progress(const PartitionSnapshot& before, const PartitionSnapshot& after);
 
-/// Every acknowledged record at or above the log start is in the durable image, with its digest. For topics that sync before they
+/// Every acknowledged record at or above the log start is in the durable image, with its value. For topics that sync before they
 /// acknowledge.
 ///
 /// Requires: both spans are sorted by offset.
 /// Returns:  at most `limit` findings; the last one says how many more there are.
-std::vector<Finding> check_acknowledged(const PartitionSnapshot& snapshot, std::span<const RecordDigest> acknowledged,
-                                        std::span<const RecordDigest> durable, std::size_t limit = 8);
+std::vector<Finding> check_acknowledged(const PartitionSnapshot& snapshot, std::span<const RecordAt> acknowledged,
+                                        std::span<const RecordAt> durable, std::size_t limit = 8);
 
 }  // namespace faultline::checkers

@@ -1,8 +1,9 @@
 // White-box invariants of the metadata themselves: one log, one picture.
 //
-// Every process builds its picture of the cluster from the same records in the same order. So whoever has taken in as many of them has the
-// same picture, whether it followed entry by entry or began with a snapshot; and a picture that breaks the rules of the metadata is wrong
-// however it came about. Decisions are judged elsewhere (decision_watch.h); this is about what they add up to.
+// Every process builds its picture of the cluster from the same records in the same order. So a process that has applied as many of
+// them has the same picture, whether it followed entry by entry or began with a snapshot; and a picture that breaks the rules of
+// the metadata is wrong however it came about. Decisions are judged elsewhere (decision_watch.h); this is about what they add up
+// to.
 #pragma once
 
 #include <cstdint>
@@ -14,12 +15,6 @@
 
 namespace faultline::checkers {
 
-namespace anomaly {
-inline constexpr std::string_view metadata_differ = "metadata-differ";
-inline constexpr std::string_view metadata_at_odds = "metadata-at-odds";
-inline constexpr std::string_view metadata_not_restored = "metadata-not-restored";
-}  // namespace anomaly
-
 /// What a process holds for the cluster's metadata.
 struct MetadataSnapshot {
   std::int32_t node = 0;
@@ -30,7 +25,7 @@ struct MetadataSnapshot {
 /// Over a whole run.
 class MetadataWatch {
  public:
-  /// Whether somebody was seen with as many records.
+  /// Whether a process was seen with as many records.
   bool knows(std::int64_t applied) const { return seen_.contains(applied); }
   /// Two processes with as many records have the same metadata.
   std::vector<Finding> observe(const MetadataSnapshot& now);
@@ -39,8 +34,8 @@ class MetadataWatch {
   std::map<std::int64_t, MetadataSnapshot> seen_;  // the first one with so many records
 };
 
-/// Metadata break none of their rules (`broken` lists them), and are the same when they are taken from a snapshot of themselves, which then
-/// has the digest `restored`.
+/// Metadata break none of their rules (`broken` lists them), and are the same when they are taken from a snapshot of themselves,
+/// which then has the digest `restored`.
 std::vector<Finding> check_metadata(const MetadataSnapshot& now, const std::vector<std::string>& broken, std::uint64_t restored);
 
 }  // namespace faultline::checkers

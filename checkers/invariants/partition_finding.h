@@ -1,31 +1,41 @@
-// What the watches of partitions share: how they word a finding, and how they look for a node in a list of them.
+// What the watches share: how they word a finding, and how they look for a node in a list of nodes.
 #pragma once
-
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "checkers/verdict.h"
 
 namespace faultline::checkers {
 
-/// Adds what is wrong with `partition`, whose name begins the text; a finding about no partition in particular has an empty one.
-template <class... Args>
-void add(std::vector<Finding>& findings, std::string_view name, const std::string& partition, fmt::format_string<Args...> text,
-         Args&&... args) {
-  findings.push_back(
-      {.anomaly = std::string(name),
-       .partition = partition,
-       .text = fmt::format("{}{}{}", partition, partition.empty() ? "" : ": ", fmt::format(text, std::forward<Args>(args)...))});
+/// A finding about a partition, whose name begins the sentence, or about nothing in particular if `subject` is empty.
+template <class... Arguments>
+Finding finding_about(std::string_view anomaly, const Subject& subject, SentencePattern<sizeof...(Arguments)> pattern,
+                      const Arguments&... arguments) {
+  const Sentence what = say(pattern, arguments...);
+  return {.anomaly = std::string(anomaly),
+          .subject = subject,
+          .sentence = subject.empty() ? what : say("{}: {}", subject.name, what)};
+}
+
+template <class... Arguments>
+void add(std::vector<Finding>& findings, std::string_view anomaly, const Subject& subject,
+         SentencePattern<sizeof...(Arguments)> pattern, const Arguments&... arguments) {
+  findings.push_back(finding_about(anomaly, subject, pattern, arguments...));
 }
 
 inline bool contains(const std::vector<std::int32_t>& nodes, std::int32_t node) {
   return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
+}
+
+/// "node 1, node 2".
+inline Sentence list_of(const std::vector<std::int32_t>& nodes) {
+  Sentence list = nodes.empty() ? "no broker" : "";
+  for (std::size_t i = 0; i < nodes.size(); ++i) list += say("{}{}", i == 0 ? "" : ", ", part::Node{nodes[i]});
+  return list;
 }
 
 }  // namespace faultline::checkers

@@ -1,17 +1,18 @@
 #include "checkers/invariants/producer_invariants.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <map>
 #include <utility>
 
+#include "checkers/invariants/partition_finding.h"
+
 namespace faultline::checkers {
 namespace {
 
-std::string to_string(const NumberedBatch& batch) {
-  return fmt::format("producer {}, epoch {}, sequence {} to {}, at {} to {}", batch.producer_id, batch.epoch,
-                     batch.first_sequence, batch.last_sequence, batch.base_offset, batch.last_offset);
+// "the batch of producer 3, epoch 0, sequence 4 to 6, at offset 17 to 19"
+Sentence words_for(const NumberedBatch& batch) {
+  return say("the batch of producer {}, epoch {}, sequence {} to {}, at offset {} to {}", batch.producer_id, batch.epoch,
+             batch.first_sequence, batch.last_sequence, part::Offset{batch.base_offset}, part::Offset{batch.last_offset});
 }
 
 bool holds(std::span<const NumberedBatch> batches, const NumberedBatch& batch) {
@@ -37,12 +38,12 @@ std::vector<NumberedBatch> to_know_again(std::span<const NumberedBatch> logged) 
 std::vector<Finding> check_producers(const ProducersSnapshot& snapshot) {
   std::vector<Finding> findings;
   const auto at_odds = [&](const NumberedBatch& batch, const char* what) {
-    findings.push_back({.anomaly = std::string(anomaly::producers_at_odds),
-                        .partition = snapshot.partition,
-                        .text = fmt::format("{} on {}: {} {}", snapshot.partition, snapshot.node, to_string(batch), what)});
+    add(findings, anomaly::producers_at_odds, snapshot.partition, "on {}, {} {}", part::Node{snapshot.node}, words_for(batch),
+        what);
   };
   for (const NumberedBatch& batch : to_know_again(snapshot.logged)) {
-    if (!holds(snapshot.remembered, batch)) at_odds(batch, "is one of the producer's last in the log, and is not remembered");
+    if (!holds(snapshot.remembered, batch))
+      at_odds(batch, "is one of the producer's last five in the log, and is not remembered");
   }
   for (const NumberedBatch& batch : snapshot.remembered) {
     if (batch.last_offset < snapshot.log_start) continue;  // deleted since
@@ -51,13 +52,12 @@ std::vector<Finding> check_producers(const ProducersSnapshot& snapshot) {
   return findings;
 }
 
-std::optional<Finding> check_refusal(const std::string& node, const std::string& partition, const NumberedBatch& refused,
+std::optional<Finding> check_refusal(std::int32_t node, const Subject& partition, const NumberedBatch& refused,
                                      std::span<const NumberedBatch> remembered) {
   const auto known = std::ranges::find_if(remembered, [&](const NumberedBatch& batch) { return batch.same_number(refused); });
   if (known == remembered.end()) return std::nullopt;
-  return Finding{.anomaly = std::string(anomaly::known_batch_refused),
-                 .partition = partition,
-                 .text = fmt::format("{} on {}: {} came again, and was called out of order", partition, node, to_string(*known))};
+  return finding_about(anomaly::known_batch_refused, partition, "{} came to {} again, and was refused as out of order",
+                       words_for(*known), part::Node{node});
 }
 
 }  // namespace faultline::checkers

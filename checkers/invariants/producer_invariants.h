@@ -1,8 +1,9 @@
-// What a replica remembers of idempotent producers, held to what its log holds (KIP-98): pure functions over plain snapshots, as in
-// log_invariants.h.
+// What a replica remembers of idempotent producers, held to what its log holds (KIP-98): pure functions over plain snapshots, as
+// in log_invariants.h.
 //
-// The memory decides which batch is a duplicate and which leaves a gap, and it is wrong for a long time before anybody notices: only a batch that
-// comes again, in the right moment, is appended twice or refused. These compare it with the log it was made from.
+// The memory decides which batch is a duplicate and which leaves a gap, and it is wrong for a long time before a client notices:
+// only a batch that comes again, in the right moment, is appended twice or refused. These compare it with the log it was made
+// from.
 #pragma once
 
 #include <cstddef>
@@ -15,12 +16,6 @@
 #include "checkers/verdict.h"
 
 namespace faultline::checkers {
-
-/// The names of the findings of this file.
-namespace anomaly {
-inline constexpr std::string_view producers_at_odds = "producers-at-odds";
-inline constexpr std::string_view known_batch_refused = "known-batch-refused";
-}  // namespace anomaly
 
 /// How many batches of a producer a broker has to know again: as many as a client may have on their way.
 inline constexpr std::size_t batches_to_know_again = 5;
@@ -43,19 +38,19 @@ struct NumberedBatch {
 
 /// What one replica of one partition holds and remembers. Nothing else is on its way.
 struct ProducersSnapshot {
-  std::string node;
-  std::string partition;
+  std::int32_t node = 0;
+  Subject partition;
   std::int64_t log_start = 0;
   std::vector<NumberedBatch> logged;      // in the order of the log
   std::vector<NumberedBatch> remembered;  // of each producer oldest first
 };
 
-/// producers-at-odds: one of a producer's last five batches is not remembered (those of its last epoch count), or one is remembered that the
-/// log does not hold.
+/// producers-at-odds: one of a producer's last five batches is not remembered (those of its last epoch count), or one is
+/// remembered that the log does not hold.
 std::vector<Finding> check_producers(const ProducersSnapshot& snapshot);
 
 /// known-batch-refused: a batch that `node` has called out of order is one that it remembers.
-std::optional<Finding> check_refusal(const std::string& node, const std::string& partition, const NumberedBatch& refused,
+std::optional<Finding> check_refusal(std::int32_t node, const Subject& partition, const NumberedBatch& refused,
                                      std::span<const NumberedBatch> remembered);
 
 }  // namespace faultline::checkers

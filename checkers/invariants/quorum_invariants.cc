@@ -5,15 +5,14 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "checkers/invariants/partition_finding.h"
 
 namespace faultline::checkers {
 
 namespace {
 
-template <class... Args>
-void add(std::vector<Finding>& findings, std::string_view name, fmt::format_string<Args...> text, Args&&... args) {
-  findings.push_back({.anomaly = std::string(name), .text = fmt::format(text, std::forward<Args>(args)...)});
-}
+// "term 3, digest 5f1c09aa"
+std::string words_for(const EntrySnapshot& entry) { return fmt::format("term {}, digest {:x}", entry.term, entry.digest); }
 
 // From the last entry on which both logs agree by index and term, everything before must agree as well.
 void match_logs(const QuorumSnapshot& a, const QuorumSnapshot& b, std::vector<Finding>& findings) {
@@ -22,11 +21,9 @@ void match_logs(const QuorumSnapshot& a, const QuorumSnapshot& b, std::vector<Fi
   for (std::int64_t index = std::min(a.last_index(), b.last_index()); index >= low; --index) {
     same_from_here = same_from_here || a.at(index).term == b.at(index).term;
     if (!same_from_here || a.at(index) == b.at(index)) continue;
-    add(findings, anomaly::logs_do_not_match,
-        "entry {} is of term {} (digest {:x}) on node {} and of term {} (digest {:x}) on node {}, though a later one of both is "
-        "of "
-        "one term",
-        index, a.at(index).term, a.at(index).digest, a.node, b.at(index).term, b.at(index).digest, b.node);
+    add(findings, anomaly::logs_do_not_match, {},
+        "entry {} is another one on {} ({}) than on {} ({}), though a later entry of both has the same term", index,
+        part::Node{a.node}, words_for(a.at(index)), part::Node{b.node}, words_for(b.at(index)));
     return;
   }
 }
@@ -35,9 +32,8 @@ void compare_committed(const QuorumSnapshot& a, const QuorumSnapshot& b, std::ve
   const std::int64_t end = std::min({a.commit_index, b.commit_index, a.last_index(), b.last_index()});
   for (std::int64_t index = std::max(a.first_index, b.first_index); index <= end; ++index) {
     if (a.at(index) == b.at(index)) continue;
-    add(findings, anomaly::committed_differs,
-        "node {} and node {} both hold entry {} for committed, of term {} (digest {:x}) and of term {} (digest {:x})", a.node,
-        b.node, index, a.at(index).term, a.at(index).digest, b.at(index).term, b.at(index).digest);
+    add(findings, anomaly::committed_differs, {}, "entry {} is committed on {} ({}) and on {} ({}), and is not the same", index,
+        part::Node{a.node}, words_for(a.at(index)), part::Node{b.node}, words_for(b.at(index)));
     return;
   }
 }
@@ -46,9 +42,9 @@ void check_completeness(const QuorumSnapshot& leader, const QuorumSnapshot& othe
   if (!leader.leader || other.term > leader.term) return;
   for (std::int64_t index = std::max(leader.first_index, other.first_index); index <= other.commit_index; ++index) {
     if (!other.has(index) || (leader.has(index) && leader.at(index) == other.at(index))) continue;
-    add(findings, anomaly::leader_lacks_committed,
-        "node {}, leader of term {}, does not have entry {} of term {}, which node {} holds for committed", leader.node,
-        leader.term, index, other.at(index).term, other.node);
+    add(findings, anomaly::leader_lacks_committed, {},
+        "{}, leader of term {}, does not have entry {} of term {}, which is committed according to {}", part::Node{leader.node},
+        leader.term, index, other.at(index).term, part::Node{other.node});
     return;
   }
 }
@@ -73,17 +69,18 @@ std::vector<Finding> check_quorum_progress(const QuorumSnapshot& before, const Q
   ENSURE(before.node == after.node);
   std::vector<Finding> findings;
   if (after.term < before.term) {
-    add(findings, anomaly::term_went_back, "the term of node {} went from {} to {}", after.node, before.term, after.term);
+    add(findings, anomaly::term_went_back, {}, "the term of {} went from {} to {}", part::Node{after.node}, before.term,
+        after.term);
   }
   if (after.incarnation == before.incarnation && after.commit_index < before.commit_index) {
-    add(findings, anomaly::commit_index_went_back, "the commit index of node {} went from {} to {}", after.node,
+    add(findings, anomaly::commit_index_went_back, {}, "the commit index of {} went from {} to {}", part::Node{after.node},
         before.commit_index, after.commit_index);
   }
   const std::int64_t end = std::min(before.commit_index, before.last_index());
   for (std::int64_t index = std::max(before.first_index, after.first_index); index <= end; ++index) {
     if (after.has(index) && after.at(index) == before.at(index)) continue;
-    add(findings, anomaly::committed_changed, "entry {} of node {}, of term {} and committed, is {}", index, after.node,
-        before.at(index).term, after.has(index) ? "another one now" : "gone");
+    add(findings, anomaly::committed_changed, {}, "entry {} of {}, of term {} and committed, is {}", index,
+        part::Node{after.node}, before.at(index).term, after.has(index) ? "another one now" : "gone");
     break;
   }
   return findings;
@@ -94,7 +91,8 @@ std::vector<Finding> ElectionWatch::observe(const QuorumSnapshot& node) {
   if (!node.leader) return findings;
   const auto [entry, first] = leaders_.try_emplace(node.term, node.node);
   if (entry->second != node.node) {
-    add(findings, anomaly::two_leaders_in_term, "node {} and node {} both led term {}", entry->second, node.node, node.term);
+    add(findings, anomaly::two_leaders_in_term, {}, "{} and {} both led in term {}", part::Node{entry->second},
+        part::Node{node.node}, node.term);
   }
   return findings;
 }

@@ -1,35 +1,36 @@
 #include "checkers/invariants/restart_watch.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+
+#include "checkers/invariants/partition_finding.h"
 
 namespace faultline::checkers {
 
-Finding refused_log(const std::string& node, const std::string& partition, const DurableMarks& before) {
-  return {.anomaly = std::string(anomaly::durable_forgotten),
-          .partition = partition,
-          .text = fmt::format("the recovery of {} refused the log of {}, which was durable from {} to {} when its process ended",
-                              node, partition, before.log_start, before.end)};
+using part::Offset;
+
+Finding refused_log(std::int32_t node, const Subject& partition, const DurableMarks& before) {
+  return finding_about(anomaly::durable_forgotten, partition,
+                       "the recovery of {} refused the log, which was durable from {} to {} when its process ended",
+                       part::Node{node}, Offset{before.log_start}, Offset{before.end});
 }
 
-std::vector<Finding> check_restart(const std::string& node, const std::string& partition, const DurableMarks& before,
+std::vector<Finding> check_restart(std::int32_t node, const Subject& partition, const DurableMarks& before,
                                    const DurableMarks& after) {
   std::vector<Finding> findings;
-  const auto add = [&](const std::string& what) {
-    findings.push_back(
-        {.anomaly = std::string(anomaly::durable_forgotten),
-         .partition = partition,
-         .text = fmt::format("{} on {}, when its process ended and after its recovery: {}", partition, node, what)});
+  const auto broken = [&](const Sentence& what) {
+    add(findings, anomaly::durable_forgotten, partition, "after a restart of {}, {}", part::Node{node}, what);
   };
-  if (after.log_start < before.log_start) add(fmt::format("it began at {}, now at {}", before.log_start, after.log_start));
-  if (after.end < before.end) add(fmt::format("it was durable up to {}, and ends at {}", before.end, after.end));
+  if (after.log_start < before.log_start) {
+    broken(say("the log starts at {}, and started at {} before", Offset{after.log_start}, Offset{before.log_start}));
+  }
+  if (after.end < before.end)
+    broken(say("the log ends at {}, and was durable up to {} before", Offset{after.end}, Offset{before.end}));
   const std::int64_t begin = std::max(before.log_start, after.log_start);
   const std::int64_t end = std::min(before.end, after.end);
   const std::int64_t other = first_other_epoch(before.epochs, after.epochs, begin, end);
   if (other < end) {
-    add(fmt::format("offset {} was of leader epoch {}, and is of {}", other, epoch_at(before.epochs, other),
-                    epoch_at(after.epochs, other)));
+    broken(say("offset {} is of leader epoch {}, and was of {} before", Offset{other}, epoch_at(after.epochs, other),
+               epoch_at(before.epochs, other)));
   }
   return findings;
 }

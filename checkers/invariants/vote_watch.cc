@@ -4,13 +4,14 @@
 
 #include <algorithm>
 
+#include "checkers/invariants/partition_finding.h"
+
 namespace faultline::checkers {
 
 namespace {
 
-std::vector<Finding> one(std::string_view name, std::string text) {
-  return {{.anomaly = std::string(name), .text = std::move(text)}};
-}
+// "3.17": term and index
+std::string words_for(const LogPosition& at) { return fmt::format("{}.{}", at.term, at.index); }
 
 }  // namespace
 
@@ -18,16 +19,16 @@ std::vector<Finding> VoteWatch::decides(const Elector& voter, std::int64_t term,
                                         const LogPosition& last) const {
   const auto stood = stood_.find({term, candidate});
   if (stood == stood_.end() || stood->second >= last) return {};
-  return one(anomaly::vote_for_older_log,
-             fmt::format("node {}, whose log ends at {}.{}, votes in term {} for node {}, whose log ends at {}.{}", voter.node,
-                         last.term, last.index, term, candidate.node, stood->second.term, stood->second.index));
+  return {finding_about(anomaly::vote_for_older_log, {},
+                        "{}, whose log ends at {}, votes in term {} for {}, whose log ends at {}", part::Node{voter.node},
+                        words_for(last), term, part::Node{candidate.node}, words_for(stood->second))};
 }
 
 std::vector<Finding> VoteWatch::promises(const Elector& voter, std::int64_t term, const Elector& candidate) {
   const Elector& first = votes_.try_emplace({term, voter}, candidate).first->second;
   if (first == candidate) return {};
-  return one(anomaly::two_votes_in_term, fmt::format("node {} has voted for node {} and for node {} in term {}", voter.node,
-                                                     first.node, candidate.node, term));
+  return {finding_about(anomaly::two_votes_in_term, {}, "{} has voted for {} and for {} in term {}", part::Node{voter.node},
+                        part::Node{first.node}, part::Node{candidate.node}, term)};
 }
 
 void VoteWatch::persists(const Elector& holder, const LogPosition& end) {
@@ -46,14 +47,14 @@ bool VoteWatch::has(const Elector& holder, const LogPosition& end) const {
 std::vector<Finding> VoteWatch::commits(const Elector& leader, std::int64_t term, const LogPosition& end,
                                         std::span<const Elector> voters) const {
   if (end.term != term) {
-    return one(anomaly::committed_of_older_term,
-               fmt::format("node {}, leader of term {}, calls entry {}.{} committed", leader.node, term, end.term, end.index));
+    return {finding_about(anomaly::committed_of_older_term, {}, "{}, leader of term {}, counts entry {} as committed",
+                          part::Node{leader.node}, term, words_for(end))};
   }
   const auto holders = std::count_if(voters.begin(), voters.end(), [&](const Elector& voter) { return has(voter, end); });
   if (2 * static_cast<std::size_t>(holders) > voters.size()) return {};
-  return one(anomaly::committed_by_minority,
-             fmt::format("node {} calls entry {}.{} committed, which {} of {} voters have on their disks", leader.node, end.term,
-                         end.index, holders, voters.size()));
+  return {finding_about(anomaly::committed_by_minority, {},
+                        "{} counts entry {} as committed, which {} of {} voters have on their disks", part::Node{leader.node},
+                        words_for(end), holders, voters.size())};
 }
 
 }  // namespace faultline::checkers

@@ -1,8 +1,8 @@
 // What the voters of a quorum promise each other, judged in the step in which they do (Ongaro 2014, sections 5.2 and 5.4).
 //
-// Two leaders in a term, or a leader without something that is committed, need an unlucky moment on top of the mistake that allows them. The
-// mistakes themselves are made much more often: a second vote in a term, a vote for a log that ends too early, an entry that a leader
-// calls committed before a majority has it on its disks.
+// Two leaders in a term, or a leader without something that is committed, need an unlucky moment on top of the mistake that
+// allows them. The mistakes themselves are made much more often: a second vote in a term, a vote for a log that ends too early,
+// an entry that a leader calls committed before a majority has it on its disks.
 #pragma once
 
 #include <compare>
@@ -15,13 +15,6 @@
 #include "checkers/verdict.h"
 
 namespace faultline::checkers {
-
-namespace anomaly {
-inline constexpr std::string_view two_votes_in_term = "two-votes-in-term";
-inline constexpr std::string_view vote_for_older_log = "vote-for-older-log";
-inline constexpr std::string_view committed_by_minority = "committed-by-minority";
-inline constexpr std::string_view committed_of_older_term = "committed-of-older-term";
-}  // namespace anomaly
 
 /// Who holds promises: a node, with the directory that they are written in.
 struct Elector {
@@ -46,13 +39,13 @@ class VoteWatch {
   void stands(const Elector& candidate, std::int64_t term, const LogPosition& last) { stood_[{term, candidate}] = last; }
   /// `voter`, whose log ends at `last`, has decided to vote for another: for a log that is not older than its own.
   std::vector<Finding> decides(const Elector& voter, std::int64_t term, const Elector& candidate, const LogPosition& last) const;
-  /// `voter` has told somebody else whom it votes for in `term`: nobody else from then on.
+  /// `voter` has told another node which candidate it votes for in `term`: it must not vote for another one from then on.
   std::vector<Finding> promises(const Elector& voter, std::int64_t term, const Elector& candidate);
 
   /// The disk of `holder` has its log up to there.
   void persists(const Elector& holder, const LogPosition& end);
-  /// `leader`, in `term`, calls everything up to there committed: a majority of the voters in force has it on its disks, and it ends with an
-  /// entry of that term (section 5.4.2: an older one that a majority has can still be overwritten).
+  /// `leader`, in `term`, calls everything up to there committed: a majority of the voters in force has it on its disks, and it
+  /// ends with an entry of that term (section 5.4.2: an older one that a majority has can still be overwritten).
   std::vector<Finding> commits(const Elector& leader, std::int64_t term, const LogPosition& end,
                                std::span<const Elector> voters) const;
 

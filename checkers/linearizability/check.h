@@ -1,8 +1,8 @@
 // check_model(): the way from operations to a result, for any model.
 //
 // The history is split by object; of each object the model may take away what cannot matter (`refine`) and may know an algorithm
-// that needs no search (`decide`); the rest is searched. The first object that is invalid is the answer, with a witness. An object
-// that could not be decided makes the answer unknown only if none is invalid.
+// that needs no search (`decide`); the rest is searched. The first object that is invalid is the answer, with a witness. An
+// object that could not be decided makes the answer unknown only if none is invalid.
 #pragma once
 
 #include <algorithm>
@@ -28,15 +28,15 @@ struct OperationText {
 
   template <Model M>
   std::string of(const M& model, const OperationOf<M>& operation) const {
-    if (options.describe_source) return options.describe_source(operation.source);
-    return model.describe(operation.input, operation.ok() ? &operation.output : nullptr);
+    return to_text(checkers::Sentence(model.describe(operation.input, operation.ok() ? &operation.output : nullptr)),
+                   options.names);
   }
 };
 
 /// Sets the text of an invalid result, from its witness.
 void explain(Result& result);
 
-/// Leaves only the latest operations of a witness that is too large for anybody to read.
+/// Leaves only the latest operations of a witness that is too large to be read.
 void keep_latest(Result& result);
 
 template <Model M>
@@ -70,8 +70,8 @@ class Checker {
     std::uint32_t index;
   };
 
-  // Judges by refining and searching. Refining is part of it: what a history says about an indefinite operation is not what a part
-  // of that history says.
+  // Judges by refining and searching. Refining is part of it: what a history says about an indefinite operation is not what a
+  // part of that history says.
   struct SearchJudge final : Judge {
     SearchJudge(const Checker& checker) : owner(checker), transitions(checker.model_, checker.operations_) {}
 
@@ -317,9 +317,8 @@ class Checker {
     if constexpr (requires(const Op& operation) { operation.input.key; }) {
       if (items.empty()) return "";
       const auto key = operations_[items.front().index].input.key;
-      if (options_.key_name) return options_.key_name(key);
       const bool only_one = key == 0 && members_.front().group == members_.back().group;
-      return only_one ? "" : "key " + std::to_string(key);
+      return only_one ? "" : options_.names.key(key);
     }
     return "";
   }

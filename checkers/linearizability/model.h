@@ -1,4 +1,4 @@
-// What a sequential model is, for those who write one of their own: an object's state, and what an operation does to it.
+// What a sequential model is, for programs that bring one of their own: an object's state, and what an operation does to it.
 //
 //   struct Counter {
 //     using State = std::int64_t;
@@ -10,12 +10,12 @@
 //       return sum + add;
 //     }
 //     std::uint64_t hash(const State& sum) const { return static_cast<std::uint64_t>(sum); }
-//     std::string describe(const Input& add, const Output* result) const;
+//     checkers::Sentence describe(const Input& add, const Output* result) const;  // or a text
 //   };
 //
 // `apply` answers with the next state, or with nothing if the operation cannot have this output in this state. A null output is
-// one that is not known: the model assumes the one that fits. The model must be deterministic: whatever state `apply` reaches with
-// an output, it reaches without knowing it too.
+// one that is not known: the model assumes the one that fits. The model must be deterministic: whatever state `apply` reaches
+// with an output, it reaches without knowing it too.
 //
 // Four more members are optional, and each makes the search faster, by powers where many operations are indefinite:
 //
@@ -50,8 +50,8 @@
 
 namespace faultline::linearizability {
 
-/// An operation as the search sees it: it must take effect after `invoke`, and before `completion`, or at any time or never if that
-/// is no_event.
+/// An operation as the search sees it: it must take effect after `invoke`, and before `completion`, or at any time or never if
+/// that is no_event.
 struct Item {
   std::uint32_t index = 0;  // into the operations
   std::uint32_t invoke = 0;
@@ -71,7 +71,7 @@ concept Model =
       { model.initial() } -> std::convertible_to<typename M::State>;
       { model.apply(state, input, output) } -> std::same_as<std::optional<typename M::State>>;
       { model.hash(state) } -> std::convertible_to<std::uint64_t>;
-      { model.describe(input, output) } -> std::convertible_to<std::string>;
+      { model.describe(input, output) } -> std::convertible_to<checkers::Sentence>;
     };
 
 template <class M>
@@ -122,17 +122,17 @@ concept Decidable = requires(const M& model, std::span<const OperationOf<M>> ope
 
 /// A model that knows which operations depend on each other only: it names the values that an operation has to do with, and
 /// promises that of a valid history the operations without some values, and all that is linked to these, are valid too. Returns
-/// false if the operation has to do with every value: then one that observes is linked to all of them, and one that changes something
-/// makes the promise void.
+/// false if the operation has to do with every value: then one that observes is linked to all of them, and one that changes
+/// something makes the promise void.
 template <class M>
 concept Separable = requires(const M& model, const OperationOf<M>& operation, std::vector<std::int64_t>& values) {
   { model.touched(operation, values) } -> std::same_as<bool>;
 };
 
-/// A model that knows after which operations the past does not matter. `settles` of an operation that ended: whatever the state was, of
-/// what the operation has to do with (all, if the model is not Separable) it is the same after it, and the operation is possible at the
-/// very beginning and after any that ended and are always possible. `always_possible`: whatever the state is, it can happen, with its
-/// answer if it has one.
+/// A model that knows after which operations the past does not matter. `settles` of an operation that ended: whatever the state
+/// was, of what the operation has to do with (all, if the model is not Separable) it is the same after it, and the operation is
+/// possible at the very beginning and after any that ended and are always possible. `always_possible`: whatever the state is, it
+/// can happen, with its answer if it has one.
 template <class M>
 concept Settling = requires(const M& model, const OperationOf<M>& operation) {
   { model.settles(operation) } -> std::same_as<bool>;

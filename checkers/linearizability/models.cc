@@ -41,14 +41,14 @@ std::uint64_t Register::hash_input(const RegisterInput& input) const {
 
 std::uint64_t Register::hash_output(const RegisterOutput& output) const { return mixed(output.value, output.succeeded); }
 
-std::string Register::describe(const RegisterInput& input, const RegisterOutput* output) const {
+Sentence Register::describe(const RegisterInput& input, const RegisterOutput* output) const {
   switch (input.kind) {
-    case RegisterInput::Kind::read: return fmt::format("read -> {}", output == nullptr ? "?" : value_text(output->value));
-    case RegisterInput::Kind::write: return fmt::format("write {}", value_text(input.value));
+    case RegisterInput::Kind::read: return say("read -> {}", output == nullptr ? "?" : value_text(output->value));
+    case RegisterInput::Kind::write: return say("write {}", value_text(input.value));
     case RegisterInput::Kind::cas: break;
   }
   const std::string_view result = output == nullptr ? "?" : output->succeeded ? "done" : "failed";
-  return fmt::format("cas {} to {} -> {}", value_text(input.expected), value_text(input.value), result);
+  return say("cas {} to {} -> {}", value_text(input.expected), value_text(input.value), result);
 }
 
 // --- several registers ------------------------------------------------------------------------------------------------------
@@ -132,14 +132,15 @@ std::uint64_t MultiRegister::hash_input(const MultiRegisterInput& input) const {
 
 std::uint64_t MultiRegister::hash_output(const MultiRegisterOutput& output) const { return mixed_all(output.values); }
 
-std::string MultiRegister::describe(const MultiRegisterInput& input, const MultiRegisterOutput* output) const {
-  std::string text;
+Sentence MultiRegister::describe(const MultiRegisterInput& input, const MultiRegisterOutput* output) const {
+  Sentence text;
   for (std::size_t i = 0; i < input.accesses.size(); ++i) {
     const auto& access = input.accesses[i];
     const bool told = output != nullptr && i < output->values.size();
     if (i > 0) text += ", ";
-    text += access.write ? fmt::format("write {} of key {}", value_text(access.value), access.key)
-                         : fmt::format("read key {} -> {}", access.key, told ? value_text(output->values[i]) : "?");
+    const checkers::part::Key key{access.key};
+    text += access.write ? say("write {} of {}", value_text(access.value), key)
+                         : say("read {} -> {}", key, told ? value_text(output->values[i]) : "?");
   }
   return text;
 }
@@ -179,13 +180,13 @@ std::uint64_t Kv::hash_input(const KvInput& input) const {
 
 std::uint64_t Kv::hash_output(const KvOutput& output) const { return hash_text(output.value); }
 
-std::string Kv::describe(const KvInput& input, const KvOutput* output) const {
+Sentence Kv::describe(const KvInput& input, const KvOutput* output) const {
   switch (input.kind) {
-    case KvInput::Kind::get: return fmt::format("get -> {}", output == nullptr ? "?" : shortened(output->value));
-    case KvInput::Kind::put: return fmt::format("put {}", shortened(input.value));
+    case KvInput::Kind::get: return say("get -> {}", output == nullptr ? "?" : shortened(output->value));
+    case KvInput::Kind::put: return say("put {}", shortened(input.value));
     case KvInput::Kind::append: break;
   }
-  return fmt::format("append {}", shortened(input.value));
+  return say("append {}", shortened(input.value));
 }
 
 // --- mutex ------------------------------------------------------------------------------------------------------------------
@@ -211,9 +212,9 @@ std::uint64_t Mutex::hash_input(const MutexInput& input) const {
 
 std::uint64_t Mutex::hash_output(const MutexOutput& output) const { return mixed(output.granted); }
 
-std::string Mutex::describe(const MutexInput& input, const MutexOutput* output) const {
+Sentence Mutex::describe(const MutexInput& input, const MutexOutput* output) const {
   const std::string_view what = input.kind == MutexInput::Kind::acquire ? "acquire" : "release";
-  return fmt::format("{} -> {}", what, output == nullptr ? "?" : output->granted ? "done" : "refused");
+  return say("{} -> {}", what, output == nullptr ? "?" : output->granted ? "done" : "refused");
 }
 
 // --- set --------------------------------------------------------------------------------------------------------------------
@@ -305,12 +306,11 @@ std::uint64_t Set::hash_output(const SetOutput& output) const {
   return mixed(static_cast<int>(output.answer), static_cast<std::int64_t>(mixed_all(output.elements)));
 }
 
-std::string Set::describe(const SetInput& input, const SetOutput* output) const {
+Sentence Set::describe(const SetInput& input, const SetOutput* output) const {
   static constexpr std::string_view names[] = {"add", "remove", "contains", "read"};
   const std::string_view name = names[static_cast<std::size_t>(input.kind)];
-  if (input.kind == SetInput::Kind::read)
-    return fmt::format("read -> {}", output == nullptr ? "?" : values_text(output->elements));
-  std::string text = fmt::format("{} {}", name, value_text(input.element));
+  if (input.kind == SetInput::Kind::read) return say("read -> {}", output == nullptr ? "?" : values_text(output->elements));
+  Sentence text = say("{} {}", name, value_text(input.element));
   if (output != nullptr && output->answer != SetOutput::Answer::not_told) {
     text += output->answer == SetOutput::Answer::yes ? " -> yes" : " -> no";
   }

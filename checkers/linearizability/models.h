@@ -1,7 +1,8 @@
 // The built-in models: sequential objects, as functions from a state and an operation to the next state.
 //
-// checkers/linearizability/model.h says what a model is, for those who write one of their own. Every object has a `key`, which the reader of a history makes from
-// whatever names it there (0 if there is one object only); objects are checked each for itself.
+// checkers/linearizability/model.h says what a model is, for programs that bring one of their own. Every object has a `key`, which
+// the reader of a history makes from whatever names it there (0 if there is one object only); objects are checked each for
+// itself.
 //
 // Values are numbers. A reader that meets other values (nil, keywords, text) numbers them, and keeps `nil` for "nothing".
 #pragma once
@@ -21,6 +22,8 @@
 
 namespace faultline::linearizability {
 
+using checkers::say;
+using checkers::Sentence;
 using Key = std::uint32_t;
 using Value = std::int64_t;
 /// What is in a register that was never written; what a dequeue returns if the queue is empty.
@@ -51,7 +54,7 @@ struct Register {
   State initial() const;
   std::optional<State> apply(const State& state, const Input& input, const Output* output) const;
   std::uint64_t hash(const State& state) const;
-  std::string describe(const Input& input, const Output* output) const;
+  Sentence describe(const Input& input, const Output* output) const;
   bool observes(const Input& input, const Output* output) const;
   std::uint64_t partition(const Input& input) const { return input.key; }
   bool blind(const Input& input) const;
@@ -87,7 +90,7 @@ struct MultiRegister {
   State initial() const;
   std::optional<State> apply(const State& state, const Input& input, const Output* output) const;
   std::uint64_t hash(const State& state) const;
-  std::string describe(const Input& input, const Output* output) const;
+  Sentence describe(const Input& input, const Output* output) const;
   bool observes(const Input& input, const Output* output) const;
   /// The object that each operation is on: keys that some operation accesses together are one.
   std::vector<std::uint64_t> groups(std::span<const Operation<Input, Output>> operations) const;
@@ -117,7 +120,7 @@ struct Kv {
   State initial() const;
   std::optional<State> apply(const State& state, const Input& input, const Output* output) const;
   std::uint64_t hash(const State& state) const;
-  std::string describe(const Input& input, const Output* output) const;
+  Sentence describe(const Input& input, const Output* output) const;
   bool observes(const Input& input, const Output* output) const;
   std::uint64_t partition(const Input& input) const { return input.key; }
   bool blind(const Input& input) const;
@@ -153,7 +156,7 @@ struct Mutex {
   State initial() const;
   std::optional<State> apply(const State& state, const Input& input, const Output* output) const;
   std::uint64_t hash(const State& state) const;
-  std::string describe(const Input& input, const Output* output) const;
+  Sentence describe(const Input& input, const Output* output) const;
   bool observes(const Input& input, const Output* output) const;
   std::uint64_t partition(const Input& input) const { return input.key; }
   std::uint64_t hash_input(const Input& input) const;
@@ -183,7 +186,7 @@ struct Set {
   State initial() const;
   std::optional<State> apply(const State& state, const Input& input, const Output* output) const;
   std::uint64_t hash(const State& state) const;
-  std::string describe(const Input& input, const Output* output) const;
+  Sentence describe(const Input& input, const Output* output) const;
   bool observes(const Input& input, const Output* output) const;
   /// The object that each operation is on: by key, and by element where the whole set is never read.
   std::vector<std::uint64_t> groups(std::span<const Operation<Input, Output>> operations) const;
@@ -218,7 +221,7 @@ struct Queue {
   State initial() const;
   std::optional<State> apply(const State& state, const Input& input, const Output* output) const;
   std::uint64_t hash(const State& state) const;
-  std::string describe(const Input& input, const Output* output) const;
+  Sentence describe(const Input& input, const Output* output) const;
   bool observes(const Input& input, const Output* output) const;
   std::uint64_t partition(const Input& input) const { return input.key; }
   bool blind(const Input& input) const;
@@ -238,7 +241,7 @@ struct Stack {
   State initial() const;
   std::optional<State> apply(const State& state, const Input& input, const Output* output) const;
   std::uint64_t hash(const State& state) const;
-  std::string describe(const Input& input, const Output* output) const;
+  Sentence describe(const Input& input, const Output* output) const;
   bool observes(const Input& input, const Output* output) const;
   std::uint64_t partition(const Input& input) const { return input.key; }
   bool blind(const Input& input) const;
@@ -274,7 +277,7 @@ struct Log {
   State initial() const;
   std::optional<State> apply(const State& state, const Input& input, const Output* output) const;
   std::uint64_t hash(const State& state) const;
-  std::string describe(const Input& input, const Output* output) const;
+  Sentence describe(const Input& input, const Output* output) const;
   bool observes(const Input& input, const Output* output) const;
   std::uint64_t partition(const Input& input) const { return input.key; }
   std::size_t bytes(const State& state) const;
@@ -321,12 +324,13 @@ struct Znodes {
   State initial() const;
   std::optional<State> apply(const State& state, const Input& input, const Output* output) const;
   std::uint64_t hash(const State& state) const;
-  std::string describe(const Input& input, const Output* output) const;
+  Sentence describe(const Input& input, const Output* output) const;
   bool observes(const Input& input, const Output* output) const;
   std::size_t bytes(const State& state) const;
   std::uint64_t hash_input(const Input& input) const;
   std::uint64_t hash_output(const Output& output) const;
-  /// What is below one child of the root has to do with nothing else, as long as the root counts no children for sequential names.
+  /// What is below one child of the root has to do with nothing else, as long as the root counts no children for sequential
+  /// names.
   bool touched(const Operation<Input, Output>& operation, std::vector<std::int64_t>& values) const;
   bool settles(const Operation<Input, Output>& operation) const;
   bool always_possible(const Operation<Input, Output>& operation) const;

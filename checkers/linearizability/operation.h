@@ -1,6 +1,6 @@
 // The input of the linearizability checker: operations on an object, each with the two events between which it took effect.
 //
-// Histories come in many notations; whoever reads one makes a vector of these from it (in any order, the checker sorts), for the
+// Histories come in many notations; a reader of one makes a vector of these from it (in any order, the checker sorts), for the
 // model that fits: checkers/linearizability/models.h. Only what matters to the question is left:
 //
 //   - an operation that is known to have failed, that is, of which no attempt took effect, is left out;

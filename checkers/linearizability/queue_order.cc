@@ -41,7 +41,7 @@ std::optional<QueueValues> collect_values(std::span<const QueueOperation> operat
     const std::uint32_t row = row_of(operation.output.value);
     decision.valid = false;
     decision.suspects = {i};
-    if (row == checkers::no_row) break;  // nobody put it
+    if (row == checkers::no_row) break;  // it was never put there
     QueueValue& value = found.values[row];
     decision.suspects.push_back(value.put);
     if (value.take != no_event) {  // taken twice

@@ -65,7 +65,7 @@ checkers::Verdict to_verdict(const Result& result) {
   verdict.vacuity.ok = result.operations - result.indefinite;
   if (result.outcome != checkers::Verdict::Outcome::invalid) return verdict;
   checkers::Finding finding{
-      .anomaly = std::string(checkers::anomaly::not_linearizable), .partition = result.object, .text = result.text};
+      .anomaly = std::string(checkers::anomaly::not_linearizable), .subject = result.object, .sentence = result.text};
   for (const WitnessOperation& operation : result.witness) finding.witness.push_back(operation.source);
   verdict.findings.push_back(std::move(finding));
   verdict.counts.push_back({std::string(checkers::anomaly::not_linearizable), true, 1});

@@ -23,8 +23,7 @@ struct Options {
   std::uint64_t steps = std::numeric_limits<std::uint64_t>::max();  // model steps and configurations, whatever comes first
   std::function<bool()> keep_going{};                               // asked every few thousand steps; false ends the search
   std::uint64_t witness_steps = 200'000;                            // what making the witness smaller may cost; 0: as found
-  std::function<std::string(std::uint32_t)> key_name{};             // what to call a key; without it, "key 3"
-  std::function<std::string(std::uint32_t)> describe_source{};      // an operation in the words of its file, by Operation::source
+  checkers::Names names{};                                          // of keys and values, for the texts of the result
   bool fast_paths = true;                                           // false: the search alone, to compare the two
 };
 
@@ -49,13 +48,15 @@ struct Result {
   std::string reason;     // of `unknown`: why there is no answer
   std::string algorithm;  // "search", "register zones", ...: what decided it
   std::string object;     // of `invalid` and `unknown`: which key, where the history is split by key
-  /// An order in which operations can have taken effect, as indices into the operations checked: of all of them if valid (all keys,
-  /// key by key), else the longest one that was found of the object that failed. Empty where a fast path found a contradiction.
+  /// An order in which operations can have taken effect, as indices into the operations checked: of all of them if valid (all
+  /// keys, key by key), else the longest one that was found of the object that failed. Empty where a fast path found a
+  /// contradiction.
   std::vector<std::uint32_t> linearization;
   /// The first operation, by completion, that has no place after the best attempt.
   std::optional<std::uint32_t> stuck;
   /// A small set of operations that is invalid by itself: leaving out any one (an indefinite one, a read, or a change together
-  /// with what depends on it) makes it valid, unless the bound on its cost was hit, which `minimal` tells. In order of invocation.
+  /// with what depends on it) makes it valid, unless the bound on its cost was hit, which `minimal` tells. In order of
+  /// invocation.
   std::vector<WitnessOperation> witness;
   bool minimal = false;
   std::size_t witness_left_out = 0;  // operations of a very large witness, the earliest, that were left out of it

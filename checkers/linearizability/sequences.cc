@@ -1,6 +1,6 @@
 // The models whose state is a sequence: queue, stack, append-only log.
 //
-// Their refine() matters more than their apply(): an indefinite put or append whose value nobody saw cannot explain anything, and
+// Their refine() matters more than their apply(): an indefinite put or append whose value was never seen cannot explain anything, and
 // one whose value was seen must have happened before it was. Without this each indefinite put doubles the sequences that a search
 // goes through; with it there are hardly any indefinite operations left.
 #include <fmt/format.h>
@@ -21,7 +21,7 @@ struct Seen {
   std::uint32_t first = no_event;  // the earliest completion of those
 };
 
-// Drops indefinite puts of values that nobody saw, and bounds those of values that only they can have put.
+// Drops indefinite puts of values that were never seen, and bounds those of values that only they can have put.
 template <class IsPut>
 void resolve_puts(std::vector<Item>& items, const std::unordered_map<Value, Seen>& values, bool drop_unseen, IsPut put_value) {
   std::erase_if(items, [&](Item& item) {
@@ -56,10 +56,10 @@ void refine_queue(std::span<const QueueOperation> operations, std::vector<Item>&
   });
 }
 
-std::string describe_queue(const QueueInput& input, const QueueOutput* output, std::string_view put, std::string_view take) {
-  if (input.kind == QueueInput::Kind::put) return fmt::format("{} {}", put, value_text(input.value));
-  if (output == nullptr) return fmt::format("{} -> ?", take);
-  return output->value == nil ? fmt::format("{} -> empty", take) : fmt::format("{} -> {}", take, value_text(output->value));
+Sentence describe_queue(const QueueInput& input, const QueueOutput* output, std::string_view put, std::string_view take) {
+  if (input.kind == QueueInput::Kind::put) return say("{} {}", put, value_text(input.value));
+  if (output == nullptr) return say("{} -> ?", take);
+  return output->value == nil ? say("{} -> empty", take) : say("{} -> {}", take, value_text(output->value));
 }
 
 bool takes_nothing(const QueueInput& input, const QueueOutput* output) {
@@ -119,7 +119,7 @@ void Queue::refine(std::span<const QueueOperation> operations, std::vector<Item>
   refine_queue(operations, items);
 }
 
-std::string Queue::describe(const QueueInput& input, const QueueOutput* output) const {
+Sentence Queue::describe(const QueueInput& input, const QueueOutput* output) const {
   return describe_queue(input, output, "enqueue", "dequeue");
 }
 
@@ -146,7 +146,7 @@ void Stack::refine(std::span<const QueueOperation> operations, std::vector<Item>
   refine_queue(operations, items);
 }
 
-std::string Stack::describe(const QueueInput& input, const QueueOutput* output) const {
+Sentence Stack::describe(const QueueInput& input, const QueueOutput* output) const {
   return describe_queue(input, output, "push", "pop");
 }
 
@@ -197,7 +197,7 @@ std::uint64_t Log::hash_output(const LogOutput& output) const {
 
 void Log::refine(std::span<const LogOperation> operations, std::vector<Item>& items) const {
   std::unordered_map<Value, Seen> values;
-  bool offsets_matter = false;  // then an append that nobody saw may fill the place before one whose offset is known
+  bool offsets_matter = false;  // then an append that was never seen may fill the place before one whose offset is known
   for (const Item& item : items) {
     const LogOperation& operation = operations[item.index];
     if (operation.input.kind == LogInput::Kind::append) {
@@ -218,14 +218,15 @@ void Log::refine(std::span<const LogOperation> operations, std::vector<Item>& it
   });
 }
 
-std::string Log::describe(const LogInput& input, const LogOutput* output) const {
+Sentence Log::describe(const LogInput& input, const LogOutput* output) const {
+  using checkers::part::Offset;
   if (input.kind == LogInput::Kind::append) {
     const bool told = output != nullptr && output->offset != checkers::no_offset;
-    return fmt::format("append {}{}", value_text(input.value), told ? fmt::format(" -> offset {}", output->offset) : "");
+    return say("append {}{}", value_text(input.value), told ? say(" -> offset {}", Offset{output->offset}) : "");
   }
-  const std::string from = input.from == 0 ? "" : fmt::format(" from {}", input.from);
-  if (output == nullptr) return fmt::format("read{} -> ?", from);
-  return fmt::format("read{} -> {}{}", from, values_text(output->values), output->to_end ? "" : " ...");
+  const Sentence from = input.from == 0 ? "" : say(" from {}", Offset{input.from});
+  if (output == nullptr) return say("read{} -> ?", from);
+  return say("read{} -> {}{}", from, values_text(output->values), output->to_end ? "" : " ...");
 }
 
 }  // namespace faultline::linearizability

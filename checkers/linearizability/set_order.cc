@@ -69,7 +69,7 @@ class GrowingSet {
     return !reads_.empty();
   }
 
-  // False if the reads are no chain, or one has what nobody added.
+  // False if the reads are no chain, or one has an element that was never added.
   bool rank_elements() {
     std::uint32_t rank = 0;
     std::size_t ranked = 0;

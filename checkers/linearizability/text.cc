@@ -10,16 +10,16 @@ constexpr std::size_t letters_shown = 40;
 
 }  // namespace
 
-std::string value_text(Value value) { return value == nil ? "nil" : fmt::format("{}", value); }
+Sentence value_text(Value value) { return value == nil ? "nil" : Sentence(checkers::part::Value{value}); }
 
-std::string values_text(std::span<const Value> values) {
-  std::string text = "[";
+Sentence values_text(std::span<const Value> values) {
+  Sentence text = "[";
   for (std::size_t i = 0; i < values.size(); ++i) {
     if (values.size() > values_shown && i == values_shown / 2) {
       i = values.size() - values_shown / 2;
-      text += fmt::format(" ... {} more ...", values.size() - values_shown);
+      text += say(" ... {} more ...", values.size() - values_shown);
     }
-    if (i > 0) text += ' ';
+    if (i > 0) text += " ";
     text += value_text(values[i]);
   }
   return text + "]";

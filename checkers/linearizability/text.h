@@ -27,9 +27,9 @@ inline std::uint64_t mixed_all(std::span<const Value> values) {
 }
 
 /// "3", "nil".
-std::string value_text(Value value);
+Sentence value_text(Value value);
 /// "[1 2 3]"; the middle of a long list is left out.
-std::string values_text(std::span<const Value> values);
+Sentence values_text(std::span<const Value> values);
 /// `text` in quotes; the middle of a long one is left out.
 std::string shortened(std::string_view text);
 

@@ -95,7 +95,7 @@ class Shrinker {
       units[unit].items.push_back(i);
       units[unit].last = item.item.invoke;
     }
-    // What observes a component goes with it: a read of a value that nobody wrote proves nothing.
+    // What observes a component goes with it: a read of a value that was never written proves nothing.
     for (std::uint32_t i = 0; i < best_.items.size(); ++i) {
       const auto found = of_component.find(best_.items[i].component);
       if (!best_.items[i].observes || found == of_component.end()) continue;

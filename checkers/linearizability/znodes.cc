@@ -1,7 +1,7 @@
 // ZooKeeper's tree, as far as its data operations go. The rules are those of Apache ZooKeeper's PrepRequestProcessor:
 // - a delete asks for the node, then for its version, then for children in the way, and the first that is wrong is the error;
-// - a create asks for the parent, then for the node; a sequential one has the parent's cversion in its name, in ten digits, and only
-//   creates count it up (a delete lowers the number of children);
+// - a create asks for the parent, then for the node; a sequential one has the parent's cversion in its name, in ten digits, and
+//   only creates count it up (a delete lowers the number of children);
 // - a set asks for the node, then for its version, and counts that up.
 #include <fmt/format.h>
 
@@ -130,14 +130,14 @@ std::uint64_t Znodes::hash_output(const ZnodeOutput& output) const {
   return hash;
 }
 
-std::string Znodes::describe(const ZnodeInput& input, const ZnodeOutput* output) const {
+Sentence Znodes::describe(const ZnodeInput& input, const ZnodeOutput* output) const {
   static constexpr std::string_view names[] = {"create", "delete", "set", "get", "exists", "children of"};
-  std::string text = fmt::format("{} {}", names[static_cast<std::size_t>(input.kind)], input.path);
-  if (input.kind == ZnodeInput::Kind::create || input.kind == ZnodeInput::Kind::set) text += " = " + value_text(input.data);
+  Sentence text = say("{} {}", names[static_cast<std::size_t>(input.kind)], input.path);
+  if (input.kind == ZnodeInput::Kind::create || input.kind == ZnodeInput::Kind::set) text += say(" = {}", value_text(input.data));
   if (input.version != ZnodeInput::any_version) text += fmt::format(" at version {}", input.version);
   if (output == nullptr) return text + " -> ?";
   if (output->error != Error::none) return text + fmt::format(" -> {}", error_text(output->error));
-  if (input.kind == ZnodeInput::Kind::get) text += " -> " + value_text(output->data);
+  if (input.kind == ZnodeInput::Kind::get) text += say(" -> {}", value_text(output->data));
   if (input.kind == ZnodeInput::Kind::children) text += fmt::format(" -> [{}]", fmt::join(output->names, " "));
   if (input.kind == ZnodeInput::Kind::create && input.sequential) text += " -> " + output->path;
   if (output->version != -1) text += fmt::format(" (version {})", output->version);

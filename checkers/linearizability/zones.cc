@@ -71,7 +71,7 @@ class Zones {
       if (operation.input.kind != RegisterInput::Kind::read) continue;
       Cluster& cluster = cluster_of(operation.output.value);
       if (cluster.write == no_event && cluster.first_completion >= 0) {
-        decision_.suspects = {i};  // nobody wrote this
+        decision_.suspects = {i};  // this was never written
         return false;
       }
       widen(cluster, i);

@@ -1,36 +1,28 @@
-// Availability for writes as a bound: a partition that somebody writes to takes a write within so much time.
+// Availability for writes as a bound: a partition that clients write to takes a write within so much time.
 //
-// The time runs while sends to a partition are under way, or have ended in vain: from the invocation of the first of them, or from the
-// last acknowledgement if one was under way then. An acknowledgement ends it. A partition that nobody writes to owes nothing, and a send
-// of which no end is known says nothing about how long it would have taken.
-#include <fmt/format.h>
-
+// The time runs while sends to a partition are under way, or have ended in vain: from the invocation of the first of them, or
+// from the last acknowledgement if one was under way then. An acknowledgement ends it. A partition without sends owes
+// nothing, and a send of which no end is known says nothing about how long it would have taken.
 #include <optional>
 #include <vector>
 
 #include "checkers/log/log_rules.h"
-#include "checkers/log/names.h"
 
-namespace faultline::log_rules {
+namespace faultline::checkers {
 
 namespace {
 
-using checkers::LogOperation;
-using checkers::no_row;
-using checkers::OperationKind;
-using checkers::Outcome;
-
 class Availability {
  public:
-  explicit Availability(const Context& context)
-      : context_(context), bound_(*context.promises.write_bound), waits_(context.history.partitions.size()) {}
+  explicit Availability(const LogCheck& check)
+      : check_(check), bound_(*check.promises.write_bound), waits_(check.history.partitions.size()) {}
 
   void run() {
-    for (const checkers::EventRef& event : checkers::events_in_order(context_.history)) {
-      const LogOperation& operation = context_.history.operations[event.operation];
+    for (const EventRef& event : events_in_order(check_.history)) {
+      const LogOperation& operation = check_.history.operations[event.operation];
       if (operation.kind != OperationKind::send) continue;
-      for (const checkers::LogRecord& record : context_.history.records_of(operation)) {
-        context_.step();
+      for (const LogRecord& record : check_.history.records_of(operation)) {
+        check_.step();
         Wait& wait = waits_[record.partition.value()];
         if (!event.completion) {
           begin(wait, event.operation);
@@ -51,11 +43,11 @@ class Availability {
 
   void begin(Wait& wait, std::uint32_t index) const {
     ++wait.under_way;
-    if (!wait.since) start(wait, context_.history.operations[index].invoked, index);
+    if (!wait.since) start(wait, check_.history.operations[index].invoked, index);
   }
 
   void end(Wait& wait, std::uint32_t index, std::uint32_t partition) const {
-    const LogOperation& send = context_.history.operations[index];
+    const LogOperation& send = check_.history.operations[index];
     --wait.under_way;
     if (!wait.reported && send.completed - *wait.since > bound_) {
       wait.reported = true;
@@ -73,23 +65,25 @@ class Availability {
   }
 
   void report(const Wait& wait, std::uint32_t index, std::uint32_t partition) const {
-    context_.found.add(anomaly::write_stall, [&] {
-      return checkers::Finding{
-          .partition = context_.history.partitions[partition],
+    check_.found.add(anomaly::write_stall, [&] {
+      return Finding{
+          .subject = check_.history.subject(partition),
           .witness = {wait.first, index},
-          .text = fmt::format("{} took no write from {} (op {}) to {} (op {}), though there were some to take",
-                              context_.history.partitions[partition], checkers::seconds_text(*wait.since), wait.first,
-                              checkers::seconds_text(context_.history.operations[index].completed), index)};
+          .sentence = say("{} took no write from {}, {}, to {}, {}, though there were some to take",
+                          check_.history.partitions[partition], part::Instant{*wait.since}, part::Operation{wait.first},
+                          part::Instant{check_.history.operations[index].completed}, part::Operation{index})};
     });
   }
 
-  const Context& context_;
+  const LogCheck& check_;
   const Duration bound_;
   std::vector<Wait> waits_;  // per partition
 };
 
 }  // namespace
 
-void find_write_stalls(const Context& context) { Availability(context).run(); }
+void find_write_stalls(const LogCheck& check) {
+  if (check.promises.write_bound) Availability(check).run();
+}
 
-}  // namespace faultline::log_rules
+}  // namespace faultline::checkers

@@ -1,14 +1,12 @@
-// Committed offsets: within a generation they do not go back, a member of an older generation is refused, and what was committed is
-// what is found.
+// Committed offsets: within a generation they do not go back, a member of an older generation is refused, and what was committed
+// is what is found.
 //
-// One pass over the events. At the beginning of a commit everything that had ended is known: the highest offset that its generation
-// has committed for the partition, and the newest generation that any member was brought into.
+// One pass over the events. At the beginning of a commit everything that had ended is known: the highest offset that its
+// generation has committed for the partition, and the newest generation that any member was brought into.
 //
-// A fetch that found X has lost a commit if one of a higher offset had ended before, and began after every commit of X had ended that
-// can have overwritten it. So of the commits that have ended only those count that no other surpasses in both offset and beginning,
-// and of the attempts to commit X how far into the history they may have taken effect: each is one look-up.
-#include <fmt/format.h>
-
+// A fetch that found X has lost a commit if one of a higher offset had ended before, and began after every commit of X had ended
+// that can have overwritten it. So of the commits that have ended only those count that no other surpasses in both offset and
+// beginning, and of the attempts to commit X how far into the history they may have taken effect: each is one look-up.
 #include <algorithm>
 #include <iterator>
 #include <limits>
@@ -16,17 +14,10 @@
 #include <tuple>
 
 #include "checkers/log/log_rules.h"
-#include "checkers/log/names.h"
 
-namespace faultline::log_rules {
+namespace faultline::checkers {
 
 namespace {
-
-using checkers::LogOperation;
-using checkers::no_event;
-using checkers::no_offset;
-using checkers::OperationKind;
-using checkers::Outcome;
 
 struct Commit {
   std::int64_t offset = no_offset;
@@ -42,21 +33,21 @@ struct Attempt {
 // What a group committed for a partition.
 struct Committed {
   std::map<std::int64_t, std::vector<Attempt>> attempts{};  // by offset
-  // The ok commits that have ended, by offset, without those that another surpasses in offset and began no earlier than: the higher
-  // the offset, the earlier it began.
+  // The ok commits that have ended, by offset, without those that another surpasses in offset and began no earlier than: the
+  // higher the offset, the earlier it began.
   std::map<std::int64_t, std::uint32_t> standing{};
 };
 
 class Commits {
  public:
-  explicit Commits(const Context& context) : context_(context), history_(context.history) {}
+  explicit Commits(const LogCheck& check) : check_(check), history_(check.history) {}
 
   void run() {
     if (history_.groups.size() == 1) return;
     collect_attempts();
-    for (const checkers::EventRef& event : checkers::events_in_order(history_)) {
+    for (const EventRef& event : events_in_order(history_)) {
       const LogOperation& operation = history_.operations[event.operation];
-      const checkers::OperationDetails& details = history_.details_of(operation);
+      const OperationDetails& details = history_.details_of(operation);
       if (operation.kind == OperationKind::seek || operation.kind == OperationKind::assign) forget_highest(operation);
       if (details.group == 0) continue;
       if (operation.kind == OperationKind::commit && operation.outcome == Outcome::ok) {
@@ -80,57 +71,58 @@ class Commits {
       const std::uint32_t group = history_.details_of(operation).group;
       if (operation.kind != OperationKind::commit || operation.outcome == Outcome::fail || group == 0) continue;
       const std::uint32_t end = operation.outcome == Outcome::ok ? operation.completion_index : no_event;
-      for (const checkers::LogRecord& record : history_.records_of(operation)) {
-        context_.step();
+      for (const LogRecord& record : history_.records_of(operation)) {
+        check_.step();
         std::vector<Attempt>& attempts = committed_[{group, record.partition.value()}].attempts[record.offset];
         attempts.push_back({operation.invoke_index, attempts.empty() ? end : std::max(end, attempts.back().until)});
       }
     }
   }
 
-  // Whoever goes back to read again also commits again from there. It may do so for any group: what was committed before is no bound any more.
+  // A consumer that goes back to read again also commits again from there. It may do so for any group: what was committed before is no
+  // bound any more.
   void forget_highest(const LogOperation& moved) {
-    for (const checkers::LogRecord& record : history_.records_of(moved)) {
+    for (const LogRecord& record : history_.records_of(moved)) {
       const std::uint32_t partition = record.partition.value();
       highest_.erase(highest_.lower_bound({partition, 0, std::numeric_limits<std::int32_t>::min()}),
                      highest_.lower_bound({partition + 1, 0, std::numeric_limits<std::int32_t>::min()}));
     }
   }
 
-  // Without a generation a commit is nobody's of the group: an operator's, while the group is empty.
-  static bool is_member(const checkers::OperationDetails& details) { return details.generation >= 0; }
+  // A commit without a generation is not one of a member, but of an operator, while the group is empty.
+  static bool is_member(const OperationDetails& details) { return details.generation >= 0; }
 
-  void begin_commit(std::uint32_t index, const LogOperation& operation, const checkers::OperationDetails& details) {
+  void begin_commit(std::uint32_t index, const LogOperation& operation, const OperationDetails& details) {
     if (const auto newest = newest_.find(details.group);
         is_member(details) && newest != newest_.end() && newest->second.offset > details.generation) {
-      context_.found.add(anomaly::zombie_commit, [&] {
-        return checkers::Finding{
+      check_.found.add(anomaly::zombie_commit, [&] {
+        return Finding{
             .witness = {newest->second.operation, index},
-            .text = fmt::format("process {} committed offsets for generation {} of group {} in op {}, although op {} had brought "
-                                "generation {}",
-                                operation.process, details.generation, history_.groups[details.group], index,
-                                newest->second.operation, newest->second.offset)};
+            .sentence = say("{} committed offsets for generation {} of group {} in {}, although {} had brought generation {}",
+                            part::Process{operation.process}, details.generation, history_.groups[details.group],
+                            part::Operation{index}, part::Operation{newest->second.operation}, newest->second.offset)};
       });
     }
-    for (const checkers::LogRecord& record : history_.records_of(operation)) judge_commit(index, record, details);
+    for (const LogRecord& record : history_.records_of(operation)) judge_commit(index, record, details);
   }
 
-  void judge_commit(std::uint32_t index, const checkers::LogRecord& record, const checkers::OperationDetails& details) {
+  void judge_commit(std::uint32_t index, const LogRecord& record, const OperationDetails& details) {
     if (!is_member(details)) return;
     const auto before = highest_.find({record.partition.value(), details.group, details.generation});
     if (before == highest_.end() || before->second.offset <= record.offset) return;
-    context_.found.add(anomaly::commit_went_back, [&] {
-      return checkers::Finding{
-          .partition = history_.partitions[record.partition.value()],
+    check_.found.add(anomaly::commit_went_back, [&] {
+      return Finding{
+          .subject = history_.subject(record.partition),
           .witness = {before->second.operation, index},
-          .text = fmt::format("in generation {} of group {}, op {} committed offset {} of {}, and then op {} offset {}",
-                              details.generation, history_.groups[details.group], before->second.operation, before->second.offset,
-                              history_.partitions[record.partition.value()], index, record.offset)};
+          .sentence =
+              say("in generation {} of group {}, {} committed offset {} of {}, and then {} offset {}", details.generation,
+                  history_.groups[details.group], part::Operation{before->second.operation}, part::Offset{before->second.offset},
+                  history_.partition_name(record.partition), part::Operation{index}, part::Offset{record.offset})};
     });
   }
 
-  void end_commit(std::uint32_t index, const LogOperation& operation, const checkers::OperationDetails& details) {
-    for (const checkers::LogRecord& record : history_.records_of(operation)) {
+  void end_commit(std::uint32_t index, const LogOperation& operation, const OperationDetails& details) {
+    for (const LogRecord& record : history_.records_of(operation)) {
       Commit& highest =
           highest_.try_emplace({record.partition.value(), details.group, details.generation}, Commit{record.offset, index})
               .first->second;
@@ -145,7 +137,7 @@ class Commits {
     if (at != standing.end() && at->second >= operation) return;
     if (at != standing.end() && at->first == offset) at = standing.erase(at);
     while (at != standing.begin() && std::prev(at)->second < operation) {
-      context_.step();
+      check_.step();
       at = standing.erase(std::prev(at));
     }
     standing.emplace_hint(at, offset, operation);
@@ -153,8 +145,8 @@ class Commits {
 
   // Lost: a commit of a higher offset that had ended, unless one of the offset found can have come after it.
   void judge_fetch(std::uint32_t index, const LogOperation& fetch, std::uint32_t group) {
-    for (const checkers::LogRecord& record : history_.records_of(fetch)) {
-      context_.step();
+    for (const LogRecord& record : history_.records_of(fetch)) {
+      check_.step();
       const auto entry = committed_.find({group, record.partition.value()});
       if (entry == committed_.end()) continue;
       const auto& [attempts, standing] = entry->second;
@@ -176,20 +168,19 @@ class Commits {
     return later == entry->second.begin() ? -1 : std::int64_t{std::prev(later)->until};
   }
 
-  void report_lost(std::uint32_t index, const checkers::LogRecord& record, const Commit& lost, std::uint32_t group) {
-    context_.found.add(anomaly::lost_commit, [&] {
-      const std::string& name = history_.partitions[record.partition.value()];
-      return checkers::Finding{
-          .partition = name,
-          .witness = {lost.operation, index},
-          .text = fmt::format("op {} found {} committed for {} by group {}, although op {} had committed {}", index,
-                              record.offset == no_offset ? "nothing" : fmt::format("offset {}", record.offset), name,
-                              history_.groups[group], lost.operation, lost.offset)};
+  void report_lost(std::uint32_t index, const LogRecord& record, const Commit& lost, std::uint32_t group) {
+    check_.found.add(anomaly::lost_commit, [&] {
+      const Sentence found = record.offset == no_offset ? "nothing" : say("offset {}", part::Offset{record.offset});
+      return Finding{.subject = history_.subject(record.partition),
+                     .witness = {lost.operation, index},
+                     .sentence = say("{} found {} committed for {} by group {}, although {} had committed {}",
+                                     part::Operation{index}, found, history_.partition_name(record.partition),
+                                     history_.groups[group], part::Operation{lost.operation}, part::Offset{lost.offset})};
     });
   }
 
-  const Context& context_;
-  const checkers::LogHistory& history_;
+  const LogCheck& check_;
+  const LogHistory& history_;
   std::map<std::tuple<std::uint32_t, std::uint32_t, std::int32_t>, Commit> highest_;  // partition, group, generation
   std::map<std::uint32_t, Commit> newest_;                                            // group: generation and who brought it
   std::map<std::pair<std::uint32_t, std::uint32_t>, Committed> committed_;            // group, partition
@@ -197,6 +188,6 @@ class Commits {
 
 }  // namespace
 
-void find_bad_commits(const Context& context) { Commits(context).run(); }
+void find_bad_commits(const LogCheck& check) { Commits(check).run(); }
 
-}  // namespace faultline::log_rules
+}  // namespace faultline::checkers

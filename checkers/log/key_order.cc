@@ -2,15 +2,12 @@
 //
 // "Before" is the order of invocation, also of sends that overlap: that is the order in which a producer that pipelines asked for
 // them. Only neighbours among the records whose place is known are compared.
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <tuple>
 
 #include "checkers/log/log_rules.h"
-#include "checkers/log/names.h"
 
-namespace faultline::log_rules {
+namespace faultline::checkers {
 
 namespace {
 
@@ -28,16 +25,17 @@ struct Sent {
 
 }  // namespace
 
-void find_reordered_keys(const Context& context) {
-  const checkers::LogHistory& history = context.history;
-  const checkers::LogModel& model = context.model;
+void find_reordered_keys(const LogCheck& check) {
+  if (!check.promises.key_order) return;
+  const LogHistory& history = check.history;
+  const LogModel& model = check.model;
   std::vector<Sent> all;
   for (std::uint32_t i = 0; i < history.operations.size(); ++i) {
-    const checkers::RecordRange sent = history.sent_range(history.operations[i]);
+    const RecordRange sent = history.sent_range(history.operations[i]);
     for (std::uint32_t r = sent.begin; r < sent.end; ++r) {
       const std::int64_t key = history.attributes_of(r).key;
       const std::uint32_t row = model.value_rows[r];
-      if (key == checkers::RecordAttributes::no_key || model.values[row].first_index == checkers::no_row) continue;
+      if (key == RecordAttributes::no_key || model.values[row].first_index == no_row) continue;
       all.push_back({history.operations[i].process, history.records[r].partition.value(), key, i, row, r});
     }
   }
@@ -46,19 +44,19 @@ void find_reordered_keys(const Context& context) {
     const Sent& before = all[i - 1];
     const Sent& after = all[i];
     if (before.stream() != after.stream()) continue;
-    const checkers::LogModel::Value& first = model.values[before.value_row];
-    const checkers::LogModel::Value& second = model.values[after.value_row];
+    const LogModel::Value& first = model.values[before.value_row];
+    const LogModel::Value& second = model.values[after.value_row];
     if (first.first_index < second.first_index) continue;
-    context.found.add(anomaly::key_reordered, [&] {
-      return checkers::Finding{
-          .partition = history.partitions[after.partition],
+    check.found.add(anomaly::key_reordered, [&] {
+      return Finding{
+          .subject = history.subject(after.partition),
           .witness = {before.operation, after.operation},
-          .text = fmt::format("process {} sent value {} (op {}) and then value {} (op {}) with key {} to {}, where they lie the "
-                              "other way round",
-                              after.process, first.value, before.operation, second.value, after.operation, after.key,
-                              history.partitions[after.partition])};
+          .sentence =
+              say("{} sent value {} in {} and then value {} in {}, with key {}, to {}, where they are the other way round",
+                  part::Process{after.process}, part::Value{first.value}, part::Operation{before.operation},
+                  part::Value{second.value}, part::Operation{after.operation}, after.key, history.partitions[after.partition])};
     });
   }
 }
 
-}  // namespace faultline::log_rules
+}  // namespace faultline::checkers

@@ -1,12 +1,13 @@
-// Cycles of dependencies among the operations of a log: Adya's phenomena, where the version order is known, since it is the offsets.
+// Cycles of dependencies among the operations of a log: Adya's phenomena, where the version order is known, since it is the
+// offsets.
 //
 //   wr  an ok operation polled what another sent
 //   ww  two operations sent neighbours of one partition (by index), the first the earlier
 //   rw  a read that states an exact end precedes who sent the first record at or beyond it. A poll without an end says only how far it
 //       got, not that there was no more, and gives no such edge
-// Operations take part if they are committed. The search is that of the transactions checker, and so are the names: G0, G1c, G-single,
-// G-nonadjacent, G2-item, each with its -process and -realtime form. With Dependencies::reads there are only wr edges, from every record
-// polled; with ww edges the last record polled of each partition says as much as all.
+// Operations take part if they are committed. The search is that of the transactions checker, and so are the names: G0, G1c,
+// G-single, G-nonadjacent, G2-item, each with its -process and -realtime form. With Dependencies::reads there are only wr edges,
+// from every record polled; with ww edges the last record polled of each partition says as much as all.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -15,26 +16,23 @@
 #include "checkers/log/log_rules.h"
 #include "checkers/transactions/cycles.h"
 
-namespace faultline::log_rules {
+namespace faultline::checkers {
 
 namespace {
 
-using checkers::LogOperation;
-using checkers::no_offset;
-using checkers::no_row;
-using checkers::Outcome;
 using transactions::EdgeKind;
 
 class Cycles {
  public:
-  explicit Cycles(const Context& context)
-      : context_(context), history_(context.history), model_(context.model), edges_(operation_count()) {}
+  explicit Cycles(const LogCheck& check)
+      : check_(check), history_(check.history), model_(check.model), edges_(operation_count()) {}
 
+  /// Returns: why not all cycles could be looked for; empty if all were.
   std::string run() {
     if (edges_.overflows()) return "the history has too many operations for the search of cycles";
     const transactions::Effective effective = describe_operations();
     add_reads();
-    if (context_.promises.dependencies == Dependencies::writes) {
+    if (check_.promises.dependencies == Dependencies::writes) {
       add_writes();
       add_anti_dependencies();
     }
@@ -51,7 +49,7 @@ class Cycles {
                                    .wants_cycle =
                                        [&](transactions::CycleKind kind, transactions::OrderKind order) {
                                          const int name = std::countr_zero(transactions::cycle_bit(kind, order));
-                                         return shown[static_cast<std::size_t>(name)]++ < context_.promises.findings_per_anomaly;
+                                         return shown[static_cast<std::size_t>(name)]++ < check_.promises.findings_per_anomaly;
                                        },
                                    .out_of_budget = &never});
     for (const transactions::ComponentCycle& cycle : result.cycles) report(cycle);
@@ -63,7 +61,7 @@ class Cycles {
   std::uint32_t operation_count() const { return static_cast<std::uint32_t>(history_.operations.size()); }
 
   bool takes_part(std::uint32_t operation) const {
-    return checkers::has_values(history_.operations[operation].kind) && model_.committed[operation];
+    return has_values(history_.operations[operation].kind) && model_.committed[operation];
   }
 
   // The operations as the search knows them: a node each, with the events between which it happened.
@@ -94,7 +92,7 @@ class Cycles {
   void add_reads() {
     for (std::uint32_t i = 0; i < operation_count(); ++i) {
       if (history_.operations[i].outcome != Outcome::ok) continue;
-      const checkers::RecordRange polled = history_.polled_range(history_.operations[i]);
+      const RecordRange polled = history_.polled_range(history_.operations[i]);
       std::uint32_t last_writer = no_row;
       for (std::uint32_t r = polled.begin; r < polled.end; ++r) {
         const std::uint32_t writer = writer_of(model_.value_rows[r]);
@@ -136,67 +134,66 @@ class Cycles {
   }
 
   void report(const transactions::ComponentCycle& cycle) {
-    context_.found.add(cycle_name(cycle.cycle_class.kind, cycle.cycle_class.order), [&] {
-      checkers::Finding finding;
+    check_.found.add(cycle_name(cycle.cycle_class.kind, cycle.cycle_class.order), [&] {
+      Finding finding;
       for (std::size_t i = 0; i < cycle.edges.size(); ++i) {
         const std::uint32_t from = cycle.edges[i].transaction;
         const std::uint32_t to = cycle.edges[(i + 1) % cycle.edges.size()].transaction;
         finding.witness.push_back(from);
-        finding.text += fmt::format("{}op {} {}", i == 0 ? "" : "; ", from, proof(cycle.edges[i].edge, from, to));
+        finding.sentence += say("{}{} {}", i == 0 ? "" : "; ", part::Operation{from}, proof(cycle.edges[i].edge, from, to));
       }
-      finding.text += ": a cycle";
+      finding.sentence += ": a cycle";
       return finding;
     });
   }
 
-  std::string proof(EdgeKind kind, std::uint32_t from, std::uint32_t to) const {
+  Sentence proof(EdgeKind kind, std::uint32_t from, std::uint32_t to) const {
     switch (kind) {
       case EdgeKind::wr: return read_proof(from, to);
       case EdgeKind::ww: return write_proof(from, to);
       case EdgeKind::rw: {
         const LogOperation& read = history_.operations[from];
-        return fmt::format("found the end of {} at {}, before op {} wrote there", history_.partition_name(read.end_partition),
-                           read.end_offset, to);
+        return say("found the end of {} at {}, before {} wrote there", history_.partition_name(read.end_partition),
+                   part::Offset{read.end_offset}, part::Operation{to});
       }
-      case EdgeKind::process: return fmt::format("was ended when its process began op {}", to);
+      case EdgeKind::process: return say("had ended when its process began {}", part::Operation{to});
       case EdgeKind::realtime:
       case EdgeKind::relay: break;
     }
-    return fmt::format("had ended before op {} began", to);
+    return say("had ended before {} began", part::Operation{to});
   }
 
-  std::string read_proof(std::uint32_t from, std::uint32_t to) const {
-    const checkers::RecordRange polled = history_.polled_range(history_.operations[to]);
+  Sentence read_proof(std::uint32_t from, std::uint32_t to) const {
+    const RecordRange polled = history_.polled_range(history_.operations[to]);
     for (std::uint32_t r = polled.begin; r < polled.end; ++r) {
-      const checkers::LogModel::Value& value = model_.values[model_.value_rows[r]];
+      const LogModel::Value& value = model_.values[model_.value_rows[r]];
       if (value.writer == from)
-        return fmt::format("sent value {} to {}, which op {} read", value.value, history_.partitions[value.partition], to);
+        return say("sent value {} to {}, which {} read", part::Value{value.value}, history_.partitions[value.partition],
+                   part::Operation{to});
     }
-    return fmt::format("was read by op {}", to);
+    return say("was read by {}", part::Operation{to});
   }
 
-  std::string write_proof(std::uint32_t from, std::uint32_t to) const {
-    const checkers::RecordRange sent = history_.sent_range(history_.operations[from]);
+  Sentence write_proof(std::uint32_t from, std::uint32_t to) const {
+    const RecordRange sent = history_.sent_range(history_.operations[from]);
     for (std::uint32_t r = sent.begin; r < sent.end; ++r) {
-      const checkers::LogModel::Value& value = model_.values[model_.value_rows[r]];
+      const LogModel::Value& value = model_.values[model_.value_rows[r]];
       if (value.offset_row == no_row) continue;
       for (std::uint32_t at = model_.offsets[value.offset_row].index + 1; at < model_.index_count(value.partition); ++at) {
         const LogModel::Offset& next = model_.at_index(value.partition, at);
         const std::uint32_t writer = writer_of(next.value_row);
         if (writer == no_row) continue;
         if (writer != to) break;
-        return fmt::format("sent value {} to {} at offset {}, before value {} of op {} at offset {}", value.value,
-                           history_.partitions[value.partition], model_.offsets[value.offset_row].offset,
-                           model_.values[next.value_row].value, to, next.offset);
+        return say("sent value {} to {} at offset {}, before value {} of {} at offset {}", part::Value{value.value},
+                   history_.partitions[value.partition], part::Offset{model_.offsets[value.offset_row].offset},
+                   part::Value{model_.values[next.value_row].value}, part::Operation{to}, part::Offset{next.offset});
       }
     }
-    return fmt::format("wrote before op {}", to);
+    return say("wrote before {}", part::Operation{to});
   }
 
-  using LogModel = checkers::LogModel;
-
-  const Context& context_;
-  const checkers::LogHistory& history_;
+  const LogCheck& check_;
+  const LogHistory& history_;
   const LogModel& model_;
   transactions::EdgeList edges_;
   transactions::TransactionHistory operations_;
@@ -204,7 +201,10 @@ class Cycles {
 
 }  // namespace
 
-std::string find_cycles(const Context& context) { return Cycles(context).run(); }
+void find_cycles(const LogCheck& check) {
+  if (check.promises.dependencies == Dependencies::none) return;
+  if (std::string undecided = Cycles(check).run(); !undecided.empty()) check.doubts.push_back(std::move(undecided));
+}
 
 std::vector<std::string> cycles_normal_with_writes() {
   std::vector<std::string> names;
@@ -214,4 +214,4 @@ std::vector<std::string> cycles_normal_with_writes() {
   return names;
 }
 
-}  // namespace faultline::log_rules
+}  // namespace faultline::checkers

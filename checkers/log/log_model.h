@@ -80,7 +80,7 @@ struct LogModel {
 
 LogModel build_log_model(const LogHistory& history);
 
-/// measure_vacuity (checkers/log/log_checker.h) for who has the model already.
+/// How much `history` has tested.
 Vacuity measure_vacuity(const LogHistory& history, const LogModel& model);
 
 }  // namespace faultline::checkers

@@ -1,28 +1,21 @@
 // Exactly once: of the records that a group's committed transactions read, none is read by two, and none is left out.
 //
-// A transaction that polls on behalf of a group processes what it polled, and commits it as processed, or neither. An indefinite one
-// may have done either. Left out is a record between the first that the group read and the last that it has committed as processed.
-#include <fmt/format.h>
-
+// A transaction that polls on behalf of a group processes what it polled, and commits it as processed, or neither. An indefinite
+// one may have done either. Left out is a record between the first that the group read and the last that it has committed as
+// processed.
 #include <algorithm>
 #include <tuple>
 
 #include "checkers/log/log_rules.h"
-#include "checkers/log/names.h"
 
-namespace faultline::log_rules {
+namespace faultline::checkers {
 
 namespace {
 
-using checkers::LogOperation;
-using checkers::no_row;
-using checkers::OperationKind;
-using checkers::Outcome;
-
 class Processing {
  public:
-  Processing(const Context& context, std::uint32_t group)
-      : context_(context), history_(context.history), group_(group), by_(context.model.values.size()) {}
+  Processing(const LogCheck& check, std::uint32_t group)
+      : check_(check), history_(check.history), group_(group), by_(check.model.values.size()) {}
 
   void run() {
     std::vector<Reach> reach(history_.partitions.size());
@@ -52,10 +45,10 @@ class Processing {
   };
 
   void add(std::uint32_t index, const LogOperation& operation, std::vector<Reach>& reach) {
-    const checkers::RecordRange polled = history_.polled_range(operation);
+    const RecordRange polled = history_.polled_range(operation);
     for (std::uint32_t r = polled.begin; r < polled.end; ++r) {
-      By& by = by_[context_.model.value_rows[r]];
-      const std::uint32_t at = context_.model.index_of(r);
+      By& by = by_[check_.model.value_rows[r]];
+      const std::uint32_t at = check_.model.index_of(r);
       Reach& partition = reach[history_.records[r].partition.value()];
       if (at != no_row) partition.first = std::min(partition.first, at);
       if (operation.outcome != Outcome::ok) {
@@ -72,49 +65,46 @@ class Processing {
   }
 
   void report_twice(const By& by) {
-    const checkers::LogModel::Value& value = context_.model.values[static_cast<std::size_t>(&by - by_.data())];
-    context_.found.add(anomaly::processed_twice, [&] {
-      return checkers::Finding{
-          .partition = history_.partitions[value.partition],
-          .witness = {by.once, by.twice},
-          .text = fmt::format("value {} of {} was processed for group {} by op {} and again by op {}, and both were committed",
-                              value.value, history_.partitions[value.partition], history_.groups[group_], by.once, by.twice)};
+    const LogModel::Value& value = check_.model.values[static_cast<std::size_t>(&by - by_.data())];
+    check_.found.add(anomaly::processed_twice, [&] {
+      return Finding{.subject = history_.subject(value.partition),
+                     .witness = {by.once, by.twice},
+                     .sentence = say("value {} of {} was processed for group {} by {} and again by {}, and both were committed",
+                                     part::Value{value.value}, history_.partitions[value.partition], history_.groups[group_],
+                                     part::Operation{by.once}, part::Operation{by.twice})};
     });
   }
 
   void judge_left_out(std::uint32_t partition, std::uint32_t index, const Reach& reach) {
-    const checkers::LogModel::Offset& offset = context_.model.at_index(partition, index);
-    const checkers::LogModel::Value& value = context_.model.values[offset.value_row];
+    const LogModel::Offset& offset = check_.model.at_index(partition, index);
+    const LogModel::Value& value = check_.model.values[offset.value_row];
     const By& by = by_[offset.value_row];
-    if (by.once != no_row || by.perhaps || value.first_index != index || offset.offset < context_.owed_from(partition)) return;
-    if (value.writer == no_row || !context_.model.committed[value.writer]) return;
-    const RetentionPolicy* policy = context_.policy_of(partition);
-    if (policy != nullptr && policy->compact) return;
-    context_.found.add(anomaly::never_processed, [&] {
-      return checkers::Finding{
-          .partition = history_.partitions[partition],
+    if (by.once != no_row || by.perhaps || value.first_index != index || offset.offset < check_.owed_from[partition]) return;
+    if (value.writer == no_row || !check_.model.committed[value.writer]) return;
+    check_.found.add(anomaly::never_processed, [&] {
+      return Finding{
+          .subject = history_.subject(partition),
           .witness = {value.writer, reach.last_operation},
-          .text = fmt::format("no transaction of group {} processed value {} at offset {} of {}, although op {} processed what "
-                              "lies behind it",
-                              history_.groups[group_], value.value, offset.offset, history_.partitions[partition],
-                              reach.last_operation)};
+          .sentence = say("no transaction of group {} processed value {} at offset {} of {}, although {} processed later records",
+                          history_.groups[group_], part::Value{value.value}, part::Offset{offset.offset},
+                          history_.partitions[partition], part::Operation{reach.last_operation})};
     });
   }
 
-  const Context& context_;
-  const checkers::LogHistory& history_;
+  const LogCheck& check_;
+  const LogHistory& history_;
   const std::uint32_t group_;
   std::vector<By> by_;  // per value row
 };
 
 }  // namespace
 
-void find_processing_errors(const Context& context) {
-  for (const std::string& name : context.promises.exactly_once_groups) {
-    const auto& groups = context.history.groups;
+void find_processing_errors(const LogCheck& check) {
+  for (const std::string& name : check.promises.exactly_once_groups) {
+    const auto& groups = check.history.groups;
     const auto found = std::find(groups.begin() + 1, groups.end(), name);
-    if (found != groups.end()) Processing(context, static_cast<std::uint32_t>(found - groups.begin())).run();
+    if (found != groups.end()) Processing(check, static_cast<std::uint32_t>(found - groups.begin())).run();
   }
 }
 
-}  // namespace faultline::log_rules
+}  // namespace faultline::checkers

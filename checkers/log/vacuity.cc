@@ -1,7 +1,6 @@
 // How much a history has tested. See Vacuity in checkers/verdict.h.
 #include <algorithm>
 
-#include "checkers/log/log_checker.h"
 #include "checkers/log/log_model.h"
 
 namespace faultline::checkers {
@@ -59,7 +58,5 @@ Vacuity measure_vacuity(const LogHistory& history, const LogModel& model) {
   }
   return vacuity;
 }
-
-Vacuity measure_vacuity(const LogHistory& history) { return measure_vacuity(history, build_log_model(history)); }
 
 }  // namespace faultline::checkers

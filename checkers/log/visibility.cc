@@ -1,41 +1,27 @@
 // Transactions as their readers see them: all of one or nothing, and nothing that lies behind one that is still open.
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 
 #include "checkers/log/log_rules.h"
-#include "checkers/log/names.h"
 
-namespace faultline::log_rules {
+namespace faultline::checkers {
 
-namespace {
-
-using checkers::LogOperation;
-using checkers::no_event;
-using checkers::no_offset;
-using checkers::no_row;
-using checkers::OperationKind;
-using checkers::Outcome;
-
-}  // namespace
-
-// An indefinite transaction of which something was read has been committed: all of it must be there in the end. (What an acknowledged
-// one lacks is `unseen` or a `lost-write`.)
-void find_torn_transactions(const Context& context) {
-  const checkers::LogHistory& history = context.history;
-  const checkers::LogModel& model = context.model;
+// An indefinite transaction of which something was read has been committed: all of it must be there in the end. (What an
+// acknowledged one lacks is `unseen` or a `lost-write`.)
+void find_torn_transactions(const LogCheck& check) {
+  const LogHistory& history = check.history;
+  const LogModel& model = check.model;
   // Each partition learns of the commit at its own time. Until then a read of what is committed ends below it.
-  const auto lies_below = [&](const checkers::LogModel::Value& value, std::int64_t end) {
+  const auto lies_below = [&](const LogModel::Value& value, std::int64_t end) {
     return value.first_index != no_row && model.at_index(value.partition, value.first_index).offset < end;
   };
   for (std::uint32_t i = 0; i < history.operations.size(); ++i) {
     const LogOperation& operation = history.operations[i];
     if (operation.kind != OperationKind::txn || operation.outcome != Outcome::indefinite) continue;
     std::uint32_t seen = no_row;  // the row of the value that was read first
-    const checkers::RecordRange sent = history.sent_range(operation);
+    const RecordRange sent = history.sent_range(operation);
     for (std::uint32_t r = sent.begin; r < sent.end; ++r) {
-      const checkers::LogModel::Value& value = model.values[model.value_rows[r]];
+      const LogModel::Value& value = model.values[model.value_rows[r]];
       if (value.first_ok_read == no_row) continue;
       if (seen == no_row || history.operations[value.first_ok_read].completion_index <
                                 history.operations[model.values[seen].first_ok_read].completion_index)
@@ -44,22 +30,21 @@ void find_torn_transactions(const Context& context) {
     if (seen == no_row) continue;
     const std::uint32_t reader = model.values[seen].first_ok_read;
     for (std::uint32_t r = sent.begin; r < sent.end; ++r) {
-      const checkers::LogModel::Value& value = model.values[model.value_rows[r]];
+      const LogModel::Value& value = model.values[model.value_rows[r]];
       const std::uint32_t final_read = model.survey.partitions[value.partition].final_read;
-      if (value.first_ok_read != no_row || final_read == no_row || context.owed_from(value.partition) > 0) continue;
+      if (value.first_ok_read != no_row || final_read == no_row || check.owed_from[value.partition] > 0) continue;
       if (history.operations[final_read].read_committed && !lies_below(value, history.operations[final_read].end_offset))
         continue;
-      const RetentionPolicy* policy = context.policy_of(value.partition);
-      if (policy != nullptr && policy->compact) continue;
       if (history.operations[reader].completion_index > history.operations[final_read].invoke_index) continue;
-      context.found.add(anomaly::torn_transaction, [&] {
-        return checkers::Finding{
-            .partition = history.partitions[value.partition],
+      check.found.add(anomaly::torn_transaction, [&] {
+        return Finding{
+            .subject = history.subject(value.partition),
             .witness = {i, reader, final_read},
-            .text = fmt::format("op {} read value {} of {} from transaction op {}, but value {}, which it sent to {}, was not "
-                                "there when op {} read that partition to its end",
-                                reader, model.values[seen].value, history.partitions[model.values[seen].partition], i,
-                                value.value, history.partitions[value.partition], final_read)};
+            .sentence = say(
+                "{} read value {} of {} from transaction {}, but value {}, which it sent to {}, was not there when {} "
+                "read that partition to its end",
+                part::Operation{reader}, part::Value{model.values[seen].value}, history.partitions[model.values[seen].partition],
+                part::Operation{i}, part::Value{value.value}, history.partitions[value.partition], part::Operation{final_read})};
       });
       break;
     }
@@ -75,7 +60,7 @@ struct OpenUntil {
   std::uint32_t transaction = 0;
 };
 
-std::vector<std::vector<OpenUntil>> open_transactions(const checkers::LogHistory& history, const checkers::LogModel& model) {
+std::vector<std::vector<OpenUntil>> open_transactions(const LogHistory& history, const LogModel& model) {
   std::vector<std::vector<OpenUntil>> open(history.partitions.size());
   for (std::uint32_t i = 0; i < history.operations.size(); ++i) {
     const LogOperation& operation = history.operations[i];
@@ -83,7 +68,7 @@ std::vector<std::vector<OpenUntil>> open_transactions(const checkers::LogHistory
     if (operation.kind != OperationKind::txn || operation.outcome != Outcome::ok) continue;
     const std::uint32_t known = history.details_of(operation).decided_at;
     const std::uint32_t decided = known == no_event ? operation.invoke_index : known;
-    const checkers::RecordRange sent = history.sent_range(operation);
+    const RecordRange sent = history.sent_range(operation);
     for (std::uint32_t r = sent.begin; r < sent.end; ++r) {
       const std::uint32_t row = model.values[model.value_rows[r]].offset_row;
       std::int64_t offset = history.records[r].offset;
@@ -105,9 +90,9 @@ std::vector<std::vector<OpenUntil>> open_transactions(const checkers::LogHistory
 
 }  // namespace
 
-void find_reads_beyond_lso(const Context& context) {
-  const checkers::LogHistory& history = context.history;
-  const std::vector<std::vector<OpenUntil>> open = open_transactions(history, context.model);
+void find_reads_beyond_lso(const LogCheck& check) {
+  const LogHistory& history = check.history;
+  const std::vector<std::vector<OpenUntil>> open = open_transactions(history, check.model);
   std::vector<std::int64_t> reached(history.partitions.size(), no_offset);
   std::vector<std::uint32_t> touched;
   for (std::uint32_t i = 0; i < history.operations.size(); ++i) {
@@ -118,7 +103,7 @@ void find_reads_beyond_lso(const Context& context) {
       if (reached[partition] == no_offset) touched.push_back(partition);
       reached[partition] = std::max(reached[partition], offset);
     };
-    for (const checkers::LogRecord& record : history.polled_by(operation)) {
+    for (const LogRecord& record : history.polled_by(operation)) {
       if (record.offset != no_offset) reach(record.partition.value(), record.offset);
     }
     if (operation.end_offset > 0) reach(operation.end_partition.value(), operation.end_offset - 1);
@@ -129,16 +114,16 @@ void find_reads_beyond_lso(const Context& context) {
       });
       if (decided == open[p].begin() || std::prev(decided)->offset > highest) continue;
       const OpenUntil& lowest = *std::prev(decided);
-      context.found.add(anomaly::read_beyond_lso, [&] {
-        return checkers::Finding{
-            .partition = history.partitions[p],
-            .witness = {lowest.transaction, i},
-            .text = fmt::format("op {} read {} as far as offset {} for committed, although transaction op {}, which has a record "
-                                "at offset {}, was still open when it ended",
-                                i, history.partitions[p], highest, lowest.transaction, lowest.offset)};
+      check.found.add(anomaly::read_beyond_lso, [&] {
+        return Finding{.subject = history.subject(p),
+                       .witness = {lowest.transaction, i},
+                       .sentence = say("{} read {} up to offset {} as committed, although transaction {}, which has a record at "
+                                       "offset {}, was still open when it ended",
+                                       part::Operation{i}, history.partitions[p], part::Offset{highest},
+                                       part::Operation{lowest.transaction}, part::Offset{lowest.offset})};
       });
     }
   }
 }
 
-}  // namespace faultline::log_rules
+}  // namespace faultline::checkers

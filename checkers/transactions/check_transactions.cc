@@ -11,7 +11,6 @@
 #include "checkers/transactions/forced_versions.h"
 #include "checkers/transactions/list_reads.h"
 #include "checkers/transactions/list_versions.h"
-#include "checkers/transactions/names.h"
 #include "checkers/transactions/register_reads.h"
 #include "checkers/transactions/register_versions.h"
 #include "checkers/transactions/render_cycle.h"
@@ -215,9 +214,9 @@ class Check {
         step.dependency = static_cast<Dependency>(edge.edge);
       }
       prove(cycle, versions);
-      Finding finding{.witness = {}, .text = cycle_text(history_, cycle)};
+      Finding finding{.witness = {}, .sentence = cycle_text(history_, cycle)};
       for (const CycleStep& step : cycle.steps) finding.witness.push_back(step.transaction);
-      if (!component_cycle.shortest) finding.text += " (There may be a shorter one.)";
+      if (!component_cycle.shortest) finding.sentence += " (There may be a shorter one.)";
       cycles_.push_back(std::move(cycle));
       return finding;
     });
@@ -273,7 +272,7 @@ class Check {
   }
 
   void doubt(const std::string& reason) {
-    if (doubts_.find(reason) == std::string::npos) doubts_ += (doubts_.empty() ? "" : "; ") + reason;
+    if (std::ranges::find(doubts_, reason) == doubts_.end()) doubts_.push_back(reason);
   }
 
   TransactionVerdict conclude() {
@@ -283,7 +282,9 @@ class Check {
                       : doubts_.empty()    ? Verdict::Outcome::valid
                                            : Verdict::Outcome::unknown;
     std::move(found_).into(verdict);
-    if (verdict.outcome == Verdict::Outcome::unknown) verdict.reason = doubts_;
+    for (const std::string& doubt : doubts_) {
+      if (verdict.outcome == Verdict::Outcome::unknown) verdict.reason += (verdict.reason.empty() ? "" : "; ") + doubt;
+    }
     verdict.vacuity = measure(history_);
     verdict.vacuity.acknowledged_read = acknowledged_read_;
     std::vector<std::string> names;
@@ -305,7 +306,7 @@ class Check {
   std::vector<Cycle> cycles_;
   std::array<std::uint32_t, cycle_kinds.size() * order_kinds.size()> shown_{};  // per kind of cycle: examples asked for
   std::uint64_t acknowledged_read_ = 0;
-  std::string doubts_;
+  std::vector<std::string> doubts_;
 };
 
 }  // namespace

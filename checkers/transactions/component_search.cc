@@ -60,7 +60,7 @@ void ComponentSearch::build_local(std::span<const std::uint32_t> members) {
   edges_.build(local_);
 }
 
-// The order among the members alone: it is transitive, and needs nobody outside.
+// The order among the members alone: it is transitive, and needs no transaction outside.
 void ComponentSearch::add_order(OrderKind order) {
   if (order == OrderKind::realtime && !history_.has_realtime) return;
   const bool by_process = order == OrderKind::process;
@@ -228,7 +228,7 @@ void ComponentSearch::find_nonadjacent(OrderKind order) {
          2);
 }
 
-// Every part with a start has a cycle; for the first of the parts that somebody wants to see, a shortest one is looked for.
+// Every part with a start has a cycle; a shortest one is looked for in the first parts, as many as the caller wants to see.
 void ComponentSearch::report(CycleKind kind, OrderKind order, std::span<const std::uint32_t> starts, CycleQuery query,
                              std::uint32_t scale) {
   std::vector<std::pair<std::uint32_t, std::uint32_t>> by_part;

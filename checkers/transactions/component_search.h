@@ -25,7 +25,7 @@ namespace faultline::transactions {
 
 struct ComponentCycle {
   CycleClass cycle_class;
-  std::vector<CycleEdge> edges;  // empty if nobody wanted to see it
+  std::vector<CycleEdge> edges;  // empty if the caller did not want to see it
   bool shortest = true;          // proven to be
 };
 

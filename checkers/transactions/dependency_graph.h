@@ -84,7 +84,7 @@ class EdgeList {
   std::vector<Row> edges_;
 };
 
-/// The order of a set of transactions in time: whoever ends before another begins precedes it.
+/// The order of a set of transactions in time: one that ends before another begins precedes it.
 ///
 /// Feed it the events in order; it adds at most three edges and one relay per transaction, whatever the concurrency.
 class OrderChain {
@@ -111,7 +111,7 @@ class OrderChain {
   EdgeList& edges_;
   EdgeKind kind_;
   std::uint32_t relay_ = no_node;  // follows everything that has ended so far
-  bool used_ = false;              // somebody began after it
+  bool used_ = false;              // a transaction began after it
 };
 
 }  // namespace faultline::transactions

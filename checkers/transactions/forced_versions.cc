@@ -1,6 +1,5 @@
 #include "checkers/transactions/forced_versions.h"
 
-#include "checkers/transactions/names.h"
 #include "checkers/transactions/visibility_reads.h"
 
 namespace faultline::transactions {

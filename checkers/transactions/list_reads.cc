@@ -4,8 +4,6 @@
 #include <string>
 #include <vector>
 
-#include "checkers/transactions/names.h"
-
 namespace faultline::transactions {
 
 using checkers::Finding;
@@ -14,7 +12,7 @@ using checkers::Outcome;
 
 namespace {
 
-// Someone who read the first `length` elements of `key`, then appended.
+// A transaction that read the first `length` elements of `key`, and then appended to it.
 struct Update {
   std::uint32_t key;
   std::uint32_t length;
@@ -124,31 +122,31 @@ class ListReads {
     if (write == nullptr || write->is_final() || write->transaction() == t) return;
     if (history_.transactions[write->transaction()].outcome == Outcome::fail) return;
     found_.add(anomaly::intermediate_read, [&] {
-      return Finding{.partition = key_text(operation),
+      return Finding{.subject = key_text(operation),
                      .witness = {write->transaction(), t},
-                     .text = name_of(history_, t) + " read " + key_text(operation) + " as it was after " +
-                             name_of(history_, write->transaction()) + " had appended " +
-                             history_.value_text(Value(write->value)) + ", which was not its last append to it."};
+                     .sentence = name_of(history_, t) + " read " + key_text(operation) + " as it was after " +
+                                 name_of(history_, write->transaction()) + " had appended " +
+                                 history_.value_text(Value(write->value)) + ", which was not its last append to it."};
     });
   }
 
   void report_future(std::uint32_t t, const MicroOperation& append) {
     future_ = true;
     found_.add(anomaly::future_read, [&] {
-      return Finding{.partition = key_text(append),
+      return Finding{.subject = key_text(append),
                      .witness = {t},
-                     .text = name_of(history_, t) + " read " + history_.value_text(append.value()) + " of " + key_text(append) +
-                             " before it appended it."};
+                     .sentence = name_of(history_, t) + " read " + history_.value_text(append.value()) + " of " +
+                                 key_text(append) + " before it appended it."};
     });
   }
 
   void report_internal(std::uint32_t t, const MicroOperation& read) {
     internal_ = true;
     found_.add(anomaly::internal, [&] {
-      return Finding{.partition = key_text(read),
+      return Finding{.subject = key_text(read),
                      .witness = {t},
-                     .text = name_of(history_, t) + " read " + list_text(history_, read) + " of " + key_text(read) +
-                             ", which contradicts what it had itself read and appended before."};
+                     .sentence = name_of(history_, t) + " read " + list_text(history_, read) + " of " + key_text(read) +
+                                 ", which contradicts what it had itself read and appended before."};
     });
   }
 
@@ -157,9 +155,9 @@ class ListReads {
       const auto list = history_.list_of(read);
       const std::string value = history_.value_text(Value(list[first_duplicate(list)]));
       return Finding{
-          .partition = key_text(read),
+          .subject = key_text(read),
           .witness = {t},
-          .text = name_of(history_, t) + " read " + value + " twice in " + key_text(read) + ", where it was appended once."};
+          .sentence = name_of(history_, t) + " read " + value + " twice in " + key_text(read) + ", where it was appended once."};
     });
   }
 
@@ -200,7 +198,7 @@ class ListReads {
         text += "; ...";
         group.resize(shown);
       }
-      return Finding{.partition = key, .witness = group, .text = text + "."};
+      return Finding{.subject = key, .witness = group, .sentence = text + "."};
     });
   }
 

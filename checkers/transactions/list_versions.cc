@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "base/check.h"
-#include "checkers/transactions/names.h"
 
 namespace faultline::transactions {
 
@@ -107,7 +106,7 @@ void ListVersions::place_elements_of(Key key, Order& order) {
   if (duplicate < list.size()) order.duplicate = duplicate;
 }
 
-// Someone read `value`: who wrote it took effect, or should not have.
+// A transaction read `value`: the one that wrote it took effect, or should not have.
 void ListVersions::note_read_of(Key key, std::uint32_t value, std::uint32_t operation) {
   const Write* write = writes_.find(key, Value(value));
   if (write == nullptr) {
@@ -189,10 +188,10 @@ void ListVersions::find_version_anomalies(checkers::FindingList& found) const {
     found.add(anomaly::garbage_read, [&] {
       const std::uint32_t reader = transaction_of(g.operation);
       const std::string key(history_.key_name(Key(g.key)));
-      return Finding{
-          .partition = key,
-          .witness = {reader},
-          .text = "Nobody appended " + value_name(g) + " to " + key + ", but it was read by " + name_of(history_, reader) + "."};
+      return Finding{.subject = key,
+                     .witness = {reader},
+                     .sentence = "No transaction appended " + value_name(g) + " to " + key + ", but it was read by " +
+                                 name_of(history_, reader) + "."};
     });
   }
   for (const Garbage& g : aborted_) {
@@ -200,10 +199,10 @@ void ListVersions::find_version_anomalies(checkers::FindingList& found) const {
       const std::uint32_t reader = transaction_of(g.operation);
       const std::uint32_t writer = std::as_const(writes_).find(Key(g.key), Value(g.value))->transaction();
       const std::string key(history_.key_name(Key(g.key)));
-      return Finding{.partition = key,
+      return Finding{.subject = key,
                      .witness = {writer, reader},
-                     .text = name_of(history_, reader) + " read " + value_name(g) + " of " + key + ", which the aborted " +
-                             name_of(history_, writer) + " appended."};
+                     .sentence = name_of(history_, reader) + " read " + value_name(g) + " of " + key + ", which the aborted " +
+                                 name_of(history_, writer) + " appended."};
     });
   }
   for (std::uint32_t k = 0; k < orders_.size(); ++k) {
@@ -213,13 +212,13 @@ void ListVersions::find_version_anomalies(checkers::FindingList& found) const {
       found.add(anomaly::incompatible_order, [&] {
         const MicroOperation& a = history_.operations[order.misfit];
         const MicroOperation& b = history_.operations[order.read];
-        return Finding{.partition = std::string(key),
+        return Finding{.subject = std::string(key),
                        .witness = {transaction_of(order.misfit), transaction_of(order.read)},
-                       .text = "No order of appends to " + std::string(key) + " explains both " + list_text(history_, a) +
-                               " and " + list_text(history_, b) + ": neither is the beginning of the other."};
+                       .sentence = "No order of appends to " + std::string(key) + " explains both " + list_text(history_, a) +
+                                   " and " + list_text(history_, b) + ": neither is the beginning of the other."};
       });
     }
-    // A failed append with a version after it: someone built on what should not be there.
+    // A failed append with a version after it: a transaction built on what should not be there.
     for (std::uint32_t p = 0; p < order.length; ++p) {
       const Place& place = places_[order.places + p];
       if (place.writer == no_transaction || history_.transactions[place.writer].outcome != Outcome::fail) continue;
@@ -228,12 +227,12 @@ void ListVersions::find_version_anomalies(checkers::FindingList& found) const {
       if (std::as_const(writes_).find(Key(k), Value(value))->place != p + 1) continue;
       found.add(anomaly::dirty_update, [&] {
         const std::uint32_t later = longest(Key(k))[place.next];
-        return Finding{.partition = std::string(key),
+        return Finding{.subject = std::string(key),
                        .witness = {place.writer, places_[order.places + place.next].writer},
-                       .text = "The aborted " + name_of(history_, place.writer) + " appended " +
-                               history_.value_text(Value(value)) + " to " + std::string(key) + ", and the committed " +
-                               name_of(history_, places_[order.places + place.next].writer) + " appended " +
-                               history_.value_text(Value(later)) + " on top of it."};
+                       .sentence = "The aborted " + name_of(history_, place.writer) + " appended " +
+                                   history_.value_text(Value(value)) + " to " + std::string(key) + ", and the committed " +
+                                   name_of(history_, places_[order.places + place.next].writer) + " appended " +
+                                   history_.value_text(Value(later)) + " on top of it."};
       });
     }
   }

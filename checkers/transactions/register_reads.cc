@@ -4,8 +4,6 @@
 #include <string>
 #include <tuple>
 
-#include "checkers/transactions/names.h"
-
 namespace faultline::transactions {
 
 using checkers::Finding;
@@ -102,30 +100,30 @@ class RegisterReader {
   void report_internal(std::uint32_t t, const MicroOperation& read, Value expected) {
     internal_ = true;
     found_.add(anomaly::internal, [&] {
-      return Finding{.partition = key_text(read.key()),
+      return Finding{.subject = key_text(read.key()),
                      .witness = {t},
-                     .text = name_of(history_, t) + " read " + history_.value_text(read.value()) + " from " +
-                             key_text(read.key()) + ", which it had itself left at " + history_.value_text(expected) + "."};
+                     .sentence = name_of(history_, t) + " read " + history_.value_text(read.value()) + " from " +
+                                 key_text(read.key()) + ", which it had itself left at " + history_.value_text(expected) + "."};
     });
   }
 
   void report_future(std::uint32_t t, const MicroOperation& read) {
     future_ = true;
     found_.add(anomaly::future_read, [&] {
-      return Finding{.partition = key_text(read.key()),
+      return Finding{.subject = key_text(read.key()),
                      .witness = {t},
-                     .text = name_of(history_, t) + " read " + history_.value_text(read.value()) + " from " +
-                             key_text(read.key()) + " before it wrote it."};
+                     .sentence = name_of(history_, t) + " read " + history_.value_text(read.value()) + " from " +
+                                 key_text(read.key()) + " before it wrote it."};
     });
   }
 
   void report_intermediate(std::uint32_t t, std::uint32_t writer, const MicroOperation& read) {
     found_.add(anomaly::intermediate_read, [&] {
-      return Finding{.partition = key_text(read.key()),
+      return Finding{.subject = key_text(read.key()),
                      .witness = {writer, t},
-                     .text = name_of(history_, t) + " read " + history_.value_text(read.value()) + " from " +
-                             key_text(read.key()) + ", which was not the last value that " + name_of(history_, writer) +
-                             " wrote to it."};
+                     .sentence = name_of(history_, t) + " read " + history_.value_text(read.value()) + " from " +
+                                 key_text(read.key()) + ", which was not the last value that " + name_of(history_, writer) +
+                                 " wrote to it."};
     });
   }
 
@@ -139,19 +137,19 @@ class RegisterReader {
     once(aborted_);
     for (const BadRead& bad : garbage_) {
       found_.add(anomaly::garbage_read, [&] {
-        return Finding{.partition = key_text(bad.key),
+        return Finding{.subject = key_text(bad.key),
                        .witness = {bad.reader},
-                       .text = name_of(history_, bad.reader) + " read " + history_.value_text(bad.value) + " from " +
-                               key_text(bad.key) + ", which nobody wrote."};
+                       .sentence = name_of(history_, bad.reader) + " read " + history_.value_text(bad.value) + " from " +
+                                   key_text(bad.key) + ", which no transaction wrote."};
       });
     }
     for (const BadRead& bad : aborted_) {
       found_.add(anomaly::aborted_read, [&] {
         const std::uint32_t writer = writes_.find(bad.key, bad.value)->transaction();
-        return Finding{.partition = key_text(bad.key),
+        return Finding{.subject = key_text(bad.key),
                        .witness = {writer, bad.reader},
-                       .text = name_of(history_, bad.reader) + " read " + history_.value_text(bad.value) + " from " +
-                               key_text(bad.key) + ", which the aborted " + name_of(history_, writer) + " wrote."};
+                       .sentence = name_of(history_, bad.reader) + " read " + history_.value_text(bad.value) + " from " +
+                                   key_text(bad.key) + ", which the aborted " + name_of(history_, writer) + " wrote."};
       });
     }
   }
@@ -174,14 +172,14 @@ class RegisterReader {
       if (end - i > 1) {
         found_.add(anomaly::lost_update, [&] {
           constexpr std::size_t shown = 4;
-          Finding finding{.partition = key_text(updates[i].key),
-                          .text = std::to_string(end - i) + " transactions read " + history_.value_text(updates[i].read) +
-                                  " from " + key_text(updates[i].key) + ", and each replaced it:"};
+          Finding finding{.subject = key_text(updates[i].key),
+                          .sentence = std::to_string(end - i) + " transactions read " + history_.value_text(updates[i].read) +
+                                      " from " + key_text(updates[i].key) + ", and each replaced it:"};
           for (std::size_t j = i; j < std::min(end, i + shown); ++j) {
             finding.witness.push_back(updates[j].transaction);
-            finding.text += (j == i ? " " : "; ") + name_of(history_, updates[j].transaction);
+            finding.sentence += (j == i ? " " : "; ") + name_of(history_, updates[j].transaction);
           }
-          finding.text += end - i > shown ? "; ..." : ".";
+          finding.sentence += end - i > shown ? "; ..." : ".";
           return finding;
         });
       }

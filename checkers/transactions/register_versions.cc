@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "checkers/transactions/components.h"
-#include "checkers/transactions/names.h"
 
 namespace faultline::transactions {
 
@@ -151,8 +150,8 @@ void RegisterVersions::drop_cyclic(checkers::FindingList& found) {
     if (!cyclic_[key]) continue;
     found.add(anomaly::cyclic_versions, [&] {
       const std::string name(history_.key_name(Key(key)));
-      return Finding{.partition = name,
-                     .text = "Under the assumed order of its versions some value of " + name + " would precede itself."};
+      return Finding{.subject = name,
+                     .sentence = "Under the assumed order of its versions some value of " + name + " would precede itself."};
     });
   }
 }

@@ -5,7 +5,7 @@
 // More is learned from what the claimed level forces (checkers/transactions/forced_versions.h).
 //
 // Edges, for transactions that took effect: wr from a value's writer to each reader; for a pair of versions ww from writer to writer and
-// rw from whoever read the older one (as its first operation on the key) to the writer of the newer one. A key whose pairs form a
+// rw from each reader of the older one (as its first operation on the key) to the writer of the newer one. A key whose pairs form a
 // cycle (cyclic-versions) contradicts the assumptions and keeps only what nil tells.
 #pragma once
 

@@ -17,8 +17,11 @@
 
 #include "base/strong.h"
 #include "checkers/history.h"
+#include "checkers/rules.h"
 
 namespace faultline::transactions {
+
+namespace anomaly = checkers::anomaly;
 
 struct KeyTag;
 /// A key of the history: an index into TransactionHistory::keys.
@@ -124,7 +127,7 @@ class TransactionHistoryBuilder {
   /// A transaction ends with the micro-operations added since the last end; this is the next event.
   /// Requires: `id` is under way.
   void complete(TransactionId id, checkers::Outcome outcome);
-  /// The history ends and nobody knows what became of `id`: like complete, but no event. Requires: `id` is under way.
+  /// The history ends, and does not tell what became of `id`: like complete, but no event. Requires: `id` is under way.
   void leave_open(TransactionId id);
 
   bool full() const { return full_; }

@@ -18,7 +18,7 @@ struct Evidence {
   bool found = false;
 };
 
-/// Per transaction whether it took effect: it said so, or it is indefinite and somebody read what it wrote.
+/// Per transaction whether it took effect: it said so, or it is indefinite and another one read what it wrote.
 using Effective = std::vector<bool>;
 
 /// "op 7 {append(x, 1) read(y) -> [2]}", for sentences.

@@ -10,7 +10,6 @@
 #include "base/check.h"
 #include "checkers/transactions/components.h"
 #include "checkers/transactions/cycle_kind.h"
-#include "checkers/transactions/names.h"
 #include "checkers/transactions/shortest_cycle.h"
 #include "checkers/transactions/visibility_reads.h"
 
@@ -110,7 +109,7 @@ class VisibilityCheck {
   Finding finding(std::span<const ShortestCycle::Step> found, Axiom axiom, bool sessions, std::string_view anomaly) {
     constexpr std::size_t steps_told = 12;
     if (found.empty())
-      return {.text = "No order of commits is possible. The cycle that shows it was not found within the bounds."};
+      return {.sentence = "No order of commits is possible. The cycle that shows it was not found within the bounds."};
     Cycle cycle = cycle_of(found, axiom, sessions);
     cycle.anomaly = anomaly;
     cycle.failure = proscribes(question_.level, anomaly);
@@ -127,7 +126,7 @@ class VisibilityCheck {
       if (step.dependency == Dependency::commit) result.witness.push_back(step.reader);
     }
     if (cycle.steps.size() > steps_told) proof += "... (" + std::to_string(cycle.steps.size() - steps_told) + " more). ";
-    result.text = names + ". " + proof + "So no order of commits is possible.";
+    result.sentence = names + ". " + proof + "So no order of commits is possible.";
     cycles_.push_back(std::move(cycle));
     return result;
   }
@@ -154,7 +153,7 @@ class VisibilityCheck {
         const auto reads = reads_.reads_of(found[next].node);
         const auto read =
             std::find_if(reads.begin(), reads.end(), [&](const OutsideRead& r) { return r.writer == found[i].node; });
-        ENSURE(read != reads.end());  // a wr edge of the graph is one of reads_, whoever else added it
+        ENSURE(read != reads.end());  // a wr edge of the graph is one of reads_
         step.key = read->key;
         step.value = read->value;
       }
@@ -179,7 +178,8 @@ class VisibilityCheck {
     }
   }
 
-  // Finds, in another pass, why each forced edge of `cycle` is there: nothing of it is kept for the millions that are on no cycle.
+  // Finds, in another pass, why each forced edge of `cycle` is there: nothing of it is kept for the millions that are on no
+  // cycle.
   void explain(std::span<const ShortestCycle::Step> cycle, Axiom axiom, bool sessions, std::vector<ForcedOrder>& because) {
     std::vector<std::tuple<std::uint32_t, std::uint32_t, std::size_t>> wanted;
     for (std::size_t i = 0; i < cycle.size(); ++i) {

@@ -16,7 +16,7 @@
 
 namespace faultline::transactions {
 
-/// A read of somebody else's value.
+/// A read of another transaction's value.
 struct OutsideRead {
   Key key;
   std::uint32_t writer = no_transaction;  // a transaction that took effect, or the initial state

@@ -1,8 +1,8 @@
 // The system on trial: a log of numbers, kept by a primary and a backup. It knows nothing of the simulator.
 //
-// A client sends a number to the primary. The primary stores it, sends it to the backup, which stores it too, and answers when both
-// have it on their disks: one machine may burn and nothing that was answered is lost. When the backup does not answer ... there
-// the planted mistake is.
+// A client sends a number to the primary. The primary stores it, sends it to the backup, which stores it too, and answers when
+// both have it on their disks: one machine may burn and no answered number is lost. The planted mistake is in what the primary
+// does when the backup does not answer.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,8 @@
-// What is committed goes to the state machine, and what the state machine is goes into snapshots.
+// Committed entries are applied to the state machine, and its state is written into snapshots.
 //
-// One fiber applies. A snapshot of the state is taken between two entries, which costs nobody a wait; writing it, and reading chunks for
-// others, is done by fibers of their own. Entries behind the last snapshot but one stay in the log, for those that are a little slow.
+// One fiber applies entries. It takes a snapshot of the state between two of them, without waiting. Fibers of their own write the
+// snapshot, and read its chunks for other nodes. The log keeps the entries behind the snapshot before the last one, for nodes
+// that are a little slow.
 #include <algorithm>
 #include <utility>
 
@@ -16,7 +17,7 @@ constexpr TracePoint snapshot_installed{"quorum.snapshot_installed", TraceLevel:
 constexpr TracePoint snapshot_unreadable{"quorum.snapshot_unreadable", TraceLevel::warning};
 constexpr TracePoint voters_changed{"quorum.voters_changed", TraceLevel::info};
 
-// Others may have acted on a decision long before it is applied here.
+// The longest delay that buggify adds before an entry is applied: other nodes may have acted on it long before.
 constexpr Duration late_apply = 20ms;
 
 }  // namespace
@@ -65,7 +66,7 @@ void Node::applied(const raft::Entry& entry) {
   }
 }
 
-/// `pending` may be replaced by a newer one whenever this waits; then that one is installed next.
+/// While this waits, `pending` may be replaced by a newer snapshot. That one is installed next.
 Result<> Node::install(const PendingReset& pending) {
   const raft::SnapshotMeta& snapshot = pending.snapshot;
   const auto replaced = [&] { return !reset_ || reset_->snapshot.last != snapshot.last; };
@@ -83,7 +84,7 @@ Result<> Node::install(const PendingReset& pending) {
   return {};
 }
 
-/// The state machine has everything up to here.
+/// The state machine has applied everything up to this position.
 void Node::settle(raft::Position up_to) {
   const bool newer_term = up_to.term > applied_.term;
   applied_ = up_to;
@@ -102,10 +103,10 @@ void Node::settle(raft::Position up_to) {
 Result<> Node::known_outcome(const raft::Position& position) const {
   const auto replaced = [] { return Error(Errc::closed, "another entry took its place"); };
   if (position == applied_) return {};
-  // Terms never fall along the log: what is missing by now never comes.
+  // Terms never fall along the log, so an entry that is not there by now never comes.
   if (position.index > applied_.index) return replaced();
   const std::optional<raft::Term> term = core_.log().term_at(position.index);
-  if (!term) return Error(Errc::unsupported, "it is not known what was there: a snapshot has taken its place");
+  if (!term) return Error(Errc::unsupported, "a snapshot has replaced the entry: its outcome is unknown");
   if (*term != position.term) return replaced();
   return {};
 }
@@ -115,7 +116,7 @@ void Node::consider_snapshot() {
   if (due || (applied_bytes_ > 0 && env_.buggify.fires("quorum.snapshot_now"))) begin_snapshot();
 }
 
-/// Of what is applied now. If that is what the last one holds, it is written again.
+/// Takes a snapshot of the present state. If nothing was applied since the last one, that one is written again.
 void Node::begin_snapshot() {
   if (taking_snapshot_) return;
   taking_snapshot_ = true;
@@ -128,7 +129,8 @@ void Node::begin_snapshot() {
 }
 
 Result<> Node::take_snapshot(raft::Position last, const Slice& data) {
-  // What is committed may not be durable here yet, if others are faster. And meanwhile a newer snapshot may have come from the leader.
+  // Committed entries may not be durable here yet, if the other nodes' disks are faster. Meanwhile a newer snapshot may have come
+  // from the leader.
   const auto overtaken = [&] {
     const raft::SnapshotMeta& newest = core_.snapshot();
     return ended_ || newest.last.index > last.index || (newest.last == last && newest.size_bytes != data.size());
@@ -142,7 +144,7 @@ Result<> Node::take_snapshot(raft::Position last, const Slice& data) {
   env_.trace.emit(snapshot_taken, {{"index", last.index.value()}, {"bytes", data.size()}});
   step(raft::SnapshotTaken{.snapshot = snapshot, .discard_to = core_.snapshot().last.index});
   std::vector<raft::Position> keep = core_.snapshots_in_transfer();
-  keep.push_back(last);  // a newer one that is just arriving may have its name, and not have it for good yet
+  keep.push_back(last);  // the name of a newer one that is arriving may not be durable yet
   if (reset_) keep.push_back(reset_->snapshot.last);
   return store_->remove_snapshots_but(keep);
 }
@@ -151,7 +153,7 @@ void Node::send_chunks() {
   while (!chunks_.empty() && !ended_) {
     raft::ChunkToSend chunk = std::move(chunks_.front());
     chunks_.pop_front();
-    // No answer is one: the core asks again, and then there is a snapshot that can be read.
+    // After a failure nothing is sent. The core tries again, and then there is a snapshot that can be read.
     if (const Result<> sent = send_chunk(std::move(chunk)); !sent) {
       env_.trace.emit(snapshot_unreadable, {{"error", to_string(sent.error().code)}});
       const bool passes = sent.error() == Errc::timed_out || sent.error() == Errc::cancelled;
@@ -161,8 +163,8 @@ void Node::send_chunks() {
   sending_chunks_ = false;
 }
 
-/// The receiver seals what it gets with a checksum of its own, so all of the snapshot is checked before any of it leaves. What then leaves is what
-/// was checked.
+/// Checks the whole snapshot before it sends the first chunk, and sends the bytes that were checked: the receiver computes its
+/// own checksum, and would not notice damage.
 Result<> Node::send_chunk(raft::ChunkToSend chunk) {
   auto& body = std::get<raft::SnapshotChunk>(chunk.message.body);
   auto checked = sent_snapshots_.find(body.snapshot.last);

@@ -29,8 +29,9 @@ NodeConfig with_bootstrap(NodeConfig config) {
 
 TransportOptions transport_options(const NodeConfig& config) {
   const raft::Config& raft = config.raft;
-  // Longer than it takes to elect a new leader, shorter than a leader serves an observer that is silent. A node that cannot be reached
-  // is tried a few times in an election timeout, so that its return is noticed before somebody stands for election over it.
+  // The silence is longer than an election takes, and shorter than the time for which a leader serves a silent observer. A node
+  // that cannot be reached is tried a few times in an election timeout, so that its return is noticed before another election
+  // begins.
   return {.cluster_id = config.cluster_id,
           .self = config.self.node,
           .silence = 3 * raft.election_timeout,
@@ -74,7 +75,7 @@ Node::Node(Env& env, NodeConfig config, StateMachine& machine, Store::Opened ope
 }
 
 Node::~Node() {
-  // The store may be in the middle of a write, and ends after what it would call.
+  // The store may be in the middle of a write, and ends after the members that its callback uses.
   store_->on_durable({});
   store_->on_failed({});
 }
@@ -94,7 +95,7 @@ void Node::tick() {
       step(raft::Tick{});
       continue;
     }
-    // Mostly the deadline moves further away while this waits, and then nobody wakes it for that.
+    // Mostly the deadline moves further away during the wait. Then the fiber is not woken, and looks again when it times out.
     ticks_at_ = due;
     const Result<> woken = ticker_.wait(due);
     ticks_at_ = no_deadline;
@@ -127,13 +128,13 @@ std::optional<raft::ProposalOutcome> Node::step(raft::Input input) {
 std::optional<raft::ProposalOutcome> Node::carry_out(raft::Effects effects) {
   if (const std::optional<std::string> broken = core_.check_invariants()) {
     env_.trace.emit(invariant_broken, {{"what", *broken}});
-    ENSURE(!config_.raft.exhibits.none());  // with a mistake planted, it is the node that has to go
+    ENSURE(!config_.raft.exhibits.none());  // only a planted mistake can break the core: the node ends, not the process
     fail(Error(Errc::internal, *broken));
     return std::nullopt;
   }
   if (step_listener_) step_listener_(core_, effects);
   if (effects.reset) {
-    to_apply_.clear();  // the snapshot holds them
+    to_apply_.clear();  // the snapshot has their effect
     reset_ = PendingReset{*effects.reset, effects.writes.sequence};
   }
   if (anything(effects.writes)) store_->begin(std::move(effects.writes));
@@ -209,26 +210,26 @@ Result<raft::Index> Node::read_index(Time deadline) {
 void Node::finish_reads(const std::vector<raft::ReadOutcome>& reads) {
   for (const raft::ReadOutcome& read : reads) {
     const auto waiter = reads_.find(read.id);
-    if (waiter == reads_.end()) continue;  // it has given up
+    if (waiter == reads_.end()) continue;  // the caller has given up
     waiter->second->finish(read.index ? Result<raft::Index>(*read.index) : Error(Errc::unsupported, "this node does not lead"));
   }
 }
 
 std::optional<Endpoint> Node::endpoint_of(raft::NodeId node, std::uint32_t missed) const {
-  std::vector<Endpoint> known;  // the best first
+  std::vector<Endpoint> known;  // in the order in which to try them
   const auto add = [&known](const Result<Endpoint>& endpoint) {
     if (endpoint && std::ranges::find(known, *endpoint) == known.end()) known.push_back(*endpoint);
   };
   const raft::Voter* const voter = core_.voters().find(node);
   const bool hinted = hint_ && hint_->leader.node == node;
-  // A log that gets no news may hold yesterday's address of a voter; while this node follows somebody, the log knows best.
+  // The log has the right address of a voter while this node follows a leader. Without one, the log may be old.
   const bool log_knows = voter != nullptr && core_.leader() && hint_ && voter->key == hint_->leader;
   if (hinted && !log_knows) add(hint_->endpoint);
   if (voter != nullptr) add(parse_endpoint(voter->endpoint));
   if (hinted) add(hint_->endpoint);
   if (const auto configured = config_.bootstrap.find(node); configured != config_.bootstrap.end()) add(configured->second);
   if (known.empty()) return std::nullopt;
-  // A voter that has moved is still at its old address for the log, and so for those who tell others about it.
+  // For a voter that has moved, the log still has the old address, and other nodes pass that on.
   return known[missed % known.size()];
 }
 

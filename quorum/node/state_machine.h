@@ -1,4 +1,4 @@
-// What the quorum's log is applied to. On every node of the cluster, and so all of them come to the same state.
+// StateMachine: the log of the quorum is applied to it on every node of the cluster, so that all nodes come to the same state.
 #pragma once
 
 #include "base/result.h"
@@ -12,14 +12,14 @@ class StateMachine {
  public:
   virtual ~StateMachine() = default;
 
-  /// Replaces the whole state by what snapshot() once returned after `last`. Errors: corrupt, after which the node fails.
+  /// Replaces the whole state by a snapshot() that was taken after `last`. Errors: corrupt, after which the node fails.
   virtual Result<> reset(const raft::Position& last, const Slice& snapshot) = 0;
   /// The next committed entry. Errors: corrupt, after which the node fails.
   virtual Result<> apply(const raft::Entry& entry) = 0;
   /// The whole state after the last apply() or reset().
   virtual Slice snapshot() const = 0;
-  /// After what came last was applied, or when whom this node follows, or whether it leads, has changed: Node::core() says.
-  /// Never called inside propose().
+  /// Called after the available entries were applied, and when this node follows another leader, begins to lead or ends it: see
+  /// Node::core(). Never called inside propose().
   virtual void stepped() = 0;
 };
 

@@ -1,4 +1,4 @@
-// Trace points of the quorum that others than people look at.
+// Trace points of the quorum that programs read.
 #pragma once
 
 #include "runtime/trace.h"

@@ -16,9 +16,11 @@ constexpr TracePoint frame_refused{"quorum.frame_refused", TraceLevel::warning};
 constexpr TracePoint wrong_cluster{"quorum.wrong_cluster", TraceLevel::warning};
 constexpr TracePoint wrong_node{"quorum.wrong_node", TraceLevel::warning};
 
-// Messages that may wait for one peer: several windows of appends. They share their entries with the core's log, so they are small.
+// Messages that may wait for one peer: several windows of appends. They share their entries with the core's log, so they are
+// small.
 constexpr std::size_t queued_max = 128;
-// A frame above this is no message of ours: appends and chunks are limited to far less, but an append holds one whole entry at least.
+// A larger frame is not a message of the quorum: appends and chunks are limited to far less, but an append has at least one whole
+// entry.
 constexpr std::size_t frame_bytes_max = std::size_t{128} << 20;
 
 }  // namespace
@@ -33,13 +35,13 @@ std::optional<raft::ReplicaKey> leader_named_in(const raft::Message& message) {
 struct Transport::Link {
   Stream& stream;
   Peer& peer;
-  Time heard;             // when something came, or when it was opened
-  bool answered = false;  // something came
+  Time heard;             // when the last message came, or the link was opened
+  bool answered = false;  // a message has come
   bool over = false;
   Condition news{};
 };
 
-/// Holds a link's place in its peer, also while fibers are dropped.
+/// Registers a link with its peer, and removes it again, also while fibers are dropped.
 class Transport::Attached {
  public:
   Attached(Transport& transport, Link*& place, Link& link) : transport_(transport), place_(place), link_(link) {
@@ -159,12 +161,12 @@ void Transport::read(Link& link, const NextFrame& next) {
   }
 }
 
-/// Returns: false if the other end is not who it should be.
+/// Returns: false if the other end is not the expected node.
 bool Transport::take(Link& link, const Slice& frame) {
   Result<ClusterMessage> decoded = decode_message(frame);
   if (!decoded) {
     trace(frame_refused, link.peer, decoded.error());
-    // From a newer build, maybe. A message may always be lost, so one that is not understood need not end all others.
+    // Perhaps from a newer build. Messages may be lost, so the stream goes on after one that cannot be decoded.
     return decoded.error() == Errc::unsupported;
   }
   if (!is_from(*decoded, link.peer.node)) return false;
@@ -174,7 +176,7 @@ bool Transport::take(Link& link, const Slice& frame) {
   return true;
 }
 
-/// Whether it was sent to this node by `node` in this cluster.
+/// Whether `node` has sent the message to this node, in this cluster.
 bool Transport::is_from(const ClusterMessage& received, raft::NodeId node) {
   const raft::Message& message = received.message;
   if (received.cluster_id != options_.cluster_id) {
@@ -207,7 +209,7 @@ void Transport::write(Link& link) {
   }
 }
 
-/// Writes all that has gathered, as one.
+/// Writes all queued messages in one call.
 Result<> Transport::write_queued(Link& link) {
   std::vector<Slice> pieces;
   for (const raft::Message& message : std::exchange(link.peer.queue, {})) {
@@ -226,7 +228,7 @@ Result<> Transport::write_queued(Link& link) {
 
 bool Transport::silent(const Link& link) const { return env_.clock.now() >= after(link.heard, options_.silence); }
 
-/// What was queued for a link that has gone goes over another one, or not at all.
+/// Messages that were queued for a link that is gone are sent over another one, or dropped.
 void Transport::detached(Peer& peer) {
   if (Link* const link = preferred(peer)) {
     link->news.notify_one();

@@ -1,11 +1,11 @@
 // Transport: carries the quorum's messages between nodes, and may lose any of them.
 //
-// A message goes over whatever stream there is to its node, whoever opened it; if there is none and an address is known, one is opened.
-// Nothing here has a timer for a node that nobody writes to: opening is set off by a message, and what cannot be sent soon is dropped,
-// since the core says everything that matters again. Two nodes that open streams to each other at once keep the one of the lower id.
+// A message goes over any stream to its node, whichever side has opened it. If there is none and an address is known, the
+// transport opens one. It does so only when there is a message, and drops messages that it cannot send soon, since the core
+// repeats everything that matters. If two nodes open streams to each other at once, they keep the one of the lower node id.
 //
-// A stream on which nothing has come for `silence` is broken off: the peer may have forgotten it, and TCP would not say so for minutes.
-// A leader and those that it serves always have something to say; all others open a new one when they next have.
+// A stream on which nothing has come for `silence` is closed: the peer may have lost it, and TCP would report that only after
+// minutes. A leader and the nodes that it serves always exchange messages. Other nodes open a new stream for their next message.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +24,7 @@
 
 namespace faultline::quorum {
 
-/// Where the frames of an accepted stream come from: the next one without its length. Suspends. Errors: any, at the stream's end too.
+/// Returns the next frame of an accepted stream, without its length. Suspends. Errors: any, also at the end of the stream.
 using NextFrame = std::function<Result<Slice>()>;
 
 /// The leader that a VoteReply or a LeaderHint names. Such messages leave with its address.
@@ -40,17 +40,18 @@ struct TransportOptions {
 
 class Transport {
  public:
-  /// `deliver` gets each message that came for this node and cluster; `locate` tells a node's address, if it is known. Neither may suspend.
+  /// `deliver` gets each message for this node and cluster; `locate` returns a node's address, if it is known. Neither may
+  /// suspend.
   Transport(Env& env, TransportOptions options, std::function<void(ClusterMessage)> deliver,
             std::function<std::optional<Endpoint>(raft::NodeId)> locate);
   Transport(const Transport&) = delete;
   Transport& operator=(const Transport&) = delete;
 
-  /// Sends it, some time, or not at all. Does not suspend.
+  /// Sends the message later, or drops it. Does not suspend.
   void send(raft::Message message);
-  /// Takes part in an accepted stream until it ends. Suspends. Requires: returns before this object goes.
+  /// Takes part in an accepted stream until it ends. Suspends. Requires: returns before this object is destroyed.
   void serve(Stream& stream, const Slice& first_frame, const NextFrame& next);
-  /// How often a stream to a node has led nowhere: each time its next address is due.
+  /// How many attempts to reach a node have failed. After each one its next address is tried.
   std::uint32_t missed(raft::NodeId node) const;
   /// Breaks all streams; no more are opened. Does not suspend.
   void close();
@@ -89,7 +90,7 @@ class Transport {
   const std::function<std::optional<Endpoint>(raft::NodeId)> locate_;
 
   // Volatile.
-  std::map<raft::NodeId, Peer> peers_;  // of all nodes that were ever heard of: a few bytes each
+  std::map<raft::NodeId, Peer> peers_;  // all nodes with which there were messages: a few bytes each
   Backoff backoff_;
   bool closed_ = false;
 

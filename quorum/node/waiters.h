@@ -1,5 +1,5 @@
-// Callers that wait for something the quorum decides. Each lies on its fiber's stack and takes itself off the list when it goes,
-// however that comes about.
+// Callers that wait for a decision of the quorum. Each waiter lies on its fiber's stack, and its destructor removes it from the
+// list, however the wait ends.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@ struct Node::AppliedWaiter {
   AppliedWaiter(const AppliedWaiter&) = delete;
   AppliedWaiter& operator=(const AppliedWaiter&) = delete;
 
-  /// Requires: the caller takes it off the list.
+  /// Requires: the caller removes it from the list.
   void finish(Result<> result) {
     listed = false;
     outcome = std::move(result);

@@ -1,5 +1,5 @@
-// What must hold in any state of one core, after every step. What must hold between two nodes, or between two states of one, is the
-// business of whoever sees them all: the model test, and the invariants of a simulated run.
+// What must hold in any state of one core, after every step. What must hold between two nodes, or between two states of one, is
+// checked by the model test and by the invariants of a simulated run.
 #include <fmt/format.h>
 
 #include <algorithm>

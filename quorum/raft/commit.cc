@@ -1,7 +1,7 @@
 // Proposals, and when they are committed: section 5.4.2 of the paper.
 //
-// An entry is committed when a majority of the voters in force has it durably, the leader included only if its own disk has it; and
-// only an entry of the leader's own term is counted, which commits all before it.
+// An entry is committed when a majority of the voters in force has it durably, the leader included only if its own disk has it;
+// and only an entry of the leader's own term is counted, which commits all before it.
 
 #include "base/check.h"
 #include "quorum/raft/core.h"
@@ -37,7 +37,7 @@ void Core::try_commit() {
   if (log_.term_at(index) != term() && !config_.exhibits.on(Exhibit::raft_figure_8)) return;
   commit_to(index);
   send_to_all(Send::news);
-  finish_read_round(leader);  // with fewer voters those who have answered may be enough
+  finish_read_round(leader);  // with fewer voters, the answers may already be a majority
   begin_read_round(leader);
   leave_if_removed();
 }
@@ -47,7 +47,7 @@ void Core::commit_to(Index index) {
   for (; commit_ < index; ++commit_) effects_.apply.push_back(log_.at(next_after(commit_)));
 }
 
-/// A leader that is not in the committed voters has done its last duty (thesis 4.2.2).
+/// A leader that is not one of the committed voters resigns (thesis 4.2.2).
 void Core::leave_if_removed() {
   if (is_voter() || voters_.changed_at() > commit_) return;
   const std::optional<ReplicaKey> next = successor(std::get<Leader>(role_), {});

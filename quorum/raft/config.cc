@@ -5,7 +5,7 @@ namespace faultline::raft {
 
 Result<> Config::validate() const {
   if (heartbeat_interval <= Duration::zero()) return Error(Errc::invalid_argument, "heartbeat_interval must be positive");
-  // With fewer than two heartbeats in a timeout, one lost message would be an election.
+  // With fewer than two heartbeats in a timeout, one lost message would lead to an election.
   if (election_timeout < 2 * heartbeat_interval) {
     return Error(Errc::invalid_argument, "election_timeout must be at least twice heartbeat_interval");
   }

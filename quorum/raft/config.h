@@ -14,9 +14,9 @@ namespace faultline::raft {
 
 struct Config {
   /// A voter that does not hear a leader for a time drawn from [t, 2t) asks for votes (section 5.2 of the paper; Kafka:
-  /// controller.quorum.fetch.timeout.ms). An observer that does not hear one for t asks others for it.
+  /// controller.quorum.fetch.timeout.ms). An observer that does not hear one for t asks other nodes for it.
   Duration election_timeout{1000ms};
-  /// How often a leader lets itself be heard when there is nothing to say, and an observer that has none asks for one.
+  /// How often a leader sends a message when there are no entries, and how often an observer without a leader asks for one.
   Duration heartbeat_interval{200ms};
   /// An append carries entries up to this size, and always at least one.
   std::size_t max_append_bytes = 512 * 1024;
@@ -24,7 +24,7 @@ struct Config {
   std::size_t max_inflight_appends = 16;
   /// A snapshot travels in chunks of this size, one under way to each peer.
   std::size_t snapshot_chunk_bytes = 256 * 1024;
-  /// It may vote, and never stands for election: its process could not do what a leader is there for.
+  /// The node may vote, but never stands for election: its process is not a controller.
   bool votes_only = false;
   /// Nodes an observer asks for the leader while it knows no voters.
   std::vector<NodeId> bootstrap;

@@ -1,4 +1,4 @@
-// Construction, the dispatch of a step, and the few ways in which any file changes what is durable.
+// Construction, the dispatch of a step, and the few functions by which all files change the durable state.
 #include "quorum/raft/core.h"
 
 #include <fmt/format.h>
@@ -11,8 +11,8 @@ namespace faultline::raft {
 
 namespace {
 
-/// Whether the log on the disk goes on where the snapshot ends. It does not after a crash between the naming of an installed snapshot
-/// and the emptying of the log.
+/// Whether the log on the disk continues the snapshot. It does not if a crash came after an installed snapshot got its name, and
+/// before the log was emptied.
 bool agrees(const SnapshotMeta& snapshot, const std::vector<Entry>& entries) {
   if (entries.empty() || entries.front().at.index == next_after(snapshot.last.index)) return true;
   return std::ranges::find(entries, snapshot.last, &Entry::at) != entries.end();
@@ -55,14 +55,15 @@ Core::Core(Config config, ReplicaKey self, Recovered recovered, RandomStream ran
     write_sequence();
     effects_.writes.reset_log = snapshot_.last;
   } else if (holds_discarded) {
-    // The disk keeps them until the snapshot after this one. To this node they are gone, so nobody would name them again.
+    // The disk still has entries that the snapshot covers. The core does not keep them, so this is its only chance to discard
+    // them.
     effects_.writes.discard_to = snapshot_.last.index;
   }
-  // The log outlived a term that was adopted for it. No vote of that term was answered, or it would have outlived too.
+  // The log's last term survived the crash, and the hard state with that term did not. So no vote in that term was answered.
   if (log_.last().term > term()) set_hard_state({log_.last().term, std::nullopt});
   if (snapshot_.last.index > Index()) effects_.reset = snapshot_;
   become_follower(std::nullopt);
-  // Who is the only voter has nobody to wait for.
+  // The only voter need not wait for a leader.
   if (is_voter() && voters().size() == 1) std::get<Follower>(role_).deadline = now;
 }
 
@@ -115,7 +116,7 @@ void Core::on(Received& received) {
   if (message.to.node != self_.node || message.from == self_) return;
   if (message.to.directory.known() && message.to != self_) return;
   if (message.term > term()) adopt_term(message.term);
-  // An observer that asks to be served may have slept through any number of terms.
+  // An observer that asks to be served may have missed any number of terms.
   if (message.term < term() && !std::holds_alternative<Observe>(message.body)) {
     answer_outdated(message);
     return;
@@ -123,7 +124,7 @@ void Core::on(Received& received) {
   std::visit([&](auto& body) { on(message.from, body); }, message.body);
 }
 
-/// Who asks on behalf of an older term learns of this one. Old answers are of no use to anybody.
+/// The sender of a request in an older term learns the present one. Old replies are ignored.
 void Core::answer_outdated(const Message& message) {
   if (const auto* vote = std::get_if<VoteRequest>(&message.body)) {
     send(message.from, VoteReply{.kind = vote->kind, .granted = false, .leader = leader_heard()});

@@ -1,27 +1,29 @@
-// The metadata quorum's decisions: Raft (Ongaro and Ousterhout, "In search of an understandable consensus algorithm", extended version;
-// Ongaro's thesis for membership, transfer, read index, pre-vote), with what Kafka's KRaft added to it (KIP-595, 853, 996).
+// The metadata quorum's decisions: Raft (Ongaro and Ousterhout, "In search of an understandable consensus algorithm", extended
+// version; Ongaro's thesis for membership, transfer, read index, pre-vote), with what Kafka's KRaft added to it (KIP-595, 853,
+// 996).
 //
-// Pure: no I/O, no clock, no waiting. What happens is an Input, what is to be done are Effects, and a step runs to its end, so that
-// nothing that it has checked can change under it. Time only enters as `now`; chance only through the stream given at the start.
+// Pure: no I/O, no clock, no waiting. A step takes an Input and returns Effects. It never suspends, so that its checks stay true
+// until it ends. Time comes in only as `now`, and randomness only from the stream given at the start.
 //
 // The driver's part:
 //   1. Reads its disk into a Recovered, constructs the core, carries out start()'s effects, then step after step, one at a time.
-//   2. Makes each step's Writes in the order of their fields, step after step, without waiting for a sync: except that an installed
-//      snapshot must be durable before the log is reset, and a truncation must not be undone behind entries that were appended after
-//      it. After a crash, hard state, snapshot and log may each be as of another of the steps that were not reported durable.
-//      When a sync succeeds, feeds Persisted{n}: n is the last step all of whose writes had *completed before the sync was issued*.
-//      Whatever must not be said before it is durable (votes, acknowledgements, a leader's own share of a majority) is sent, or counted,
-//      by the step that takes Persisted. So `send` and `chunks` may always leave at once, before or after the writes.
+//   2. Makes each step's Writes in the order of their fields, step after step, without waiting for a sync: except that an
+//      installed snapshot must be durable before the log is reset, and a truncation must not be undone behind entries that were
+//      appended after it. After a crash, hard state, snapshot and log may each be as of another of the steps that were not
+//      reported durable. When a sync succeeds, feeds Persisted{n}: n is the last step all of whose writes had *completed before
+//      the sync was issued*. What must not be sent or counted before it is durable (votes, acknowledgements, the leader's own
+//      part of a majority) is sent or counted by the step that takes Persisted. So `send` and `chunks` may always leave at once,
+//      before or after the writes.
 //   3. Feeds Tick when next_deadline() is reached. It changes with every step.
 //   4. Applies `reset`, then `apply`, in order; they are committed, even if not durable here yet.
 //   5. After a failed or timed-out write or sync: destroys the core, and recovers from the disk. Nothing is retried.
-//   6. Gives a directory a new DirectoryId when recovery finds that anything that had been synced is missing or damaged. The old one has
-//      made promises (votes, acknowledged entries) that nobody can keep any more, and must never speak again; as a new one it is an
-//      observer that can be made a voter.
-//   7. Loses, repeats, delays and reorders messages as it likes.
+//   6. Gives a directory a new DirectoryId when recovery finds that anything that had been synced is missing or damaged. Under
+//      its old id the directory has made promises (votes, acknowledged entries) that it cannot keep any more. With a new id the
+//      node is an observer, which can be made a voter.
+//   7. May lose, repeat, delay and reorder messages.
 //
-// Files by idea: election.cc, replication.cc (leader), follower.cc, commit.cc, membership.cc, snapshot.cc, read_index.cc, transfer.cc,
-// check_invariants.cc. Decision: docs/decisions/0008-raft-core.md.
+// Files by idea: election.cc, replication.cc (leader), follower.cc, commit.cc, membership.cc, snapshot.cc, read_index.cc,
+// transfer.cc, check_invariants.cc. Decision: docs/decisions/0008-raft-core.md.
 #pragma once
 
 #include <cstdint>
@@ -50,12 +52,12 @@ struct Recovered {
   SnapshotMeta snapshot;       // default: none
   std::vector<Entry> entries;  // consecutive; may begin before the snapshot's end
 
-  /// The disk of a first voter of a new cluster: all of them start with the same first entry, which names them, in term 0. An observer,
-  /// and a voter that joins later, starts with a Recovered{}.
+  /// The disk of a first voter of a new cluster: all of them start with the same first entry, which names them, in term 0. An
+  /// observer, and a voter that joins later, starts with a Recovered{}.
   static Recovered bootstrap(VoterSet voters);
 };
 
-/// A snapshot on its way here. Two leaders may have the same one in other bytes.
+/// A snapshot that is being received. Two leaders may have the same snapshot as different bytes.
 struct Incoming {
   ReplicaKey from;
   SnapshotMeta snapshot;
@@ -73,8 +75,8 @@ class Core {
   /// Requires: config.validate(); `self` names a directory.
   Core(Config config, ReplicaKey self, Recovered recovered, RandomStream random, Time now);
 
-  /// What must be done before the first step: repairs what a crash between two writes left (entries that contradict an installed snapshot,
-  /// a term that is behind the log's), hands the snapshot to the state machine. Once.
+  /// The effects before the first step. They repair what a crash between two writes has left (entries that contradict an
+  /// installed snapshot, a term below the log's), and give the snapshot to the state machine. Call it once.
   Effects start();
   /// Requires: no earlier step was fatal; now >= that of the last step.
   Effects step(Time now, Input input);
@@ -86,28 +88,29 @@ class Core {
   const ReplicaKey& self() const { return self_; }
   const Role& role() const { return role_; }
   bool leads() const { return std::holds_alternative<Leader>(role_); }
-  /// Whom this node believes to lead this term.
+  /// The leader of this term, as far as this node knows.
   std::optional<ReplicaKey> leader() const;
-  /// Of a leader: whom it has followed before. Nothing: nobody since it started, or led last.
+  /// For a leader: the leader that it followed before. Nothing if it has followed none since it started, or since it last led.
   const std::optional<HeardLeader>& predecessor() const { return last_followed_; }
   Term term() const { return hard_state_.term; }
   const Log& log() const { return log_; }
-  /// Everything up to here is committed, and was handed out to be applied.
+  /// Everything up to this index is committed, and was in Effects::apply or a snapshot.
   Index commit_index() const { return commit_; }
   /// Everything up to here is durable on this node.
   Index durable_index() const { return durability_.log_end(); }
   const VoterSet& voters() const { return voters_.current(); }
   const VoterSet& voters_at_commit() const { return voters_.at(commit_); }
   bool is_voter() const { return voters().contains(self_); }
-  /// Whether it may stand for election: as a voter, or as one whose removal is not known to be committed. It may be the only one that has the
-  /// entry which removes it (thesis 4.2.2); its own vote does not count then.
+  /// Whether this node may stand for election: as a voter, or as a removed voter whose removal is not known to be committed. It
+  /// may be the only node that has the entry with its removal (thesis 4.2.2). Its own vote does not count then.
   bool may_lead() const { return !config_.votes_only && voters_.named_since(commit_, self_); }
   const SnapshotMeta& snapshot() const { return snapshot_; }
   const Config& config() const { return config_; }
   /// Snapshots that are being sent: the driver keeps their files.
   std::vector<Position> snapshots_in_transfer() const;
 
-  /// Describes a snapshot of the state after `index`. Requires: log().base().index <= index <= commit_index() and durable_index().
+  /// Describes a snapshot of the state after `index`. Requires: log().base().index <= index <= commit_index() and
+  /// durable_index().
   SnapshotMeta describe_snapshot(Index index, std::uint64_t size_bytes) const;
 
   /// The first broken invariant of this state, if there is any.
@@ -185,7 +188,7 @@ class Core {
   void track_voters();
   bool answers(const Voter& voter) const;
   bool majority_answers(const VoterSet& voters) const;
-  bool somebody_may_lead(const VoterSet& voters) const;
+  bool any_may_lead(const VoterSet& voters) const;
   bool has_answered_since_asked(const ReplicaKey& key, Progress& peer);
   Time quorum_lost_at(const Leader& leader) const;
   void forget_silent_observers(Leader& leader);
@@ -233,10 +236,10 @@ class Core {
   Index commit_;
   Role role_;
   RandomStream random_;
-  NodeId asked_;  // whom an observer has asked for the leader last, or has followed since
+  NodeId asked_;  // the node that an observer has last asked for the leader, or has followed since
   std::optional<HeardLeader> last_followed_;
-  std::optional<Incoming> incoming_;  // outlives a leader that is only slow: a chunk may take longer than it is waited for
-  int leaderless_terms_ = 0;          // that have begun since a leader was heard last
+  std::optional<Incoming> incoming_;  // kept when the leader is lost: a chunk may take longer than an election timeout
+  int leaderless_terms_ = 0;          // terms that have begun since a leader was last heard
   bool failed_ = false;
 
   // Of the step under way.

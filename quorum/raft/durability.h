@@ -1,7 +1,8 @@
-// What of the core's state is on the disk for sure. The driver writes and syncs in the background, and tells a sequence number.
+// Durability: which part of the core's state is certainly on the disk. The driver writes and syncs in the background, and reports
+// sequence numbers.
 //
-// The log's durable part ends before the first entry whose write is not known to be covered by a sync; ranges stand in the order of the
-// log, not of the writes, since an installed snapshot may be written after entries that are behind it.
+// The log's durable part ends before the first entry whose write is not known to be covered by a sync; the pending ranges are in
+// the order of the log, not of the writes, since an installed snapshot may be written after entries that follow it.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +22,7 @@ class Durability {
   void hard_state_written(std::uint64_t sequence) { hard_state_ = sequence; }
   void appended(Index first, Index last, std::uint64_t sequence);
   void truncated_to(Index index);
-  /// A snapshot up to `last` replaces entries; those up to `valid` were there before and stay true.
+  /// A snapshot up to `last` replaces entries; those up to `valid` were there before, and are the same.
   void installed(Index valid, Index last, bool keep_log, std::uint64_t sequence);
 
   /// Requires: sequence was issued.

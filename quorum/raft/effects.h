@@ -1,4 +1,4 @@
-// What a step wants done. See core.h for the driver's side of the contract.
+// Effects: what the driver has to do after a step. See core.h for its side of the contract.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@
 
 namespace faultline::raft {
 
-/// Bytes of a snapshot that is on its way here. Needs no sync of its own.
+/// Bytes of a snapshot that is being received. They need no sync of their own.
 struct ChunkWrite {
   SnapshotMeta snapshot;
   std::uint64_t offset = 0;  // 0: begin a new file, dropping an unfinished one
@@ -24,14 +24,14 @@ struct Writes {
   std::uint64_t sequence = 0;  // 0: nothing needs to become durable
   std::optional<HardState> hard_state;
   std::optional<ChunkWrite> chunk;
-  std::optional<SnapshotMeta> install;  // the received one is whole: sync it, then give it its name
-  std::optional<Position> reset_log;    // the log is empty now, and goes on behind this position
-  std::optional<Index> truncate_to;     // entries behind this one go
+  std::optional<SnapshotMeta> install;  // the received snapshot is complete: sync it, then rename it
+  std::optional<Position> reset_log;    // the log is empty now, and continues after this position
+  std::optional<Index> truncate_to;     // entries after this one are removed
   std::vector<Entry> append;
-  std::optional<Index> discard_to;  // entries up to this one may go, once all of the above is durable
+  std::optional<Index> discard_to;  // entries up to this one can be removed, once all of the above is durable
 };
 
-/// A chunk that the driver reads from its snapshot file and sends. A failed read is no answer: the core will ask again.
+/// A chunk that the driver reads from its snapshot file and sends. After a failed read nothing is sent: the core will try again.
 struct ChunkToSend {
   Message message;  // SnapshotChunk without data
   std::size_t size_bytes = 0;
@@ -43,18 +43,18 @@ enum class Refusal : std::uint8_t {
   transferring,        // leadership is being handed over
   change_in_progress,  // the last change of voters is not committed
   term_not_committed,  // no entry of this term is committed yet
-  not_caught_up,       // the new voter does not follow closely, or is not heard of
-  votes_only,          // the new voter would never lead: with a majority of such nobody could
+  not_caught_up,       // the new voter lacks entries, or does not answer
+  votes_only,          // the new voter would never lead: if a majority were like that, there would be no leader
   already_voter,
   not_a_voter,
-  last_voter,       // a quorum of none could never elect
-  none_would_lead,  // those who would stay only vote
-  majority_silent,  // too few of those who would stay are heard of: they could commit nothing, nor elect
+  last_voter,       // a quorum without voters could never elect a leader
+  none_would_lead,  // the remaining voters never lead
+  majority_silent,  // too few of the remaining voters answer: they could neither commit nor elect
 };
 
 std::string_view to_string(Refusal refusal);
 
-/// What became of Propose, AddVoter, RemoveVoter, TransferLeadership.
+/// The outcome of Propose, AddVoter, RemoveVoter or TransferLeadership.
 struct ProposalOutcome {
   Refusal refusal = Refusal::none;
   Position
@@ -69,7 +69,7 @@ struct ReadOutcome {
 
 struct Effects {
   Writes writes;                      // begin these first; do not wait
-  std::vector<Message> send;          // may leave at once: what must wait for the disk is sent by a later step
+  std::vector<Message> send;          // can be sent at once: messages that must wait for the disk come from a later step
   std::vector<ChunkToSend> chunks;    // the same
   std::optional<SnapshotMeta> reset;  // replace the state machine's state by this snapshot ...
   std::vector<Entry> apply;           // ... and then apply these, which are committed

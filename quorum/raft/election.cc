@@ -1,8 +1,8 @@
 // Elections: section 5.2 and 5.4.1 of the paper, with pre-vote (thesis 9.6, KIP-996).
 //
-// Before it raises its term, a voter asks whether it would win. Those who have heard a leader within an election timeout, the shortest
-// after which anybody stands (thesis 4.2.3), say no, so that a node which returns from behind a partition disturbs nobody. A vote is on
-// the disk before it is answered, and a candidate's own before it asks anybody.
+// Before it raises its term, a voter asks the others whether it would win. Voters that have heard a leader within an election
+// timeout, the shortest time after which a voter stands (thesis 4.2.3), say no. So a node that returns from a partition does not
+// end a working leader's term. A vote is on the disk before it is answered, and a candidate's own vote before it asks for others.
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -30,21 +30,23 @@ void Core::adopt_term(Term term) {
   set_hard_state({term, std::nullopt});
   ++leaderless_terms_;
   const auto* follower = std::get_if<Follower>(&role_);
-  // A voter goes on waiting from when it last heard a leader: a candidate that nobody votes for must not keep others from standing.
+  // The deadline counts from when this voter last heard a leader. Otherwise a candidate without votes could keep other voters
+  // from standing.
   const std::optional<Time> deadline = follower == nullptr ? std::nullopt : std::optional(follower->deadline);
   become_follower(std::nullopt);
   if (deadline && may_lead()) std::get<Follower>(role_).deadline = *deadline;
 }
 
-/// One to two election timeouts, and longer while one term after the other passes without a leader: then writing a vote may take longer than
-/// that, and whoever stands meanwhile makes it worthless.
+/// One to two election timeouts, and longer while term after term passes without a leader: writing a vote may take so long that
+/// the next candidate comes first, and makes the vote worthless.
 Time Core::draw_election_deadline() {
   const Duration least = config_.election_timeout * (1 << std::clamp(leaderless_terms_ - 2, 0, 3));
   const Duration extra(static_cast<Duration::rep>(random_.below(static_cast<std::uint64_t>(least.count()))));
   return after(now_, least + extra);
 }
 
-/// Until when a follower waits for its leader to say something, or for somebody to lead. Voters must not all stand at once.
+/// Until when a follower waits for a message of its leader, or for a new leader. It is random, so that not all voters stand at
+/// once.
 Time Core::draw_follower_deadline(bool has_leader) {
   if (may_lead()) return draw_election_deadline();
   return has_leader ? after(now_, config_.election_timeout) : now_;
@@ -53,21 +55,23 @@ Time Core::draw_follower_deadline(bool has_leader) {
 void Core::election_timed_out() {
   if (!may_lead()) return seek_leader();
   auto* candidate = std::get_if<Candidate>(&role_);
-  // What it has promised last is still on its way to the disk. To stand again would only mean more to write.
+  // The last vote is still being written. Another candidacy would only mean more to write.
   if (!durability_.hard_state_durable()) {
     (candidate != nullptr ? candidate->deadline : std::get<Follower>(role_).deadline) = draw_election_deadline();
     return;
   }
-  // Those whom its log names may all have been replaced while it was away. Whoever leads now serves it, and so tells it.
+  // All voters in its log may have been replaced while this node was away. The present leader serves it, and so tells it the new
+  // ones.
   const bool unheard = candidate != nullptr && candidate->kind == VoteKind::pre;
   if (unheard) ask_next_of({config_.bootstrap.begin(), config_.bootstrap.end()});
   begin_prevote();
 }
 
-/// Nobody tells an observer of a new leader, since no voter knows it: it asks one node after the other, the lost leader last (KIP-595: a
-/// fetch that times out goes to another of the bootstrap servers). Whoever leads serves it, all others name the leader that they hear.
+/// Voters do not know the observers, and so do not tell them of a new leader. An observer asks one node after the other, the lost
+/// leader last (KIP-595: a fetch that times out goes to another of the bootstrap servers). A leader serves it; other nodes name
+/// the leader that they hear.
 void Core::seek_leader() {
-  // One that has voted for somebody goes on owing the answer.
+  // A follower that has granted a vote still has to answer it.
   const auto* follower = std::get_if<Follower>(&role_);
   if (follower == nullptr || follower->leader) become_follower(std::nullopt);
   std::get<Follower>(role_).deadline = after(now_, config_.heartbeat_interval);
@@ -76,7 +80,7 @@ void Core::seek_leader() {
   ask_next_of(std::move(nodes));
 }
 
-/// Each time another one, in turn.
+/// Asks the next of these nodes, in turn.
 void Core::ask_next_of(std::set<NodeId> nodes) {
   nodes.erase(self_.node);
   if (nodes.empty()) return;
@@ -85,7 +89,8 @@ void Core::ask_next_of(std::set<NodeId> nodes) {
   ask_to_be_served({asked_, DirectoryId()});
 }
 
-/// Voters notice by themselves that nobody leads any more; whoever else was served here need not wait until it does.
+/// Tells the observers that this node does not lead any more, so that they need not wait until they notice. Voters notice soon
+/// enough.
 void Core::dismiss_observers(const Leader& led) {
   for (const auto& [key, peer] : led.peers) {
     if (!voters().contains(key)) send(key, LeaderHint{.leader = std::nullopt});
@@ -114,7 +119,7 @@ void Core::begin_election() {
   role_ = std::move(candidate);
 }
 
-/// The candidate's own vote may be durable now: then it counts, and the others are asked.
+/// If the candidate's own vote is durable now, it counts, and the candidate asks the other voters.
 void Core::ask_for_votes() {
   auto& candidate = std::get<Candidate>(role_);
   if (candidate.asked || !durability_.hard_state_durable()) return;
@@ -150,8 +155,8 @@ void Core::become_leader() {
   send_to_all(Send::news);
 }
 
-/// The leader of this term, if it has been heard lately. How long this node itself would wait before it stands does not matter: if it
-/// did, an election would be won when the last of the voters that are needed gives the leader up, not when the first one does.
+/// The leader of this term, if this node has heard it within an election timeout. Not within this node's own, longer deadline:
+/// then an election could only be won when the last of the needed voters had given up the leader, and not the first.
 std::optional<ReplicaKey> Core::leader_heard() const {
   if (leads()) return self_;
   const auto* follower = std::get_if<Follower>(&role_);
@@ -165,7 +170,7 @@ bool Core::grants(const ReplicaKey& candidate, const VoteRequest& request) const
   return up_to_date && !leader();
 }
 
-/// Whether the candidate is a voter does not matter: it may have been made one by an entry that has not come here yet (thesis 4.1).
+/// The candidate need not be a voter by this node's log: the entry that has made it one may not be here yet (thesis 4.1).
 void Core::on(const ReplicaKey& from, const VoteRequest& request) {
   const bool granted = grants(from, request);
   if (request.kind == VoteKind::pre || !granted) {
@@ -186,8 +191,9 @@ void Core::on(const ReplicaKey& from, const VoteRequest& request) {
 
 void Core::on(const ReplicaKey& from, const VoteReply& reply) {
   if (!reply.granted) {
-    // Hearsay about a leader is no reason to wait for it, only to ask it: two nodes could comfort each other with a dead one for ever. It counts
-    // for who has just stopped being a candidate, too: mostly because this reply is of a later term.
+    // If another node says that there is a leader, this node asks that leader, but does not wait for it: two nodes could tell
+    // each other for ever of a leader that is dead. This is also done by a node that has just ended its candidacy, mostly because
+    // the reply has a later term.
     if (reply.leader && *reply.leader != self_ && !leader_heard()) ask_to_be_served(*reply.leader);
     return;
   }

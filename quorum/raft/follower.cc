@@ -1,7 +1,8 @@
 // The receiver of appends: section 5.3 of the paper.
 //
-// What matches is skipped, so that late and repeated messages cut nothing off. What contradicts is cut off, but never below the commit
-// index: that would mean that the protocol is broken, and the node stops. Only what a sync has covered is acknowledged.
+// Entries that match are skipped, so that late and repeated messages do not truncate the log. Entries that contradict the
+// leader's are truncated, but never below the commit index: that would mean that the protocol is broken, and the node stops. Only
+// entries that a sync has covered are acknowledged.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -11,7 +12,7 @@
 
 namespace faultline::raft {
 
-/// The sender leads this term: follow it. Nothing: this cannot be, and the core has failed.
+/// The sender leads this term: follows it. Nothing: there are two leaders in one term, and the core has failed.
 Follower* Core::follow(const ReplicaKey& leader, std::uint64_t read_round) {
   if (this->leader() && *this->leader() != leader) {
     fail(fmt::format("two leaders: {} and {}", to_string(*this->leader()), to_string(leader)));
@@ -44,8 +45,8 @@ void Core::on(const ReplicaKey& from, AppendRequest& request) {
   answer_leader();
 }
 
-/// Entries that are in a snapshot here are committed, hence the same as the leader's. Returns: false if what comes behind them is older than
-/// they are, which no leader says.
+/// Skips entries that a snapshot here covers: they are committed, and so the same as the leader's. Returns: false if the entries
+/// after them have a lower term, which no leader sends.
 bool Core::skip_discarded(AppendRequest& request) const {
   const Position& base = log_.base();
   if (request.previous.index >= base.index) return true;
@@ -55,7 +56,7 @@ bool Core::skip_discarded(AppendRequest& request) const {
 }
 
 bool Core::accept_entries(std::vector<Entry>& entries, Index end) {
-  // Exhibit redpanda-17731: a delayed append takes itself for the end of the log.
+  // Exhibit redpanda-17731: the end of a delayed append is taken for the end of the log.
   const bool cut = config_.exhibits.on(Exhibit::redpanda_17731) && !entries.empty() && end < log_.last().index;
   if (cut && !truncate_behind(end)) return false;
   const auto news = std::ranges::find_if_not(entries, [this](const Entry& entry) { return log_.has(entry.at); });
@@ -65,7 +66,7 @@ bool Core::accept_entries(std::vector<Entry>& entries, Index end) {
   return true;
 }
 
-/// Returns: false if that would undo what is committed.
+/// Returns: false if that would remove committed entries.
 bool Core::truncate_behind(Index index) {
   if (index < commit_) {
     fail(fmt::format("asked to truncate to {}, but {} is committed", index.value(), commit_.value()));
@@ -81,7 +82,8 @@ bool Core::truncate_behind(Index index) {
   return true;
 }
 
-/// Tells the leader how far the logs are the same, and how much of that is durable; later, if this node's term is not yet durable.
+/// Tells the leader how far the logs are the same, and how much of that is durable; later, if this node's term is not yet
+/// durable.
 void Core::answer_leader() {
   auto& follower = std::get<Follower>(role_);
   follower.owes_answer = !durability_.hard_state_durable();

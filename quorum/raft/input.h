@@ -1,4 +1,4 @@
-// What can happen to a core. Each is one step.
+// Input: everything that can happen to a core. Each is one step.
 #pragma once
 
 #include <cstdint>
@@ -20,19 +20,21 @@ struct Received {
   Message message;
 };
 
-/// All writes up to and including `sequence` (Writes::sequence) are durable: a sync succeeded that was issued after they had completed.
+/// All writes up to and including `sequence` (Writes::sequence) are durable: a sync succeeded that was issued after they had
+/// completed.
 struct Persisted {
   std::uint64_t sequence = 0;
 };
 
-/// Commands to append, in this order. Outcome: Effects::proposal. Batching is the caller's: all of them share messages and syncs.
+/// Commands to append, in this order. Outcome: Effects::proposal. The caller makes the batches: commands of one Propose share
+/// messages and syncs.
 struct Propose {
   std::vector<Slice> commands;
 };
 
-/// The driver has written a snapshot, and it is durable. Requires: snapshot == describe_snapshot(index, size) at an index that the driver
-/// applied and that is durable here. Entries up to `discard_to` (<= snapshot.last.index) leave memory and log; what is behind it stays for
-/// followers that are slower.
+/// The driver has written a snapshot, and it is durable. Requires: snapshot == describe_snapshot(index, size) at an index that
+/// the driver applied and that is durable here. Entries up to `discard_to` (<= snapshot.last.index) are removed from memory and
+/// log. Later ones stay, for slower followers.
 struct SnapshotTaken {
   SnapshotMeta snapshot;
   Index discard_to;
@@ -48,15 +50,15 @@ struct RemoveVoter {
   ReplicaKey voter;
 };
 
-/// Hands leadership to `target`, or to whoever has most of the log and is not among those that are `leaving`.
+/// Hands leadership to `target`, or to the voter that has most of the log and is not `leaving`.
 /// Outcome: Effects::proposal says only whether it was begun.
 struct TransferLeadership {
   std::optional<ReplicaKey> target;
   std::set<NodeId> leaving{};
 };
 
-/// Asks up to where the log must be applied for a read that sees everything committed before now. Outcome: Effects::reads, some steps
-/// later.
+/// Asks for the index up to which the log must be applied, so that a read sees everything that was committed before now. Outcome:
+/// Effects::reads, some steps later.
 struct ReadIndex {
   std::uint64_t id = 0;  // the caller's
 };

@@ -1,8 +1,8 @@
 // Who votes: one voter more or one fewer at a time (thesis 4.1 to 4.3, KIP-853), and whether a majority of them still answers.
 //
-// Two majorities of neighbouring voter sets overlap. Of sets that are two changes apart they may not, hence: a change at a time, and
-// none before an entry of the leader's own term is committed, since an earlier leader's change might still come back otherwise (Ongaro,
-// raft-dev, 2015).
+// Two majorities of neighbouring voter sets overlap. Of sets that are two changes apart they may not, so there is only one change
+// at a time, and none before an entry of the leader's own term is committed. Otherwise the change of an earlier leader could
+// still come back (Ongaro, raft-dev, 2015).
 #include <algorithm>
 
 #include "base/check.h"
@@ -41,8 +41,8 @@ void Core::on(const AddVoter& add) {
   change_voters(voters().with(add.voter));
 }
 
-/// Whether an observer that is to vote has been heard since somebody first asked for that. One that died just before would stop commits for
-/// ever, if there are only two voters with it, and nobody could take it out again.
+/// Whether the observer has answered since it was first asked to become a voter. If it died just before, and there are only two
+/// voters with it, nothing could be committed any more, not even its removal.
 bool Core::has_answered_since_asked(const ReplicaKey& key, Progress& peer) {
   // Exhibit raft-single-server-change: a leader in whose term nothing is committed yet would seldom come to change anything.
   if (config_.exhibits.on(Exhibit::raft_single_server_change)) return true;
@@ -65,14 +65,15 @@ void Core::on(const RemoveVoter& remove) {
   if (refusal != Refusal::none) return outcome(refusal);
   if (!voters().contains(remove.voter)) return outcome(Refusal::not_a_voter);
   if (voters().size() == 1) return outcome(Refusal::last_voter);
-  // The set that is left counts at once. Without a majority of it nobody would ever be elected, to take the mistake back.
+  // The remaining voters are in force at once. If a majority of them does not answer, there can be no leader any more to correct
+  // the mistake.
   const VoterSet left = voters().without(remove.voter);
   if (!majority_answers(left)) return outcome(Refusal::majority_silent);
-  if (!somebody_may_lead(left)) return outcome(Refusal::none_would_lead);
+  if (!any_may_lead(left)) return outcome(Refusal::none_would_lead);
   change_voters(left);
 }
 
-/// Whether it has acknowledged something in this term, and has been heard lately.
+/// Whether the voter has acknowledged entries in this term, and was heard lately.
 bool Core::answers(const Voter& voter) const {
   if (voter.key == self_) return true;
   const Progress& peer = std::get<Leader>(role_).peers.at(voter.key);
@@ -84,14 +85,14 @@ bool Core::majority_answers(const VoterSet& voters) const {
   return static_cast<std::size_t>(answering) >= voters.majority();
 }
 
-/// Whether one of `voters` that answer would lead.
-bool Core::somebody_may_lead(const VoterSet& voters) const {
+/// Whether one of the `voters` that answer may lead.
+bool Core::any_may_lead(const VoterSet& voters) const {
   const auto& peers = std::get<Leader>(role_).peers;
   return std::ranges::any_of(
       voters, [&](const Voter& voter) { return voter.key == self_ || (answers(voter) && !peers.at(voter.key).votes_only); });
 }
 
-/// Every voter is served; who is removed becomes an observer, and so learns of it.
+/// Serves every voter. A removed voter becomes an observer, and so learns of its removal.
 void Core::track_voters() {
   auto& leader = std::get<Leader>(role_);
   for (const Voter& voter : voters()) {
@@ -103,9 +104,9 @@ void Core::track_voters() {
   }
 }
 
-/// When the leader has to resign unless somebody answers (check quorum: thesis 6.2, KIP-595).
+/// When the leader has to resign unless more voters answer (check quorum: thesis 6.2, KIP-595).
 Time Core::quorum_lost_at(const Leader& leader) const {
-  // Exhibit kafka-15489: cut off with those who believe in it, it would lead for ever and commit nothing.
+  // Exhibit kafka-15489: a leader that is cut off with some clients leads for ever and commits nothing.
   if (config_.exhibits.on(Exhibit::kafka_15489)) return no_deadline;
   const Time heard = voters().reached_by_majority(
       [&](const Voter& voter) { return voter.key == self_ ? no_deadline : leader.peers.at(voter.key).heard; });

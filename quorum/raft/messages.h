@@ -1,8 +1,8 @@
-// What nodes of a quorum say to each other. Plain structs; how they are put on a wire is the driver's business.
+// The messages between the nodes of a quorum, as plain structs. Their bytes are in quorum/wire/.
 //
-// Push, not pull: the leader sends entries as it gets them, several messages deep. Any message may be lost, repeated, reordered or
-// late; none is waited for. Every message names sender and receiver with their directories, and a receiver drops what was meant for
-// another directory: promises are asked of, and given by, a directory.
+// Push, not pull: the leader sends entries as soon as it gets them, with several messages under way. Any message may be lost,
+// repeated, reordered or late, and no node waits for one. Every message names sender and receiver with their directories, and a
+// receiver drops messages for another directory: it is the directory that keeps promises.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@
 namespace faultline::raft {
 
 enum class VoteKind : std::uint8_t {
-  pre,   // "would you vote for me?": changes nothing at the one who is asked (KIP-996; thesis 9.6). term: the sender's own
+  pre,   // "would you vote for me?": does not change the receiver's state (KIP-996; thesis 9.6). term: the sender's own
   real,  // section 5.2 of the paper. term: the one the sender wants to lead
 };
 
@@ -27,14 +27,14 @@ struct VoteRequest {
 struct VoteReply {
   VoteKind kind = VoteKind::real;
   bool granted = false;
-  std::optional<ReplicaKey> leader;  // whom the voter hears in this term, if it does
+  std::optional<ReplicaKey> leader;  // the leader that the voter hears in this term, if there is one
 };
 
 struct AppendRequest {
   Position previous;             // the entry right before the first one; the receiver must have it
   std::vector<Entry> entries;    // consecutive; none: a heartbeat
   Index commit;                  // of the leader; may be beyond the entries
-  std::uint64_t read_round = 0;  // echoed in the reply, by which a leader learns that it still was one
+  std::uint64_t read_round = 0;  // repeated in the reply, so that the leader knows that it still led when it sent this
 };
 
 /// The entries match, or are in the log now.
@@ -42,7 +42,7 @@ struct AppendAccepted {
   Index received;  // the logs of sender and receiver are the same up to here
   Index durable;   // <= received: this much was synced; only this counts for a commit
   std::uint64_t read_round = 0;
-  bool votes_only = false;  // it would never lead: not to be made a voter, nor to be handed leadership
+  bool votes_only = false;  // the sender never stands for election: it cannot be handed leadership
 };
 
 /// The receiver does not have `previous`.
@@ -70,12 +70,12 @@ struct SnapshotProgress {
 /// The leader asks the receiver to stand for election at once (thesis 3.10).
 struct TimeoutNow {};
 
-/// "Serve me": from an observer, or from any node that does not hear its leader, to whom it believes to lead.
+/// "Serve me": from an observer, or a node that does not hear its leader, to the node that it takes for the leader.
 struct Observe {
   Position last;
 };
 
-/// The answer of one who does not lead, or its farewell to observers when it does no longer.
+/// The answer of a node that does not lead, and a leader's last message to its observers when it resigns.
 struct LeaderHint {
   std::optional<ReplicaKey> leader;
 };

@@ -1,6 +1,8 @@
-// Reads without a log entry: thesis 6.4. A leader that a majority still answers after the read came has seen every commit before it.
+// Reads without a log entry: thesis 6.4. If a majority still answers the leader after the read has come, the leader knows every
+// earlier commit.
 //
-// Its commit index is only known to be complete once an entry of its own term is committed (section 8 of the paper); reads wait for that.
+// Its commit index is only known to be complete once an entry of its own term is committed (section 8 of the paper); reads wait
+// for that.
 #include "quorum/raft/core.h"
 
 namespace faultline::raft {

@@ -1,8 +1,8 @@
-// The leader's side of section 5.3 of the paper: what to send to whom next.
+// The leader's side of section 5.3 of the paper: what to send to each node next.
 //
-// One function decides for all occasions: send_to(news) after anything that may have made something sendable, send_to(heartbeat) when
-// a node must hear that the leader lives. A heartbeat names the entry behind which the next one would go; if that is not there, entries
-// were lost on the way, the answer says so, and the leader probes again.
+// One function decides in all cases: send_to(news) after every event that may allow something to be sent, send_to(heartbeat) when
+// a node must hear that the leader is alive. A heartbeat names the last entry that was sent. If the receiver does not have it,
+// entries were lost: the answer says so, and the leader probes again.
 #include <algorithm>
 
 #include "base/check.h"
@@ -48,12 +48,12 @@ void Core::replicate(const ReplicaKey& key, Progress& peer, Replicate& state, Se
     peer.next = next_after(end);
     spoke = true;
   }
-  // A commit is worth a message of its own: brokers wait for it.
+  // A new commit index gets a message of its own: brokers wait for it.
   const bool silent_commit = peer.commit_sent < commit_;
   if (!spoke && (what == Send::heartbeat || silent_commit)) send_append(key, peer, before(peer.next));
 }
 
-/// Sends what lies between peer.next and `last`, as much as fits. Returns: the last index that was sent.
+/// Sends entries from peer.next up to `last`, as many as fit. Returns: the last index that was sent.
 Index Core::send_append(const ReplicaKey& key, Progress& peer, Index last) {
   const Index previous = before(peer.next);
   AppendRequest request;
@@ -67,7 +67,7 @@ Index Core::send_append(const ReplicaKey& key, Progress& peer, Index last) {
   return end;
 }
 
-/// A node has answered in this term. Returns: nothing if it is not served here.
+/// Notes that a node has answered in this term. Returns: nullptr if this leader does not serve it.
 Progress* Core::heard_from(const ReplicaKey& peer, std::uint64_t read_round) {
   auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr) return nullptr;
@@ -79,7 +79,7 @@ Progress* Core::heard_from(const ReplicaKey& peer, std::uint64_t read_round) {
   return &progress;
 }
 
-/// Whether entries can follow now, or a newer snapshot: the one under way may be older than the log's beginning by now.
+/// Whether the node can get entries after this snapshot. The log may begin later by now, and then it needs a newer snapshot.
 bool Core::knows_enough(const Progress& peer, Index received) const {
   const auto* transferring = std::get_if<Transferring>(&peer.state);
   return transferring == nullptr || received >= std::min(log_.base().index, transferring->snapshot.last.index);
@@ -107,8 +107,8 @@ void Core::on(const ReplicaKey& from, const AppendAccepted& reply) {
   finish_read_round(*leader);
 }
 
-/// Whether a follower has lost entries that it had acknowledged, and must get them again. A rejection of them is mostly an old message that the
-/// acknowledgement has overtaken; but not if it answers a round that was begun since.
+/// Whether a follower has lost entries that it had acknowledged, and must get them again. Mostly such a rejection is an old
+/// message that the acknowledgement has overtaken. It is not if it answers a read round that began later.
 bool Core::has_lost_entries(Progress& peer, const AppendRejected& reply) {
   if (reply.previous == Index() || reply.previous > peer.match) return false;
   if (peer.doubted_since == 0) peer.doubted_since = ++std::get<Leader>(role_).read_round;
@@ -123,7 +123,7 @@ void Core::on(const ReplicaKey& from, const AppendRejected& reply) {
     peer->doubted_since = 0;
   }
   const bool probing = std::holds_alternative<Probe>(peer->state);
-  // Late answers: to a probe that is over, or about entries that were acknowledged since.
+  // Late answers: to a probe that has ended, or about entries that were acknowledged since.
   const bool late =
       reply.previous <= peer->match || reply.previous >= peer->next || (probing && reply.previous != before(peer->next));
   if (!late && !std::holds_alternative<Transferring>(peer->state)) {
@@ -136,7 +136,7 @@ void Core::on(const ReplicaKey& from, const AppendRejected& reply) {
   finish_read_round(std::get<Leader>(role_));
 }
 
-/// An observer, or a voter that hears nothing from here.
+/// From an observer, or from a voter that does not hear this leader.
 void Core::on(const ReplicaKey& from, const Observe& observe) {
   auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr) {

@@ -1,4 +1,4 @@
-// What a node knows only in one role. A leader's fields do not exist in a follower.
+// The state that a node has only in one role: a follower has no fields of a leader.
 #pragma once
 
 #include <cstdint>
@@ -14,21 +14,21 @@
 
 namespace faultline::raft {
 
-/// Follows, or waits for somebody to follow. One who is no voter (an observer) is a follower for ever.
+/// Follows a leader, or waits for one. An observer is always a follower.
 struct Follower {
-  std::optional<ReplicaKey> leader;     // of this term, heard from itself
-  Time heard{};                         // when it was, last
-  Time deadline{};                      // by then it must have been heard again, or somebody is asked
-  Index received;                       // the log is the leader's up to here
-  Index acknowledged;                   // what the leader was last told to be durable
-  bool owes_answer = false;             // an append that could not be answered, as the term is not durable yet
+  std::optional<ReplicaKey> leader;  // of this term; a message of its own has come
+  Time heard{};                      // when the last one came
+  Time deadline{};           // if the leader was not heard by then: a voter stands for election, an observer asks for the leader
+  Index received;            // the log is the leader's up to here
+  Index acknowledged;        // the durable end in the last answer to the leader
+  bool owes_answer = false;  // an append that could not be answered, as the term is not durable yet
   std::uint64_t read_round = 0;         // of the last append
   std::optional<ReplicaKey> owed_vote;  // granted, not durable yet
 };
 
 struct Candidate {
   VoteKind kind = VoteKind::pre;
-  bool asked = false;  // real votes are asked for when the own one is durable
+  bool asked = false;  // for real votes: only when the candidate's own is durable
   std::set<ReplicaKey> granted;
   Time deadline{};
 };
@@ -36,10 +36,10 @@ struct Candidate {
 struct Transfer {
   ReplicaKey target;
   bool told = false;  // TimeoutNow was sent
-  Time deadline{};    // then it has failed, and the leader goes on
+  Time deadline{};    // after it the transfer has failed, and the leader goes on
 };
 
-/// Reads that wait. One round is under way at a time; those that come meanwhile share the next one (thesis 6.4).
+/// Waiting reads. One round is under way at a time, and reads that come meanwhile share the next one (thesis 6.4).
 struct PendingReads {
   std::vector<std::uint64_t> waiting;
   std::vector<std::uint64_t> in_round;

@@ -1,5 +1,6 @@
-// Snapshots: section 7 of the paper. The driver makes them and holds their bytes; the core decides what they replace, and to whom they
-// travel. A chunk is under way to each receiver at a time; who has lost its part, or gets another leader, begins again at the start.
+// Snapshots: section 7 of the paper. The driver writes them and has their bytes; the core decides what they replace, and which
+// nodes get them. One chunk at a time is under way to each receiver. A receiver that has lost its part, or gets another leader,
+// begins again.
 #include <algorithm>
 
 #include "base/check.h"
@@ -9,7 +10,7 @@ namespace faultline::raft {
 
 namespace {
 
-/// After so many in vain a newer snapshot, if there is one, takes the place of the one that is under way.
+/// After so many chunks without an answer, a newer snapshot is sent instead, if there is one.
 constexpr int tries_of_a_chunk = 3;
 
 }  // namespace
@@ -22,7 +23,7 @@ SnapshotMeta Core::describe_snapshot(Index index, std::uint64_t size_bytes) cons
   return {.last = {*term, index}, .voters = voters_.at(index), .size_bytes = size_bytes};
 }
 
-/// One that is behind a snapshot installed meanwhile is of no use any more.
+/// A snapshot is ignored if a newer one was installed meanwhile.
 void Core::on(const SnapshotTaken& taken) {
   const Index index = taken.snapshot.last.index;
   if (index <= snapshot_.last.index) return;
@@ -53,17 +54,17 @@ void Core::begin_transfer_of_snapshot(Progress& peer) {
 }
 
 void Core::transfer_snapshot(const ReplicaKey& key, Transferring& state, Send what) {
-  // Each time later: on a slow link, what is sent again keeps the next chunk waiting.
+  // The pause grows: on a slow link, repeated chunks delay the next one.
   const Duration patience = config_.election_timeout * (1 + std::min(state.unanswered, tries_of_a_chunk));
   const bool lost = state.asked && what == Send::heartbeat && now_ >= after(state.asked_at, patience);
   if (lost && ++state.unanswered >= tries_of_a_chunk && snapshot_.last.index > state.snapshot.last.index) {
-    // It may be unreadable here, and would keep its receiver waiting for as long as this node leads.
+    // This node's copy may be unreadable. The receiver would then wait as long as this node leads.
     state = Transferring();
     state.snapshot = snapshot_;
   }
   if (!state.asked || lost) send_chunk(key, state);
   if (what == Send::news) return;
-  // It matches everywhere, so it only says that the leader lives.
+  // Position 0 matches every log, so that this message only says that the leader is alive.
   AppendRequest heartbeat;
   heartbeat.read_round = std::get<Leader>(role_).read_round;
   send(key, std::move(heartbeat));
@@ -84,7 +85,8 @@ void Core::on(const ReplicaKey& from, const SnapshotProgress& progress) {
   if (peer == nullptr) return;
   auto* state = std::get_if<Transferring>(&peer->state);
   if (state != nullptr && state->snapshot.last == progress.snapshot && progress.received_bytes <= state->snapshot.size_bytes) {
-    // The same answer twice must not set two chunks on their way. Backwards only to the start, after a restart over there.
+    // A repeated answer must not lead to two chunks under way. The offset goes back only to the start, after a restart of the
+    // receiver.
     const bool lost = progress.received_bytes == 0 && state->offset > 0;
     if (progress.received_bytes > state->offset || lost) {
       state->offset = progress.received_bytes;
@@ -100,7 +102,7 @@ void Core::on(const ReplicaKey& from, SnapshotChunk& chunk) {
   if (follower == nullptr) return;
   const SnapshotMeta& snapshot = chunk.snapshot;
   if (snapshot.last.index <= commit_) {
-    // What is committed is the same everywhere.
+    // Committed entries are the same on all nodes.
     follower->received = std::max(follower->received, snapshot.last.index);
     answer_leader();
     return;
@@ -118,7 +120,7 @@ void Core::on(const ReplicaKey& from, SnapshotChunk& chunk) {
   send(from, SnapshotProgress{.snapshot = snapshot.last, .received_bytes = received, .read_round = follower->read_round});
 }
 
-/// Section 7: a log that holds the snapshot's last entry keeps what is behind it, any other is replaced.
+/// Section 7: a log that has the snapshot's last entry keeps the entries after it. Any other log is replaced.
 void Core::install(const SnapshotMeta& snapshot) {
   const Position last = snapshot.last;
   const bool keep_log = log_.has(last);

@@ -1,5 +1,5 @@
-// Handing leadership over: thesis 3.10. The target gets the rest of the log while nothing new is accepted, then it is told to stand for
-// election at once. If it has not led within an election timeout, the leader goes on.
+// Handing leadership over: thesis 3.10. The leader accepts no proposals while the target gets the rest of the log, and then asks
+// it to stand for election at once. If the target does not lead within an election timeout, the leader goes on.
 #include <utility>
 
 #include "base/check.h"
@@ -25,8 +25,8 @@ void Core::drive_transfer(Leader& leader) {
   send(leader.transfer->target, TimeoutNow());
 }
 
-/// The voter that stays, may lead and has the most of the log. In a quiet cluster one that has died has as much as the others: of
-/// equals, the one that was heard last.
+/// The voter that stays, may lead and has most of the log. In a quiet cluster a dead voter has as much as the others, so of
+/// equals it is the one that was heard last.
 std::optional<ReplicaKey> Core::successor(const Leader& leader, const std::set<NodeId>& leaving) const {
   std::optional<ReplicaKey> best;
   std::pair<Index, Time> most;

@@ -1,7 +1,8 @@
-// The quorum's vocabulary: who votes, where in the log, what is in it.
+// The basic types of the quorum: voters, positions in the log, entries.
 //
-// A voter is a node *and* the directory that holds its promises (KIP-853): the same node on an empty disk has made none of them, so it
-// is somebody else. Indexes start at 1 as in the paper; position 0 is before the first entry and matches in every log.
+// A voter is a node *and* the directory that holds its promises (KIP-853): the same node with an empty disk has made none of
+// them, and counts as another voter. Indexes start at 1 as in the paper; position 0 is before the first entry and matches in
+// every log.
 #pragma once
 
 #include <algorithm>
@@ -38,7 +39,7 @@ struct DirectoryId {
   constexpr auto operator<=>(const DirectoryId&) const = default;
 };
 
-/// Who holds promises: votes, and entries that were acknowledged.
+/// A node with its directory. It keeps promises: votes, and acknowledged entries.
 struct ReplicaKey {
   NodeId node;
   DirectoryId directory;
@@ -46,7 +47,7 @@ struct ReplicaKey {
   constexpr auto operator<=>(const ReplicaKey&) const = default;
 };
 
-/// An entry's term and index: what two logs are compared by.
+/// An entry's term and index. Two logs are compared by positions.
 struct Position {
   Term term;
   Index index;
@@ -76,7 +77,7 @@ class VoterSet {
   bool empty() const { return voters_.empty(); }
   /// How many are more than half.
   std::size_t majority() const { return voters_.size() / 2 + 1; }
-  /// The greatest value that a majority of the voters has reached. `value_of(voter)` is how far one has come.
+  /// The greatest value that a majority of the voters has reached. `value_of(voter)` is a voter's value.
   template <class ValueOf>
   auto reached_by_majority(ValueOf value_of) const {
     std::vector<std::invoke_result_t<ValueOf, const Voter&>> values;
@@ -105,7 +106,7 @@ struct NewLeader {
   bool operator==(const NewLeader&) const = default;
 };
 
-/// Something for the state machine. A whole transaction of it: snapshots and reads see all of an entry or nothing.
+/// A command for the state machine. It is atomic: snapshots and reads see all of an entry or nothing.
 struct Command {
   Slice data;
 };
@@ -120,11 +121,11 @@ struct Entry {
   Position at;
   std::variant<NewLeader, Command, VotersChanged> body;
 
-  /// What it counts against the limits of a message.
+  /// Its size, for the limits of a message.
   std::size_t size_bytes() const;
 };
 
-/// What a node must not forget between two sentences (figure 2 of the paper: persistent state).
+/// The state that must be durable before a node answers (figure 2 of the paper: persistent state).
 struct HardState {
   Term term;
   std::optional<ReplicaKey> vote;  // in `term`

@@ -19,12 +19,13 @@ using codec::frame_length_bytes;
 
 constexpr std::size_t crc_bytes = 4;
 constexpr std::size_t record_head_bytes = crc_bytes + frame_length_bytes;
-constexpr std::size_t sector_bytes = 512;  // a disk writes one wholly or not at all; larger ones consist of these
+constexpr std::size_t sector_bytes = 512;  // a disk writes a sector completely or not at all; larger sectors consist of these
 
-/// Stands in a record where an append says its read round: near its end, so that no whole record ends in zeros but for the last byte.
+/// Has the place of an append's read round in a record. It is near the end, so that no complete record ends in zeros, but for the
+/// last byte.
 constexpr std::uint64_t end_mark = ~std::uint64_t{0};
 
-/// crc32c:uint32 frame, the checksum being that of the frame.
+/// crc32c:uint32 frame; the checksum is that of the frame.
 Slice sealed(const raft::ReplicaKey& self, raft::Term term, raft::MessageBody body) {
   std::vector<Slice> parts = message_frame({}, {self, self, term, std::move(body)});
   const Slice frame = concatenate(parts);
@@ -54,8 +55,9 @@ Result<std::pair<raft::MessageBody, std::size_t>> unsealed(const Slice& bytes) {
   return std::pair(std::move(message->message.body), size);
 }
 
-/// Whether the record at `from`, which cannot be read, had been written whole: then it is damaged, and not torn. Of a write that no sync has
-/// covered a power cut keeps some sectors; the others read as zeros, since the log only ever grows into fresh space.
+/// Whether the record at `from`, which cannot be read, was written completely: then it is damaged, and not torn. When a power
+/// loss hits a write that no sync has covered, some sectors are written and the others read as zeros, since the log only grows
+/// into new space.
 bool was_whole(const Slice& file, std::size_t from) {
   const Result<std::size_t> size = sealed_size(file.from(from));
   if (!size) return false;
@@ -104,7 +106,7 @@ Result<DecodedLog> decode_log(const Slice& file) {
     const bool first = log.records.empty();
     const bool follows = decoded && (first || decoded->record.previous == end);
     if (!follows) {
-      // The first one came with the file, and the file got its name when it was durable.
+      // The first record was in the file, and durable, before the file got its name.
       const bool written = first || decoded || was_whole(file, log.end_bytes);
       if (written || was_durable(file, log.end_bytes, raft::next_after(end.index))) {
         return Error(Errc::corrupt,

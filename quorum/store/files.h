@@ -1,6 +1,8 @@
-// The bytes of a quorum's files: records of its log, its vote, the end of a snapshot. Pure; the grammar is in docs/formats/quorum-store.md.
+// The bytes of a quorum's files: records of its log, its vote, the end of a snapshot. Pure; the grammar is in
+// docs/formats/quorum-store.md.
 //
-// A record of the log is what one step appended, in the frame of an append: so it is read with the checks that a peer's messages get.
+// A record of the log has the entries that one step has appended, in the frame of an append message, so that it is read with the
+// same checks as a peer's messages.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +17,7 @@ namespace faultline::quorum {
 
 struct LogRecord {
   raft::Position previous;
-  std::vector<raft::Entry> entries;  // none: the log was empty, and went on behind `previous`
+  std::vector<raft::Entry> entries;  // none: the log was empty, and continues after `previous`
   raft::Index durable;               // what was durable when the record was written
 };
 
@@ -37,14 +39,15 @@ struct DecodedLog {
   std::size_t end_bytes = 0;                                 // what follows is torn
 };
 
-/// All records. A tail that a power cut has torn is left out: nobody was told that it is durable.
-/// Errors: corrupt: what cannot be read is the first record, which is never torn, had been written whole, or was durable, as a record behind it says.
+/// All records. A tail that a power loss has torn is left out: it was never reported as durable.
+/// Errors: corrupt: the record that cannot be read is not torn. It is the first one, or was written completely, or a later record
+/// says that it was durable.
 Result<DecodedLog> decode_log(const Slice& file);
 
 Slice encode_vote(const raft::HardState& state);
 Result<raft::HardState> decode_vote(Bytes file);
 
-/// What is put behind a snapshot's data.
+/// The end of a snapshot file, after its data.
 Slice encode_snapshot_end(const raft::ReplicaKey& self, const raft::SnapshotMeta& snapshot, std::uint32_t data_crc);
 /// Checks a whole snapshot file. Errors: corrupt.
 Result<raft::SnapshotMeta> decode_snapshot(const Slice& file);

@@ -1,4 +1,4 @@
-// Opening: what the files say, made durable once more, or a refusal.
+// Opening: reads the files and makes them durable once more, or refuses them.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -36,7 +36,7 @@ Result<> Store::format(Env& env, const StoreOptions& options, const raft::Recove
   TRY(create_directories(env.disk, options.directory, deadline));
   const raft::Term term = first.entries.empty() ? raft::Term() : first.entries.back().at.term;
   const Slice log = encode_record(options.self, term, {{}, first.entries, {}});
-  // The vote first: a directory with a vote of term 0 and no log was left in the middle of this, and can be formatted again.
+  // The vote first: if a directory has a vote of term 0 and no log, a crash has interrupted this, and it can be formatted again.
   TRY(replace_file(env.disk, options.directory + "/vote", encode_vote(first.hard_state), deadline));
   return replace_file(env.disk, options.directory + "/log", log, deadline);
 }
@@ -57,7 +57,7 @@ Result<std::vector<raft::Position>> Store::list_snapshots() {
   return snapshots;
 }
 
-/// What a crash has left half-written.
+/// Removes files that a crash has left half-written.
 Result<> Store::remove_unfinished() {
   for (const DirectoryEntry& entry : TRY(env_.disk.list(options_.directory, deadline()))) {
     if (entry.name.ends_with(".tmp")) TRY(env_.disk.remove(path(entry.name), deadline()));
@@ -95,7 +95,7 @@ Result<> Store::recover_log(raft::Recovered& recovered) {
     return file.error();
   }
   DecodedLog log = TRY(decode_log(*file));
-  // Nothing leaves the log before the snapshot that holds it has its name for good.
+  // Entries leave the log only when the name of the snapshot that covers them is durable.
   if (log.base.index > recovered.snapshot.last.index) {
     return Error(Errc::corrupt,
                  fmt::format("the log begins behind entry {}, and there is no snapshot up to there", log.base.index.value()));
@@ -103,7 +103,7 @@ Result<> Store::recover_log(raft::Recovered& recovered) {
   if (log.entries.empty()) {
     TRY(empty_log(recovered.snapshot.last));
   } else {
-    // One that ends before the snapshot, or contradicts it, is reset by the core's first writes.
+    // If the log ends before the snapshot, or contradicts it, the core's first writes reset it.
     TRY(replace_log(file->part(0, log.end_bytes)));
     records_ = std::move(log.records);
     log_end_ = log.entries.back().at;

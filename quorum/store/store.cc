@@ -76,8 +76,8 @@ Result<> Store::append(const raft::Writes& writes) {
   return {};
 }
 
-/// Old and new log change places at once. A file cut in place may come back from a power cut at any length, with zeros in the middle:
-/// then a truncation could not be told from damage.
+/// Replaces the log file at once. If it were truncated in place, it could have any length after a power loss, with zeros in the
+/// middle, and a truncation would look like damage.
 Result<> Store::truncate_to(raft::Index index) {
   const auto cut = std::ranges::find_if(records_, [&](const auto& record) { return record.second > index; });
   if (cut == records_.end()) return {};
@@ -90,7 +90,7 @@ Result<> Store::truncate_to(raft::Index index) {
   log_end_ = record.previous;
   durable_ = std::min(durable_, index);
   std::vector<Slice> pieces{bytes.part(0, at)};
-  // Of a record that is cut, the part that stays was promised too.
+  // The log is cut inside this record. The entries that stay were acknowledged, too.
   std::erase_if(record.entries, [&](const raft::Entry& entry) { return entry.at.index > index; });
   if (at == 0 && record.entries.empty()) return empty_log(record.previous);
   if (!record.entries.empty()) {
@@ -114,7 +114,7 @@ Result<> Store::discard_to(raft::Index index) {
   return {};
 }
 
-/// It still says behind which entry it goes on: nobody would miss a snapshot that is gone otherwise.
+/// The empty log still names the entry after which it continues. Otherwise a missing snapshot would not be noticed.
 Result<> Store::empty_log(raft::Position end) {
   TRY(replace_log(encode_record(options_.self, std::max(term_, end.term), {end, {}, end.index})));
   records_.assign(1, {0, end.index});

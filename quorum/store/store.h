@@ -1,15 +1,15 @@
-// Store: what one node of the quorum keeps on its disk, and the driver's half of raft::Core's contract on durability.
+// Store: the disk state of one node of the quorum, and the driver's part of raft::Core's contract about durability.
 //
 //   vote                           term and vote; replaced as a whole
-//   log                            records, one per step that appended; replaced as a whole when anything of it goes
-//   snapshot-INDEX-TERM            data, then what it is and its checksum
-//   incoming                       a snapshot that is on its way here
+//   log                            records, one per step that appended; replaced as a whole to remove entries
+//   snapshot-INDEX-TERM            data, then its description and checksum
+//   incoming                       a snapshot that is being received
 //
-// begin() takes the writes of a step and does not wait. One fiber makes them, in order, all that have gathered while it was busy, then
-// syncs the log once, then tells the last sequence number: a sync covers only what was complete before it was issued. After any failure
-// nothing more is written and nothing more is reported: the node has to be opened again (the fsync trap).
+// begin() takes over the writes of a step and does not wait. One fiber carries out, in order, all writes that have gathered while
+// it was busy. Then it syncs the log once and reports the last sequence number: a sync covers only writes that were complete
+// before it was issued. After a failure it writes and reports nothing more, and the node has to be opened again (the fsync trap).
 //
-// open() brings everything that it reads to the disk again before it lets anybody rely on it: what a killed process left in the page
+// open() writes everything that it has read again and syncs it before it returns: data that a killed process has left in the page
 // cache may never have been durable.
 #pragma once
 
@@ -44,15 +44,15 @@ class Store {
   static Result<> format(Env& env, const StoreOptions& options, const raft::Recovered& first);
 
   struct Opened;
-  /// Suspends. Errors: not_found (never formatted); corrupt (something that was durable is missing or damaged: the directory must not
-  /// speak again under its id); else as the disk.
+  /// Suspends. Errors: not_found (never formatted); corrupt (durable data are missing or damaged: the directory must not be used
+  /// again under its id); else as the disk.
   static Result<Opened> open(Env& env, const StoreOptions& options);
 
   ~Store() = default;
   Store(const Store&) = delete;
   Store& operator=(const Store&) = delete;
 
-  /// Makes the writes of a step, some time. Does not suspend.
+  /// Takes over the writes of a step, for the store's fiber. Does not suspend.
   void begin(raft::Writes writes);
   /// Called by the store's fiber with the sequence number up to which all is durable. Must not suspend.
   void on_durable(std::function<void(std::uint64_t)> listener) { on_durable_ = std::move(listener); }
@@ -62,7 +62,7 @@ class Store {
 
   /// Writes a snapshot of the state machine; durable when it returns. Suspends. Requires: data.size() == snapshot.size_bytes.
   Result<> write_snapshot(const raft::SnapshotMeta& snapshot, const Slice& data);
-  /// A snapshot's data, checked: what has rotted must reach neither the state machine nor another node. Suspends.
+  /// A snapshot's data, with its checksum verified: damaged data must not reach the state machine or another node. Suspends.
   /// Errors: not_found, corrupt; as the disk.
   Result<Slice> read_snapshot(const raft::SnapshotMeta& snapshot);
   /// Removes all snapshots but the newest and those in `keep`. Suspends.

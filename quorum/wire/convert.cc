@@ -60,7 +60,7 @@ Result<std::optional<raft::ReplicaKey>> from_wire(const std::optional<ReplicaKey
   return std::optional(known);
 }
 
-/// So far below the greatest number that an index can be counted on from without care.
+/// Far below the greatest number, so that adding to an index cannot overflow.
 constexpr std::int64_t index_max = std::numeric_limits<std::int64_t>::max() / 2;
 
 Result<raft::Index> index_from_wire(std::int64_t index) {
@@ -124,7 +124,7 @@ Result<raft::VoteKind> vote_kind_from_wire(std::int8_t kind) {
   return broken("unknown kind of vote");
 }
 
-/// The core appends these as they come: one after the other, in terms that never fall and never exceed the sender's.
+/// The core expects that the entries of an append follow each other, in terms that never fall and never exceed the sender's.
 Result<> check_consecutive(const raft::AppendRequest& request, std::int32_t sender_term) {
   raft::Position last = request.previous;
   for (const raft::Entry& entry : request.entries) {

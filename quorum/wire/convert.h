@@ -1,5 +1,5 @@
-// Between the core's messages and those of the wire. What comes from the wire is checked for everything that the core takes for
-// granted, so that no peer can make a node's own promises fail.
+// Converts between the core's messages and those of the wire. Messages from the wire are checked for everything that the core
+// relies on, so that no peer can make an ENSURE of a node fail.
 #pragma once
 
 #include "base/result.h"

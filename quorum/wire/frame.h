@@ -1,9 +1,10 @@
-// Frames of the quorum: one message each, no answers. A reply is a message of its own, and the core copes with lost ones.
+// Frames of the quorum. Each has one message, and there are no answers: a reply is a message of its own, and may be lost like any
+// other.
 //
 //   frame = length:int32 key:int16 version:int16 message
 //
-// The first eight bytes are those of a Kafka request, so one listener can take both: our keys begin at 10000, where Kafka has none. The
-// messages are tables (messages.h), always in the flexible form. docs/formats/quorum.md
+// The first eight bytes are those of a Kafka request, so one listener can take both: the quorum's keys begin at 10000, where
+// Kafka has none. The messages are tables (messages.h), always in the flexible form. docs/formats/quorum.md
 #pragma once
 
 #include <string>
@@ -18,7 +19,7 @@ namespace faultline::quorum {
 /// The key of the first kind of message; the others follow.
 inline constexpr std::int16_t first_key = 10000;
 
-/// A message, and which cluster its sender believes to be in.
+/// A message, and the cluster of its sender.
 struct ClusterMessage {
   std::string cluster_id;
   raft::Message message;
@@ -34,8 +35,8 @@ bool is_message_frame(const Slice& frame);
 
 /// Reads what message_frame wrote. `frame`: what follows the length; commands and snapshot chunks are parts of it.
 ///
-/// Returns: a message that keeps what the core takes for granted: consecutive entries in terms that never fall, no node twice among
-///          voters, nothing negative.
+/// Returns: a message with everything that the core relies on: consecutive entries in terms that never fall, no node twice among
+/// voters, no negative numbers.
 /// Errors:  unsupported (a key or version that this build does not know), truncated, malformed, too_large.
 Result<ClusterMessage> decode_message(const Slice& frame);
 

@@ -1,6 +1,5 @@
-// What nodes of a quorum say to each other, as it is written: the structs of quorum/raft/messages.h once more, in the types of the
-// wire and with a table each. Only convert.cc knows both; the core stays free of codecs, and its structs may change without changing what is
-// on the wire.
+// The messages of quorum/raft/messages.h on the wire: the same structs with the wire's types, and a table each. Only convert.cc
+// uses both. So the core needs no codec, and its structs can change without a change of the wire.
 //
 // `key` is a message's number in the frame. A field that a later version adds gets `since` and a default that means "not said".
 #pragma once
@@ -58,7 +57,7 @@ struct Voter {
   }
 };
 
-/// Just one of `command`, `leader`, `voters` is there.
+/// Has exactly one of `command`, `leader`, `voters`.
 struct Entry {
   Position at;
   std::optional<Records> command;
@@ -87,8 +86,8 @@ struct SnapshotMeta {
   }
 };
 
-/// In front of every message. The cluster's id keeps a node that was given a wrong address out of somebody else's log. A message that names
-/// the leader says where it is, too: who has slept through changes of the voters could not find it otherwise.
+/// The beginning of every message. The cluster's id keeps a node with a wrong address out of the log of another cluster. A
+/// message that names the leader also has its address: a node that has missed changes of the voters could not find it otherwise.
 struct Envelope {
   std::string cluster_id;
   ReplicaKey from;

@@ -47,7 +47,7 @@ class AsioListener final : public Listener {
       if (closed_) break;
       if (!operation.error()) {
         if (Result<std::unique_ptr<Stream>> stream = make_stream(std::move(socket)); stream.has_value()) return stream;
-        continue;  // it came and went before we looked
+        continue;  // the peer has gone already
       }
       if (operation.aborted()) {
         TRY(to_result(why));
@@ -55,7 +55,7 @@ class AsioListener final : public Listener {
       }
       Error error = endpoint_error(operation.error().value(), "accept", to_string(local_));
       if (error == Errc::resource_exhausted) return error;
-      // Anything else is the fate of a connection that failed before it was ours: accept(2), "Error handling".
+      // Any other error belongs to a connection that failed before it was accepted: accept(2), "Error handling".
       TRY(yield());
     }
     return Error(Errc::closed);
@@ -76,7 +76,7 @@ class AsioListener final : public Listener {
     acceptor_.cancel(ignored);
   }
 
-  // Not before the last accept has completed: see asio_stream.h.
+  // Called when the last accept has completed: see asio_stream.h.
   void finish_close() {
     boost::system::error_code ignored;
     acceptor_.close(ignored);

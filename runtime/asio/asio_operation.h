@@ -1,8 +1,8 @@
-// One asynchronous operation of Asio, seen from the fiber that waits for it.
+// Operation: one asynchronous call of Asio, for the fiber that waits for it.
 //
 // The operation's buffers and its Operation live on the fiber's stack or with its caller, and the kernel may write to them until
-// the completion has come. Therefore nobody returns before: on a deadline or a cancellation the operation is cancelled, and its
-// completion, which may turn out to be a success after all, is waited for.
+// the completion has come. So wait() never returns before it. After a deadline or a cancellation it cancels the call and waits
+// for its completion, which may still be a success.
 #pragma once
 
 #include <cstddef>
@@ -30,7 +30,7 @@ class Operation {
   }
 
   /// Suspends until the callback has been called; calls `cancel()` when the deadline or a cancellation comes first.
-  /// Returns: why the wait ended. error() counts in any case.
+  /// Returns: why the wait ended. The call's own outcome is error().
   template <class Cancel>
   Wake wait(Time deadline, Cancel&& cancel) {
     const Wake why = park(deadline);

@@ -3,8 +3,9 @@
 // Asio decides when it is compiled whether sockets go through epoll or io_uring, and two such builds share all their names: the
 // linker would merge them and one would run on the data structures of the other. So reactor_uring.cc is compiled with
 // `-Dasio=asio_uring`, which renames the whole of boost::asio there, and our own classes live in the namespace FAULTLINE_REACTOR.
-// Two functions with C linkage are renamed one by one; sharing the first, io_uring's signals went to epoll's pipe.
-// Only headers called asio_*.h include this one, and only reactor_epoll.cc and reactor_uring.cc include those.
+// Two functions with C linkage are renamed one by one: when the first was shared, the signals of the io_uring build went to the
+// pipe of the epoll build. Only headers called asio_*.h include this one, and only reactor_epoll.cc and reactor_uring.cc include
+// those.
 #pragma once
 
 #if defined(BOOST_ASIO_HAS_IO_URING)
@@ -13,9 +14,9 @@
 #define boost_asio_detail_posix_thread_function boost_asio_uring_detail_posix_thread_function
 #include <liburing.h>
 
-// Asio 1.81 leaves user_data of its cancel and timeout-removal entries alone and counts on liburing to clear it, which liburing 2.2
-// stopped doing. Once the ring has wrapped, such an entry carries the user_data of a socket that used the slot before, and its
-// completion is taken for that socket's: a connection nobody touched reads a false end of stream. Hence a clean slot every time.
+// Asio 1.81 does not set user_data of its cancel and timeout-removal entries, and relies on liburing to clear it, which liburing
+// 2.2 stopped doing. Once the ring has wrapped, such an entry has the user_data of the socket that used the slot before. Asio
+// then takes its completion for that socket's, which reads a false end of stream. So this clears every entry.
 inline io_uring_sqe* faultline_clean_sqe(io_uring* ring) {
   io_uring_sqe* entry = io_uring_get_sqe(ring);
   if (entry != nullptr) entry->user_data = 0;

@@ -1,8 +1,8 @@
 // The loop: Asio's io_context with the fibers of one node on top.
 //
-// Completions only mark fibers as ready. The first fiber to become ready posts one handler, which runs all that are ready by then;
-// so a burst of completions costs one pass. There is one timer, armed at the earliest deadline of any fiber, and fibers re-arm
-// lazily (runtime/timer_queue.h), so a deadline on every call costs no timer on any call.
+// Completions only mark fibers as ready. The first fiber to become ready posts one handler, which runs all that are ready by
+// then; so a burst of completions costs one pass. There is one timer, armed at the earliest deadline of any fiber, and fibers
+// re-arm lazily (runtime/timer_queue.h), so a deadline on every call costs no timer on any call.
 #pragma once
 
 #include <csignal>
@@ -65,7 +65,7 @@ class AsioReactor final : public Reactor, public Tasks {
     if (operation.aborted()) return to_result(why).error();
     if (operation.error()) return endpoint_error(operation.error().value(), "connect to", to_string(from_asio(endpoint)));
     std::unique_ptr<Stream> stream = TRY(make_stream(std::move(socket)));
-    // A port nobody listens on may be picked as our own, and TCP then connects the socket to itself.
+    // If no process listens on the port, the kernel may choose it as the local port, and TCP then connects the socket to itself.
     if (stream->local() == stream->peer()) return Error(Errc::connection_refused, to_string(stream->peer()));
     return stream;
   }
@@ -82,7 +82,7 @@ class AsioReactor final : public Reactor, public Tasks {
   }
 
  private:
-  // A fiber that has not run for one to two of these gives back the stack pages it does not use.
+  // A fiber that has not run for one or two of these intervals gives back the stack pages that it does not use.
   static constexpr Duration trim_interval = 1s;
   static constexpr std::size_t trims_at_once = 1000;  // a millisecond's worth
 
@@ -102,7 +102,7 @@ class AsioReactor final : public Reactor, public Tasks {
     if (at == no_deadline) return;
     timer_.expires_at(std::chrono::steady_clock::time_point(at.time_since_epoch()));
     timer_.async_wait([this](const boost::system::error_code& error) {
-      if (error) return;  // armed for an earlier time since
+      if (error) return;  // the timer was armed again, for an earlier time
       fire_timers(machine_now());
       arm(next_timer());
     });

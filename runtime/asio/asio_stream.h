@@ -1,11 +1,12 @@
 // A TCP connection.
 //
-// A read or write is first tried without waiting, straight on the socket, unless the last one showed that the socket is drained or
-// full: a bulk transfer then never passes through the reactor, and a request-response exchange costs no fruitless system call.
+// A read or write is first tried without waiting, straight on the socket, unless the last one showed that the socket is drained
+// or full: so a bulk transfer never passes through the reactor, and an exchange of requests and responses makes no system call in
+// vain.
 //
-// Asio cancels whatever a socket is doing, in both directions. A direction that was aborted for the sake of the other starts
-// again. A socket is closed only after its last operation has completed: Asio's io_uring service would reuse the bookkeeping of
-// an operation in flight for the next socket.
+// Asio can only cancel all operations of a socket, reads and writes together. The one that was not meant starts again. A socket
+// is closed only after its last operation has completed: Asio's io_uring service would reuse the bookkeeping of an operation in
+// flight for the next socket.
 #pragma once
 
 #include <sys/socket.h>
@@ -25,12 +26,12 @@
 namespace faultline::FAULTLINE_REACTOR {
 
 using Tcp = boost::asio::ip::tcp;
-// Bound to the one executor there is; the default would carry one that can be anything.
+// With the type of the only executor: the default type can hold any, which costs time at each call.
 using Executor = boost::asio::io_context::executor_type;
 using Socket = boost::asio::basic_stream_socket<Tcp, Executor>;
 using Acceptor = boost::asio::basic_socket_acceptor<Tcp, Executor>;
 
-/// Errors of a call that must not even begin.
+/// Errors: cancelled: the call must not begin.
 inline Result<> may_suspend() {
   ENSURE(Fiber::current() != nullptr);
   if (Fiber::current()->cancelled()) return Error(Errc::cancelled);
@@ -140,7 +141,7 @@ class AsioStream final : public Stream {
     const_iterator last;
   };
 
-  // How many calls in a row may succeed at once before other fibers and the reactor have their turn.
+  // After this many calls in a row that did not have to wait, other fibers and the reactor run.
   static constexpr unsigned calls_per_turn = 32;
 
   int descriptor() { return socket_.native_handle(); }
@@ -191,7 +192,7 @@ class AsioStream final : public Stream {
     return count;
   }
 
-  // The kernel reports a reset once and then pretends an orderly end; on the seam a broken connection stays broken.
+  // The kernel reports a reset once, and after that an orderly end. Here a broken connection stays broken.
   Error broken(int number) {
     broken_ = true;
     return stream_error(number);

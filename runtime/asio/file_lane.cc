@@ -5,8 +5,8 @@
 namespace faultline {
 namespace {
 
-// Each trip of a thread to the list costs two switches between threads, which is more than a small write does. A burst of them is
-// made in few trips, but not in one: the first of many large writes should not wait for the last.
+// When a thread reports finished tasks, that costs two thread switches, which is more than a small write costs. So a thread takes
+// several tasks at a time, but not all: the first of many large writes should not wait for the last.
 constexpr std::size_t tasks_at_once = 16;
 
 }  // namespace
@@ -30,7 +30,7 @@ void Completions::deliver() {
   for (std::unique_ptr<FileTask>& task : done) {
     if (task->abandoned) continue;
     task->done = true;
-    // From here on it belongs to its waiter, which may have been about to leave: then the wake-up does nothing.
+    // From here on the task belongs to its waiter. If that was about to give up, the wake-up does nothing.
     wake(*task.release()->waiter);
   }
 }
@@ -45,8 +45,8 @@ void FileLane::stop() {
   workers_.clear();
 }
 
-// Work and the threads for it are matched so that nobody is woken in vain, which would cost more than most tasks: a task is
-// announced to one idle thread, unless its group is running, because then the thread that finishes the group looks again anyway.
+// Wakes one idle thread for a task, and none if the task's group is running: the thread that finishes the group looks for more
+// work anyway. To wake a thread in vain would cost more than most tasks.
 void FileLane::submit(std::unique_ptr<FileTask> task) {
   Worker* worker = nullptr;
   {
@@ -76,8 +76,8 @@ FileLane::Worker* FileLane::claim_idle() {
   return worker;
 }
 
-// The first task whose group is not being worked on, and all others of its group; or the first few that have none, if this lane's
-// only thread would do them one after the other anyway.
+// The first task whose group is not running, with all others of its group. Tasks without a group are taken one by one, or several
+// at a time if the lane has only one thread.
 FileTasks FileLane::take_group() {
   FileTasks group;
   const auto first =
@@ -104,13 +104,13 @@ void FileLane::work(Worker& self) {
   for (;;) {
     FileTasks group = take_group();
     if (group.empty()) {
-      if (stopping_) return;  // what is left belongs to groups that run, and to their threads
+      if (stopping_) return;  // the threads whose groups are running do the rest
       self.idle = true;
       idle_.push_back(&self);
       self.called.wait(lock, [&] { return !self.idle; });
       continue;
     }
-    // The end of a group may have set more work free than this thread takes.
+    // The end of a group can make several tasks runnable, of which this thread takes one.
     const auto runnable = [this](const std::unique_ptr<FileTask>& task) { return can_run(*task); };
     Worker* helper = std::any_of(pending_.begin(), pending_.end(), runnable) ? claim_idle() : nullptr;
     lock.unlock();

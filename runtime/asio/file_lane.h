@@ -1,11 +1,11 @@
-// Threads for what would block the reactor, and the way back.
+// FileLane: threads for calls that would block the reactor. Completions: how the results come back.
 //
-// A lane is a queue with a few threads. Tasks that carry the same group key do the same thing, and those that queued up while one
-// of them was running are done together, once: that is group commit, with the file as the key of its syncs. A group runs on one
-// thread at a time, so that the next group is as large as the disk is slow.
+// A lane is a queue with a few threads. Tasks with the same group key do the same thing, so that all of them that wait are done
+// by running one: that is group commit, where the file is the key of its syncs. Only one thread works on a group at a time. So
+// the slower the disk, the more tasks the next run covers.
 //
-// What is done goes onto one list, and only the first entry of an empty list wakes the reactor. A task belongs to the lane until it
-// is done and may outlive the call that made it: a write whose caller timed out goes on, with its bytes.
+// Finished tasks go to one list, and only the first entry of an empty list wakes the reactor. A task belongs to the lane until it
+// is done, and may outlive the call that made it: a write whose caller has timed out goes on, and keeps its bytes.
 #pragma once
 
 #include <condition_variable>
@@ -34,11 +34,11 @@ class FileTask {
   virtual void copy_outcome(const FileTask& other) = 0;
 
   // Constant after construction.
-  const void* group_key = nullptr;  // nullptr: always on its own
-  Fiber* waiter = nullptr;          // nullptr: nobody wants to know
+  const void* group_key = nullptr;  // nullptr: the task has no group
+  Fiber* waiter = nullptr;          // nullptr: no fiber waits for it
   // Reactor's thread only.
   bool done = false;
-  bool abandoned = false;  // its waiter has gone
+  bool abandoned = false;  // its waiter has given up
 };
 
 using FileTasks = std::vector<std::unique_ptr<FileTask>>;
@@ -46,7 +46,7 @@ using FileTasks = std::vector<std::unique_ptr<FileTask>>;
 /// Where lanes put finished tasks. Thread-safe but for deliver().
 class Completions {
  public:
-  /// `wake_reactor` is called from any thread and must lead to a call of deliver() on the reactor's.
+  /// `wake_reactor` is called from any thread. It must lead to a call of deliver() on the reactor's thread.
   explicit Completions(std::function<void()> wake_reactor) : wake_reactor_(std::move(wake_reactor)) {}
 
   void add(FileTasks tasks);
@@ -89,7 +89,7 @@ class FileLane {
   FileTasks pending_;
   std::vector<const void*> running_keys_;
   std::list<Worker> workers_;
-  std::vector<Worker*> idle_;  // the last one to come is called first: it is the one whose memory is still in a cache
+  std::vector<Worker*> idle_;  // the last one is called first: its memory may still be in a cache
   bool stopping_ = false;
 };
 
@@ -102,7 +102,7 @@ class WorkTask final : public FileTask {
 
   void execute() override { outcome_.emplace(work_()); }
   void copy_outcome(const FileTask& other) override {
-    // Only groups share outcomes, and what a group shares, an error or nothing, can be copied.
+    // Only tasks of a group share outcomes, and these can always be copied: an error or nothing.
     if constexpr (std::is_copy_constructible_v<Outcome>) outcome_ = static_cast<const WorkTask&>(other).outcome_;
   }
 
@@ -114,7 +114,7 @@ class WorkTask final : public FileTask {
   std::optional<Outcome> outcome_;
 };
 
-// A caller that leaves, in whatever way, before its task is done.
+// Deletes the task, or leaves it to the lane if it is not done, however the caller's wait ends.
 struct TaskWaiter {
   FileTask* task;
   ~TaskWaiter() {
@@ -146,7 +146,7 @@ auto perform(FileLane& lane, Time deadline, Work work, const void* group_key = n
   return submitted.take();
 }
 
-/// Has `work()` done some time, without waiting for it. From any thread.
+/// Lets a lane do `work()` and does not wait for it. From any thread.
 template <class Work>
 void perform_later(FileLane& lane, Work work) {
   lane.submit(std::make_unique<detail::WorkTask<Work>>(std::move(work)));

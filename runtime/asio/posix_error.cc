@@ -8,7 +8,7 @@
 namespace faultline {
 namespace {
 
-// Not std::generic_category(): libstdc++ makes it in a way that UndefinedBehaviorSanitizer does not take for an object.
+// Not std::generic_category(): UndefinedBehaviorSanitizer reports the way in which libstdc++ creates it.
 std::string message_of(int number) {
   std::array<char, 128> buffer{};
   return strerror_r(number, buffer.data(), buffer.size());
@@ -72,7 +72,8 @@ Error file_error(int number, std::string_view call, std::string_view path) {
   return Error(file_code(number), describe(number, call, path));
 }
 
-// Whatever ends an established connection (a reset, a dead route, retransmissions without an answer) looks the same from above.
+// An established connection can end by a reset, a dead route, or retransmissions without an answer. Callers need not tell them
+// apart.
 Error stream_error(int number) { return Error(Errc::connection_reset, message_of(number)); }
 
 Error endpoint_error(int number, std::string_view call, std::string_view endpoint) {

@@ -7,7 +7,7 @@
 
 namespace faultline {
 
-/// `number` is an errno that a call on the file or directory `path` left behind.
+/// `number` is the errno of a call on the file or directory `path`.
 Error file_error(int number, std::string_view call, std::string_view path);
 
 /// `number` is an errno of a call on a socket that is connected.

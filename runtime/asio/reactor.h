@@ -1,5 +1,5 @@
-// What the real world needs of Asio, without a word of Asio: the loop with its fibers, sockets, signals. It is implemented once
-// (asio_*.h) and compiled twice, over epoll and over io_uring; see asio_prelude.h.
+// Reactor: what the real world needs of Asio, without Asio's headers: the loop with its fibers, sockets and signals. It is
+// implemented once (asio_*.h) and compiled twice, for epoll and for io_uring: see asio_prelude.h.
 #pragma once
 
 #include <functional>
@@ -20,11 +20,11 @@ class Reactor {
   virtual std::string_view name() const = 0;
   virtual Tasks& tasks() = 0;
 
-  /// Runs fibers, timers and sockets until no fiber is left. An exception that escapes a fiber leaves through here; the other
-  /// fibers are still there then, and run() goes on with them.
+  /// Runs fibers, timers and sockets until no fiber is left. An exception that escapes a fiber is rethrown here. The other fibers
+  /// are still there then, and the next run() goes on with them.
   virtual void run() = 0;
 
-  /// Has `on_wake` called by run(), once or more, after this call. From any thread.
+  /// Makes run() call `on_wake`, once or more. From any thread.
   virtual void wake_from_any_thread() = 0;
   virtual void set_on_wake(std::function<void()> on_wake) = 0;
 

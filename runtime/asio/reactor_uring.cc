@@ -8,11 +8,11 @@
 namespace faultline {
 namespace {
 
-// What Asio's sockets and timers are made of. A kernel that has the last of them, IORING_OP_SEND's generation (5.6), has all.
+// The operations that Asio's sockets and timers use. Kernels have all of them since 5.6.
 constexpr int operations[] = {IORING_OP_RECVMSG,      IORING_OP_SENDMSG,  IORING_OP_ACCEPT, IORING_OP_CONNECT, IORING_OP_TIMEOUT,
                               IORING_OP_ASYNC_CANCEL, IORING_OP_POLL_ADD, IORING_OP_READ,   IORING_OP_WRITE};
 
-/// Containers and hardened kernels commonly forbid io_uring altogether; Asio would throw half-way through its own construction.
+/// Containers and hardened kernels often forbid io_uring. Without this check Asio would throw in the middle of its constructor.
 Result<> probe() {
   io_uring ring{};
   if (const int failure = io_uring_queue_init(2, &ring, 0); failure < 0) {
@@ -34,7 +34,7 @@ Result<std::unique_ptr<Reactor>> open_uring_reactor(FiberStackPool& stacks) {
   try {
     return std::make_unique<uring_reactor::AsioReactor>("io_uring", stacks);
   } catch (const boost::system::system_error& error) {
-    return Error(Errc::unsupported, error.what());  // a full-sized ring may still be refused: locked memory, descriptors
+    return Error(Errc::unsupported, error.what());  // the kernel may still refuse a ring of full size: locked memory, descriptors
   }
 }
 

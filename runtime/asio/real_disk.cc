@@ -30,7 +30,7 @@ int flags_of(OpenMode mode) {
   return O_RDONLY;
 }
 
-/// A call of the system that is made again after a signal. Returns: its result, or -1 with errno set.
+/// A system call that is repeated if a signal interrupts it. Returns: its result, or -1 with errno set.
 template <class Call>
 int uninterrupted(Call&& call) {
   for (;;) {
@@ -71,7 +71,7 @@ Result<std::vector<DirectoryEntry>> list_now(int root, const std::string& path) 
     const std::string_view name = entry->d_name;
     if (name == "." || name == "..") continue;
     struct stat status{};
-    // A name that is gone by now was removed meanwhile.
+    // The file was removed meanwhile.
     if (fstatat(number, entry->d_name, &status, 0) != 0) continue;
     entries.push_back({std::string(name), S_ISDIR(status.st_mode)});
   }
@@ -87,7 +87,7 @@ Result<> sync_directory_now(int root, const std::string& path) {
   return {};
 }
 
-// Makes `path` and its missing parents; for the data directory, before there is a reactor.
+// Creates `path` and its missing parents: the data directory, before there is a reactor.
 Result<> make_directories(const std::string& path) {
   for (std::size_t end = path.find('/', 1);; end = path.find('/', end + 1)) {
     const std::string part = path.substr(0, end);
@@ -96,7 +96,7 @@ Result<> make_directories(const std::string& path) {
   }
 }
 
-// Advisory, on the data directory itself, so that no file of ours shows up in it; the kernel drops it when the process ends.
+// An advisory lock on the data directory itself, which needs no lock file. The kernel releases it when the process ends.
 class RealDirectoryLock final : public DirectoryLock {
  public:
   explicit RealDirectoryLock(int number) : descriptor_{number} {}
@@ -108,7 +108,7 @@ class RealDirectoryLock final : public DirectoryLock {
 }  // namespace
 
 Descriptor::~Descriptor() {
-  perform_later(farewells_, [number = number_] { return ::close(number); });
+  perform_later(removals_, [number = number_] { return ::close(number); });
 }
 
 Result<std::unique_ptr<RealDisk>> RealDisk::open(const std::string& directory, DiskLanes& lanes) {
@@ -141,7 +141,7 @@ Result<std::unique_ptr<File>> RealDisk::open(std::string_view path, OpenMode mod
   const auto work = [root = root_, name = TRY(checked(path)), mode, &lanes = lanes_]() -> Result<std::unique_ptr<File>> {
     const int number = uninterrupted([&] { return openat(root, name.c_str(), flags_of(mode) | O_CLOEXEC, file_permissions); });
     if (number < 0) return file_error(errno, "open", name);
-    auto descriptor = std::make_shared<Descriptor>(number, name, lanes.farewells);
+    auto descriptor = std::make_shared<Descriptor>(number, name, lanes.removals);
     struct stat status{};
     if (fstat(number, &status) != 0) return file_error(errno, "stat", name);
     if (!S_ISREG(status.st_mode)) return Error(Errc::invalid_argument, "'" + name + "' is not a file");
@@ -163,7 +163,7 @@ Result<> RealDisk::remove(std::string_view path, Time deadline) {
     if (unlinkat(root, name.c_str(), 0) != 0) return file_error(errno, "remove", name);
     return {};
   };
-  return perform(lanes_.farewells, deadline, work);
+  return perform(lanes_.removals, deadline, work);
 }
 
 Result<> RealDisk::create_directory(std::string_view path, Time deadline) {
@@ -179,7 +179,7 @@ Result<> RealDisk::remove_directory(std::string_view path, Time deadline) {
     if (unlinkat(root, name.c_str(), AT_REMOVEDIR) != 0) return file_error(errno, "remove directory", name);
     return {};
   };
-  return perform(lanes_.farewells, deadline, work);
+  return perform(lanes_.removals, deadline, work);
 }
 
 Result<std::vector<DirectoryEntry>> RealDisk::list(std::string_view path, Time deadline) {

@@ -1,8 +1,9 @@
 // Files of the machine, below one data directory.
 //
-// Four lanes (file_lane.h), so that no kind of work waits for another: changes, in the order they were asked for; syncs, grouped
-// by file; reads that miss the page cache; and slow farewells, since removing a large file can take a millisecond a megabyte. A
-// read that the page cache can answer is answered at once, without a thread, and so is a small write, which the page cache takes.
+// There are four lanes (file_lane.h), so that no kind of work waits for another: changes, in the order in which they were
+// requested; syncs, grouped by file; reads that miss the page cache; and removals, because to remove a large file can take a
+// millisecond for each megabyte. A read that the page cache can answer, and a small write, which goes to the page cache, are done
+// at once without a thread.
 #pragma once
 
 #include <memory>
@@ -15,39 +16,38 @@
 namespace faultline {
 
 struct DiskLanes {
-  // One thread for changes: a write that timed out cannot be overtaken by a later one to the same place. Reads get as many as keep a
-  // device's queue busy. Syncs get more: each log's is one of its own, and where one takes milliseconds, it is waiting that it does.
-  // Farewells get two, so that one huge file does not hold up the rest.
+  // Changes have one thread, so that a later write to the same place cannot overtake one whose caller has timed out. Reads have
+  // as many as keep a device's queue busy. Syncs have more: every log has its own, and a sync that takes milliseconds only waits.
+  // Removals have two, so that one huge file does not hold up the others.
   DiskLanes(Completions& completions_of_all, Duration delay_of_syncs)
       : sync_delay(delay_of_syncs),
         completions(completions_of_all),
         changes(completions, 1),
         syncs(completions, 16),
         reads(completions, 4),
-        farewells(completions, 2) {}
+        removals(completions, 2) {}
   // Requires: no fiber is left.
   ~DiskLanes() {
     changes.stop();
     syncs.stop();
     reads.stop();
-    completions.deliver();  // tasks that nobody waits for any more, and with them the last descriptors, which are closed now
-    farewells.stop();
+    completions.deliver();  // destroys the tasks that no fiber waits for; with the last ones, descriptors are closed
+    removals.stop();
   }
 
-  const Duration sync_delay;  // what a sync sleeps before it begins, on its thread of the lane
+  const Duration sync_delay;  // a sync sleeps this long before it begins, on the lane's thread
   Completions& completions;
   FileLane changes;
   FileLane syncs;
   FileLane reads;
-  FileLane farewells;
+  FileLane removals;
 };
 
-/// A descriptor that is closed when its last user, a File or a task in a lane, has gone. Closing may free a removed file's blocks,
-/// so it is a farewell.
+/// A file descriptor. It is closed when its last user, a File or a task in a lane, is gone. That may free the blocks of a removed
+/// file, so it is done by the lane for removals.
 class Descriptor {
  public:
-  Descriptor(int number, std::string path, FileLane& farewells)
-      : number_(number), path_(std::move(path)), farewells_(farewells) {}
+  Descriptor(int number, std::string path, FileLane& removals) : number_(number), path_(std::move(path)), removals_(removals) {}
   ~Descriptor();
   Descriptor(const Descriptor&) = delete;
   Descriptor& operator=(const Descriptor&) = delete;
@@ -55,7 +55,8 @@ class Descriptor {
   int number() const { return number_; }
   const std::string& path() const { return path_; }
 
-  /// A change of this file that a lane has taken: none may overtake it. On the reactor's thread only, where tasks are made and destroyed.
+  /// A change of this file that a lane has taken over: no later change may overtake it. Only for the reactor's thread, which
+  /// creates and destroys tasks.
   class Change {
    public:
     explicit Change(std::shared_ptr<Descriptor> of) : of_(std::move(of)) { ++of_->changes_; }
@@ -76,7 +77,7 @@ class Descriptor {
  private:
   const int number_;
   const std::string path_;
-  FileLane& farewells_;
+  FileLane& removals_;
   int changes_ = 0;
 };
 
@@ -97,7 +98,7 @@ class RealDisk final : public Disk {
 
  private:
   RealDisk(int root, DiskLanes& lanes) : root_(root), lanes_(lanes) {}
-  /// Refuses what leads out of the data directory. Errors: invalid_argument, unsupported.
+  /// Refuses paths that lead out of the data directory. Errors: invalid_argument, unsupported.
   Result<std::string> checked(std::string_view path, bool may_be_root = false) const;
 
   const int root_;  // descriptor of the data directory

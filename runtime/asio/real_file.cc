@@ -15,14 +15,14 @@
 namespace faultline {
 namespace {
 
-// More than this is not copied on the reactor, even out of the page cache: it would be felt by everybody else.
+// The reactor copies no more than this out of the page cache: all other fibers wait meanwhile.
 constexpr std::size_t largest_immediate_read = 256 * 1024;
-// More than this is not copied into the page cache by the reactor. So much takes it a few microseconds, which is less than a trip of the
-// task to a thread and back costs it; all of it together is what small batches at a high rate cost.
+// The reactor copies no more than this into the page cache. That takes it a few microseconds, which is less than it takes to hand
+// the task to a thread and get it back.
 constexpr std::size_t largest_immediate_write = 16 * 1024;
 constexpr std::size_t vectors_at_once = 256;  // IOV_MAX is 1024
 
-// A read of `count` bytes that ends early, at the end of the file mostly, should not pin the memory it was given.
+// A read that gets much less than it asked for, mostly at the end of a file, should not keep all of its buffer in memory.
 Slice finish(Buffer buffer, std::size_t filled) {
   if (filled < buffer.size() / 2) return Slice::copy_of(buffer.bytes().first(filled));
   return std::move(buffer).freeze(filled);
@@ -30,8 +30,8 @@ Slice finish(Buffer buffer, std::size_t filled) {
 
 enum class Progress { complete, would_block };
 
-/// Reads what is in the page cache. `filled` grows up to buffer.size(). Where the file ends only the blocking read tells: Linux 5.9 and 5.10 answer
-/// 0 in the middle of a file as well (preadv2(2), BUGS).
+/// Reads from the page cache; `filled` grows up to buffer.size(). Only a blocking read can tell where the file ends: Linux 5.9
+/// and 5.10 may return 0 in the middle of a file as well (preadv2(2), BUGS).
 Progress read_cached(int descriptor, std::uint64_t offset, Buffer& buffer, std::size_t& filled) {
   while (filled < buffer.size()) {
     const iovec vector{buffer.data() + filled, buffer.size() - filled};
@@ -85,7 +85,7 @@ Result<> write_pieces(const Descriptor& descriptor, std::uint64_t offset, std::s
 Result<Slice> RealFile::read_at(std::uint64_t offset, std::size_t count, Time deadline) {
   ENSURE(Fiber::current() != nullptr);
   if (Fiber::current()->cancelled()) return Error(Errc::cancelled);
-  // Not more than the file can hold, so that a careless count costs no memory. A small one is not worth asking the file's size.
+  // A large `count` is limited to the file's size, so that it costs no memory. For a small one that is not worth a system call.
   if (count > largest_immediate_read) {
     const std::uint64_t present = TRY(size());
     if (offset >= present) return Slice();
@@ -115,7 +115,7 @@ Result<> RealFile::write_at(std::uint64_t offset, std::span<const Slice> pieces,
 }
 
 Result<> RealFile::sync(Time deadline) {
-  // fdatasync() leaves out only what is not needed to read the data back, such as the time of the last change.
+  // fdatasync() leaves out only metadata that is not needed to read the data, such as the time of the last change.
   const auto work = [descriptor = descriptor_, delay = lanes_.sync_delay]() -> Result<> {
     if (delay > Duration::zero()) std::this_thread::sleep_for(delay);
     if (fdatasync(descriptor->number()) != 0) return file_error(errno, "sync", descriptor->path());

@@ -6,8 +6,8 @@
 namespace faultline {
 namespace {
 
-// An io_uring listener that was killed keeps its port until the kernel has torn its ring down, some milliseconds after the process
-// is gone; a broker that is restarted at once must not fail for that.
+// When a process with an io_uring listener is killed, the port stays in use until the kernel has removed the ring, some
+// milliseconds later. A broker that is restarted at once must not fail because of that.
 constexpr Duration bind_patience = 1s;
 constexpr Duration bind_retry = 20ms;
 
@@ -17,7 +17,7 @@ Result<std::vector<SocketAddress>> RealNetwork::resolve(const Endpoint& endpoint
   if (endpoint.host.empty()) return Error(Errc::invalid_argument, "no host in '" + to_string(endpoint) + "'");
   std::vector<SocketAddress> addresses = numeric_address(endpoint);
   if (!addresses.empty()) return addresses;
-  // Who asks again while a name server keeps silent waits for the same answer, and not for one more thread.
+  // If a name server is silent, repeated lookups of the same name wait for one answer, and do not take one more thread each.
   const std::string& peer = *asked_for_.insert(to_string(endpoint)).first;
   return perform(name_lookups_, deadline, [endpoint] { return resolve_blocking(endpoint); }, &peer);
 }
@@ -42,7 +42,7 @@ Result<std::unique_ptr<Stream>> RealNetwork::connect(const Endpoint& peer, Time 
   Error last(Errc::unreachable, to_string(peer));
   const std::vector<SocketAddress> addresses = TRY(resolve(peer, deadline));
   for (std::size_t i = 0; i < addresses.size(); ++i) {
-    // Each has its share of the time: the first may lead to where nobody answers.
+    // Each address has its share of the time: there may be no answer from the first.
     const Time now = machine_now();
     const auto left = static_cast<std::int64_t>(addresses.size() - i);
     const Time patience = deadline == no_deadline || now >= deadline ? deadline : now + (deadline - now) / left;

@@ -24,7 +24,7 @@ class RealNetwork final : public Network {
   Result<std::unique_ptr<Listener>> listen_patiently(const SocketAddress& address);
 
   Reactor& reactor_;
-  std::set<std::string> asked_for_;  // peers that were given by name
+  std::set<std::string> asked_for_;  // peers with a name instead of an address
   FileLane name_lookups_;            // a name server that is down blocks a thread for seconds
 };
 

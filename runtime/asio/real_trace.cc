@@ -26,7 +26,8 @@ std::string_view name_of(TraceLevel level) {
   return "unknown";
 }
 
-// Bare if it reads as one word, else in quotes; a line stays a line whatever a client put into a name.
+// Without quotes if it is one word. Line feeds are escaped, so that an event stays on one line whatever a client has put into a
+// name.
 void append_text(std::string& line, std::string_view text) {
   const auto plain = [](char c) { return c > ' ' && c < '\x7f' && c != '"' && c != '\\' && c != '='; };
   bool word = true;
@@ -97,7 +98,7 @@ RealTrace::~RealTrace() {
 
 void RealTrace::record(const TracePoint& point, std::initializer_list<TraceField> fields) {
   const std::string line = trace_line(RealClock().wall_now(), point, fields);
-  // A trace that cannot be written is not worth stopping a broker for.
+  // A broker does not stop because its trace cannot be written.
   [[maybe_unused]] const ssize_t written = ::write(descriptor_, line.data(), line.size());
 }
 

@@ -2,8 +2,8 @@
 //
 //   2026-03-01T12:00:00.000123Z info broker.ready host=127.0.0.1 port=9092 reason="no \"quotes\" lost"
 //
-// A line is written by the reactor's thread at once, so that the last words before a crash are there; keep the level high where
-// stderr may block.
+// The reactor's thread writes each line at once, so that the last events before a crash are there. Where stderr may block, choose
+// a high level.
 #pragma once
 
 #include <memory>

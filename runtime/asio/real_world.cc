@@ -31,7 +31,7 @@ Result<std::unique_ptr<Reactor>> open_reactor(IoBackend backend, FiberStackPool&
 
 Result<std::uint64_t> random_seed() {
   std::uint64_t seed = 0;
-  // So few bytes are never cut short, but a signal may arrive while the kernel still gathers entropy at boot.
+  // The kernel never returns a part of so few bytes, but a signal may interrupt the call while it gathers entropy at boot.
   while (getrandom(&seed, sizeof(seed), 0) < 0) {
     if (errno != EINTR) return file_error(errno, "getrandom", "");
   }
@@ -79,7 +79,7 @@ Env& RealWorld::env() { return *parts_->env; }
 void RealWorld::run(std::function<void(Env&)> main) {
   Tasks& tasks = parts_->reactor->tasks();
   tasks.spawn_root("main", [&] {
-    // When it returns, and also when it throws.
+    // When `main` returns, and also when it throws.
     struct EndOthers {
       Tasks& tasks;
       ~EndOthers() { tasks.cancel_all(); }

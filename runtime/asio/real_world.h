@@ -44,12 +44,12 @@ class RealWorld {
   /// For constructors. Calls that suspend work inside of run() only.
   Env& env();
 
-  /// Runs `main` as the first fiber until it returns, then cancels all other fibers and waits for them. An exception that escapes a
-  /// fiber (a failed test assertion) does the same and is rethrown here. May be called again.
+  /// Runs `main` as the first fiber until it returns, then cancels all other fibers and waits for them. An exception that escapes
+  /// a fiber (a failed test assertion) does the same and is rethrown here. May be called again.
   void run(std::function<void(Env&)> main);
 
   /// Suspends until SIGINT or SIGTERM arrives. From the first call on, these signals no longer end the process; those that arrive
-  /// while nobody waits are kept.
+  /// while no fiber waits for them are kept.
   /// Returns: the signal's number. Errors: timed_out, cancelled.
   Result<int> wait_signal(Time deadline = no_deadline);
 

@@ -26,7 +26,8 @@ namespace {
 
 bool uring_available() { return RealWorld::open({IoBackend::uring, "", TraceLevel::error, ""}).has_value(); }
 
-// Runs `body` in a child process in which the kernel refuses io_uring_setup, as container runtimes have it. Returns: its exit status.
+// Runs `body` in a child process in which the kernel refuses io_uring_setup, as container runtimes have it. Returns: its exit
+// status.
 template <class Body>
 int without_uring(Body&& body) {
   const pid_t child = fork();
@@ -103,9 +104,10 @@ TEST_CASE("backend: epoll and io_uring run in one process at the same time and t
   CHECK(answered == rounds);
 }
 
-// Asio's entries that cancel an operation used to carry what an earlier user of the ring's slot had left in them (asio_prelude.h).
-// Once as many entries as the ring holds had gone by, the completion of a cancellation was taken for that of an idle connection.
-TEST_CASE("backend: cancelled reads end nobody else's, however long the ring has been in use") {
+// Asio's entries that cancel an operation used to carry what an earlier user of the ring's slot had left in them
+// (asio_prelude.h). Once as many entries as the ring holds had gone by, the completion of a cancellation was taken for that of an
+// idle connection.
+TEST_CASE("backend: a cancelled read ends no other connection's read, however long the ring has been in use") {
   if (!uring_available()) return;
   constexpr int connections = 100;
   constexpr int entries_in_ring = 16384;  // Asio's io_uring_service::ring_size

@@ -123,7 +123,7 @@ TEST_CASE("real world: running out of descriptors fails an accept with resource_
   });
 }
 
-TEST_CASE("real world: names are resolved, and a name that nobody knows is unreachable") {
+TEST_CASE("real world: names are resolved, and an unknown name is unreachable") {
   over_each_backend([](IoBackend backend) {
     open_world(backend)->run([&](Env& env) {
       const std::unique_ptr<Listener> listener = env.network.listen({"localhost", 0}).value();

@@ -14,7 +14,7 @@ QuorumSnapshot node(std::int32_t id, std::int64_t term, std::vector<EntrySnapsho
   return {.node = id, .term = term, .commit_index = commit_index, .entries = std::move(entries)};
 }
 
-ReplicaSnapshot replica(std::int32_t id, std::vector<RecordDigest> records, std::int64_t high_watermark) {
+ReplicaSnapshot replica(std::int32_t id, std::vector<RecordAt> records, std::int64_t high_watermark) {
   return {.node = id, .high_watermark = high_watermark, .records = records, .durable = records};
 }
 
@@ -104,7 +104,7 @@ TEST_CASE("cluster invariants: leader epochs never go back, and a new leader has
 }
 
 TEST_CASE("cluster invariants: what lies below the watermark is on every member of ISR and ELR, and durable") {
-  const std::vector<RecordDigest> two{{0, 10}, {1, 11}};
+  const std::vector<RecordAt> two{{0, 10}, {1, 11}};
   const ReplicaSnapshot leader = replica(1, two, 1);
   CHECK(check_replication(view, std::vector{leader, replica(2, {{0, 10}}, 0), replica(3, two, 0)}, {}).empty());
   has_only(check_replication(view, std::vector{replica(1, two, 2), replica(2, {{0, 10}}, 0)}, {.synced = false}),
@@ -138,16 +138,15 @@ TEST_CASE("cluster invariants: replicas are identical below the smaller watermar
 
 TEST_CASE("cluster invariants: what is acknowledged is committed, and is what was acknowledged") {
   const std::vector<ReplicaSnapshot> replicas{replica(1, {{0, 10}, {1, 11}}, 1)};
-  CHECK(check_acknowledged_committed(view, 1, replicas, std::vector<RecordDigest>{{0, 10}}).empty());
-  has_only(check_acknowledged_committed(view, 1, replicas, std::vector<RecordDigest>{{0, 10}, {1, 11}}),
+  CHECK(check_acknowledged_committed(view, 1, replicas, std::vector<RecordAt>{{0, 10}}).empty());
+  has_only(check_acknowledged_committed(view, 1, replicas, std::vector<RecordAt>{{0, 10}, {1, 11}}),
            anomaly::acknowledged_not_committed);
-  has_only(check_acknowledged_committed(view, 1, replicas, std::vector<RecordDigest>{{0, 99}}),
-           anomaly::acknowledged_not_committed);
+  has_only(check_acknowledged_committed(view, 1, replicas, std::vector<RecordAt>{{0, 99}}), anomaly::acknowledged_not_committed);
   // The leader, which is not here, had a higher watermark.
-  CHECK(check_acknowledged_committed(view, 2, replicas, std::vector<RecordDigest>{{0, 10}, {1, 11}}).empty());
+  CHECK(check_acknowledged_committed(view, 2, replicas, std::vector<RecordAt>{{0, 10}, {1, 11}}).empty());
   // That another replica has it is no excuse for the one that is furthest.
   const std::vector<ReplicaSnapshot> lost{replica(1, {{0, 10}}, 2), replica(2, {{0, 10}, {1, 11}}, 1)};
-  has_only(check_acknowledged_committed(view, 2, lost, std::vector<RecordDigest>{{0, 10}, {1, 11}}),
+  has_only(check_acknowledged_committed(view, 2, lost, std::vector<RecordAt>{{0, 10}, {1, 11}}),
            anomaly::acknowledged_not_committed);
 }
 

@@ -14,7 +14,7 @@ namespace faultline::checkers {
 inline void has_only(const std::vector<Finding>& findings, std::string_view name) {
   REQUIRE(findings.size() == 1);
   CHECK(findings[0].anomaly == name);
-  CHECK_FALSE(findings[0].text.empty());
+  CHECK_FALSE(findings[0].sentence.empty());
 }
 
 /// A partition led by node 1, with 2 in its ISR and 3 eligible beside it.

@@ -1,12 +1,11 @@
 // The sweep against a search that tries every order, and the cases that people get wrong.
-#include "checkers/log/log_linearizability.h"
-
 #include <algorithm>
 #include <catch2/catch.hpp>
 #include <map>
 
 #include "base/random.h"
 #include "script.h"
+#include "some_rules.h"
 
 using namespace faultline;
 using namespace faultline::checkers;
@@ -198,7 +197,7 @@ TEST_CASE("linearizability: the sweep agrees with a search over all orders on 20
     if ((verdict.outcome == valid) == expected && verdict.outcome != Verdict::Outcome::unknown) continue;
     INFO("seed " << seed << ", a search says " << expected);
     for (std::uint32_t i = 0; i < history.operations.size(); ++i) UNSCOPED_INFO(describe(history, i));
-    for (const Finding& finding : verdict.findings) UNSCOPED_INFO(finding.text);
+    for (const Finding& finding : verdict.findings) UNSCOPED_INFO(to_text(finding.sentence));
     REQUIRE(false);
   }
   CHECK(valid_count > histories / 5);
@@ -228,7 +227,7 @@ TEST_CASE("linearizability: batches that appear at once agree with the search on
     if ((verdict.outcome == valid) == expected) continue;
     INFO("seed " << seed << ", a search says " << expected);
     for (std::uint32_t i = 0; i < history.operations.size(); ++i) UNSCOPED_INFO(describe(history, i));
-    for (const Finding& finding : verdict.findings) UNSCOPED_INFO(finding.text);
+    for (const Finding& finding : verdict.findings) UNSCOPED_INFO(to_text(finding.sentence));
     REQUIRE(false);
   }
   CHECK(answers[Verdict::Outcome::valid] > histories / 5);
@@ -261,10 +260,10 @@ TEST_CASE("linearizability: a partial poll is a lower bound, it does not hold la
   CHECK(verdict.outcome == invalid);
   REQUIRE(verdict.findings.size() == 1);
   CHECK(verdict.findings[0].witness == std::vector<std::uint32_t>{2, 1});
-  CHECK(verdict.findings[0].text ==
-        "op 1, an append at offset 1 of t-0, ended at event 3, yet op 2, a read that found the end at 1, which comes before it "
-        "in the "
-        "log, began only at event 4; the 3 steps before it can be placed");
+  CHECK(
+      to_text(verdict.findings[0].sentence) ==
+      "op 1, an append at offset 1 of t-0, ended at event 3, yet op 2, a read that found the end at 1, which comes before it in "
+      "the log, began only at event 4; the 3 steps before it can be placed");
 }
 
 TEST_CASE("linearizability: an indefinite append may never happen, or fill a hole, but only if it began in time") {
@@ -315,5 +314,5 @@ TEST_CASE("linearizability: partitions are judged apart") {
   script.send(1, {5, 13}, Outcome::ok, 1);
   const Verdict verdict = check_linearizable(script.history());
   REQUIRE(verdict.findings.size() == 1);
-  CHECK(verdict.findings[0].partition == "t-1");
+  CHECK(verdict.findings[0].subject == "t-1");
 }

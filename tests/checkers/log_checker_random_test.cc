@@ -6,6 +6,7 @@
 #include "checkers/formats/history_jsonl.h"
 #include "naive_log_checker.h"
 #include "random_history.h"
+#include "some_rules.h"
 
 using namespace faultline;
 using namespace faultline::checkers;
@@ -25,9 +26,9 @@ TEST_CASE("log checker: agrees with the definitions on 200,000 random histories,
   for (std::uint64_t seed = 0; seed < 200000; ++seed) {
     RandomStream random = RandomSource(seed).stream("nonsense");
     const LogHistory history = nonsense_history(random);
-    LogRules rules;
+    LogPromises rules;
     if (random.chance({1, 3}))
-      rules.retained_from.push_back({PartitionIndex(0), random.between(std::int64_t{0}, std::int64_t{4})});
+      rules.retention.push_back({.partition = PartitionIndex(0), .log_start = random.between(std::int64_t{0}, std::int64_t{4})});
     const Verdict verdict = check_log(history, rules);
     const auto expected = NaiveLogChecker(history, rules).counts();
     const auto found = counts_of(verdict);
@@ -50,7 +51,7 @@ TEST_CASE("log checker: histories of a correct log are valid, and their round tr
     INFO("seed " << seed);
     RandomStream random = RandomSource(seed).stream("sound");
     const LogHistory history = sound_history(random);
-    const Verdict verdict = check_log(history, LogRules::idempotent());
+    const Verdict verdict = check_log(history, LogPromises::idempotent());
     REQUIRE(verdict.outcome == Verdict::Outcome::valid);
     REQUIRE(verdict.vacuity.acknowledged == verdict.vacuity.acknowledged_read);
     const auto again = formats::read_history(formats::write_history(history), "again");
@@ -67,7 +68,7 @@ TEST_CASE("log checker: one planted anomaly in a sound history is found under it
       LogHistory history = sound_history(random);
       if (!plant.apply(history, random)) continue;
       ++planted;
-      const Verdict verdict = check_log(history, LogRules::idempotent());
+      const Verdict verdict = check_log(history, LogPromises::idempotent());
       INFO(plant.anomaly << " at seed " << seed << "\n" << formats::write_history(history));
       REQUIRE(verdict.outcome == Verdict::Outcome::invalid);
       REQUIRE(verdict.count(plant.anomaly) > 0);

@@ -1,9 +1,8 @@
 // Each anomaly as the smallest history that has it, next to a twin that differs in one detail and is valid.
-#include "checkers/log/log_checker.h"
-
 #include <catch2/catch.hpp>
 
 #include "script.h"
+#include "some_rules.h"
 
 using namespace faultline;
 using namespace faultline::checkers;
@@ -12,7 +11,7 @@ namespace {
 
 constexpr Outcome info = Outcome::indefinite;
 
-Verdict judge(Script& script, const LogRules& rules = {}) { return check_log(script.history(), rules); }
+Verdict judge(Script& script, const LogPromises& rules = {}) { return check_log(script.history(), rules); }
 
 // The only anomaly of `verdict`, or a text that says what else was found.
 std::string only(const Verdict& verdict) {
@@ -21,20 +20,20 @@ std::string only(const Verdict& verdict) {
                                     : "several: " + verdict.counts[0].anomaly + ", " + verdict.counts[1].anomaly;
 }
 
-void is_valid(Script& script, const LogRules& rules = {}) {
+void is_valid(Script& script, const LogPromises& rules = {}) {
   const Verdict verdict = judge(script, rules);
   CHECK(only(verdict) == "nothing");
   CHECK(verdict.outcome == Verdict::Outcome::valid);
 }
 
-void has_only(Script& script, std::string_view name, std::vector<std::uint32_t> witness, const LogRules& rules = {}) {
+void has_only(Script& script, std::string_view name, std::vector<std::uint32_t> witness, const LogPromises& rules = {}) {
   const Verdict verdict = judge(script, rules);
   CHECK(only(verdict) == name);
   CHECK(verdict.outcome == Verdict::Outcome::invalid);
   REQUIRE(verdict.findings.size() == 1);
   CHECK(verdict.findings[0].witness == witness);
-  CHECK(verdict.findings[0].partition == "t-0");
-  CHECK_FALSE(verdict.findings[0].text.empty());
+  CHECK(verdict.findings[0].subject == "t-0");
+  CHECK_FALSE(verdict.findings[0].sentence.empty());
 }
 
 }  // namespace
@@ -48,7 +47,7 @@ TEST_CASE("log checker: an empty history and a plain one are valid") {
   plain.poll(2, {{0, 10}});
   plain.poll(2, {{1, 11}});
   plain.final_poll(3, {{0, 10}, {1, 11}}, 2);
-  is_valid(plain, LogRules::idempotent());
+  is_valid(plain, LogPromises::idempotent());
 }
 
 TEST_CASE("log checker: lost-write: a read went past an acknowledged value that nobody ever got") {
@@ -58,7 +57,7 @@ TEST_CASE("log checker: lost-write: a read went past an acknowledged value that 
   lost.poll(3, {{1, 11}});
   has_only(lost, anomaly::lost_write, {0, 2});
   CHECK(
-      judge(lost).findings[0].text ==
+      to_text(judge(lost).findings[0].sentence) ==
       "value 10 of t-0, acknowledged at offset 0 by op 0 at 0.002000 s, was never returned by any read, although op 2 read on to "
       "offset 1 of that partition");
 
@@ -106,10 +105,10 @@ TEST_CASE("log checker: lost-write: what retention or DeleteRecords took is not 
   script.send(1, {1, 11});
   script.send(1, {2, 12});
   script.poll(2, {{2, 12}});
-  LogRules rules;
-  rules.retained_from = {{partition, 2}};
+  LogPromises rules;
+  rules.retention = {{.partition = partition, .log_start = 2}};
   is_valid(script, rules);
-  rules.retained_from = {{partition, 1}};
+  rules.retention = {{.partition = partition, .log_start = 1}};
   has_only(script, anomaly::lost_write, {1, 3}, rules);
 }
 
@@ -135,7 +134,7 @@ TEST_CASE("log checker: unseen: the final read reached the end without an acknow
 }
 
 TEST_CASE("log checker: without a final read the verdict is unknown where the rules ask for one, but a failure stays a failure") {
-  LogRules rules;
+  LogPromises rules;
   rules.require_final_reads = true;
   Script script;
   script.send(1, {0, 10});
@@ -176,13 +175,13 @@ TEST_CASE("log checker: duplicate: one value, two offsets; a failure only for id
   Script twice;
   twice.send(1, {1, 10});
   twice.poll(2, {{0, 10}, {1, 10}});
-  has_only(twice, anomaly::duplicate, {0, 1}, LogRules::idempotent());
+  has_only(twice, anomaly::duplicate, {0, 1}, LogPromises::idempotent());
   const Verdict tolerated = judge(twice);
   CHECK(tolerated.outcome == Verdict::Outcome::valid);
   REQUIRE(tolerated.findings.size() == 1);
   CHECK_FALSE(tolerated.findings[0].failure);
 
-  LogRules one_of_them;
+  LogPromises one_of_them;
   one_of_them.idempotent_processes = {2};
   CHECK(judge(twice, one_of_them).outcome == Verdict::Outcome::valid);
   one_of_them.idempotent_processes = {2, 1};
@@ -200,7 +199,7 @@ TEST_CASE("log checker: duplicate: one value, two offsets; a failure only for id
   same_offset_again.send(1, {0, 10});
   same_offset_again.poll(2, {{0, 10}});
   same_offset_again.poll(3, {{0, 10}});
-  is_valid(same_offset_again, LogRules::idempotent());
+  is_valid(same_offset_again, LogPromises::idempotent());
 }
 
 TEST_CASE("log checker: G1a: a value was read although its send had failed for certain") {
@@ -280,8 +279,8 @@ TEST_CASE("log checker: poll-skip: a seek in another partition does not excuse a
   script.position(OperationKind::seek, 2, 1);
   script.poll(2, {{2, 12}});
   has_only(script, anomaly::poll_skip, {2, 4, 0});
-  LogRules rules;
-  rules.retained_from = {{partition, 2}};
+  LogPromises rules;
+  rules.retention = {{.partition = partition, .log_start = 2}};
   is_valid(script, rules);
 }
 
@@ -301,7 +300,7 @@ TEST_CASE("log checker: nonmonotonic-poll: a process is given again what it had,
   again.poll(2, {{0, 10}, {1, 11}});
   again.poll(2, {{1, 11}});
   has_only(again, anomaly::nonmonotonic_poll, {1, 2});
-  CHECK(judge(again).findings[0].text ==
+  CHECK(to_text(judge(again).findings[0].sentence) ==
         "process 2 polled value 11 at offset 1 of t-0 in op 1 and then value 11 at offset 1 in op 2, which goes back");
 
   Script after_seek;
@@ -398,7 +397,7 @@ TEST_CASE("log checker: of many findings of one kind a few are spelled out and a
   for (std::int64_t i = 0; i < 100; ++i) script.send(1, {i, i});
   script.send(1, {100, 100});
   script.poll(2, {{100, 100}});
-  LogRules rules;
+  LogPromises rules;
   rules.findings_per_anomaly = 3;
   const Verdict verdict = judge(script, rules);
   CHECK(verdict.count(anomaly::lost_write) == 100);
@@ -434,7 +433,7 @@ TEST_CASE(
     script.recorder().add_fault({"crash", "node 1", second_crash, second_crash + 2ms});
     return script;
   };
-  LogRules rules;
+  LogPromises rules;
   rules.claims = {{"crash", 1}};
   Script apart = lossy(Time(6ms));
   has_only(apart, anomaly::unseen, {0, 1}, rules);
@@ -443,7 +442,7 @@ TEST_CASE(
   const Verdict excused = judge(together, rules);
   CHECK(excused.outcome == Verdict::Outcome::valid);
   CHECK(excused.count(anomaly::lost_beyond_bound) == 1);
-  LogRules compacted;
-  compacted.compacted = {PartitionIndex(0)};
+  LogPromises compacted;
+  compacted.retention = {{.partition = PartitionIndex(0), .compact = true}};
   is_valid(apart, compacted);
 }

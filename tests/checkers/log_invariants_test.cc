@@ -7,15 +7,17 @@ using namespace faultline::checkers;
 
 namespace {
 
+using Batches = std::vector<BatchSnapshot>;
+
 PartitionSnapshot sound() {
   PartitionSnapshot snapshot;
-  snapshot.node = "node 0";
+  snapshot.node = 1;
   snapshot.partition = "t-0";
   snapshot.log_start = 2;
   snapshot.high_watermark = 5;
   snapshot.durable_end = 6;
   snapshot.log_end = 8;
-  snapshot.batches = {{0, 2, 1, 10}, {3, 3, 1, 11}, {4, 7, 2, 12}};
+  snapshot.batches = Batches{{0, 2, 1, 10}, {3, 3, 1, 11}, {4, 7, 2, 12}};
   return snapshot;
 }
 
@@ -38,7 +40,7 @@ std::string progress_with(Change change) {
   return only(check_progress(sound(), after));
 }
 
-using Digests = std::vector<RecordDigest>;
+using Records = std::vector<RecordAt>;
 
 }  // namespace
 
@@ -49,18 +51,19 @@ TEST_CASE("log invariants: one state: bounds in order, batches contiguous, epoch
   CHECK(snapshot_with([](S& s) { s.high_watermark = 9; }) == anomaly::bounds_out_of_order);
   CHECK(snapshot_with([](S& s) { s.durable_end = 9; }) == anomaly::bounds_out_of_order);
   CHECK(snapshot_with([](S& s) { s.durable_end = 0; }) == "nothing");
-  CHECK(snapshot_with([](S& s) { s.batches[1].last_offset = 2; }) == "several");
-  CHECK(snapshot_with([](S& s) { s.batches.erase(s.batches.begin() + 1); }) == anomaly::offsets_not_contiguous);
-  CHECK(snapshot_with([](S& s) { s.batches.erase(s.batches.begin()); }) == anomaly::offsets_not_contiguous);
-  CHECK(snapshot_with([](S& s) { s.batches.clear(); }) == anomaly::offsets_not_contiguous);
+  CHECK(snapshot_with([](S& s) { (*s.batches)[1].last_offset = 2; }) == "several");
+  CHECK(snapshot_with([](S& s) { s.batches->erase(s.batches->begin() + 1); }) == anomaly::offsets_not_contiguous);
+  CHECK(snapshot_with([](S& s) { s.batches->erase(s.batches->begin()); }) == anomaly::offsets_not_contiguous);
+  CHECK(snapshot_with([](S& s) { s.batches->clear(); }) == anomaly::offsets_not_contiguous);
   CHECK(snapshot_with([](S& s) { s.log_end = 9; }) == anomaly::offsets_not_contiguous);
-  CHECK(snapshot_with([](S& s) { s.batches[2].leader_epoch = 0; }) == anomaly::epoch_went_back);
+  CHECK(snapshot_with([](S& s) { (*s.batches)[2].leader_epoch = 0; }) == anomaly::epoch_went_back);
   CHECK(snapshot_with([](S& s) {
-          s.batches.erase(s.batches.begin() + 1);
+          s.batches->erase(s.batches->begin() + 1);
           s.compacted = true;
         }) == "nothing");
+  CHECK(snapshot_with([](S& s) { s.batches.reset(); }) == "nothing");  // only the marks are known
   CHECK(snapshot_with([](S& s) {
-          s.batches[2].base_offset = 3;
+          (*s.batches)[2].base_offset = 3;
           s.compacted = true;
         }) == anomaly::offsets_not_contiguous);
 }
@@ -74,21 +77,20 @@ TEST_CASE("log invariants: two states: the watermark may go back only over a res
           s.incarnation = 1;
         }) == "nothing");
   CHECK(progress_with([](S& s) { s.log_start = 1; }) == anomaly::log_start_went_back);
-  CHECK(progress_with([](S& s) { s.batches[1].crc = 99; }) == anomaly::batch_changed);
-  CHECK(progress_with([](S& s) { s.batches[2].crc = 99; }) == "nothing");
-  CHECK(progress_with([](S& s) { s.batches.erase(s.batches.begin()); }) == "nothing");
+  CHECK(progress_with([](S& s) { (*s.batches)[1].crc = 99; }) == anomaly::batch_changed);
+  CHECK(progress_with([](S& s) { (*s.batches)[2].crc = 99; }) == "nothing");
+  CHECK(progress_with([](S& s) { s.batches->erase(s.batches->begin()); }) == "nothing");
 }
 
 TEST_CASE("log invariants: acknowledged records are in the durable image unless retention took them") {
-  const Digests acknowledged{{1, 21}, {3, 23}, {4, 24}, {7, 27}};
-  CHECK(only(check_acknowledged(sound(), acknowledged, Digests{{3, 23}, {4, 24}, {5, 25}, {7, 27}})) == "nothing");
-  const auto missing = check_acknowledged(sound(), acknowledged, Digests{{3, 23}, {7, 27}});
+  const Records acknowledged{{1, 21}, {3, 23}, {4, 24}, {7, 27}};
+  CHECK(only(check_acknowledged(sound(), acknowledged, Records{{3, 23}, {4, 24}, {5, 25}, {7, 27}})) == "nothing");
+  const auto missing = check_acknowledged(sound(), acknowledged, Records{{3, 23}, {7, 27}});
   CHECK(only(missing) == anomaly::acknowledged_not_durable);
-  CHECK(missing[0].text == "t-0 on node 0: the record acknowledged at offset 4 is not in the durable image");
-  const auto changed = check_acknowledged(sound(), acknowledged, Digests{{3, 23}, {4, 99}, {7, 27}});
-  CHECK(changed[0].text ==
-        "t-0 on node 0: the record acknowledged at offset 4 is another one in the durable image (digest 63, was 18)");
+  CHECK(to_text(missing[0].sentence) == "t-0 on node 1: value 24 was acknowledged at offset 4, and is not on the disk");
+  const auto changed = check_acknowledged(sound(), acknowledged, Records{{3, 23}, {4, 99}, {7, 27}});
+  CHECK(to_text(changed[0].sentence) == "t-0 on node 1: value 24 was acknowledged at offset 4, where the disk has value 99");
   const auto limited = check_acknowledged(sound(), acknowledged, {}, 2);
   REQUIRE(limited.size() == 2);
-  CHECK(limited[1].text == "t-0 on node 0: 2 more acknowledged records are not in the durable image");
+  CHECK(to_text(limited[1].sentence) == "t-0 on node 1: 2 more acknowledged records are not on the disk");
 }

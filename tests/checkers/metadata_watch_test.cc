@@ -23,7 +23,7 @@ TEST_CASE("metadata watch: metadata break no rule, and come out of their own sna
   const std::vector<Finding> broken = check_metadata(now, {"t-0: has no replicas"}, 50);
   REQUIRE(broken.size() == 1);
   CHECK(broken[0].anomaly == anomaly::metadata_at_odds);
-  CHECK(broken[0].text.ends_with("t-0: has no replicas"));
+  CHECK(to_text(broken[0].sentence).ends_with("t-0: has no replicas"));
   const std::vector<Finding> lost = check_metadata(now, {}, 49);
   REQUIRE(lost.size() == 1);
   CHECK(lost[0].anomaly == anomaly::metadata_not_restored);

@@ -10,14 +10,14 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/log/log_checker.h"
+#include "checkers/log/judge.h"
 
 namespace faultline::checkers {
 
 class NaiveLogChecker {
  public:
-  NaiveLogChecker(const LogHistory& history, const LogRules& rules) : history_(history) {
-    for (const RetainedFrom& bound : rules.retained_from) retained_[bound.partition.value()] = bound.offset;
+  NaiveLogChecker(const LogHistory& history, const LogPromises& rules) : history_(history) {
+    for (const RetentionPolicy& policy : rules.retention) retained_[policy.partition.value()] = policy.log_start;
   }
 
   std::map<std::string, std::uint64_t> counts() {

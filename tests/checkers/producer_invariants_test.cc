@@ -24,11 +24,8 @@ std::vector<NumberedBatch> batches(std::int32_t from, std::int32_t to, std::int1
 }
 
 std::vector<Finding> check(std::vector<NumberedBatch> logged, std::vector<NumberedBatch> remembered, std::int64_t log_start = 0) {
-  return check_producers({.node = "broker-1",
-                          .partition = "t-0",
-                          .log_start = log_start,
-                          .logged = std::move(logged),
-                          .remembered = std::move(remembered)});
+  return check_producers(
+      {.node = 1, .partition = "t-0", .log_start = log_start, .logged = std::move(logged), .remembered = std::move(remembered)});
 }
 
 }  // namespace
@@ -41,9 +38,10 @@ TEST_CASE("producer invariants: the last five batches of each producer are remem
   const std::vector<Finding> forgotten = check(batches(0, 8), batches(5, 8));
   REQUIRE(forgotten.size() == 1);
   CHECK(forgotten.front().anomaly == anomaly::producers_at_odds);
-  CHECK(forgotten.front().text ==
-        "t-0 on broker-1: producer 7, epoch 0, sequence 8 to 9, at 708 to 709 is one of the producer's last in the log, and is "
-        "not remembered");
+  CHECK(to_text(forgotten.front().sentence) ==
+        "t-0: on node 1, the batch of producer 7, epoch 0, sequence 8 to 9, at offset 708 to 709 is one of the producer's last "
+        "five "
+        "in the log, and is not remembered");
 }
 
 TEST_CASE("producer invariants: a new epoch ends what was remembered of the one before") {
@@ -57,7 +55,7 @@ TEST_CASE("producer invariants: what is remembered lies in the log, or was delet
   CHECK(check(batches(3, 4), batches(0, 4), 706).empty());
   const std::vector<Finding> gone = check(batches(0, 3), batches(0, 4));
   REQUIRE(gone.size() == 1);
-  CHECK(gone.front().text.find("is remembered, and is not in the log") != std::string::npos);
+  CHECK(to_text(gone.front().sentence).find("is remembered, and is not in the log") != std::string::npos);
   NumberedBatch elsewhere = batch(4);
   ++elsewhere.base_offset;
   CHECK(check(batches(0, 4), {batch(0), batch(1), batch(2), batch(3), elsewhere}).size() == 2);
@@ -66,10 +64,10 @@ TEST_CASE("producer invariants: what is remembered lies in the log, or was delet
 TEST_CASE("producer invariants: a batch that is remembered must not be called out of order") {
   NumberedBatch again = batch(3);
   again.base_offset = again.last_offset = -1;
-  const std::optional<Finding> finding = check_refusal("broker-1", "t-0", again, batches(0, 4));
+  const std::optional<Finding> finding = check_refusal(1, "t-0", again, batches(0, 4));
   REQUIRE(finding.has_value());
   CHECK(finding->anomaly == anomaly::known_batch_refused);
-  CHECK_FALSE(check_refusal("broker-1", "t-0", again, batches(0, 2)).has_value());
+  CHECK_FALSE(check_refusal(1, "t-0", again, batches(0, 2)).has_value());
   again.epoch = 1;
-  CHECK_FALSE(check_refusal("broker-1", "t-0", again, batches(0, 4)).has_value());
+  CHECK_FALSE(check_refusal(1, "t-0", again, batches(0, 4)).has_value());
 }

@@ -10,7 +10,7 @@ namespace {
 const DurableMarks before{.log_start = 5, .end = 20, .epochs = {{1, 5}, {3, 12}}};
 
 std::size_t found(const DurableMarks& after) {
-  const std::vector<Finding> findings = check_restart("broker-0", "t-0", before, after);
+  const std::vector<Finding> findings = check_restart(1, "t-0", before, after);
   for (const Finding& finding : findings) CHECK(finding.anomaly == anomaly::durable_forgotten);
   return findings.size();
 }
@@ -26,9 +26,9 @@ TEST_CASE("restart watch: a log comes back with its start, its durable records a
 }
 
 TEST_CASE("restart watch: a log that is not believed has forgotten everything") {
-  const Finding finding = refused_log("broker-0", "t-0", before);
+  const Finding finding = refused_log(1, "t-0", before);
   CHECK(finding.anomaly == anomaly::durable_forgotten);
-  CHECK(finding.partition == "t-0");
+  CHECK(finding.subject == "t-0");
 }
 
 TEST_CASE("restart watch: what was not known to be durable may be there, and its epochs too") {

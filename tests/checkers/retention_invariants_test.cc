@@ -8,7 +8,7 @@ namespace {
 
 // As much stays as has to, from the start of a segment on, below the watermark.
 RetentionStep allowed() {
-  return {.node = "broker-0",
+  return {.node = 1,
           .partition = "t-0",
           .log_start = 40,
           .segment_start = 40,

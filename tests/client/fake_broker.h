@@ -39,7 +39,7 @@ struct Reaction {
 
 struct FakePartition {
   std::int32_t leader = 1;
-  std::int32_t near = -1;  // whom clients that say where they are should rather fetch from
+  std::int32_t near = -1;  // preferred read replica of clients that send a rack
   std::int32_t epoch = 0;
   std::int64_t start = 0;
   std::vector<Slice> batches;

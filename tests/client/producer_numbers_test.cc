@@ -253,7 +253,7 @@ TEST_CASE("producer: a leader that may know nothing of the producer gets one bat
     FakePartition& partition = simulated.cluster.at(orders);
     partition.leader = 2;
     ++partition.epoch;
-    partition.batches.clear();  // deleted, and forgotten with them who wrote them
+    partition.batches.clear();  // deleted, and with them the state of their producers
     const Delivery moved = need(producer.send(record("orders", "c")));
     while (simulated.cluster.seen[ApiKey::metadata] < 2) static_cast<void>(sleep_until(env.clock.now() + 1us));
     refuses = true;

@@ -67,14 +67,14 @@ TEST_CASE("controller: a broker of another cluster, or with another's directory,
   request.directories = {Uuid::of(2, 1)};
   CHECK(cluster.submit(request).error().code == ErrorCode::invalid_registration);
   request = cluster.registration(2);
-  request.broker_id = -1;  // which stands for nobody
+  request.broker_id = -1;  // which stands for no broker
   CHECK(cluster.submit(request).error().code == ErrorCode::invalid_registration);
   request = cluster.registration(2);
   request.directories = {};
   CHECK(cluster.submit(request).error().code == ErrorCode::invalid_registration);
 }
 
-TEST_CASE("controller: who is silent for a session is fenced, and its partitions get other leaders in new epochs") {
+TEST_CASE("controller: a broker that is silent for a session is fenced, and its partitions get other leaders in new epochs") {
   Cluster cluster;
   for (const BrokerId id : {1, 2, 3}) cluster.join(id);
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3});
@@ -87,7 +87,7 @@ TEST_CASE("controller: who is silent for a session is fenced, and its partitions
   CHECK(cluster.at(orders).elr.empty());  // two are enough for the default minimum
 }
 
-TEST_CASE("controller: a new controller gives everybody a whole session") {
+TEST_CASE("controller: a new controller gives each broker a whole session") {
   Cluster cluster;
   cluster.join(1);
   cluster.now += cluster.config.session_timeout - 1ms;
@@ -99,7 +99,8 @@ TEST_CASE("controller: a new controller gives everybody a whole session") {
 }
 
 TEST_CASE(
-    "controller: one that stood still for longer than a session fences nobody before it has heard what was said meanwhile") {
+    "controller: one that stood still for longer than a session reads the heartbeats that came meanwhile before it fences a "
+    "broker") {
   Cluster cluster;
   for (const BrokerId id : {1, 2}) cluster.join(id);
   const Duration session = cluster.config.session_timeout;
@@ -134,7 +135,7 @@ TEST_CASE("controller: a new incarnation leads nothing that the one before it le
   Cluster cluster;
   cluster.join(1);
   const TopicIdPartition orders = cluster.topic("orders", {1});
-  cluster.now += cluster.config.session_timeout;  // its session is over, but nobody has looked yet
+  cluster.now += cluster.config.session_timeout;  // its session is over, but the controller has not looked yet
   REQUIRE(cluster.submit(cluster.registration(1)).has_value());
   CHECK(cluster.at(orders).leader == no_broker);
   CHECK(cluster.at(orders).leader_epoch == 1);
@@ -144,7 +145,7 @@ TEST_CASE("controller: a new incarnation leads nothing that the one before it le
   CHECK(cluster.at(orders).leader_epoch == 2);
 }
 
-TEST_CASE("controller: a broker that goes down in order leaves when everybody knows that it leads nothing") {
+TEST_CASE("controller: a broker that goes down in order leaves when all brokers know that it leads nothing") {
   Cluster cluster;
   for (const BrokerId id : {1, 2}) cluster.join(id);
   const TopicIdPartition orders = cluster.topic("orders", {1, 2});
@@ -159,12 +160,12 @@ TEST_CASE("controller: a broker that goes down in order leaves when everybody kn
   CHECK(cluster.image().broker(1)->fenced);
 }
 
-TEST_CASE("controller: a new controller lets nobody go before everybody knows what it has decided") {
+TEST_CASE("controller: a new controller lets no broker go before all brokers know its decisions") {
   Cluster cluster;
   for (const BrokerId id : {1, 2}) cluster.join(id);
   REQUIRE_FALSE(cluster.beat(1, true)->may_shut_down);
   cluster.controller.lead(cluster.now, cluster.replayed);
-  CHECK_FALSE(cluster.beat(1, true)->may_shut_down);  // nobody has told the new one yet how far he is
+  CHECK_FALSE(cluster.beat(1, true)->may_shut_down);  // broker 2 has not told the new controller yet what it has applied
   REQUIRE(cluster.beat(2).has_value());
   CHECK(cluster.beat(1, true)->may_shut_down);
 }

@@ -12,7 +12,8 @@ Cluster three_brokers(ControllerConfig config = test_config()) {
   return cluster;
 }
 
-TEST_CASE("controller: while the ISR is too small, who leaves it stays eligible, and is elected when the ISR is empty") {
+TEST_CASE(
+    "controller: while the ISR is too small, a replica that leaves it stays eligible, and is elected when the ISR is empty") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3}, two_in_sync);
   cluster.fall_silent(3);
@@ -33,7 +34,7 @@ TEST_CASE("controller: while the ISR is too small, who leaves it stays eligible,
   CHECK_FALSE(cluster.at(orders).recovering);
 }
 
-TEST_CASE("controller: whoever may have lost data is neither in the ISR nor eligible") {
+TEST_CASE("controller: a replica that may have lost data is neither in the ISR nor eligible") {
   const auto lose_all_but = [](auto&& edit, const std::vector<ConfigEdit>& topic_config) {
     Cluster cluster = three_brokers();
     const TopicIdPartition orders = cluster.topic("orders", {1}, topic_config);
@@ -85,7 +86,7 @@ TEST_CASE(
   CHECK(stays_eligible("1", "100", "1"));
 }
 
-TEST_CASE("controller: when nobody is known to have everything, the longest log of all who had it last wins, uncleanly") {
+TEST_CASE("controller: when no replica is known to have everything, the longest log of those that had it last wins, uncleanly") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3}, two_in_sync);
   for (const BrokerId id : {3, 2, 1}) cluster.fall_silent(id);
@@ -115,7 +116,7 @@ TEST_CASE("controller: when nobody is known to have everything, the longest log 
   CHECK(cluster.at(orders).last_known_elr.empty());
 }
 
-TEST_CASE("controller: a replica that was left behind is elected if those who had everything have less by now") {
+TEST_CASE("controller: a replica that was left behind is elected if the replicas that had everything have less by now") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3}, two_in_sync);
   for (const BrokerId id : {3, 2, 1}) cluster.fall_silent(id);
@@ -202,7 +203,7 @@ TEST_CASE("controller: a damaged log is forgotten once enough others are in sync
   CHECK(cluster.at(orders).leader == 1);
 }
 
-TEST_CASE("controller: when all who had everything have lost their disks, every replica is asked what it has") {
+TEST_CASE("controller: when all replicas that had everything have lost their disks, every replica is asked what it has") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3});
   REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());
@@ -220,7 +221,7 @@ TEST_CASE("controller: when all who had everything have lost their disks, every 
   CHECK(cluster.at(orders).recovering);
 }
 
-TEST_CASE("controller: where a log ended before somebody led is asked again when nobody does") {
+TEST_CASE("controller: log ends that were reported before an election are asked for again when the leader is lost") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3});
   std::uint64_t disks = 0;
@@ -248,7 +249,7 @@ TEST_CASE("controller: where a log ended before somebody led is asked again when
   CHECK(cluster.at(orders).leader == 3);
 }
 
-TEST_CASE("controller: an operator who does not wait for all logs gets the longest of those that are known") {
+TEST_CASE("controller: an unclean election that does not wait for all log ends takes the longest log that is known") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3});
   REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());
@@ -259,7 +260,7 @@ TEST_CASE("controller: an operator who does not wait for all logs gets the longe
   };
   BrokerId expected = 1;  // nothing is known of any
   SECTION("none") {}
-  SECTION("an empty one is less than one that nobody knows") {
+  SECTION("an empty log is less than an unknown one") {
     report(1, {-1, 0});
     expected = 2;
   }
@@ -273,7 +274,7 @@ TEST_CASE("controller: an operator who does not wait for all logs gets the longe
   CHECK(cluster.at(orders).leader == expected);
 }
 
-TEST_CASE("controller: an operator who gives up whoever has everything gets the longest of the other logs") {
+TEST_CASE("controller: an unclean election while the eligible replica is down takes the longest of the other logs") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3});
   REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());
@@ -282,10 +283,10 @@ TEST_CASE("controller: an operator who gives up whoever has everything gets the 
   for (const BrokerId id : {2, 3}) {
     CHECK(cluster.beat(id)->log_ends_wanted == std::vector<TopicIdPartition>{orders});
     REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {4, 10 * id}}).has_value());
-    CHECK(cluster.beat(id)->log_ends_wanted.empty());  // it is known, until somebody leads
+    CHECK(cluster.beat(id)->log_ends_wanted.empty());  // it is known, until the next leader is elected
   }
   cluster.commit();
-  CHECK(cluster.at(orders).leader == no_broker);  // nobody has given up yet
+  CHECK(cluster.at(orders).leader == no_broker);  // the eligible replica is waited for
   REQUIRE(cluster.controller.elect_leader(orders, Election::unclean).has_value());
   cluster.commit();
   CHECK(cluster.at(orders).leader == 3);
@@ -330,7 +331,7 @@ TEST_CASE("controller: one that was unregistered may come back with nothing: all
   CHECK(cluster.at(orders).leader == 3);
 }
 
-TEST_CASE("controller: who said that it has no log is waited for all the same, once it is one of those that decide") {
+TEST_CASE("controller: a replica that reported no log is waited for all the same, once its log end counts") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3});
   REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());
@@ -394,7 +395,7 @@ TEST_CASE("controller: an unclean leader is elected only where that is allowed, 
   }
 }
 
-TEST_CASE("controller: a replica that is only being added is not elected uncleanly unless somebody asks for it") {
+TEST_CASE("controller: a replica that is only being added is not elected uncleanly unless an operator asks for it") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1}, {{"unclean.leader.election.enable", "true"}});
   cluster.fall_silent(1);
@@ -505,7 +506,7 @@ TEST_CASE("controller: with KAFKA-14154 put back, a controller that is behind fe
   CHECK(cluster.alter(ahead).error().code == ErrorCode::fenced_leader_epoch);
 }
 
-TEST_CASE("controller: with Kafka 0.8 put back, who was left behind is elected though that is not allowed") {
+TEST_CASE("controller: with Kafka 0.8 put back, a replica that was left behind is elected though that is not allowed") {
   ControllerConfig config = test_config();
   config.exhibits = {Exhibit::kafka_0_8};
   Cluster cluster = three_brokers(config);
@@ -528,7 +529,7 @@ TEST_CASE("controller: fenced brokers, and those that go down, do not join an IS
   CHECK(cluster.alter(cluster.isr_change(orders, {1, 2}))->isr == Ids{1, 2});
 }
 
-TEST_CASE("controller: a minimum that is changed for all brokers forgets who was eligible under the old one") {
+TEST_CASE("controller: a minimum that is changed for all brokers ends the eligibility under the old one") {
   Cluster cluster = three_brokers();
   const auto change_minimum = [&](const std::string& minimum) {
     REQUIRE(cluster.controller.alter_config(ConfigScope::broker, "", {{"min.insync.replicas", minimum}}, false).has_value());
@@ -542,7 +543,7 @@ TEST_CASE("controller: a minimum that is changed for all brokers forgets who was
   CHECK(cluster.at(orders).elr.empty());
 }
 
-TEST_CASE("controller: a changed minimum forgets who was eligible under the old one") {
+TEST_CASE("controller: a changed minimum ends the eligibility under the old one") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3}, two_in_sync);
   cluster.fall_silent(3);
@@ -553,7 +554,7 @@ TEST_CASE("controller: a changed minimum forgets who was eligible under the old 
   CHECK(cluster.at(orders).elr.empty());
   cluster.fall_silent(1);
   REQUIRE(cluster.at(orders).elr == Ids{1});
-  // For all brokers at once, and while it is all there is: whoever was eligible is still worth waiting for.
+  // The same with an empty ISR: the replicas that were eligible are still worth waiting for.
   REQUIRE(
       cluster.controller.alter_config(ConfigScope::topic, "orders", {{"min.insync.replicas", std::nullopt}}, false).has_value());
   cluster.commit();
@@ -572,7 +573,7 @@ TEST_CASE("controller: the preferred leader gets its partitions back") {
   cluster.come_back(1);
   REQUIRE(cluster.alter(cluster.isr_change(orders, {2, 1})).has_value());
   CHECK(cluster.at(orders).leader == 2);
-  SECTION("when somebody asks") {
+  SECTION("when an operator asks") {
     CHECK(cluster.controller.elect_leader(orders, Election::preferred).has_value());
     CHECK(cluster.controller.elect_leader(orders, Election::preferred).error().code == ErrorCode::election_not_needed);
   }

@@ -1,4 +1,4 @@
-// Levels of features, and who may join a cluster that has them.
+// Levels of features, and which brokers may join a cluster that has them.
 #include "cluster_fixture.h"
 
 namespace faultline::controller::testing {

@@ -1,10 +1,10 @@
-// The controller against a model of what each replica's log holds: whatever is fenced, wiped, moved and reported in whatever order, a
-// leader that was elected cleanly has everything that was committed, and no incarnation leads in an epoch in which another has led.
-// Nor is an empty disk elected uncleanly while one who had everything last has kept a part of it.
+// The controller against a model of what each replica's log holds: whatever is fenced, wiped, moved and reported in whatever
+// order, a leader that was elected cleanly has everything that was committed, and no incarnation leads in an epoch in which
+// another has led. Nor is an empty disk elected uncleanly while a replica that had everything last has kept a part of it.
 //
-// The model replicates ideally: a follower takes over its leader's whole log or nothing, and brokers know at once what is decided. What
-// goes wrong between brokers is the business of other tests; here it is the controller that must not be fooled, also by reports
-// that are late.
+// The model replicates ideally: a follower takes over its leader's whole log or nothing, and brokers know at once what is
+// decided. What goes wrong between brokers is the business of other tests; here it is the controller that must not be fooled,
+// also by reports that are late.
 #include <deque>
 #include <set>
 
@@ -94,7 +94,7 @@ class Model {
   }
 
   void come_back(BrokerId id) {
-    if (!down_.contains(id) && random_.below(4) != 0) return;  // else: so fast that nobody saw it go
+    if (!down_.contains(id) && random_.below(4) != 0) return;  // else: too fast to be noticed
     for (int half = 0; half < 2; ++half) {                     // its session is over; the others are heard at once
       cluster_.now += cluster_.config.session_timeout / 2;
       cluster_.hear_all_but(id);
@@ -162,7 +162,7 @@ class Model {
     ++commits_;
   }
 
-  // The committed ISR and all who may be in it once the reports that are under way have arrived.
+  // The committed ISR, and all replicas that may be in it once the reports that are under way have arrived.
   std::set<BrokerId> maximal_isr(const Ghost& ghost) const {
     const PartitionRecord& partition = cluster_.at(ghost.name);
     std::set<BrokerId> members(partition.isr.begin(), partition.isr.end());
@@ -173,7 +173,7 @@ class Model {
     return members;
   }
 
-  // The leader takes in who has all of its log, and drops somebody now and then. Its report may be late.
+  // The leader takes in each replica that has all of its log, and drops one now and then. Its report may be late.
   void report_isr(Ghost& ghost) {
     const PartitionRecord& partition = cluster_.at(ghost.name);
     if (partition.leader == no_broker) return;
@@ -222,7 +222,7 @@ class Model {
     for (const std::string& broken : cluster_.image().broken_invariants()) wrong_ = broken;
     for (Ghost& ghost : ghosts_) {
       const PartitionRecord& partition = cluster_.at(ghost.name);
-      for (auto& [id, log] : ghost.logs) {  // who is no replica any more deletes its log
+      for (auto& [id, log] : ghost.logs) {  // a broker that is no replica any more deletes its log
         if (contains(partition.replicas, id)) continue;
         log.clear();
         ghost.had_all.erase(id);

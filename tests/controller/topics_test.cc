@@ -314,7 +314,7 @@ TEST_CASE("controller: the minimum in the files is that of a new cluster, and la
   CHECK(other.image().config(ConfigScope::broker, "").at("min.insync.replicas") == "1");
 }
 
-TEST_CASE("controller: what decides on who is eligible is not set for a single broker") {
+TEST_CASE("controller: a setting that decides which replicas are eligible is not set for a single broker") {
   Cluster cluster;
   cluster.join(1);
   const auto set = [&](const std::string& broker, const std::string& key, const std::string& value) {

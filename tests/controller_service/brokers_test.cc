@@ -30,7 +30,7 @@ TEST_CASE("control: a silent broker is fenced and loses its leaderships, also if
   CHECK(cluster.partition("a").leader == 12);
 }
 
-TEST_CASE("control: a sole controller that stood still for longer than a session fences nobody who is there") {
+TEST_CASE("control: a sole controller that stood still for longer than a session fences no broker that runs") {
   Cluster cluster({.controllers = 1, .brokers = 2, .controller = controller_config()});
   cluster.settle();
   cluster.topic(cluster.process(12), "a", {11, 12});
@@ -45,7 +45,7 @@ TEST_CASE("control: a sole controller that stood still for longer than a session
   }
 }
 
-TEST_CASE("control: a broker goes down in order when everybody knows that it leads nothing any more") {
+TEST_CASE("control: a broker goes down in order when all brokers know that it leads nothing any more") {
   Cluster cluster({.controllers = 1, .brokers = 2, .controller = controller_config()});
   cluster.settle();
   Cluster::Process& going = cluster.process(11);

@@ -6,8 +6,8 @@
 namespace faultline::control::testing {
 namespace {
 
-/// Everybody runs and has the newest image, and no broker is fenced.
-bool everybody_agrees(Cluster& cluster) {
+/// All processes run and have the newest image, and no broker is fenced.
+bool all_agree(Cluster& cluster) {
   return std::ranges::all_of(cluster.processes(), [&](const Cluster::Process& process) {
     if (process.log == nullptr) return false;
     const metadata::ClusterImage& image = process.log->image();
@@ -24,7 +24,7 @@ void check_end(Cluster& cluster) {
   }
   cluster.world().heal_all();
   cluster.world().run_for(10s);
-  if (!cluster.run_until([&] { return everybody_agrees(cluster); }, 60s)) FAIL("the processes do not come to agree");
+  if (!cluster.run_until([&] { return all_agree(cluster); }, 60s)) FAIL("the processes do not come to agree");
   const metadata::ClusterImage& image = cluster.image();
   for (const auto& [name, id] : cluster.oracle().topics()) {
     REQUIRE(image.topic(name) != nullptr);
@@ -71,7 +71,7 @@ TEST_CASE("control: controllers that are cut off from each other give nothing aw
     for (int round = 0; round < 10; ++round) {
       Cluster::Process* alone = cluster.active();
       if (alone == nullptr) alone = &cluster.processes().front();
-      // Now and then brokers are on its side, who go on asking it.
+      // Now and then brokers are on its side, and go on asking it.
       std::vector<sim::NodeId> side{alone->sim};
       std::vector<sim::NodeId> others;
       for (const Cluster::Process& process : cluster.processes()) {
@@ -89,7 +89,7 @@ TEST_CASE("control: controllers that are cut off from each other give nothing aw
   }
 }
 
-TEST_CASE("control: what a cut-off controller has decided counts for nothing, and nobody is told that it does") {
+TEST_CASE("control: what a cut-off controller has decided counts for nothing, and no client is told that it does") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   Cluster::Process& old = *cluster.active();

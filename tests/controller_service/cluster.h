@@ -1,5 +1,5 @@
-// A simulated cluster without logs of its own: processes that are controllers (voters of the quorum), and brokers that follow the quorum,
-// register, send heartbeats, and ask things of whoever is the active controller.
+// A simulated cluster without logs of its own: processes that are controllers (voters of the quorum), and brokers that follow the
+// quorum, register, send heartbeats, and send requests to the active controller.
 #pragma once
 
 #include <catch2/catch.hpp>
@@ -20,14 +20,14 @@ namespace faultline::control::testing {
 
 using metadata::BrokerId;
 
-/// What all processes must agree on, as only somebody who sees all of them can tell.
+/// What all processes must agree on. It sees all of them, which no process does.
 class Oracle {
  public:
   /// A process has this image now.
   void applied(const metadata::ClusterImage& image);
   /// A block of producer ids was given away.
   void allocated(std::int64_t first, std::int32_t count);
-  /// Somebody was told that the topic was created, by him.
+  /// A process was told that its request has created the topic.
   void created(const std::string& name, const Uuid& id);
   void registered(BrokerId broker, std::int64_t epoch);
 

@@ -1,4 +1,4 @@
-// Who is asked, and who votes.
+// Which controller is asked, and which nodes vote.
 #include <algorithm>
 
 #include "cluster.h"
@@ -7,7 +7,7 @@
 namespace faultline::control::testing {
 namespace {
 
-TEST_CASE("control: who is not the controller says so, to every request and for every part of it") {
+TEST_CASE("control: a controller that is not the active one says so, to every request and for every part of it") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   const auto follower =
@@ -56,7 +56,7 @@ TEST_CASE("control: a broker finds the new controller by itself, and so does a c
   for (int round = 0; round < 3; ++round) {
     Cluster::Process& old = *cluster.active();
     cluster.world().kill(old.sim);
-    cluster.world().run_for(1ms);  // that the connection is gone is known: nothing may have reached anybody
+    cluster.world().run_for(1ms);  // else the broker could not know that its request reached no controller
     const Time asked = cluster.world().now();
     cluster.topic(broker, "t" + std::to_string(round), {11});
     CHECK(cluster.world().now() - asked < 3s);
@@ -67,7 +67,7 @@ TEST_CASE("control: a broker finds the new controller by itself, and so does a c
   CHECK(cluster.image().topics().size() == 6);
 }
 
-TEST_CASE("control: whoever asks learns that there was more than one attempt, of which another may be carried out as well") {
+TEST_CASE("control: the caller learns that there was more than one attempt, of which another may be carried out as well") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   const auto repeated = [&] {
@@ -94,18 +94,18 @@ TEST_CASE("control: with KAFKA-14154 put back, a broker that knows of a new cont
   for (const Cluster::Process& process : cluster.processes()) {
     if (process.controls && &process != &old) voters.push_back(process.sim);
   }
-  cluster.world().freeze_clock(old.sim);  // else it would notice that nobody answers
+  cluster.world().freeze_clock(old.sim);  // else it would notice that no voter answers
   cluster.world().partition({old.sim}, voters);
   const auto leader = [&] { return broker.node->core().leader(); };
   REQUIRE(cluster.run_until([&] { return leader() && *leader() != old.key; }, 10s));
   CHECK(old.service->active());
-  protocol::DescribeClusterRequest who;
-  who.endpoint_type = 2;  // a controller says whom it takes for the active one
-  const BrokerId said = cluster.ask(broker, who).controller_id;
+  protocol::DescribeClusterRequest request;
+  request.endpoint_type = 2;  // a controller says which one it takes for the active one
+  const BrokerId said = cluster.ask(broker, request).controller_id;
   CHECK(said == (wrong ? old.id() : leader()->node.value()));
 }
 
-TEST_CASE("control: nobody to be found is an error when time is over, and a closed channel is one at once") {
+TEST_CASE("control: a call that finds no controller fails at its deadline, and one on a closed channel at once") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   for (const BrokerId id : {1, 2, 3}) cluster.world().kill(cluster.process(id).sim);
@@ -121,7 +121,7 @@ TEST_CASE("control: nobody to be found is an error when time is over, and a clos
   });
 }
 
-TEST_CASE("control: leadership is handed over with the controller's role, and kept if nobody takes it") {
+TEST_CASE("control: leadership is handed over with the controller's role, and kept if the successor is down") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   Cluster::Process& old = *cluster.active();

@@ -249,7 +249,7 @@ TEST_CASE("control: leaders are elected as asked for; asked for all partitions, 
   CHECK(cluster.ask(client, request).replica_election_results.empty());
 }
 
-TEST_CASE("control: features are described by levels that are refused if nobody knows them") {
+TEST_CASE("control: features are described by levels, and unknown levels are refused") {
   Cluster cluster = small_cluster(1);
   cluster.settle();
   Cluster::Process& client = cluster.process(11);

@@ -71,7 +71,7 @@ class Questions {
 
 std::uint64_t read_rounds(Cluster& cluster) { return std::get<raft::Leader>(cluster.active()->node->core().role()).read_round; }
 
-TEST_CASE("control: what a controller knows that has a successor is told to nobody") {
+TEST_CASE("control: a controller that has a successor answers no question from what it knows") {
   const bool wrong = GENERATE(false, true);
   Cluster cluster = three_controllers(1, exhibits_if(wrong));
   cluster.settle();
@@ -86,7 +86,7 @@ TEST_CASE("control: what a controller knows that has a successor is told to nobo
   for (const Cluster::Process& process : cluster.processes()) {
     if (&process != &old) others.push_back(process.sim);
   }
-  cluster.world().freeze_clock(old.sim);  // else it would notice that nobody answers
+  cluster.world().freeze_clock(old.sim);  // else it would notice that no voter answers
   cluster.world().partition({old.sim}, others);
   REQUIRE(cluster.run_until([&] { return has_successor(cluster, old); }, 10s));
   CHECK(old.service->active());
@@ -113,7 +113,7 @@ TEST_CASE("control: heartbeats with nothing to say cost the voters no round, and
   CHECK(read_rounds(cluster) - before <= 2);
 }
 
-TEST_CASE("control: who waits for a controller that stands still is answered by its successor") {
+TEST_CASE("control: a caller that waits for a controller that stands still is answered by its successor") {
   const bool wrong = GENERATE(false, true);
   Cluster cluster = three_controllers(2, exhibits_if(wrong));
   cluster.settle();
@@ -149,7 +149,7 @@ TEST_CASE("control: who waits for a controller that stands still is answered by 
   CHECK(cluster.run_until([&] { return answered == 2; }, 10s));
 }
 
-// Sent again, it would come into force a second time when the network lets the first copy through, after whatever was changed since.
+// Sent again, it would come into force a second time when the network lets the first copy through, and undo later changes.
 TEST_CASE("control: a change that may have reached a controller is not sent to its successor") {
   Cluster cluster = three_controllers(1);
   cluster.settle();

@@ -4,7 +4,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "checkers/log/log_checker.h"
+#include "checkers/log/judge.h"
 #include "script.h"
 
 using namespace faultline;
@@ -37,11 +37,29 @@ TEST_CASE("history: the documented example is read, judged, and written back byt
   CHECK(history->errors[history->operations[1].error] == "timed_out");
   CHECK(history->operations[3].final_read);
   CHECK(history->operations[3].end_offset == 2);
-  const Verdict verdict = check_log(*history, LogRules::idempotent());
+  const Verdict verdict = judge_log(*history, LogPromises::idempotent());
   CHECK(verdict.outcome == Verdict::Outcome::valid);
   CHECK(verdict.vacuity.faults_overlapping == 1);
   CHECK(describe(*history, 1) == "op 1, process 1: send t-0=18: info (timed_out), 0.003000 s to 0.005000 s");
   CHECK(describe(*history, 3) == "op 3, process 2: final poll t-0@0=17 t-0@1=18, end of t-0 at 2: ok, 0.009000 s to 0.009500 s");
+}
+
+TEST_CASE("history: the names of clients and senders are kept") {
+  Script script;
+  script.send(3, {0, (std::int64_t{1} << 32) + 17});
+  script.recorder().names().processes = {{3, "bulky-0"}};
+  script.recorder().names().senders = {{std::int64_t{1} << 32, "bulky-0"}};
+  const std::string text = write_history(script.history());
+  const auto history = read_history(text, "names.jsonl");
+  REQUIRE(history.has_value());
+  CHECK(describe(*history, 0) == "op 0, bulky-0: send t-0@0=bulky-0#17: ok, 0.001000 s to 0.002000 s");
+  CHECK(write_history(*history) == text);
+  const auto broken = read_history(
+      "{\"format\":\"faultline-history\",\"version\":1,\"clients\":[[1]]}\n"
+      "{\"time\":1,\"process\":1,\"type\":\"invoke\",\"f\":\"poll\"}\n",
+      "names.jsonl");
+  REQUIRE_FALSE(broken.has_value());
+  CHECK(broken.error().detail.find("\"clients\" of the header must be an array of [number, name]") != std::string::npos);
 }
 
 TEST_CASE("history: what a recorder recorded survives the round trip, odd names and open operations included") {

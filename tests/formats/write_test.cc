@@ -68,7 +68,7 @@ std::string operations_text(const M& model, const ReadOperations& read, const st
     if constexpr (requires { operation.input.key; }) key = read.keys[operation.input.key];
     text += fmt::format("{} {}..{} {} {}\n", operation.process, rank[operation.invoke_index],
                         operation.ok() ? std::to_string(rank[operation.completion_index]) : "", key,
-                        read.values.restore(model.describe(operation.input, operation.ok() ? &operation.output : nullptr)));
+                        to_text(model.describe(operation.input, operation.ok() ? &operation.output : nullptr), names_of(read)));
   }
   return text;
 }

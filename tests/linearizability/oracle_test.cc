@@ -39,7 +39,8 @@ void compare(const Samples& samples, const typename Samples::Model& model, std::
     if (agree && explained && witnessed) continue;
     for (const auto& operation : operations) {
       UNSCOPED_INFO("events " << operation.invoke_index << " to " << operation.completion_index << ": "
-                              << model.describe(operation.input, operation.ok() ? &operation.output : nullptr));
+                              << to_text(checkers::Sentence(
+                                     model.describe(operation.input, operation.ok() ? &operation.output : nullptr))));
     }
     UNSCOPED_INFO("seed " << seed << ", stream " << name << ", history " << i);
     REQUIRE(to_string(searched.outcome) == to_string(outcome));

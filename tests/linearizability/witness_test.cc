@@ -62,7 +62,8 @@ void settles_soundly(const Samples& samples, const typename Samples::Model& mode
       if (Oracle<M>(model, rest).linearizable()) continue;
       for (const auto& operation : operations) {
         UNSCOPED_INFO("events " << operation.invoke_index << " to " << operation.completion_index << ": "
-                                << model.describe(operation.input, operation.ok() ? &operation.output : nullptr));
+                                << to_text(checkers::Sentence(
+                                       model.describe(operation.input, operation.ok() ? &operation.output : nullptr))));
       }
       UNSCOPED_INFO("history " << n << ", settled by operation " << items[at].item.index);
       REQUIRE(false);

@@ -24,7 +24,7 @@ TEST_CASE_METHOD(LogFixture, "log: an append gets the next offsets and the leade
     REQUIRE(info.has_value());
     CHECK(info->base_offset == 3);
     CHECK(info->last_offset == 4);
-    REQUIRE(log->wait_stable(info->ticket, no_deadline).has_value());
+    REQUIRE(log->wait_acknowledgeable(info->ticket, no_deadline).has_value());
   });
   const Result<ReadResult> result = read(4);
   REQUIRE(result.has_value());
@@ -45,7 +45,7 @@ TEST_CASE_METHOD(LogFixture, "log: batches that arrive during a sync share the n
   for (int i = 0; i < 50; ++i) {
     world.spawn_root("producer", [&] {
       const Result<AppendInfo> info = append(make_batch());
-      REQUIRE(log->wait_stable(info->ticket, no_deadline).has_value());
+      REQUIRE(log->wait_acknowledgeable(info->ticket, no_deadline).has_value());
       ++stable;
     });
   }
@@ -86,7 +86,7 @@ TEST_CASE_METHOD(LogFixture, "log: with flush.messages above one the page cache 
   CHECK(log->durable_end() == 10);
   in_fiber([&] {
     const Result<AppendInfo> info = append(make_batch());
-    REQUIRE(log->wait_durable(info->ticket, no_deadline).has_value());  // whoever asks gets a sync at once
+    REQUIRE(log->wait_durable(info->ticket, no_deadline).has_value());  // this wait starts a sync at once
   });
   CHECK(log->durable_end() == 11);
 }
@@ -138,7 +138,7 @@ TEST_CASE_METHOD(LogFixture, "log: a read stops at the upper bound, and gives no
   CHECK(read(0, {8, 10, true})->next_offset == 2);
 }
 
-TEST_CASE_METHOD(LogFixture, "log: who has no room for anything costs the disk nothing") {
+TEST_CASE_METHOD(LogFixture, "log: a read without room for a byte costs the disk nothing") {
   config.tail_cache_bytes = 0;
   REQUIRE(open().has_value());
   REQUIRE(append_stable(make_batch()).has_value());
@@ -150,7 +150,7 @@ TEST_CASE_METHOD(LogFixture, "log: who has no room for anything costs the disk n
   CHECK(read(0, {1, 0, true})->next_offset == 1);
 }
 
-TEST_CASE_METHOD(LogFixture, "log: who gets nothing at an offset inside a batch gets the batch when there is room") {
+TEST_CASE_METHOD(LogFixture, "log: a read at an offset inside a batch returns nothing without room, and the batch with room") {
   config.tail_cache_bytes = 0;
   REQUIRE(open().has_value());
   for (int i = 0; i < 2; ++i) REQUIRE(append_stable(make_batch(3)).has_value());
@@ -209,7 +209,7 @@ TEST_CASE_METHOD(LogFixture, "log: a follower's append must go on where the log 
     const Result<AppendInfo> info = log->append_as_follower(concatenate(both));
     REQUIRE(info.has_value());
     CHECK(info->last_offset == 4);
-    REQUIRE(log->wait_stable(info->ticket, no_deadline).has_value());
+    REQUIRE(log->wait_acknowledgeable(info->ticket, no_deadline).has_value());
   });
   CHECK(log->epoch_starts() == std::vector<EpochStart>{{1, 0}, {2, 2}});
   CHECK(log->append_as_follower(first).error() == Errc::malformed);
@@ -239,7 +239,7 @@ TEST_CASE_METHOD(LogFixture, "log: an epoch that it led without a batch does not
     REQUIRE(log->begin_epoch(3).has_value());
     const Result<AppendInfo> info = log->append_as_follower(older);
     REQUIRE(info.has_value());
-    REQUIRE(log->wait_stable(info->ticket, no_deadline).has_value());
+    REQUIRE(log->wait_acknowledgeable(info->ticket, no_deadline).has_value());
   });
   CHECK(log->epoch_starts() == std::vector<EpochStart>{{1, 0}});
   // The checkpoint still names epoch 3, at offset 0: it must not claim the batch when the log is read again.

@@ -36,14 +36,14 @@ TEST_CASE_METHOD(LogFixture, "failure: a failed write, or a directory that canno
   CHECK(log->acknowledgeable_end() == 0);
 }
 
-TEST_CASE_METHOD(LogFixture, "failure: all who wait for the same sync learn that it failed") {
+TEST_CASE_METHOD(LogFixture, "failure: all callers that wait for the same sync learn that it failed") {
   REQUIRE(open().has_value());
   disk.syncs_pass.reset();
   int failed = 0;
   for (int i = 0; i < 5; ++i) {
     world.spawn_root("producer", [&] {
       const Result<AppendInfo> info = append(make_batch());
-      failed += log->wait_stable(info->ticket, no_deadline).error() == Errc::io_error ? 1 : 0;
+      failed += log->wait_acknowledgeable(info->ticket, no_deadline).error() == Errc::io_error ? 1 : 0;
     });
   }
   settle();
@@ -60,7 +60,7 @@ TEST_CASE_METHOD(LogFixture, "failure: an append that waits gives up at its dead
   in_fiber(
       [&] {
         const Result<AppendInfo> info = append(make_batch());
-        outcome = log->wait_stable(info->ticket, after(clock.now(), 1s));
+        outcome = log->wait_acknowledgeable(info->ticket, after(clock.now(), 1s));
       },
       2s);
   REQUIRE(outcome.has_error());
@@ -82,7 +82,7 @@ TEST_CASE_METHOD(
   for (std::size_t i = 0; i < 4; ++i) {
     world.spawn_root("producer", [&, i] {
       const Result<AppendInfo> info = append(make_batch(), 2);
-      const Result<> stable = log->wait_stable(info->ticket, no_deadline);
+      const Result<> stable = log->wait_acknowledgeable(info->ticket, no_deadline);
       outcomes[i] = stable.has_value() ? Errc::none : stable.error().code;
     });
   }
@@ -133,7 +133,7 @@ TEST_CASE_METHOD(LogFixture, "failure: a full disk that shows at the sync takes 
   settle();
   CHECK_FALSE(log->fenced());
   in_fiber([&] {
-    for (const AppendInfo& info : infos) CHECK(log->wait_stable(info.ticket, no_deadline).error() == Errc::no_space);
+    for (const AppendInfo& info : infos) CHECK(log->wait_acknowledgeable(info.ticket, no_deadline).error() == Errc::no_space);
   });
   CHECK(log->log_end() == before);
   REQUIRE(append_stable(make_batch(2, 33)).has_value());
@@ -177,8 +177,8 @@ TEST_CASE_METHOD(LogFixture, "failure: a cut that still waits for space is over 
 
 namespace {
 
-/// A log of which the first batch is being synced, the second is written behind it, too late for that sync, a third is in the next segment, and
-/// a fourth has found no space.
+/// A log of which the first batch is being synced, the second is written behind it, too late for that sync, a third is in the
+/// next segment, and a fourth has found no space.
 struct FullBehindASync : LogFixture {
   FullBehindASync() {
     config.segment_bytes = 200;  // two batches
@@ -217,7 +217,7 @@ TEST_CASE_METHOD(FullBehindASync, "failure: when a sync of what is left finds no
   pass(1s);
   CHECK_FALSE(log->fenced());
   CHECK(log->log_end() == 1);
-  in_fiber([&] { CHECK(log->wait_stable(infos[1].ticket, no_deadline).error() == Errc::no_space); });
+  in_fiber([&] { CHECK(log->wait_acknowledgeable(infos[1].ticket, no_deadline).error() == Errc::no_space); });
   REQUIRE(append_stable(make_batch()).has_value());
   REQUIRE(reopen_after_power_loss().has_value());
   CHECK(log->log_end() == 2);
@@ -240,15 +240,15 @@ TEST_CASE_METHOD(LogFixture, "failure: a ticket of an append that was taken back
   Result<AppendInfo> first = Error(Errc::internal);
   in_fiber([&] {
     first = append(make_batch());
-    CHECK(log->wait_stable(first->ticket, no_deadline).error() == Errc::no_space);
+    CHECK(log->wait_acknowledgeable(first->ticket, no_deadline).error() == Errc::no_space);
   });
   disk.space_left.reset();
   in_fiber([&] {
     const Result<AppendInfo> second = append(make_batch());
     CHECK(second->base_offset == first->base_offset);
-    REQUIRE(log->wait_stable(second->ticket, no_deadline).has_value());
-    CHECK(log->wait_stable(first->ticket, no_deadline).error() == Errc::no_space);
-    CHECK(log->wait_stable(second->ticket, no_deadline).has_value());
+    REQUIRE(log->wait_acknowledgeable(second->ticket, no_deadline).has_value());
+    CHECK(log->wait_acknowledgeable(first->ticket, no_deadline).error() == Errc::no_space);
+    CHECK(log->wait_acknowledgeable(second->ticket, no_deadline).has_value());
   });
 }
 

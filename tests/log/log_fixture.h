@@ -143,7 +143,7 @@ struct LogFixture {
     Result<> outcome;
     in_fiber([&] {
       const Result<AppendInfo> info = append(std::move(batch), epoch);
-      outcome = info.has_value() ? log->wait_stable(info->ticket, no_deadline) : Result<>(info.error());
+      outcome = info.has_value() ? log->wait_acknowledgeable(info->ticket, no_deadline) : Result<>(info.error());
     });
     return outcome;
   }

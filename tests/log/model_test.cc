@@ -1,8 +1,8 @@
 // The log on the simulator's disk, under everything that disk does, against a model that is a list of batches.
 //
-// One node lives many lives. In each it opens the log, compares it with what it knows, appends, reads, trims and truncates, and is
-// then crashed or killed at a random moment. Whatever was stable must be there, unchanged and in order; what was not may be there
-// or not, but only as a run that goes on from it; and nothing else may ever be served.
+// One node lives many lives. In each it opens the log, compares it with what it knows, appends, reads, trims and truncates, and
+// is then crashed or killed at a random moment. Whatever was stable must be there, unchanged and in order; what was not may be
+// there or not, but only as a run that goes on from it; and nothing else may ever be served.
 #include <algorithm>
 #include <catch2/catch.hpp>
 #include <map>
@@ -143,7 +143,7 @@ class Life {
     const Result<AppendInfo> info = log_->append(*protocol::BatchView::parse(batch), 0);
     if (!info) return info.error() == Errc::no_space && sleep_until(after(context_.clock.now(), 20ms)).has_value();
     model_.tried[info->base_offset].push_back(Slice::copy_of(batch.bytes()));
-    const Result<> stable = log_->wait_stable(info->ticket, no_deadline);
+    const Result<> stable = log_->wait_acknowledgeable(info->ticket, no_deadline);
     check_state();
     if (stable.has_value()) {
       model_.stable[info->base_offset] = batch;
@@ -157,8 +157,8 @@ class Life {
     return true;
   }
 
-  /// As a follower whose leader lacks the end of the log: nobody appends meanwhile. But what was taken back for want of space may be on its way
-  /// out still.
+  /// As a follower whose leader lacks the end of the log: no fiber appends meanwhile. But what was taken back for want of space
+  /// may be on its way out still.
   void truncate() {
     follows_ = true;
     if (!role_changed_.wait_until([&] { return appending_ == 0; })) return;
@@ -177,7 +177,7 @@ class Life {
     role_changed_.notify_all();
   }
 
-  /// Whatever happens to the log meanwhile, nobody is told of damage that is not there.
+  /// Whatever happens to the log meanwhile, no read reports damage that is not there.
   void read() {
     for (int i = 0; i < 300; ++i) {
       if (!sleep_until(after(context_.clock.now(), 500us))) return;
@@ -259,7 +259,7 @@ TEST_CASE("model: power cuts and kills lose nothing that was stable and bring no
     total.torn += model.torn;
     total.lives += model.lives;
   }
-  // The test must not become empty without anybody noticing.
+  // Fails if the test has become empty.
   CHECK(total.lives > 150 * 10);
   CHECK(total.appended > 10000);
   CHECK(total.torn > 20);

@@ -161,7 +161,8 @@ TEST_CASE_METHOD(ProducerFixture,
   CHECK(is_next(9, 0, 2));
 }
 
-TEST_CASE_METHOD(ProducerFixture, "producers: who has been idle for long enough is forgotten, by the clock that does not step") {
+TEST_CASE_METHOD(ProducerFixture,
+                 "producers: one that has been idle for long enough is forgotten, by the clock that does not step") {
   REQUIRE(open().has_value());
   append_ok(7, 0, 0);
   append_ok(9, 0, 0);

@@ -98,7 +98,7 @@ TEST_CASE_METHOD(LogFixture, "recovery: the name of a segment that a killed proc
   CHECK(log->log_end() == 3);
 }
 
-TEST_CASE_METHOD(LogFixture, "recovery: an empty segment in the middle, which nothing was lost from, is in nobody's way") {
+TEST_CASE_METHOD(LogFixture, "recovery: an empty segment in the middle, which nothing was lost from, is removed") {
   config.segment_bytes = 200;
   REQUIRE(open().has_value());
   for (int i = 0; i < 6; ++i) REQUIRE(append_stable(make_batch()).has_value());
@@ -281,7 +281,7 @@ TEST_CASE_METHOD(LogFixture, "recovery: a batch is believed its leader epoch onl
     disk.bytes_of(first_segment)[2 * one_batch_bytes + epoch_byte] = 7;
     CHECK(open(LogOpen::existing).error() == Errc::corrupt);
   }
-  SECTION("without the epoch file it is believed, but nobody leads the log below it") {
+  SECTION("without the epoch file it is believed, but no leader of an older epoch opens the log") {
     crash();
     disk.bytes_of(first_segment)[2 * one_batch_bytes + epoch_byte] = 7;
     disk.bytes_of("t-0/leader-epoch-checkpoint").clear();

@@ -25,7 +25,7 @@ struct ReplicaLogFixture : LogFixture {
     Result<> done;
     in_fiber([&] {
       const Result<AppendInfo> info = log->append_as_follower(batches);
-      done = info ? log->wait_stable(info->ticket, no_deadline) : Result<>(info.error());
+      done = info ? log->wait_acknowledgeable(info->ticket, no_deadline) : Result<>(info.error());
     });
     return done;
   }
@@ -257,7 +257,8 @@ TEST_CASE_METHOD(ReplicaLogFixture, "log: half of that batch is no damage, only 
   CHECK_FALSE(report.damaged);
 }
 
-TEST_CASE_METHOD(ReplicaLogFixture, "log: one that ends below its noted watermark is damaged, until somebody was told") {
+TEST_CASE_METHOD(ReplicaLogFixture,
+                 "log: one that ends below its noted watermark is damaged, until the damage has been reported") {
   REQUIRE(open().has_value());
   REQUIRE(follow(led(0)).has_value());
   crash();

@@ -1,4 +1,4 @@
-// A disk in memory that does exactly what a test tells it: fail the next call of a kind, hold syncs back, lose what is not synced.
+// A disk in memory that does exactly what a test tells it: fail the next call of a kind, hold syncs back, lose unsynced bytes.
 // The simulator's disk (sim/) draws its faults; here a test names them.
 #pragma once
 

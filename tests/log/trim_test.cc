@@ -180,7 +180,7 @@ TEST_CASE_METHOD(TrimFixture, "truncate: the end moves back durably, and appends
   in_fiber([&] {
     gone = append(make_batch());
     REQUIRE(log->truncate_to(to).has_value());
-    CHECK(log->wait_stable(gone->ticket, no_deadline).error() == Errc::closed);
+    CHECK(log->wait_acknowledgeable(gone->ticket, no_deadline).error() == Errc::closed);
   });
   CHECK(log->log_end() == to);
   CHECK(log->durable_end() == to);

@@ -9,10 +9,9 @@
 #include <tuple>
 #include <vector>
 
-#include "checkers/log/log_rules.h"
-#include "checkers/log/names.h"
+#include "some_rules.h"
 
-namespace faultline::log_rules {
+namespace faultline::checkers {
 
 using checkers::LogHistory;
 using checkers::LogOperation;
@@ -25,7 +24,7 @@ using checkers::RecordAttributes;
 
 class NaiveRules {
  public:
-  NaiveRules(const LogHistory& history, const Promises& promises) : history_(history), promises_(promises) {}
+  NaiveRules(const LogHistory& history, const LogPromises& promises) : history_(history), promises_(promises) {}
 
   std::map<std::string, std::uint64_t> counts() {
     collect();
@@ -558,7 +557,7 @@ class NaiveRules {
   }
 
   const LogHistory& history_;
-  const Promises& promises_;
+  const LogPromises& promises_;
   std::map<Key, Op> writer_;
   std::map<Key, std::vector<Op>> readers_;  // ok operations only
   std::map<std::uint32_t, std::map<std::int64_t, std::set<std::int64_t>>> log_;
@@ -566,4 +565,4 @@ class NaiveRules {
   std::map<std::string, std::uint64_t> counts_;
 };
 
-}  // namespace faultline::log_rules
+}  // namespace faultline::checkers

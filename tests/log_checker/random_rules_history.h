@@ -6,9 +6,9 @@
 
 #include "base/random.h"
 #include "checkers/history.h"
-#include "checkers/log/log_rules.h"
+#include "some_rules.h"
 
-namespace faultline::log_rules {
+namespace faultline::checkers {
 
 class NonsenseRules {
  public:
@@ -209,8 +209,8 @@ class NonsenseRules {
 };
 
 /// Promises that make every rule speak.
-inline Promises random_promises(RandomStream& random) {
-  Promises promises;
+inline LogPromises random_promises(RandomStream& random) {
+  LogPromises promises;
   promises.key_order = true;
   promises.recency_bound = Duration(1ms) * random.between(std::int64_t{0}, std::int64_t{8});
   promises.ownership_bound = Duration(1ms) * random.between(std::int64_t{0}, std::int64_t{4});
@@ -230,4 +230,4 @@ inline Promises random_promises(RandomStream& random) {
   return promises;
 }
 
-}  // namespace faultline::log_rules
+}  // namespace faultline::checkers

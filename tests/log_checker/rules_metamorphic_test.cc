@@ -7,16 +7,11 @@
 #include "sound_rules_history.h"
 
 using namespace faultline;
-using namespace faultline::log_rules;
-using checkers::LogHistory;
-using checkers::LogOperation;
-using checkers::LogRecord;
-using checkers::OperationKind;
-using checkers::Outcome;
+using namespace faultline::checkers;
 
 namespace {
 
-std::map<std::string, std::uint64_t> counts_of(const LogHistory& history, const Promises& promises) {
+std::map<std::string, std::uint64_t> counts_of(const LogHistory& history, const LogPromises& promises) {
   std::map<std::string, std::uint64_t> counts;
   for (const checkers::AnomalyCount& entry : check_log_rules(history, promises).counts) counts[entry.anomaly] = entry.count;
   return counts;
@@ -97,11 +92,11 @@ constexpr std::string_view all_rules[] = {
     anomaly::zombie_append,    anomaly::torn_transaction,  anomaly::read_beyond_lso,       anomaly::deleted_early,
     anomaly::key_lost,         anomaly::tombstone_lost,    anomaly::compacted_early,       anomaly::key_resurrected};
 
-std::string told(const LogHistory& history, const Promises& promises) {
+std::string told(const LogHistory& history, const LogPromises& promises) {
   std::string text;
   for (std::uint32_t i = 0; i < history.operations.size(); ++i) text += describe(history, i) + "\n";
   for (const checkers::Finding& finding : check_log_rules(history, promises).findings)
-    text += finding.anomaly + ": " + finding.text + "\n";
+    text += finding.anomaly + ": " + to_text(finding.sentence) + "\n";
   return text;
 }
 
@@ -112,7 +107,7 @@ TEST_CASE("log rules: other values, other process ids, an unrelated partition an
   for (std::uint64_t seed = 0; seed < 5000; ++seed) {
     RandomStream random = RandomSource(seed).stream("metamorphic rules");
     LogHistory history = NonsenseRules(random).run();
-    const Promises promises = random_promises(random);
+    const LogPromises promises = random_promises(random);
     const auto before = counts_of(history, promises);
     INFO("seed " << seed);
     REQUIRE(counts_of(relabelled(history), promises) == before);
@@ -146,13 +141,15 @@ TEST_CASE("log rules: a history that keeps its promises is valid, and one thing 
 
 namespace {
 
-std::uint64_t steps_of(const std::function<void(const Context&)>& rule, const LogHistory& history) {
+std::uint64_t steps_of(const std::function<void(const LogCheck&)>& rule, const LogHistory& history) {
   const checkers::LogModel model = checkers::build_log_model(history);
-  Promises promises;
+  LogPromises promises;
   promises.ownership_bound = 1ms;
   checkers::FindingList found(promises.tolerated, 1);
+  const std::vector<std::int64_t> owed_from = owed_offsets(history, promises);
+  std::vector<std::string> doubts;
   std::uint64_t steps = 0;
-  rule({history, model, promises, found, &steps});
+  rule({history, model, promises, owed_from, found, doubts, &steps});
   return steps;
 }
 

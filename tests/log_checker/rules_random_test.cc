@@ -7,7 +7,7 @@
 #include "random_rules_history.h"
 
 using namespace faultline;
-using namespace faultline::log_rules;
+using namespace faultline::checkers;
 
 namespace {
 
@@ -92,7 +92,7 @@ TEST_CASE("log rules: agree with the definitions on 200,000 random histories, an
   for (std::uint64_t seed = 0; judged < 200000; ++seed) {
     RandomStream random = RandomSource(seed).stream("nonsense");
     const checkers::LogHistory history = NonsenseRules(random).run();
-    const Promises promises = random_promises(random);
+    const LogPromises promises = random_promises(random);
     const checkers::Verdict verdict = check_log_rules(history, promises);
     if (has_conflicts(history)) continue;
     ++judged;
@@ -102,7 +102,7 @@ TEST_CASE("log rules: agree with the definitions on 200,000 random histories, an
     INFO("seed " << seed);
     for (const auto& [name, count] : expected) UNSCOPED_INFO("expected " << name << " " << count);
     for (std::uint32_t i = 0; i < history.operations.size(); ++i) UNSCOPED_INFO(describe(history, i));
-    for (const checkers::Finding& finding : verdict.findings) UNSCOPED_INFO(finding.anomaly << ": " << finding.text);
+    for (const checkers::Finding& finding : verdict.findings) UNSCOPED_INFO(finding.anomaly << ": " << to_text(finding.sentence));
     REQUIRE(counts_of(verdict) == expected);
   }
   for (const std::string_view name :
@@ -122,7 +122,7 @@ TEST_CASE("log rules: a cycle is found exactly where the dependencies have one, 
     RandomStream random = RandomSource(seed).stream("cycles");
     const checkers::LogHistory history = NonsenseRules(random).run();
     if (has_conflicts(history)) continue;
-    Promises promises;
+    LogPromises promises;
     promises.dependencies = Dependencies::writes;
     const checkers::Verdict verdict = check_log_rules(history, promises);
     const auto any_of = [&](std::initializer_list<std::string_view> names, std::string_view suffix) {
@@ -134,7 +134,7 @@ TEST_CASE("log rules: a cycle is found exactly where the dependencies have one, 
     const Graph data = united(written_or_read, edges.rw);
     INFO("seed " << seed);
     for (std::uint32_t i = 0; i < history.operations.size(); ++i) UNSCOPED_INFO(describe(history, i));
-    for (const checkers::Finding& finding : verdict.findings) UNSCOPED_INFO(finding.anomaly << ": " << finding.text);
+    for (const checkers::Finding& finding : verdict.findings) UNSCOPED_INFO(finding.anomaly << ": " << to_text(finding.sentence));
     const std::initializer_list<std::string_view> all{"G0", "G1c", "G-single", "G-nonadjacent", "G2-item"};
     const bool plain = any_of(all, "");
     const bool process = plain || any_of(all, "-process");

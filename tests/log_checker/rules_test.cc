@@ -1,18 +1,10 @@
 // Each rule on the smallest history that breaks it, and on the nearest that does not.
-#include "checkers/log/log_rules.h"
-
 #include <catch2/catch.hpp>
 
-#include "checkers/log/names.h"
+#include "some_rules.h"
 
 using namespace faultline;
-using namespace faultline::log_rules;
-using checkers::LogRecord;
-using checkers::no_offset;
-using checkers::OperationId;
-using checkers::OperationKind;
-using checkers::Outcome;
-using checkers::RecordAttributes;
+using namespace faultline::checkers;
 
 namespace {
 
@@ -72,21 +64,22 @@ struct Story {
     recorder.set_group(id, "g");
     recorder.complete_listing(id, tick(), Outcome::ok, std::vector<LogRecord>{at(offset, 0)});
   }
-  checkers::Verdict judge(const Promises& promises = {}) const { return check_log_rules(recorder.history(), promises); }
+  checkers::Verdict judge(const LogPromises& promises = {}) const { return check_log_rules(recorder.history(), promises); }
 };
 
-void has_only(const Story& story, std::string_view name, const Promises& promises = {}) {
+void has_only(const Story& story, std::string_view name, const LogPromises& promises = {}) {
   const checkers::Verdict verdict = story.judge(promises);
-  INFO((verdict.findings.empty() ? std::string("nothing") : verdict.findings[0].anomaly + ": " + verdict.findings[0].text));
+  INFO((verdict.findings.empty() ? std::string("nothing")
+                                 : verdict.findings[0].anomaly + ": " + to_text(verdict.findings[0].sentence)));
   CHECK(verdict.outcome == checkers::Verdict::Outcome::invalid);
   REQUIRE(verdict.counts.size() == 1);
   CHECK(verdict.counts[0].anomaly == name);
-  CHECK_FALSE(verdict.findings[0].text.empty());
+  CHECK_FALSE(verdict.findings[0].sentence.empty());
 }
 
-void is_valid(const Story& story, const Promises& promises = {}) {
+void is_valid(const Story& story, const LogPromises& promises = {}) {
   const checkers::Verdict verdict = story.judge(promises);
-  INFO((verdict.findings.empty() ? std::string() : verdict.findings[0].anomaly + ": " + verdict.findings[0].text));
+  INFO((verdict.findings.empty() ? std::string() : verdict.findings[0].anomaly + ": " + to_text(verdict.findings[0].sentence)));
   CHECK(verdict.outcome == checkers::Verdict::Outcome::valid);
   CHECK(verdict.counts.empty());
 }
@@ -99,7 +92,7 @@ RecordAttributes numbered(std::int16_t epoch, std::int32_t sequence) {
 }  // namespace
 
 TEST_CASE("log rules: key-reordered: records of one key and one producer lie the other way round") {
-  Promises promises;
+  LogPromises promises;
   promises.key_order = true;
   Story story;
   story.send(1, Story::at(1, 10), Outcome::ok, keyed(7));
@@ -112,7 +105,7 @@ TEST_CASE("log rules: key-reordered: records of one key and one producer lie the
 }
 
 TEST_CASE("log rules: stale-read: a consumer polls for longer than the bound and is not given what was acknowledged") {
-  Promises promises;
+  LogPromises promises;
   promises.recency_bound = 4ms;
   Story story;
   story.send(1, Story::at(0, 10));
@@ -126,7 +119,7 @@ TEST_CASE("log rules: stale-read: a consumer polls for longer than the bound and
 }
 
 TEST_CASE("log rules: write-stall: a partition takes no write for longer than the bound, though there are some to take") {
-  Promises promises;
+  LogPromises promises;
   promises.write_bound = 3ms;
   Story story;
   story.send(1, Story::at(0, 10));
@@ -145,7 +138,7 @@ TEST_CASE("log rules: write-stall: a partition takes no write for longer than th
 }
 
 TEST_CASE("log rules: write-stall: of sends that overlap, the time runs from the last acknowledgement") {
-  Promises promises;
+  LogPromises promises;
   promises.write_bound = 3ms;
   Story story;
   std::vector<std::pair<OperationId, LogRecord>> sent;
@@ -160,7 +153,7 @@ TEST_CASE("log rules: write-stall: of sends that overlap, the time runs from the
 }
 
 TEST_CASE("log rules: slow-produce: more than 1 of 100 sends is slower than the bound, or was never acknowledged") {
-  Promises promises;
+  LogPromises promises;
   promises.produce_p99 = 1ms;
   for (const Outcome slow_outcome : {Outcome::ok, Outcome::indefinite}) {
     Story story;
@@ -189,7 +182,7 @@ TEST_CASE("log rules: split-ownership: two members own a partition in one genera
 }
 
 TEST_CASE("log rules: unowned-partition: some time after the last change somebody owns every partition") {
-  Promises promises;
+  LogPromises promises;
   promises.ownership_bound = 3ms;
   Story story;
   story.subscribe(1);
@@ -239,7 +232,7 @@ TEST_CASE("log rules: commit-went-back, zombie-commit and lost-commit") {
 }
 
 TEST_CASE("log rules: processed-twice and never-processed") {
-  Promises promises;
+  LogPromises promises;
   promises.exactly_once_groups = {"g"};
   Story story;
   story.send(1, Story::at(0, 10));
@@ -327,7 +320,7 @@ TEST_CASE("log rules: deleted-early: only what is old, or far enough behind, or 
   story.send(1, Story::at(0, 10), Outcome::ok, {.bytes = 10});
   story.send(1, Story::at(1, 11), Outcome::ok, {.bytes = 10});
   story.poll(2, {Story::at(1, 11)}, 2);
-  Promises promises;
+  LogPromises promises;
   promises.retention = {{.log_start = 1}};
   has_only(story, anomaly::deleted_early, promises);
   RetentionPolicy& policy = promises.retention[0];
@@ -346,7 +339,7 @@ TEST_CASE("log rules: deleted-early: only what is old, or far enough behind, or 
 }
 
 TEST_CASE("log rules: compaction keeps the last of each key, and a tombstone for its time") {
-  Promises promises;
+  LogPromises promises;
   promises.retention = {{.compact = true}};
   const auto story = [](bool tombstone, const std::vector<LogRecord>& left) {
     Story result;
@@ -371,13 +364,13 @@ TEST_CASE("log rules: G1c is a failure among reads, with writes cycles are told 
   story.txn(2, {Story::at(0, 20, 1)}, {Story::at(0, 10)});
   Story one_way = story;
   one_way.recorder.complete_txn(first, story.tick(), Outcome::ok, std::vector<std::int64_t>{0}, {});
-  Promises promises;
+  LogPromises promises;
   promises.dependencies = Dependencies::reads;
   is_valid(one_way, promises);
   story.recorder.complete_txn(first, story.tick(), Outcome::ok, std::vector<std::int64_t>{0},
                               std::vector<LogRecord>{Story::at(0, 20, 1)});
   has_only(story, "G1c", promises);
-  CHECK(story.judge(promises).findings[0].text ==
+  CHECK(to_text(story.judge(promises).findings[0].sentence) ==
         "op 0 sent value 10 to t-0, which op 1 read; op 1 sent value 20 to t-1, which op 0 read: a cycle");
   promises.dependencies = Dependencies::writes;
   promises.tolerated = cycles_normal_with_writes();

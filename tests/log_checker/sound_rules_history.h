@@ -12,10 +12,9 @@
 
 #include "base/random.h"
 #include "checkers/history.h"
-#include "checkers/log/log_rules.h"
-#include "checkers/log/names.h"
+#include "some_rules.h"
 
-namespace faultline::log_rules {
+namespace faultline::checkers {
 
 class SoundRules {
  public:
@@ -25,8 +24,8 @@ class SoundRules {
   }
 
   /// All promises, as the history keeps them.
-  Promises promises() const {
-    Promises result;
+  LogPromises promises() const {
+    LogPromises result;
     result.key_order = true;
     result.recency_bound = 3ms;
     result.ownership_bound = 10ms;
@@ -312,4 +311,4 @@ class SoundRules {
   std::set<std::int64_t> gone_;  // values that the final reads do not return
 };
 
-}  // namespace faultline::log_rules
+}  // namespace faultline::checkers

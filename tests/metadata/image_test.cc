@@ -171,7 +171,7 @@ TEST_CASE("metadata: an image says since when its brokers are as they are") {
   CHECK(image.brokers_as_of() == image.applied());
   CHECK_FALSE(moved_by(RemoveTopicRecord{topic_id}));
   CHECK(moved_by(RemoveBrokerRecord{2}));
-  // Whoever knew some image before this one knew it with fewer records, or with the same brokers.
+  // A client that knew an earlier image knew it with fewer records, or with the same brokers.
   CHECK(ClusterImage::from_snapshot(image.snapshot())->brokers_as_of() == image.applied());
 }
 

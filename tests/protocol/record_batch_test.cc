@@ -209,7 +209,7 @@ TEST_CASE("produced batch: what a broker refuses, and with which error") {
   CHECK(produce_error_code(Errc::unsupported) == ErrorCode::unsupported_compression_type);
 }
 
-TEST_CASE("produced batch: a wrong greatest timestamp in the header is found and can be mended") {
+TEST_CASE("produced batch: a wrong greatest timestamp in the header is found and can be corrected") {
   const Slice wrong = changed(batch_of({}, 3), [](std::uint8_t* b) { store_be(b + 35, std::int64_t{7}); });
   const ProducedBatch checked = check_produced(wrong, {}).value();
   CHECK(checked.max_timestamp == 1002);

@@ -121,7 +121,7 @@ TEST_CASE("codec: every message cut at any byte is an error") {
   each_message([]<class M>() { check_cuts<M>(); });
 }
 
-TEST_CASE("codec: tagged fields that nobody knows are skipped") {
+TEST_CASE("codec: unknown tagged fields are skipped") {
   each_message([]<class M>() { check_unknown_tags<M>(); });
 }
 

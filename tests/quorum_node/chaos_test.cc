@@ -1,4 +1,5 @@
-// Many seeds, in each of them everything that may break, and in the end everybody has the same state, with all that was acknowledged.
+// Many seeds, and in each of them everything that may break. In the end all nodes have the same state, with all that was
+// acknowledged.
 #include <catch2/catch.hpp>
 
 #include "nemesis.h"
@@ -45,7 +46,7 @@ ClusterOptions quorum_of(RandomStream& random) {
   return options;
 }
 
-/// A machine loses its disk, and comes back as somebody else, in the place of who it was.
+/// A voter loses its disk, comes back with a new directory id, and gets its place as a voter again.
 void replace_a_voter(Cluster& cluster, RandomStream& random, std::size_t voters) {
   const std::size_t i = random.below(voters);
   cluster.world().kill(cluster.machine(i).sim);

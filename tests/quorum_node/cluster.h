@@ -1,4 +1,5 @@
-// A quorum of simulated machines: each formats its directory if need be, listens, proposes while it leads, and starts again when it ends.
+// A quorum of simulated machines: each formats its directory if need be, listens, proposes while it leads, and starts again when
+// it ends.
 #pragma once
 
 #include <algorithm>
@@ -28,7 +29,7 @@ struct ClusterOptions {
   std::uint64_t snapshot_after_bytes = std::uint64_t{4} << 20;
   bool workload = true;
   Duration pause{10ms};  // between proposals, at most
-  bool moved = false;    // since their log was written: it has addresses of the first voters where nobody is
+  bool moved = false;    // since their log was written: its addresses of the first voters are out of use
 };
 
 class Cluster {
@@ -62,7 +63,7 @@ class Cluster {
   /// From now on the leader makes the voters what they should be, one change at a time.
   void want_voters(std::vector<std::size_t> voters) { wanted_ = std::move(voters); }
   bool has_wanted_voters();
-  /// Replaces the disk of a machine that does not run. It is somebody else then.
+  /// Replaces the disk of a machine that does not run. It has another directory id then.
   void wipe(std::size_t i);
   void stop_workload() { working_ = false; }
 
@@ -70,9 +71,9 @@ class Cluster {
   void call(std::size_t i, const std::function<void(Env&, Node&)>& job);
   /// Runs until `reached`, looking now and then. Returns: whether it was reached before `patience` was over.
   bool run_until(const std::function<bool()>& reached, Duration patience);
-  /// Whether everybody runs, and has applied everything that anybody has.
+  /// Whether all machines run, and each has applied everything that any of them has.
   bool settled();
-  /// Who is where, for whoever wonders why it is not.
+  /// The state of each machine, for the message of a test that fails.
   std::string describe() const;
 
  private:

@@ -36,7 +36,7 @@ void Nemesis::act() {
     }
     case 10: return hand_over();
     default:
-      // Everybody at once: only what was durable counts.
+      // All machines at once: only what was durable counts.
       if (random_.chance({1, 4})) {
         for (const Cluster::Machine& machine : cluster_.machines()) {
           world.crash(machine.sim);

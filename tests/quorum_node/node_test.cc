@@ -44,7 +44,7 @@ TEST_CASE("quorum node: three voters elect a leader, and two observers learn wha
   finish(cluster);
 }
 
-TEST_CASE("quorum node: where nothing breaks nobody stands for election again") {
+TEST_CASE("quorum node: where nothing breaks no node stands for election again") {
   Cluster cluster({}, {.voters = 5, .observers = 2});
   const raft::Term term = await_leader(cluster).node->core().term();
   cluster.world().run_for(10s);
@@ -52,7 +52,7 @@ TEST_CASE("quorum node: where nothing breaks nobody stands for election again") 
   finish(cluster);
 }
 
-TEST_CASE("quorum node: who watches a node is shown each step before anybody else hears of it") {
+TEST_CASE("quorum node: the step callback sees each step before other nodes hear of it") {
   raft::Index committed;
   std::vector<raft::Position> appended;
   Cluster cluster({}, {.voters = 3});
@@ -82,7 +82,7 @@ TEST_CASE("quorum node: a late observer is given a snapshot, and then the rest")
 }
 
 TEST_CASE(
-    "quorum node: a snapshot that has rotted is given to nobody, and another one takes its place, in a cluster without news "
+    "quorum node: a snapshot that has rotted is sent to no node, and another one takes its place, in a cluster without news "
     "too") {
   Cluster cluster({}, {.voters = 3, .snapshot_after_bytes = 2000});
   cluster.world().run_for(5s);
@@ -188,7 +188,7 @@ TEST_CASE("quorum node: proposals and reads are for the leader") {
   finish(cluster);
 }
 
-TEST_CASE("quorum node: leadership is handed to whom it is offered") {
+TEST_CASE("quorum node: leadership is handed to the node that it is offered to") {
   Cluster cluster({}, {.voters = 3});
   const Cluster::Machine& old = await_leader(cluster);
   cluster.world().run_for(1s);
@@ -250,7 +250,7 @@ TEST_CASE("quorum node: one that is told to end does so in the middle of a write
   finish(cluster);
 }
 
-TEST_CASE("quorum node: who was wiped comes back as an observer, and takes its place again under load") {
+TEST_CASE("quorum node: a voter that was wiped comes back as an observer, and takes its place again under load") {
   Cluster cluster({}, {.voters = 3, .snapshot_after_bytes = 3000});
   const raft::ReplicaKey before = await_leader(cluster).key;
   const auto i = static_cast<std::size_t>(before.node.value() - 1);
@@ -280,7 +280,7 @@ TEST_CASE("quorum node: a node of another cluster is not listened to") {
   CHECK(await_leader(cluster).node->core().term() == term);
 }
 
-TEST_CASE("quorum node: who has slept through a change of all voters finds the new ones by what the old ones say") {
+TEST_CASE("quorum node: a node that was down during a change of all voters learns of the new ones from the old ones") {
   Cluster cluster({}, {.voters = 1, .observers = 4});
   await_leader(cluster);
   cluster.world().run_for(1s);

@@ -1,4 +1,4 @@
-// What the nodes of one simulated quorum must agree on, as only somebody who sees all of them can tell.
+// What the nodes of one simulated quorum must agree on. The oracle sees all of them, which no node does.
 #pragma once
 
 #include <algorithm>

@@ -1,5 +1,6 @@
-// The store on the simulator's disk. One node lives many lives; each ends by a power cut or a kill in the middle of its writes. What was
-// reported durable must be there at the next start; of what came later, each file may be as of any later step, and nothing else.
+// The store on the simulator's disk. One node lives many lives; each ends by a power cut or a kill in the middle of its writes.
+// What was reported durable must be there at the next start; of what came later, each file may be as of any later step, and
+// nothing else.
 #include "quorum/store/store.h"
 
 #include <algorithm>

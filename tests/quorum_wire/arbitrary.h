@@ -1,4 +1,5 @@
-// Messages of a quorum as a sender could make them, every kind with every shape of its parts, and what it means that two are equal.
+// Messages of a quorum as a sender could make them, every kind with every shape of its parts, and what it means that two are
+// equal.
 #pragma once
 
 #include <algorithm>

@@ -98,13 +98,13 @@ class Chaos {
     return leaders.empty() ? any() : random_.pick(std::span<const int>(leaders));
   }
 
-  /// Lets somebody be elected who then reaches only some, gets something to do, and is struck.
+  /// Waits for a leader, cuts some of its links, gives it something to do, and then crashes or isolates it.
   void strike_next_leader() {
     if (options_.members_change && random_.chance({1, 6})) calm();
     const Time limit = world_.now() + 500ms;
     while (world_.now() < limit && world_.leader() < 0 && !world_.violation()) {
       world_.run_for(1ms);
-      if (somebody_stands() && random_.chance({1, 10})) trip(any());
+      if (has_candidate() && random_.chance({1, 10})) trip(any());
     }
     const int leader = world_.leader();
     if (leader < 0 || world_.violation()) return revive(2);
@@ -125,7 +125,7 @@ class Chaos {
     revive(2);
   }
 
-  /// Everybody comes to know what is committed, and keeps that through a crash.
+  /// All nodes come to know what is committed, and keep that through a crash.
   void calm() {
     world_.heal();
     revive(1);
@@ -133,7 +133,7 @@ class Chaos {
     for (int i = 0; i < world_.size() && !world_.violation(); ++i) snapshot(i);
   }
 
-  bool somebody_stands() {
+  bool has_candidate() {
     for (int i = 0; i < world_.size(); ++i) {
       const auto* candidate = world_.up(i) ? std::get_if<Candidate>(&world_.core(i).role()) : nullptr;
       if (candidate != nullptr && candidate->kind == VoteKind::real) return true;
@@ -141,7 +141,7 @@ class Chaos {
     return false;
   }
 
-  /// A crash that nobody notices but the disk.
+  /// A crash and a restart at once: only the disk notices it.
   void trip(int node) {
     crash(node);
     world_.restart(node);
@@ -248,7 +248,7 @@ class Chaos {
     world_.take_snapshot(node, random_.between(0, 4));
   }
 
-  /// Only while every voter set that anybody believes in, or might come to believe in, keeps a majority of living directories.
+  /// Only while every voter set that a node believes in, or might come to believe in, keeps a majority of living directories.
   void wipe(int node) {
     std::vector<int> others;
     for (int i = 0; i < world_.size(); ++i) {
@@ -299,11 +299,11 @@ class Chaos {
         if (world_.up(i) && world_.core(i).leads()) propose(i);
       }
     }
-    std::string who;
-    for (const int i : healthy) who += fmt::format(" {}", i);
+    std::string nodes;
+    for (const int i : healthy) nodes += fmt::format(" {}", i);
     if (!world_.violation()) {
       world_.oracle().report(Rule::progress,
-                             fmt::format("{} was not committed everywhere on{}; {}", target.value(), who, world_.describe()));
+                             fmt::format("{} was not committed everywhere on{}; {}", target.value(), nodes, world_.describe()));
     }
   }
 

@@ -1,8 +1,8 @@
 // Drives a world at random, then heals it and asks for progress.
 //
-// Each seed draws its own topology, weather and mix of actions (swarm testing: a fault that is always on can hide what another would
-// find). At the end a random majority is healed; the others are frozen, or deaf: they speak and hear nothing, which is how a leader
-// without check quorum holds a cluster up for ever.
+// Each seed draws its own topology, weather and mix of actions (swarm testing: a fault that is always on can hide what another
+// would find). At the end a random majority is healed; the others are frozen, or deaf: they speak and hear nothing, which is how
+// a leader without check quorum holds a cluster up for ever.
 #pragma once
 
 #include <cstdint>
@@ -16,8 +16,8 @@ struct ChaosOptions {
   std::uint64_t seed = 1;
   Exhibits exhibits = {};
   Duration faults = 4s;
-  /// Strikes each new leader within milliseconds of its election, at random in a third of the seeds. The mistakes that need several
-  /// short-lived leaders in a row are out of reach of faults that come when they like.
+  /// Strikes each new leader within milliseconds of its election, at random in a third of the seeds. The mistakes that need
+  /// several short-lived leaders in a row are out of reach of faults that come when they like.
   std::optional<bool> churn = std::nullopt;
   int voters = 0;  // 0: drawn
   bool members_change = true;

@@ -15,7 +15,7 @@ namespace {
     if ((world).violation()) FAIL((world).violation()->what); \
   } while (false)
 
-/// Commits `count` commands on whoever leads. Returns: the leader.
+/// Commits `count` commands on the current leader. Returns: the leader.
 int commit_some(World& world, int count) {
   const int leader = world.run_until_leader();
   REQUIRE(leader >= 0);
@@ -40,7 +40,7 @@ int other_than(int node) { return node == 0 ? 1 : 0; }
 
 bool refused(const ProposalOutcome& outcome, Refusal why) { return outcome.refusal == why; }
 
-/// As whoever asks does until it is let in: at first only a sign of life is wanted.
+/// Asks twice, as an operator does: the leader adds a voter only after it has heard from it.
 Refusal let_vote(World& world, int leader, int node) {
   (void)world.ask(leader, AddVoter{world.voter(node)});
   world.run_for(20ms);
@@ -125,7 +125,7 @@ TEST_CASE("thesis 3.10: a leader whose successor does not answer goes on") {
   CHECK(refused(world.ask(leader, TransferLeadership{ReplicaKey{NodeId(9), {}}}), Refusal::not_a_voter));
 }
 
-TEST_CASE("thesis 3.10: who names no successor gets one that is there, and none of those that are leaving") {
+TEST_CASE("thesis 3.10: a leader that is given no successor picks one that runs, and none that is leaving") {
   for (const bool first_is_gone : {false, true}) {
     World world({.seed = 14});
     const int leader = commit_some(world, 2);
@@ -194,7 +194,7 @@ TEST_CASE("thesis 4.2.2: a leader that removes itself leads until the change is 
   REQUIRE_SOUND(world);
 }
 
-TEST_CASE("thesis 4.2.2: who alone has the entry that removes it still stands for election") {
+TEST_CASE("thesis 4.2.2: a voter that alone has the entry that removes it still stands for election") {
   World world({.seed = 10, .voters = 2});
   const int first = commit_some(world, 1);
   const int second = other_than(first);
@@ -280,7 +280,7 @@ TEST_CASE(
   REQUIRE_SOUND(world);
 }
 
-TEST_CASE("KIP-853: a voter that slept through the replacement of all voters finds those who vote now") {
+TEST_CASE("KIP-853: a voter that was down during the replacement of all voters finds the new ones") {
   World world({.seed = 17, .voters = 3, .observers = 2});
   const int asleep = other_than(commit_some(world, 1));
   world.run_for(200ms);

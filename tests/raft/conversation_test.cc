@@ -51,7 +51,7 @@ TEST_CASE("raft 5.4.1: only a candidate whose log is as up-to-date gets the vote
   }
 }
 
-TEST_CASE("KIP-996: a pre-vote changes nothing, and who hears a leader refuses it and names the leader") {
+TEST_CASE("KIP-996: a pre-vote changes nothing, and a node that hears a leader refuses it and names the leader") {
   Talk talk(3, {1});
   talk.hear(2, 3, vote(at(1, 2), VoteKind::pre));
   CHECK(talk.said<VoteReply>().granted);
@@ -64,7 +64,8 @@ TEST_CASE("KIP-996: a pre-vote changes nothing, and who hears a leader refuses i
   CHECK(refused.leader == key(3));
 }
 
-TEST_CASE("thesis 4.2.3: who has heard no leader for the shortest election timeout would vote, though it waits longer itself") {
+TEST_CASE(
+    "thesis 4.2.3: a node that has heard no leader for the shortest election timeout would vote, though it waits longer itself") {
   Talk talk(3, {1});
   talk.hear(3, 3, append(at(1, 2), {}));
   talk.ignore();
@@ -103,7 +104,7 @@ TEST_CASE("KIP-595: an observer whose leader is silent asks one node after the o
   CHECK(talk.core().leader() == key(4));
 }
 
-TEST_CASE("raft 5.2: who is no voter any more, and is asked for its vote, gives it though it looks for a leader meanwhile") {
+TEST_CASE("raft 5.2: a node that is no voter any more votes when it is asked, though it looks for a leader meanwhile") {
   Talk talk(3, {});
   talk.hear(3, 3, append(at(0, 1), {Entry{at(3, 2), VotersChanged{voters({2, 3})}}}, 2));
   talk.synced();
@@ -115,7 +116,7 @@ TEST_CASE("raft 5.2: who is no voter any more, and is asked for its vote, gives 
   CHECK(talk.said<VoteReply>().granted);
 }
 
-TEST_CASE("observers: a leader that resigns says so to those who are no voters, and they look for another at once") {
+TEST_CASE("observers: a leader that resigns says so to its observers, and they look for another at once") {
   Talk leader(3, {});
   leader.lead();
   leader.hear(9, leader.core().term().value(), Observe{.last = at(0, 1)});
@@ -170,7 +171,7 @@ TEST_CASE("thesis 3.10: a voter that would never lead says so to its leader, whi
   CHECK(std::holds_alternative<TimeoutNow>(leader.last().send.front().body));
 }
 
-TEST_CASE("KIP-853: who says that it would never lead is not made a voter") {
+TEST_CASE("KIP-853: a node that says that it would never lead is not made a voter") {
   Talk talk(1, {});
   talk.lead();
   const int term = talk.core().term().value();
@@ -324,7 +325,7 @@ TEST_CASE("raft 5.2: only the votes of voters count") {
   CHECK(talk.core().leads());
 }
 
-TEST_CASE("KIP-853: a voter that nobody answers also asks the configured nodes, one after the other, to be served") {
+TEST_CASE("KIP-853: a voter that gets no answers also asks the configured nodes, one after the other, to be served") {
   Config config;
   config.bootstrap = {NodeId(1), NodeId(8), NodeId(9)};
   Talk talk(3, {}, config);

@@ -1,7 +1,8 @@
 // A disk for one core: what is durable, what is written but not synced, and what a power cut leaves of it.
 //
-// Hard state, snapshot and log are different files, so each survives to a point of its own among the writes that no sync has covered; the
-// log even in the middle of one. What the driver's contract orders stays ordered: an installed snapshot is durable before the log is reset.
+// Hard state, snapshot and log are different files, so each survives to a point of its own among the writes that no sync has
+// covered; the log even in the middle of one. What the driver's contract orders stays ordered: an installed snapshot is durable
+// before the log is reset.
 #pragma once
 
 #include <algorithm>
@@ -17,7 +18,7 @@ namespace faultline::raft::testing {
 class Disk {
  public:
   Recovered durable;
-  std::map<Index, std::string> snapshots;  // durable; older ones may still be on their way to somebody
+  std::map<Index, std::string> snapshots;  // durable; older ones may still be on their way to a follower
 
   void begin(const Writes& writes) {
     if (writes.chunk) {

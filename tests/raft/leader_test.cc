@@ -1,4 +1,4 @@
-// Conversations with a leader: whom it believes, whom it lets vote, and what it hands over to whom.
+// Conversations with a leader: which answers it believes, which nodes it lets vote, and how it hands over its leadership.
 #include "talk.h"
 
 using namespace faultline;

@@ -1,5 +1,5 @@
-// The model test: hundreds of clusters of 3 to 7 cores in bad weather, all of Raft's promises checked after every step; and the proof that
-// these checks see something: each mistake of the museum that lives in the core is found by the same hunt.
+// The model test: hundreds of clusters of 3 to 7 cores in bad weather, all of Raft's promises checked after every step; and the
+// proof that these checks see something: each mistake of the museum that lives in the core is found by the same hunt.
 #include <catch2/catch.hpp>
 
 #include "chaos.h"
@@ -56,7 +56,7 @@ TEST_CASE("model: no seed breaks a promise of figure 3 of the paper, and the hea
     if (result.violation) FAIL(to_string(result.violation->rule) << ": " << result.violation->what);
     add(total, result);
   }
-  // The test must not become empty without anybody noticing.
+  // Fails if the test has become empty.
   CHECK(total.steps > 500'000);
   CHECK(total.committed > 10'000);
   CHECK(total.leaders > 1'000);

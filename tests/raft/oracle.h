@@ -1,8 +1,8 @@
 // What must hold between all nodes of a cluster, checked after every step from what the nodes did (figure 3 of the paper).
 //
-// Everything is compared with what was seen before anywhere, so that a check costs only what changed: each (term, index) is remembered
-// with its contents and its predecessor's term, which is log matching by induction; each committed index with its entry and the state of
-// the machine after it.
+// Everything is compared with what was seen before anywhere, so that a check costs only what changed: each (term, index) is
+// remembered with its contents and its predecessor's term, which is log matching by induction; each committed index with its
+// entry and the state of the machine after it.
 #pragma once
 
 #include <map>

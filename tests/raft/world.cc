@@ -255,9 +255,10 @@ std::string World::describe() {
     }
     const Core& self = core(i);
     constexpr std::array<std::string_view, 3> roles{"follower", "candidate", "leader"};
-    text += fmt::format("{} of {}, term {}, base {}, last {}, durable {}, commit {}, voters", roles[self.role().index()],
-                        self.leader() ? to_string(*self.leader()) : "nobody", self.term().value(), to_string(self.log().base()),
-                        to_string(self.log().last()), self.durable_index().value(), self.commit_index().value());
+    text +=
+        fmt::format("{} of {}, term {}, base {}, last {}, durable {}, commit {}, voters", roles[self.role().index()],
+                    self.leader() ? to_string(*self.leader()) : "no leader", self.term().value(), to_string(self.log().base()),
+                    to_string(self.log().last()), self.durable_index().value(), self.commit_index().value());
     for (const Voter& voter : self.voters()) text += " " + to_string(voter.key);
   }
   return text;

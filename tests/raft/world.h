@@ -1,7 +1,7 @@
 // A cluster of cores in virtual time: messages that get lost, repeated, delayed and reordered, disks that sync late, power cuts.
 //
-// One thread, one queue of events; every random choice comes from streams of the seed. The oracle looks at every step. Tests drive it by
-// hand (no faults unless asked for); chaos.h drives it at random.
+// One thread, one queue of events; every random choice comes from streams of the seed. The oracle looks at every step. Tests
+// drive it by hand (no faults unless asked for); chaos.h drives it at random.
 #pragma once
 
 #include <cstdint>

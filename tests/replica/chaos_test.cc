@@ -1,5 +1,5 @@
-// Everything at once: power cuts, wiped brokers, links and the way to the controller cut, topics trimmed, while clients produce. What was
-// acknowledged by all must be there at the end, in one order, on every replica.
+// Everything at once: power cuts, wiped brokers, links and the way to the controller cut, topics trimmed, while clients produce.
+// What was acknowledged by all must be there at the end, in one order, on every replica.
 #include "base/random.h"
 #include "replica_cluster.h"
 
@@ -72,7 +72,7 @@ class Chaos {
   std::int64_t draw(std::int64_t below) { return static_cast<std::int64_t>(random_.below(static_cast<std::uint64_t>(below))); }
   BrokerId any_broker() { return static_cast<BrokerId>(1 + draw(brokers)); }
 
-  // To whom the metadata name as leader, or to somebody who may still think that it is.
+  // To the leader in the metadata, or to a broker that may still take itself for the leader.
   void produce() {
     const auto which = static_cast<std::size_t>(draw(partitions));
     const BrokerId leader = cluster_.at(names_[which]).leader;
@@ -132,8 +132,8 @@ class Chaos {
     }
   }
 
-  // While the others have everything, and are left alone until it has been fetched from them: with two copies gone, or in doubt, there is
-  // no promise left.
+  // While the others have everything, and are left alone until it has been fetched from them: with two copies gone, or in doubt,
+  // there is no promise left.
   void replace_disk(BrokerId id) {
     heal();
     for (const TopicIdPartition& name : names_) REQUIRE(settles(name));

@@ -24,7 +24,7 @@ TEST_CASE("data directory: what was not finished is cleared away, a log that doe
     REQUIRE(env.disk.create_directory("backup-20250101", no_deadline).has_value());
     REQUIRE(env.disk.create_directory("backup-20250101/orders-0", no_deadline).has_value());
     CHECK(directory->partitions().find_logs()->empty());
-    CHECK(env.disk.list("backup-20250101/orders-0", no_deadline).has_value());  // nobody's business here
+    CHECK(env.disk.list("backup-20250101/orders-0", no_deadline).has_value());  // not a log: it is left alone
 
     REQUIRE(directory->partitions().create_log({"orders", 0}, Uuid::of(1, 1), {}).value()->close().has_value());
     REQUIRE(directory->partitions().find_logs()->size() == 1);

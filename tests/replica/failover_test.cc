@@ -44,7 +44,7 @@ TEST_CASE("failover: what only the old leader had is cut off, what was acknowled
   for (const BrokerId id : {1, 2, 3}) CHECK(cluster.log_of(id, name) == Values{"a", "b"});
 }
 
-TEST_CASE("failover: a leader of an old epoch gets no records from nobody, and followers of it none from it") {
+TEST_CASE("failover: replicas take no records from a leader of an old epoch, and it refuses a fetch of a newer one") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2, 3});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
@@ -190,7 +190,7 @@ TEST_CASE("failover: a disk that fails takes its broker out, and nothing that wa
   CHECK(cluster.produce_now(1, name, "b") != ErrorCode::none);
   REQUIRE(cluster.run_until([&] { return cluster.replicas(1).disk_failure().has_value(); }));
   CHECK(cluster.replicas(1).disk_failure()->injected);
-  CHECK_FALSE(cluster.replicas(1).log_end(name).has_value());  // nobody knows what the disk holds
+  CHECK_FALSE(cluster.replicas(1).log_end(name).has_value());  // what the disk holds is unknown
   wait_until_fenced(cluster, 1);
   const BrokerId leader = cluster.at(name).leader;
   REQUIRE(cluster.run_until([&] { return leads(cluster, leader, name); }));
@@ -210,8 +210,7 @@ TEST_CASE("failover: a disk that fails takes its broker out, and nothing that wa
 }
 
 TEST_CASE(
-    "failover: who acknowledged from the page cache and lost power is not trusted, though the topic syncs by the time it is "
-    "back") {
+    "failover: a replica that acknowledged from the page cache and lost power is not trusted, though the topic syncs by now") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2}, {{"min.insync.replicas", "2"}, {"flush.messages", "1000"}});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
@@ -231,7 +230,7 @@ TEST_CASE(
   CHECK(cluster.log_of(2, name) == Values{"a"});
 }
 
-TEST_CASE("failover: when a log fails under its leader, whoever waits for it is told at once, and nobody else") {
+TEST_CASE("failover: when a log fails under its leader, requests that wait for it fail at once, and no others") {
   ReplicaCluster cluster;
   const TopicIdPartition failing = cluster.topic("orders", {1, 2, 3});
   const TopicIdPartition other = cluster.topic("events", {1, 2, 3});

@@ -137,10 +137,10 @@ TEST_CASE("fetcher: a replica counts as catching up while it lacks what is commi
     answer.records.append(batch);
     late.partition->fetched(late.partition->fetch_position(), answer);
     wait(env, 1s);
-    CHECK(late.partition->catches_up());
+    CHECK(late.partition->lacks_committed());
     late.answer(1);
     wait(env, 1s);
-    CHECK_FALSE(late.partition->catches_up());
+    CHECK_FALSE(late.partition->lacks_committed());
     late.partition->retire();
   });
 }

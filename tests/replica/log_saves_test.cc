@@ -1,4 +1,5 @@
-// A log whose users are cancelled while it saves its checkpoints, and which goes on: on a disk that carries out later what was cancelled.
+// A log whose users are cancelled while it saves its checkpoints, and which goes on: on a disk that carries out later what was
+// cancelled.
 #include <catch2/catch.hpp>
 
 #include "broker/log/partition_log.h"
@@ -38,7 +39,7 @@ std::pair<Result<>, Result<>> give_up_and_close(std::uint64_t seed, Duration pat
 
 }  // namespace
 
-TEST_CASE("log: whoever saves may be cancelled at any moment, and the next save finds the files as they should be") {
+TEST_CASE("log: a save may be cancelled at any moment, and the next save finds the files as they should be") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     for (Duration patience = 1ms; patience < 80ms; patience += 2ms) {
       const auto [closed, opened] = give_up_and_close(seed, patience);

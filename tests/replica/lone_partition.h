@@ -27,7 +27,7 @@ struct LonePartition {
              .propose = [](Partition&, const replication::IsrProposal&) {},
              .may_fetch = [](Partition&, BrokerId) {},
              .log_failed = [](Partition&) {},
-             .repair = [](Partition& replica) { replica.repair_ended(); }},
+             .repair = [](Partition& replica) { replica.repairs().ended(); }},
         config(settings) {
     RecoveryReport report;
     const LogConfig log_config = log_config_of(config, host.disk_timeout, {});

@@ -15,7 +15,8 @@ TEST_CASE("partition: with its disk full, a follower asks on only from where wha
     PartitionLog& log = follower.partition->log();
     REQUIRE(log.durable_end() == 1);
 
-    // There is room for the batch that goes into the first segment, not for those of the second; and the first is still being synced.
+    // There is room for the batch that goes into the first segment, not for those of the second; and the first is still being
+    // synced.
     world.disk(node).sync_time = {.min = 5s};
     world.disk(node).capacity_bytes = world.disk_used_bytes(node) + 200;
     follower.answer(3);

@@ -132,7 +132,7 @@ TEST_CASE("repair: the sole copy of a batch is refused at once") {
   CHECK(cluster.read(1, name, 0) == Values{"a"});
 }
 
-TEST_CASE("repair: with nobody to be reached a read waits for a while, and is refused") {
+TEST_CASE("repair: a read that reaches no other replica waits for a while, and is refused") {
   RottenCluster cluster;
   const TopicIdPartition name = cluster.filled_topic({1, 2});
   cluster.rot(1, name, 1);
@@ -142,7 +142,7 @@ TEST_CASE("repair: with nobody to be reached a read waits for a while, and is re
   CHECK(cluster.read(1, name, 1) == Values{"b", "c"});
 }
 
-TEST_CASE("repair: all who read at the same time share one") {
+TEST_CASE("repair: all reads at the same time share one") {
   RottenCluster cluster;
   const TopicIdPartition name = cluster.filled_topic({1, 2});
   cluster.rot(1, name, 1);
@@ -157,7 +157,7 @@ TEST_CASE("repair: all who read at the same time share one") {
   CHECK(cluster.repair_reads == 1);
 }
 
-TEST_CASE("repair: what nobody reads is read once in the interval for that, and repaired") {
+TEST_CASE("repair: records that no client reads are scrubbed once in an interval, and repaired") {
   ReplicaCluster::Options options;
   options.replicas.scrub_interval = 60s;
   RottenCluster cluster(options);

@@ -302,7 +302,7 @@ FetchResponse ReplicaCluster::serve_fetch(BrokerId id, Env& env, const FetchRequ
     std::vector<std::shared_ptr<Partition>>& watched;
     Event& news;
     ~Forget() {
-      for (const auto& partition : watched) partition->forget(news);
+      for (const auto& partition : watched) partition->watchers().remove(news);
     }
   } const forget{watched, news};
   for (;;) {
@@ -343,13 +343,13 @@ FetchResponse ReplicaCluster::serve_fetch(BrokerId id, Env& env, const FetchRequ
         answer.high_watermark = read.high_watermark;
         answer.log_start_offset = read.log_start_offset;
         if (read.diverging) answer.diverging_epoch = {read.diverging->epoch, read.diverging->end_offset};
-        const bool owes = (*found)->owes_news(request.replica_state.replica_id);
-        worth_it = worth_it || owes || read.error_code != ErrorCode::none || read.diverging || !read.records.empty();
+        const bool new_bounds = (*found)->has_new_bounds_for(request.replica_state.replica_id);
+        worth_it = worth_it || new_bounds || read.error_code != ErrorCode::none || read.diverging || !read.records.empty();
         if (read.error_code == ErrorCode::none && !read.diverging)
-          (*found)->note_told(request.replica_state.replica_id, read.high_watermark, read.log_start_offset);
+          (*found)->note_bounds_sent(request.replica_state.replica_id, read.high_watermark, read.log_start_offset);
         answer.records = std::move(read.records);
         if (watched.size() < 1000) {
-          (*found)->watch(news, true);
+          (*found)->watchers().add(news, Reader::follower);
           watched.push_back(*found);
         }
       }

@@ -1,5 +1,6 @@
-// Brokers without sockets: the replicas of each on a node of the simulated world, a real controller that commits at once, and calls
-// between them that the test can cut. What a broker does not hear of, it does not know: each has its own image of the metadata.
+// Brokers without sockets: the replicas of each on a node of the simulated world, a real controller that commits at once, and
+// calls between them that the test can cut. What a broker does not hear of, it does not know: each has its own image of the
+// metadata.
 #pragma once
 
 #include <catch2/catch.hpp>

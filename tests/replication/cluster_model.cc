@@ -114,7 +114,7 @@ void Cluster::produce(BrokerId id) {
   const Entry entry{replica.leader->leader_epoch(), ++values_};
   replica.epochs.assign(entry.epoch, replica.end());
   replica.log.push_back(entry);
-  replica.waiting.push_back({replica.leader->ticket_for(replica.end()), entry});
+  replica.waiting.push_back({replica.end() - 1, entry});
   act(id, replica.leader->log_moved(log_of(replica), now_));
 }
 
@@ -287,8 +287,8 @@ void Cluster::act(BrokerId id, const LeaderEffects& effects) {
   replica.leader->check_invariants();
   if (effects.propose) network_.push_back(Alter{id, replica.broker_epoch, *effects.propose});
   std::erase_if(replica.waiting, [&](const Replica::Waiting& waiting) {
-    const Completion completion = replica.leader->completion_of(waiting.ticket);
-    if (completion == Completion::done) acknowledge(waiting.ticket, waiting.entry);
+    const Completion completion = replica.leader->completion_of(waiting.entry.epoch, waiting.offset + 1);
+    if (completion == Completion::done) acknowledge(waiting.offset, waiting.entry);
     return completion != Completion::waiting;
   });
 }
@@ -323,7 +323,7 @@ void Cluster::restart(BrokerId id) {
 
 void Cluster::heal() {
   calm_ = true;
-  // One thing is not mended: what one of the followers needs cannot be read. The others must do without it.
+  // One fault stays: the records that one of the followers needs cannot be read. The others must do without it.
   if (random_.chance({1, 4})) unreadable_for_ = random_broker();
   for (BrokerId id = 0; id < options_.replicas; ++id) {
     if (!at(id).up) restart(id);
@@ -350,9 +350,9 @@ void Cluster::heal() {
 
 // --- the oracle ---
 
-void Cluster::acknowledge(const ProduceTicket& ticket, const Entry& entry) {
+void Cluster::acknowledge(std::int64_t offset, const Entry& entry) {
   if (entry.epoch < unclean_epoch_) return;
-  const auto [place, fresh] = acknowledged_.emplace(ticket.end_offset - 1, entry);
+  const auto [place, fresh] = acknowledged_.emplace(offset, entry);
   if (!fresh && place->second != entry) fail("two records acknowledged at offset " + std::to_string(place->first));
 }
 
@@ -363,7 +363,7 @@ void Cluster::elected_uncleanly(const Replica& leader) {
   lose_what_lacks(leader);
 }
 
-// What this one lacks, or would lack after a crash, is lost, and whoever has it must let go of it.
+// What this leader lacks, or would lack after a crash, is lost, and replicas that have it must cut it off.
 void Cluster::lose_what_lacks(const Replica& leader) {
   const auto lost = [&](const auto& known) {
     const auto& [offset, entry] = known;
@@ -376,7 +376,7 @@ void Cluster::lose_what_lacks(const Replica& leader) {
 
 void Cluster::check_new_leader(BrokerId id) {
   const Replica& replica = at(id);
-  // News of an old election may come late: its leader is fenced by everybody else, and acknowledges nothing more.
+  // News of an old election may come late: its leader is fenced by all other replicas, and acknowledges nothing more.
   if (replica.metadata.partition.leader_epoch != truth_.partition.leader_epoch) return;
   // Until it heard of its election it followed the leader before, and may have cut its log.
   if (std::exchange(unclean_leader_begins_, false)) lose_what_lacks(replica);

@@ -1,13 +1,15 @@
-// A partition with three to five replicas, moved one random step at a time: the cores of broker/replication with logs that are vectors,
-// a network that loses, doubles and reorders, disks that forget what was not synced, and a controller that is a page long.
+// A partition with three to five replicas, moved one random step at a time: the cores of broker/replication with logs that are
+// vectors, a network that loses, doubles and reorders, disks that forget what was not synced, and a controller that is a page
+// long.
 //
 // Records are deleted from the front, too, down to an empty log, and a stale replica may be elected where that is allowed.
 //
 // What is checked, after every step:
-//   - what was acknowledged, and neither deleted since nor lost with an unclean election, is in the log of every later leader, and in the
-//     same place;
-//   - below the watermarks all logs are the same; of a replica that an unclean election has parted from the others, once it follows again;
-// and, after the world has healed: one leader, everybody in the ISR, equal logs, the watermark at their end.
+//   - what was acknowledged, and neither deleted since nor lost with an unclean election, is in the log of every later leader,
+//     and in the same place;
+//   - below the watermarks all logs are the same; of a replica that an unclean election has parted from the others, once it
+//     follows again;
+// and, after the world has healed: one leader, all replicas in the ISR, equal logs, the watermark at their end.
 #pragma once
 
 #include <cstdint>
@@ -94,7 +96,7 @@ struct Replica {
   std::unique_ptr<Follower> follower;
   BrokerId follows = no_broker;
   struct Waiting {
-    ProduceTicket ticket;
+    std::int64_t offset;
     Entry entry;
   };
   std::vector<Waiting> waiting;
@@ -161,7 +163,7 @@ class Cluster {
   void check_new_leader(BrokerId id);
   void elected_uncleanly(const Replica& leader);
   void lose_what_lacks(const Replica& leader);
-  void acknowledge(const ProduceTicket& ticket, const Entry& entry);
+  void acknowledge(std::int64_t offset, const Entry& entry);
   void check_converged();
 
   const Options options_;
@@ -180,7 +182,7 @@ class Cluster {
   std::map<std::int64_t, Entry> committed_;     // by offset: what any watermark has passed
   std::map<std::int64_t, Entry> acknowledged_;  // by offset
   std::int64_t deleted_end_ = 0;                // up to where records were deleted on request
-  bool unclean_leader_begins_ = false;          // when somebody next leads
+  bool unclean_leader_begins_ = false;          // when the next leader begins
   std::int32_t unclean_epoch_ = 0;              // of the last unclean election: what older leaders promise since is not kept
   std::string failure_;
 };

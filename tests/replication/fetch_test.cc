@@ -36,7 +36,7 @@ TEST_CASE("fetch: range first, then divergence") {
   const EpochCache epochs = cache_of({{2, 10}, {4, 20}, {5, 30}});
   using Kind = FetchCheck::Kind;
   CHECK(check_fetch(9, 7, epochs, 10, 40).kind == Kind::out_of_range);   // below the start, whatever its epoch
-  CHECK(check_fetch(35, 7, epochs, 10, 40).kind == Kind::out_of_range);  // an epoch that nobody has led here
+  CHECK(check_fetch(35, 7, epochs, 10, 40).kind == Kind::out_of_range);  // an epoch without records in this log
   CHECK(check_fetch(41, -1, epochs, 10, 40).kind == Kind::out_of_range);
   CHECK(check_fetch(40, 5, epochs, 10, 40) == FetchCheck{});
   CHECK(check_fetch(25, 5, epochs, 10, 40) == FetchCheck{});

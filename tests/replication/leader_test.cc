@@ -91,7 +91,7 @@ TEST_CASE("watermark: a follower that is caught up and may join holds it back, a
   CHECK(f.leader.high_watermark() == 9);
 }
 
-TEST_CASE("watermark: who is caught up holds it back also while another's joining is still being decided") {
+TEST_CASE("watermark: a replica that is caught up holds it back also while the joining of another is still being decided") {
   Fixture f(1, {1});
   CHECK(members(f.fetch(2, 5).propose) == BrokerIds{1, 2});
   CHECK_FALSE(f.fetch(3, 5).propose.has_value());  // one proposal at a time
@@ -123,7 +123,8 @@ TEST_CASE("low watermark: it is the least log start of the leader, of the ISR an
   CHECK(f.leader.low_watermark() == 1);
 }
 
-TEST_CASE("low watermark: with an ISR below the minimum it is that of every replica, for who has left may be eligible still") {
+TEST_CASE(
+    "low watermark: with an ISR below the minimum it is that of every replica, for one that has left may be eligible still") {
   Fixture f(2, {1, 2});
   f.log = {4, 9, 9};
   f.leader.fetched({2, 12, 9, 3}, ReadOutcome::done, f.log, f.now);
@@ -160,7 +161,7 @@ TEST_CASE("watermark: a proposed addition counts at once, a proposed removal sti
   CHECK(f.leader.high_watermark() == 9);
 }
 
-TEST_CASE("ISR: caught up is who asks for the end as it is, or as it was at its previous fetch") {
+TEST_CASE("ISR: a follower is caught up if it asks for the end as it is, or as it was at its previous fetch") {
   Fixture f;
   f.log = {0, 10, 10};
   f.fetch(2, 8);
@@ -175,7 +176,7 @@ TEST_CASE("ISR: caught up is who asks for the end as it is, or as it was at its 
   CHECK(f.leader.isr().in_flight().has_value());  // proposed by the fetch of 3: the others lag
 }
 
-TEST_CASE("ISR: who lags leaves at the deadline, not before") {
+TEST_CASE("ISR: a follower that lags leaves at the deadline, not before") {
   Fixture f;
   f.fetch(2, 5);
   f.fetch(3, 5);
@@ -275,16 +276,16 @@ TEST_CASE("fetch: a read that failed says nothing about the follower (KAFKA-8400
 
 TEST_CASE("acks=all: waiting, done, too few replicas by then, or another epoch") {
   Fixture f;
-  const ProduceTicket ticket = f.leader.ticket_for(6);
-  CHECK(f.leader.completion_of(ticket) == Completion::waiting);
+  const std::int32_t epoch = f.leader.leader_epoch();
+  CHECK(f.leader.completion_of(epoch, 6) == Completion::waiting);
   f.log = {0, 6, 6};
   f.leader.log_moved(f.log, f.now);
   f.fetch(2, 6);
   f.fetch(3, 6);
-  CHECK(f.leader.completion_of(ticket) == Completion::done);
-  CHECK(f.leader.completion_of({6, 6}) == Completion::not_leader_or_follower);
+  CHECK(f.leader.completion_of(epoch, 6) == Completion::done);
+  CHECK(f.leader.completion_of(epoch - 1, 6) == Completion::not_leader_or_follower);
   f.learn({1, 7, 21, {1, 2, 3}, {1}});
-  CHECK(f.leader.completion_of(ticket) == Completion::not_enough_replicas_after_append);
+  CHECK(f.leader.completion_of(epoch, 6) == Completion::not_enough_replicas_after_append);
 }
 
 TEST_CASE("acks=all: the minimum that the controller has decided by holds until the metadata have come as far") {

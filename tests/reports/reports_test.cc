@@ -2,7 +2,8 @@
 #include <catch2/catch.hpp>
 #include <nlohmann/json.hpp>
 
-#include "checkers/log/log_checker.h"
+#include "checkers/log/judge.h"
+#include "reports/finding.h"
 #include "reports/json.h"
 #include "reports/spacetime.h"
 #include "reports/text.h"
@@ -37,6 +38,8 @@ LogHistory lost_write() {
   const OperationId other = recorder.invoke_poll(3, Time(20ms));
   recorder.complete_poll(other, Time(30ms), Outcome::ok, {});
   recorder.invoke_poll(4, Time(40ms));
+  recorder.names().processes = {{1, "writer"}, {2, "reader"}};
+  recorder.names().senders = {{10, "writer"}};
   return std::move(recorder).take();
 }
 
@@ -44,17 +47,19 @@ LogHistory lost_write() {
 
 TEST_CASE("reports: the text says the verdict, each finding with its witness, and what was tested") {
   const LogHistory history = lost_write();
-  const std::array verdicts{NamedVerdict{"log", check_log(history)}, NamedVerdict{"linearizability", {}}};
+  const std::array verdicts{NamedVerdict{"log", judge_log(history)}, NamedVerdict{"linearizability", {}}};
   const std::array<std::string, 1> unmet{"1 records were read, 5 are required"};
   CHECK(report_text(verdicts, &history, unmet) ==
         "verdicts\n"
         "  log              invalid  lost-write 1\n"
         "  linearizability  valid    nothing found\n"
         "findings\n"
-        "  lost-write: value 10 of t-0, acknowledged at offset 0 by op 0 at 0.002000 s, was never returned by\n"
-        "    any read, although op 2 read on to offset 1 of that partition\n"
-        "      op 0, process 1: send t-0@0=10: ok, 0.001000 s to 0.002000 s\n"
-        "      op 2, process 2: poll t-0@1=11: ok, 0.020000 s to 0.021000 s\n"
+        "  lost-write: value writer#0 of t-0, acknowledged at offset 0 by op 0 (writer) at 0.002000 s, was\n"
+        "    never returned by any read, although op 2 (reader) read on to offset 1 of that partition\n"
+        "      rule: an acknowledged record stays in the log until retention deletes it (Jepsen's workload kafka;\n"
+        "        Kafka documentation, acks)\n"
+        "      op 0, writer: send t-0@0=writer#0: ok, 0.001000 s to 0.002000 s\n"
+        "      op 2, reader: poll t-0@1=writer#1: ok, 0.020000 s to 0.021000 s\n"
         "tested\n"
         "  operations    5 (2 sends, 3 polls): 4 ok, 0 failed, 1 indefinite (20.0 %)\n"
         "  acknowledged  2 records, 1 of them read (50.0 %)\n"
@@ -65,10 +70,12 @@ TEST_CASE("reports: the text says the verdict, each finding with its witness, an
         "  1 records were read, 5 are required\n");
 }
 
-TEST_CASE("reports: allowed anomalies, anomalies beyond the limit and unknown verdicts are told apart") {
+TEST_CASE("reports: one finding of each rule is shown, with how many more there are; allowed ones are marked") {
   checkers::Verdict verdict;
   verdict.counts = {{"lost-write", true, 5}, {"duplicate", false, 1}};
-  verdict.findings = {{"lost-write", true, "t-0", {}, "gone"}, {"duplicate", false, "t-0", {}, "twice"}};
+  verdict.findings = {{"lost-write", true, "t-0", {}, "gone"},
+                      {"lost-write", true, "t-0", {}, "gone as well"},
+                      {"duplicate", false, "t-0", {}, "twice"}};
   verdict.outcome = checkers::Verdict::Outcome::invalid;
   checkers::Verdict unknown;
   unknown.outcome = checkers::Verdict::Outcome::unknown;
@@ -79,36 +86,69 @@ TEST_CASE("reports: allowed anomalies, anomalies beyond the limit and unknown ve
         "  b  unknown  nobody looked\n");
   CHECK(findings_text(verdict, nullptr) ==
         "  lost-write: gone\n"
+        "      rule: an acknowledged record stays in the log until retention deletes it (Jepsen's workload kafka;\n"
+        "        Kafka documentation, acks)\n"
+        "      and 4 more like it\n"
         "  duplicate (allowed): twice\n"
-        "  lost-write: 4 more like it\n");
+        "      rule: a record that was sent once is in the log once (Jepsen's workload kafka; KIP-98)\n");
 }
 
 TEST_CASE("reports: the JSON parses and holds what the text says") {
   const LogHistory history = lost_write();
-  const auto json = nlohmann::json::parse(verdict_json(check_log(history), &history));
+  const auto json = verdict_json(judge_log(history), &history);
   CHECK(json["verdict"] == "invalid");
   CHECK(json["anomalies"][0]["anomaly"] == "lost-write");
   CHECK(json["anomalies"][0]["count"] == 1);
-  CHECK(json["findings"][0]["partition"] == "t-0");
-  CHECK(json["findings"][0]["witness"][1]["op"] == 2);
-  CHECK(json["findings"][0]["witness"][1]["text"] == "op 2, process 2: poll t-0@1=11: ok, 0.020000 s to 0.021000 s");
   CHECK(json["tested"]["acknowledged"] == 2);
-  const auto bare = nlohmann::json::parse(verdict_json(check_log(history), nullptr));
-  CHECK(bare["findings"][0]["witness"] == nlohmann::json::array({0, 2}));
+  const auto bare = verdict_json(judge_log(history), nullptr);
+  CHECK(bare["findings"][0]["operations"] == nlohmann::ordered_json::array({{{"op", 0}}, {{"op", 2}}}));
+}
+
+TEST_CASE("reports: a finding as JSON has its rule, what it is about, and the things that its sentence speaks of") {
+  LogHistory history = lost_write();
+  history.topic_partitions = {{PartitionIndex(0), {"t", 0}}};
+  const auto lost = finding_json(judge_log(history).findings.at(0), &history);
+  CHECK(lost["anomaly"] == "lost-write");
+  CHECK(lost["failure"] == true);
+  CHECK(lost["severity"] == "safety");
+  CHECK(lost["rule"] == "an acknowledged record stays in the log until retention deletes it");
+  CHECK(lost["source"] == "Jepsen's workload kafka; Kafka documentation, acks");
+  CHECK(lost["subject"] == "t-0");
+  CHECK(lost["topic"] == "t");
+  CHECK(lost["partition"] == 0);
+  CHECK(lost["offsets"] == nlohmann::ordered_json::array({0, 1}));
+  CHECK(lost["values"] == nlohmann::ordered_json::array({"writer#0"}));
+  CHECK(lost["nodes"].empty());
+  CHECK(lost["operations"][1]["op"] == 2);
+  CHECK(lost["operations"][1]["client"] == "reader");
+  CHECK(lost["operations"][1]["text"] == "op 2, reader: poll t-0@1=writer#1: ok, 0.020000 s to 0.021000 s");
+  CHECK_FALSE(lost.contains("seen_ns"));
+
+  history.names.nodes = {{2, "broker-2"}};
+  const checkers::Finding inside{.anomaly = "watermark-went-back",
+                                 .subject = TopicPartition{"t", 0},
+                                 .sentence = checkers::say("the high watermark of {} went from {} to {}", checkers::part::Node{2},
+                                                           checkers::part::Offset{5}, checkers::part::Offset{3}),
+                                 .seen = checkers::Sighting{Time(2ms), Time(9ms)}};
+  const auto seen = finding_json(inside, &history);
+  CHECK(seen["text"] == "at 0.009000 s, the high watermark of broker-2 went from 5 to 3");
+  CHECK(seen["seen_ns"] == 9'000'000);
+  CHECK(seen["nodes"] == nlohmann::ordered_json::array({"broker-2"}));
+  CHECK(seen["offsets"] == nlohmann::ordered_json::array({5, 3}));
 }
 
 TEST_CASE("reports: the timeline marks the witness and shows the faults and operations around it, and only these") {
   const LogHistory history = lost_write();
-  const checkers::Verdict verdict = check_log(history);
+  const checkers::Verdict verdict = judge_log(history);
   CHECK(timeline_text(history, verdict.findings[0]) ==
-        "    0.001000 s  > op 0, process 1: send t-0@0=10: ok, 0.001000 s to 0.002000 s\n"
+        "    0.001000 s  > op 0, writer: send t-0@0=writer#0: ok, 0.001000 s to 0.002000 s\n"
         "    0.005000 s  ! crash of node \"0\", until 0.008000 s\n"
-        "    0.011000 s    op 1, process 1: send t-0@1=11: ok, 0.011000 s to 0.012000 s\n"
-        "    0.020000 s  > op 2, process 2: poll t-0@1=11: ok, 0.020000 s to 0.021000 s\n"
+        "    0.011000 s    op 1, writer: send t-0@1=writer#1: ok, 0.011000 s to 0.012000 s\n"
+        "    0.020000 s  > op 2, reader: poll t-0@1=writer#1: ok, 0.020000 s to 0.021000 s\n"
         "    0.020000 s    op 3, process 3: poll nothing: ok, 0.020000 s to 0.030000 s\n");
   CHECK(timeline_text(history, verdict.findings[0], {}, {.max_operations = 1, .max_faults = 0}) ==
-        "    0.001000 s  > op 0, process 1: send t-0@0=10: ok, 0.001000 s to 0.002000 s\n"
-        "    0.020000 s  > op 2, process 2: poll t-0@1=11: ok, 0.020000 s to 0.021000 s\n"
+        "    0.001000 s  > op 0, writer: send t-0@0=writer#0: ok, 0.001000 s to 0.002000 s\n"
+        "    0.020000 s  > op 2, reader: poll t-0@1=writer#1: ok, 0.020000 s to 0.021000 s\n"
         "           ...  1 more faults in between\n");
 }
 
@@ -124,33 +164,36 @@ TEST_CASE("reports: the timeline of what no operation shows has what the system 
       {Time(8ms), "broker-2", "fails"},
       {Time(10ms), "broker-2", "starts"},
   };
-  const checkers::Finding finding{.anomaly = "watermark-went-back", .partition = "t-0", .witness = {}, .text = "from 5 to 3"};
-  Context context{.happenings = happenings, .seen = checkers::Sighting{Time(2ms), Time(9ms)}};
-  CHECK(timeline_text(history, finding, context) ==
+  checkers::Finding finding{.anomaly = "watermark-went-back",
+                            .subject = "t-0",
+                            .sentence = "from 5 to 3",
+                            .seen = checkers::Sighting{Time(2ms), Time(9ms)}};
+  CHECK(timeline_text(history, finding, happenings) ==
         "    0.003000 s    broker-1: partition.leads partition=t-0\n"
         "    0.005000 s  ! crash of node \"0\", until 0.008000 s\n"
         "    0.006000 s    --- the trial is over ---\n"
         "    0.007000 s    broker-2: fails (2 times)\n"
         "    0.009000 s  > watermark-went-back: from 5 to 3\n");
-  const std::string picture = spacetime_dot(history, finding, context);
+  const std::string picture = spacetime_dot(history, finding, happenings);
   CHECK(picture.find("\"event2\" [label=\"fails\"") != std::string::npos);
   CHECK(picture.find("\"finding\" [label=\"watermark-went-back\"") != std::string::npos);
   // Nothing is known of the moment: all of it is shown, but for the middle of what is too much.
-  context.seen.reset();
-  CHECK(timeline_text(history, finding, context, {.max_faults = 0, .max_happenings = 2}) ==
+  finding.seen.reset();
+  CHECK(timeline_text(history, finding, happenings, {.max_faults = 0, .max_happenings = 2}) ==
         "    0.001000 s    broker-1: starts\n"
         "    0.010000 s    broker-2: starts\n"
         "           ...  2 more faults in between\n"
         "           ...  3 more events in between\n");
 }
 
-TEST_CASE("reports: the picture has a lane per process and per fault's target, and escapes names") {
+TEST_CASE("reports: the picture has a lane per client and per fault's target, and escapes names") {
   const LogHistory history = lost_write();
-  const std::string dot = spacetime_dot(history, check_log(history).findings[0]);
+  const std::string dot = spacetime_dot(history, judge_log(history).findings[0]);
   CHECK(dot.starts_with("digraph spacetime {\n"));
   CHECK(dot.ends_with("}\n"));
-  for (const char* part : {"label=\"process 1\"", "label=\"process 2\"", "label=\"node \\\"0\\\"\"",
-                           "\"op0\" [label=\"op 0: send t-0@0=10: ok\"", "\"fault0\" [label=\"crash\"", "label=\"0.005000 s\""}) {
+  for (const char* part :
+       {"label=\"writer\"", "label=\"reader\"", "label=\"node \\\"0\\\"\"", "\"op0\" [label=\"op 0: send t-0@0=writer#0: ok\"",
+        "\"fault0\" [label=\"crash\"", "label=\"0.005000 s\""}) {
     INFO(part);
     CHECK(dot.find(part) != std::string::npos);
   }

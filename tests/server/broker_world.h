@@ -1,5 +1,5 @@
-// One broker, a cluster of its own, and one client machine in the simulator. A test says what the broker is configured with, hands the client pieces of
-// code one after the other, and orders crashes and disk faults in between through `world`.
+// One broker, a cluster of its own, and one client machine in the simulator. A test configures the broker, hands the client
+// pieces of code one after the other, and orders crashes and disk faults in between through `world`.
 //
 // The broker is the real one: run_broker on an Env whose network, disk and clock are simulated.
 #pragma once

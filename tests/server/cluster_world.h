@@ -67,7 +67,7 @@ class ClusterWorld {
     run_until([&] { return has_stopped(id); }, limit);
     return *member_of(id).ended;
   }
-  /// Who decides now, if anybody does.
+  /// The id of the active controller, if there is one.
   std::optional<std::int32_t> active_controller() const {
     for (const Member& member : members_) {
       if (member.running != nullptr && member.running->controller_service()->active()) return member.config.node_id;

@@ -97,7 +97,7 @@ TEST_CASE("fetch: a first batch above all limits is returned, of the first parti
   });
 }
 
-TEST_CASE("fetch: nobody is served behind a partition whose next batch does not fit, so that it can come first next time") {
+TEST_CASE("fetch: no partition is served behind one whose next batch does not fit, so that this one can come first next time") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -238,7 +238,7 @@ TEST_CASE("fetch: a consumer that does not read its answer cannot keep the memor
     REQUIRE(produce(slow, "t", 0, batch_of({std::string(900'000, 'x')})).error_code == ErrorCode::none);
     const Time begin = env.clock.now();
     slow.send(fetch_request("t", 0, 0, all), fetch_by_name);
-    // Nobody else wants anything: it may take its time.
+    // No other client needs the memory: this one may take its time.
     REQUIRE(sleep_until(begin + 60s).has_value());
     REQUIRE(broker.server().connection_count() == 1);
     RawClient other(env);
@@ -248,7 +248,7 @@ TEST_CASE("fetch: a consumer that does not read its answer cannot keep the memor
   });
 }
 
-TEST_CASE("fetch: nobody holds the memory of requests behind a fetch for as long as it asks to wait") {
+TEST_CASE("fetch: requests behind a fetch do not hold their memory for as long as the fetch asks to wait") {
   BrokerConfig config = test_config();
   config.socket_request_max_bytes = 1'100'000;
   config.topic_defaults.max_message_bytes = 1'000'000;
@@ -266,7 +266,7 @@ TEST_CASE("fetch: nobody holds the memory of requests behind a fetch for as long
   });
 }
 
-TEST_CASE("fetch: a consumer that reads slowly has its answer whole while nobody waits for the memory") {
+TEST_CASE("fetch: a consumer that reads slowly has its answer whole while no other client waits for the memory") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);

@@ -1,4 +1,4 @@
-// What followers are told by their leader, when, and who reads from them.
+// What followers are told by their leader, when, and which consumers read from them.
 #include "cluster_world.h"
 #include "replicated_topic.h"
 #include "requests.h"
@@ -31,7 +31,7 @@ TEST_CASE("cluster: a consumer is sent to the replica in its rack, and finds the
 
     request.rack_id = "rack-" + std::to_string(leader_id);
     REQUIRE(values_of(leader.call(request, fetch_by_name)) == std::vector<std::string>{"x"});
-    request.rack_id = "rack-of-nobody";
+    request.rack_id = "rack-without-brokers";
     REQUIRE(values_of(leader.call(request, fetch_by_name)) == std::vector<std::string>{"x"});
   });
 }

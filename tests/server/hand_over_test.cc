@@ -1,4 +1,4 @@
-// Who leads the quorum and is told to stop makes somebody else the active controller first.
+// An active controller that is told to stop hands its role over to another one first.
 #include "cluster_world.h"
 
 namespace faultline {
@@ -11,7 +11,7 @@ struct Stopped {
   Duration without_controller{};
 };
 
-/// Asks it to end. Returns: how long that took, and how long nobody decided until a second after it.
+/// Asks it to end. Returns: how long that took, and how long there was no active controller until a second after it.
 Stopped watch_stop(ClusterWorld& cluster, std::int32_t id) {
   constexpr Duration step = 1ms;
   Stopped stopped;

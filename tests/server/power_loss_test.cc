@@ -1,4 +1,5 @@
-// Power loss at every moment of a change: afterwards the change is there whole or not at all, and it is there if it was acknowledged.
+// Power loss at every moment of a change: afterwards the change is there whole or not at all, and it is there if it was
+// acknowledged.
 //
 // A run without a crash says what can be seen before and after each step and how long the steps take; then the same is done again
 // and again, each time with another seed and the crash a little later.

@@ -1,5 +1,6 @@
-// A topic that is deleted while its log is busy and made again under the same name: the new one has nothing of the old one, and the
-// old one's late work does nothing to the new one. The disk is slow, and the delete comes at another moment of that work each time.
+// A topic that is deleted while its log is busy and made again under the same name: the new one has nothing of the old one, and
+// the old one's late work does nothing to the new one. The disk is slow, and the delete comes at another moment of that work each
+// time.
 #include "requests.h"
 
 namespace faultline {

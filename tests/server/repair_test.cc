@@ -1,4 +1,4 @@
-// Repairs over real connections: who reads for a repair is told of damage, who reads for himself waits and gets his records.
+// Repairs over real connections: a replica that reads for a repair is told of damage, a consumer waits and gets its records.
 #include "cluster_world.h"
 #include "requests.h"
 

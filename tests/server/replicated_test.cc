@@ -11,7 +11,7 @@ namespace faultline {
 namespace {
 
 constexpr std::int8_t broker_resource = 4;
-const std::vector<std::int32_t> everybody{1, 2, 3};
+const std::vector<std::int32_t> all_brokers{1, 2, 3};
 
 std::vector<std::int32_t> sorted(std::vector<std::int32_t> ids) {
   std::ranges::sort(ids);
@@ -51,8 +51,8 @@ TEST_CASE("cluster: whichever broker is asked for a change, it shows it with its
       REQUIRE(create_replicated(client, topic) == ErrorCode::none);
       const auto partition = partition_of(client, topic);
       REQUIRE(partition.error_code == ErrorCode::none);
-      REQUIRE(sorted(partition.replica_nodes) == everybody);
-      REQUIRE(sorted(partition.isr_nodes) == everybody);
+      REQUIRE(sorted(partition.replica_nodes) == all_brokers);
+      REQUIRE(sorted(partition.isr_nodes) == all_brokers);
       REQUIRE(grow_topic(client, topic, 4) == ErrorCode::none);
       REQUIRE(metadata_of(client, {topic}).topics.at(0).partitions.size() == 4);
       REQUIRE(set_config(client, topic, "retention.ms", "12345") == ErrorCode::none);
@@ -82,7 +82,7 @@ TEST_CASE("cluster: a topic that is made on demand has default.replication.facto
   });
 }
 
-TEST_CASE("cluster: who produces to the wrong broker is told which one leads, and where it is") {
+TEST_CASE("cluster: a client that produces to the wrong broker is told which one leads, and where it is") {
   ClusterWorld cluster(brokers);
   cluster.as_client([&](Env& env) {
     RawClient any(env, ClusterWorld::address(1));
@@ -222,7 +222,7 @@ TEST_CASE("cluster: a broker that is gone is not listed, what it held is offline
 
     REQUIRE(produce(client, "t", 0, batch_of({"y"}), -1).error_code == ErrorCode::not_enough_replicas);
     REQUIRE(produce(client, "t", 0, batch_of({"z"}), 1).error_code == ErrorCode::none);
-    // Nobody can read it before enough of them have it.
+    // No consumer can read it before enough replicas have it.
     REQUIRE(values_of(client.call(fetch_request("t", 0, 0), fetch_by_name)) == std::vector<std::string>{"x"});
   });
   cluster.start(gone);
@@ -234,7 +234,7 @@ TEST_CASE("cluster: a broker that is gone is not listed, what it held is offline
   });
 }
 
-TEST_CASE("cluster: a broker that ends since a log has failed answers those who wait for another of its partitions") {
+TEST_CASE("cluster: a broker that ends since a log has failed answers requests that wait for another of its partitions") {
   ClusterWorld cluster(brokers);
   cluster.as_client([&](Env& env) {
     RawClient client(env, ClusterWorld::address(1));
@@ -340,7 +340,7 @@ TEST_CASE("cluster: a broker that waits for a decision of the controller is not 
     RawClient waits(env, ClusterWorld::address(other_than(controller)));
     protocol::AddRaftVoterRequest request;
     request.timeout_ms = 20'000;
-    request.voter_id = 9;  // nobody: the controller waits for it to come
+    request.voter_id = 9;  // does not exist: the controller waits for it to come
     request.voter_directory_id = Uuid::of(9, 9);
     request.listeners = {{"CONTROLLER", "broker-9", 9093}};
     const Time begin = env.clock.now();

@@ -24,7 +24,7 @@ TEST_CASE("stop: what was received is answered, nothing is lost, and the next st
     broker.world.disk(broker.broker).sync_time = {1s, 0ms, 1s};
     for (int i = 0; i < requests; ++i) client.send(produce_request("t", 0, batch_of({"x"})), newest_produce);
     for (int i = 0; i < requests; ++i) {
-      // Its leadership ends before its log is synced: then nobody knows yet what becomes of the record.
+      // Its leadership ends before its log is synced: then it is not known yet what becomes of the record.
       const ErrorCode code = only(client.receive<protocol::ProduceResponse>(newest_produce)).error_code;
       REQUIRE((code == ErrorCode::none || code == ErrorCode::not_leader_or_follower));
       ++answered;

@@ -1,5 +1,5 @@
-// Everything at once: all faults drawn, for many seeds. What must hold in any case: the same seed gives the same run, what is read
-// is what was written in that order, and no connection outlives the processes and machines that knew it.
+// Everything at once: all faults drawn, for many seeds. What must hold in any case: the same seed gives the same run, what is
+// read is what was written in that order, and no connection outlives the processes and machines that knew it.
 #include <array>
 #include <catch2/catch.hpp>
 #include <memory>

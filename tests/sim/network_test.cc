@@ -89,7 +89,7 @@ TEST_CASE("network: a megabyte through short reads, short writes and a small win
   REQUIRE(world.faults().count_of(sim::FaultKind::short_write) > 10);
 }
 
-TEST_CASE("network: nobody listens, no such host, no answer: three different errors") {
+TEST_CASE("network: a closed port, an unknown host and a silent one are three different errors") {
   sim::World world({.seed = 3});
   const sim::NodeId server = world.add_node("server", {"server"}, [](Env&) { (void)sleep_until(no_deadline); });
   std::vector<Errc> errors;
@@ -145,14 +145,14 @@ TEST_CASE("network: the peer of a machine that lost power hears nothing until it
   REQUIRE(answers == std::vector<std::string>{"one", "timed_out (injected)", "connection_reset (injected)"});
 }
 
-TEST_CASE("network: who asks for a connection while the machine loses power gets one to the process that is back") {
+TEST_CASE("network: a connect while the machine loses power reaches the process that is back") {
   sim::World world({.seed = 1});
   const sim::NodeId server = world.add_node("server", {"server"}, echo_server);
   std::string answer;
   const sim::NodeId client = world.add_node("client", {"client"}, [&](Env& env) {
     auto stream = env.network.connect({"server", port}, no_deadline).value();
     answer = echo(env, *stream, "hello");
-    // Whoever reads at the other end when its process is killed must not be woken by this later.
+    // A fiber that reads at the other end when its process is killed must not be woken by this later.
     static_cast<void>(sleep_until(at(5s)));
     stream->reset();
   });

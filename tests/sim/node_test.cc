@@ -141,7 +141,7 @@ TEST_CASE("node: a place marked for buggify is active in some runs and then fire
   REQUIRE(active_runs < 70);
 }
 
-TEST_CASE("node: who follows a trace point is told of each of its events, and can look at that moment") {
+TEST_CASE("node: a listener to a trace point is told of each of its events, and can look at the state at that moment") {
   static constexpr TracePoint moved{"test.moved", TraceLevel::debug};
   static constexpr TracePoint other{"test.other", TraceLevel::debug};
   sim::World world({.seed = 1});

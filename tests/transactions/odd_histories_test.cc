@@ -141,7 +141,7 @@ TEST_CASE("transactions: one component of 10,000 transactions yields its shortes
   REQUIRE(verdict.cycles.size() == 1);
   CHECK(verdict.cycles[0].anomaly == "G2-item");
   CHECK(verdict.cycles[0].steps.size() == count);
-  CHECK(verdict.verdict.findings[0].text.size() < 5000);
+  CHECK(to_text(verdict.verdict.findings[0].sentence).size() < 5000);
   CHECK(cycle_dot(build(plan), verdict.cycles[0]).size() < 20'000);
   // A shortcut: transaction 9,000 misses the write of transaction 10 as well, which leaves a ring of 9,000 - 10 + 1.
   plan.transactions[9000].operations.push_back(list(10, {}));

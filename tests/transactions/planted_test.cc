@@ -36,7 +36,7 @@ TEST_CASE("transactions: an execution one after another has no anomaly at any le
       TransactionOptions options = options_for(workload);
       options.register_orders = {true, true, true};
       const TransactionVerdict verdict = check_transactions(build(plan), options);
-      if (!verdict.verdict.counts.empty()) FAIL(verdict.verdict.findings.front().text << "\n" << to_text(plan));
+      if (!verdict.verdict.counts.empty()) FAIL(to_text(verdict.verdict.findings.front().sentence) << "\n" << to_text(plan));
       REQUIRE(verdict.verdict.outcome == checkers::Verdict::Outcome::valid);
       REQUIRE(verdict.ruled_out.empty());
     }

@@ -22,7 +22,7 @@ TEST_CASE("cycle: the prose proves each edge") {
   const TransactionHistory history = build(half_seen());
   const TransactionVerdict verdict = check_transactions(history, {});
   REQUIRE(verdict.verdict.findings.size() == 1);
-  CHECK(verdict.verdict.findings[0].text ==
+  CHECK(to_text(verdict.verdict.findings[0].sentence) ==
         "Let T1 = op 1 {read(k0) -> [1] read(k1) -> []}, T2 = op 0 {append(k0, 1) append(k1, 1)}. T1 found nothing in k1, to "
         "which T2 "
         "appended 1 (rw: T1 before T2). T1 read k0 with 1 at its end, which T2 appended (wr: T2 before T1). That is a cycle.");
@@ -42,7 +42,7 @@ TEST_CASE("cycle: the same for registers") {
   const TransactionVerdict verdict = check_transactions(build(plan), options);
   REQUIRE(verdict.cycles.size() == 2);
   CHECK(verdict.cycles[1].anomaly == "causal-cycle");
-  CHECK(verdict.verdict.findings[0].text ==
+  CHECK(to_text(verdict.verdict.findings[0].sentence) ==
         "Let T1 = op 3 {read(k0) -> 1}, T2 = op 1 {read(k0) -> 1 write(k0, 2)}, T3 = op 2 {read(k0) -> 2}. T1 read 1 from k0, "
         "which T2 "
         "replaced by 2 (rw: T1 before T2). T3 read 2 from k0, which T2 wrote (wr: T2 before T3). T3 ended before T1 began in the "

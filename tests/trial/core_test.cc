@@ -134,7 +134,7 @@ TEST_CASE("core: a cluster proves its liveness without the frozen, and then with
       scenario_of(std::string(three) + "[[producer]]\nname = \"writer\"\n[liveness]\ncore = \"majority\"\nmin_demanded = 1\n");
   for (std::uint64_t seed = 1; seed <= 4; ++seed) {
     const RunResult result = run_trial(scenario, seed);
-    INFO((result.findings.empty() ? "" : result.findings.front().text));
+    INFO((result.findings.empty() ? "" : to_text(result.findings.front().sentence, result.history)));
     REQUIRE(result.outcome == RunResult::Outcome::valid);
     REQUIRE(result.core.has_value());
     REQUIRE(result.core->frozen == 1);
@@ -149,13 +149,13 @@ TEST_CASE("core: what the core owes and does not do is no progress, and owing to
       std::string(three) + "config = { \"min.insync.replicas\" = 3 }\n[[producer]]\nname = \"writer\"\n";
   const RunResult vacuous = run_trial(scenario_of(owes_nothing + "[liveness]\ncore = \"majority\"\nmin_demanded = 1\n"), 1);
   REQUIRE(vacuous.findings.size() == 1);
-  REQUIRE(vacuous.findings.front().anomaly == finding::vacuous);
+  REQUIRE(vacuous.findings.front().anomaly == checkers::anomaly::vacuous);
   // Nobody can be fenced in so short a time.
   const std::string hasty =
       std::string(three) + "[[producer]]\nname = \"writer\"\n[liveness]\ncore = \"majority\"\nbound = \"900ms\"\n";
   const RunResult stuck = run_trial(scenario_of(hasty), 1);
   REQUIRE(stuck.outcome == RunResult::Outcome::liveness);
-  REQUIRE(stuck.findings.front().text.find("a majority had healed") != std::string::npos);
+  REQUIRE(to_text(stuck.findings.front().sentence).find("a majority had healed") != std::string::npos);
 }
 
 TEST_CASE("core: a drawn scenario says which of the two it is, and where a majority cannot be told none is drawn") {

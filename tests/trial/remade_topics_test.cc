@@ -18,10 +18,10 @@ const TopicPartition partition{"t", 0};
 TEST_CASE("remade topics: each incarnation has a name and a life of its own, and none while it goes") {
   RemadeTopics topics;
   REQUIRE(topics.life("t") == 0);
-  REQUIRE(topics.name_of(partition, second) == "t-0");
+  REQUIRE(topics.subject(partition, second).name == "t-0");
   topics.stands("t", first);
   const auto life = topics.life("t");
-  REQUIRE(topics.name_of(partition) == "t-0");
+  REQUIRE(topics.subject(partition).name == "t-0");
   topics.goes("t", "admin-0");
   REQUIRE_FALSE(topics.life("t").has_value());
   REQUIRE_FALSE(topics.standing("t").has_value());
@@ -32,8 +32,8 @@ TEST_CASE("remade topics: each incarnation has a name and a life of its own, and
   REQUIRE(topics.life("t").has_value());
   REQUIRE(topics.life("t") != life);
   REQUIRE(topics.count() == 1);
-  REQUIRE(topics.name_of(partition) == "t-0 (22222222)");
-  REQUIRE(topics.name_of(partition, first) == "t-0");
+  REQUIRE(topics.subject(partition).name == "t-0 (22222222)");
+  REQUIRE(topics.subject(partition, first).name == "t-0");
   REQUIRE_FALSE(topics.is_newest("t", first));
 }
 

@@ -12,7 +12,6 @@
 #include "broker/client/consumer.h"
 #include "broker/client/producer.h"
 #include "cluster_world.h"
-#include "trial/trial.h"
 
 using namespace faultline;
 using namespace faultline::trial;
@@ -61,18 +60,19 @@ std::vector<std::string> found_after(const std::function<void(Records&, TrialSta
   Scenario scenario;
   scenario.cluster.brokers = {brokers + 1, brokers + 1};  // names count from 0 there, from 1 here
   TrialState state(scenario, 1, cluster.world);
-  std::vector<checkers::Finding> findings;
   cluster.as_client([&](Env& env) {
     const client::ClusterConfig config = state.cluster_config("reader", 2s);
     write(env, config);
     REQUIRE(sleep_until(env.clock.now() + 1s).has_value());  // followers hear of the last watermark
     Records records = read(env, config);
     mislead(records, state);
-    Survey survey(env, state, findings);
+    Survey survey(env, state);
     while (!survey.ask(asked_about, records)) REQUIRE(sleep_until(env.clock.now() + 50ms).has_value());
   });
+  checkers::Verdict found;
+  std::move(state.seen_inside).into(found);
   std::vector<std::string> anomalies;
-  for (const checkers::Finding& finding : findings) anomalies.push_back(finding.anomaly);
+  for (const checkers::Finding& finding : found.findings) anomalies.push_back(finding.anomaly);
   return anomalies;
 }
 
@@ -86,26 +86,26 @@ TEST_CASE("survey: brokers that answer what was read are not blamed") {
 
 TEST_CASE("survey: a record that ListOffsets does not find by its time is named") {
   CHECK(found_after([](Records& records, TrialState&) { records[sent / 2 - 1].timestamp_ms = records[sent / 2].timestamp_ms; }) ==
-        Anomalies{std::string(finding::wrong_time_lookup)});
+        Anomalies{std::string(checkers::anomaly::wrong_time_lookup)});
 }
 
 TEST_CASE("survey: a leader epoch that the leader does not remember is named") {
   CHECK(found_after([](Records& records, TrialState&) { records.front().leader_epoch += 5; }) ==
-        Anomalies{std::string(finding::wrong_epoch_end)});
+        Anomalies{std::string(checkers::anomaly::wrong_epoch_end)});
 }
 
 TEST_CASE("survey: each follower that gives other records than the leader is named") {
-  const std::string anomaly(finding::wrong_follower_read);
+  const std::string anomaly(checkers::anomaly::wrong_follower_read);
   CHECK(found_after([](Records& records, TrialState&) { records.back().value = Slice::copy_of("else"); }) ==
         Anomalies{anomaly, anomaly});
 }
 
 TEST_CASE("survey: a log of which more is gone than was to be deleted is named") {
   CHECK(found_after([](Records& records, TrialState&) { records.erase(records.begin()); }) ==
-        Anomalies{std::string(finding::deleted_unasked)});
+        Anomalies{std::string(checkers::anomaly::deleted_unasked)});
 }
 
 TEST_CASE("survey: a record that comes back after it was deleted is named") {
   CHECK(found_after([](Records& records, TrialState& state) { state.gone_below[asked_about] = records.front().offset + 1; }) ==
-        Anomalies{std::string(finding::deleted_record_returned)});
+        Anomalies{std::string(checkers::anomaly::deleted_record_returned)});
 }

@@ -6,8 +6,6 @@
 #include <map>
 #include <sstream>
 
-#include "checkers/invariants/log_invariants.h"
-#include "checkers/log/names.h"
 #include "trial/record_number.h"
 #include "trial/scenario_file.h"
 
@@ -42,7 +40,9 @@ count = 2
 name = "reader"
 )";
 
-std::string first_finding(const RunResult& result) { return result.findings.empty() ? "" : result.findings.front().text; }
+std::string first_finding(const RunResult& result) {
+  return result.findings.empty() ? "" : to_text(result.findings.front().sentence, result.history);
+}
 
 std::uint64_t count_of(const RunResult& result, std::string_view anomaly) {
   for (const checkers::AnomalyCount& count : result.counts) {
@@ -199,17 +199,17 @@ TEST_CASE("trial: a wiped sole broker has lost what was acknowledged, and both h
     REQUIRE(result.outcome == RunResult::Outcome::safety);
     REQUIRE(count_of(result, checkers::anomaly::inconsistent_offsets) + count_of(result, checkers::anomaly::lost_write) > 0);
     REQUIRE(count_of(result, checkers::anomaly::acknowledged_not_durable) > 8);
-    // All are counted, the first few are spelled out, in words.
+    // All are counted, the first few are spelled out, with the names of the scenario.
     std::map<std::string, int> spelled_out;
     bool in_words = false;
     for (const checkers::Finding& found : result.findings) {
       ++spelled_out[found.anomaly];
-      in_words = in_words || found.text.find("value (client 1, record ") != std::string::npos;
+      in_words = in_words || to_text(found.sentence, result.history).find("value writer-1#") != std::string::npos;
     }
     REQUIRE(spelled_out["acknowledged-not-durable"] == 8);
     REQUIRE(in_words);
     // The operator made the topics again, and the work went on.
-    REQUIRE(count_of(result, finding::no_progress) == 0);
+    REQUIRE(count_of(result, checkers::anomaly::no_progress) == 0);
   }
 }
 
@@ -233,7 +233,7 @@ TEST_CASE("trial: a broker that ends on a sound disk is a surprise, also when th
                            "[cluster.config]\n\"disk.timeout.ms\" = 1\n[liveness]\nbound = \"2s\"\n"
                            "[[fault]]\nat = \"2999ms\"\nkind = \"slow_disk\"\n";
   std::uint64_t surprises = 0;
-  for (std::uint64_t seed = 1; seed <= 5; ++seed) surprises += count_of(run_trial(read(text), seed), finding::surprise);
+  for (std::uint64_t seed = 1; seed <= 5; ++seed) surprises += count_of(run_trial(read(text), seed), checkers::anomaly::surprise);
   REQUIRE(surprises > 0);
 }
 
@@ -241,14 +241,14 @@ TEST_CASE("trial: a broker that never comes back is a liveness violation, and no
   const std::string text = std::string(calm) + "[liveness]\nbound = \"1s\"\n[cluster.config]\n\"max.connections\" = 1\n";
   const RunResult result = run_trial(read(text), 1);
   REQUIRE(result.outcome == RunResult::Outcome::liveness);
-  REQUIRE(count_of(result, finding::no_progress) == 1);
+  REQUIRE(count_of(result, checkers::anomaly::no_progress) == 1);
 }
 
 TEST_CASE("trial: a partition that takes no write for longer than the scenario allows is a liveness violation") {
   const std::string text = std::string(calm) + "[[fault]]\nat = \"1s\"\nkind = \"pause\"\nfor = \"2s\"\n";
   const RunResult result = run_trial(read(text + "[liveness]\nwrite_stall = \"1s\"\n"), 1);
   REQUIRE(result.outcome == RunResult::Outcome::liveness);
-  REQUIRE(count_of(result, log_rules::anomaly::write_stall) == 2);  // in both partitions
+  REQUIRE(count_of(result, checkers::anomaly::write_stall) == 2);  // in both partitions
   REQUIRE(run_trial(read(text + "[liveness]\nwrite_stall = \"3s\"\n"), 1).outcome == RunResult::Outcome::valid);
   REQUIRE(run_trial(read(text), 1).outcome == RunResult::Outcome::valid);
 }
@@ -258,14 +258,14 @@ TEST_CASE("trial: sends that take longer than is promised are a liveness violati
   REQUIRE(quick.outcome == RunResult::Outcome::valid);
   const RunResult slow = run_trial(read(std::string(calm) + "[checks]\nproduce_p99 = \"100us\"\n"), 1);
   REQUIRE(slow.outcome == RunResult::Outcome::liveness);
-  REQUIRE(count_of(slow, log_rules::anomaly::slow_produce) == 1);
+  REQUIRE(count_of(slow, checkers::anomaly::slow_produce) == 1);
 }
 
 TEST_CASE("trial: a run that did not do what its scenario requires is not a pass") {
   const RunResult result = run_trial(read(std::string(calm) + "[checks.require]\nmin_faults_overlapping = 1\n"), 1);
   REQUIRE(result.outcome == RunResult::Outcome::hollow);
   REQUIRE(to_string(result.outcome) == "proved nothing");
-  REQUIRE(count_of(result, finding::vacuous) == 1);
+  REQUIRE(count_of(result, checkers::anomaly::vacuous) == 1);
 }
 
 TEST_CASE("trial: a run in which no client wrote or read anything proves nothing, though the cluster works") {
@@ -365,7 +365,7 @@ TEST_CASE("trial: with the page cache for a disk, lost writes are found, and num
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
     const RunResult result = run_trial(read_file("page-cache"), seed);
     lost += count_of(result, checkers::anomaly::lost_write);
-    gaps += count_of(result, log_rules::anomaly::sequence_gap);
+    gaps += count_of(result, checkers::anomaly::sequence_gap);
   }
   REQUIRE(lost > 0);
   REQUIRE(gaps > 0);
@@ -376,7 +376,12 @@ TEST_CASE("trial: who follows a run is told what servers do and what is done to 
                                  "node = \"leader of t-0\"\n");
   std::vector<checkers::Happening> happenings;
   const RunResult followed =
-      run_trial(scenario, 1, {.on_happening = [&](const checkers::Happening& happening) { happenings.push_back(happening); }});
+      run_trial(scenario, 1,
+                {.on_happening = [&](const checkers::Happening& happening) { happenings.push_back(happening); },
+                 .on_begin =
+                     [&](Duration set_up_time) {
+                       for (checkers::Happening& happening : happenings) happening.at -= set_up_time;
+                     }});
   REQUIRE(followed.hash == run_trial(scenario, 1).hash);
   const auto told = [&](std::string_view who, std::string_view what) {
     return std::any_of(happenings.begin(), happenings.end(), [&](const checkers::Happening& happening) {
@@ -386,9 +391,33 @@ TEST_CASE("trial: who follows a run is told what servers do and what is done to 
   REQUIRE(told("broker-2", "starts (incarnation 1)"));
   REQUIRE(told("broker-", "kill"));
   REQUIRE(told("broker-", "control.active"));
-  REQUIRE(told("metadata", "broker "));
+  REQUIRE(told("metadata", "broker-"));
   REQUIRE(told("", "the trial begins"));
   REQUIRE_FALSE(told("writer", ""));
   REQUIRE_FALSE(told("", "client."));
   REQUIRE(std::is_sorted(happenings.begin(), happenings.end(), [](const auto& a, const auto& b) { return a.at < b.at; }));
+}
+
+TEST_CASE("trial: all times of a result count from the start of the trial, as those of its faults do") {
+  const RunResult result = run_trial(read(std::string(calm) + "[[fault]]\nat = \"1s\"\nkind = \"kill\"\n"), 1);
+  REQUIRE(result.set_up_time > Duration::zero());
+  REQUIRE(result.history.operations.front().invoked < Time(100ms));
+  const auto kill = std::ranges::find(result.history.faults, "kill", &checkers::FaultInterval::name);
+  REQUIRE(kill != result.history.faults.end());
+  REQUIRE(kill->begin == Time(1s));
+}
+
+TEST_CASE("trial: the history knows its clients and servers by the names of the scenario, also those that started again") {
+  const RunResult result =
+      run_trial(read(std::string(calm) + "[[fault]]\nat = \"1s\"\nkind = \"kill\"\nnode = \"reader-0\"\n"), 1);
+  const checkers::Names& names = result.history.names;
+  std::map<std::string, int> starts;
+  for (const auto& [process, name] : names.processes) ++starts[name];
+  REQUIRE(starts == std::map<std::string, int>{{"writer-0", 1}, {"writer-1", 1}, {"reader-0", 2}, {"final-reader", 1}});
+  REQUIRE(names.value(record_number(1, 17)) == "writer-1#17");
+  REQUIRE(names.nodes.size() == 1);
+  for (const checkers::LogOperation& operation : result.history.operations) {
+    if (operation.kind == checkers::OperationKind::send)
+      REQUIRE(names.sender(result.history.records_of(operation).front().value) == names.process(operation.process));
+  }
 }

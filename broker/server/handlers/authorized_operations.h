@@ -1,5 +1,5 @@
-// What clients may do, in the form in which Metadata and DescribeCluster say it when they are asked to: a bit for each operation (KIP-430).
-// Without authorization everybody may do all that there is for a resource.
+// What clients may do, in the form in which Metadata and DescribeCluster say it if the request asks: a bit for each operation
+// (KIP-430). This broker has no authorization, so every client may do all operations of a resource.
 #pragma once
 
 #include <cstdint>

@@ -26,6 +26,28 @@ BrokerId controller_for_clients(Broker& broker) {
   return metadata::no_broker;
 }
 
+OfflineLogs offline_logs(Broker& broker) {
+  const std::vector<TopicIdPartition> offline = broker.replicas().offline();
+  return {offline.begin(), offline.end()};
+}
+
+protocol::MetadataResponse::Topic::Partition describe_partition(Broker& broker, const metadata::PartitionRecord& record,
+                                                                const OfflineLogs& offline) {
+  protocol::MetadataResponse::Topic::Partition partition;
+  const bool broken_here = offline.contains({record.topic_id, record.partition});
+  const auto can_serve = [&](BrokerId id) { return is_alive(broker.image(), id) && !(broken_here && id == broker.node_id()); };
+  partition.partition_index = record.partition;
+  partition.leader_epoch = record.leader_epoch;
+  partition.replica_nodes = record.replicas;
+  partition.isr_nodes = record.isr;
+  for (const BrokerId id : record.replicas) {
+    if (!can_serve(id)) partition.offline_replicas.push_back(id);
+  }
+  partition.leader_id = can_serve(record.leader) ? record.leader : metadata::no_broker;
+  if (partition.leader_id == metadata::no_broker) partition.error_code = ErrorCode::leader_not_available;
+  return partition;
+}
+
 const metadata::PartitionRecord* find_partition(const ClusterImage& image, std::string_view topic, std::int32_t index) {
   const metadata::TopicImage* found = image.topic(topic);
   return found == nullptr ? nullptr : image.partition(found->id, index);

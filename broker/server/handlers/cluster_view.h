@@ -8,30 +8,39 @@
 
 #include "broker/metadata/image.h"
 #include "broker/node/broker.h"
+#include "broker/protocol/metadata.h"
 #include "broker/protocol/outcome.h"
 
 namespace faultline {
 
-/// Where clients reach a broker; nullptr if it has not said.
+/// Where clients reach a broker; nullptr if it has registered no endpoint.
 const metadata::Endpoint* client_endpoint(const metadata::BrokerRecord& broker);
 
-/// Whether clients are told of it: it is registered and not fenced.
+/// Whether the broker is registered and not fenced. Clients are told of no other brokers.
 bool is_alive(const metadata::ClusterImage& image, metadata::BrokerId id);
 
-/// Whom clients may take for the controller. Every broker passes their requests on to it; the node that leads the quorum saves a step, if
-/// it is a broker. -1 if nobody is alive.
+/// The broker that clients take for the controller. Any broker will do, as all pass such requests on to the active controller;
+/// the node that leads the quorum saves a step, if it is a broker. -1 if no broker is alive.
 metadata::BrokerId controller_for_clients(Broker& broker);
+
+/// Logs that this broker cannot open. The metadata do not have them.
+using OfflineLogs = std::set<TopicIdPartition>;
+OfflineLogs offline_logs(Broker& broker);
+
+/// A partition as Metadata describes it. Of the brokers that cannot serve it, none appears as the leader.
+protocol::MetadataResponse::Topic::Partition describe_partition(Broker& broker, const metadata::PartitionRecord& record,
+                                                                const OfflineLogs& offline);
 
 /// The committed state of a partition, or nullptr.
 const metadata::PartitionRecord* find_partition(const metadata::ClusterImage& image, std::string_view topic, std::int32_t index);
 
-/// Whether a client that gets this error should ask another broker.
+/// Whether the error makes a client ask another broker.
 constexpr bool is_elsewhere(ErrorCode code) {
   return code == ErrorCode::not_leader_or_follower || code == ErrorCode::fenced_leader_epoch;
 }
 
-/// Tells a client which broker leads a partition now, and where that broker is, so that it need not ask for metadata first (KIP-951).
-/// `answer` is for the partition; `response` is what it is a part of.
+/// Adds the partition's present leader and that broker's endpoint to the answer, so that the client need not ask for metadata
+/// first (KIP-951). `answer`, the partition's, is a part of `response`.
 template <class Response, class PartitionAnswer>
 void hint_leader(const metadata::ClusterImage& image, const metadata::PartitionRecord* partition, PartitionAnswer& answer,
                  Response& response) {

@@ -3,7 +3,7 @@
 namespace faultline {
 namespace {
 
-// A change that is under way when the broker is told to stop has this long. In a healthy cluster it takes milliseconds.
+// How long a request that is under way may still take when the broker stops. In a healthy cluster it takes milliseconds.
 constexpr Duration patience_at_stop = 2s;
 
 template <class Answer>
@@ -35,19 +35,19 @@ Result<> wait_for_metadata(HandlerContext context, const std::function<bool()>& 
 }
 
 void while_wanted(HandlerContext context, const std::function<void()>& work) {
-  Event news;
+  Event finished_or_unwanted;
   bool finished = false;
   TaskGroup group(context.env.tasks);
   group.spawn("forward", [&] {
     work();
     finished = true;
-    news.set();
+    finished_or_unwanted.set();
   });
-  const LongPolls::Membership poll(context.polls, news);
-  if (!context.polls.ended()) static_cast<void>(news.wait());
+  const LongPolls::Membership poll(context.polls, finished_or_unwanted);
+  if (!context.polls.ended()) static_cast<void>(finished_or_unwanted.wait());
   if (!finished) {
-    news.reset();
-    static_cast<void>(news.wait(after(context.env.clock.now(), patience_at_stop)));
+    finished_or_unwanted.reset();
+    static_cast<void>(finished_or_unwanted.wait(after(context.env.clock.now(), patience_at_stop)));
   }
   group.cancel();
   group.join();

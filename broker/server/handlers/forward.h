@@ -1,5 +1,5 @@
-// Changes of the cluster's metadata: a broker passes them on to the active controller (KIP-590). Before it answers it waits until it has
-// carried out itself what was changed, so that a client finds its own change with its next request.
+// forward(): a broker passes requests about the cluster's metadata on to the active controller (KIP-590). Before it answers the
+// client it waits until it has carried out the change itself, so that the client's next request finds it.
 #pragma once
 
 #include <algorithm>
@@ -13,7 +13,7 @@
 
 namespace faultline {
 
-/// Until when a request that the controller is to answer may take: as it says, or, if it does not say, as Kafka's clients do.
+/// When forwarding a request ends: after the request's own timeout or, if it has none, after that of Kafka's clients.
 template <class Request>
 Time deadline_of(HandlerContext context, const Request& request) {
   constexpr Duration usual_timeout = 30s;
@@ -24,20 +24,21 @@ Time deadline_of(HandlerContext context, const Request& request) {
   return after(context.env.clock.now(), timeout);
 }
 
-/// Suspends until `holds()`, looking whenever this broker has carried out newer metadata. Errors: timed_out, cancelled.
+/// Suspends until `holds()`, which is asked whenever this broker has carried out newer metadata. Errors: timed_out, cancelled.
 Result<> wait_for_metadata(HandlerContext context, const std::function<bool()>& holds, Time deadline);
 
-/// Does `work` in a fiber of its own until it has finished; if the client goes or the broker stops, only for a little longer. Suspends.
+/// Runs `work` in a fiber of its own and waits for it. If the client disconnects or the broker stops, cancels it after a short
+/// time. Suspends.
 void while_wanted(HandlerContext context, const std::function<void()>& work);
 
-// What a client is told when the controller could not be asked, or did not answer.
+// The answer to a client if the controller could not be asked, or did not answer.
 protocol::AlterConfigsResponse refused(const protocol::AlterConfigsRequest& request, const Refusal& why);
 protocol::CreatePartitionsResponse refused(const protocol::CreatePartitionsRequest& request, const Refusal& why);
 protocol::CreateTopicsResponse refused(const protocol::CreateTopicsRequest& request, const Refusal& why);
 protocol::DeleteTopicsResponse refused(const protocol::DeleteTopicsRequest& request, const Refusal& why);
 protocol::IncrementalAlterConfigsResponse refused(const protocol::IncrementalAlterConfigsRequest& request, const Refusal& why);
 
-/// For the answers that have an error for the whole request.
+/// The same for answers with one error for the whole request.
 template <class Request>
 client::Answer<Request> refused(const Request&, const Refusal& why) {
   client::Answer<Request> response;
@@ -56,12 +57,12 @@ client::Answer<Request> forward(HandlerContext context, const Request& request) 
     if (!answer) return;
     if constexpr (requires { answer->metadata_applied; }) {
       const std::int64_t applied = std::exchange(answer->metadata_applied, -1);
-      // Late is no failure: the change is made.
+      // The controller has made the change, so it is no failure if this broker learns of it late.
       if (applied >= 0) static_cast<void>(context.broker.wait_metadata(applied, deadline));
     }
   });
   if (answer) return *std::move(answer);
-  // Whatever broke: nobody knows whether the change was made, which is what this error tells a client.
+  // REQUEST_TIMED_OUT tells the client that the change may or may not have been made. That holds for every failure here.
   return refused(request, Refusal(ErrorCode::request_timed_out, to_string(answer.error())));
 }
 

@@ -1,5 +1,5 @@
-// LongPolls: the requests of a connection that wait for something that may never come. They end when nobody is left to wait for:
-// the client has gone, or the broker stops.
+// LongPolls: the requests of one connection that wait for something that may never come. They end when their answers are not
+// wanted any more: the client has disconnected, or the broker stops.
 #pragma once
 
 #include <vector>
@@ -10,24 +10,24 @@ namespace faultline {
 
 class LongPolls {
  public:
-  /// `news` is set when the polls are ended, as long as this lives.
+  /// A request that waits. `wakeup` is set when the polls end. It outlives this.
   class Membership {
    public:
-    Membership(LongPolls& polls, Event& news) : polls_(polls), news_(news) { polls_.waiting_.push_back(&news_); }
-    ~Membership() { std::erase(polls_.waiting_, &news_); }
+    Membership(LongPolls& polls, Event& wakeup) : polls_(polls), wakeup_(wakeup) { polls_.waiting_.push_back(&wakeup_); }
+    ~Membership() { std::erase(polls_.waiting_, &wakeup_); }
     Membership(const Membership&) = delete;
     Membership& operator=(const Membership&) = delete;
 
    private:
     LongPolls& polls_;
-    Event& news_;
+    Event& wakeup_;
   };
 
   bool ended() const { return ended_; }
-  /// Nobody waits from now on.
+  /// Wakes all requests that wait, for good.
   void end() {
     ended_ = true;
-    for (Event* news : waiting_) news->set();
+    for (Event* wakeup : waiting_) wakeup->set();
   }
 
  private:

@@ -1,5 +1,6 @@
-// Produce. The batches are checked and appended in the order in which requests arrive; the answer waits until the records are as
-// safe as acks asks: -1, the watermark has passed them; 1, they are durable here; 0, nobody waits.
+// Produce: batches are checked and appended in the order in which requests arrive. Then the answer waits until the records are as
+// safe as acks asks: with -1 until the high watermark has passed them, with 1 until they are durable on this broker. With 0 there
+// is no answer.
 #include "broker/server/handlers/cluster_view.h"
 #include "broker/server/handlers/handler.h"
 
@@ -10,7 +11,8 @@ using protocol::ProduceRequest;
 using protocol::ProduceResponse;
 using ProducedPartition = ProduceResponse::Topic::Partition;
 
-// Requests hold up to a hundred megabytes, and compressed ones far more: after this long the others on this thread have their turn.
+// A request can hold a hundred megabytes, and far more when decompressed. After this long it lets the other fibers of the thread
+// run.
 constexpr Duration turn_max = 5ms;
 
 constexpr bool known_acks(std::int16_t acks) { return acks == 0 || acks == 1 || acks == -1; }
@@ -68,7 +70,7 @@ ProducedPartition append_one(HandlerContext context, Started& started, const Pro
   return answer;
 }
 
-/// Who leads the partitions that are not led here, or not in that epoch any more.
+/// Adds the present leaders of the partitions that this broker does not lead any more.
 void hint_leaders(HandlerContext context, ProduceResponse& response) {
   const metadata::ClusterImage& image = context.broker.image();
   for (ProduceResponse::Topic& topic : response.responses) {
@@ -80,13 +82,13 @@ void hint_leaders(HandlerContext context, ProduceResponse& response) {
 
 Result<ProduceResponse> finish(HandlerContext context, Started& started, std::int16_t acks) {
   if (acks == 0) {
-    // The client waits for nothing, so that only this keeps it from sending faster than the disk takes it. A log that does not write ends by
-    // itself after disk.timeout.ms.
+    // The client waits for no answer. Only this wait keeps it from sending faster than the disk writes. It ends in any case: a
+    // log whose disk hangs is fenced after disk.timeout.ms.
     for (const Appended& appended : started.appended) {
       const Result<> written = appended.partition->log().wait_written(appended.ticket.append, no_deadline);
       started.failed |= !written;
     }
-    // Kafka's rule: the only way to tell a client that waits for no answer is to hang up.
+    // As in Kafka: to close the connection is the only way to tell such a client of an error.
     if (started.failed) return Error(Errc::closed, "a produce with acks=0 failed");
     return std::move(started.response);
   }
@@ -114,7 +116,7 @@ FinishProduce start_produce(HandlerContext context, const ProduceRequest& reques
           append_one(context, *started, request, t, wanted, topic.partition_responses.size(), version));
       started->failed |= topic.partition_responses.back().error_code != ErrorCode::none;
       if (context.env.clock.now() - turn_began > turn_max) {
-        static_cast<void>(yield());  // cancelled or not: what is begun is carried to its end
+        static_cast<void>(yield());  // also if cancelled: a request that has appended something is finished
         turn_began = context.env.clock.now();
       }
     }

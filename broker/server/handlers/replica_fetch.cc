@@ -1,13 +1,15 @@
-// Fetch, for replicas. A follower's fetch says how far that follower is, and producers may be waiting for that: it is read and noted
-// before anything is waited for. It waits only if there is nothing to tell: no record, no error and no place where the logs part. A watermark
-// or log start that it should hear of soon (Partition::owes_news) waits a little for records to go with: under load there are some soon,
-// and half of all answers would have none.
+// Fetch, for followers. The request says how far the follower's log reaches, and producers may be waiting for that: the
+// partitions are read, and the follower's position noted, before the request waits.
 //
-// Memory is not asked for: as many answers as there are other brokers exist at once, and a consumer that reads slowly must not hold up
-// what producers wait for.
+// It waits only if the answer would say nothing: no records, no errors, no diverging epoch. A new high watermark or log start
+// ends the wait too (Partition::has_new_bounds_for), but first waits a few milliseconds for records. Under load they come soon,
+// and without this pause half of all answers would have none.
+//
+// The answer takes no memory from the budget. There are never more such answers than other brokers, and producers, who wait for
+// the followers, must not be held up by a consumer that reads slowly.
 #include <algorithm>
 
-#include "broker/server/handlers/fetch_request.h"
+#include "broker/server/handlers/fetch_targets.h"
 
 namespace faultline {
 namespace {
@@ -15,25 +17,22 @@ namespace {
 using protocol::FetchRequest;
 using protocol::FetchResponse;
 
-// How long news of the watermark or the log start waits for records. Who waits meanwhile are consumers that read from the follower.
+// How long a new watermark or log start waits for records. Consumers that read from the follower wait as long.
 constexpr Duration patience_for_records = 5ms;
 
-bool has_news(const FetchResponse& response) {
-  return std::ranges::any_of(response.responses, [](const FetchResponse::Topic& topic) {
-    return std::ranges::any_of(topic.partitions, [](const FetchResponse::Topic::Partition& answer) {
-      return answer.error_code != ErrorCode::none || answer.diverging_epoch != decltype(answer.diverging_epoch){};
-    });
-  });
+bool all_were_read(const FetchResponse& response) {
+  return std::ranges::all_of(response.responses,
+                             [](const FetchResponse::Topic& topic) { return std::ranges::all_of(topic.partitions, was_read); });
 }
 
-bool owes_news(const std::vector<FetchTarget>& targets, BrokerId replica) {
-  return std::ranges::any_of(targets, [&](const FetchTarget& target) { return target.partition->owes_news(replica); });
+bool have_new_bounds_for(BrokerId follower, const std::vector<FetchTarget>& targets) {
+  return std::ranges::any_of(targets, [&](const FetchTarget& target) { return target.partition->has_new_bounds_for(follower); });
 }
 
 bool has_bytes(const std::vector<FetchTarget>& targets, std::size_t enough) {
   std::size_t total = 0;
   for (const FetchTarget& target : targets) {
-    total += target.partition->readable_bytes(target.wanted->fetch_offset, /*for_replica=*/true);
+    total += target.partition->readable_bytes(target.wanted->fetch_offset, Reader::follower);
     if (total >= enough) return true;
   }
   return total >= enough;
@@ -67,17 +66,15 @@ void read_targets(HandlerContext context, const std::vector<FetchTarget>& target
     const std::size_t most = std::min(budget, static_cast<std::size_t>(std::max(target.wanted->partition_max_bytes, 0)));
     read_target(context, target, fetcher, most, nothing_yet);
     nothing_yet = nothing_yet && target.answer->records.empty();
-    budget = left_after(target, budget, nothing_yet, /*for_replica=*/true);
+    budget = left_after(target, budget, nothing_yet, Reader::follower);
   }
 }
 
-// At the end: what was read before the wait has not been said, and nothing has if the connection ended meanwhile. A follower whose log parts
-// from this one takes over no watermark.
-void note_told(HandlerContext context, const std::vector<FetchTarget>& targets, BrokerId replica) {
+// Remembers which watermarks and log starts the answer carries. A follower whose log diverges does not take over the watermark.
+void note_bounds_sent(BrokerId follower, const std::vector<FetchTarget>& targets) {
   for (const FetchTarget& target : targets) {
     const FetchResponse::Topic::Partition& answer = *target.answer;
-    if (answer.error_code != ErrorCode::none || answer.diverging_epoch != decltype(answer.diverging_epoch){}) continue;
-    target.partition->note_told(replica, answer.high_watermark, answer.log_start_offset);
+    if (was_read(answer)) target.partition->note_bounds_sent(follower, answer.high_watermark, answer.log_start_offset);
   }
 }
 
@@ -92,14 +89,15 @@ Result<FetchAnswer> handle_replica_fetch(HandlerContext context, const FetchRequ
   const std::size_t min_bytes = std::min(static_cast<std::size_t>(std::max(request.min_bytes, 0)), most);
   const auto has_records = [&] { return has_bytes(targets, min_bytes); };
   read_targets(context, targets, fetcher, most);
-  if (!has_news(answer.response) && record_bytes(answer.response) < min_bytes) {
-    TRY(wait_for_news(context, targets, /*as_replica=*/true, deadline,
-                      [&] { return has_records() || owes_news(targets, fetcher.replica); }));
+  if (all_were_read(answer.response) && record_bytes(answer.response) < min_bytes) {
+    TRY(long_poll(context, targets, Reader::follower, deadline,
+                  [&] { return has_records() || have_new_bounds_for(fetcher.replica, targets); }));
     const Time give_up = std::min(deadline, after(context.env.clock.now(), patience_for_records));
-    TRY(wait_for_news(context, targets, /*as_replica=*/true, give_up, has_records));
+    TRY(long_poll(context, targets, Reader::follower, give_up, has_records));
     read_targets(context, targets, fetcher, most);
   }
-  if (!context.polls.ended()) note_told(context, targets, fetcher.replica);
+  // If the connection has ended during the wait, the answer is not sent.
+  if (!context.polls.ended()) note_bounds_sent(fetcher.replica, targets);
   hint_leaders(context, answer.response);
   return answer;
 }

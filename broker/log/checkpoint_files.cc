@@ -1,0 +1,75 @@
+#include "broker/log/checkpoint_files.h"
+
+#include <span>
+#include <utility>
+
+#include "broker/log/trace_points.h"
+
+namespace faultline {
+
+Result<> CheckpointFiles::save(const LogCheckpoint& log) {
+  if (contents_.log == log) return {};
+  TRY(replace(checkpoint_file, log.encode(), [this] { contents_.log.reset(); }));
+  contents_.log = log;
+  context_.trace.emit(trace_log_checkpointed, {{"log", directory_}, {"recovery_point", log.recovery_point}});
+  return {};
+}
+
+Result<> CheckpointFiles::save(const EpochCache& epochs) {
+  if (contents_.epochs == epochs.entries()) return {};
+  const std::vector<EpochStart> entries = epochs.entries();
+  // The mistake: without the sync, a power cut can leave the new name without its content.
+  const bool synced = !config_.exhibits.on(Exhibit::kafka_16541);
+  TRY(replace(epoch_file, encode_epochs(epochs), [this] { contents_.epochs.reset(); }, synced));
+  contents_.epochs = entries;
+  return {};
+}
+
+Result<> CheckpointFiles::save(ProducerCheckpoint producers) {
+  const std::optional<ProducerCheckpoint>& saved = contents_.producers;
+  if (saved && producers.entries == saved->entries && saved->end_offset <= producers.end_offset) return {};
+  TRY(replace(producer_file, producers.encode(), [this] { contents_.producers.reset(); }));
+  contents_.producers = std::move(producers);
+  return {};
+}
+
+Result<> CheckpointFiles::remove_producers() {
+  const Result<> removed = context_.disk.remove(path_of(producer_file), deadline());
+  if (!removed && !(removed.error() == Errc::not_found)) return removed;
+  TRY(context_.disk.sync_dir(directory_, deadline()));
+  contents_.producers = ProducerCheckpoint();
+  return {};
+}
+
+// Calls `unsure` before the rename: from then on the file may have the old or the new content. A failure before that has changed
+// nothing.
+Result<> CheckpointFiles::replace(std::string_view name, const Slice& content, const std::function<void()>& unsure, bool synced) {
+  const Time deadline = this->deadline();
+  const std::string path = path_of(name);
+  const std::string beside = path + ".tmp";
+  {
+    const std::unique_ptr<File> file = TRY(context_.disk.open(beside, OpenMode::create, deadline));
+    TRY(file->truncate(0, deadline));
+    TRY(file->write_at(0, std::span<const Slice>(&content, 1), deadline));
+    if (synced) TRY(file->sync(deadline));
+  }
+  unsure();
+  TRY(context_.disk.rename(beside, path, deadline));
+  return synced ? context_.disk.sync_dir(directory_, deadline) : Result<>();
+}
+
+Result<bool> CheckpointFiles::mark_damaged() {
+  const auto file = context_.disk.open(path_of(damage_file), OpenMode::create_new, deadline());
+  if (!file && !(file.error() == Errc::already_exists)) return file.error();
+  TRY(context_.disk.sync_dir(directory_, deadline()));
+  return file.has_value();
+}
+
+Result<> CheckpointFiles::unmark_damaged() {
+  const Result<> removed = context_.disk.remove(path_of(damage_file), deadline());
+  if (!removed && removed.error() == Errc::not_found) return {};
+  TRY(removed);
+  return context_.disk.sync_dir(directory_, deadline());
+}
+
+}  // namespace faultline

@@ -1,0 +1,44 @@
+// DeletedFiles: removes the files of segments that the log has given up, file.delete.delay.ms after they were renamed.
+//
+// To remove a large file can block for long, so a fiber of its own does it and nothing waits for it. When the log closes, the
+// files that are left stay, and the next opening removes them.
+#pragma once
+
+#include <deque>
+#include <string>
+
+#include "broker/log/config.h"
+#include "broker/log/context.h"
+#include "runtime/sync.h"
+#include "runtime/tasks.h"
+
+namespace faultline {
+
+class DeletedFiles {
+ public:
+  /// All outlive this, but for `tasks`, whose fibers end before. `closing` is set when the log closes.
+  DeletedFiles(const LogContext& context, const LogConfig& config, Event& closing, TaskGroup& tasks)
+      : context_(context), config_(config), closing_(closing), tasks_(tasks) {}
+
+  /// Takes over a renamed file; start_removing() has to follow.
+  void add(std::string path);
+  void start_removing();
+
+ private:
+  void remove_due();
+
+  // Constant after construction.
+  const LogContext context_;
+  const LogConfig& config_;
+  Event& closing_;
+  TaskGroup& tasks_;
+  // Volatile.
+  struct Deleted {
+    std::string path;
+    Time due;
+  };
+  std::deque<Deleted> files_;
+  bool runs_ = false;
+};
+
+}  // namespace faultline

@@ -1,0 +1,34 @@
+// Retention: which segments are old enough, or too many, to be removed (retention.ms, retention.bytes).
+//
+// For the age two clocks must agree. Timestamps come from producers, and the wall clock can be set to a wrong time. So a segment
+// also stays for a while after its last append, or after the log was opened, by the monotonic clock.
+#pragma once
+
+#include <cstdint>
+
+#include "broker/log/config.h"
+#include "broker/log/context.h"
+#include "broker/log/log_segments.h"
+#include "broker/log/trusted_wall.h"
+
+namespace faultline {
+
+class Retention {
+ public:
+  /// `config` is that of the log, also after changes, and outlives this.
+  Retention(const LogContext& context, const LogConfig& config)
+      : context_(context), config_(config), wall_(context.clock.now(), context.clock.wall_now()) {}
+
+  bool too_old(const Segment& segment);
+  /// Where the log starts once every segment is removed that may go. Segments that reach beyond `removable_end` stay.
+  std::int64_t new_log_start(const LogSegments& segments, std::int64_t log_start, std::int64_t removable_end);
+
+ private:
+  // Constant after construction.
+  const LogContext context_;
+  const LogConfig& config_;
+  // Volatile.
+  TrustedWall wall_;
+};
+
+}  // namespace faultline

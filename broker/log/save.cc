@@ -1,0 +1,51 @@
+// Saving: which state of the log goes into its checkpoint files, and when.
+#include <algorithm>
+
+#include "broker/log/own_fiber.h"
+#include "broker/log/partition_log.h"
+
+namespace faultline {
+
+Result<> PartitionLog::write_checkpoint() {
+  TRY(check_open());
+  return save_checkpoint(Closing::no);
+}
+
+// On a fiber of the log's own, which is not cancelled with the caller: a rename that is cancelled may still happen later, and
+// would then give its name to a file that is still being written.
+Result<> PartitionLog::save_checkpoint(Closing closing, std::int64_t log_start) {
+  return on_own_fiber(tasks_, "log.saver", [this, closing, log_start] { return save_files(closing, log_start); });
+}
+
+// The recovery point is read under the lock: truncate_to() lowers it, and an older, higher one must not be written after that.
+Result<> PartitionLog::save_files(Closing closing, std::int64_t log_start) {
+  const Mutex::Guard guard = TRY(checkpoints_.lock());
+  // The epochs first: recovery believes the epochs of batches below the recovery point only if the epoch file has them, too.
+  TRY(checkpoints_.save(epochs_));
+  // The producers as of the durable end: a batch that may still be taken back has not happened yet. Not while the log is being
+  // cut below that, or some are missing.
+  if (promised_max_ >= durable_end_ && !reading_back_producers_) {
+    TRY(checkpoints_.save(ProducerCheckpoint{durable_end_, producers_.entries_at(durable_end_)}));
+  }
+  const bool closed = closing == Closing::yes;  // with everything synced
+  TRY(checkpoints_.save(LogCheckpoint{std::max(log_start, log_start_), std::min(durable_end_, promised_max_),
+                                      std::min(noted_high_watermark(), promised_max_), closed, page_cache_ && !closed}));
+  // Still under the lock: the next save must not write the old start again.
+  log_start_ = std::max(log_start_, log_start);
+  return {};
+}
+
+Result<> PartitionLog::save_epochs() {
+  if (epochs_.entries() == checkpoints_.contents().epochs) return {};
+  const Mutex::Guard guard = TRY(checkpoints_.lock());
+  return checkpoints_.save(epochs_);
+}
+
+Result<> PartitionLog::note_page_cache(bool used) {
+  const std::optional<LogCheckpoint>& saved = checkpoints_.contents().log;
+  if (saved && page_cache_ == used && saved->page_cache == used) return {};
+  page_cache_ = used;
+  return save_checkpoint(Closing::no);
+}
+
+}  // namespace faultline

@@ -1,0 +1,98 @@
+// Taking back appends when the disk is full.
+//
+// First comes the decision, at once: the appends have failed, and their offsets are free again. Then the files follow: later
+// segments are removed, newest first, the last one is truncated, and all of that is synced before anything is written again.
+// Otherwise a power cut could bring back the old bytes behind new ones.
+//
+// Other logs share the disk, so that even the cut can fail for want of space. The log tries again for as long as it would wait
+// for a write, and refuses appends meanwhile.
+#include <algorithm>
+
+#include "base/check.h"
+#include "broker/log/partition_log.h"
+#include "broker/log/trace_points.h"
+
+namespace faultline {
+
+namespace {
+constexpr Duration retry_pause = 50ms;
+}  // namespace
+
+// Forgets every append from `end` on.
+// Returns: the producers whose state must be read back from the log; none if nothing durable is taken back.
+std::vector<replication::ProducerId> PartitionLog::forget_from(std::int64_t end, Errc why) {
+  queue_.clear();
+  taken_back_.add(end, why);
+  log_end_ = end;
+  written_end_ = std::min(written_end_, end);
+  durable_end_ = std::min(durable_end_, end);
+  shared_end_ = std::min(shared_end_, end);
+  acknowledged_end_ = std::min(acknowledged_end_, end);
+  tail_.truncate_from(end);
+  epochs_.clamp_to(end);
+  for (const SegmentPtr& segment : segments_.all()) segment->assigned_bytes = segment->written_bytes;
+  return producers_.take_back(end);
+}
+
+// Requires: `cause` is no_space.
+void PartitionLog::take_back(std::int64_t end, const Error& cause) {
+  context_.trace.emit(trace_log_no_space, {{"log", directory_}, {"kept", end}, {"log_end", log_end_}});
+  // Only appends that are not durable are taken back here, and the producers' state before them is still known.
+  ENSURE(forget_from(end, Errc::no_space).empty());
+  no_room_ = Error(Errc::no_space, directory_, cause.injected);
+  cut_to_ = std::min(cut_to_.value_or(end), end);
+  tell_progress();
+  if (cutter_runs_) return;
+  cutter_runs_ = true;
+  tasks_.spawn("log.cutter", [this] { cut_until_done(); });
+}
+
+void PartitionLog::cut_until_done() {
+  const Time give_up = patience().deadline();
+  while (cut_to_.has_value() && !fence_.has_value()) {
+    const Result<> done = cut_once();
+    if (done.has_value() || done.error() == Errc::cancelled) break;
+    if (!(done.error() == Errc::no_space) || context_.clock.now() >= give_up) {
+      fence(done.error());
+    } else if (!sleep_until(after(context_.clock.now(), retry_pause))) {
+      break;
+    }
+  }
+  cutter_runs_ = false;
+  written_progress_.notify_all();
+  if (must_flush()) start_flusher();
+}
+
+Result<> PartitionLog::cut_once() {
+  const Mutex::Guard writing = TRY(write_lock_.lock());
+  const Mutex::Guard syncing = TRY(sync_lock_.lock());
+  if (!cut_to_.has_value()) return {};  // truncate_to() or start_over_at() has cut the files meanwhile
+  if (config_.exhibits.on(Exhibit::kafka_7866)) {
+    segments_.active()->next_offset = *cut_to_;  // the mistake: the end goes back, and the bytes stay in the file
+  } else {
+    TRY(cut_files(*cut_to_));
+    if (const Result<> synced = segments_.sync_all(); !synced) {
+      // What was never durable cannot be trusted any more, and so cannot stay.
+      if (*cut_to_ > durable_end_) sync_failed(synced.error());
+      return synced;
+    }
+  }
+  cut_to_.reset();
+  return {};
+}
+
+// Requires: write_lock_ and sync_lock_ are held; forget_from(end) was called; `end` is a batch's start, the log's, or its end.
+Result<> PartitionLog::cut_files(std::int64_t end) {
+  if (TRY(segments_.cut(end))) return {};
+  // What is left lies below the log start, and nothing can follow it without a gap.
+  return drop_segments();
+}
+
+// Requires: the log is empty, though its files may have batches below the log start.
+Result<> PartitionLog::drop_segments() {
+  TRY(segments_.remove_files());
+  begin_segment(log_start_);
+  return {};
+}
+
+}  // namespace faultline

@@ -1,0 +1,193 @@
+// Cutting the end of the log on request: a follower gives up what its leader does not have, or everything.
+//
+// The order is that of take_back.cc, with one thing before it: the checkpoints are lowered first, so that none claims more than
+// the log still has.
+#include <algorithm>
+
+#include "base/check.h"
+#include "broker/log/batch_walker.h"
+#include "broker/log/own_fiber.h"
+#include "broker/log/partition_log.h"
+#include "broker/log/trace_points.h"
+
+namespace faultline {
+
+Result<> PartitionLog::truncate_to(std::int64_t offset) {
+  TRY(check_open());
+  return on_own_fiber(tasks_, "log.truncation", [this, offset] { return truncate(offset); });
+}
+
+Result<> PartitionLog::truncate(std::int64_t offset) {
+  const Mutex::Guard trimming = TRY(segments_.lock());
+  const Mutex::Guard writing = TRY(write_lock_.lock());
+  const Mutex::Guard syncing = TRY(sync_lock_.lock());
+  TRY(check_open());
+  // Only now: while this waited for the locks, the log start may have risen.
+  if (offset < log_start_) return Error(Errc::invalid_argument, "below the log start");
+  if (offset >= log_end_) {
+    epochs_.truncate_from(log_end_);  // epochs that this log entered as a leader and wrote nothing in
+    return {};
+  }
+  const std::uint64_t generation = taken_back_.generation();
+  Result<> cut = truncate_locked(offset);
+  if (!cut && cut.error() == Errc::no_space && generation == taken_back_.generation()) return cut;
+  if (!cut && !(cut.error() == Errc::cancelled)) {
+    fence(cut.error());
+    return *fence_;
+  }
+  context_.trace.emit(trace_log_truncated, {{"log", directory_}, {"log_end", log_end_}});
+  tell_progress();
+  return cut;
+}
+
+Result<> PartitionLog::truncate_locked(std::int64_t offset) {
+  offset = std::min(offset, written_end_);  // queued batches are dropped in any case
+  const SegmentPtr last = segments_.holding(offset);
+  if (offset < last->next_offset) {
+    const Segment::Place place = TRY(last->find(context_.disk, patience(), offset));
+    offset = std::max(place.header.base_offset, log_start_);  // the log may start inside that batch
+  }
+  TRY(promise_up_to(offset));
+  const std::vector<replication::ProducerId> lost = forget_from(offset, Errc::closed);
+  epochs_.truncate_from(offset);
+  if (!lost.empty()) TRY(read_back_producers(lost, offset));
+  high_watermark_ = std::min(high_watermark_, offset);
+  TRY(cut_saved_producers(offset));
+  TRY(cut_files(offset));
+  TRY(segments_.sync_all());
+  cut_to_.reset();  // an earlier cut for want of space would have been shorter
+  durable_end_ = offset;
+  // An epoch that began behind the cut belonged to records that are gone.
+  ENSURE(epochs_.entries().empty() || epochs_.entries().back().start_offset < offset);
+  return {};
+}
+
+// Lowers the checkpoint so that it does not claim more than the log will have. This comes before the log forgets anything: if the
+// disk is too full for it, the log stays as it is. Requires: the caller then forgets without suspending.
+Result<> PartitionLog::promise_up_to(std::int64_t end) {
+  promised_max_ = end;  // other saves that run meanwhile must not raise it again
+  Result<> promised;
+  // A save that is under way may have read the old end: it finishes first.
+  if (const Result<Mutex::Guard> saves_are_over = checkpoints_.lock(); !saves_are_over) promised = saves_are_over.error();
+  const std::optional<LogCheckpoint>& saved = checkpoints_.contents().log;
+  const bool claims_more = !saved || saved->recovery_point > end || saved->high_watermark > end;
+  if (promised && claims_more) promised = save_checkpoint(Closing::no);
+  promised_max_ = INT64_MAX;
+  return promised;
+}
+
+// The saved producer state must not speak of batches that are cut off: recovery would believe it once the log is as long again.
+// If there is no space to save it anew, the file is removed.
+Result<> PartitionLog::cut_saved_producers(std::int64_t end) {
+  const std::optional<ProducerCheckpoint>& saved = checkpoints_.contents().producers;
+  if (saved && saved->end_offset <= end) return {};
+  if (save_checkpoint(Closing::no)) return {};
+  return drop_saved_producers();
+}
+
+Result<> PartitionLog::drop_saved_producers() {
+  const Mutex::Guard guard = TRY(checkpoints_.lock());
+  return checkpoints_.remove_producers();
+}
+
+// First the checkpoint is lowered to the old log start, then the files are removed, newest first, then the checkpoint gets the
+// new start. After a crash in between, recovery finds a log at its old start with some of its old batches or none, and the mark
+// that it is damaged.
+Result<> PartitionLog::start_over_at(std::int64_t offset) {
+  TRY(check_open());
+  return on_own_fiber(tasks_, "log.new_start", [this, offset] { return start_over(offset); });
+}
+
+Result<> PartitionLog::start_over(std::int64_t offset) {
+  const Mutex::Guard trimming = TRY(segments_.lock());
+  const Mutex::Guard writing = TRY(write_lock_.lock());
+  const Mutex::Guard syncing = TRY(sync_lock_.lock());
+  TRY(check_open());
+  enum class Files : std::uint8_t { whole, half_dropped, dropped };
+  Files files = Files::whole;
+  bool marked = false;
+  const auto begin_anew = [&]() -> Result<> {
+    if (log_end_ > log_start_) marked = TRY(checkpoints_.mark_damaged());  // an empty log has nothing to lose
+    TRY(promise_up_to(log_start_));
+    files = Files::half_dropped;
+    TRY(drop_everything());
+    files = Files::dropped;
+    return move_empty_log(offset);
+  };
+  Result<> started = begin_anew();
+  // If the mark cannot be removed, the next opening reports damage where there is none. That costs no more than a new copy.
+  if (marked && (started || files == Files::whole)) static_cast<void>(checkpoints_.unmark_damaged());
+  const bool try_again = !started && started.error() == Errc::no_space && files != Files::half_dropped;
+  if (!started && !try_again && !(started.error() == Errc::cancelled)) {
+    fence(started.error());
+    return *fence_;
+  }
+  if (started) {
+    ENSURE(producers_.entries().empty());
+    ENSURE(epochs_.entries().empty());
+    context_.trace.emit(trace_log_start_raised, {{"log", directory_}, {"log_start", log_start_}});
+  }
+  tell_progress();
+  return started;
+}
+
+Result<> PartitionLog::drop_everything() {
+  forget_from(log_start_, Errc::closed);
+  durable_end_ = written_end_ = log_start_;
+  shared_end_ = acknowledged_end_ = 0;
+  epochs_ = {};
+  producers_ = {};
+  high_watermark_ = 0;
+  const std::optional<ProducerCheckpoint>& saved = checkpoints_.contents().producers;
+  if (!saved || !saved->entries.empty()) TRY(drop_saved_producers());
+  TRY(drop_segments());
+  cut_to_.reset();
+  return {};
+}
+
+Result<> PartitionLog::move_empty_log(std::int64_t offset) {
+  const auto move = [this](std::int64_t to) {
+    begin_segment(to);
+    log_start_ = log_end_ = written_end_ = durable_end_ = to;
+  };
+  const std::int64_t before = log_start_;
+  move(offset);
+  const Result<> saved = save_checkpoint(Closing::no);
+  if (!saved) move(before);
+  return saved;
+}
+
+// Reads the state of the producers `lost` as of `end`: from the saved state, if it is not newer, and the headers of the batches
+// after it; else from the headers of all batches. Requires: `lost` is sorted.
+Result<> PartitionLog::read_back_producers(const std::vector<replication::ProducerId>& lost, std::int64_t end) {
+  reading_back_producers_ = true;
+  ProducerStates found;
+  const Time now = context_.clock.now();
+  std::int64_t from = 0;
+  if (const std::optional<ProducerCheckpoint>& saved = checkpoints_.contents().producers; saved && saved->end_offset <= end) {
+    from = saved->end_offset;
+    found.restore(saved->entries, now);
+  }
+  for (const SegmentPtr& segment : segments_.all()) {
+    if (segment->written_bytes == 0 || segment->base_offset >= end || segment->next_offset <= from) continue;
+    const std::shared_ptr<File> file = TRY(segment->file(context_.disk, patience()));
+    const SparseIndex::Entry* start = segment->index.at_or_before(from);
+    BatchWalker walker(*file, patience(), start == nullptr ? 0 : start->position, segment->written_bytes);
+    for (;;) {
+      const std::optional<BatchHeader> header = TRY(walker.next(BatchWalker::Depth::headers));
+      if (!header.has_value() || header->next_offset() > end) break;
+      const bool wanted = header->has_producer() && header->next_offset() > from &&
+                          std::binary_search(lost.begin(), lost.end(), header->producer_id);
+      if (wanted) found.appended(header->producer(), now);
+      found.settle(header->next_offset());
+    }
+  }
+  for (const replication::ProducerId id : lost) {
+    const auto entry = found.entries().find(id);
+    if (entry != found.entries().end()) producers_.put(id, entry->second, now);
+  }
+  reading_back_producers_ = false;
+  return {};
+}
+
+}  // namespace faultline

@@ -1,0 +1,67 @@
+// FollowerRole: when a replica may fetch from its leader, in one leader epoch.
+//
+// It fetches only when its log is durable to the end and no cut is under way, because the offset of a fetch tells the leader what
+// this replica has. What to do with an answer is decided by the rules (broker/replication/follower.h). Partition does that, and
+// reports it here.
+//
+//   fetching -- records are appended ----> storing -- they are durable --------> fetching
+//   fetching -- the log has to be cut ---> cutting -- the cut is durable ------> fetching
+//   storing, cutting -- the log is fenced --------------------------------------> failed
+#pragma once
+
+#include <cstdint>
+#include <utility>
+
+#include "base/time.h"
+#include "broker/log/partition_log.h"
+#include "broker/replication/follower.h"
+#include "broker/replication/partition_state.h"
+
+namespace faultline {
+
+class FollowerRole {
+ public:
+  FollowerRole(replication::Follower rules, replication::BrokerId leader) : rules_(std::move(rules)), leader_(leader) {}
+
+  const replication::Follower& rules() const { return rules_; }
+  replication::Follower& rules() { return rules_; }
+  replication::BrokerId leader() const { return leader_; }
+
+  bool fetching() const { return stage_ == Stage::fetching; }
+  /// Whether it can fetch again when a disk has done its work.
+  bool waits_for_disk() const { return stage_ == Stage::storing || stage_ == Stage::cutting; }
+  /// When it may fetch; no_deadline: not before something else has happened.
+  Time fetch_due() const { return fetching() && !rules_.awaits_metadata() ? not_before_ : no_deadline; }
+  /// Whether the leader had committed records, at its last answer, that lie above `log_end`.
+  bool lacks_committed(std::int64_t log_end) const { return leader_watermark_ > log_end; }
+
+  /// The next fetch waits a little. Every failure in a row doubles the pause, up to `longest`.
+  void pause(Time now, Duration longest);
+
+  /// The leader's answer, which gave these bounds, is about to be stored.
+  void answered(std::int64_t leader_watermark, std::int64_t leader_start);
+  /// The log has to become durable up to `end` before the next fetch.
+  void begin_storing(std::int64_t end);
+  /// The log has moved. Returns: whether everything is stored now.
+  bool check_stored(const PartitionLog& log, Time now, Duration longest_pause);
+  std::int64_t leader_watermark() const { return leader_watermark_; }
+  std::int64_t leader_start() const { return leader_start_; }
+
+  void begin_cut() { stage_ = Stage::cutting; }
+  void end_cut(const PartitionLog& log) { stage_ = log.fenced() ? Stage::failed : Stage::fetching; }
+
+ private:
+  enum class Stage : std::uint8_t { fetching, storing, cutting, failed };
+
+  replication::Follower rules_;
+  replication::BrokerId leader_;
+  Stage stage_ = Stage::fetching;
+  std::int64_t stored_end_ = 0;  // while storing
+  // As of the leader's last answer.
+  std::int64_t leader_watermark_ = 0;
+  std::int64_t leader_start_ = 0;
+  Time not_before_{};
+  Duration last_pause_{};  // zero: none since records were last stored
+};
+
+}  // namespace faultline

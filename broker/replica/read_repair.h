@@ -1,0 +1,54 @@
+// ReadRepair: when reads of a partition meet damage, one repair runs for all of them (repair.h), and they read again after it.
+// The replica goes on leading or following meanwhile.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <utility>
+
+#include "base/time.h"
+#include "runtime/sync.h"
+
+namespace faultline {
+
+class ReadRepair {
+ public:
+  /// `begin()` starts a repair and does not suspend. `changed` is notified when a repair gets on, and by the owner when its role
+  /// ends.
+  ReadRepair(std::function<void()> begin, Condition& changed) : begin_(std::move(begin)), changed_(changed) {}
+
+  /// Starts a repair, unless one runs: that one also repairs the damage that was found since it began.
+  void start() {
+    if (!std::exchange(runs_, true)) begin_();
+  }
+  /// The repair has written good copies over some of the damage.
+  void progressed() {
+    ++times_progressed_;
+    changed_.notify_all();
+  }
+  /// The repair can do no more about the damage that is known.
+  void ended() {
+    runs_ = false;
+    changed_.notify_all();
+  }
+
+  std::uint64_t times_progressed() const { return times_progressed_; }
+  /// Waits until a repair has progressed more than `times`, has ended, or `over()` holds. Starts one if there was no progress
+  /// since. Suspends.
+  /// Returns: whether there was progress, so that another read may succeed.
+  template <class Over>
+  bool wait(std::uint64_t times, Time deadline, Over over) {
+    if (times_progressed_ == times) start();
+    const auto done = [&] { return times_progressed_ != times || !runs_ || over(); };
+    static_cast<void>(changed_.wait_until(done, deadline));
+    return times_progressed_ != times;
+  }
+
+ private:
+  const std::function<void()> begin_;
+  Condition& changed_;
+  bool runs_ = false;
+  std::uint64_t times_progressed_ = 0;
+};
+
+}  // namespace faultline

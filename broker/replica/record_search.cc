@@ -1,0 +1,52 @@
+#include "broker/replica/record_search.h"
+
+#include "broker/protocol/record.h"
+#include "broker/protocol/record_batch.h"
+
+namespace faultline {
+namespace {
+
+/// Calls `visit` for each record above the log start, until it returns false.
+template <class Visit>
+Result<> visit_records(const PartitionLog& log, const protocol::BatchView& batch, Visit&& visit) {
+  protocol::RecordIterator records = TRY(protocol::RecordIterator::open(batch));
+  for (protocol::Record record; TRY(records.next(record));) {
+    if (record.offset < log.log_start()) continue;
+    if (!visit(OffsetAndTimestamp{record.offset, record.timestamp, batch.partition_leader_epoch()})) return {};
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<std::optional<OffsetAndTimestamp>> first_record_since(PartitionLog& log, std::int64_t timestamp_ms, std::int64_t end) {
+  for (std::int64_t from = 0;;) {
+    const std::optional<TimestampPlace> place = TRY(log.find_timestamp(timestamp_ms, end, from));
+    if (!place) return std::optional<OffsetAndTimestamp>();
+    const protocol::BatchView batch = TRY(protocol::BatchView::parse(place->batch));
+    std::optional<OffsetAndTimestamp> found;
+    TRY(visit_records(log, batch, [&](const OffsetAndTimestamp& record) {
+      if (record.timestamp_ms >= timestamp_ms) found = record;
+      return !found;
+    }));
+    if (found) return found;
+    from = batch.next_offset();
+  }
+}
+
+Result<std::optional<OffsetAndTimestamp>> newest_record(PartitionLog& log, std::int64_t end) {
+  std::optional<OffsetAndTimestamp> newest;
+  for (std::int64_t from = 0;;) {
+    const std::optional<TimestampPlace> place = TRY(log.find_max_timestamp(end, from));
+    if (!place) return newest;
+    const protocol::BatchView batch = TRY(protocol::BatchView::parse(place->batch));
+    TRY(visit_records(log, batch, [&](const OffsetAndTimestamp& record) {
+      if (!newest || record.timestamp_ms > newest->timestamp_ms) newest = record;
+      return true;
+    }));
+    if (batch.base_offset() >= log.log_start()) return newest;
+    from = batch.next_offset();  // the rest of this batch need not have the newest record
+  }
+}
+
+}  // namespace faultline

@@ -1,0 +1,50 @@
+// answer_each: the loop of the handlers that ask each partition of a request for one thing.
+#pragma once
+
+namespace faultline {
+namespace answer_each_detail {
+
+// The messages of these APIs name the same two fields in two ways each.
+template <class Named>
+auto& name_of(Named& topic) {
+  if constexpr (requires { topic.name; }) {
+    return topic.name;
+  } else {
+    return topic.topic;
+  }
+}
+template <class Numbered>
+auto& index_of(Numbered& partition) {
+  if constexpr (requires { partition.partition_index; }) {
+    return partition.partition_index;
+  } else {
+    return partition.partition;
+  }
+}
+
+}  // namespace answer_each_detail
+
+/// An answer for every partition of the request, in its order. It starts as `blank`. `ask(topic_name, wanted)` returns an
+/// Outcome: `fill(answer, value)` puts its value into the answer; an error only sets the answer's error code.
+template <class Response, class Request, class Ask, class Fill>
+Response answer_each(const Request& request, Ask ask, Fill fill, const typename Response::Topic::Partition& blank = {}) {
+  using answer_each_detail::index_of;
+  using answer_each_detail::name_of;
+  Response response;
+  for (const typename Request::Topic& topic : request.topics) {
+    typename Response::Topic& answers = response.topics.emplace_back();
+    name_of(answers) = name_of(topic);
+    for (const typename Request::Topic::Partition& wanted : topic.partitions) {
+      typename Response::Topic::Partition& answer = answers.partitions.emplace_back(blank);
+      index_of(answer) = index_of(wanted);
+      if (const auto found = ask(name_of(topic), wanted)) {
+        fill(answer, *found);
+      } else {
+        answer.error_code = found.error().code;
+      }
+    }
+  }
+  return response;
+}
+
+}  // namespace faultline

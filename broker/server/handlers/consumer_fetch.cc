@@ -1,0 +1,139 @@
+// Fetch, for consumers: waits until min_bytes are there or max_wait has passed, and only then takes memory for the answer and
+// reads.
+//
+// A consumer that names its rack is sent to a replica in that rack, if its version of the request allows it (KIP-392). The
+// replica serves it up to the high watermark that it knows.
+#include <algorithm>
+
+#include "broker/server/handlers/fetch_targets.h"
+
+namespace faultline {
+namespace {
+
+using protocol::FetchRequest;
+
+/// Room that every answer gets: for a batch of the usual greatest size.
+constexpr std::uint64_t least_share = 1 << 20;
+
+/// How much of the free memory one answer may take. A quarter, so that a few slow consumers leave some of it to all others.
+std::size_t share_of(const Semaphore& memory) { return std::max(memory.available() / 4, least_share); }
+
+/// From this version on, clients can be sent to a follower, and followers answer them.
+constexpr protocol::Version racks_since = 11;
+
+/// Bytes that a read would find now, at most `enough`. An offset outside of its log counts as enough: the client waits for the
+/// error.
+std::size_t readable_bytes(const std::vector<FetchTarget>& targets, std::size_t enough) {
+  std::size_t total = 0;
+  for (const FetchTarget& target : targets) {
+    const std::int64_t offset = target.wanted->fetch_offset;
+    if (offset < target.partition->log_start_offset() || offset > target.partition->log_end_offset()) return enough;
+    total += target.partition->readable_bytes(offset, Reader::consumer);
+    if (total >= enough) return enough;
+  }
+  return total;
+}
+
+/// Fills in what an answer without records says of a partition.
+void put_bounds(const FetchTarget& target) {
+  target.answer->high_watermark = target.partition->high_watermark();
+  target.answer->last_stable_offset = target.answer->high_watermark;
+  target.answer->log_start_offset = target.partition->log_start_offset();
+}
+
+/// Answers with an error, and drops from `targets`, the partitions that this broker may not serve, or not in the epoch that the
+/// client names.
+void refuse_unreadable(std::vector<FetchTarget>& targets, ReadFrom from) {
+  std::erase_if(targets, [&](const FetchTarget& target) {
+    const Outcome<> current = target.partition->check_leader_epoch(target.wanted->current_leader_epoch, from);
+    if (!current) refuse_fetch(*target.answer, current.error().code);
+    return !current;
+  });
+}
+
+/// Answers, and drops from `targets`, the partitions of which the client has read records that are not in the log any more.
+/// Returns: whether there was one.
+bool answer_diverged(std::vector<FetchTarget>& targets) {
+  const std::size_t answered = std::erase_if(targets, [](const FetchTarget& target) {
+    const auto end = target.partition->diverging(target.wanted->fetch_offset, target.wanted->last_fetched_epoch);
+    if (!end) return false;
+    target.answer->diverging_epoch = {end->epoch, end->end_offset};
+    put_bounds(target);
+    return true;
+  });
+  return answered > 0;
+}
+
+/// Answers, and drops from `targets`, the partitions that the client should read from another replica. Returns: whether there was
+/// one.
+bool send_elsewhere(std::vector<FetchTarget>& targets, std::string_view rack) {
+  const std::size_t sent = std::erase_if(targets, [&](const FetchTarget& target) {
+    const std::optional<BrokerId> preferred = target.partition->preferred_read_replica(rack, target.wanted->fetch_offset);
+    if (!preferred) return false;
+    target.answer->preferred_read_replica = *preferred;
+    put_bounds(target);
+    return true;
+  });
+  return sent > 0;
+}
+
+void read_targets(HandlerContext context, const std::vector<FetchTarget>& targets, std::size_t budget, ReadFrom from,
+                  OnDamage on_damage) {
+  bool nothing_yet = true;
+  for (const FetchTarget& target : targets) {
+    const std::size_t most = std::min(budget, static_cast<std::size_t>(std::max(target.wanted->partition_max_bytes, 0)));
+    const auto check_and_read = [&]() -> Outcome<PartitionRead> {
+      // The read of an earlier partition may have waited for a repair, and the epoch of this one changed meanwhile.
+      TRY(target.partition->check_leader_epoch(target.wanted->current_leader_epoch, from));
+      return target.partition->read(target.wanted->fetch_offset, most, nothing_yet, from, on_damage);
+    };
+    Outcome<PartitionRead> read = check_and_read();
+    if (!read) {
+      refuse_fetch(*target.answer, read.error().code);
+      continue;
+    }
+    target.answer->high_watermark = read->high_watermark;
+    target.answer->last_stable_offset = read->high_watermark;
+    target.answer->log_start_offset = read->log_start_offset;
+    nothing_yet = nothing_yet && read->records.empty();
+    target.answer->records = std::move(read->records);
+    budget = left_after(target, budget, nothing_yet, Reader::consumer);
+  }
+}
+
+}  // namespace
+
+Result<FetchAnswer> handle_consumer_fetch(HandlerContext context, const FetchRequest& request, protocol::Version version) {
+  FetchAnswer answer;
+  std::vector<FetchTarget> targets = find_targets(context, request, version, answer.response);
+  const Time deadline = poll_deadline(context, request);
+  const ReadFrom from = version >= racks_since ? ReadFrom::any_replica : ReadFrom::leader;
+  refuse_unreadable(targets, from);
+  const bool diverged = answer_diverged(targets);
+  const bool sent_elsewhere = !request.rack_id.empty() && send_elsewhere(targets, request.rack_id);
+  auto most = static_cast<std::size_t>(std::clamp(request.max_bytes, 0, context.broker.config().fetch_max_bytes));
+  // An answer cannot hold more than `most`: to wait for more would always end at the deadline.
+  const std::size_t min_bytes = std::min(static_cast<std::size_t>(std::max(request.min_bytes, 0)), most);
+  // A request without partitions only closes a fetch session: it is answered at once.
+  const bool may_wait = !targets.empty() && !diverged && !sent_elsewhere;
+  if (may_wait && !has_errors(answer.response)) {
+    TRY(long_poll(context, targets, Reader::consumer, deadline, [&] { return readable_bytes(targets, min_bytes) >= min_bytes; }));
+  }
+  // A consumer's fetch holds its memory while the batches that it asks for are repaired. The fetches of that repair take no
+  // memory from the budget of the broker that answers them: two brokers that repair for each other could wait for ever.
+  const bool repairs = fetcher_of(request, version).repairs();
+  if (!repairs) {
+    most = std::min(most, share_of(context.response_memory));
+    TRY(context.response_memory.acquire(most));
+    answer.memory = HeldPermits(context.response_memory, most);
+  }
+  refuse_unreadable(targets, from);  // the epoch that the client believes in may have ended while it waited
+  answer_diverged(targets);
+  read_targets(context, targets, most, from, repairs ? OnDamage::refuse : OnDamage::repair);
+  hint_leaders(context, answer.response);
+  // A first batch may be larger than the memory that was acquired; the budget is made for the usual case.
+  answer.memory.shrink_to(std::min<std::uint64_t>(answer.memory.count(), record_bytes(answer.response)));
+  return answer;
+}
+
+}  // namespace faultline

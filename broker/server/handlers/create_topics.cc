@@ -1,0 +1,48 @@
+// CreateTopics: the controller decides. This broker adds the settings of each new topic to the answer, as it knows the defaults.
+#include <map>
+#include <string_view>
+
+#include "broker/config/config_sources.h"
+#include "broker/config/effective_config.h"
+#include "broker/server/handlers/forward.h"
+#include "broker/server/handlers/handler.h"
+
+namespace faultline {
+namespace {
+
+using protocol::CreateTopicsRequest;
+using protocol::CreateTopicsResponse;
+
+metadata::ConfigValues overrides_of(const CreateTopicsRequest::Topic& topic) {
+  metadata::ConfigValues overrides;
+  for (const auto& config : topic.configs) {
+    if (config.value) overrides[config.name] = *config.value;
+  }
+  return overrides;
+}
+
+void describe_configs(const ConfigSources& sources, const CreateTopicsRequest::Topic& wanted,
+                      CreateTopicsResponse::Topic& answer) {
+  const metadata::ConfigValues overrides = overrides_of(wanted);
+  answer.configs.emplace();
+  for (const auto& key : topic_config_table().keys()) {
+    const ConfigSources::Value value = sources.of_topic_key(key, overrides).front();
+    answer.configs->push_back({std::string(key.name), value.text, false, static_cast<std::int8_t>(value.source), false});
+  }
+}
+
+}  // namespace
+
+CreateTopicsResponse handle(HandlerContext context, const CreateTopicsRequest& request) {
+  CreateTopicsResponse response = forward(context, request);
+  const ConfigSources sources(context.broker.config(), context.broker.image());
+  std::map<std::string_view, const CreateTopicsRequest::Topic*> wanted;
+  for (const CreateTopicsRequest::Topic& topic : request.topics) wanted.emplace(topic.name, &topic);
+  for (CreateTopicsResponse::Topic& answer : response.topics) {
+    const auto found = wanted.find(answer.name);
+    if (answer.error_code == ErrorCode::none && found != wanted.end()) describe_configs(sources, *found->second, answer);
+  }
+  return response;
+}
+
+}  // namespace faultline

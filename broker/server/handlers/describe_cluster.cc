@@ -1,0 +1,29 @@
+// DescribeCluster: the brokers, and one that takes requests for the controller.
+#include "broker/server/handlers/authorized_operations.h"
+#include "broker/server/handlers/cluster_view.h"
+#include "broker/server/handlers/handler.h"
+
+namespace faultline {
+
+protocol::DescribeClusterResponse handle(HandlerContext context, const protocol::DescribeClusterRequest& request) {
+  constexpr std::int8_t brokers_endpoint = 1;
+  Broker& broker = context.broker;
+  protocol::DescribeClusterResponse response;
+  response.endpoint_type = request.endpoint_type;
+  if (request.endpoint_type != brokers_endpoint) {
+    response.error_code = ErrorCode::mismatched_endpoint_type;
+    response.error_message = "this listener serves brokers, not controllers";
+    return response;
+  }
+  if (request.include_cluster_authorized_operations) response.cluster_authorized_operations = all_cluster_operations;
+  response.cluster_id = broker.cluster_id();
+  response.controller_id = controller_for_clients(broker);
+  for (const auto& [id, record] : broker.image().brokers()) {
+    const metadata::Endpoint* endpoint = client_endpoint(record);
+    if (endpoint == nullptr || (record.fenced && !request.include_fenced_brokers)) continue;
+    response.brokers.push_back({id, endpoint->host, endpoint->port, record.rack, record.fenced});
+  }
+  return response;
+}
+
+}  // namespace faultline

@@ -1,0 +1,44 @@
+// DescribeLogDirs: the size of each replica in this broker's data directory, and how far its log end is behind the high
+// watermark.
+#include <algorithm>
+#include <map>
+#include <vector>
+
+#include "broker/server/handlers/handler.h"
+
+namespace faultline {
+
+protocol::DescribeLogDirsResponse handle(HandlerContext context, const protocol::DescribeLogDirsRequest& request) {
+  std::map<TopicPartition, std::shared_ptr<Partition>> here;
+  for (const std::shared_ptr<Partition>& partition : context.broker.replicas().partitions())
+    here[partition->topic_partition()] = partition;
+  std::map<std::string, std::vector<std::int32_t>> wanted;
+  if (request.topics) {
+    for (const auto& topic : *request.topics) {
+      std::vector<std::int32_t>& indexes = wanted[topic.topic];
+      indexes.insert(indexes.end(), topic.partitions.begin(), topic.partitions.end());
+    }
+  } else {
+    for (const auto& [name, partition] : here) wanted[name.topic].push_back(name.partition);
+  }
+  protocol::DescribeLogDirsResponse response;
+  auto& directory = response.results.emplace_back();
+  directory.log_dir = context.broker.log_directory();
+  for (const auto& [name, indexes] : wanted) {
+    auto topic = decltype(directory.topics)::value_type{};
+    topic.name = name;
+    for (const std::int32_t index : indexes) {
+      const auto found = here.find({name, index});
+      if (found == here.end()) continue;  // as Kafka: the answer leaves out partitions that are not in the directory
+      const Partition& partition = *found->second;
+      auto& answer = topic.partitions.emplace_back();
+      answer.partition_index = index;
+      answer.partition_size = static_cast<std::int64_t>(partition.log().size_bytes());
+      answer.offset_lag = std::max<std::int64_t>(partition.high_watermark() - partition.log_end_offset(), 0);
+    }
+    if (!topic.partitions.empty()) directory.topics.push_back(std::move(topic));
+  }
+  return response;
+}
+
+}  // namespace faultline

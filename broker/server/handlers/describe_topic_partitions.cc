@@ -1,0 +1,105 @@
+// DescribeTopicPartitions: topics by name with their partitions, a page at a time (KIP-966). Unlike Metadata it never creates a
+// topic.
+#include <algorithm>
+#include <set>
+
+#include "broker/metadata/topic_name.h"
+#include "broker/server/handlers/authorized_operations.h"
+#include "broker/server/handlers/cluster_view.h"
+#include "broker/server/handlers/handler.h"
+
+namespace faultline {
+namespace {
+
+using PageRequest = protocol::DescribeTopicPartitionsRequest;
+using PageResponse = protocol::DescribeTopicPartitionsResponse;
+
+/// The most partitions in a page: Kafka's max.request.partition.size.limit.
+constexpr std::int32_t partitions_in_a_page_max = 2000;
+
+bool cursor_is_valid(const PageRequest& request) {
+  if (!request.cursor) return true;
+  const auto is_cursor = [&](const PageRequest::Topic& topic) { return topic.name == request.cursor->topic_name; };
+  return request.cursor->partition_index >= 0 && (request.topics.empty() || std::ranges::any_of(request.topics, is_cursor));
+}
+
+/// The first partition of topic `name` that was not in an earlier page.
+std::size_t first_in_page(const PageRequest& request, const std::string& name) {
+  if (!request.cursor || request.cursor->topic_name != name) return 0;
+  return static_cast<std::size_t>(request.cursor->partition_index);
+}
+
+/// The topics asked for, or all if none is named, without those before the cursor.
+std::set<std::string> names_from_cursor(const metadata::ClusterImage& image, const PageRequest& request) {
+  std::set<std::string> names;
+  for (const PageRequest::Topic& topic : request.topics) names.insert(topic.name);
+  if (names.empty()) {
+    for (const auto& [id, topic] : image.topics()) names.insert(topic.name);
+  }
+  if (request.cursor) names.erase(names.begin(), names.lower_bound(request.cursor->topic_name));
+  return names;
+}
+
+PageResponse::Topic::Partition described_in_page(Broker& broker, const metadata::PartitionRecord& record,
+                                                 const OfflineLogs& offline) {
+  const protocol::MetadataResponse::Topic::Partition partition = describe_partition(broker, record, offline);
+  PageResponse::Topic::Partition answer;
+  answer.error_code = partition.error_code;
+  answer.partition_index = partition.partition_index;
+  answer.leader_id = partition.leader_id;
+  answer.leader_epoch = partition.leader_epoch;
+  answer.replica_nodes = partition.replica_nodes;
+  answer.isr_nodes = partition.isr_nodes;
+  // Empty lists, not null: both mean that there are none, but Kafka's own admin client fails on null.
+  answer.eligible_leader_replicas = record.elr;
+  answer.last_known_elr = record.last_known_elr;
+  answer.offline_replicas = partition.offline_replicas;
+  return answer;
+}
+
+PageResponse describe_page(Broker& broker, const PageRequest& request) {
+  PageResponse response;
+  const metadata::ClusterImage& image = broker.image();
+  const OfflineLogs offline = offline_logs(broker);
+  auto room = static_cast<std::size_t>(std::clamp(request.response_partition_limit, 1, partitions_in_a_page_max));
+  for (const std::string& name : names_from_cursor(image, request)) {
+    if (room == 0) {
+      response.next_cursor = protocol::DescribeTopicPartitionsCursor{name, 0};
+      break;
+    }
+    PageResponse::Topic& answer = response.topics.emplace_back();
+    answer.name = name;
+    const metadata::TopicImage* topic = image.topic(name);
+    if (topic == nullptr) {
+      const Outcome<> legal = metadata::check_topic_name(name);
+      answer.error_code = legal ? ErrorCode::unknown_topic_or_partition : legal.error().code;
+      continue;
+    }
+    answer.topic_id = topic->id;
+    answer.topic_authorized_operations = all_topic_operations;
+    const std::size_t first = first_in_page(request, name);
+    for (std::size_t i = first; i < topic->partitions.size() && room > 0; ++i, --room)
+      answer.partitions.push_back(described_in_page(broker, topic->partitions[i], offline));
+    if (first + answer.partitions.size() < topic->partitions.size()) {
+      response.next_cursor =
+          protocol::DescribeTopicPartitionsCursor{name, static_cast<std::int32_t>(first + answer.partitions.size())};
+      break;
+    }
+  }
+  return response;
+}
+
+}  // namespace
+
+protocol::DescribeTopicPartitionsResponse handle(HandlerContext context, const PageRequest& request) {
+  if (cursor_is_valid(request)) return describe_page(context.broker, request);
+  PageResponse response;
+  for (const PageRequest::Topic& topic : request.topics) {
+    PageResponse::Topic& answer = response.topics.emplace_back();
+    answer.name = topic.name;
+    answer.error_code = ErrorCode::invalid_request;
+  }
+  return response;
+}
+
+}  // namespace faultline

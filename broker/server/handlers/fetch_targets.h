@@ -1,0 +1,94 @@
+// What fetches of consumers and of followers have in common: the partitions that they ask for, each with its place in the answer,
+// and the long poll.
+#pragma once
+
+#include <algorithm>
+#include <memory>
+#include <vector>
+
+#include "broker/protocol/fetch.h"
+#include "broker/server/handlers/handler.h"
+
+namespace faultline {
+
+/// A partition that is read for a fetch.
+struct FetchTarget {
+  std::shared_ptr<Partition> partition;
+  const protocol::FetchRequest::Topic::Partition* wanted = nullptr;
+  protocol::FetchResponse::Topic::Partition* answer = nullptr;
+  std::int32_t leader_epoch = -1;  // when the request came: a long poll ends when the partition's epoch is another
+};
+
+/// The client of a fetch: a consumer, or another broker.
+struct Fetcher {
+  BrokerId replica = replication::no_broker;  // no_broker: a consumer
+  std::int64_t broker_epoch = replication::unknown_broker_epoch;
+
+  bool is_replica() const { return replica >= 0; }
+  /// Whether a broker fetches a good copy of damaged batches. It reads as a consumer does, but names its broker epoch, as no
+  /// consumer can.
+  bool repairs() const { return !is_replica() && broker_epoch != replication::unknown_broker_epoch; }
+};
+Fetcher fetcher_of(const protocol::FetchRequest& request, protocol::Version version);
+
+/// Makes a place in `response` for each partition of the request, in its order. Returns: the partitions that this broker holds;
+/// the answers of the others have their error.
+std::vector<FetchTarget> find_targets(HandlerContext context, const protocol::FetchRequest& request, protocol::Version version,
+                                      protocol::FetchResponse& response);
+
+/// Makes it an answer with nothing but an error.
+void refuse_fetch(protocol::FetchResponse::Topic::Partition& answer, ErrorCode code);
+
+/// Adds the present leaders of the partitions that this broker does not lead.
+void hint_leaders(HandlerContext context, protocol::FetchResponse& response);
+
+/// Whether the partition was read: the answer has neither an error nor a diverging epoch.
+bool was_read(const protocol::FetchResponse::Topic::Partition& answer);
+bool has_errors(const protocol::FetchResponse& response);
+std::size_t record_bytes(const protocol::FetchResponse& response);
+
+/// Until when a fetch may wait for records: as it asks, but not for longer than clients wait for an answer. The requests behind
+/// it on the same connection hold memory meanwhile, which other connections may need.
+Time poll_deadline(HandlerContext context, const protocol::FetchRequest& request);
+
+/// Waits until `enough()` holds, the deadline passes, a partition's leader epoch ends, or the connection does. Suspends. `enough`
+/// is asked whenever there may be more for `reader` to read. Errors:
+/// cancelled.
+template <class Enough>
+Result<> long_poll(HandlerContext context, const std::vector<FetchTarget>& targets, Reader reader, Time deadline, Enough enough) {
+  Event changed;
+  struct Watch {
+    const std::vector<FetchTarget>& targets;
+    Event& event;
+    Watch(const std::vector<FetchTarget>& watched, Event& set, Reader reader) : targets(watched), event(set) {
+      for (const FetchTarget& target : targets) target.partition->watchers().add(event, reader);
+    }
+    ~Watch() {
+      for (const FetchTarget& target : targets) target.partition->watchers().remove(event);
+    }
+    Watch(const Watch&) = delete;
+    Watch& operator=(const Watch&) = delete;
+  };
+  const Watch watch(targets, changed, reader);
+  const LongPolls::Membership poll(context.polls, changed);
+  const auto epoch_ended = [](const FetchTarget& target) { return target.partition->leader_epoch() != target.leader_epoch; };
+  while (!enough() && !context.polls.ended() && std::ranges::none_of(targets, epoch_ended)) {
+    const Result<> woken = changed.wait(deadline);
+    if (!woken && woken.error() == Errc::timed_out) return {};
+    TRY(woken);
+    changed.reset();
+  }
+  return {};
+}
+
+Result<FetchAnswer> handle_consumer_fetch(HandlerContext context, const protocol::FetchRequest& request,
+                                          protocol::Version version);
+Result<FetchAnswer> handle_replica_fetch(HandlerContext context, const protocol::FetchRequest& request,
+                                         protocol::Version version);
+
+/// How many of the answer's `budget` bytes are left after `target` was read. None if the partition has batches that did not fit:
+/// the answer stops there, and the client's next request begins there. Otherwise a partition with large batches could wait for
+/// ever. `nothing_yet`: the answer has no records so far.
+std::size_t left_after(const FetchTarget& target, std::size_t budget, bool nothing_yet, Reader reader);
+
+}  // namespace faultline

@@ -1,0 +1,21 @@
+// OffsetForLeaderEpoch: where a leader epoch ends in the leader's log. A consumer cuts back to there what it has read (KIP-320).
+#include "broker/server/handlers/answer_each.h"
+#include "broker/server/handlers/handler.h"
+
+namespace faultline {
+
+protocol::OffsetForLeaderEpochResponse handle(HandlerContext context, const protocol::OffsetForLeaderEpochRequest& request) {
+  using Request = protocol::OffsetForLeaderEpochRequest;
+  using Response = protocol::OffsetForLeaderEpochResponse;
+  const auto find = [&](const std::string& topic, const Request::Topic::Partition& wanted) -> Outcome<EpochEnd> {
+    const std::shared_ptr<Partition> partition = TRY(context.broker.replicas().partition(topic, wanted.partition));
+    TRY(partition->check_leader_epoch(wanted.current_leader_epoch));
+    return partition->end_of_epoch(wanted.leader_epoch);
+  };
+  return answer_each<Response>(request, find, [](Response::Topic::Partition& answer, const EpochEnd& found) {
+    answer.leader_epoch = found.epoch;
+    answer.end_offset = found.end_offset;
+  });
+}
+
+}  // namespace faultline

@@ -1,0 +1,26 @@
+// UpdateFeatures: the controller decides. It is always asked in the newest version, so older requests and answers are translated
+// here.
+#include "broker/server/handlers/forward.h"
+#include "broker/server/handlers/handler.h"
+
+namespace faultline {
+
+protocol::UpdateFeaturesResponse handle(HandlerContext context, const protocol::UpdateFeaturesRequest& request,
+                                        protocol::Version version) {
+  constexpr protocol::Version upgrade_type_since = 1;        // before: allow_downgrade
+  constexpr protocol::Version no_feature_results_since = 2;  // before: a result for each feature
+  protocol::UpdateFeaturesRequest current = request;
+  for (auto& update : current.feature_updates) {
+    if (version < upgrade_type_since && update.allow_downgrade) {
+      update.upgrade_type = protocol::FeatureUpgradeType::safe_downgrade;
+    }
+  }
+  protocol::UpdateFeaturesResponse response = forward(context, current);
+  if (version < no_feature_results_since && response.results.empty()) {
+    for (const auto& update : request.feature_updates)
+      response.results.push_back({update.feature, response.error_code, response.error_message});
+  }
+  return response;
+}
+
+}  // namespace faultline

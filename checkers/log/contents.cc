@@ -1,0 +1,337 @@
+// What is in the log, and what of it clients were given: lost, doubled, invented, aborted.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <string_view>
+
+#include "checkers/log/log_rules.h"
+
+namespace faultline::checkers {
+
+namespace {
+
+class Contents {
+ public:
+  explicit Contents(const LogCheck& check)
+      : history_(check.history),
+        promises_(check.promises),
+        model_(check.model),
+        owed_from_(check.owed_from),
+        found_(check.found),
+        excused_until_(last_excess(history_, promises_.claims)) {}
+
+  /// Returns: partitions with acknowledged records that no final read has read to a stated end.
+  std::vector<std::string> run() {
+    find_lost_writes();
+    find_inconsistent_offsets();
+    find_duplicates();
+    find_bad_reads();
+    find_precommitted_reads();
+    return std::move(unjudged_);
+  }
+
+ private:
+  const std::string& name_of(std::uint32_t partition) const { return history_.partitions[partition]; }
+
+  // "value 17 of t-0, acknowledged at offset 5 by op 34 at 1.203000 s"
+  Sentence origin(const LogModel::Value& value) const {
+    const LogOperation& writer = history_.operations[value.writer];
+    const Sentence place =
+        value.offset_row == no_row ? "" : say(" at offset {}", part::Offset{model_.offsets[value.offset_row].offset});
+    if (writer.outcome == Outcome::ok) {
+      return say("value {} of {}, acknowledged{} by {} at {}", part::Value{value.value}, name_of(value.partition), place,
+                 part::Operation{value.writer}, part::Instant{writer.completed});
+    }
+    return say("value {} of {}, sent by {} at {} and known to be{}", part::Value{value.value}, name_of(value.partition),
+               part::Operation{value.writer}, part::Instant{writer.invoked}, place);
+  }
+
+  // For each partition the row of the value with the highest first index that any ok poll returned.
+  std::vector<std::uint32_t> highest_reads() const {
+    std::vector<std::uint32_t> highest(history_.partitions.size(), no_row);
+    const auto consider = [&](std::uint32_t row) {
+      const LogModel::Value& value = model_.values[row];
+      if (value.first_ok_read == no_row || value.first_index == no_row) return;
+      std::uint32_t& best = highest[value.partition];
+      if (best == no_row || model_.values[best].first_index < value.first_index) best = row;
+    };
+    for (std::uint32_t p = 0; p < highest.size(); ++p) {  // mostly the last
+      for (std::uint32_t at = model_.index_count(p); at-- > 0 && highest[p] == no_row;) {
+        const std::uint32_t row = model_.at_index(p, at).value_row;
+        if (model_.values[row].first_index == at) consider(row);
+      }
+    }
+    for (const LogModel::Conflict& conflict : model_.conflicts) consider(conflict.value_row);
+    return highest;
+  }
+
+  // lost-write and unseen, over the sent values that no ok poll returned; one value is never both.
+  void find_lost_writes() {
+    const std::vector<std::uint32_t> highest = highest_reads();
+    const std::uint32_t final_poll = promises_.final_polls_are_whole ? last_final_poll() : no_row;
+    const std::vector<bool> seen_last = seen_by_final_readers();
+    for (const LogModel::Value& value : model_.values) {
+      if (value.writer == no_row || !model_.committed[value.writer] || no_longer_owed(value)) continue;
+      const LogOperation& writer = history_.operations[value.writer];
+      const std::uint32_t bound = highest[value.partition];
+      const std::uint32_t last = model_.survey.partitions[value.partition].final_read;
+      if (value.first_ok_read != no_row) {
+        const bool seen = seen_last[static_cast<std::size_t>(&value - model_.values.data())];
+        if (last != no_row && is_gone(value, last, seen)) report_gone(value, last);
+        continue;
+      }
+      if (value.last_index != no_row && bound != no_row && value.last_index <= model_.values[bound].first_index) {
+        report_lost(value, model_.values[bound]);
+      } else if (writer.outcome == Outcome::ok && last != no_row &&
+                 writer.completion_index < history_.operations[last].invoke_index && shows(last, value)) {
+        report_unseen(value, last);
+      } else if (writer.outcome == Outcome::ok && final_poll != no_row &&
+                 writer.completion_index < history_.operations[final_poll].invoke_index) {
+        report_unseen(value, final_poll);
+      }
+    }
+    for (std::uint32_t p = 0; p < history_.partitions.size(); ++p) {
+      const HistorySurvey::Partition& partition = model_.survey.partitions[p];
+      if (partition.acknowledged && partition.final_read == no_row) unjudged_.push_back(name_of(p));
+    }
+  }
+
+  std::uint32_t last_final_poll() const {
+    std::uint32_t last = no_row;
+    for (std::uint32_t i = 0; i < history_.operations.size(); ++i) {
+      const LogOperation& operation = history_.operations[i];
+      if (operation.final_read && operation.outcome == Outcome::ok) last = i;
+    }
+    return last;
+  }
+
+  // The end of the last time during which more targets suffered a fault than was claimed to be survived.
+  static std::optional<Time> last_excess(const LogHistory& history, const std::vector<FaultClaim>& claims) {
+    std::optional<Time> last;
+    for (const FaultClaim& claim : claims) {
+      for (const FaultInterval& at : history.faults) {
+        if (at.name != claim.fault) continue;
+        std::set<std::string_view> targets;  // that suffer when this fault begins
+        Time until = Time::max();
+        for (const FaultInterval& other : history.faults) {
+          if (other.name != claim.fault || other.begin > at.begin || other.end < at.begin) continue;
+          targets.insert(other.target);
+          until = std::min(until, other.end);
+        }
+        if (targets.size() > claim.targets_at_once) last = std::max(last.value_or(until), until);
+      }
+    }
+    return last;
+  }
+
+  std::string_view loss_name(const LogModel::Value& value, std::string_view name) const {
+    const bool excused = excused_until_ && history_.operations[value.writer].invoked <= *excused_until_;
+    return excused ? anomaly::lost_beyond_bound : name;
+  }
+
+  // A value of unknown place is not owed either once anything was taken away: it may have been among that.
+  bool no_longer_owed(const LogModel::Value& value) const {
+    const std::int64_t bound = owed_from_[value.partition];
+    return bound > 0 && (value.last_index == no_row || model_.at_index(value.partition, value.last_index).offset < bound);
+  }
+
+  // A read of what is committed ends below the first transaction that is still open; what lies behind is owed later.
+  bool shows(std::uint32_t read, const LogModel::Value& value) const {
+    const LogOperation& final_read = history_.operations[read];
+    return !final_read.read_committed || (value.first_index != no_row && lowest_offset(value) < final_read.end_offset);
+  }
+
+  std::int64_t lowest_offset(const LogModel::Value& value) const {
+    return model_.at_index(value.partition, value.first_index).offset;
+  }
+
+  // Per value whether the process that read its partition to the end had it, or may have: from a poll of which no answer is known.
+  std::vector<bool> seen_by_final_readers() const {
+    std::set<std::int32_t> unsure;
+    std::vector<bool> seen(model_.values.size(), false);
+    for (const LogOperation& operation : history_.operations) {
+      const bool polls = operation.kind == OperationKind::poll || operation.kind == OperationKind::txn;
+      if (polls && operation.outcome != Outcome::ok) unsure.insert(operation.process);
+      if (!polls || operation.outcome != Outcome::ok) continue;
+      const RecordRange polled = history_.polled_range(operation);
+      for (std::uint32_t r = polled.begin; r < polled.end; ++r) {
+        const std::uint32_t last = model_.survey.partitions[history_.records[r].partition.value()].final_read;
+        if (last != no_row && history_.operations[last].process == operation.process) seen[model_.value_rows[r]] = true;
+      }
+    }
+    for (std::size_t row = 0; row < seen.size(); ++row) {
+      const std::uint32_t last = model_.survey.partitions[model_.values[row].partition].final_read;
+      if (last != no_row && unsure.contains(history_.operations[last].process)) seen[row] = true;
+    }
+    return seen;
+  }
+
+  // Whether an acknowledged record was not in the log any more when that was read to its end: it lay beyond the end, or the reader did not
+  // meet it.
+  bool is_gone(const LogModel::Value& value, std::uint32_t read, bool seen) const {
+    const LogOperation& writer = history_.operations[value.writer];
+    const LogOperation& final_read = history_.operations[read];
+    return writer.outcome == Outcome::ok && writer.completion_index < final_read.invoke_index && !final_read.read_committed &&
+           value.first_index != no_row && (!seen || lowest_offset(value) >= final_read.end_offset);
+  }
+
+  void report_gone(const LogModel::Value& value, std::uint32_t read) {
+    found_.add(loss_name(value, anomaly::lost_write), [&] {
+      return Finding{.subject = history_.subject(value.partition),
+                     .witness = {value.writer, value.first_ok_read, read},
+                     .sentence = say("{}, and returned by {}, was gone when {} had read that partition to its end at offset {}",
+                                     origin(value), part::Operation{value.first_ok_read}, part::Operation{read},
+                                     part::Offset{history_.operations[read].end_offset})};
+    });
+  }
+
+  void report_lost(const LogModel::Value& value, const LogModel::Value& bound) {
+    found_.add(loss_name(value, anomaly::lost_write), [&] {
+      return Finding{
+          .subject = history_.subject(value.partition),
+          .witness = {value.writer, bound.first_ok_read},
+          .sentence = say("{}, was never returned by any read, although {} read on to offset {} of that partition", origin(value),
+                          part::Operation{bound.first_ok_read}, part::Offset{model_.offsets[bound.offset_row].offset})};
+    });
+  }
+
+  void report_unseen(const LogModel::Value& value, std::uint32_t last) {
+    found_.add(loss_name(value, anomaly::unseen), [&] {
+      const std::int64_t end = history_.operations[last].end_offset;
+      const Sentence where = end == no_offset ? "" : say(" at offset {}", part::Offset{end});
+      return Finding{.subject = history_.subject(value.partition),
+                     .witness = {value.writer, last},
+                     .sentence = say("{}, was never returned by any read; the final read, {}, found the end of the log{}",
+                                     origin(value), part::Operation{last}, where)};
+    });
+  }
+
+  void find_inconsistent_offsets() {
+    const auto& conflicts = model_.conflicts;
+    std::uint32_t reported = no_row;
+    for (const LogModel::Conflict& conflict : conflicts) {
+      const LogModel::Offset& offset = model_.offsets[conflict.offset_row];
+      if (conflict.value_row == offset.value_row || conflict.offset_row == reported) continue;
+      reported = conflict.offset_row;
+      found_.add(anomaly::inconsistent_offsets, [&] {
+        return Finding{
+            .subject = history_.subject(offset.partition),
+            .witness = {offset.operation, conflict.operation},
+            .sentence = say("offset {} of {} holds value {} according to {} and value {} according to {}",
+                            part::Offset{offset.offset}, name_of(offset.partition),
+                            part::Value{model_.values[offset.value_row].value}, part::Operation{offset.operation},
+                            part::Value{model_.values[conflict.value_row].value}, part::Operation{conflict.operation})};
+      });
+    }
+  }
+
+  bool must_not_repeat(const LogModel::Value& value) const {
+    if (value.writer == no_row) return false;
+    const auto& all = promises_.idempotent_processes;
+    return std::find(all.begin(), all.end(), history_.operations[value.writer].process) != all.end();
+  }
+
+  void find_duplicates() {
+    std::vector<LogModel::Conflict> elsewhere;
+    for (const LogModel::Conflict& conflict : model_.conflicts) {
+      if (model_.values[conflict.value_row].offset_row != conflict.offset_row) elsewhere.push_back(conflict);
+    }
+    std::sort(elsewhere.begin(), elsewhere.end(), [](const LogModel::Conflict& a, const LogModel::Conflict& b) {
+      return a.value_row != b.value_row ? a.value_row < b.value_row : a.offset_row < b.offset_row;
+    });
+    std::uint32_t reported = no_row;
+    for (const LogModel::Conflict& conflict : elsewhere) {
+      if (conflict.value_row == reported) continue;
+      reported = conflict.value_row;
+      const LogModel::Value& value = model_.values[conflict.value_row];
+      const LogModel::Offset& first = model_.offsets[value.offset_row];
+      const auto describe_it = [&] {
+        return Finding{.subject = history_.subject(value.partition),
+                       .witness = {first.operation, conflict.operation},
+                       .sentence = say("value {} of {} is at offset {} according to {} and at offset {} according to {}",
+                                       part::Value{value.value}, name_of(value.partition), part::Offset{first.offset},
+                                       part::Operation{first.operation}, part::Offset{model_.offsets[conflict.offset_row].offset},
+                                       part::Operation{conflict.operation})};
+      };
+      if (must_not_repeat(value)) {
+        found_.add_failure(anomaly::duplicate, describe_it);
+      } else {
+        found_.add(anomaly::duplicate, describe_it);
+      }
+    }
+  }
+
+  // Nothing is visible before its transaction has committed, to the transaction itself neither.
+  void find_precommitted_reads() {
+    if (model_.survey.count(OperationKind::txn) == 0) return;
+    for (std::uint32_t i = 0; i < history_.operations.size(); ++i) {
+      if (history_.operations[i].kind != OperationKind::txn) continue;
+      const RecordRange polled = history_.polled_range(history_.operations[i]);
+      for (std::uint32_t r = polled.begin; r < polled.end; ++r) {
+        const LogModel::Value& value = model_.values[model_.value_rows[r]];
+        if (value.writer != i) continue;
+        found_.add(anomaly::precommitted_read, [&] {
+          return Finding{.subject = history_.subject(value.partition),
+                         .witness = {i},
+                         .sentence = say("transaction {} polled value {} from {}, which it had sent itself and not yet committed",
+                                         part::Operation{i}, part::Value{value.value}, name_of(value.partition))};
+        });
+        break;
+      }
+    }
+  }
+
+  // G1a and garbage-read.
+  void find_bad_reads() {
+    for (const std::uint32_t row : model_.unexplained_reads) {
+      const LogModel::Value& value = model_.values[row];
+      if (value.writer == no_row) {
+        found_.add(anomaly::garbage_read, [&] {
+          return Finding{
+              .subject = history_.subject(value.partition),
+              .witness = {value.first_ok_read},
+              .sentence = say("{} read value {} from {}, which no operation ever sent there",
+                              part::Operation{value.first_ok_read}, part::Value{value.value}, name_of(value.partition))};
+        });
+      } else if (history_.operations[value.writer].outcome == Outcome::fail) {
+        found_.add(anomaly::aborted_read, [&] {
+          return Finding{.subject = history_.subject(value.partition),
+                         .witness = {value.writer, value.first_ok_read},
+                         .sentence = say("{} read value {} from {}, but {}, which sent it, had failed for certain",
+                                         part::Operation{value.first_ok_read}, part::Value{value.value}, name_of(value.partition),
+                                         part::Operation{value.writer})};
+        });
+      } else {
+        found_.add(anomaly::garbage_read, [&] {
+          return Finding{
+              .subject = history_.subject(value.partition),
+              .witness = {value.first_ok_read, value.writer},
+              .sentence = say("{} had read value {} from {} before {} began to send it", part::Operation{value.first_ok_read},
+                              part::Value{value.value}, name_of(value.partition), part::Operation{value.writer})};
+        });
+      }
+    }
+  }
+
+  const LogHistory& history_;
+  const LogPromises& promises_;
+  const LogModel& model_;
+  const std::vector<std::int64_t>& owed_from_;  // per partition
+  FindingList& found_;
+  const std::optional<Time> excused_until_;
+  std::vector<std::string> unjudged_;
+};
+
+}  // namespace
+
+void check_contents(const LogCheck& check) {
+  const std::vector<std::string> unjudged = Contents(check).run();
+  if (!check.promises.require_final_reads || unjudged.empty()) return;
+  check.doubts.push_back(
+      fmt::format("no final read reached a stated end of {}, so it cannot be told whether acknowledged records are left",
+                  fmt::join(unjudged, ", ")));
+}
+
+}  // namespace faultline::checkers

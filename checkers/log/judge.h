@@ -1,0 +1,121 @@
+// The judge of a partitioned log: does what clients were told fit one log per partition, with nothing lost, doubled, reordered or
+// invented, and is everything kept that the configuration promises?
+//
+// One function for all histories of logs: those of trials, of `faultline check`, and of tests on real processes. A pure function of a
+// history, near linear in practice. The foundations, per partition:
+//   committed   an operation that is ok, or indefinite with a value that an ok poll returned
+//   log         offset -> values, from the polls of any outcome and the sends of committed operations
+//   index       the rank of an offset among those the log knows: holes (control records, lost attempts) do not count
+//   delta       the difference of two indices; a record without an offset takes the first index of its value
+// Each anomaly is defined in docs/formats/history.md; tests/checkers and tests/log_checker hold implementations that follow those
+// definitions word by word, and are compared with this one on random histories.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "checkers/history.h"
+#include "checkers/verdict.h"
+
+namespace faultline::checkers {
+
+/// How many targets at once may suffer a fault without any acknowledged record being lost.
+struct FaultClaim {
+  std::string fault;  // FaultInterval::name
+  std::uint32_t targets_at_once = 0;
+};
+
+/// What a partition may throw away. Nothing else may be gone.
+struct RetentionPolicy {
+  PartitionIndex partition{};
+  /// Its log start at the end of the run, as the broker tells it: records below are not owed any more.
+  std::int64_t log_start = 0;
+  /// Records below were deleted on request.
+  std::int64_t deleted_below = 0;
+  std::optional<Duration> retention{};            // retention.ms
+  std::optional<std::int64_t> retention_bytes{};  // retention.bytes; judged only if all sizes are known
+  /// cleanup.policy=compact: records may be gone while later ones are there, so that lost-write, unseen and skips are not judged.
+  bool compact = false;
+  Duration min_compaction_lag{};  // min.compaction.lag.ms
+  Duration delete_retention{};    // delete.retention.ms: how long a tombstone stays
+};
+
+/// Which dependencies between operations are followed in search of cycles.
+enum class Dependencies : std::uint8_t {
+  none,
+  reads,   // who was read precedes who read: G1c (with -process and -realtime) is a failure
+  writes,  // ... and the order of offsets: who wrote first, and who found the end before something was written
+};
+
+/// How strictly a log is held to one order of all operations (linearizability.cc).
+struct LinearizabilityRules {
+  /// True: every offset belongs to an append, so that a hole needs an indefinite append to fill it. False where transaction markers,
+  /// compaction or a retry's unseen second copy may take offsets: holes then say nothing.
+  bool fill_holes = true;
+  /// True: a send may have appended its value more than once (retries without idempotence). One copy must take effect before the
+  /// send ends; the others at any time after it began.
+  bool duplicates_allowed = false;
+  /// True: what one send appends to one partition is one batch, which lies side by side and becomes visible at once, so that no
+  /// exact read ends strictly inside it. Holes that only unseen batches of several records could fill make the answer `unknown`, and
+  /// so does a batch of which only a part was seen.
+  bool atomic_batches = false;
+};
+
+/// What the configuration on trial promises. Sequences, group generations and commits, and the visibility of transactions are judged
+/// wherever the history tells of them; what needs a promise has a member here.
+struct LogPromises {
+  /// Anomalies that are told but do not make the history invalid. The defaults are those of a producer without idempotence:
+  /// a retry after an attempt of unknown fate may append a second time, so `duplicate` is allowed. `int-send-skip` is never a
+  /// failure: another producer's records between two of one's own are no fault. Add `nonmonotonic-send` and
+  /// `int-nonmonotonic-send` for a producer with several requests in flight and no idempotence, whose retries overtake.
+  std::vector<std::string> tolerated{std::string(anomaly::duplicate), std::string(anomaly::int_send_skip)};
+  /// Processes that send with idempotence: a duplicate of theirs is a failure though `duplicate` is tolerated.
+  std::vector<std::int32_t> idempotent_processes{};
+  /// Partitions that are not listed owe everything.
+  std::vector<RetentionPolicy> retention{};
+  /// Faults that were not claimed to be survived excuse a loss: what was sent before more targets at once than claimed had
+  /// recovered is then `lost-beyond-bound`, which is never a failure. Faults without a claim are survived in any number.
+  std::vector<FaultClaim> claims{};
+  /// True: a partition with acknowledged records and no final read to a stated end makes the verdict `unknown`, since `unseen`
+  /// could not be judged there.
+  bool require_final_reads = false;
+  /// True: final polls read all there is, though they state no end. So Jepsen's Kafka workload means them.
+  bool final_polls_are_whole = false;
+
+  bool key_order = false;                     // records of one key from one producer lie in the order in which they were sent
+  std::optional<Duration> recency_bound{};    // a consumer that polls gets the next record within this
+  std::optional<Duration> write_bound{};      // a partition that clients write to takes a write within this
+  std::optional<Duration> produce_p99{};      // 99 of 100 sends are acknowledged within this
+  std::optional<Duration> ownership_bound{};  // every partition of a group is owned this long after the last change
+  std::vector<std::string> exactly_once_groups{};  // their transactions process each record once
+  Dependencies dependencies = Dependencies::none;
+  std::optional<LinearizabilityRules> linearizable{};  // each partition is
+
+  /// How many findings of each anomaly are spelled out; the rest is only counted.
+  std::uint32_t findings_per_anomaly = 8;
+
+  /// The promises of idempotent producers: a duplicate is a failure.
+  static LogPromises idempotent();
+};
+
+/// The cycles that Kafka's transactions show without a fault: writes are not isolated and become visible partition by partition, so
+/// that with Dependencies::writes every cycle is told and none is a failure. To be added to LogPromises::tolerated.
+std::vector<std::string> cycles_normal_with_writes();
+
+/// Judges `history` by all rules.
+///
+/// Returns: `unknown`, with the reasons, if it breaks the foundations (a value sent twice to one partition), or if nothing is wrong
+///          but some rule could not be decided.
+Verdict judge_log(const LogHistory& history, const LogPromises& promises = {});
+
+struct LogCheck;
+/// Some of the rules (checkers/log/log_rules.h).
+using LogRule = void (*)(const LogCheck& check);
+
+/// The same by `rules` alone. Without any it only measures what was tested.
+Verdict judge_log(const LogHistory& history, const LogPromises& promises, std::span<const LogRule> rules);
+
+}  // namespace faultline::checkers

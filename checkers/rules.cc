@@ -1,0 +1,270 @@
+#include "checkers/rules.h"
+
+#include <algorithm>
+#include <array>
+#include <vector>
+
+#include "base/check.h"
+#include "base/suggest.h"
+
+namespace faultline::checkers {
+
+namespace {
+
+using enum Severity;
+
+constexpr std::string_view write_cycle = "no cycle of transactions overwrites each other's values";
+constexpr std::string_view read_cycle = "transactions do not depend on each other in a circle";
+constexpr std::string_view single_cycle = "no transaction misses a write that its own reads depend on";
+constexpr std::string_view skew_cycle = "transactions do not miss each other's writes in a circle";
+constexpr std::string_view adya = "Adya 1999; Elle";
+
+constexpr std::array rules{
+    Rule{anomaly::two_votes_in_term, safety, "quorum", "a voter votes for one candidate in a term", "Raft, section 5.2"},
+    Rule{anomaly::vote_for_older_log, safety, "quorum", "a voter votes only for a log that is at least as new as its own",
+         "Raft, section 5.4.1"},
+    Rule{anomaly::committed_by_minority, safety, "quorum",
+         "an entry is committed once a majority of the voters has it on its disks", "Raft, section 5.3"},
+    Rule{anomaly::committed_of_older_term, safety, "quorum", "a leader counts replicas only for entries of its own term",
+         "Raft, section 5.4.2"},
+    Rule{anomaly::two_leaders_in_term, safety, "quorum", "a term has at most one leader", "Raft, figure 3: election safety"},
+    Rule{anomaly::term_went_back, safety, "quorum", "a node's term never decreases, not even over a restart",
+         "Raft, section 5.1"},
+    Rule{anomaly::commit_index_went_back, safety, "quorum", "the commit index of a running node never decreases",
+         "Raft, figure 2"},
+    Rule{anomaly::committed_changed, safety, "quorum", "a committed entry stays as it is", "Raft, section 5.3"},
+    Rule{anomaly::logs_do_not_match, safety, "quorum", "two logs with an entry of one index and term are equal up to it",
+         "Raft, figure 3: log matching"},
+    Rule{anomaly::leader_lacks_committed, safety, "quorum", "a leader has every entry that was committed in earlier terms",
+         "Raft, figure 3: leader completeness"},
+    Rule{anomaly::committed_differs, safety, "quorum", "all nodes have the same committed entry at an index",
+         "Raft, figure 3: state machine safety"},
+    Rule{anomaly::metadata_differ, safety, "metadata",
+         "processes that have applied the same metadata records hold the same metadata", "KIP-631"},
+    Rule{anomaly::metadata_at_odds, safety, "metadata", "the metadata never contradict themselves", "KIP-631"},
+    Rule{anomaly::metadata_not_restored, safety, "metadata", "a snapshot of the metadata gives the same metadata back",
+         "KIP-630"},
+    Rule{anomaly::metadata_not_carried_out, safety, "metadata", "a broker works by the metadata that it reports as applied",
+         "KIP-631"},
+    Rule{anomaly::broker_epoch_went_back, safety, "controller", "each registration of a broker gets a higher broker epoch",
+         "KIP-631"},
+    Rule{anomaly::broker_epoch_reused, safety, "controller", "a broker epoch belongs to one incarnation of one broker",
+         "KIP-631"},
+    Rule{anomaly::producer_ids_reused, safety, "controller", "a producer id is given out once", "KIP-730"},
+    Rule{anomaly::incarnation_kept, safety, "controller",
+         "a broker that registers again leads nothing at first, and on another disk counts as in sync nowhere",
+         "KIP-631, KIP-841"},
+    Rule{anomaly::damage_kept_standing, safety, "controller",
+         "a replica that its broker reports as damaged is neither in the ISR nor in the ELR", "KIP-966"},
+    Rule{anomaly::unfenced_too_early, safety, "controller",
+         "a broker is unfenced once it has applied the metadata up to its own registration", "KIP-631"},
+    Rule{anomaly::partition_epoch_reused, safety, "controller", "each change of a partition has a higher partition epoch",
+         "KIP-497"},
+    Rule{anomaly::admitted_unheard, safety, "controller",
+         "a replica joins the ISR when the leader says that it has caught up, and the ELR from the ISR", "KIP-497, KIP-966"},
+    Rule{anomaly::elected_unheard, safety, "controller",
+         "a leader comes from the ISR or the ELR, unless the election is an unclean one", "KIP-966"},
+    Rule{anomaly::led_twice, safety, "controller", "a leader epoch belongs to one incarnation of one broker", "KIP-101"},
+    Rule{anomaly::leader_epoch_went_back, safety, "controller", "a partition's leader epoch never decreases", "KIP-101"},
+    Rule{anomaly::leader_without_epoch, safety, "controller", "a new leader has a new leader epoch", "KIP-101"},
+    Rule{anomaly::isr_outside_replicas, safety, "controller",
+         "ISR and ELR are replicas of the partition, and no broker is in both", "KIP-966"},
+    Rule{anomaly::fenced_in_isr, safety, "controller", "no fenced broker is in an ISR", "KIP-841"},
+    Rule{anomaly::leader_outside_isr, safety, "controller", "the leader is in the ISR", "KIP-497"},
+    Rule{anomaly::leader_misinformed, safety, "controller", "a leader and the controller know the same ISR for a partition epoch",
+         "KIP-497"},
+    Rule{anomaly::durable_forgotten, safety, "replicas", "a restart keeps everything that a log had made durable",
+         "docs/formats/segment.md"},
+    Rule{anomaly::batch_changed, safety, "replicas", "a batch below the high watermark never changes",
+         "Kafka documentation, Replication"},
+    Rule{anomaly::log_at_odds, safety, "replicas", "the parts of a log (segments, indices, epochs, producers) fit together",
+         "docs/formats/segment.md"},
+    Rule{anomaly::bounds_out_of_order, safety, "replicas", "log start, high watermark and log end are in this order",
+         "Kafka documentation, Replication"},
+    Rule{anomaly::offsets_not_contiguous, safety, "replicas", "the batches of a log follow each other without a gap",
+         "docs/formats/segment.md"},
+    Rule{anomaly::epoch_went_back, safety, "replicas", "leader epochs never decrease along a log", "KIP-101"},
+    Rule{anomaly::watermark_went_back, safety, "replicas", "the high watermark of a running replica never decreases", "KIP-101"},
+    Rule{anomaly::log_start_went_back, safety, "replicas", "the start of a log never decreases", "KIP-107"},
+    Rule{anomaly::retention_beyond_policy, safety, "replicas",
+         "retention deletes whole segments of committed records, and no more than its settings allow",
+         "Kafka documentation, retention.bytes"},
+    Rule{anomaly::producers_at_odds, safety, "replicas",
+         "a broker remembers the last five batches of each idempotent producer, as they are in the log", "KIP-98"},
+    Rule{anomaly::known_batch_refused, safety, "replicas", "a batch that is sent again is recognised, not refused", "KIP-98"},
+    Rule{anomaly::leader_without_its_epoch, safety, "replicas", "a leader's log knows the epoch in which it leads", "KIP-101"},
+    Rule{anomaly::two_leaders_in_epoch, safety, "replicas", "one broker leads in a leader epoch", "KIP-101"},
+    Rule{anomaly::joined_too_early, safety, "replicas",
+         "a replica joins the ISR once it has everything up to the start of the leader's epoch", "KIP-497"},
+    Rule{anomaly::committed_beyond_durable, safety, "replicas",
+         "a leader commits only what is durable on its own disk, where topics sync before they acknowledge",
+         "Kafka documentation, flush.messages"},
+    Rule{anomaly::member_lacks_committed, safety, "replicas",
+         "each replica that may be elected has everything that was ever committed", "KIP-966"},
+    Rule{anomaly::epochs_differ, safety, "replicas", "replicas have committed records in the same leader epochs", "KIP-101"},
+    Rule{anomaly::producers_differ, safety, "replicas",
+         "replicas with the same committed records know the same of their producers", "KIP-98"},
+    Rule{anomaly::member_keeps_deleted, safety, "replicas",
+         "each replica that may be elected has deleted what DeleteRecords reported as deleted", "KIP-107"},
+    Rule{anomaly::committed_not_durable, safety, "replicas",
+         "committed records survive a power loss on all of ISR and ELR, where topics sync before they acknowledge",
+         "Kafka documentation, flush.messages"},
+    Rule{anomaly::committed_not_replicated, safety, "replicas", "committed records are on all of ISR and ELR", "KIP-966"},
+    Rule{anomaly::replicas_differ, safety, "replicas", "replicas are equal below their high watermarks", "KIP-101"},
+    Rule{anomaly::acknowledged_not_committed, safety, "replicas", "what was acknowledged with acks=all is committed",
+         "Kafka documentation, acks"},
+    Rule{anomaly::acknowledged_not_durable, safety, "replicas",
+         "what was acknowledged survives a power loss, where topics sync before they acknowledge",
+         "Kafka documentation, flush.messages"},
+    Rule{anomaly::deleted_record_returned, safety, "trial", "what DeleteRecords reported as deleted is not returned again",
+         "KIP-107"},
+    Rule{anomaly::deleted_unasked, safety, "trial", "only retention and DeleteRecords delete records", "KIP-107"},
+    Rule{anomaly::wrong_time_lookup, safety, "trial", "ListOffsets by time names the first record at or after that time",
+         "KIP-79"},
+    Rule{anomaly::wrong_epoch_end, safety, "trial", "OffsetForLeaderEpoch names the end of a leader epoch", "KIP-101, KIP-320"},
+    Rule{anomaly::wrong_follower_read, safety, "trial", "a follower returns the same records as the leader", "KIP-392"},
+    Rule{anomaly::wrong_setting, safety, "trial", "a topic has the settings that were confirmed last", "KIP-339"},
+    Rule{anomaly::lost_write, safety, "log", "an acknowledged record stays in the log until retention deletes it",
+         "Jepsen's workload kafka; Kafka documentation, acks"},
+    Rule{anomaly::unseen, safety, "log", "a final read to the end of the log returns every acknowledged record",
+         "Jepsen's workload kafka"},
+    Rule{anomaly::lost_beyond_bound, safety, "log",
+         "no record is lost, not even after more faults at once than the configuration claims to survive",
+         "docs/formats/history.md"},
+    Rule{anomaly::deleted_early, safety, "log", "retention keeps a record for as long as its settings say",
+         "Kafka documentation, retention.ms"},
+    Rule{anomaly::key_lost, safety, "log", "compaction keeps the last record of each key", "Kafka documentation, Log Compaction"},
+    Rule{anomaly::tombstone_lost, safety, "log", "compaction keeps a tombstone for delete.retention.ms",
+         "Kafka documentation, Log Compaction"},
+    Rule{anomaly::compacted_early, safety, "log", "compaction leaves records alone for min.compaction.lag.ms", "KIP-58"},
+    Rule{anomaly::key_resurrected, safety, "log", "a deleted key stays deleted", "Kafka documentation, Log Compaction"},
+    Rule{anomaly::inconsistent_offsets, safety, "log", "an offset holds one record, and always the same",
+         "Jepsen's workload kafka"},
+    Rule{anomaly::sequence_repeated, safety, "log", "an idempotent producer's record is in the log once", "KIP-98"},
+    Rule{anomaly::duplicate, safety, "log", "a record that was sent once is in the log once", "Jepsen's workload kafka; KIP-98"},
+    Rule{anomaly::zombie_append, safety, "log", "a producer that was fenced appends nothing", "KIP-98"},
+    Rule{anomaly::sequence_out_of_order, safety, "log",
+         "an idempotent producer's records are in the log in the order of their sequence numbers", "KIP-98"},
+    Rule{anomaly::sequence_gap, safety, "log", "the sequence numbers of an idempotent producer have no gap in the log", "KIP-98"},
+    Rule{anomaly::garbage_read, safety, "log", "a read returns only what was written", "Elle, VLDB 2020"},
+    Rule{anomaly::aborted_read, safety, "log", "nothing of a failed send or an aborted transaction is read",
+         "Adya 1999; Jepsen's workload kafka"},
+    Rule{anomaly::precommitted_read, safety, "log", "a transaction does not poll what it has not committed yet",
+         "Jepsen's workload kafka"},
+    Rule{anomaly::read_beyond_lso, safety, "log", "read_committed consumers read up to the last stable offset, and no further",
+         "KIP-98"},
+    Rule{anomaly::torn_transaction, safety, "log", "all records of a transaction become visible, or none", "KIP-98"},
+    Rule{anomaly::key_reordered, safety, "log",
+         "records of one key from one producer are in the log in the order in which they were sent",
+         "Kafka documentation, Producer"},
+    Rule{anomaly::nonmonotonic_send, safety, "log", "what a producer sends later to a partition has a higher offset",
+         "Jepsen's workload kafka"},
+    Rule{anomaly::int_nonmonotonic_send, safety, "log", "within one send or transaction, later records have higher offsets",
+         "Jepsen's workload kafka"},
+    Rule{anomaly::int_send_skip, safety, "log", "the records of one send or transaction are neighbours in the log",
+         "Jepsen's workload kafka"},
+    Rule{anomaly::nonmonotonic_poll, safety, "log", "a consumer that is not moved never goes back", "Jepsen's workload kafka"},
+    Rule{anomaly::int_nonmonotonic_poll, safety, "log", "within one poll or transaction, offsets increase",
+         "Jepsen's workload kafka"},
+    Rule{anomaly::poll_skip, safety, "log", "a consumer that is not moved skips no record", "Jepsen's workload kafka"},
+    Rule{anomaly::int_poll_skip, safety, "log", "within one poll or transaction, no record is skipped",
+         "Jepsen's workload kafka"},
+    Rule{anomaly::stale_read, safety, "log", "a consumer that keeps polling gets the next record within the promised time",
+         "docs/formats/history.md"},
+    Rule{anomaly::split_ownership, safety, "log", "in a generation of a group, a partition has one owner",
+         "Kafka documentation, Consumer"},
+    Rule{anomaly::unowned_partition, safety, "log",
+         "a partition that a group subscribes to has an owner within the promised time", "docs/formats/history.md"},
+    Rule{anomaly::zombie_commit, safety, "log", "a member of an older generation cannot commit offsets",
+         "Kafka protocol, ILLEGAL_GENERATION"},
+    Rule{anomaly::commit_went_back, safety, "log",
+         "within a generation, committed offsets never decrease unless the consumer seeks", "docs/formats/history.md"},
+    Rule{anomaly::lost_commit, safety, "log", "a group finds the offsets that it committed last",
+         "Kafka documentation, Consumer"},
+    Rule{anomaly::processed_twice, safety, "log", "a group's transactions process each record at most once", "KIP-98"},
+    Rule{anomaly::never_processed, safety, "log", "a group's transactions leave out no record", "KIP-98"},
+    Rule{anomaly::not_linearizable, safety, "transactions",
+         "one order of all operations, each between its begin and its end, explains every answer", "Herlihy and Wing 1990"},
+    Rule{anomaly::internal, safety, "transactions", "a transaction sees its own earlier reads and writes", "Elle, VLDB 2020"},
+    Rule{anomaly::future_read, safety, "transactions", "a transaction does not read what it writes only later",
+         "Elle, VLDB 2020"},
+    Rule{anomaly::intermediate_read, safety, "transactions", "a transaction reads only the last value that another one wrote",
+         "Adya 1999"},
+    Rule{anomaly::duplicate_elements, safety, "transactions", "a value that was appended once is in its list once",
+         "Elle, VLDB 2020"},
+    Rule{anomaly::incompatible_order, safety, "transactions", "of two versions of a list, one begins with the other",
+         "Elle, VLDB 2020"},
+    Rule{anomaly::dirty_update, safety, "transactions", "no committed value is built on an aborted one", "Elle, VLDB 2020"},
+    Rule{anomaly::lost_update, safety, "transactions", "two transactions do not replace the same version", "Adya 1999"},
+    Rule{anomaly::cyclic_versions, safety, "transactions", "the versions of a register have an order", "Elle, VLDB 2020"},
+    Rule{"G0", safety, "transactions", write_cycle, adya},
+    Rule{"G1c", safety, "transactions", read_cycle, adya},
+    Rule{"G-single", safety, "transactions", single_cycle, adya},
+    Rule{"G-nonadjacent", safety, "transactions", skew_cycle, adya},
+    Rule{"G2-item", safety, "transactions", skew_cycle, adya},
+    Rule{"G0-process", safety, "transactions", write_cycle, adya},
+    Rule{"G1c-process", safety, "transactions", read_cycle, adya},
+    Rule{"G-single-process", safety, "transactions", single_cycle, adya},
+    Rule{"G-nonadjacent-process", safety, "transactions", skew_cycle, adya},
+    Rule{"G2-item-process", safety, "transactions", skew_cycle, adya},
+    Rule{"G0-realtime", safety, "transactions", write_cycle, adya},
+    Rule{"G1c-realtime", safety, "transactions", read_cycle, adya},
+    Rule{"G-single-realtime", safety, "transactions", single_cycle, adya},
+    Rule{"G-nonadjacent-realtime", safety, "transactions", skew_cycle, adya},
+    Rule{"G2-item-realtime", safety, "transactions", skew_cycle, adya},
+    Rule{anomaly::read_committed_cycle, safety, "transactions", "an order of commits explains the reads of each transaction",
+         "Biswas and Enea 2019"},
+    Rule{anomaly::read_atomic_cycle, safety, "transactions", "a transaction sees all of another one, or nothing of it",
+         "Biswas and Enea 2019"},
+    Rule{anomaly::causal_cycle, safety, "transactions", "a transaction sees everything that precedes what it sees",
+         "Biswas and Enea 2019"},
+    Rule{anomaly::surprise, internal, "trial", "brokers and clients report only errors that a fault explains",
+         "docs/SCENARIOS.md"},
+    Rule{anomaly::no_progress, liveness, "trial", "a healed system finishes what was asked of it within the promised time",
+         "docs/SCENARIOS.md"},
+    Rule{anomaly::write_stall, liveness, "log", "a partition that is written to accepts a write within the promised time",
+         "docs/formats/history.md"},
+    Rule{anomaly::slow_produce, liveness, "log", "99 of 100 sends are acknowledged within the promised time",
+         "docs/formats/history.md"},
+    Rule{anomaly::vacuous, hollow, "trial", "a run does enough for its verdict to mean something", "docs/SCENARIOS.md"},
+};
+
+}  // namespace
+
+std::string_view to_string(Severity severity) {
+  switch (severity) {
+    case safety: return "safety";
+    case liveness: return "liveness";
+    case internal: return "internal";
+    case hollow: return "hollow";
+  }
+  return "";
+}
+
+std::span<const Rule> all_rules() { return rules; }
+
+std::size_t rank_of(std::string_view anomaly) {
+  return static_cast<std::size_t>(std::ranges::find(rules, anomaly, &Rule::anomaly) - rules.begin());
+}
+
+const Rule* find_rule(std::string_view anomaly) {
+  const std::size_t rank = rank_of(anomaly);
+  return rank == rules.size() ? nullptr : &rules[rank];
+}
+
+const Rule& rule_of(std::string_view anomaly) {
+  const Rule* rule = find_rule(anomaly);
+  ENSURE(rule != nullptr);
+  return *rule;
+}
+
+std::string misspelt(std::string_view anomaly) {
+  if (find_rule(anomaly) != nullptr) return {};
+  std::vector<std::string_view> known;
+  for (const Rule& rule : rules) known.push_back(rule.anomaly);
+  const std::string_view nearest = closest_word(anomaly, known);
+  return "unknown finding '" + std::string(anomaly) + "'" +
+         (nearest.empty() ? std::string() : "; did you mean '" + std::string(nearest) + "'?");
+}
+
+}  // namespace faultline::checkers

@@ -1,0 +1,186 @@
+// The catalogue of rules: what a run or a history is held to, each rule under the name of the anomaly that breaks it.
+//
+// The names are those of the literature and of other checkers (Adya, Elle, Jepsen's workload kafka), so that a finding can be
+// looked up. Causes come before their consequences: a vote for two candidates before two leaders in a term, a log that lost its
+// end before the record that a client misses. Reports list findings in this order.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+
+namespace faultline::checkers {
+
+namespace anomaly {
+
+// The quorum's log and its votes.
+inline constexpr std::string_view two_votes_in_term = "two-votes-in-term";
+inline constexpr std::string_view vote_for_older_log = "vote-for-older-log";
+inline constexpr std::string_view committed_by_minority = "committed-by-minority";
+inline constexpr std::string_view committed_of_older_term = "committed-of-older-term";
+inline constexpr std::string_view two_leaders_in_term = "two-leaders-in-term";
+inline constexpr std::string_view term_went_back = "term-went-back";
+inline constexpr std::string_view commit_index_went_back = "commit-index-went-back";
+inline constexpr std::string_view committed_changed = "committed-changed";
+inline constexpr std::string_view logs_do_not_match = "logs-do-not-match";
+inline constexpr std::string_view leader_lacks_committed = "leader-lacks-committed";
+inline constexpr std::string_view committed_differs = "committed-differs";
+
+// The cluster's metadata.
+inline constexpr std::string_view metadata_differ = "metadata-differ";
+inline constexpr std::string_view metadata_at_odds = "metadata-at-odds";
+inline constexpr std::string_view metadata_not_restored = "metadata-not-restored";
+inline constexpr std::string_view metadata_not_carried_out = "metadata-not-carried-out";
+
+// The controller's decisions.
+inline constexpr std::string_view broker_epoch_went_back = "broker-epoch-went-back";
+inline constexpr std::string_view broker_epoch_reused = "broker-epoch-reused";
+inline constexpr std::string_view producer_ids_reused = "producer-ids-reused";
+inline constexpr std::string_view incarnation_kept = "incarnation-kept-standing";
+inline constexpr std::string_view damage_kept_standing = "damage-kept-standing";
+inline constexpr std::string_view unfenced_too_early = "unfenced-too-early";
+inline constexpr std::string_view partition_epoch_reused = "partition-epoch-reused";
+inline constexpr std::string_view admitted_unheard = "admitted-without-the-records";
+inline constexpr std::string_view elected_unheard = "elected-without-the-records";
+inline constexpr std::string_view led_twice = "led-twice-in-epoch";
+inline constexpr std::string_view leader_epoch_went_back = "leader-epoch-went-back";
+inline constexpr std::string_view leader_without_epoch = "leader-without-epoch";
+inline constexpr std::string_view isr_outside_replicas = "isr-outside-replicas";
+inline constexpr std::string_view fenced_in_isr = "fenced-in-isr";
+inline constexpr std::string_view leader_outside_isr = "leader-outside-isr";
+inline constexpr std::string_view leader_misinformed = "leader-misinformed";
+
+// A log on its broker.
+inline constexpr std::string_view durable_forgotten = "durable-forgotten";
+inline constexpr std::string_view batch_changed = "batch-changed";
+inline constexpr std::string_view log_at_odds = "log-at-odds";
+inline constexpr std::string_view bounds_out_of_order = "bounds-out-of-order";
+inline constexpr std::string_view offsets_not_contiguous = "offsets-not-contiguous";
+inline constexpr std::string_view epoch_went_back = "epoch-went-back";
+inline constexpr std::string_view watermark_went_back = "watermark-went-back";
+inline constexpr std::string_view log_start_went_back = "log-start-went-back";
+inline constexpr std::string_view retention_beyond_policy = "retention-beyond-policy";
+inline constexpr std::string_view producers_at_odds = "producers-at-odds";
+inline constexpr std::string_view known_batch_refused = "known-batch-refused";
+
+// The replicas of a partition.
+inline constexpr std::string_view leader_without_its_epoch = "leader-without-its-epoch";
+inline constexpr std::string_view two_leaders_in_epoch = "two-leaders-in-epoch";
+inline constexpr std::string_view joined_too_early = "joined-too-early";
+inline constexpr std::string_view committed_beyond_durable = "committed-beyond-durable";
+inline constexpr std::string_view member_lacks_committed = "member-lacks-committed";
+inline constexpr std::string_view epochs_differ = "epochs-differ";
+inline constexpr std::string_view producers_differ = "producers-differ";
+inline constexpr std::string_view member_keeps_deleted = "member-keeps-deleted";
+inline constexpr std::string_view committed_not_durable = "committed-not-durable";
+inline constexpr std::string_view committed_not_replicated = "committed-not-replicated";
+inline constexpr std::string_view replicas_differ = "replicas-differ";
+inline constexpr std::string_view acknowledged_not_committed = "acknowledged-not-committed";
+inline constexpr std::string_view acknowledged_not_durable = "acknowledged-not-durable";
+
+// What brokers answer when everything has healed.
+inline constexpr std::string_view deleted_record_returned = "deleted-record-returned";
+inline constexpr std::string_view deleted_unasked = "deleted-unasked";
+inline constexpr std::string_view wrong_time_lookup = "wrong-time-lookup";
+inline constexpr std::string_view wrong_epoch_end = "wrong-epoch-end";
+inline constexpr std::string_view wrong_follower_read = "wrong-follower-read";
+inline constexpr std::string_view wrong_setting = "wrong-setting";
+
+// What clients of a log see: records that are gone, or come too often.
+inline constexpr std::string_view lost_write = "lost-write";
+inline constexpr std::string_view unseen = "unseen";
+inline constexpr std::string_view lost_beyond_bound = "lost-beyond-bound";
+inline constexpr std::string_view deleted_early = "deleted-early";
+inline constexpr std::string_view key_lost = "key-lost";
+inline constexpr std::string_view tombstone_lost = "tombstone-lost";
+inline constexpr std::string_view compacted_early = "compacted-early";
+inline constexpr std::string_view key_resurrected = "key-resurrected";
+inline constexpr std::string_view inconsistent_offsets = "inconsistent-offsets";
+inline constexpr std::string_view sequence_repeated = "sequence-repeated";
+inline constexpr std::string_view duplicate = "duplicate";
+inline constexpr std::string_view zombie_append = "zombie-append";
+inline constexpr std::string_view sequence_out_of_order = "sequence-out-of-order";
+inline constexpr std::string_view sequence_gap = "sequence-gap";
+
+// ... records that should not be readable.
+inline constexpr std::string_view garbage_read = "garbage-read";
+inline constexpr std::string_view aborted_read = "G1a";
+inline constexpr std::string_view precommitted_read = "precommitted-read";
+inline constexpr std::string_view read_beyond_lso = "read-beyond-lso";
+inline constexpr std::string_view torn_transaction = "torn-transaction";
+
+// ... records out of order.
+inline constexpr std::string_view key_reordered = "key-reordered";
+inline constexpr std::string_view nonmonotonic_send = "nonmonotonic-send";
+inline constexpr std::string_view int_nonmonotonic_send = "int-nonmonotonic-send";
+inline constexpr std::string_view int_send_skip = "int-send-skip";
+inline constexpr std::string_view nonmonotonic_poll = "nonmonotonic-poll";
+inline constexpr std::string_view int_nonmonotonic_poll = "int-nonmonotonic-poll";
+inline constexpr std::string_view poll_skip = "poll-skip";
+inline constexpr std::string_view int_poll_skip = "int-poll-skip";
+inline constexpr std::string_view stale_read = "stale-read";
+
+// ... groups and exactly-once processing.
+inline constexpr std::string_view split_ownership = "split-ownership";
+inline constexpr std::string_view unowned_partition = "unowned-partition";
+inline constexpr std::string_view zombie_commit = "zombie-commit";
+inline constexpr std::string_view commit_went_back = "commit-went-back";
+inline constexpr std::string_view lost_commit = "lost-commit";
+inline constexpr std::string_view processed_twice = "processed-twice";
+inline constexpr std::string_view never_processed = "never-processed";
+
+// Objects and transactions over several keys.
+inline constexpr std::string_view not_linearizable = "not-linearizable";
+inline constexpr std::string_view internal = "internal";
+inline constexpr std::string_view future_read = "future-read";
+inline constexpr std::string_view intermediate_read = "G1b";
+inline constexpr std::string_view duplicate_elements = "duplicate-elements";
+inline constexpr std::string_view incompatible_order = "incompatible-order";
+inline constexpr std::string_view dirty_update = "dirty-update";
+inline constexpr std::string_view lost_update = "lost-update";
+inline constexpr std::string_view cyclic_versions = "cyclic-versions";
+inline constexpr std::string_view read_committed_cycle = "read-committed-cycle";
+inline constexpr std::string_view read_atomic_cycle = "read-atomic-cycle";
+inline constexpr std::string_view causal_cycle = "causal-cycle";
+
+// The trial itself.
+inline constexpr std::string_view surprise = "surprise";
+inline constexpr std::string_view no_progress = "no-progress";
+inline constexpr std::string_view write_stall = "write-stall";
+inline constexpr std::string_view slow_produce = "slow-produce";
+inline constexpr std::string_view vacuous = "vacuous";
+
+}  // namespace anomaly
+
+/// What a run has shown that breaks a rule.
+enum class Severity : std::uint8_t {
+  safety,    // something wrong has happened
+  liveness,  // something good did not happen in time
+  internal,  // the run cannot be trusted
+  hollow,    // too little was done for the verdict to mean anything
+};
+std::string_view to_string(Severity severity);
+
+struct Rule {
+  std::string_view anomaly;  // its name in reports, scenarios and on the command line
+  Severity severity = Severity::safety;
+  std::string_view checker;  // which part of the harness judges it
+  std::string_view promise;  // what holds if the rule is kept, in one sentence
+  std::string_view source;   // where that is promised: a KIP, a section of a paper, a page of the documentation
+};
+
+/// All rules, causes before their consequences.
+std::span<const Rule> all_rules();
+/// The rule that this anomaly breaks; nullptr if there is none.
+const Rule* find_rule(std::string_view anomaly);
+/// The same. Requires: there is one.
+const Rule& rule_of(std::string_view anomaly);
+/// Its place in all_rules(); behind all of them if it is not there.
+std::size_t rank_of(std::string_view anomaly);
+
+/// "unknown finding 'lost-writes'; did you mean 'lost-write'?"; empty for the name of a rule.
+std::string misspelt(std::string_view anomaly);
+
+}  // namespace faultline::checkers

@@ -1,0 +1,59 @@
+#include "reports/finding.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+namespace faultline::reports {
+
+namespace {
+
+namespace part = checkers::part;
+using Json = nlohmann::ordered_json;
+
+Json operation_json(std::uint32_t operation, const checkers::LogHistory* history) {
+  Json json{{"op", operation}};
+  if (history == nullptr) return json;
+  json["client"] = history->names.process(history->operations[operation].process);
+  json["text"] = checkers::describe(*history, operation);
+  return json;
+}
+
+// What a sentence speaks of, each thing once, in the order of the sentence.
+template <class Kind, class Tell>
+Json all_of(const checkers::Sentence& sentence, Tell tell) {
+  Json list = Json::array();
+  for (const checkers::Part& each : sentence.parts()) {
+    const auto* found = std::get_if<Kind>(&each);
+    if (found == nullptr) continue;
+    if (Json told = tell(*found); std::ranges::find(list, told) == list.end()) list.push_back(std::move(told));
+  }
+  return list;
+}
+
+}  // namespace
+
+std::string finding_text(const checkers::Finding& finding, const checkers::LogHistory* history) {
+  const std::string text = history == nullptr ? to_text(finding.sentence) : to_text(finding.sentence, *history);
+  return finding.seen ? "at " + checkers::seconds_text(finding.seen->at) + ", " + text : text;
+}
+
+Json finding_json(const checkers::Finding& finding, const checkers::LogHistory* history) {
+  const checkers::Names names = history == nullptr ? checkers::Names() : history->names;
+  const checkers::Rule& rule = checkers::rule_of(finding.anomaly);
+  Json json{{"anomaly", finding.anomaly}, {"failure", finding.failure}, {"severity", to_string(rule.severity)},
+            {"rule", rule.promise},       {"source", rule.source},      {"text", finding_text(finding, history)}};
+  if (!finding.subject.empty()) json["subject"] = finding.subject.name;
+  if (finding.subject.partition) {
+    json["topic"] = finding.subject.partition->topic;
+    json["partition"] = finding.subject.partition->partition;
+  }
+  if (finding.seen) json["seen_ns"] = finding.seen->at.time_since_epoch().count();
+  json["offsets"] = all_of<part::Offset>(finding.sentence, [](part::Offset offset) { return offset.offset; });
+  json["values"] = all_of<part::Value>(finding.sentence, [&](part::Value value) { return names.value(value.value); });
+  json["nodes"] = all_of<part::Node>(finding.sentence, [&](part::Node node) { return names.node(node.node); });
+  json["operations"] = Json::array();
+  for (const std::uint32_t operation : finding.witness) json["operations"].push_back(operation_json(operation, history));
+  return json;
+}
+
+}  // namespace faultline::reports

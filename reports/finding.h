@@ -1,0 +1,20 @@
+// One finding, as a sentence for people and as JSON for programs. docs/formats/finding.md describes the JSON.
+#pragma once
+
+#include <nlohmann/json_fwd.hpp>
+#include <string>
+
+#include "checkers/history.h"
+#include "checkers/verdict.h"
+
+namespace faultline::reports {
+
+/// "at 34.050000 s, orders-0 on broker-0: the log start went from 7 to 3".
+///
+/// `history`: the one that was judged, which knows what clients and servers are called; nullptr if there is none.
+std::string finding_text(const checkers::Finding& finding, const checkers::LogHistory* history);
+
+/// The fields of a finding and of the rule that it breaks.
+nlohmann::ordered_json finding_json(const checkers::Finding& finding, const checkers::LogHistory* history);
+
+}  // namespace faultline::reports

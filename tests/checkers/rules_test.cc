@@ -1,0 +1,33 @@
+// The catalogue of rules: complete, unambiguous, and of help with a misspelt name.
+#include "checkers/rules.h"
+
+#include <catch2/catch.hpp>
+#include <set>
+
+using namespace faultline::checkers;
+
+TEST_CASE("rules: each has a name of its own, a promise and a source") {
+  std::set<std::string_view> names;
+  for (const Rule& rule : all_rules()) {
+    INFO(rule.anomaly);
+    CHECK(names.insert(rule.anomaly).second);
+    CHECK_FALSE(rule.checker.empty());
+    CHECK_FALSE(rule.promise.empty());
+    CHECK_FALSE(rule.source.empty());
+  }
+}
+
+TEST_CASE("rules: causes come before their consequences") {
+  CHECK(rank_of(anomaly::two_votes_in_term) < rank_of(anomaly::two_leaders_in_term));
+  CHECK(rank_of(anomaly::durable_forgotten) < rank_of(anomaly::lost_write));
+  CHECK(rank_of(anomaly::lost_write) < rank_of(anomaly::inconsistent_offsets));
+  CHECK(rank_of(anomaly::lost_write) < rank_of(anomaly::no_progress));
+  CHECK(rank_of("no such rule") == all_rules().size());
+}
+
+TEST_CASE("rules: a name that does not exist is answered with the nearest one") {
+  CHECK(misspelt("lost-write").empty());
+  CHECK(misspelt("lost-writes") == "unknown finding 'lost-writes'; did you mean 'lost-write'?");
+  CHECK(misspelt("G-single-realtime").empty());
+  CHECK(misspelt("something else entirely") == "unknown finding 'something else entirely'");
+}
