@@ -24,7 +24,7 @@ void Connection::run() {
   readers_.spawn("connection reader", [this] {
     const Result<> ended = read_requests();
     trace_end("reader", ended);
-    polls_.end();
+    caller_.polls.end();
     in_flight_.close();
   });
   const Result<> ended = answer_requests();
@@ -44,7 +44,7 @@ void Connection::stop_reading() {
   // The reading fiber is cancelled only while it waits for a frame: a log append that is cancelled half-way would leave the log
   // with an unknown tail.
   stopping_ = true;
-  polls_.end();
+  caller_.polls.end();
   if (may_be_cancelled_) readers_.cancel();
 }
 
@@ -76,7 +76,7 @@ Result<> Connection::read_requests() {
       peer_ended_ = true;
       return {};
     }
-    FinishRequest finish = TRY(starter_.start(frame->bytes, polls_));
+    FinishRequest finish = TRY(starter_.start(frame->bytes, caller_));
     TRY(in_flight_.send(InFlight{std::move(finish), std::move(frame->memory)}));
   }
   return {};

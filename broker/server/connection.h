@@ -17,7 +17,7 @@
 
 #include "base/result.h"
 #include "base/slice.h"
-#include "broker/server/handlers/long_polls.h"
+#include "broker/server/handlers/caller.h"
 #include "broker/server/request_reader.h"
 #include "runtime/channel.h"
 #include "runtime/env.h"
@@ -39,9 +39,9 @@ using NextFrame = std::function<Result<Slice>()>;
 class RequestStarter {
  public:
   virtual ~RequestStarter() = default;
-  /// Does the first half of a request. Waits in the second half end when `polls` do.
+  /// Does the first half of a request. Waits in the second half end when the polls of `caller` do.
   /// Errors: anything; the connection is closed after the answers before it.
-  virtual Result<FinishRequest> start(const Slice& frame, LongPolls& polls) = 0;
+  virtual Result<FinishRequest> start(const Slice& frame, Caller& caller) = 0;
   /// Whether the first frame is not of Kafka's protocol. In that case this serves the stream, and returns when it can be closed.
   /// Suspends.
   virtual bool take_over(Stream& /*stream*/, const Slice& /*first_frame*/, const NextFrame& /*next*/) { return false; }
@@ -87,7 +87,7 @@ class Connection {
   const ConnectionLimits limits_;
   // Volatile.
   RequestReader frames_;
-  LongPolls polls_;
+  Caller caller_;
   Channel<InFlight> in_flight_;
   bool may_be_cancelled_ = false;  // the reading fiber: it waits for a frame
   bool stopping_ = false;

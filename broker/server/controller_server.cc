@@ -72,7 +72,7 @@ Result<FinishRequest> start_versions(ControllerCall call) {
 
 }  // namespace
 
-Result<FinishRequest> ControllerDispatcher::start(const Slice& frame, LongPolls&) {
+Result<FinishRequest> ControllerDispatcher::start(const Slice& frame, Caller&) {
   return start_call(controller_apis, ControllerContext{broker_, decisions_}, frame);
 }
 

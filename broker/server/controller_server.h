@@ -14,7 +14,7 @@ class ControllerDispatcher final : public RequestStarter {
   ControllerDispatcher(Broker& broker, TaskGroup& decisions) : broker_(broker), decisions_(decisions) {}
 
   /// Errors: unsupported (an API or version that is not served here), malformed, truncated: the connection is to be closed.
-  Result<FinishRequest> start(const Slice& frame, LongPolls& polls) override;
+  Result<FinishRequest> start(const Slice& frame, Caller& caller) override;
   bool take_over(Stream& stream, const Slice& first_frame, const NextFrame& next) override;
 
  private:

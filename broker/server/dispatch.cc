@@ -89,8 +89,8 @@ Result<FinishRequest> start_versions(BrokerCall call) {
 
 }  // namespace
 
-Result<FinishRequest> Dispatcher::start(const Slice& frame, LongPolls& polls) {
-  return start_call(broker_apis, HandlerContext{env_, broker_, response_memory_, polls}, frame);
+Result<FinishRequest> Dispatcher::start(const Slice& frame, Caller& caller) {
+  return start_call(broker_apis, HandlerContext{env_, broker_, response_memory_, caller}, frame);
 }
 
 }  // namespace faultline

@@ -12,7 +12,7 @@ class Dispatcher : public RequestStarter {
       : env_(env), broker_(broker), response_memory_(response_memory) {}
 
   /// Errors: unsupported (an API or version that is not served), malformed, truncated: the connection is to be closed.
-  Result<FinishRequest> start(const Slice& frame, LongPolls& polls) override;
+  Result<FinishRequest> start(const Slice& frame, Caller& caller) override;
 
  private:
   Env& env_;

@@ -70,9 +70,9 @@ Result<> long_poll(HandlerContext context, const std::vector<FetchTarget>& targe
     Watch& operator=(const Watch&) = delete;
   };
   const Watch watch(targets, changed, reader);
-  const LongPolls::Membership poll(context.polls, changed);
+  const LongPolls::Membership poll(context.caller.polls, changed);
   const auto epoch_ended = [](const FetchTarget& target) { return target.partition->leader_epoch() != target.leader_epoch; };
-  while (!enough() && !context.polls.ended() && std::ranges::none_of(targets, epoch_ended)) {
+  while (!enough() && !context.caller.polls.ended() && std::ranges::none_of(targets, epoch_ended)) {
     const Result<> woken = changed.wait(deadline);
     if (!woken && woken.error() == Errc::timed_out) return {};
     TRY(woken);

@@ -43,8 +43,8 @@ void while_wanted(HandlerContext context, const std::function<void()>& work) {
     finished = true;
     finished_or_unwanted.set();
   });
-  const LongPolls::Membership poll(context.polls, finished_or_unwanted);
-  if (!context.polls.ended()) static_cast<void>(finished_or_unwanted.wait());
+  const LongPolls::Membership poll(context.caller.polls, finished_or_unwanted);
+  if (!context.caller.polls.ended()) static_cast<void>(finished_or_unwanted.wait());
   if (!finished) {
     finished_or_unwanted.reset();
     static_cast<void>(finished_or_unwanted.wait(after(context.env.clock.now(), patience_at_stop)));

@@ -5,7 +5,7 @@
 #include "broker/node/broker.h"
 #include "broker/protocol/frame.h"
 #include "broker/protocol/messages.h"
-#include "broker/server/handlers/long_polls.h"
+#include "broker/server/handlers/caller.h"
 #include "runtime/env.h"
 #include "runtime/held_permits.h"
 #include "runtime/sync.h"
@@ -17,7 +17,7 @@ struct HandlerContext {
   Env& env;
   Broker& broker;
   Semaphore& response_memory;
-  LongPolls& polls;
+  Caller& caller;
 };
 
 // In alphabetical order. Errors are codes inside the response; no handler fails as a whole.

@@ -97,7 +97,7 @@ Result<FetchAnswer> handle_replica_fetch(HandlerContext context, const FetchRequ
     read_targets(context, targets, fetcher, most);
   }
   // If the connection has ended during the wait, the answer is not sent.
-  if (!context.polls.ended()) note_bounds_sent(fetcher.replica, targets);
+  if (!context.caller.polls.ended()) note_bounds_sent(fetcher.replica, targets);
   hint_leaders(context, answer.response);
   return answer;
 }

@@ -1,0 +1,14 @@
+// Caller: what the broker knows of the peer of one connection. All requests of the connection share it.
+#pragma once
+
+#include "broker/server/handlers/long_polls.h"
+
+namespace faultline {
+
+struct Caller {
+  /// Whether the peer may speak as a node of this cluster. Decided before its first request.
+  bool member = false;
+  LongPolls polls;
+};
+
+}  // namespace faultline
