@@ -71,13 +71,6 @@ std::string scenario_text(trial::Scenario drawn, std::uint64_t seed, const std::
   return header + "\n" + trial::write_scenario(drawn);
 }
 
-// A broker has one number everywhere. A controller that is a process of its own has another in the metadata than in its name.
-std::string legend(const trial::Scenario& drawn) {
-  if (!drawn.cluster.controllers_apart.high) return {};
-  const std::string& first = trial::voter_names(drawn).front();
-  return fmt::format("{} is node {}, and so on\n", first, trial::server_id(first));
-}
-
 // The first finding that operations of clients show says most in a picture.
 const Finding& finding_to_draw(const std::vector<Finding>& findings) {
   const auto shown = std::ranges::find_if(findings, [](const Finding& finding) { return !finding.witness.empty(); });

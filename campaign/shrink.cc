@@ -120,7 +120,7 @@ Result<std::string> choose_rule(const Failures& failures, const trial::Expect& e
                                       : fmt::format("'{}' does not fail; did you mean '{}'?", wanted, closest));
   }
   std::vector<std::string> rules = failures.rules;
-  std::erase(rules, trial::finding::vacuous);
+  std::erase(rules, checkers::anomaly::vacuous);
   if (rules.empty()) {
     return Error(Errc::not_found,
                  failures.rules.empty() ? "nothing fails" : "the run proved nothing, and a smaller one would prove less");

@@ -77,8 +77,7 @@ bool send_elsewhere(std::vector<FetchTarget>& targets, std::string_view rack) {
   return sent > 0;
 }
 
-void read_targets(HandlerContext context, const std::vector<FetchTarget>& targets, std::size_t budget, ReadFrom from,
-                  OnDamage on_damage) {
+void read_targets(const std::vector<FetchTarget>& targets, std::size_t budget, ReadFrom from, OnDamage on_damage) {
   bool nothing_yet = true;
   for (const FetchTarget& target : targets) {
     const std::size_t most = std::min(budget, static_cast<std::size_t>(std::max(target.wanted->partition_max_bytes, 0)));
@@ -129,7 +128,7 @@ Result<FetchAnswer> handle_consumer_fetch(HandlerContext context, const FetchReq
   }
   refuse_unreadable(targets, from);  // the epoch that the client believes in may have ended while it waited
   answer_diverged(targets);
-  read_targets(context, targets, most, from, repairs ? OnDamage::refuse : OnDamage::repair);
+  read_targets(targets, most, from, repairs ? OnDamage::refuse : OnDamage::repair);
   hint_leaders(context, answer.response);
   // A first batch may be larger than the memory that was acquired; the budget is made for the usual case.
   answer.memory.shrink_to(std::min<std::uint64_t>(answer.memory.count(), record_bytes(answer.response)));

@@ -38,8 +38,7 @@ bool has_bytes(const std::vector<FetchTarget>& targets, std::size_t enough) {
   return total >= enough;
 }
 
-void read_target(HandlerContext context, const FetchTarget& target, const Fetcher& fetcher, std::size_t max_bytes,
-                 bool at_least_one) {
+void read_target(const FetchTarget& target, const Fetcher& fetcher, std::size_t max_bytes, bool at_least_one) {
   const FetchRequest::Topic::Partition& wanted = *target.wanted;
   const ReplicaFetch fetch{.follower = {.replica = fetcher.replica,
                                         .broker_epoch = fetcher.broker_epoch,
@@ -60,11 +59,11 @@ void read_target(HandlerContext context, const FetchTarget& target, const Fetche
   answer.records = std::move(read.records);
 }
 
-void read_targets(HandlerContext context, const std::vector<FetchTarget>& targets, const Fetcher& fetcher, std::size_t budget) {
+void read_targets(const std::vector<FetchTarget>& targets, const Fetcher& fetcher, std::size_t budget) {
   bool nothing_yet = true;
   for (const FetchTarget& target : targets) {
     const std::size_t most = std::min(budget, static_cast<std::size_t>(std::max(target.wanted->partition_max_bytes, 0)));
-    read_target(context, target, fetcher, most, nothing_yet);
+    read_target(target, fetcher, most, nothing_yet);
     nothing_yet = nothing_yet && target.answer->records.empty();
     budget = left_after(target, budget, nothing_yet, Reader::follower);
   }
@@ -88,13 +87,13 @@ Result<FetchAnswer> handle_replica_fetch(HandlerContext context, const FetchRequ
   const auto most = static_cast<std::size_t>(std::clamp(request.max_bytes, 0, context.broker.config().fetch_max_bytes));
   const std::size_t min_bytes = std::min(static_cast<std::size_t>(std::max(request.min_bytes, 0)), most);
   const auto has_records = [&] { return has_bytes(targets, min_bytes); };
-  read_targets(context, targets, fetcher, most);
+  read_targets(targets, fetcher, most);
   if (all_were_read(answer.response) && record_bytes(answer.response) < min_bytes) {
     TRY(long_poll(context, targets, Reader::follower, deadline,
                   [&] { return has_records() || have_new_bounds_for(fetcher.replica, targets); }));
     const Time give_up = std::min(deadline, after(context.env.clock.now(), patience_for_records));
     TRY(long_poll(context, targets, Reader::follower, give_up, has_records));
-    read_targets(context, targets, fetcher, most);
+    read_targets(targets, fetcher, most);
   }
   // If the connection has ended during the wait, the answer is not sent.
   if (!context.caller.polls.ended()) note_bounds_sent(fetcher.replica, targets);
