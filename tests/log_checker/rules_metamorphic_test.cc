@@ -85,7 +85,7 @@ bool drop_failed(LogHistory& history) {
   return false;
 }
 
-constexpr std::string_view all_rules[] = {
+constexpr std::string_view rules_under_test[] = {
     anomaly::key_reordered,    anomaly::stale_read,        anomaly::split_ownership,       anomaly::unowned_partition,
     anomaly::commit_went_back, anomaly::zombie_commit,     anomaly::lost_commit,           anomaly::processed_twice,
     anomaly::never_processed,  anomaly::sequence_repeated, anomaly::sequence_out_of_order, anomaly::sequence_gap,
@@ -120,7 +120,7 @@ TEST_CASE("log rules: other values, other process ids, an unrelated partition an
 
 TEST_CASE("log rules: a history that keeps its promises is valid, and one thing that breaks one is found under its name") {
   for (std::uint64_t seed = 0; seed < 500; ++seed) {
-    for (const std::string_view plant : all_rules) {
+    for (const std::string_view plant : rules_under_test) {
       RandomStream random = RandomSource(seed).stream("sound rules");
       SoundRules world(random);
       const LogHistory history = world.run(plant);
