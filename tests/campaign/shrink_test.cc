@@ -121,7 +121,7 @@ TEST_CASE("shrink: two runs that differ are a failure like any other") {
   const Result<Shrunk> shrunk = shrink(lying_disk(), 1, options);
   REQUIRE(shrunk.has_value());
   CHECK(shrunk->rule == "not-deterministic");
-  CHECK(shrunk->needs == std::vector<std::string>{"pause of broker-0 at 0 s for 0 s"});
+  CHECK(shrunk->needs == std::vector<std::string>{"pause of broker-0 at 0 s for 0.001 s"});
 }
 
 TEST_CASE("shrink: what the scenario does not expect is followed first") {

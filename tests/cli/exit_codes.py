@@ -105,8 +105,8 @@ with tempfile.TemporaryDirectory() as name:
     inside = scratch / "inside"
     expect("a finding that no client saw", run(folder / "museum" / "kafka-7786.toml", "--seeds", "1..8", "--out", inside), 0)
     timeline = next(inside.iterdir()).joinpath("timeline.txt").read_text()
-    for part in ("no-progress:\n", "! partition of ", "the trial is over", "broker 0 is fenced",
-                 "leads orders-0 in epoch", "> no-progress: "):
+    for part in ("no-progress:\n", "! partition of ", "the trial is over", "broker-0 is fenced",
+                 "leads orders-0 in leader epoch", "> no-progress: "):
         assert part in timeline, f"no {part!r} in\n{timeline}"
 
     found = run(folder / "page-cache.toml", "--set", "expect={}", "--seeds", "1..4", "--out", scratch / "out")

@@ -56,8 +56,8 @@ TEST_CASE("reports: the text says the verdict, each finding with its witness, an
         "findings\n"
         "  lost-write: value writer#0 of t-0, acknowledged at offset 0 by op 0 (writer) at 0.002000 s, was\n"
         "    never returned by any read, although op 2 (reader) read on to offset 1 of that partition\n"
-        "      rule: an acknowledged record stays in the log until retention deletes it (Jepsen's workload kafka;\n"
-        "        Kafka documentation, acks)\n"
+        "      rule: an acknowledged record stays in the log until retention deletes it (Jepsen's workload\n"
+        "        kafka; Kafka documentation, acks)\n"
         "      op 0, writer: send t-0@0=writer#0: ok, 0.001000 s to 0.002000 s\n"
         "      op 2, reader: poll t-0@1=writer#1: ok, 0.020000 s to 0.021000 s\n"
         "tested\n"
@@ -86,8 +86,8 @@ TEST_CASE("reports: one finding of each rule is shown, with how many more there 
         "  b  unknown  nobody looked\n");
   CHECK(findings_text(verdict, nullptr) ==
         "  lost-write: gone\n"
-        "      rule: an acknowledged record stays in the log until retention deletes it (Jepsen's workload kafka;\n"
-        "        Kafka documentation, acks)\n"
+        "      rule: an acknowledged record stays in the log until retention deletes it (Jepsen's workload\n"
+        "        kafka; Kafka documentation, acks)\n"
         "      and 4 more like it\n"
         "  duplicate (allowed): twice\n"
         "      rule: a record that was sent once is in the log once (Jepsen's workload kafka; KIP-98)\n");

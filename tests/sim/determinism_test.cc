@@ -143,7 +143,7 @@ TEST_CASE("determinism: the first diverging event of two runs is found and print
   const auto divergence = sim::first_divergence(first.log, second.log);
   REQUIRE(divergence.has_value());
   REQUIRE(divergence->first != divergence->second);
-  REQUIRE(divergence->second.find("3.000000000 n2 fault kill") != std::string::npos);
+  REQUIRE(divergence->second.find("3.000000000 c2 fault kill") != std::string::npos);
   REQUIRE(first.log.records()[divergence->index - 1].hash == second.log.records()[divergence->index - 1].hash);
 }
 
