@@ -38,6 +38,7 @@ foreach(folder
     quorum/raft
     quorum/wire
     quorum/store
+    quorum/auth
     quorum/node
     broker/protocol
     broker/replication

@@ -35,6 +35,8 @@ Result<ProcessCluster> ProcessCluster::start(std::int32_t brokers, const std::ve
   ProcessCluster cluster(TRY(TemporaryDirectory::make(parent)));
   const auto count = static_cast<std::size_t>(brokers);
   const std::vector<std::uint16_t> ports = TRY(free_ports(2 * count));
+  const std::string key = cluster.directory_.path() + "/cluster.key";
+  TRY(run_to_end({program, "key", "create", key}));
   std::string voters;
   std::string servers;
   for (std::int32_t node = 1; node <= brokers; ++node) {
@@ -47,7 +49,7 @@ Result<ProcessCluster> ProcessCluster::start(std::int32_t brokers, const std::ve
     const auto index = static_cast<std::size_t>(node) - 1;
     const std::string data = cluster.directory_.path() + "/node-" + std::to_string(node);
     TRY(run_to_end({program, "format", "--data", data, "--node-id", std::to_string(node), "--cluster-id", cluster_id,
-                    "--directory-id", directory_id(node), "--initial-voters", voters}));
+                    "--directory-id", directory_id(node), "--initial-voters", voters, "--key", key}));
     std::vector<std::string> command{program, "broker", "--data", data, "--listen", "127.0.0.1:" + std::to_string(ports[index])};
     const auto set = [&](const std::string& setting) {
       command.push_back("--set");

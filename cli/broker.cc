@@ -9,6 +9,7 @@
 #include <sstream>
 
 #include "broker/server/run_broker.h"
+#include "cli/key_file.h"
 #include "runtime/asio/real_world.h"
 
 namespace faultline::cli {
@@ -36,6 +37,8 @@ Result<BrokerConfig> configure(const BrokerOptions& options) {
     TRY(set_broker_config(config, setting.substr(0, equals), setting.substr(equals + 1)));
   }
   if (!options.listen.empty()) config.listeners = options.listen;
+  const Result<ClusterKey> key = read_key_file(key_file_in(options.data));
+  if (key || key.error() != Errc::not_found) config.cluster_key = TRY(key);
   TRY(config.validate());
   return config;
 }

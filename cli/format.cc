@@ -6,6 +6,7 @@
 #include <random>
 
 #include "broker/config/broker_config.h"
+#include "cli/key_file.h"
 #include "runtime/asio/real_world.h"
 
 namespace faultline::cli {
@@ -69,10 +70,17 @@ ExitCode format(const FormatOptions& options) {
   };
   const Result<StorageFormat> storage = parse(options);
   if (!storage) return fail(storage.error(), ExitCode::usage);
+  const std::string own_key_file = key_file_in(options.data);
+  Result<ClusterKey> key = read_key_file(options.key_file.empty() ? own_key_file : options.key_file);
+  const bool makes_key = options.key_file.empty() && !key && key.error() == Errc::not_found;
+  if (makes_key) key = draw_key();
+  if (!key) return fail(key.error(), ExitCode::usage);
   const Result<> formatted = format_directory(options.data, *storage);
   if (!formatted) return fail(formatted.error(), ExitCode::failed);
+  if (const Result<> written = write_key_file(own_key_file, *key); !written) return fail(written.error(), ExitCode::failed);
   fmt::print("{} is node {} of cluster {}: directory {}, {}\n", options.data, storage->node_id, storage->cluster_id,
              to_string(storage->directory_id), storage->voters.empty() ? "an observer" : "a voter");
+  if (makes_key) fmt::print("{} is a new cluster key: give it to every other node with `format --key FILE`\n", own_key_file);
   return ExitCode::ok;
 }
 

@@ -15,6 +15,7 @@ struct FormatOptions {
   std::string cluster_id;
   std::string directory_id;    // empty: that of the node among the voters, else drawn
   std::string initial_voters;  // ID@HOST:PORT:DIRECTORY-ID,...; empty: an observer
+  std::string key_file;        // empty: the key that the directory has already, else a new one
 };
 
 ExitCode format(const FormatOptions& options);

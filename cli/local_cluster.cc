@@ -14,6 +14,7 @@
 #include "broker/config/broker_config.h"
 #include "cli/format.h"
 #include "cli/free_port.h"
+#include "cli/key_file.h"
 
 namespace faultline::cli {
 namespace {
@@ -89,6 +90,7 @@ Result<std::unique_ptr<LocalCluster>> LocalCluster::create(const std::string& di
   }
   // Each setting was looked at by itself. Nothing is written down that could never start.
   for (const auto& [id, node] : state.nodes) TRY(cluster->checked_properties_of(node));
+  TRY(write_key_file(key_file_in(directory), draw_key()));
   TRY(cluster->save());
   return cluster;
 }
@@ -206,6 +208,7 @@ Result<> LocalCluster::start_one(ClusterNode& node) {
   if (state_of(node.process) != ProcessState::gone) return {};
   const std::string path = path_of(node.id);
   TRY(make_directory(path + "/data"));
+  TRY(give_key_if_new(path + "/data"));
   TRY(format_once(node));
   const std::string properties = TRY(checked_properties_of(node));
   std::ofstream file(path + "/server.properties", std::ios::trunc);
@@ -235,6 +238,15 @@ bool LocalCluster::has_said_ready(std::int32_t id) const {
     if (line.starts_with("faultline ") && line.find(" ready on ") != std::string::npos) return true;
   }
   return false;
+}
+
+// A directory is also new if it was emptied since the node last ran.
+Result<> LocalCluster::give_key_if_new(const std::string& data) const {
+  if (std::filesystem::exists(std::filesystem::path(data) / meta_file)) return {};
+  const Result<ClusterKey> key = read_key_file(key_file_in(directory_));
+  if (!key)
+    return Error(key.error().code, key.error().detail + "; a new node needs the cluster's key: see `faultline key --help`");
+  return write_key_file(key_file_in(data), *key);
 }
 
 Result<> LocalCluster::format_once(ClusterNode& node) {

@@ -84,6 +84,7 @@ class LocalCluster {
   /// Errors: timed_out, with what is missing; closed.
   Result<> wait_until(const std::vector<std::int32_t>& ids, const std::vector<Endpoint>& addresses, std::int64_t timeout_ms,
                       const std::function<std::string(const ClusterView&)>& missing) const;
+  Result<> give_key_if_new(const std::string& data) const;
   Result<> format_once(ClusterNode& node);
   Result<raft::VoterSet> first_voters() const;
   Result<> save() const { return state_.save(directory_); }

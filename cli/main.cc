@@ -19,6 +19,7 @@
 #include "cli/consume.h"
 #include "cli/convert.h"
 #include "cli/format.h"
+#include "cli/key.h"
 #include "cli/museum.h"
 #include "cli/produce.h"
 #include "cli/run.h"
@@ -203,8 +204,29 @@ void add_format(CLI::App& app, FormatOptions& options, Command& command) {
   sub->add_option("--initial-voters", options.initial_voters,
                   "With whom the quorum begins, the same for each of them; without it the node joins as an observer")
       ->type_name("ID@HOST:PORT:DIRECTORY-ID,...");
+  sub->add_option("--key", options.key_file,
+                  "The cluster.key of a node that was formatted before; the first node makes a new one")
+      ->type_name("FILE");
   sub->footer("Exit status: 0 done, 1 it is formatted already or the disk failed, 2 bad usage, 5 internal error.");
   sub->callback([&] { command = [&] { return format(options); }; });
+}
+
+void add_key(CLI::App& app, KeyOptions& options, Command& command) {
+  CLI::App* sub = app.add_subcommand("key", "Make the key that the nodes of a cluster prove to each other, or give it to a node");
+  sub->require_subcommand(1);
+  CLI::App* create = sub->add_subcommand("create", "Write a new key into a file");
+  create->add_option("FILE", options.file, "Must not exist")->required();
+  create->callback([&] { command = [&] { return create_key(options); }; });
+  CLI::App* install = sub->add_subcommand("install", "Give a key to a data directory, for the next start of its node");
+  install->add_option("FILE", options.file, "From `key create`, or the cluster.key of another node")->required();
+  install->add_option("--data", options.data, "The data directory")->required()->check(CLI::ExistingDirectory);
+  install->add_flag("--optional", options.optional, "Go on working with nodes that have no key yet");
+  install->callback([&] { command = [&] { return install_key(options); }; });
+  sub->footer(
+      "All nodes of a cluster need the same key. `format` and `cluster up` make it.\n"
+      "A running cluster without one needs two rounds of `install` and restart, node by node: first with --optional, then "
+      "without.\n"
+      "Exit status: 0 done, 1 a file could not be written, 2 bad usage, 5 internal error.");
 }
 
 void add_produce(CLI::App& app, ProduceOptions& options, Command& command) {
@@ -289,6 +311,8 @@ int main_of(int argc, char** argv) {
   add_broker(app, broker_options, command);
   FormatOptions format_options;
   add_format(app, format_options, command);
+  KeyOptions key_options;
+  add_key(app, key_options, command);
   AdminOptions admin_options;
   add_admin_commands(app, admin_options, command);
   ClusterOptions cluster_options;

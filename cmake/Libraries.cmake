@@ -14,6 +14,7 @@ pkg_check_modules(zstd REQUIRED IMPORTED_TARGET libzstd)
 pkg_check_modules(uring REQUIRED IMPORTED_TARGET liburing)
 pkg_check_modules(tomlplusplus REQUIRED IMPORTED_TARGET tomlplusplus)
 pkg_check_modules(jemalloc REQUIRED IMPORTED_TARGET jemalloc)
+pkg_check_modules(nettle REQUIRED IMPORTED_TARGET nettle)
 
 # Settings that change code generation must be the same in every object file.
 add_compile_options(-fno-omit-frame-pointer -fstack-clash-protection)

@@ -1,6 +1,7 @@
 #include "trial/broker_host.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "broker/server/run_broker.h"
 #include "trial/targets.h"
@@ -66,6 +67,9 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
         probe_.look_at_producers(broker);
         look.reset();
       }
+    });
+    broker.quorum().on_refusal([this, told = false](const Error& why) mutable {
+      if (!std::exchange(told, true)) state_.surprise(name(), "a member of the quorum is faulty: " + to_string(why));
     });
     if (!state_.scenario.checks.invariants) return;
     broker.quorum().on_step([this](const raft::Core& core, const raft::Effects& effects) { votes_.stepped(core, effects); });

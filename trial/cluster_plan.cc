@@ -65,6 +65,7 @@ class Plan {
     BrokerConfig& config = server.config;
     config.process_roles = !is_broker(server.name) ? "controller" : is_voter(server.name) ? "broker,controller" : "broker";
     config.cluster_id = to_string(draw_id(ids_, "cluster"));
+    std::ranges::copy(draw_id(ids_, "cluster key").bytes, config.cluster_key.emplace().secret.begin());
     if (is_voter(server.name)) config.controller_listeners = "0.0.0.0:" + std::to_string(controller_port);
     StorageFormat& format = server.format.emplace();
     format.node_id = config.node_id;

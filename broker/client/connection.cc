@@ -35,9 +35,10 @@ Connection::Connection(std::shared_ptr<Core> core) : core_(std::move(core)) {}
 Connection::~Connection() { core_->fail(Error(Errc::closed, "connection closed")); }
 
 ClientResult<std::unique_ptr<Connection>> Connection::open(const Env& env, TaskGroup& group, const Endpoint& broker,
-                                                           const ConnectionConfig& config, Time deadline) {
+                                                           const ConnectionConfig& config, Time deadline,
+                                                           const OpenStream& open_stream) {
   const Time give_up = std::min(deadline, after(env.clock.now(), config.setup_timeout));
-  std::unique_ptr<Stream> stream = TRY(env.network.connect(broker, give_up));
+  std::unique_ptr<Stream> stream = TRY(open_stream ? open_stream(broker, give_up) : env.network.connect(broker, give_up));
   auto core = std::make_shared<Core>(env, std::move(stream), config);
   std::unique_ptr<Connection> connection(new Connection(core));
   group.spawn("client.writer", [core] { core->write_loop(); });

@@ -11,6 +11,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <vector>
 
@@ -32,13 +33,17 @@ struct CallOptions {
   Duration broker_may_wait{};                       // how long the broker was asked to hold the answer back
 };
 
+/// Opens the stream of a connection in place of Network::connect: brokers prove their membership to each other first.
+using OpenStream = std::function<Result<std::unique_ptr<Stream>>(const Endpoint&, Time deadline)>;
+
 class Connection {
  public:
   /// Connects and agrees on versions. `group` must be cancelled before `env` goes away.
   ///
   /// Suspends. Errors: as Network::connect; unsupported (the broker's ApiVersions makes no sense); timed_out; cancelled.
   static ClientResult<std::unique_ptr<Connection>> open(const Env& env, TaskGroup& group, const Endpoint& broker,
-                                                        const ConnectionConfig& config, Time deadline);
+                                                        const ConnectionConfig& config, Time deadline,
+                                                        const OpenStream& open_stream = {});
   /// Breaks the connection; calls in flight fail with `closed`.
   ~Connection();
   Connection(const Connection&) = delete;

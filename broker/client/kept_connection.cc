@@ -11,7 +11,7 @@ ClientResult<> KeptConnection::open(const Shared& shared, const Endpoint& endpoi
   connection_.reset();
   endpoint_ = endpoint;
   ClientResult<std::unique_ptr<Connection>> opened =
-      Connection::open(shared.env, shared.tasks, endpoint, shared.config, deadline);
+      Connection::open(shared.env, shared.tasks, endpoint, shared.config, deadline, shared.open_stream);
   if (!opened) {
     ++failures_;
     ++missed_;

@@ -24,6 +24,7 @@ class KeptConnection {
     TaskGroup& tasks;  // the fibers of the connections
     const ConnectionConfig& config;
     Backoff& reconnect;
+    OpenStream open_stream = {};
   };
 
   /// The open connection, or a new one to the broker's present address, `endpoint()`. Suspends, unless one is open.
@@ -45,6 +46,8 @@ class KeptConnection {
   /// How many attempts to connect have failed. A caller that knows several addresses takes the next one after each.
   std::uint32_t missed() const { return missed_; }
   bool usable() const { return connection_ != nullptr && connection_->usable(); }
+  /// The open connection, or nullptr.
+  std::shared_ptr<Connection> current() const { return usable() ? connection_ : nullptr; }
   /// Nothing is sent before `time`: the broker has asked for a pause.
   void pause_until(Time time) { not_before_ = std::max(not_before_, time); }
 

@@ -4,10 +4,12 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/cluster_key.h"
 #include "base/endpoint.h"
 #include "base/exhibit.h"
 #include "base/result.h"
@@ -39,11 +41,11 @@ struct BrokerConfig {
   std::int64_t request_receive_timeout_ms = 30'000;
   std::int64_t disk_timeout_ms = 30'000;
   std::int64_t producer_id_expiration_ms = 86'400'000;
-  std::int64_t controller_quorum_fetch_timeout_ms = 2'000;
+  std::int64_t controller_quorum_fetch_timeout_ms = 700;
   std::int64_t controller_quorum_fetch_max_bytes = 512 * 1024;
   std::int64_t metadata_log_max_record_bytes_between_snapshots = 20 * 1024 * 1024;
-  std::int64_t broker_heartbeat_interval_ms = 2'000;
-  std::int64_t broker_session_timeout_ms = 9'000;
+  std::int64_t broker_heartbeat_interval_ms = 250;
+  std::int64_t broker_session_timeout_ms = 2'000;
   std::int64_t controlled_shutdown_max_wait_ms = 10'000;
   std::int32_t default_replication_factor = 1;
   bool auto_leader_rebalance_enable = true;
@@ -53,7 +55,8 @@ struct BrokerConfig {
   std::int32_t replica_fetch_response_max_bytes = 10 * 1024 * 1024;
   std::int64_t follower_replication_throttled_rate = INT64_MAX;
   TopicConfig topic_defaults;
-  Exhibits exhibits;  // has no key: only a simulated run or a test sets it
+  std::optional<ClusterKey> cluster_key;  // is no setting, so that no client can ask for it: the program reads it from its file
+  Exhibits exhibits;                      // has no key: only a simulated run or a test sets it
 
   /// Checks values against each other. Errors: invalid_argument.
   Result<> validate() const;
@@ -61,6 +64,8 @@ struct BrokerConfig {
   bool has_controller_role() const { return process_roles != "broker"; }
   /// Whether this process is a cluster by itself.
   bool is_alone() const { return controller_quorum_bootstrap_servers.empty(); }
+  /// Whether peers count as members without a proof: in a cluster from before there were keys, until it requires one.
+  bool trusts_all_peers() const { return !is_alone() && !(cluster_key && cluster_key->required); }
   /// Errors: invalid_argument.
   Result<Endpoint> controller_listen_endpoint() const;
   /// Where the quorum's nodes can be asked, by node id. Errors: invalid_argument.

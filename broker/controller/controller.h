@@ -37,7 +37,7 @@ namespace faultline::controller {
 
 struct ControllerConfig {
   std::string cluster_id;
-  Duration session_timeout{9s};            // broker.session.timeout.ms
+  Duration session_timeout{9s};            // from the last heartbeat to the fence
   Duration leader_balance_interval{300s};  // leader.imbalance.check.interval.seconds
   bool leader_balance = true;              // auto.leader.rebalance.enable
   std::int32_t default_partitions = 1;     // num.partitions
@@ -79,7 +79,7 @@ class Controller {
   // --- brokers (registration.cc, liveness.cc) ---
 
   /// Errors: INCONSISTENT_CLUSTER_ID, INVALID_REGISTRATION, UNSUPPORTED_VERSION (of a feature that the cluster has on),
-  ///         DUPLICATE_BROKER_REGISTRATION (a process with other directories is alive as this broker).
+  ///         DUPLICATE_BROKER_REGISTRATION (another process is alive as this broker).
   Outcome<BrokerEpoch> register_broker(Time now, const Registration& request);
   /// Errors: BROKER_ID_NOT_REGISTERED; INVALID_REQUEST (it is not fenced).
   Outcome<> unregister_broker(BrokerId broker);
@@ -87,6 +87,8 @@ class Controller {
   Outcome<HeartbeatAnswer> heartbeat(Time now, const Heartbeat& request);
   /// Errors: STALE_BROKER_EPOCH, UNKNOWN_TOPIC_ID.
   Outcome<> report_log_end(const LogEndReport& report);
+  /// The process with this broker epoch has ended, so its session ends now. Does nothing if the broker has registered again.
+  void departed(BrokerId broker, BrokerEpoch epoch);
   /// Fences brokers whose session has ended, and gives preferred leaders their partitions back. Call it at next_deadline(). If
   /// the call comes much later, this process has stood still, and the brokers' heartbeats are still waiting to be read.
   void tick(Time now);
@@ -145,6 +147,7 @@ class Controller {
   bool may_have_lost_data(const Registration& request, const metadata::BrokerRecord& before,
                           const PartitionRecord& partition) const;
   void notice_time(Time now);
+  void end_session(BrokerId id);
   std::optional<LogEnd> reported_end(const TopicIdPartition& partition, BrokerId broker) const;
   BrokerId longest_log(const TopicIdPartition& partition, const std::vector<BrokerId>& candidates) const;
   void update_broker(metadata::BrokerRecord broker);

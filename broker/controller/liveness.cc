@@ -156,13 +156,19 @@ void Controller::notice_time(Time now) {
   noticed_ = std::max(noticed_, now);
 }
 
+void Controller::end_session(BrokerId id) {
+  sessions_.end(id);
+  const BrokerRecord* broker = image_.broker(id);
+  if (broker != nullptr && !broker->fenced) fence(*broker);
+}
+
+void Controller::departed(BrokerId broker, BrokerEpoch epoch) {
+  if (current_broker(broker, epoch)) end_session(broker);
+}
+
 void Controller::tick(Time now) {
   notice_time(now);
-  for (const BrokerId id : sessions_.expired(now)) {
-    sessions_.end(id);
-    const BrokerRecord* broker = image_.broker(id);
-    if (broker != nullptr && !broker->fenced) fence(*broker);
-  }
+  for (const BrokerId id : sessions_.expired(now)) end_session(id);
   if (now < next_balance_) return;
   balance_leaders();
   next_balance_ = after(now, config_.leader_balance_interval);

@@ -63,7 +63,9 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
   // One process holds the lock of a directory: a later one that has it proves that the earlier one is dead. But what the earlier
   // one had sent may arrive after that. Where a clock has been set back the two look the same, and the session decides.
   const bool succeeds = known != nullptr && known->directories == request.directories && request.incarnation > known->incarnation;
-  if (!again && !succeeds && known != nullptr && sessions_.alive(request.broker_id, now)) {
+  // A copy of the directory has a lock of its own. So a broker that sends heartbeats is only succeeded at its own address.
+  const bool may_be_copy = succeeds && known->endpoints != request.endpoints && sessions_.applied(request.broker_id) > 0;
+  if (!again && (!succeeds || may_be_copy) && known != nullptr && sessions_.alive(request.broker_id, now)) {
     return Refusal(ErrorCode::duplicate_broker_registration,
                    fmt::format("another process is alive as broker {}", request.broker_id));
   }

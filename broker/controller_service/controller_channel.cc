@@ -12,7 +12,7 @@ constexpr BackoffConfig reconnect_backoff{50ms, 500ms};
 
 }  // namespace
 
-ControllerChannel::ControllerChannel(Env& env, const quorum::Node& node, MetadataLog& log, ControllerService* local,
+ControllerChannel::ControllerChannel(Env& env, quorum::Node& node, MetadataLog& log, ControllerService* local,
                                      client::ConnectionConfig config)
     : env_(env),
       node_(node),
@@ -48,7 +48,10 @@ client::ClientResult<std::shared_ptr<client::Connection>> ControllerChannel::con
     if (const std::optional<Endpoint> at = node_.endpoint_of(*leader, connection.missed())) return *at;
     return Error(Errc::unreachable, fmt::format("the address of node {} is not known", leader->value()));
   };
-  return connection.get({env_, tasks_, config_, reconnect_}, endpoint, deadline);
+  const auto as_member = [&](const Endpoint& at, Time until) {
+    return node_.authenticator().connect(leader->value(), at, until);
+  };
+  return connection.get({env_, tasks_, config_, reconnect_, as_member}, endpoint, deadline);
 }
 
 bool ControllerChannel::may_pass(const Error& error) const {

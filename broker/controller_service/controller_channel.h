@@ -64,8 +64,7 @@ inline constexpr bool is_held_back = is_any_of<Request, protocol::AddRaftVoterRe
 class ControllerChannel {
  public:
   /// `log` is what `node` applies its log to. `local`: the service of this process, if it has one. All of them outlive this.
-  ControllerChannel(Env& env, const quorum::Node& node, MetadataLog& log, ControllerService* local,
-                    client::ConnectionConfig config);
+  ControllerChannel(Env& env, quorum::Node& node, MetadataLog& log, ControllerService* local, client::ConnectionConfig config);
   ControllerChannel(const ControllerChannel&) = delete;
   ControllerChannel& operator=(const ControllerChannel&) = delete;
 
@@ -148,7 +147,7 @@ class ControllerChannel {
 
   // Constant after construction.
   Env& env_;
-  const quorum::Node& node_;
+  quorum::Node& node_;
   MetadataLog& log_;
   ControllerService* const local_;
   const client::ConnectionConfig config_;

@@ -15,6 +15,9 @@ namespace {
 constexpr TracePoint active_point{"control.active", TraceLevel::info};
 constexpr TracePoint resigned_point{"control.resigned", TraceLevel::info};
 
+// This process may just have stood still. So it takes this long to read waiting heartbeats before it ends overdue sessions.
+constexpr Duration catch_up_time = 20ms;
+
 /// Whether the node leads and is not handing leadership over: then it would accept no entries.
 bool takes_entries(const raft::Core& core) {
   const auto* leader = std::get_if<raft::Leader>(&core.role());
@@ -28,26 +31,32 @@ ControllerService::ControllerService(Env& env, quorum::Node& node, MetadataLog& 
       node_(node),
       log_(log),
       cluster_id_(config.cluster_id),
-      controller_(std::move(config), env.random.stream("controller")) {
+      controller_(std::move(config), env.random.stream("controller")),
+      probes_(env.tasks) {
+  node_.on_link_lost([this](raft::NodeId lost) { probe(lost); });
   log_.on_change([this] { changed_.notify_all(); });
 }
 
 bool ControllerService::active() const { return controller_.leading() && node_.core().leads() && node_.core().term() == term_; }
 
 Result<> ControllerService::run() {
-  for (;;) {
+  for (Time woken_at = env_.clock.now();;) {
     follow();
     if (active()) {
-      controller_.tick(env_.clock.now());
+      controller_.tick(woken_at);
       propose_decided();
     }
     // A failed transfer of leadership is not reported, so this looks again after a while.
     constexpr Duration transfer_poll = 100ms;
     const bool waits_for_transfer = node_.core().leads() && !active();
     const Time next = waits_for_transfer ? after(env_.clock.now(), transfer_poll) : controller_.next_deadline();
-    const Result<> woken = changed_.wait(next);
+    Result<> woken = changed_.wait(next);
+    woken_at = env_.clock.now();
+    if (woken_at >= next) woken = sleep_until(after(woken_at, catch_up_time));
     if (!woken && woken.error() == Errc::cancelled) {
       resign();
+      probes_.cancel();
+      probes_.join();
       return woken.error();
     }
   }
@@ -73,6 +82,18 @@ void ControllerService::follow() {
   controller_.lead(env_.clock.now(), log_.image(), last);
   env_.trace.emit(active_point, {{"term", term_.value()}, {"applied", log_.image().applied()}});
   propose_decided();
+  if (last) probe(raft::NodeId(last->node));
+}
+
+void ControllerService::probe(raft::NodeId node) {
+  const metadata::BrokerRecord* broker = active() ? controller_.image().broker(node.value()) : nullptr;
+  if (broker == nullptr || broker->fenced) return;
+  const Endpoint listener{broker->endpoints.front().host, broker->endpoints.front().port};
+  probes_.spawn("broker probe", [this, node, listener, epoch = broker->broker_epoch] {
+    if (!node_.has_departed(node, listener) || !active()) return;
+    controller_.departed(node.value(), epoch);
+    propose_decided();
+  });
 }
 
 void ControllerService::resign() {

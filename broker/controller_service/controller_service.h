@@ -32,6 +32,7 @@ class ControllerService {
  public:
   /// `node` applies its log to `log`; both outlive this.
   ControllerService(Env& env, quorum::Node& node, MetadataLog& log, controller::ControllerConfig config);
+  ~ControllerService() { node_.on_link_lost({}); }
   ControllerService(const ControllerService&) = delete;
   ControllerService& operator=(const ControllerService&) = delete;
 
@@ -85,6 +86,8 @@ class ControllerService {
 
   void follow();
   void resign();
+  /// Fences the broker of this node, if its process turns out to have ended. Does not suspend.
+  void probe(raft::NodeId node);
   /// Proposes what was decided. Returns: where the last decision is; nothing, if it was not taken.
   std::optional<raft::Position> propose_decided();
   Outcome<> wait_committed(const raft::Position& position, Time deadline);
@@ -113,6 +116,7 @@ class ControllerService {
   raft::Position last_decided_;  // everything in the image of the controller is in the log up to here
 
   Condition changed_;  // of the log, or of who leads
+  TaskGroup probes_;   // last: its fibers use all of the above
 };
 
 }  // namespace faultline::control

@@ -30,6 +30,8 @@ class MetadataLog final : public quorum::StateMachine {
   /// Suspends until `holds()`, which is asked again after each change. Errors: timed_out, cancelled.
   Result<> wait_until(const std::function<bool()>& holds, Time deadline) { return changed_.wait_until(holds, deadline); }
 
+  Result<> check_command(const Slice& command) const override;
+  Result<> check_snapshot(const Slice& snapshot) const override;
   Result<> reset(const raft::Position& last, const Slice& snapshot) override;
   Result<> apply(const raft::Entry& entry) override;
   Slice snapshot() const override;

@@ -16,6 +16,7 @@ namespace {
 
 constexpr TracePoint retention_failed{"node.retention_failed", TraceLevel::warning};
 constexpr TracePoint formatted{"node.formatted", TraceLevel::info};
+constexpr TracePoint unprotected{"node.unprotected", TraceLevel::warning};
 
 // How many messages a leader sends within the time after which it counts as lost. As in Kafka, where followers ask
 // every 500 ms (KafkaRaftClient) and controller.quorum.fetch.timeout.ms is 2000.
@@ -26,6 +27,11 @@ constexpr Duration patience_with_leavers = 1s;
 constexpr Duration last_words = 100ms;
 
 Duration milliseconds(std::int64_t count) { return std::chrono::milliseconds(count); }
+
+HeartbeatTimes heartbeat_times(const BrokerConfig& config) {
+  const Duration interval = milliseconds(config.broker_heartbeat_interval_ms);
+  return {.interval = interval, .patience = std::max(interval, milliseconds(config.broker_session_timeout_ms) / 2)};
+}
 
 Uuid draw_id(RandomStream& ids) {
   const std::uint64_t high = ids.next();
@@ -105,7 +111,19 @@ Result<> Broker::open_directory() {
     return Error(Errc::invalid_argument,
                  "the data directory belongs to cluster " + directory_->cluster_id() + ", not to " + config_.cluster_id);
   }
+  TRY(check_cluster_key());
   previous_epoch_ = TRY(take_clean_shutdown(env_.disk, disk_deadline()));
+  return {};
+}
+
+Result<> Broker::check_cluster_key() const {
+  if (!config_.trusts_all_peers()) return {};
+  if (!config_.cluster_key && directory_->needs_cluster_key()) {
+    return Error(Errc::invalid_argument,
+                 "the data directory has no cluster.key; give it that of another node with `faultline key install`");
+  }
+  env_.trace.emit(unprotected,
+                  {{"remedy", "any peer can speak as a member until a key is required: see `faultline key --help`"}});
   return {};
 }
 
@@ -113,6 +131,7 @@ Result<> Broker::join_quorum() {
   quorum::NodeConfig node;
   node.cluster_id = directory_->cluster_id();
   node.self = replica_key(config_.node_id, directory_->directory_id());
+  node.key = config_.cluster_key;
   node.io_timeout = milliseconds(config_.disk_timeout_ms);
   node.snapshot_after_bytes = static_cast<std::uint64_t>(config_.metadata_log_max_record_bytes_between_snapshots);
   node.raft.election_timeout = milliseconds(config_.controller_quorum_fetch_timeout_ms);
@@ -135,7 +154,7 @@ Result<> Broker::join_quorum() {
   client::ConnectionConfig connections;
   connections.client_id = "broker-" + std::to_string(config_.node_id);
   connections.request_timeout = milliseconds(config_.broker_session_timeout_ms);
-  connections.setup_timeout = milliseconds(config_.broker_heartbeat_interval_ms);
+  connections.setup_timeout = heartbeat_times(config_).patience;
   channel_ = std::make_unique<control::ControllerChannel>(env_, *quorum_, metadata_, service_.get(), connections);
   return {};
 }
@@ -143,7 +162,9 @@ Result<> Broker::join_quorum() {
 controller::ControllerConfig Broker::controller_config() const {
   controller::ControllerConfig config;
   config.cluster_id = directory_->cluster_id();
-  config.session_timeout = milliseconds(config_.broker_session_timeout_ms);
+  // A broker survives a pause that is shorter than the setting. The pause may begin just before a heartbeat is due, and that
+  // heartbeat still has to travel.
+  config.session_timeout = milliseconds(config_.broker_session_timeout_ms) + heartbeat_times(config_).interval * 3 / 2;
   config.leader_balance_interval = std::chrono::seconds(config_.leader_imbalance_check_interval_seconds);
   config.leader_balance = config_.auto_leader_rebalance_enable;
   config.default_partitions = config_.num_partitions;
@@ -158,7 +179,7 @@ controller::ControllerConfig Broker::controller_config() const {
 }
 
 Result<> Broker::open_replicas() {
-  peers_ = std::make_unique<PeerConnections>(env_, metadata_.image());
+  peers_ = std::make_unique<PeerConnections>(env_, metadata_.image(), quorum_->authenticator());
   ReplicasConfig replicas;
   replicas.broker_id = config_.node_id;
   replicas.topic_defaults = config_.topic_defaults;
@@ -180,6 +201,7 @@ Result<> Broker::open_replicas() {
   peers.read = [this](metadata::BrokerId broker, const protocol::FetchRequest& request, Time deadline) {
     return peers_->read(broker, request, deadline);
   };
+  peers.interrupt_fetch = [this](metadata::BrokerId broker) { peers_->interrupt_fetch(broker); };
   peers.alter_partition = [this](const protocol::AlterPartitionRequest& request, Time deadline, bool& repeated) {
     return channel_->call(request, deadline, &repeated);
   };
@@ -193,8 +215,7 @@ Result<> Broker::open_replicas() {
     if (answer->error_code != ErrorCode::none) return Refusal(ErrorCode::coordinator_load_in_progress);
     return ProducerIds::Block{answer->producer_id_start, answer->producer_id_len};
   });
-  lifecycle_ =
-      std::make_unique<Lifecycle>(env_, *channel_, identity(), reports(), milliseconds(config_.broker_heartbeat_interval_ms));
+  lifecycle_ = std::make_unique<Lifecycle>(env_, *channel_, identity(), reports(), heartbeat_times(config_));
   replicas_->on_applied([this](std::int64_t applied) { lifecycle_->carried_out(applied); });
   replicas_->on_disk_failure([this] { lifecycle_->disk_failed(); });
   return {};
@@ -224,6 +245,7 @@ Result<> Broker::run() {
   if (service_ != nullptr) parts.start("controller", [this] { return service_->run(); });
   if (replicas_ != nullptr) {
     metadata_.on_change([this] { follow_metadata(); });
+    metadata_.on_change([this] { lifecycle_->follow_term(quorum_->core().term()); });
     parts.start("lifecycle",
                 [this] { return lifecycle_->run(advertised_, [this](metadata::BrokerEpoch) { follow_metadata(); }); });
     parts.start("maintenance", [this] { return maintain(); });

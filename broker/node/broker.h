@@ -82,6 +82,7 @@ class Broker {
   Broker(Env& env, const BrokerConfig& config, Endpoint advertised);
 
   Result<> open_directory();
+  Result<> check_cluster_key() const;
   Result<> join_quorum();
   Result<> open_replicas();
   controller::ControllerConfig controller_config() const;

@@ -41,6 +41,7 @@ Result<> DataDirectory::load_identity(Env& env, std::int32_t node_id, Duration d
   const Result<Uuid> id = parse_uuid(values["directory.id"]);
   if (!id) return bad_meta("directory.id: " + id.error().detail);
   directory_id_ = *id;
+  needs_cluster_key_ = values.contains("needs.cluster.key");
   cluster_id_ = values["cluster.id"];
   if (cluster_id_.empty()) return bad_meta("no cluster.id");
   return {};

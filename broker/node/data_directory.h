@@ -1,6 +1,7 @@
 // DataDirectory: the lock and the identity of a node's data directory.
 //
 //   meta.properties            cluster id, node id and directory id, written once (format.h)
+//   cluster.key                the cluster's key (cli/key_file.h)
 //   quorum/                    the metadata quorum's (quorum/store)
 //   TOPIC-INDEX/, deleted~ID/  the logs of partitions (broker/replica/partition_directories.h)
 #pragma once
@@ -25,6 +26,8 @@ class DataDirectory {
 
   const std::string& cluster_id() const { return cluster_id_; }
   const Uuid& directory_id() const { return directory_id_; }
+  /// False for a directory that was formatted before clusters had keys.
+  bool needs_cluster_key() const { return needs_cluster_key_; }
   PartitionDirectories& partitions() { return partitions_; }
 
  private:
@@ -37,6 +40,7 @@ class DataDirectory {
   // Constant after open().
   std::string cluster_id_;
   Uuid directory_id_;
+  bool needs_cluster_key_ = true;
   // Volatile.
   PartitionDirectories partitions_;
 };

@@ -30,7 +30,7 @@ Result<> format_storage(Env& env, const StorageFormat& format, Duration disk_tim
   // This file comes last: without it the directory counts as new.
   const std::string text = "# Written once, when the directory was formatted.\nversion=1\ncluster.id=" + format.cluster_id +
                            "\nnode.id=" + std::to_string(format.node_id) + "\ndirectory.id=" + to_string(format.directory_id) +
-                           "\n";
+                           "\nneeds.cluster.key=true\n";
   return replace_file(env.disk, meta_file, Slice::copy_of(text), deadline());
 }
 

@@ -1,6 +1,7 @@
 #include "broker/node/lifecycle.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "broker/metadata/features.h"
 
@@ -38,8 +39,8 @@ bool is_final(ErrorCode code) {
 }  // namespace
 
 Lifecycle::Lifecycle(Env& env, control::ControllerChannel& channel, BrokerIdentity identity, BrokerReports reports,
-                     Duration heartbeat_interval)
-    : env_(env), channel_(channel), identity_(std::move(identity)), reports_(std::move(reports)), interval_(heartbeat_interval) {
+                     HeartbeatTimes times)
+    : env_(env), channel_(channel), identity_(std::move(identity)), reports_(std::move(reports)), times_(times) {
   // As in a UUID of version 7: 48 bits of milliseconds, and random bits.
   constexpr int chance_bits = 16;
   RandomStream ids = env.random.stream("incarnation");
@@ -73,7 +74,7 @@ Result<> Lifecycle::register_broker(const Endpoint& advertised) {
   for (const TopicIdPartition& damaged : identity_.damaged)
     request.damaged.push_back({.topic_id = damaged.topic_id, .partition = damaged.partition});
   for (;;) {
-    const Result<BrokerRegistrationResponse> answer = channel_.call(request, after(env_.clock.now(), interval_));
+    const Result<BrokerRegistrationResponse> answer = channel_.call(request, after(env_.clock.now(), times_.patience));
     if (answer && answer->error_code == ErrorCode::none) {
       epoch_ = answer->broker_epoch;
       env_.trace.emit(registered, {{"epoch", epoch_}});
@@ -106,7 +107,7 @@ Result<bool> Lifecycle::heartbeat() {
     request.log_ends.push_back(
         {.topic_id = wanted.topic_id, .partition = wanted.partition, .leader_epoch = end.leader_epoch, .end_offset = end.offset});
   }
-  const Time deadline = after(env_.clock.now(), failure ? resignation_patience : interval_);
+  const Time deadline = after(env_.clock.now(), failure ? resignation_patience : times_.patience);
   const Result<BrokerHeartbeatResponse> answer = channel_.call(request, deadline);
   if (failure) {
     env_.trace.emit(disk_failed_point, {{"told", answer && answer->error_code == ErrorCode::none}});
@@ -136,12 +137,16 @@ Result<bool> Lifecycle::heartbeat() {
   const bool can_tell =
       std::ranges::any_of(log_ends_wanted_, [&](const auto& name) { return reports_.log_end(name).has_value(); });
   const bool eager = fenced_ || can_tell || (leaving_ && !may_go_.is_set());
-  TRY(wait_for_next(eager ? std::min(eager_pause, interval_) : interval_));
+  TRY(wait_for_next(eager ? std::min(eager_pause, times_.interval) : times_.interval));
   return true;
 }
 
 void Lifecycle::carried_out(std::int64_t applied) {
   if (fenced_ && !caught_up(told_applied_) && caught_up(applied)) hurry_.set();
+}
+
+void Lifecycle::follow_term(raft::Term term) {
+  if (std::exchange(term_, term) != term) hurry_.set();
 }
 
 /// Errors: cancelled. Calls to a controller in the same process do not suspend, so that only this notices a cancellation.

@@ -42,10 +42,14 @@ struct BrokerReports {
   std::function<std::optional<controller::LogEnd>(const TopicIdPartition&)> log_end;
 };
 
+struct HeartbeatTimes {
+  Duration interval;  // from an answer to the next heartbeat
+  Duration patience;  // for an answer, and for a connection to the controller
+};
+
 class Lifecycle {
  public:
-  Lifecycle(Env& env, control::ControllerChannel& channel, BrokerIdentity identity, BrokerReports reports,
-            Duration heartbeat_interval);
+  Lifecycle(Env& env, control::ControllerChannel& channel, BrokerIdentity identity, BrokerReports reports, HeartbeatTimes times);
 
   /// Registers and sends heartbeats until cancelled. `on_epoch` is called with every new epoch of this incarnation, before the
   /// next request. Suspends. Errors: invalid_argument (the cluster refuses this broker for good); the disk's, when the controller
@@ -56,6 +60,8 @@ class Lifecycle {
   void carried_out(std::int64_t applied);
   /// BrokerReports::disk_failure has an error. The controller is told at once, so that other brokers lead soon.
   void disk_failed() { hurry_.set(); }
+  /// The quorum is in this term. The controller of a new term gets a heartbeat at once.
+  void follow_term(raft::Term term);
   /// Asks to leave, and waits until the controller agrees, the deadline passes, or no controller has answered for `unheard`.
   /// Suspends.
   void leave(Time deadline, Duration unheard);
@@ -77,10 +83,11 @@ class Lifecycle {
   control::ControllerChannel& channel_;
   const BrokerIdentity identity_;
   const BrokerReports reports_;
-  const Duration interval_;
+  const HeartbeatTimes times_;
   Uuid incarnation_;
   // Volatile.
   metadata::BrokerEpoch epoch_ = metadata::no_broker_epoch;
+  raft::Term term_;
   bool fenced_ = true;
   bool leaving_ = false;
   Time heard_{};                   // when a controller last answered

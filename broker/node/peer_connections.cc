@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "broker/protocol/api_versions.h"
+
 namespace faultline {
 namespace {
 
@@ -20,9 +22,10 @@ client::ConnectionConfig connection_config() {
 
 }  // namespace
 
-PeerConnections::PeerConnections(Env& env, const metadata::ClusterImage& image)
+PeerConnections::PeerConnections(Env& env, const metadata::ClusterImage& image, quorum::Authenticator& authenticator)
     : env_(env),
       image_(image),
+      authenticator_(authenticator),
       config_(connection_config()),
       reconnect_(reconnect_pauses, env.random.stream("peer reconnect")),
       tasks_(env.tasks) {}
@@ -38,15 +41,25 @@ client::ClientResult<Endpoint> PeerConnections::endpoint_of(metadata::BrokerId b
 
 Result<protocol::FetchResponse> PeerConnections::call(Connections& connections, metadata::BrokerId broker,
                                                       const protocol::FetchRequest& request, Time deadline) {
+  const auto as_member = [&](const Endpoint& at, Time until) { return authenticator_.connect(broker, at, until); };
   const auto attempt = [&]() -> client::ClientResult<protocol::FetchResponse> {
-    const std::shared_ptr<client::Connection> connection =
-        TRY(connections[broker].get({env_, tasks_, config_, reconnect_}, [&] { return endpoint_of(broker); }, deadline));
+    const std::shared_ptr<client::Connection> connection = TRY(
+        connections[broker].get({env_, tasks_, config_, reconnect_, as_member}, [&] { return endpoint_of(broker); }, deadline));
     return connection->call(request, {.deadline = deadline, .broker_may_wait = std::chrono::milliseconds(request.max_wait_ms)});
   };
   client::ClientResult<protocol::FetchResponse> answer = attempt();
   if (answer) return *std::move(answer);
   if (answer.error().is_transport()) return answer.error().transport;
   return Error(Errc::malformed, to_string(answer.error()));
+}
+
+// A broker ends the long poll of a member when an ApiVersions request waits behind it (broker/server/dispatch.cc).
+void PeerConnections::interrupt_fetch(metadata::BrokerId broker) {
+  std::shared_ptr<client::Connection> connection = replication_[broker].current();
+  if (connection == nullptr) return;
+  tasks_.spawn("interrupt fetch", [connection = std::move(connection)] {
+    static_cast<void>(connection->call(protocol::ApiVersionsRequest{}, {.version_max = 0}));
+  });
 }
 
 }  // namespace faultline

@@ -7,14 +7,15 @@
 #include "broker/client/kept_connection.h"
 #include "broker/metadata/image.h"
 #include "broker/protocol/fetch.h"
+#include "quorum/auth/authenticator.h"
 #include "runtime/env.h"
 
 namespace faultline {
 
 class PeerConnections {
  public:
-  /// `image` outlives this.
-  PeerConnections(Env& env, const metadata::ClusterImage& image);
+  /// `image` and `authenticator` outlive this.
+  PeerConnections(Env& env, const metadata::ClusterImage& image, quorum::Authenticator& authenticator);
 
   /// One attempt. Suspends. Errors: not_found (no such broker); as Connection::call.
   Result<protocol::FetchResponse> fetch(metadata::BrokerId broker, const protocol::FetchRequest& request, Time deadline) {
@@ -24,6 +25,8 @@ class PeerConnections {
   Result<protocol::FetchResponse> read(metadata::BrokerId broker, const protocol::FetchRequest& request, Time deadline) {
     return call(repairs_, broker, request, deadline);
   }
+  /// Asks the broker to answer the present fetch() without waiting for records. Does not suspend.
+  void interrupt_fetch(metadata::BrokerId broker);
 
  private:
   using Connections = std::map<metadata::BrokerId, client::KeptConnection>;
@@ -35,6 +38,7 @@ class PeerConnections {
   // Constant after construction.
   Env& env_;
   const metadata::ClusterImage& image_;
+  quorum::Authenticator& authenticator_;
   const client::ConnectionConfig config_;
   // Volatile.
   Backoff reconnect_;

@@ -23,6 +23,8 @@ struct Peers {
   /// carried out.
   std::function<Result<protocol::AlterPartitionResponse>(const protocol::AlterPartitionRequest&, Time deadline, bool& repeated)>
       alter_partition;
+  /// Asks the leader to answer the fetch that is under way now, without waiting for records. Does not suspend. May be absent.
+  std::function<void(replication::BrokerId leader)> interrupt_fetch = {};
 };
 
 }  // namespace faultline

@@ -27,6 +27,10 @@ void ReplicaFetcher::add(Partition& partition) {
   // During a fetch the partition may have been removed and created again: the entry may be the old one.
   partitions_.insert_or_assign(partition.id(), partition.shared_from_this());
   news_.set();
+  // After a failover, producers wait until this partition is fetched. It must not wait for the long poll of idle ones.
+  if (waiting_ == nullptr || waiting_->asked.contains(partition.id()) || partition.fetch_due(leader_) == no_deadline) return;
+  waiting_ = nullptr;
+  if (peers_.interrupt_fetch) peers_.interrupt_fetch(leader_);
 }
 
 void ReplicaFetcher::run() {
@@ -44,7 +48,9 @@ void ReplicaFetcher::run() {
     const Duration wait = std::min(config_.wait_max, std::max(Duration(0), round.next_due - now));
     round.request.max_wait_ms = static_cast<std::int32_t>(std::chrono::ceil<std::chrono::milliseconds>(wait).count());
     const Time deadline = after(now, wait + config_.timeout);
+    if (wait > late_log_patience) waiting_ = &round;
     Result<protocol::FetchResponse> response = peers_.fetch(leader_, round.request, deadline);
+    waiting_ = nullptr;
     if (!response && response.error() == Errc::cancelled) return;
     if (env_.buggify.fires("fetcher.lose_answer")) response = Error(Errc::connection_reset);
     const bool answered = response && response->error_code == ErrorCode::none;

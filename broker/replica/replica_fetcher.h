@@ -77,6 +77,7 @@ class ReplicaFetcher {
   std::array<TopicIdPartition, 2> start_at_;  // whose turn it is to be first, of those that are not in sync and of those that are
   bool late_first_ = false;                   // those that are not in sync: the others have taken all of the last answer
   std::int32_t bytes_max_;                    // of the next answer
+  const Round* waiting_ = nullptr;            // the round that may be in a long poll at the leader, until it is interrupted
   Event news_;
 };
 

@@ -49,10 +49,27 @@ void Connection::stop_reading() {
 }
 
 Result<std::optional<Frame>> Connection::next_frame() {
+  if (stopping_) return Error(Errc::cancelled);
   may_be_cancelled_ = true;
   Result<std::optional<Frame>> next = frames_.next();
   may_be_cancelled_ = false;
   return next;
+}
+
+/// The first frame after the handshake, if the peer begins with one.
+Result<std::optional<Frame>> Connection::first_frame() {
+  caller_.member = starter_.trusts_all_peers();
+  std::optional<Frame> first = TRY(next_frame());
+  if (!first || !quorum::is_hello(first->bytes)) return first;
+  first->memory = {};
+  const NextFrame next = [this]() -> Result<Slice> {
+    const std::optional<Frame> frame = TRY(next_frame());
+    if (!frame) return Error(Errc::closed, "end of stream");
+    return frame->bytes;
+  };
+  TRY(starter_.authenticator().accept(*stream_, first->bytes, next, after(env_.clock.now(), limits_.contended_timeout)));
+  caller_.member = true;
+  return next_frame();
 }
 
 bool Connection::taken_over(Frame& first) {
@@ -71,8 +88,8 @@ bool Connection::taken_over(Frame& first) {
 
 Result<> Connection::read_requests() {
   for (bool is_first = true; !stopping_; is_first = false) {
-    std::optional<Frame> frame = TRY(next_frame());
-    if (!frame || (is_first && taken_over(*frame))) {
+    std::optional<Frame> frame = TRY(is_first ? first_frame() : next_frame());
+    if (!frame || (is_first && caller_.member && taken_over(*frame))) {
       peer_ended_ = true;
       return {};
     }
@@ -90,6 +107,7 @@ Result<> Connection::answer_requests() {
     const Reply reply = TRY(request.finish());
     if (reply.frame.empty()) continue;
     TRY(send(reply));
+    if (caller_.dismissed) return {};
   }
 }
 

@@ -19,6 +19,7 @@
 #include "base/slice.h"
 #include "broker/server/handlers/caller.h"
 #include "broker/server/request_reader.h"
+#include "quorum/auth/authenticator.h"
 #include "runtime/channel.h"
 #include "runtime/env.h"
 
@@ -33,17 +34,20 @@ struct Reply {
 /// Does the second half of a request. Errors: anything; the connection is closed without an answer.
 using FinishRequest = std::function<Result<Reply>()>;
 
-/// Returns the next frame of a stream, without its length. Suspends. Errors: any, also at the end of the stream.
-using NextFrame = std::function<Result<Slice>()>;
+using quorum::NextFrame;
 
 class RequestStarter {
  public:
   virtual ~RequestStarter() = default;
+  /// Tells members from strangers.
+  virtual quorum::Authenticator& authenticator() = 0;
+  /// Whether a peer without a proof counts as a member: BrokerConfig::trusts_all_peers().
+  virtual bool trusts_all_peers() const = 0;
   /// Does the first half of a request. Waits in the second half end when the polls of `caller` do.
   /// Errors: anything; the connection is closed after the answers before it.
   virtual Result<FinishRequest> start(const Slice& frame, Caller& caller) = 0;
-  /// Whether the first frame is not of Kafka's protocol. In that case this serves the stream, and returns when it can be closed.
-  /// Suspends.
+  /// Whether a member's first frame is not of Kafka's protocol. In that case this serves the stream, and returns when it can be
+  /// closed. Suspends.
   virtual bool take_over(Stream& /*stream*/, const Slice& /*first_frame*/, const NextFrame& /*next*/) { return false; }
 };
 
@@ -73,6 +77,7 @@ class Connection {
   };
 
   Result<std::optional<Frame>> next_frame();
+  Result<std::optional<Frame>> first_frame();
   bool taken_over(Frame& first);
   Result<> read_requests();
   Result<> answer_requests();

@@ -15,13 +15,34 @@ using protocol::ApiKey;
 struct ControllerContext {
   Broker& broker;
   TaskGroup& decisions;
+  Caller& caller;
 };
 using ControllerCall = Call<ControllerContext>;
+
+template <class Request>
+constexpr bool is_open_to_strangers =
+    control::is_any_of<Request, protocol::DescribeClusterRequest, protocol::DescribeQuorumRequest>;
+
+/// Does not decode the request. If the response has no error code of its own, the connection ends without one.
+template <class Response>
+Result<FinishRequest> refuse_stranger(const ControllerCall& call) {
+  if constexpr (requires(Response response) { response.error_code; }) {
+    return FinishRequest([header = call.header, &caller = call.context.caller]() -> Result<Reply> {
+      caller.dismissed = true;
+      Response response;
+      response.error_code = ErrorCode::cluster_authorization_failed;
+      return reply_to(header, response);
+    });
+  } else {
+    return Error(Errc::unsupported, "only members of the cluster may send this request to a controller");
+  }
+}
 
 /// For requests that the active controller decides. If this node's controller is not active, it refuses them. All requests of a
 /// connection run at once, each in a fiber, and are answered in order: a slow decision must not delay the heartbeats behind it.
 template <class Request>
 Result<FinishRequest> start_decision(ControllerCall call) {
+  if (!call.context.caller.member && !is_open_to_strangers<Request>) return refuse_stranger<client::Answer<Request>>(call);
   struct Decision {
     Request request;
     client::Answer<Request> answer;
@@ -72,8 +93,8 @@ Result<FinishRequest> start_versions(ControllerCall call) {
 
 }  // namespace
 
-Result<FinishRequest> ControllerDispatcher::start(const Slice& frame, Caller&) {
-  return start_call(controller_apis, ControllerContext{broker_, decisions_}, frame);
+Result<FinishRequest> ControllerDispatcher::start(const Slice& frame, Caller& caller) {
+  return start_call(controller_apis, ControllerContext{broker_, decisions_, caller}, frame);
 }
 
 bool ControllerDispatcher::take_over(Stream& stream, const Slice& first_frame, const NextFrame& next) {

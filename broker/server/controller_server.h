@@ -1,5 +1,6 @@
 // ControllerServer: a controller on the network. One port accepts the brokers' requests to the active controller, in Kafka's
 // protocol, and the streams of the metadata quorum. The first frame tells them apart (quorum/wire/frame.h).
+// Both are for members. Other peers can only ask for descriptions here; admin clients change the cluster through a broker.
 #pragma once
 
 #include "broker/node/broker.h"
@@ -13,6 +14,8 @@ class ControllerDispatcher final : public RequestStarter {
   /// `decisions`: the fibers of requests under way.
   ControllerDispatcher(Broker& broker, TaskGroup& decisions) : broker_(broker), decisions_(decisions) {}
 
+  quorum::Authenticator& authenticator() override { return broker_.quorum().authenticator(); }
+  bool trusts_all_peers() const override { return broker_.config().trusts_all_peers(); }
   /// Errors: unsupported (an API or version that is not served here), malformed, truncated: the connection is to be closed.
   Result<FinishRequest> start(const Slice& frame, Caller& caller) override;
   bool take_over(Stream& stream, const Slice& first_frame, const NextFrame& next) override;

@@ -83,8 +83,16 @@ constexpr std::array broker_rows{
 };
 constexpr std::span<const ServedApi<HandlerContext>> broker_apis{broker_rows};
 
+/// A follower that has got another partition sends this request behind its fetch, to end the long poll.
 Result<FinishRequest> start_versions(BrokerCall call) {
-  return start_api_versions(call.header, call.body, keys_of(broker_apis), call.context.broker.image());
+  FinishRequest finish = TRY(start_api_versions(call.header, call.body, keys_of(broker_apis), call.context.broker.image()));
+  Caller& caller = call.context.caller;
+  if (!caller.member) return finish;
+  caller.polls.interrupt();
+  return FinishRequest([&caller, finish = std::move(finish)] {
+    caller.polls.resume();
+    return finish();
+  });
 }
 
 }  // namespace

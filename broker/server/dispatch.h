@@ -11,6 +11,8 @@ class Dispatcher : public RequestStarter {
   Dispatcher(Env& env, Broker& broker, Semaphore& response_memory)
       : env_(env), broker_(broker), response_memory_(response_memory) {}
 
+  quorum::Authenticator& authenticator() override { return broker_.quorum().authenticator(); }
+  bool trusts_all_peers() const override { return broker_.config().trusts_all_peers(); }
   /// Errors: unsupported (an API or version that is not served), malformed, truncated: the connection is to be closed.
   Result<FinishRequest> start(const Slice& frame, Caller& caller) override;
 

@@ -48,7 +48,10 @@ Result<> Node::apply_all() {
     const raft::Entry entry = std::move(to_apply_.front());
     to_apply_.pop_front();
     ENSURE(entry.at.index == raft::next_after(applied_.index));
-    TRY(machine_.apply(entry));
+    if (const Result<> taken = machine_.apply(entry); !taken) {
+      if (taken.error() != Errc::invalid_argument) return taken.error();
+      refuse(taken.error());
+    }
     applied(entry);
   }
   return {};

@@ -35,7 +35,7 @@ TransportOptions transport_options(const NodeConfig& config) {
   return {.cluster_id = config.cluster_id,
           .self = config.self.node,
           .silence = 3 * raft.election_timeout,
-          .connect_timeout = raft.election_timeout,
+          .connect_timeout = 2 * raft.election_timeout,
           .backoff = {.min = raft.heartbeat_interval / 2, .max = raft.election_timeout / 2}};
 }
 
@@ -62,9 +62,11 @@ Node::Node(Env& env, NodeConfig config, StateMachine& machine, Store::Opened ope
       machine_(machine),
       store_(std::move(opened.store)),
       core_(config_.raft, config_.self, std::move(opened.recovered), env.random.stream("quorum"), env.clock.now()),
-      transport_(
-          env, transport_options(config_), [this](ClusterMessage message) { received(std::move(message)); },
-          [this](raft::NodeId node) { return endpoint_of(node, transport_.missed(node)); }),
+      authenticator_(env, config_.self.node.value(), config_.key),
+      transport_(env, transport_options(config_), authenticator_,
+                 {.deliver = [this](ClusterMessage message) { received(std::move(message)); },
+                  .locate = [this](raft::NodeId node) { return endpoint_of(node, transport_.missed(node)); },
+                  .link_lost = [this](raft::NodeId node) { link_lost(node); }}),
       tasks_(env.tasks) {
   store_->on_durable([this](std::uint64_t sequence) {
     persisted_ = sequence;
@@ -108,6 +110,7 @@ void Node::serve(Stream& stream, const Slice& first_frame, const NextFrame& next
 }
 
 void Node::received(ClusterMessage received) {
+  if (const Result<> admitted = admit(received.message); !admitted) return refuse(admitted.error());
   if (const std::optional<raft::ReplicaKey> leader = leader_named_in(received.message)) {
     if (const Result<Endpoint> endpoint = parse_endpoint(received.leader_endpoint)) hint_ = Hint{*leader, *endpoint};
   }
@@ -137,6 +140,7 @@ std::optional<raft::ProposalOutcome> Node::carry_out(raft::Effects effects) {
     to_apply_.clear();  // the snapshot has their effect
     reset_ = PendingReset{*effects.reset, effects.writes.sequence};
   }
+  keep_chunks(effects.writes);
   if (anything(effects.writes)) store_->begin(std::move(effects.writes));
   for (raft::Message& message : effects.send) transport_.send(std::move(message));
   for (raft::ChunkToSend& chunk : effects.chunks) chunks_.push_back(std::move(chunk));

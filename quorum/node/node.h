@@ -5,8 +5,8 @@
 // before the call returns: the store takes over the writes and the transport the messages, both without waiting. A fiber of its
 // own applies committed entries in order, since it may first have to read a snapshot from the disk.
 //
-// Files: node.cc (life, steps, callers' requests), apply.cc (committed entries, snapshots), transport.h. The core's side of the
-// contract: quorum/raft/core.h.
+// Files: node.cc (life, steps, callers' requests), apply.cc (committed entries, snapshots), admission.cc (messages that are
+// refused), departure.cc (processes that have ended), transport.h. The core's side of the contract: quorum/raft/core.h.
 #pragma once
 
 #include <cstdint>
@@ -34,6 +34,7 @@ namespace faultline::quorum {
 struct NodeConfig {
   std::string cluster_id;
   raft::ReplicaKey self;
+  std::optional<ClusterKey> key;     // proven on every stream that this node opens
   std::string directory = "quorum";  // below the node's data directory; for the quorum alone
   raft::Config raft;                 // its `bootstrap` is taken from the one below
   /// The nodes to ask while the voters are not known.
@@ -63,7 +64,7 @@ class Node {
   Result<> run();
 
   /// Takes part in an accepted stream whose first frame is_message_frame(). Suspends until the stream or run() ends; the caller
-  /// then closes the stream. Requires: the node outlives it.
+  /// then closes the stream. Requires: the peer is a member (authenticator()); the node outlives the call.
   void serve(Stream& stream, const Slice& first_frame, const NextFrame& next);
 
   // --- proposals: none of them suspends ---
@@ -89,6 +90,19 @@ class Node {
 
   /// From now on `listener` sees every step, before its effects leave this node. It must not suspend or change anything.
   void on_step(std::function<void(const raft::Core&, const raft::Effects&)> listener) { step_listener_ = std::move(listener); }
+
+  /// From now on `listener` gets the reason for each message that is refused and each entry that is ignored: a member is faulty.
+  void on_refusal(std::function<void(const Error&)> listener) { refusal_listener_ = std::move(listener); }
+
+  // --- other nodes ---
+
+  /// For all connections of this process to other members, and from them.
+  Authenticator& authenticator() { return authenticator_; }
+  /// From now on `listener` is told when the last stream to a node has ended. It must not suspend.
+  void on_link_lost(std::function<void(raft::NodeId)> listener) { link_listener_ = std::move(listener); }
+  /// Whether the process of `node` has ended: there is no stream to it, and `listener`, one of its addresses, refuses connections.
+  /// False says nothing: its machine may have lost power. Suspends, for some 20 ms if the process has ended.
+  bool has_departed(raft::NodeId node, const Endpoint& listener);
 
   // --- what is known ---
 
@@ -134,6 +148,15 @@ class Node {
   void fail(const Error& error);
   View view() const { return {core_.leader(), core_.term()}; }
 
+  // admission.cc
+  Result<> admit(const raft::Message& message) const;
+  Result<> admit_chunk(const raft::SnapshotChunk& chunk) const;
+  void keep_chunks(const raft::Writes& writes);
+  void refuse(const Error& why);
+
+  // departure.cc
+  void link_lost(raft::NodeId node);
+
   // apply.cc
   void apply_committed();
   Result<> apply_all();
@@ -159,6 +182,7 @@ class Node {
   std::uint64_t persisted_ = 0;
   View view_;  // when it was last traced
   std::optional<Hint> hint_;
+  std::vector<Slice> incoming_;  // the chunks of a snapshot that is being received
 
   // Not yet applied.
   std::optional<PendingReset> reset_;
@@ -182,7 +206,10 @@ class Node {
 
   std::optional<Error> ended_;  // why no more steps are made
   std::function<void(const raft::Core&, const raft::Effects&)> step_listener_;
+  std::function<void(const Error&)> refusal_listener_;
+  std::function<void(raft::NodeId)> link_listener_;
 
+  Authenticator authenticator_;
   Transport transport_;
   TaskGroup tasks_;  // last: its fibers use all of the above
 };

@@ -7,14 +7,20 @@
 
 namespace faultline::quorum {
 
-/// None of these may suspend, or call the node's run() or step. They are called by one fiber, in the order of the log.
+/// None of these may suspend, or call the node's run() or step. One fiber changes the state, in the order of the log.
 class StateMachine {
  public:
   virtual ~StateMachine() = default;
 
+  /// Whether another node's bytes can be a command, or a snapshot, whatever the present state is. Asked before they are stored.
+  /// Errors: any; the message is refused.
+  virtual Result<> check_command(const Slice& command) const = 0;
+  virtual Result<> check_snapshot(const Slice& snapshot) const = 0;
+
   /// Replaces the whole state by a snapshot() that was taken after `last`. Errors: corrupt, after which the node fails.
   virtual Result<> reset(const raft::Position& last, const Slice& snapshot) = 0;
-  /// The next committed entry. Errors: corrupt, after which the node fails.
+  /// The next committed entry. Errors: invalid_argument (it does not fit the state, and every node has left out the same part of
+  /// it: the node goes on); any other, after which the node fails.
   virtual Result<> apply(const raft::Entry& entry) = 0;
   /// The whole state after the last apply() or reset().
   virtual Slice snapshot() const = 0;

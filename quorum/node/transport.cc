@@ -61,12 +61,11 @@ class Transport::Attached {
   Link& link_;
 };
 
-Transport::Transport(Env& env, TransportOptions options, std::function<void(ClusterMessage)> deliver,
-                     std::function<std::optional<Endpoint>(raft::NodeId)> locate)
+Transport::Transport(Env& env, TransportOptions options, Authenticator& authenticator, TransportCallbacks owner)
     : env_(env),
       options_(std::move(options)),
-      deliver_(std::move(deliver)),
-      locate_(std::move(locate)),
+      authenticator_(authenticator),
+      owner_(std::move(owner)),
       backoff_(options_.backoff, env.random.stream("quorum reconnect")),
       opening_(env.tasks) {}
 
@@ -89,7 +88,7 @@ void Transport::send(raft::Message message) {
   Link* const link = preferred(peer);
   if (link == nullptr && !peer.opening) {
     if (env_.clock.now() < peer.open_after) return;
-    const std::optional<Endpoint> endpoint = locate_(peer.node);
+    const std::optional<Endpoint> endpoint = owner_.locate(peer.node);
     if (!endpoint) return;
     peer.opening = true;
     opening_.spawn("quorum link", [this, &peer, endpoint = *endpoint] { open_stream(peer, endpoint); });
@@ -105,7 +104,7 @@ void Transport::send(raft::Message message) {
 void Transport::open_stream(Peer& peer, const Endpoint& endpoint) {
   bool answered = false;
   const Result<std::unique_ptr<Stream>> stream =
-      env_.network.connect(endpoint, after(env_.clock.now(), options_.connect_timeout));
+      authenticator_.connect(peer.node.value(), endpoint, after(env_.clock.now(), options_.connect_timeout));
   if (stream) {
     FrameReader frames(**stream, frame_bytes_max);
     Link link{.stream = **stream, .peer = peer, .heard = env_.clock.now()};
@@ -120,6 +119,7 @@ void Transport::open_stream(Peer& peer, const Endpoint& endpoint) {
   peer.missed += answered ? 0 : 1;
   if (!answered) peer.open_after = after(env_.clock.now(), backoff_.delay(peer.failures));
   detached(peer);
+  if (answered) report_if_lost(peer);
 }
 
 void Transport::serve(Stream& stream, const Slice& first_frame, const NextFrame& next) {
@@ -131,9 +131,12 @@ void Transport::serve(Stream& stream, const Slice& first_frame, const NextFrame&
   if (closed_ || !is_from(*first, first->message.from.node)) return;
   Peer& peer = peer_of(first->message.from.node);
   Link link{.stream = stream, .peer = peer, .heard = env_.clock.now()};
-  const Attached attached(*this, peer.accepted, link);
-  deliver_(std::move(*first));
-  run(link, next);
+  {
+    const Attached attached(*this, peer.accepted, link);
+    owner_.deliver(std::move(*first));
+    run(link, next);
+  }
+  report_if_lost(peer);
 }
 
 void Transport::run(Link& link, const NextFrame& next) {
@@ -172,7 +175,7 @@ bool Transport::take(Link& link, const Slice& frame) {
   if (!is_from(*decoded, link.peer.node)) return false;
   link.heard = env_.clock.now();
   link.answered = true;
-  deliver_(std::move(*decoded));
+  owner_.deliver(std::move(*decoded));
   return true;
 }
 
@@ -215,7 +218,7 @@ Result<> Transport::write_queued(Link& link) {
   for (const raft::Message& message : std::exchange(link.peer.queue, {})) {
     std::string leader_endpoint;
     if (const std::optional<raft::ReplicaKey> leader = leader_named_in(message)) {
-      if (const std::optional<Endpoint> endpoint = locate_(leader->node)) leader_endpoint = to_string(*endpoint);
+      if (const std::optional<Endpoint> endpoint = owner_.locate(leader->node)) leader_endpoint = to_string(*endpoint);
     }
     for (Slice& piece : message_frame(options_.cluster_id, message, leader_endpoint)) pieces.push_back(std::move(piece));
   }
@@ -235,6 +238,15 @@ void Transport::detached(Peer& peer) {
   } else if (!peer.opening) {
     peer.queue.clear();
   }
+}
+
+void Transport::report_if_lost(const Peer& peer) {
+  if (!closed_ && !opening_.cancelled() && preferred(peer) == nullptr) owner_.link_lost(peer.node);
+}
+
+bool Transport::has_link(raft::NodeId node) const {
+  const auto peer = peers_.find(node);
+  return peer != peers_.end() && preferred(peer->second) != nullptr;
 }
 
 std::uint32_t Transport::missed(raft::NodeId node) const {

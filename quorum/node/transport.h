@@ -15,6 +15,7 @@
 #include <string>
 
 #include "base/slice.h"
+#include "quorum/auth/authenticator.h"
 #include "quorum/raft/messages.h"
 #include "quorum/wire/frame.h"
 #include "runtime/backoff.h"
@@ -23,9 +24,6 @@
 #include "runtime/sync.h"
 
 namespace faultline::quorum {
-
-/// Returns the next frame of an accepted stream, without its length. Suspends. Errors: any, also at the end of the stream.
-using NextFrame = std::function<Result<Slice>()>;
 
 /// The leader that a VoteReply or a LeaderHint names. Such messages leave with its address.
 std::optional<raft::ReplicaKey> leader_named_in(const raft::Message& message);
@@ -38,12 +36,17 @@ struct TransportOptions {
   BackoffConfig backoff{};
 };
 
+/// What the transport asks and tells its owner. None of these may suspend.
+struct TransportCallbacks {
+  std::function<void(ClusterMessage)> deliver;                  // gets each message for this node and cluster
+  std::function<std::optional<Endpoint>(raft::NodeId)> locate;  // a node's address, if it is known
+  std::function<void(raft::NodeId)> link_lost;                  // the last stream to a node has ended
+};
+
 class Transport {
  public:
-  /// `deliver` gets each message for this node and cluster; `locate` returns a node's address, if it is known. Neither may
-  /// suspend.
-  Transport(Env& env, TransportOptions options, std::function<void(ClusterMessage)> deliver,
-            std::function<std::optional<Endpoint>(raft::NodeId)> locate);
+  /// `authenticator` outlives this.
+  Transport(Env& env, TransportOptions options, Authenticator& authenticator, TransportCallbacks owner);
   Transport(const Transport&) = delete;
   Transport& operator=(const Transport&) = delete;
 
@@ -53,6 +56,8 @@ class Transport {
   void serve(Stream& stream, const Slice& first_frame, const NextFrame& next);
   /// How many attempts to reach a node have failed. After each one its next address is tried.
   std::uint32_t missed(raft::NodeId node) const;
+  /// Whether a stream to the node is open.
+  bool has_link(raft::NodeId node) const;
   /// Breaks all streams; no more are opened. Does not suspend.
   void close();
 
@@ -81,13 +86,14 @@ class Transport {
   Result<> write_queued(Link& link);
   bool silent(const Link& link) const;
   void detached(Peer& peer);
+  void report_if_lost(const Peer& peer);
   void trace(const TracePoint& point, const Peer& peer, const Error& error);
 
   // Constant after construction.
   Env& env_;
   const TransportOptions options_;
-  const std::function<void(ClusterMessage)> deliver_;
-  const std::function<std::optional<Endpoint>(raft::NodeId)> locate_;
+  Authenticator& authenticator_;
+  const TransportCallbacks owner_;
 
   // Volatile.
   std::map<raft::NodeId, Peer> peers_;  // all nodes with which there were messages: a few bytes each

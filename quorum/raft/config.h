@@ -32,6 +32,8 @@ struct Config {
 
   /// A leader that no majority has answered for this long resigns: 1.5 fetch timeouts (KIP-595, KAFKA-15489).
   Duration check_quorum_timeout() const { return election_timeout + election_timeout / 2; }
+  /// After the leader's process has ended: the time between two voters that stand, and between two questions of an observer.
+  Duration hurried_interval() const { return heartbeat_interval / 4; }
   /// An observer that has been silent for this long is no longer served; it will ask again.
   Duration observer_timeout() const { return 4 * election_timeout; }
 

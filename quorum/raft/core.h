@@ -105,6 +105,7 @@ class Core {
   /// may be the only node that has the entry with its removal (thesis 4.2.2). Its own vote does not count then.
   bool may_lead() const { return !config_.votes_only && voters_.named_since(commit_, self_); }
   const SnapshotMeta& snapshot() const { return snapshot_; }
+  const std::optional<Incoming>& incoming() const { return incoming_; }
   const Config& config() const { return config_; }
   /// Snapshots that are being sent: the driver keeps their files.
   std::vector<Position> snapshots_in_transfer() const;
@@ -142,6 +143,10 @@ class Core {
   void on(const ReplicaKey& from, const VoteRequest& request);
   void on(const ReplicaKey& from, const VoteReply& reply);
   void election_timed_out();
+  void on(LeaderLinkLost);
+  void on(LeaderDeparted);
+  Time next_search() const;
+  bool hurries() const { return hurry_until_ && now_ < *hurry_until_; }
   void seek_leader();
   void ask_next_of(std::set<NodeId> nodes);
   void dismiss_observers(const Leader& led);
@@ -240,6 +245,7 @@ class Core {
   std::optional<HeardLeader> last_followed_;
   std::optional<Incoming> incoming_;  // kept when the leader is lost: a chunk may take longer than an election timeout
   int leaderless_terms_ = 0;          // terms that have begun since a leader was last heard
+  std::optional<Time> hurry_until_;   // after LeaderDeparted, until another leader is heard
   bool failed_ = false;
 
   // Of the step under way.

@@ -38,9 +38,11 @@ void Core::adopt_term(Term term) {
 }
 
 /// One to two election timeouts, and longer while term after term passes without a leader: writing a vote may take so long that
-/// the next candidate comes first, and makes the vote worthless.
+/// the next candidate comes first, and makes the vote worthless. Shorter for a while after the leader has departed: a voter
+/// that had not noticed it yet may have said no.
 Time Core::draw_election_deadline() {
-  const Duration least = config_.election_timeout * (1 << std::clamp(leaderless_terms_ - 2, 0, 3));
+  const Duration least =
+      hurries() ? config_.heartbeat_interval : config_.election_timeout * (1 << std::clamp(leaderless_terms_ - 2, 0, 3));
   const Duration extra(static_cast<Duration::rep>(random_.below(static_cast<std::uint64_t>(least.count()))));
   return after(now_, least + extra);
 }
@@ -67,6 +69,28 @@ void Core::election_timed_out() {
   begin_prevote();
 }
 
+/// The request opens a new connection, which tells the leader that this node is alive.
+void Core::on(LeaderLinkLost) {
+  if (!leads() && leader()) ask_to_be_served(*leader());
+}
+
+/// All followers learn of it at the same time. They stand one after the other, in the order of the voters, so that the votes are
+/// not split. If the leader is alive after all, the voters that still hear it refuse the pre-vote.
+void Core::on(LeaderDeparted) {
+  if (leads() || !leader()) return;
+  const ReplicaKey departed = *leader();
+  hurry_until_ = after(now_, config_.election_timeout);
+  become_follower(std::nullopt);
+  if (!may_lead()) return;
+  const auto ahead =
+      std::ranges::count_if(voters(), [&](const Voter& voter) { return voter.key != departed && voter.key < self_; });
+  const Duration turn = config_.hurried_interval();
+  std::get<Follower>(role_).deadline = after(now_, turn / 4 + ahead * turn);
+}
+
+/// When an observer without a leader asks the next node.
+Time Core::next_search() const { return after(now_, hurries() ? config_.hurried_interval() : config_.heartbeat_interval); }
+
 /// Voters do not know the observers, and so do not tell them of a new leader. An observer asks one node after the other, the lost
 /// leader last (KIP-595: a fetch that times out goes to another of the bootstrap servers). A leader serves it; other nodes name
 /// the leader that they hear.
@@ -74,7 +98,7 @@ void Core::seek_leader() {
   // A follower that has granted a vote still has to answer it.
   const auto* follower = std::get_if<Follower>(&role_);
   if (follower == nullptr || follower->leader) become_follower(std::nullopt);
-  std::get<Follower>(role_).deadline = after(now_, config_.heartbeat_interval);
+  std::get<Follower>(role_).deadline = next_search();
   std::set<NodeId> nodes(config_.bootstrap.begin(), config_.bootstrap.end());
   for (const Voter& voter : voters()) nodes.insert(voter.key.node);
   ask_next_of(std::move(nodes));

@@ -19,6 +19,7 @@ Follower* Core::follow(const ReplicaKey& leader, std::uint64_t read_round) {
     return nullptr;
   }
   leaderless_terms_ = 0;
+  hurry_until_.reset();
   if (!this->leader()) become_follower(leader);
   auto& follower = std::get<Follower>(role_);
   follower.heard = now_;
@@ -107,7 +108,7 @@ void Core::follower_persisted(Follower& follower) {
 
 void Core::ask_to_be_served(const ReplicaKey& node) {
   send(node, Observe{.last = log_.last()});
-  if (!may_lead() && !leader()) std::get<Follower>(role_).deadline = after(now_, config_.heartbeat_interval);
+  if (!may_lead() && !leader()) std::get<Follower>(role_).deadline = next_search();
 }
 
 void Core::on(const ReplicaKey& from, const LeaderHint& hint) {

@@ -63,7 +63,13 @@ struct ReadIndex {
   std::uint64_t id = 0;  // the caller's
 };
 
-using Input =
-    std::variant<Tick, Received, Persisted, Propose, SnapshotTaken, AddVoter, RemoveVoter, TransferLeadership, ReadIndex>;
+/// The connection to the leader has ended. Messages may have been lost.
+struct LeaderLinkLost {};
+
+/// The leader's process has ended, as far as the driver can tell. Safety does not depend on it.
+struct LeaderDeparted {};
+
+using Input = std::variant<Tick, Received, Persisted, Propose, SnapshotTaken, AddVoter, RemoveVoter, TransferLeadership,
+                           ReadIndex, LeaderLinkLost, LeaderDeparted>;
 
 }  // namespace faultline::raft

@@ -67,7 +67,7 @@ Result<> Store::remove_unfinished() {
 
 Result<raft::Recovered> Store::recover() {
   raft::Recovered recovered;
-  const Result<Slice> vote = read_whole(env_.disk, path("vote"), options_.file_bytes_max, deadline());
+  const Result<Slice> vote = read_file(path("vote"));
   if (!vote) {
     const bool lost = vote.error() == Errc::not_found && env_.disk.open(path("log"), OpenMode::read, deadline()).has_value();
     return lost ? Error(Errc::corrupt, "the quorum's vote is gone") : vote.error();
@@ -77,7 +77,7 @@ Result<raft::Recovered> Store::recover() {
   term_ = recovered.hard_state.term;
   const std::vector<raft::Position> snapshots = TRY(list_snapshots());
   if (!snapshots.empty()) {
-    const Slice file = TRY(read_whole(env_.disk, snapshot_path(snapshots.back()), options_.file_bytes_max, deadline()));
+    const Slice file = TRY(read_file(snapshot_path(snapshots.back())));
     recovered.snapshot = TRY(decode_snapshot(file));
     if (recovered.snapshot.last != snapshots.back()) return Error(Errc::corrupt, "a snapshot under the name of another");
     TRY(replace_file(env_.disk, snapshot_path(snapshots.back()), file, deadline()));
@@ -88,7 +88,7 @@ Result<raft::Recovered> Store::recover() {
 }
 
 Result<> Store::recover_log(raft::Recovered& recovered) {
-  const Result<Slice> file = read_whole(env_.disk, path("log"), options_.file_bytes_max, deadline());
+  const Result<Slice> file = read_file(path("log"));
   if (!file) {
     const bool unfinished = recovered.hard_state == raft::HardState() && recovered.snapshot == raft::SnapshotMeta();
     if (file.error() == Errc::not_found && !unfinished) return Error(Errc::corrupt, "the quorum's log is gone");

@@ -161,7 +161,7 @@ Result<> Store::write_snapshot(const raft::SnapshotMeta& snapshot, const Slice& 
 }
 
 Result<Slice> Store::read_snapshot(const raft::SnapshotMeta& snapshot) {
-  const Slice file = TRY(read_whole(env_.disk, snapshot_path(snapshot.last), options_.file_bytes_max, deadline()));
+  const Slice file = TRY(read_file(snapshot_path(snapshot.last)));
   if (TRY(decode_snapshot(file)) != snapshot) return Error(Errc::corrupt, "a snapshot under the name of another");
   return file.part(0, static_cast<std::size_t>(snapshot.size_bytes));
 }

@@ -34,8 +34,6 @@ struct StoreOptions {
   std::string directory = "quorum";
   raft::ReplicaKey self;
   Duration io_timeout{10s};
-  /// A log or a snapshot above this is not read. The metadata of a cluster is far smaller.
-  std::size_t file_bytes_max = std::size_t{1} << 30;
 };
 
 class Store {
@@ -75,6 +73,8 @@ class Store {
   std::string path(std::string_view name) const { return options_.directory + "/" + std::string(name); }
   std::string snapshot_path(const raft::Position& last) const;
   Result<std::vector<raft::Position>> list_snapshots();
+  /// Without a limit of size: a node must be able to read back whatever it has written.
+  Result<Slice> read_file(const std::string& name) { return read_whole(env_.disk, name, SIZE_MAX, deadline()); }
   Result<> remove_unfinished();
   Result<raft::Recovered> recover();
   Result<> recover_log(raft::Recovered& recovered);

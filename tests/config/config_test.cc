@@ -128,7 +128,7 @@ TEST_CASE("config: a session outlasts the pause between two heartbeats") {
   CHECK(valid("999", "1000"));
   CHECK_FALSE(valid("1000", "1000"));
   CHECK_FALSE(valid("9000", "2000"));
-  CHECK(parse("broker.session.timeout.ms=2000")->validate().error().detail.find("broker.session.timeout.ms is not longer") == 0);
+  CHECK(parse("broker.session.timeout.ms=250")->validate().error().detail.find("broker.session.timeout.ms is not longer") == 0);
 }
 
 TEST_CASE("config: times and counts of a cluster have limits, and what is beyond them is told with them") {

@@ -46,6 +46,25 @@ TEST_CASE("controller: a broker that is started again on its own disk need not w
   CHECK(cluster.at(orders).leader_epoch == 1);
 }
 
+TEST_CASE("controller: a process on a copy of a living broker's directory cannot take its id") {
+  Cluster cluster;
+  cluster.join(1);
+  Registration copy = cluster.registration(1);
+  copy.endpoints[0].host = "elsewhere";
+  CHECK(cluster.submit(copy).error().code == ErrorCode::duplicate_broker_registration);
+  cluster.fall_silent(1);
+  CHECK(cluster.submit(copy).has_value());
+}
+
+TEST_CASE("controller: a broker whose process has ended is fenced at once, but not its successor") {
+  Cluster cluster;
+  cluster.join(1);
+  cluster.controller.departed(1, cluster.epochs[1] - 1);
+  CHECK(cluster.controller.image().active(1));
+  cluster.controller.departed(1, cluster.epochs[1]);
+  CHECK_FALSE(cluster.controller.image().active(1));
+}
+
 TEST_CASE("controller: what a dead process had sent does not depose the one that has taken its place") {
   Cluster cluster;
   cluster.join(1);

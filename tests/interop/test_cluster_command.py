@@ -205,7 +205,7 @@ class Cluster(unittest.TestCase):
         self.assertEqual([node["node"] for node in json.loads(self.run_command("status", "--json"))["nodes"]], [2, 3])
 
     def test_settings_that_do_not_go_together_leave_nothing_behind(self):
-        said = self.run_command("up", "--brokers", "1", "--config", "broker.session.timeout.ms=1500", status=USAGE)
+        said = self.run_command("up", "--brokers", "1", "--config", "broker.session.timeout.ms=200", status=USAGE)
         self.assertIn("broker.heartbeat.interval.ms", said)
         self.up("--config", "broker.session.timeout.ms=1500", "--config", "broker.heartbeat.interval.ms=300")
 

@@ -97,6 +97,12 @@ class Ledger final : public StateMachine {
  public:
   explicit Ledger(Oracle& oracle) : oracle_(oracle) {}
 
+  Result<> check_command(const Slice&) const override { return {}; }
+  Result<> check_snapshot(const Slice& snapshot) const override {
+    if (snapshot.size() % sizeof(Id) != 0) FAIL("the chunks of a snapshot were put together wrongly");
+    return {};
+  }
+
   Result<> reset(const raft::Position& last, const Slice& snapshot) override {
     ids_.clear();
     for (std::size_t at = 0; at < snapshot.size(); at += sizeof(Id)) ids_.push_back(load_be<Id>(snapshot.data() + at));

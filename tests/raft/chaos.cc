@@ -162,6 +162,13 @@ class Chaos {
     int action = 0;
     while (drawn >= weights_[static_cast<std::size_t>(action)]) drawn -= weights_[static_cast<std::size_t>(action++)];
     take(static_cast<Action>(action));
+    if (random_.chance({1, 20})) suspect(any());
+  }
+
+  /// Tells a node that its leader is lost, mostly wrongly.
+  void suspect(int node) {
+    if (!world_.up(node) || world_.violation()) return;
+    world_.step(node, random_.chance({1, 2}) ? Input(LeaderDeparted()) : Input(LeaderLinkLost()));
   }
 
   void take(Action action) {

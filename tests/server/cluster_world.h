@@ -18,6 +18,8 @@ namespace faultline {
 /// How many most tests have.
 inline constexpr std::int32_t brokers = 3;
 
+inline constexpr ClusterKey test_key{.secret = {1, 2, 3}};
+
 class ClusterWorld {
  public:
   /// Starts `count` brokers, with ids from 1, and runs until all of them serve clients. `edit` may change what they are
@@ -37,6 +39,12 @@ class ClusterWorld {
 
   static Endpoint address(std::int32_t id) { return {host_of(id), 9092}; }
   static Endpoint controller_address(std::int32_t id) { return {host_of(id), 9093}; }
+  /// A stream to a listener of node `id`, on which the caller has proven the cluster's key.
+  static std::unique_ptr<Stream> connect_as_member(Env& env, std::int32_t id, Endpoint (*listener)(std::int32_t) = address) {
+    Result<std::unique_ptr<Stream>> stream = quorum::Authenticator(env, 99, test_key).connect(id, listener(id), no_deadline);
+    REQUIRE(stream.has_value());
+    return std::move(*stream);
+  }
   std::int32_t count() const { return static_cast<std::int32_t>(members_.size()); }
   std::int32_t ready_count() const {
     std::int32_t ready = 0;
@@ -107,6 +115,7 @@ class ClusterWorld {
     BrokerConfig config;
     config.node_id = id;
     config.cluster_id = "cluster-under-test";
+    config.cluster_key = test_key;
     config.listeners = to_string(address(id));
     if (id <= voters_) config.controller_listeners = to_string(controller_address(id));
     if (id > voters_) config.process_roles = "broker";

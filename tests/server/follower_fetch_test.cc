@@ -91,7 +91,7 @@ TEST_CASE("cluster: the watermark alone waits a little for records to go with, a
   const Understudy understudy = stop_a_follower(cluster);
   cluster.as_client([&](Env& env) {
     RawClient leader(env, ClusterWorld::address(understudy.leader_id));
-    RawClient replica(env, ClusterWorld::address(understudy.leader_id));
+    RawClient replica(ClusterWorld::connect_as_member(env, understudy.leader_id));
     const auto fetch_from = [&](std::int64_t offset) { return understudy.fetch_from(offset, 10'000); };
     // It is in sync still, and what is produced is committed as soon as it says that it has it.
     REQUIRE(produce(leader, "t", 0, batch_of({"x"}), 1).error_code == ErrorCode::none);
@@ -118,7 +118,7 @@ TEST_CASE("cluster: the watermark alone waits a little for records to go with, a
     // What was about to be said when the connection broke has not been said.
     REQUIRE(sleep_until(env.clock.now() + 100ms).has_value());
     for (int i = 0; i < 3; ++i) {
-      RawClient cut_off(env, ClusterWorld::address(understudy.leader_id));
+      RawClient cut_off(ClusterWorld::connect_as_member(env, understudy.leader_id));
       cut_off.send(fetch_from(4), fetch_by_name);
       REQUIRE(sleep_until(env.clock.now() + 3ms).has_value());
     }
@@ -135,7 +135,7 @@ TEST_CASE(
   const Understudy understudy = stop_a_follower(cluster);
   cluster.as_client([&](Env& env) {
     RawClient leader(env, ClusterWorld::address(understudy.leader_id));
-    RawClient replica(env, ClusterWorld::address(understudy.leader_id));
+    RawClient replica(ClusterWorld::connect_as_member(env, understudy.leader_id));
     const auto fetch_from = [&](std::int64_t offset) { return understudy.fetch_from(offset, 300); };
     REQUIRE(produce(leader, "t", 0, batch_of({"x"}), 1).error_code == ErrorCode::none);
     REQUIRE(values_of(replica.call(fetch_from(1), fetch_by_name)) == std::vector<std::string>{"x"});

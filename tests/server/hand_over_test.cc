@@ -33,7 +33,7 @@ TEST_CASE("stop: the active controller has a successor at once, whether it is a 
   ClusterWorld cluster(controllers, [&](BrokerConfig& config) {
     if (apart) config.process_roles = "controller";
   });
-  // An election begins after 2 s at the earliest.
+  // An election begins after 700 ms at the earliest.
   for (int round = 0; round < controllers; ++round) {
     cluster.run_until([&] { return cluster.active_controller().has_value(); }, 10s);
     const std::int32_t old = *cluster.active_controller();

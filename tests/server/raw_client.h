@@ -24,8 +24,8 @@ using protocol::Version;
 
 class RawClient {
  public:
-  explicit RawClient(Env& env, const Endpoint& broker = broker_address)
-      : stream_(connect(env, broker)), frames_(*stream_, 64 << 20) {}
+  explicit RawClient(Env& env, const Endpoint& broker = broker_address) : RawClient(connect(env, broker)) {}
+  explicit RawClient(std::unique_ptr<Stream> stream) : stream_(std::move(stream)), frames_(*stream_, 64 << 20) {}
 
   template <class Request>
   void send(const Request& request, Version version) {

@@ -30,7 +30,7 @@ TEST_CASE("repair: a consumer gets from a damaged replica what another one has, 
   cluster.start(damaged);
   cluster.world.run_for(5s);
   cluster.as_client([&](Env& env) {
-    RawClient client(env, ClusterWorld::address(damaged));
+    RawClient client(ClusterWorld::connect_as_member(env, damaged));
     constexpr Version newest = 17;
     protocol::FetchRequest request = fetch_request("", 0, 0);
     request.topics[0].topic_id = topic_id;

@@ -37,7 +37,8 @@ MUST_NOT_SEE = {
 PURE = ["base", "codec", "quorum/raft", "quorum/wire", "broker/protocol", "broker/metadata", "broker/controller", "broker/replication",
         "broker/config", "checkers", "checkers/invariants", "checkers/linearizability", "checkers/transactions", "checkers/log",
         "checkers/formats", "reports"]
-DRIVERS = ["runtime", "sim", "quorum/store", "quorum/node", "broker/log", "broker/replica", "broker/client", "broker/node", "broker/server"]
+DRIVERS = ["runtime", "sim", "quorum/auth", "quorum/store", "quorum/node",
+           "broker/log", "broker/replica", "broker/client", "broker/node", "broker/server"]
 
 
 def is_inside(folder, start):

@@ -8,6 +8,8 @@ namespace faultline {
 struct Caller {
   /// Whether the peer may speak as a node of this cluster. Decided before its first request.
   bool member = false;
+  /// Set with the answer that refuses a request for members. The connection ends after it: a member proves itself on a new one.
+  bool dismissed = false;
   LongPolls polls;
 };
 

@@ -4,6 +4,18 @@
 #include "broker/server/handlers/fetch_targets.h"
 
 namespace faultline {
+namespace {
+
+FetchAnswer refuse_stranger(HandlerContext context, const protocol::FetchRequest& request, protocol::Version version) {
+  context.caller.dismissed = true;
+  FetchAnswer answer;
+  answer.response.error_code = ErrorCode::cluster_authorization_failed;  // only versions from 7 on have this field
+  for (const FetchTarget& target : find_targets(context, request, version, answer.response))
+    refuse_fetch(*target.answer, ErrorCode::cluster_authorization_failed);
+  return answer;
+}
+
+}  // namespace
 
 Result<FetchAnswer> handle_fetch(HandlerContext context, const protocol::FetchRequest& request, protocol::Version version) {
   // With epoch 0 or -1 a request names all of its partitions, whatever the session id.
@@ -13,7 +25,10 @@ Result<FetchAnswer> handle_fetch(HandlerContext context, const protocol::FetchRe
     answer.response.error_code = ErrorCode::fetch_session_id_not_found;
     return answer;
   }
-  if (fetcher_of(request, version).is_replica()) return handle_replica_fetch(context, request, version);
+  // The position of a follower moves the high watermark, and so acknowledges records.
+  const Fetcher fetcher = fetcher_of(request, version);
+  if ((fetcher.is_replica() || fetcher.repairs()) && !context.caller.member) return refuse_stranger(context, request, version);
+  if (fetcher.is_replica()) return handle_replica_fetch(context, request, version);
   return handle_consumer_fetch(context, request, version);
 }
 

@@ -72,7 +72,8 @@ Result<> long_poll(HandlerContext context, const std::vector<FetchTarget>& targe
   const Watch watch(targets, changed, reader);
   const LongPolls::Membership poll(context.caller.polls, changed);
   const auto epoch_ended = [](const FetchTarget& target) { return target.partition->leader_epoch() != target.leader_epoch; };
-  while (!enough() && !context.caller.polls.ended() && std::ranges::none_of(targets, epoch_ended)) {
+  while (!enough() && !context.caller.polls.ended() && !context.caller.polls.interrupted() &&
+         std::ranges::none_of(targets, epoch_ended)) {
     const Result<> woken = changed.wait(deadline);
     if (!woken && woken.error() == Errc::timed_out) return {};
     TRY(woken);

@@ -44,7 +44,7 @@ void while_wanted(HandlerContext context, const std::function<void()>& work) {
     finished_or_unwanted.set();
   });
   const LongPolls::Membership poll(context.caller.polls, finished_or_unwanted);
-  if (!context.caller.polls.ended()) static_cast<void>(finished_or_unwanted.wait());
+  while (!finished && !context.caller.polls.ended() && finished_or_unwanted.wait()) finished_or_unwanted.reset();
   if (!finished) {
     finished_or_unwanted.reset();
     static_cast<void>(finished_or_unwanted.wait(after(context.env.clock.now(), patience_at_stop)));

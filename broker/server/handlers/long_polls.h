@@ -27,10 +27,23 @@ class LongPolls {
   /// Wakes all requests that wait, for good.
   void end() {
     ended_ = true;
+    wake_all();
+  }
+
+  /// Between interrupt() and its resume(), fetches are answered without waiting.
+  bool interrupted() const { return interruptions_ > 0; }
+  void interrupt() {
+    ++interruptions_;
+    wake_all();
+  }
+  void resume() { --interruptions_; }
+
+ private:
+  void wake_all() {
     for (Event* wakeup : waiting_) wakeup->set();
   }
 
- private:
+  int interruptions_ = 0;
   std::vector<Event*> waiting_;
   bool ended_ = false;
 };

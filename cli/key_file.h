@@ -1,0 +1,27 @@
+// Files with a cluster's key. Only their owner can read them. Each data directory has one, and any of them can be given to
+// another node.
+//
+//   secret=HEX      256 random bits
+//   required=true   or false: see ClusterKey
+#pragma once
+
+#include <string>
+
+#include "base/cluster_key.h"
+#include "base/result.h"
+
+namespace faultline::cli {
+
+/// The path of the key file in a data directory, or in the directory of a local cluster.
+std::string key_file_in(const std::string& directory);
+
+/// A new key, from the kernel's random numbers.
+ClusterKey draw_key();
+
+/// Errors: not_found, io_error, malformed. Each names the file, and none shows its content.
+Result<ClusterKey> read_key_file(const std::string& path);
+
+/// Replaces the file at once, durably. Errors: io_error.
+Result<> write_key_file(const std::string& path, const ClusterKey& key);
+
+}  // namespace faultline::cli

@@ -1,0 +1,120 @@
+#include "quorum/auth/authenticator.h"
+
+#include <nettle/hmac.h>
+#include <nettle/memops.h>
+
+#include <algorithm>
+#include <string_view>
+#include <vector>
+
+#include "base/endian.h"
+
+namespace faultline::quorum {
+namespace {
+
+constexpr TracePoint wrong_key{"auth.wrong_key", TraceLevel::error};
+
+// API key 9999 in version 0: neither Kafka nor the quorum has it.
+constexpr std::int32_t hello_mark = 9999 << 16;
+constexpr std::size_t word_bytes = sizeof(std::int32_t);
+constexpr std::size_t digest_bytes = SHA256_DIGEST_SIZE;
+// Positions in a hello.
+constexpr std::size_t connector_at = word_bytes;
+constexpr std::size_t acceptor_at = 2 * word_bytes;
+constexpr std::size_t nonce_at = 3 * word_bytes;
+constexpr std::size_t hello_bytes = nonce_at + digest_bytes;
+
+constexpr std::string_view connector_role = "connector";
+constexpr std::string_view acceptor_role = "acceptor";
+
+// A stranger can claim any node id.
+constexpr std::size_t reported_max = 1024;
+
+Result<> write_frame(Stream& stream, std::initializer_list<Bytes> parts, Time deadline) {
+  std::vector<std::uint8_t> frame(word_bytes);
+  for (const Bytes part : parts) frame.insert(frame.end(), part.begin(), part.end());
+  store_be(frame.data(), static_cast<std::int32_t>(frame.size() - word_bytes));
+  return write_all(stream, Bytes(frame), deadline);
+}
+
+}  // namespace
+
+bool is_hello(Bytes frame) { return frame.size() == hello_bytes && load_be<std::int32_t>(frame.data()) == hello_mark; }
+
+Authenticator::Authenticator(Env& env, std::int32_t self, const std::optional<ClusterKey>& key)
+    : env_(env), self_(self), key_(key), random_(env.random.stream("nonces")) {}
+
+Result<std::unique_ptr<Stream>> Authenticator::connect(std::int32_t node, const Endpoint& endpoint, Time deadline) {
+  std::unique_ptr<Stream> stream = TRY(env_.network.connect(endpoint, deadline));
+  if (!key_) return stream;
+  const Result<> proven = prove(*stream, node, deadline);
+  if (proven) return stream;
+  // A node without a key closes the connection at the hello.
+  if (!key_->required && proven.error() == Errc::truncated) return env_.network.connect(endpoint, deadline);
+  return proven.error();
+}
+
+Result<> Authenticator::prove(Stream& stream, std::int32_t node, Time deadline) {
+  std::array<std::uint8_t, hello_bytes> hello{};
+  store_be(hello.data(), hello_mark);
+  store_be(hello.data() + connector_at, self_);
+  store_be(hello.data() + acceptor_at, node);
+  std::ranges::copy(draw_nonce(), hello.begin() + nonce_at);
+  TRY(write_frame(stream, {hello}, deadline));
+
+  std::array<std::uint8_t, word_bytes + 2 * digest_bytes> challenge{};
+  TRY(read_exactly(stream, challenge, deadline));
+  if (load_be<std::uint32_t>(challenge.data()) != 2 * digest_bytes) return Error(Errc::malformed, "expected a challenge");
+  const Bytes nonce = Bytes(challenge).subspan(word_bytes, digest_bytes);
+  const Digest expected = sign({as_bytes(acceptor_role), hello, nonce});
+  Result<> verified = verify(Bytes(challenge).last(digest_bytes), expected, node, stream.peer());
+  // An acceptor with another key gets no proof. It gets zeros, so that its log names the trouble too.
+  const Digest proof = verified ? sign({as_bytes(connector_role), hello, nonce}) : Digest{};
+  TRY(write_frame(stream, {proof}, deadline));
+  return verified;
+}
+
+Result<> Authenticator::accept(Stream& stream, Bytes hello, const NextFrame& next, Time deadline) {
+  ENSURE(is_hello(hello));
+  if (!key_) return Error(Errc::unsupported, "this node has no cluster key");
+  if (load_be<std::int32_t>(hello.data() + acceptor_at) != self_) return Error(Errc::invalid_argument, "a hello to another node");
+  const Digest nonce = draw_nonce();
+  const Digest own_proof = sign({as_bytes(acceptor_role), hello, nonce});
+  TRY(write_frame(stream, {nonce, own_proof}, deadline));
+  const Slice proof = TRY(next());
+  const auto connector = load_be<std::int32_t>(hello.data() + connector_at);
+  return verify(proof, sign({as_bytes(connector_role), hello, nonce}), connector, stream.peer());
+}
+
+Authenticator::Digest Authenticator::sign(std::initializer_list<Bytes> parts) const {
+  hmac_sha256_ctx hmac{};
+  hmac_sha256_set_key(&hmac, key_->secret.size(), key_->secret.data());
+  for (const Bytes part : parts) hmac_sha256_update(&hmac, part.size(), part.data());
+  Digest digest{};
+  hmac_sha256_digest(&hmac, digest.size(), digest.data());
+  return digest;
+}
+
+/// The seam's random numbers differ from start to start, but they are not secret. The key makes the nonce unpredictable.
+Authenticator::Digest Authenticator::draw_nonce() {
+  std::array<std::uint8_t, 2 * sizeof(std::uint64_t)> unique{};
+  store_be(unique.data(), random_.next());
+  store_be(unique.data() + sizeof(std::uint64_t), random_.draws());
+  return sign({as_bytes("nonce"), unique});
+}
+
+Result<> Authenticator::verify(Bytes proof, const Digest& expected, std::int32_t node, const Endpoint& address) {
+  if (proof.size() == expected.size() && memeql_sec(proof.data(), expected.data(), expected.size()) != 0) {
+    reported_.erase(node);
+    return {};
+  }
+  if (reported_.size() >= reported_max) reported_.clear();
+  if (reported_.insert(node).second) {
+    env_.trace.emit(wrong_key, {{"node", node},
+                                {"host", address.host},
+                                {"remedy", "that node and this one have different cluster keys: see `faultline key --help`"}});
+  }
+  return Error(Errc::invalid_argument, "the peer has another cluster key");
+}
+
+}  // namespace faultline::quorum

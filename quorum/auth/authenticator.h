@@ -1,0 +1,63 @@
+// Authenticator: both ends of a connection between two nodes prove that they have the cluster's key, before anything else is
+// said.
+//
+//   connector -> acceptor   hello       both node ids, a nonce
+//   acceptor -> connector   challenge   another nonce, the acceptor's proof
+//   connector -> acceptor   response    the connector's proof; its first request may follow at once
+//
+// A proof is an HMAC-SHA-256 of the prover's role, the hello and the second nonce: the three-pass mutual authentication of
+// ISO/IEC 9798-4. The key is never sent. The nonces defeat a replay, the role a reflection, and the node ids a relay to a third
+// node. The bytes after the handshake are neither signed nor encrypted. Format: docs/formats/quorum.md.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <functional>
+#include <initializer_list>
+#include <memory>
+#include <optional>
+#include <set>
+
+#include "base/cluster_key.h"
+#include "runtime/env.h"
+
+namespace faultline::quorum {
+
+/// Returns the next frame of an accepted stream, without its length. Suspends. Errors: any, also at the end of the stream.
+using NextFrame = std::function<Result<Slice>()>;
+
+/// Whether the first frame of a connection begins a handshake. `frame`: what follows the length.
+bool is_hello(Bytes frame);
+
+class Authenticator {
+ public:
+  /// `self`: this node's id. Without a key, connect() proves nothing and accept() fails.
+  Authenticator(Env& env, std::int32_t self, const std::optional<ClusterKey>& key);
+
+  /// A stream to the member `node`. If the key is not required and the peer has none, the stream is a plain one. Suspends.
+  /// Errors: as Network::connect and Stream; invalid_argument (the peer has another key); truncated or malformed (the peer has no
+  /// key, or is another node).
+  Result<std::unique_ptr<Stream>> connect(std::int32_t node, const Endpoint& endpoint, Time deadline);
+
+  /// The acceptor's side. Succeeds if the peer is a member. Requires: is_hello(hello). Suspends.
+  /// Errors: as Stream and `next`; invalid_argument (a wrong proof, or the peer wants another node); unsupported (no key here).
+  Result<> accept(Stream& stream, Bytes hello, const NextFrame& next, Time deadline);
+
+ private:
+  using Digest = std::array<std::uint8_t, 32>;
+
+  Result<> prove(Stream& stream, std::int32_t node, Time deadline);
+  Digest sign(std::initializer_list<Bytes> parts) const;
+  Digest draw_nonce();
+  Result<> verify(Bytes proof, const Digest& expected, std::int32_t node, const Endpoint& address);
+
+  // Constant after construction.
+  Env& env_;
+  const std::int32_t self_;
+  const std::optional<ClusterKey> key_;
+  // Volatile.
+  RandomStream random_;
+  std::set<std::int32_t> reported_;  // nodes whose wrong key is in the log, until they prove the right one
+};
+
+}  // namespace faultline::quorum

@@ -1,0 +1,53 @@
+// Admission: a member's message reaches the core, and so the disk, only if a correct node could have sent it.
+//
+// quorum/wire checks each message by itself, quorum/raft/plausibility.h checks it against this node's log, and the state machine
+// checks commands and snapshots. A committed command that cannot be read would end every node, at every start.
+#include <variant>
+
+#include "quorum/node/node.h"
+#include "quorum/raft/plausibility.h"
+
+namespace faultline::quorum {
+namespace {
+
+constexpr TracePoint refused{"quorum.refused", TraceLevel::error};
+
+}  // namespace
+
+Result<> Node::admit(const raft::Message& message) const {
+  TRY(raft::check_plausible(core_, message));
+  if (const auto* chunk = std::get_if<raft::SnapshotChunk>(&message.body)) return admit_chunk(*chunk);
+  if (const auto* append = std::get_if<raft::AppendRequest>(&message.body)) {
+    for (const raft::Entry& entry : append->entries) {
+      if (const auto* command = std::get_if<raft::Command>(&entry.body)) TRY(machine_.check_command(command->data));
+    }
+  }
+  return {};
+}
+
+/// Checks a snapshot with the chunk that completes it, before the core lets it replace the log.
+Result<> Node::admit_chunk(const raft::SnapshotChunk& chunk) const {
+  if (chunk.offset + chunk.data.size() != chunk.snapshot.size_bytes) return {};
+  std::vector<Slice> pieces;
+  if (chunk.offset > 0) {
+    const std::optional<raft::Incoming>& begun = core_.incoming();
+    const bool continues = begun && begun->snapshot == chunk.snapshot && begun->received_bytes == chunk.offset;
+    if (!continues) return {};  // the core drops it
+    pieces = incoming_;
+  }
+  pieces.push_back(chunk.data);
+  return machine_.check_snapshot(concatenate(pieces));
+}
+
+void Node::keep_chunks(const raft::Writes& writes) {
+  if (!writes.chunk) return;
+  if (writes.chunk->offset == 0 || writes.install) incoming_.clear();
+  if (!writes.install) incoming_.push_back(writes.chunk->data);
+}
+
+void Node::refuse(const Error& why) {
+  env_.trace.emit(refused, {{"why", to_string(why)}});
+  if (refusal_listener_) refusal_listener_(why);
+}
+
+}  // namespace faultline::quorum

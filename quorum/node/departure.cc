@@ -1,0 +1,48 @@
+// Departures: a process that has ended is noticed in milliseconds, without a timeout.
+//
+// The kernel closes the connections of such a process and refuses new ones. A process that only stands still keeps both, and a
+// machine without power says nothing: those are left to the timeouts. A wrong verdict costs an election or a failover, never a
+// record. Decision: docs/decisions/0015-failover.md.
+#include <array>
+
+#include "quorum/node/node.h"
+
+namespace faultline::quorum {
+namespace {
+
+constexpr TracePoint departed{"quorum.departed", TraceLevel::info};
+
+// Before each probe. A living follower opens a new stream meanwhile. The listener of a process that is ending may outlive its
+// connections, with io_uring by tens of milliseconds.
+constexpr std::array<Duration, 8> probe_pauses{10ms, 10ms, 20ms, 20ms, 40ms, 40ms, 100ms, 100ms};
+// In a row: a single refusal may come from a firewall that is being reloaded.
+constexpr int refusals_needed = 2;
+
+}  // namespace
+
+bool Node::has_departed(raft::NodeId node, const Endpoint& listener) {
+  int refusals = 0;
+  for (const Duration pause : probe_pauses) {
+    if (!sleep_until(after(env_.clock.now(), pause)) || transport_.has_link(node)) return false;
+    const auto probe = env_.network.connect(listener, after(env_.clock.now(), config_.raft.election_timeout));
+    if (!probe && probe.error() == Errc::timed_out) return false;
+    refusals = !probe && probe.error() == Errc::connection_refused ? refusals + 1 : 0;
+    if (refusals < refusals_needed || transport_.has_link(node)) continue;
+    env_.trace.emit(departed, {{"node", node.value()}});
+    return true;
+  }
+  return false;
+}
+
+void Node::link_lost(raft::NodeId node) {
+  if (link_listener_) link_listener_(node);
+  if (!core_.leader() || core_.leader()->node != node) return;
+  const std::optional<Endpoint> listener = endpoint_of(node, transport_.missed(node));
+  step(raft::LeaderLinkLost{});
+  if (!listener) return;
+  tasks_.spawn("quorum probe", [this, node, listener = *listener, suspected = view()] {
+    if (has_departed(node, listener) && view() == suspected) step(raft::LeaderDeparted{});
+  });
+}
+
+}  // namespace faultline::quorum

@@ -1,0 +1,88 @@
+// Failover with the default settings: how soon partitions take writes again, and that a short pause is no reason for one.
+#include "replicated_topic.h"
+
+namespace faultline {
+namespace {
+
+constexpr std::int32_t spread_partitions = 10;
+
+/// Every broker leads some partitions, and follows every other broker.
+void create_spread_topic(ClusterWorld& cluster) {
+  cluster.as_client([&](Env& env) {
+    RawClient any(env, ClusterWorld::address(1));
+    REQUIRE(create_replicated(any, "t", {{"min.insync.replicas", "2"}}) == ErrorCode::none);
+    REQUIRE(grow_topic(any, "t", spread_partitions) == ErrorCode::none);
+  });
+}
+
+/// How long a new client takes to have a record acknowledged by each partition.
+Duration time_to_write_without(ClusterWorld& cluster, std::int32_t lost) {
+  const Time begin = cluster.world.now();
+  cluster.as_client(
+      [&](Env& env) {
+        RawClient any(env, ClusterWorld::address(other_than(lost)));
+        const auto writes = [&](std::int32_t partition) {
+          const std::int32_t id =
+              metadata_of(any, {"t"}).topics.at(0).partitions.at(static_cast<std::size_t>(partition)).leader_id;
+          if (id < 0 || id == lost) return false;
+          RawClient leader(env, ClusterWorld::address(id));
+          return produce(leader, "t", partition, batch_of({"x"})).error_code == ErrorCode::none;
+        };
+        for (std::int32_t partition = 0; partition < spread_partitions; ++partition) {
+          while (!writes(partition)) static_cast<void>(sleep_until(env.clock.now() + 10ms));
+        }
+      },
+      30s);
+  return cluster.world.now() - begin;
+}
+
+/// Pauses one broker after the other, while connections break. Returns: whether the controller has decided anything.
+bool pauses_change_metadata(std::uint64_t seed, Duration shortest, Duration longest) {
+  constexpr std::int32_t count = 5;
+  ClusterWorld cluster(count, {}, {.seed = seed}, count - brokers);
+  cluster.world.run_for(1s);
+  const std::int64_t before = cluster.broker(1).image().applied();
+  RandomStream random(seed);
+  const auto any_node = [&] { return cluster.node(static_cast<std::int32_t>(random.between(1, count))); };
+  for (int round = 0; round < 20; ++round) {
+    const sim::NodeId paused = any_node();
+    const sim::NodeId other = any_node();
+    const Duration length = random.between(shortest, longest);
+    cluster.world.pause(paused);
+    cluster.world.run_for(length - 50ms);
+    if (other != paused) {
+      cluster.world.reset_connections(paused, other);
+      cluster.world.pause(other);  // if it is the controller, it wakes up with the session over and the heartbeat unread
+    }
+    cluster.world.run_for(50ms);
+    cluster.world.resume(paused);
+    cluster.world.run_for(random.between(0ms, 500ms));
+    if (other != paused) cluster.world.resume(other);
+    cluster.world.run_for(random.between(500ms, 1s));
+  }
+  return cluster.broker(1).image().applied() != before;
+}
+
+TEST_CASE("failover: all partitions take writes within 350 ms of a kill, and within 3 s of a power loss") {
+  const bool power = GENERATE(false, true);
+  const std::int32_t lost = GENERATE(1, 2, 3, 4);  // the controller, other voters, an observer
+  const std::uint64_t seed = GENERATE(range(1U, 6U));
+  CAPTURE(power, lost, seed);
+  ClusterWorld cluster(brokers + 1, {}, {.seed = seed}, 1);
+  create_spread_topic(cluster);
+  cluster.world.run_for(RandomStream(seed).between(2s, 3s));
+  power ? cluster.crash(lost) : cluster.world.kill(cluster.node(lost));
+  CHECK(time_to_write_without(cluster, lost) / 1ms < (power ? 3000 : 350));
+}
+
+TEST_CASE("failover: no broker is fenced for a pause that is shorter than its session, and one is for a longer pause") {
+  const Duration session = std::chrono::milliseconds(BrokerConfig().broker_session_timeout_ms);
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    CAPTURE(seed);
+    CHECK_FALSE(pauses_change_metadata(seed, seed % 2 == 0 ? 50ms : session - 20ms, session - 1ms));
+  }
+  CHECK(pauses_change_metadata(1, session + 500ms, session + 1s));
+}
+
+}  // namespace
+}  // namespace faultline
