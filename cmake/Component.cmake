@@ -14,7 +14,7 @@ function(faultline_component NAME FOLDER)
   set(root ${CMAKE_BINARY_DIR}/roots/${NAME})
   file(REMOVE_RECURSE ${root})
   file(MAKE_DIRECTORY ${root}/${FOLDER})
-  # The headers without a source whose first include they are: `./dev lint` compiles them by themselves.
+  # The headers without a source whose first include they are: `./dev lint --includes` compiles them by themselves.
   set(on_their_own "")
   foreach(header IN LISTS headers)
     get_filename_component(file ${header} NAME)

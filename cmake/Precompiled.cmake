@@ -2,7 +2,7 @@
 # them. Clang only: g++ accepts a precompiled header only if every flag is the same.
 #
 # Only outside headers belong into cmake/precompiled.h: one of ours would be visible across the arrows that Component.cmake keeps.
-# A source still includes what it uses: `./dev lint` compiles each one without the precompiled headers.
+# A source still includes what it uses: `./dev lint --includes` compiles each one without the precompiled headers.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   add_compile_options("SHELL:-Xclang -fno-pch-timestamp")  # else ccache takes no source that uses it
   add_library(faultline_precompiled OBJECT ${PROJECT_SOURCE_DIR}/cmake/precompiled.cc)

@@ -27,9 +27,8 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--build", type=pathlib.Path, required=True, help="a configured build folder")
     parser.add_argument("--jobs", type=int, default=2)
-    parser.add_argument("--since", help="a commit: leave out what has not changed since")
     options = parser.parse_args()
-    units = [single for unit in source_check.units(options.build.resolve(), options.since) for single in alone(unit)]
+    units = [single for unit in source_check.units(options.build.resolve()) for single in alone(unit)]
     version = subprocess.run([units[0].command[0], "--version"], check=True, capture_output=True).stdout if units else b""
     return 0 if source_check.check_all("alone", units, version, check, options.jobs) else 1
 

@@ -47,12 +47,9 @@ def git(*arguments):
     return subprocess.run(["git", *arguments], cwd=ROOT, check=True, capture_output=True, text=True).stdout.split()
 
 
-def units(build, since=None):
-    """Those of a configured build folder that hold tracked sources, tests and fuzzers aside. With `since` only the sources
-    that have changed after that commit, or whose header has."""
+def units(build):
+    """Those of a configured build folder that hold tracked sources, tests and fuzzers aside."""
     ours = {ROOT / name for name in git("ls-files", "*.cc") if not name.startswith(("cmake/", "tests/", "fuzz/"))}
-    if since:
-        ours &= {(ROOT / name).with_suffix(".cc") for name in git("diff", "--name-only", since, "--", "*.cc", "*.h")}
     seen = set()
     for entry in json.loads((build / "compile_commands.json").read_text()):
         file = pathlib.Path(entry["file"])

@@ -23,11 +23,10 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--build", type=pathlib.Path, required=True, help="a configured build folder (clang's, for its flags)")
     parser.add_argument("--jobs", type=int, default=2)
-    parser.add_argument("--since", help="a commit: leave out what has not changed since")
     options = parser.parse_args()
     version = subprocess.run([TIDY, "--version"], check=True, capture_output=True).stdout
     salt = version + (source_check.ROOT / ".clang-tidy").read_bytes()
-    units = list(source_check.units(options.build.resolve(), options.since))
+    units = list(source_check.units(options.build.resolve()))
     return 0 if source_check.check_all("clang-tidy", units, salt, check, options.jobs) else 1
 
 
