@@ -73,6 +73,7 @@ class Broker {
   /// The controller of this process, active or not; nullptr without the role.
   control::ControllerService* controller_service() { return service_.get(); }
   Replicas& replicas() { return *replicas_; }
+  const PeerConnections& peers() const { return *peers_; }
   ProducerIds& producer_ids() { return *producer_ids_; }
   const Lifecycle& lifecycle() const { return *lifecycle_; }
   /// The name of the data directory for tools: its id. The path is not for clients.

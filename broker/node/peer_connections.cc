@@ -1,5 +1,6 @@
 #include "broker/node/peer_connections.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "broker/protocol/api_versions.h"
@@ -9,6 +10,9 @@ namespace {
 
 // Reconnects soon when a peer is back: its followers hold the high watermark back.
 constexpr BackoffConfig reconnect_pauses{.min = 50ms, .max = 500ms};
+
+// A broker whose process has ended is fenced within this time, also if a controller has to be elected first.
+constexpr Duration failover_time = 300ms;
 
 client::ConnectionConfig connection_config() {
   client::ConnectionConfig config;
@@ -45,10 +49,12 @@ Result<protocol::FetchResponse> PeerConnections::call(Connections& connections, 
   const auto attempt = [&]() -> client::ClientResult<protocol::FetchResponse> {
     const std::shared_ptr<client::Connection> connection = TRY(
         connections[broker].get({env_, tasks_, config_, reconnect_, as_member}, [&] { return endpoint_of(broker); }, deadline));
+    broken_at_.erase(broker);
     return connection->call(request, {.deadline = deadline, .broker_may_wait = std::chrono::milliseconds(request.max_wait_ms)});
   };
   client::ClientResult<protocol::FetchResponse> answer = attempt();
   if (answer) return *std::move(answer);
+  if (answer.error().transport != Errc::timed_out) broken_at_.try_emplace(broker, env_.clock.now());
   if (answer.error().is_transport()) return answer.error().transport;
   return Error(Errc::malformed, to_string(answer.error()));
 }
@@ -59,6 +65,12 @@ void PeerConnections::interrupt_fetch(metadata::BrokerId broker) {
   if (connection == nullptr) return;
   tasks_.spawn("interrupt fetch", [connection = std::move(connection)] {
     static_cast<void>(connection->call(protocol::ApiVersionsRequest{}, {.version_max = 0}));
+  });
+}
+
+bool PeerConnections::failover_is_likely() const {
+  return std::ranges::any_of(broken_at_, [this](const auto& broken) {
+    return env_.clock.now() < after(broken.second, failover_time) && image_.active(broken.first);
   });
 }
 

@@ -27,6 +27,8 @@ class PeerConnections {
   }
   /// Asks the broker to answer the present fetch() without waiting for records. Does not suspend.
   void interrupt_fetch(metadata::BrokerId broker);
+  /// Whether a connection to an unfenced broker has broken a moment ago, and there is no new one: its process may have ended.
+  bool failover_is_likely() const;
 
  private:
   using Connections = std::map<metadata::BrokerId, client::KeptConnection>;
@@ -44,6 +46,7 @@ class PeerConnections {
   Backoff reconnect_;
   Connections replication_;
   Connections repairs_;
+  std::map<metadata::BrokerId, Time> broken_at_;  // until there is a new connection
   TaskGroup tasks_;
 };
 

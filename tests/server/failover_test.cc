@@ -75,6 +75,20 @@ TEST_CASE("failover: all partitions take writes within 350 ms of a kill, and wit
   CHECK(time_to_write_without(cluster, lost) / 1ms < (power ? 3000 : 350));
 }
 
+TEST_CASE("failover: a client that asks just after a kill is told the new leaders, not the dead one") {
+  const std::int32_t lost = GENERATE(1, 2, 3);
+  ClusterWorld cluster(brokers);
+  create_spread_topic(cluster);
+  cluster.world.run_for(2s);
+  cluster.world.kill(cluster.node(lost));
+  cluster.world.run_for(2ms);
+  cluster.as_client([&](Env& env) {
+    RawClient any(env, ClusterWorld::address(other_than(lost)));
+    const protocol::MetadataResponse answer = metadata_of(any, {"t"});
+    for (const auto& partition : answer.topics.at(0).partitions) CHECK(partition.leader_id != lost);
+  });
+}
+
 TEST_CASE("failover: no broker is fenced for a pause that is shorter than its session, and one is for a longer pause") {
   const Duration session = std::chrono::milliseconds(BrokerConfig().broker_session_timeout_ms);
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {

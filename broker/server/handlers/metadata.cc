@@ -116,11 +116,22 @@ void describe_wanted(HandlerContext context, const std::vector<MetadataRequest::
   }
 }
 
+// Clients ask as soon as their connection to a killed leader breaks, some milliseconds before there is a new one. If the answer
+// named the old leader, they would back off for up to a second before they ask again.
+void wait_for_likely_failover(HandlerContext context) {
+  constexpr Duration step = 5ms;
+  constexpr int steps_max = 60;
+  for (int steps = 0; steps < steps_max && context.broker.peers().failover_is_likely(); ++steps) {
+    if (!sleep_until(after(context.env.clock.now(), step))) return;
+  }
+}
+
 }  // namespace
 
 MetadataResponse handle(HandlerContext context, const MetadataRequest& request, protocol::Version version) {
   constexpr protocol::Version null_means_all_since = 1;
   constexpr protocol::Version client_decides_since = 4;
+  wait_for_likely_failover(context);
   Broker& broker = context.broker;
   MetadataResponse response;
   const bool all = !request.topics || (version < null_means_all_since && request.topics->empty());
