@@ -100,7 +100,8 @@ std::uint64_t Campaign::must_be_found() const {
 
 bool Campaign::found_enough() const { return scenario_.expect.finding.empty() || found() >= must_be_found(); }
 
-// The worst of all seeds counts: a run that cannot be trusted before one that is wrong, safety before liveness, what proved nothing last.
+// The worst of all seeds counts: a run that cannot be trusted before one that is wrong, safety before liveness, what proved
+// nothing last.
 ExitCode Campaign::exit_code() const {
   const auto ended = [this](ExitCode code, bool hollow) {
     return std::any_of(reports_.begin(), reports_.end(), [&](const auto& entry) {

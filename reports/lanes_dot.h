@@ -1,6 +1,6 @@
-// A witness of the linearizability checker as a picture for Graphviz: a lane per process, time to the right, an operation a box from
-// its invocation to its completion. The number in a box is its place in the longest order that was found; the operation without a
-// place is red.
+// A witness of the linearizability checker as a picture for Graphviz: a lane per process, time to the right, an operation a box
+// from its invocation to its completion. The number in a box is its place in the longest order that was found; the operation
+// without a place is red.
 //
 // Only the witness is drawn, and of a large one the part around the operation that cannot be placed: a picture of a whole
 // run shows nothing.

@@ -45,8 +45,8 @@ class AdminLoad {
   }
 
  private:
-  // What is asked for twice may come into force twice, the second time at any later moment: nobody could say what a setting has
-  // to be.
+  // A request that is sent twice may take effect twice, the second time at any later moment. The trial could then not tell which
+  // value a setting must have.
   static client::ClusterConfig without_retries(client::ClusterConfig config) {
     config.retry = {10 * own_request_timeout, 10 * own_request_timeout};
     return config;
@@ -116,7 +116,7 @@ class AdminLoad {
     deleted_below = std::max(deleted_below, offset);
     const client::ClientResult<std::int64_t> low = admin_.delete_records(partition, offset, deadline());
     if (!low) return told(low);
-    if (!life || state_.remade.life(partition.topic) != life) return;  // nobody knows which topic of that name it was
+    if (!life || state_.remade.life(partition.topic) != life) return;  // it may have been either topic of that name
     std::int64_t& gone_below = state_.gone_below[partition];
     gone_below = std::max(gone_below, offset);
   }

@@ -88,16 +88,17 @@ void BrokerHost::look_at_producers() {
   if (broker() != nullptr && look_ != nullptr && broker()->config().has_broker_role()) look_->set();
 }
 
-// What a voter has promised is damaged, so it must not vote any more (docs/OPERATING.md). On an empty disk it is somebody else, whom whoever
-// looks after the quorum makes a voter again; a controller has nothing else there. It happens just before the start that is ordered next.
+// What a voter has promised is damaged, so it must not vote any more (docs/OPERATING.md). With an empty disk it has a new
+// directory id, and an admin makes it a voter again; a controller keeps nothing else on its disk. The disk is wiped just before
+// the start that is ordered next.
 void BrokerHost::replace_disk() {
   state_.world.schedule(after(state_.now(), restart_after_), [this] {
     if (!state_.world.is_running(node_)) state_.world.wipe(node_);
   });
 }
 
-// A broker may give up because of what was done to its disk: that error is marked, or says that the disk holds damaged bytes, where
-// something in this run can have damaged them: a fault, or a planted mistake. Anything else it had no reason for.
+// A broker may give up because of what was done to its disk: that error is marked, or says that the disk holds damaged bytes,
+// where something in this run can have damaged them: a fault, or a planted mistake. Anything else it had no reason for.
 void BrokerHost::judge_end(const Error& error) {
   const Scenario& scenario = state_.scenario;
   const bool damaged = !scenario.exhibits.empty() || std::ranges::any_of(scenario.faults, [](const FaultSpec& fault) {

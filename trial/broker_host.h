@@ -1,5 +1,5 @@
-// Hosts one process of a trial's cluster on a simulated node: formats its disk, starts it with every start of the node, looks into its
-// logs, and plays the operator who starts again what has stopped.
+// Hosts one process of a trial's cluster on a simulated node: formats its disk, starts it with every start of the node, looks
+// into its logs, and plays the operator who starts again what has stopped.
 #pragma once
 
 #include <cstdint>
@@ -25,8 +25,8 @@ class BrokerHost {
 
   /// The node's program.
   void run(Env& env);
-  /// Called many times a second: looks at the logs, and restarts a broker of which a log could not be opened, as an operator has to:
-  /// with growing patience, since that may be for good.
+  /// Called many times a second: looks at the logs, and restarts a broker of which a log could not be opened, as an operator has
+  /// to: with growing patience, since that may be for good.
   void tick();
   /// Asks the broker to stop in good order; the operator starts it again `restart_after` it has.
   void stop(Duration restart_after);
@@ -39,7 +39,7 @@ class BrokerHost {
   }
   bool is_looking() const { return look_ != nullptr && look_->is_set(); }
 
-  /// Until release() the process ends as soon as it starts, whoever starts it: the machine stays, and nobody listens.
+  /// Until release() the process ends at each of its starts: the machine stays up, and refuses connections.
   void hold() { held_ = true; }
   void release() { held_ = false; }
 

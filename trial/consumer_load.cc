@@ -45,7 +45,7 @@ class ConsumerLoad {
   client::ConsumerConfig config() const {
     client::ConsumerConfig config;
     config.cluster = state_.cluster_config(node_, 1s + spec_.max_wait);
-    config.offset_reset = client::OffsetReset::none;  // a jump that nobody ordered would look like lost records
+    config.offset_reset = client::OffsetReset::none;  // a jump that the history lacks would look like lost records
     const std::int64_t racks = state_.scenario.cluster.racks.high;
     if (racks > 0) config.rack = "rack-" + std::to_string(process_ % racks);
     config.fetch_bytes_min = static_cast<std::size_t>(spec_.min_bytes);

@@ -12,7 +12,8 @@ namespace faultline::trial {
 /// The program of one consuming node. `starts` counts its starts. Returns when the trial stops.
 void run_consumer(Env& env, TrialState& state, const Consumer& spec, const std::string& node, std::uint64_t& starts);
 
-/// The records of a poll as the history wants them: the number of each payload, or of its damage, and who is said to have sent it.
+/// The records of a poll as the history wants them: the number of each payload, or of its damage, and the producer that its batch
+/// names.
 struct HistoryRecords {
   std::vector<checkers::LogRecord> records;
   std::vector<checkers::RecordAttributes> attributes;

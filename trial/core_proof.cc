@@ -65,7 +65,7 @@ std::string CoreProof::not_settled() const {
     if (core_.has(host->name()) && !host->serves()) return host->name() + " did not start";
   }
   const metadata::ClusterImage* image = newest_image(core_servers());
-  return image == nullptr ? "nobody knows the cluster's metadata" : trial::not_settled(core_, *image);
+  return image == nullptr ? "no running server knows the cluster's metadata" : trial::not_settled(core_, *image);
 }
 
 std::vector<RunningServer> CoreProof::core_servers() const {

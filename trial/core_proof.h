@@ -1,5 +1,6 @@
-// The proof of liveness without the rest: the core is drawn and healed, the others are frozen where they stand, and what the promise grants
-// to the core is asked for until it is there or time is up. Who is in the core and what it is owed: core.h.
+// The proof of liveness without the rest: the core is drawn and healed, the others are frozen where they stand, and what the
+// promise grants to the core is asked for until it is there or time is up. Which servers are in the core and what it is owed:
+// core.h.
 #pragma once
 
 #include <memory>
@@ -21,17 +22,19 @@ std::vector<RunningServer> running_servers(const Hosts& hosts);
 
 class CoreProof {
  public:
-  /// Adds the nodes of its clients, which begin stopped. `number` tells the records that it writes from all others'. Both arguments outlive it.
+  /// Adds the nodes of its clients, which begin stopped. `number` tells the records that it writes from all others'. Both
+  /// arguments outlive it.
   CoreProof(TrialState& state, const Hosts& hosts, std::uint32_t number);
   CoreProof(const CoreProof&) = delete;
   CoreProof& operator=(const CoreProof&) = delete;
 
   /// Says who is in the core, as things are now.
   void draw();
-  /// Freezes the rest and asks for what the core owes. Requires: draw() was called, and the faults of the trial have been healed since.
+  /// Freezes the rest and asks for what the core owes.
+  /// Requires: draw() was called, and the faults of the trial have been healed since.
   /// Returns: whether all of it came; else failure() says what did not.
   bool run();
-  /// Whoever was frozen goes on.
+  /// Lets the frozen servers go on.
   void thaw();
 
   /// Empty unless run() has failed.

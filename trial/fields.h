@@ -1,7 +1,7 @@
 // Which key of the file is which member of the scenario: said once, for the reader and the writer.
 //
-// describe(visitor, type_identity<S>) calls visitor(key, &S::member, limits) for each member of S. A key that is not here does not
-// exist: the reader refuses it.
+// describe(visitor, type_identity<S>) calls visitor(key, &S::member, limits) for each member of S. A key that is not here does
+// not exist: the reader refuses it.
 #pragma once
 
 #include <cstdint>

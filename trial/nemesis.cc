@@ -5,7 +5,7 @@
 namespace faultline::trial {
 namespace {
 
-// How often a fault that waits for somebody looks for them.
+// How often a fault that waits for its target looks for it.
 constexpr Duration wait_interval = 200us;
 
 bool is_network(FaultKind kind) { return kind >= FaultKind::packet_loss && kind <= FaultKind::slow_network; }

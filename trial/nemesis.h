@@ -21,17 +21,17 @@ class Nemesis {
   /// Requires: `scenario` was drawn; `world` and `scenario` outlive this; all nodes of the scenario are in `nodes`, by name.
   Nemesis(sim::World& world, const Scenario& scenario, std::uint64_t seed, std::map<std::string, sim::NodeId> nodes);
 
-  /// What is done to a broker with the help of whoever runs it. The nemesis starts a wiped or moved broker again by itself.
+  /// Faults that need the help of the broker's host. The nemesis starts a wiped or moved broker again by itself.
   struct BrokerActs {
     std::function<void(const std::string& node, Duration restart_after)> stop;   // in good order, and start it again
     std::function<void(const std::string& node, Duration restart_after)> wiped;  // it will come back on an empty disk
     std::function<void(const std::string& node)> move;                           // it will come back under another address
   };
   void set_broker_acts(BrokerActs acts) { broker_acts_ = std::move(acts); }
-  /// Who a target is at this moment; nobody if there is no such node now.
+  /// The nodes that a target means at this moment; there may be none.
   using FindTarget = std::function<std::vector<std::string>(const Target& target)>;
   void set_find_target(FindTarget find) { find_target_ = std::move(find); }
-  /// Called with a node's name right before its process is ended: what it knows and nobody else does can be seen a last time.
+  /// Called with a node's name right before its process is ended: probes take a last look at what only that node knows.
   void set_before_end(std::function<void(const std::string& node)> look) { before_end_ = std::move(look); }
   /// Orders all faults, counted from `start`.
   void schedule(Time start);

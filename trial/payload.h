@@ -1,7 +1,7 @@
 // What the workload writes into a record: a number that is unique in the run, and filler that can be computed from it.
 //
-// A consumer that gets a payload whose filler does not fit its number was served damaged bytes; it reports a number that nobody
-// sent, which the checker knows as garbage-read.
+// A consumer that gets a payload whose filler does not fit its number was served damaged bytes; it reports a number that no
+// producer sent, which the checker knows as garbage-read.
 #pragma once
 
 #include <cstddef>
@@ -26,7 +26,8 @@ std::optional<std::int64_t> peek_payload(Bytes payload);
 /// The number in a payload; nothing if it is none of ours.
 std::optional<std::int64_t> read_payload(Bytes payload);
 
-/// Gives a record a time of its own and a header that repeats its time and key, so that a reader sees whether any of it was changed.
+/// Gives a record a time of its own and a header that repeats its time and key, so that a reader sees whether any of it was
+/// changed.
 void label(client::ProducerRecord& record, WallTime now);
 
 /// Whether a record still is what its label says.

@@ -84,7 +84,8 @@ class ProducerLoad {
     config.compression = static_cast<protocol::Codec>(codec);  // both are numbered as on the wire
     config.delivery_timeout = std::max(spec_.delivery_timeout, spec_.request_timeout);
     config.block_max = spec_.delivery_timeout;
-    // All records of a send go together; with several sends under way the largest value fills a batch, which then does not wait for others.
+    // All records of a send go together; with several sends under way the largest value fills a batch, which then does not wait
+    // for others.
     constexpr std::int64_t around_a_value = 128;  // bytes, at most
     const std::int64_t value_bytes = spec_.value_bytes.high;
     const std::int64_t batch_bytes = spec_.in_flight > 1 ? value_bytes : spec_.batch.high * (value_bytes + around_a_value);
@@ -131,7 +132,8 @@ class ProducerLoad {
     for (std::int64_t i = 0; i < count; ++i) {
       records.push_back({id, checkers::no_offset, record_number(number_, static_cast<std::uint32_t>(sent_++))});
     }
-    // What becomes of a send with an unknown outcome is a matter between it and the same producer's next: one for all records of a key.
+    // What becomes of a send with an unknown outcome is a matter between it and the same producer's next: one for all records of
+    // a key.
     const std::uint64_t draw = codecs_.below(producers_.size());
     client::Producer& producer = *producers_[key ? static_cast<std::uint64_t>(key_number) % producers_.size() : draw];
     std::vector<checkers::RecordAttributes> attributes;

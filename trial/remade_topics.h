@@ -1,9 +1,9 @@
 // Topics of the scenario that are deleted and made again under the same name (`recreate_topic`), and which of them is which.
 //
-// Each incarnation is a log of its own, and is judged as one. Consumers fetch by topic id, so that each record says whose log it was in.
-// Producers write to a name: what was asked for while the topic went and came may be in either log, and counts as unknown. What was both
-// sent and acknowledged while it stood is in that log, and must never be seen in another: a topic stands as soon as too few brokers are
-// left that still have an older one to commit anything to it.
+// Each incarnation is a log of its own, and is judged as one. Consumers fetch by topic id, so that each record says whose log it
+// was in. Producers write to a name: what was asked for while the topic went and came may be in either log, and counts as
+// unknown. What was both sent and acknowledged while it stood is in that log, and must never be seen in another: a topic stands
+// as soon as too few brokers are left that still have an older one to commit anything to it.
 #pragma once
 
 #include <cstdint>

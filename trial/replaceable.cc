@@ -36,7 +36,7 @@ class Copies {
     if (partition.log_end_offset() == 0) return true;
     const metadata::PartitionRecord* record = image_.partition(partition.topic_id(), partition.id().partition);
     if (record == nullptr) return true;                                 // it was deleted
-    if (partition.leader_epoch() > record->leader_epoch) return false;  // somebody who is down knows more
+    if (partition.leader_epoch() > record->leader_epoch) return false;  // a server that is down has newer metadata
     return std::ranges::any_of(servers_, [&](const RunningServer& other) {
       return other.broker != server.broker && is_let_in(other) && has_all(other, *record) && leader_counts(other, *record);
     });
@@ -52,7 +52,7 @@ class Copies {
     return replica != nullptr && !replica->log().fenced() && replication::contains(record.isr, server.broker->node_id());
   }
 
-  // It may have learned of its controller what is in nobody's metadata yet.
+  // The leader may have learned an in-sync set from the controller that no server's metadata have yet.
   bool leader_counts(const RunningServer& member, const metadata::PartitionRecord& record) const {
     const auto leader =
         std::ranges::find_if(servers_, [&](const RunningServer& one) { return one.broker->node_id() == record.leader; });

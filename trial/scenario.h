@@ -121,7 +121,8 @@ enum class AdminAction : std::uint8_t {
   recreate_topic,    // a topic of the scenario is deleted, and made again under the same name
 };
 
-/// `count` clients that each do one of `actions` every so often, on topics of their own; what concerns records and replicas on those of the scenario.
+/// `count` clients that each do one of `actions` every so often, on topics of their own; what concerns records and replicas on
+/// those of the scenario.
 struct Admin {
   std::string name;
   std::int64_t count = 1;
@@ -135,7 +136,7 @@ struct Admin {
 struct FaultParameters {
   std::string node;  // "broker-0", "reader-1", one of "brokers", "controllers", "clients", or a target; empty: one of the brokers
   std::string peer;  // the other end of a link, or all other "servers", "all brokers", "all voters"; empty: all other nodes
-  std::optional<Range<Duration>> delay;  // between the moment when somebody who was waited for is there, and the fault
+  std::optional<Range<Duration>> delay;  // from the moment when the awaited target is there to the fault
   std::optional<Range<Duration>> lasts;
   std::optional<Range<Duration>> restart_after;
   std::optional<Range<Duration>> latency;
@@ -212,8 +213,8 @@ struct Expect {
 
 /// Who has to make progress after the faults.
 enum class CoreKind : std::uint8_t {
-  all,       // everybody is well again
-  majority,  // first a majority of voters and brokers, drawn, while the rest is frozen; then everybody
+  all,       // all servers are well again
+  majority,  // first a majority of voters and brokers, drawn, while the rest is frozen; then all servers
   either,    // one of the two, drawn
 };
 
@@ -256,8 +257,8 @@ struct Scenario {
 /// The kind of a family: stated, or else the one that it is named after.
 std::optional<FaultKind> family_kind(std::string_view name, const FaultFamily& family);
 
-/// The names of all nodes of a scenario: "broker-0", "controller-0" if controllers are apart, then "NAME-0", "NAME-1" for each client.
-/// Of a scenario that is not drawn: as many as there can be.
+/// The names of all nodes of a scenario: "broker-0", "controller-0" if controllers are apart, then "NAME-0", "NAME-1" for each
+/// client. Of a scenario that is not drawn: as many as there can be.
 std::vector<std::string> broker_names(const Scenario& scenario);
 /// Brokers, then controllers that are processes of their own.
 std::vector<std::string> server_names(const Scenario& scenario);

@@ -258,7 +258,7 @@ class Checker {
     for (const auto& [name, family] : scenario_.chaos.families) {
       if (const auto kind = family_kind(name, family)) check_against_core(*kind, family);
     }
-    // Where the core is drawn, it is all of them as soon as somebody changes the voters.
+    // Where the seed chooses the kind of core, it chooses all servers if an admin changes the voters.
     if (liveness.core == CoreKind::either) return;
     for (const Admin& admin : scenario_.admins) {
       if (std::find(admin.actions.begin(), admin.actions.end(), AdminAction::change_voters) == admin.actions.end()) continue;

@@ -22,7 +22,7 @@ std::set<std::pair<std::string, std::string>> SettingChanges::settled() const {
   return settings;
 }
 
-// By one that began when it was over. Of two that were under way together nobody knows which came first.
+// Only a change that began after this one had ended overwrites it. The order of two concurrent changes is unknown.
 bool SettingChanges::is_overwritten(const Change& change) const {
   return std::ranges::any_of(changes_, [&](const Change& other) {
     const bool later = other.outcome == Outcome::confirmed && other.begun >= change.ended && &other != &change;

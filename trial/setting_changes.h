@@ -1,5 +1,5 @@
-// Settings of topics that administrators changed while the trial went on, and what they may be at its end: what was confirmed last, or what
-// was asked for without an answer, which may come into force at any later time.
+// Settings of topics that administrators changed while the trial went on, and what they may be at its end: what was confirmed
+// last, or what was asked for without an answer, which may come into force at any later time.
 #pragma once
 
 #include <cstddef>
@@ -18,7 +18,7 @@ class SettingChanges {
  public:
   enum class Outcome : std::uint8_t { unknown, confirmed, refused };
 
-  /// Somebody asks for it. Returns: its number.
+  /// An admin asks for a change. Returns: its number.
   std::size_t begun(std::string topic, std::string key, std::string value, Time now);
   void ended(std::size_t number, Outcome outcome, Time now);
 

@@ -114,8 +114,8 @@ class FinalReader {
     return true;
   }
 
-  // A leader that has been followed by another, and does not know it yet, answers with the end that it knew. What was written here lies below
-  // the end; if that stays untrue, it is lost, and the checkers are to be told so.
+  // A leader that has been followed by another, and does not know it yet, answers with the end that it knew. What was written
+  // here lies below the end; if that stays untrue, it is lost, and the checkers are to be told so.
   client::ClientResult<std::int64_t> end_of(const TopicPartition& partition) {
     const Time patience = after(env_.clock.now(), attempt_timeout);
     for (;;) {
@@ -275,7 +275,8 @@ void run_final_reads(Env& env, TrialState& state, const std::string& client, std
 void run_metadata_changes(Env& env, TrialState& state, std::int16_t replication, bool& done) {
   client::Admin admin(env, state.cluster_config("core-admin", own_request_timeout));
   const client::NewTopic topic{.name = "core-proof", .partitions = 1, .replication_factor = replication, .configs = {}};
-  // A broker of the core that is slow to find a new controller is fenced for a moment, and there is no place for its replica till then.
+  // A broker of the core that is slow to find a new controller is fenced for a moment, and there is no place for its replica till
+  // then.
   const Wish there{"core-admin", "create " + topic.name, protocol::ErrorCode::topic_already_exists,
                    protocol::ErrorCode::invalid_replication_factor};
   if (!insist(env, state, there, [&](Time deadline) { return admin.create_topic(topic, deadline); })) return;

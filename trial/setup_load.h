@@ -16,8 +16,8 @@ inline constexpr Duration own_request_timeout = 2s;
 /// Creates the scenario's topics, trying until they are there. Sets `done`.
 void run_setup(Env& env, TrialState& state, bool& done);
 
-/// Deletes the topic `name`, which has this id, and makes it again, trying until it is done and the new one stands. `node` has said before
-/// that it goes. Returns before that only if its process ends.
+/// Deletes the topic `name`, which has this id, and makes it again, trying until it is done and the new one stands. `node` has
+/// said before that it goes. Returns before that only if its process ends.
 void remake_topic(Env& env, TrialState& state, client::Admin& admin, const std::string& node, const std::string& name,
                   const Uuid& id);
 
@@ -34,8 +34,8 @@ struct FinalReads {
 void run_final_reads(Env& env, TrialState& state, const std::string& client, std::uint32_t number,
                      std::vector<TopicPartition> partitions, FinalReads& reads);
 
-/// Creates a topic of so many replicas and deletes it again, trying until it works: proves that the metadata can be changed, and that so many
-/// brokers are let in. Sets `done`.
+/// Creates a topic of so many replicas and deletes it again, trying until it works: proves that the metadata can be changed, and
+/// that so many brokers are let in. Sets `done`.
 void run_metadata_changes(Env& env, TrialState& state, std::int16_t replication, bool& done);
 
 }  // namespace faultline::trial

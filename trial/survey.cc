@@ -64,8 +64,8 @@ ClientResult<client::FoundOffset> Survey::look_up(const TopicPartition& partitio
   return found.at(partition);
 }
 
-// A leader that has been followed by another, and does not know it yet, answers what it knew; and retention may have taken something since it was
-// read. Neither stays so while everything is read and asked again.
+// A leader that has been followed by another, and does not know it yet, answers what it knew; and retention may have taken
+// something since it was read. Neither stays so while everything is read and asked again.
 ClientResult<> Survey::doubt(std::string_view anomaly, const TopicPartition& partition, const checkers::Sentence& what) {
   const Time since = doubted_.emplace(std::pair(partition, anomaly), env_.clock.now()).first->second;
   if (env_.clock.now() - since >= answer_timeout) {

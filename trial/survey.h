@@ -1,5 +1,6 @@
-// The survey: when everybody has finished, brokers are asked about each partition, and their answers are held against what a reader of everything
-// has found: the first record since a time, where leader epochs end, what followers give to read, and that nothing deleted is back.
+// The survey: when all clients have finished, brokers are asked about each partition, and their answers are held against what a
+// reader of everything has found: the first record since a time, where leader epochs end, what followers give to read, and that
+// nothing deleted is back.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +20,7 @@ class Survey {
  public:
   Survey(Env& env, TrialState& state);
 
-  /// Requires: `records` are all there are in the partition, and nobody writes to it any more.
+  /// Requires: `records` are all there are in the partition, and no producer writes to it any more.
   /// Returns: an error if not everything was answered; it is to be read and asked again then. Suspends.
   client::ClientResult<> ask(const TopicPartition& partition, const std::vector<client::ConsumerRecord>& records);
 

@@ -1,7 +1,7 @@
 // Whom a fault strikes, where a name does not say it: who leads a partition now, all brokers, a majority of the voters.
 //
-// Names of nodes and "brokers", "clients" (one of them) are drawn before the run; these are looked up at the moment when the fault
-// begins, in the cluster as it is then. A drawn scenario keeps them as they are: the same run finds the same nodes.
+// Names of nodes and "brokers", "clients" (one of them) are drawn before the run; these are looked up at the moment when the
+// fault begins, in the cluster as it is then. A drawn scenario keeps them as they are: the same run finds the same nodes.
 #pragma once
 
 #include <cstdint>
@@ -16,11 +16,11 @@ namespace faultline::trial {
 
 struct Target {
   enum class Kind : std::uint8_t {
-    active_controller,  // "active controller"
-    next_controller,    // "next controller": the fault waits until there is one that was elected and has committed nothing yet
-    leader,             // "leader of orders-0"
-    follower,           // "follower of orders-0": the first that does not lead
-    replaceable_broker,  // "replaceable broker": one of those whose disk nobody would miss; the strike is left out if there is none
+    active_controller,   // "active controller"
+    next_controller,     // "next controller": the fault waits until there is one that was elected and has committed nothing yet
+    leader,              // "leader of orders-0"
+    follower,            // "follower of orders-0": the first that does not lead
+    replaceable_broker,  // "replaceable broker": one whose disk holds no last copy; without one, the strike is left out
     all_brokers,         // "all brokers"
     all_servers,         // "all servers": controllers of their own included
     all_voters,          // "all voters"
@@ -36,7 +36,7 @@ struct Target {
 /// Nothing if the text is none of the above: the name of a node then.
 std::optional<Target> parse_target(std::string_view text);
 
-/// Whether a fault that is due waits until somebody is there whom it can strike.
+/// Whether a fault that is due waits until there is a node that it can strike.
 bool waits_for_target(const FaultParameters& fault);
 
 /// Whether a fault can take from the cluster what it has promised to keep.

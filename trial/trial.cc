@@ -169,7 +169,7 @@ class Trial {
     }
     std::vector<std::string> names;
     std::vector<std::int32_t> ids = ids_of(target, running_servers(hosts_));
-    // Nobody takes the disk of a server that is just being made a voter: of two voters, both are needed to take one out again.
+    // No fault takes the disk of a server that is just being made a voter: of two voters, both are needed to take one out again.
     if (target.kind == Target::Kind::replaceable_broker) {
       std::erase_if(ids, [this](std::int32_t id) {
         const auto asked = state_.asked_to_vote.find(id);
@@ -338,10 +338,10 @@ class Trial {
     world_.restart(reader_, Duration{});
     if (!state_.wait_until([this] { return reads_.done; }, deadline)) return;
     const std::vector<TopicPartition> all = state_.partitions_of({});
-    const auto everybody = [](std::int32_t) { return true; };
+    const auto any_broker = [](std::int32_t) { return true; };
     const auto converged = [&] {
       const std::vector<RunningServer> servers = running_servers(hosts_);
-      not_converged_ = not_converged(all, servers, everybody);
+      not_converged_ = not_converged(all, servers, any_broker);
       if (not_converged_.empty()) not_converged_ = not_as_asked(drawn_.scenario, all, servers);
       return not_converged_.empty();
     };

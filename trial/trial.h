@@ -2,7 +2,7 @@
 //
 //   set up   the brokers start, the topics are created, nothing goes wrong
 //   trial    clients work, faults strike
-//   core     if that is asked for: a majority is well again, the rest is frozen; what is promised to the majority must come true (core.h)
+//   core     if asked for: a majority is well again, the rest is frozen; the majority must make progress (core.h)
 //   heal     faults end, nodes that are down start, clients finish what they were doing
 //   prove    every partition takes a write and is read from its beginning to its end, all within the liveness bound
 //   audit    one last power loss, and a look into the logs that are recovered

@@ -40,7 +40,8 @@ std::vector<checkers::LogRecord> TrialState::positions_in(const TopicPartition& 
   return records;
 }
 
-// Producers write to a name. What had no certain answer when the topic went may have reached the next one: then it was sent there as well.
+// Producers write to a name. What had no certain answer when the topic went may have reached the next one: then it was sent there
+// as well.
 void TrialState::note_read(checkers::PartitionIndex partition, std::int64_t number) {
   const auto sent = sent_to.find(number);
   if (sent == sent_to.end() || sent->second.settled || sent->second.partition == partition) return;

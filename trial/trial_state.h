@@ -40,7 +40,7 @@ struct TrialState {
       : scenario(drawn), seed(run_seed), world(simulated), seen_inside(drawn.checks.tolerate, findings_spelled_out) {}
 
   Time now() const { return world.now(); }
-  /// A node that runs when somebody starts it.
+  /// Adds a node that does not run until the trial starts it.
   sim::NodeId add_stopped(const std::string& name, sim::Program program);
   /// Runs the world until `condition()`. Returns: whether it held before the deadline.
   bool wait_until(const std::function<bool()>& condition, Time deadline);
@@ -58,7 +58,7 @@ struct TrialState {
   /// The records that have numbers of this client (trial/record_number.h) are those of `client`.
   void name_sender(std::uint32_t number, const std::string& client);
   void surprise(const std::string& node, std::string what) { surprises.push_back({now(), node, std::move(what)}); }
-  /// Adds to the notes on the run, if anybody follows them.
+  /// Adds to the notes on the run, if on_happening is set.
   void note(std::string who, std::string what, checkers::Subject partition = {}) const {
     if (on_happening) on_happening({since_begin(now()), std::move(who), std::move(what), std::move(partition)});
   }
@@ -105,10 +105,12 @@ struct TrialState {
   /// What was answered as deleted: records below it are not to be read again.
   std::map<TopicPartition, std::int64_t> gone_below;
   SettingChanges settings;
-  /// When somebody last asked for a server to become a voter, by its id. It may become one for as long as the request may be on its way.
+  /// When an admin last asked for a server to become a voter, by its id. It may become one for as long as the request may be on
+  /// its way.
   std::map<std::int32_t, Time> asked_to_vote;
   RemadeTopics remade;
-  /// Where a consumer that had been reading another log of the same name went on in this one: what lies below was skipped by nobody's fault.
+  /// Where a consumer that had been reading another log of the same name went on in this one: it was right to skip what lies
+  /// below.
   std::map<checkers::PartitionIndex, std::int64_t> entered_at;
   /// Where a record was sent to, by its number, while topics can go; `settled` if it is there and nowhere else.
   struct SentTo {
@@ -119,8 +121,9 @@ struct TrialState {
   std::set<std::pair<checkers::PartitionIndex, std::int64_t>> strays;  // that turned up in another log of the same name
   /// Acknowledged records: offset to number.
   std::map<TopicPartition, std::map<std::int64_t, std::int64_t>> acknowledged;
-  /// Replicas that the controller took from a broker, by partition and node id, and whether it gave them back. An entry stays until then, and until
-  /// that broker's logs are read in full: it may come back with the log that it had, and drop it only after.
+  /// Replicas that the controller took from a broker, by partition and node id, and whether it gave them back. An entry stays
+  /// until then, and until that broker's logs are read in full: it may come back with the log that it had, and drop it only
+  /// after.
   std::map<std::pair<checkers::Subject, std::int32_t>, bool> taken_away;
   /// Processes of the history that send with idempotence.
   std::vector<std::int32_t> idempotent_processes;

@@ -63,8 +63,8 @@ class CommitWatch {
   ///   each of them has let go of what lies below `deleted_below`, as DeleteRecords has answered;
   ///   any two of them have it in the same leader epochs;
   ///   a leader has entered its epoch;
-  ///   who has joined the ISR in an epoch has everything up to where that epoch starts in its leader's log: until then nobody knows how much of
-  ///   that was committed before;
+  ///   a replica that has joined the ISR in an epoch has everything up to where that epoch starts in its leader's log: any of
+  ///   that may have been committed before;
   ///   two of them that have exactly that know the same of every producer of which both retain something.
   ///
   /// Requires: `view` is not older than the one of the call before.

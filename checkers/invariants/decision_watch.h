@@ -35,9 +35,9 @@ class DecisionWatch {
   /// A partition's record took effect. `brokers` are as they were then.
   ///   the partition epoch grows; the leader epoch does not fall;
   ///   a leader epoch belongs to one incarnation of one broker;
-  ///   a new leader was in the ISR or the ELR, or joins the ISR on the word of the leader before it, or the record says that it was
-  ///   elected uncleanly; then, unless that is allowed, all who had the records last are there to be compared;
-  ///   who is new in the ISR is there, and a leader has vouched for it; who is new in the ELR was in the ISR.
+  ///   a new leader was in the ISR or the ELR, or joins the ISR on the word of the leader before it, or its record says it was
+  ///   elected uncleanly; then, unless that is allowed, all replicas that had the records last are there to be compared;
+  ///   a new member of the ISR is there, and a leader has vouched for it; a new member of the ELR was in the ISR.
   std::vector<Finding> decided(const PartitionView& before, const PartitionView& after, const Brokers& brokers,
                                bool unclean_allowed);
 

@@ -1,9 +1,9 @@
 // White-box invariants of the metadata themselves: one log, one picture.
 //
-// Every process builds its picture of the cluster from the same records in the same order. So a process that has applied as many of
-// them has the same picture, whether it followed entry by entry or began with a snapshot; and a picture that breaks the rules of
-// the metadata is wrong however it came about. Decisions are judged elsewhere (decision_watch.h); this is about what they add up
-// to.
+// Every process builds its picture of the cluster from the same records in the same order. So a process that has applied as many
+// of them has the same picture, whether it followed entry by entry or began with a snapshot; and a picture that breaks the rules
+// of the metadata is wrong however it came about. Decisions are judged elsewhere (decision_watch.h); this is about what they add
+// up to.
 #pragma once
 
 #include <cstdint>

@@ -9,7 +9,7 @@ namespace faultline::raft {
 
 namespace {
 
-std::string name_of(const std::optional<ReplicaKey>& key) { return key ? to_string(*key) : "nobody"; }
+std::string name_of(const std::optional<ReplicaKey>& key) { return key ? to_string(*key) : "none"; }
 std::string_view name_of(VoteKind kind) { return kind == VoteKind::pre ? "pre-vote" : "vote"; }
 
 struct Words {

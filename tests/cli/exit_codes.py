@@ -91,7 +91,7 @@ with tempfile.TemporaryDirectory() as name:
     (without_finding / "calm.toml").write_text('exhibit = ["kip-101"]\n' + CALM + '[expect]\nfinding = "lost-write"\n')
     visit = subprocess.run([program, "museum", "--folder", without_finding, "--seeds", "3", "--clean", "1", "--json"],
                            capture_output=True, text=True)
-    expect("an exhibit that nobody sees", visit, 1)
+    expect("an exhibit that no seed finds", visit, 1)
     assert json.loads(visit.stdout)[0]["found"] is False, visit.stdout
 
     expect("an expected finding that is not there", run(file(CALM + '[expect]\nfinding = "lost-write"\n')), 1)
@@ -110,7 +110,7 @@ with tempfile.TemporaryDirectory() as name:
         assert part in timeline, f"no {part!r} in\n{timeline}"
 
     found = run(folder / "page-cache.toml", "--set", "expect={}", "--seeds", "1..4", "--out", scratch / "out")
-    expect("lost writes that nobody expected", found, 1)
+    expect("lost writes that the scenario does not expect", found, 1)
     command = shlex.split(found.stdout.splitlines()[-1])
     again = subprocess.run(command, capture_output=True, text=True)
     expect("the command of the last line", again, 1)

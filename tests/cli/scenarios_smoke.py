@@ -1,4 +1,4 @@
-"""Every scenario of the repository over twenty seeds (a hundred brokers: for one second of one): each comes to what it expects."""
+"""Every scenario over twenty seeds (a hundred brokers: for one second of one): each comes to what it expects."""
 
 import pathlib
 import subprocess

@@ -4,14 +4,14 @@
 using namespace faultline;
 using namespace faultline::conformance;
 
-TEST_CASE("network: a connection to a port where nobody listens is refused") {
+TEST_CASE("network: a connection to a port without a listener is refused") {
   in_every_world([](Nodes& nodes) {
-    Endpoint nobody;
+    Endpoint closed;
     {
       const std::unique_ptr<Listener> listener = need(nodes.b.network.listen({nodes.b_host, 0}));
-      nobody = listener->local();
+      closed = listener->local();
     }
-    CHECK(code_of(nodes.a.network.connect(nobody, patience(nodes.a))) == Errc::connection_refused);
+    CHECK(code_of(nodes.a.network.connect(closed, patience(nodes.a))) == Errc::connection_refused);
   });
 }
 
@@ -99,7 +99,7 @@ TEST_CASE("network: closing a listener ends its suspended accepts with closed, a
   });
 }
 
-TEST_CASE("network: connections that nobody accepted are reset when the listener goes") {
+TEST_CASE("network: connections that were never accepted are reset when the listener goes") {
   in_every_world([](Nodes& nodes) {
     std::unique_ptr<Listener> listener = need(nodes.b.network.listen({nodes.b_host, 0}));
     const std::unique_ptr<Stream> client = need(nodes.a.network.connect(listener->local(), patience(nodes.a)));

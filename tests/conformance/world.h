@@ -1,8 +1,8 @@
 // One suite, two worlds: every case is written once against the seam, and each world that claims to be one must pass it.
 //
-// An executable of this suite is all *_cases.cc plus one file that defines world_kinds() and make_world(): real_world.cc (epoll and
-// io_uring) or sim_world.cc. A case must not depend on timing to pass: it may say "until the deadline", never "within a second".
-// Where the worlds differ, the simulator is wrong.
+// An executable of this suite is all *_cases.cc plus one file that defines world_kinds() and make_world(): real_world.cc (epoll
+// and io_uring) or sim_world.cc. A case must not depend on timing to pass: it may say "until the deadline", never "within a
+// second". Where the worlds differ, the simulator is wrong.
 #pragma once
 
 #include <functional>
@@ -26,9 +26,9 @@ class ConformanceWorld {
  public:
   virtual ~ConformanceWorld() = default;
 
-  /// Runs `body` as the first fiber of node a until it returns, then ends all other fibers of both nodes. An exception that escapes
-  /// any of them (a failed REQUIRE) is rethrown here. May be called again: the nodes have been restarted cleanly, with the files
-  /// they had. `body` may spawn fibers on b with a TaskGroup over b.tasks, and join it from a's fiber.
+  /// Runs `body` as the first fiber of node a until it returns, then ends all other fibers of both nodes. An exception that
+  /// escapes any of them (a failed REQUIRE) is rethrown here. May be called again: the nodes have been restarted cleanly, with
+  /// the files they had. `body` may spawn fibers on b with a TaskGroup over b.tasks, and join it from a's fiber.
   virtual void run(std::function<void(Nodes&)> body) = 0;
 };
 

@@ -1,5 +1,5 @@
-// The example system on trial: the trial finds the planted mistake, says what led to it, and has nothing to say against the system
-// without it.
+// The example system on trial: the trial finds the planted mistake, says what led to it, and has nothing to say against the
+// system without it.
 #include <catch2/catch.hpp>
 
 #include "examples/primary_backup/trial.h"

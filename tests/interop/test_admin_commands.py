@@ -1,4 +1,4 @@
-"""`faultline config | leaders | reassign | quorum` and the rest of `topic` against a real broker: what they print, and how they end."""
+"""`faultline config | leaders | reassign | quorum` and the rest of `topic` against a real broker: output and exit status."""
 
 import json
 import os

@@ -61,7 +61,7 @@ class ConfluentProducer(threading.Thread):
 
 
 class CommandProducer(threading.Thread):
-    """A command that writes each line of its stdin as a message; it succeeds when all are acknowledged. One run, one operation."""
+    """A command that sends each line of its stdin, and succeeds when all are acknowledged. One run is one operation."""
 
     LINES = 200
 
@@ -105,7 +105,7 @@ class ClusterUnderFire(unittest.TestCase):
         took = sorted(acknowledged - sent for sent, acknowledged in times)
         moments = sorted(acknowledged for _, acknowledged in times)
         pause = max(later - earlier for earlier, later in zip(moments, moments[1:]))
-        # For whoever reads it: how fast this machine is decides nothing here. `faultline bench cluster` has the figures.
+        # Only printed: how fast this machine is decides nothing here. `faultline bench cluster` has the figures.
         print(f"rolling restart: {len(took)} messages, p99 {took[len(took) * 99 // 100] * 1000:.0f} ms, "
               f"longest pause of acknowledgements {pause * 1000:.0f} ms")
 

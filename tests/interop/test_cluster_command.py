@@ -135,7 +135,8 @@ class Cluster(unittest.TestCase):
             self.assertEqual(file.read().count(" ready on "), 2)
 
     def test_restart_waits_until_the_replicas_of_the_node_are_in_sync_and_says_which_are_not(self):
-        # Four megabytes are fetched at once, and paid for with seven seconds before the next fetch can show that nothing is missing.
+        # Four megabytes are fetched at once, and paid for with seven seconds before the next fetch can show that nothing is
+        # missing.
         addresses = self.run_command("up", "--brokers", "3", "--config", "broker.session.timeout.ms=1500", "--config",
                                      "broker.heartbeat.interval.ms=300", "--config", "follower.replication.throttled.rate=500000")
         client = ["-b", addresses.strip()]
@@ -215,7 +216,7 @@ class Cluster(unittest.TestCase):
         line = [FAULTLINE, "cluster", "up", "--dir", self.folder, "--brokers", "1"]
         subprocess.run(line, check=True, capture_output=True, timeout=120, close_fds=False)
         os.close(writer)
-        self.assertEqual(os.read(reader, 1), b"")  # nobody is left who could write
+        self.assertEqual(os.read(reader, 1), b"")  # no process has the pipe open for writing
         os.close(reader)
 
     def test_a_node_that_ends_at_its_start_is_reported_with_what_it_printed_last(self):

@@ -61,10 +61,10 @@ class Commands(unittest.TestCase):
                                capture_output=True, text=True, timeout=60)
         self.assertEqual(twice.returncode, USAGE, twice.stderr)
         self.assertIn("another process uses the data directory " + self.broker.data, twice.stderr)
-        nobody = subprocess.run([FAULTLINE, "topic", "list", "-b", "127.0.0.1:1", "--timeout", "2000"],
+        absent = subprocess.run([FAULTLINE, "topic", "list", "-b", "127.0.0.1:1", "--timeout", "2000"],
                                 capture_output=True, text=True, timeout=60)
-        self.assertEqual(nobody.returncode, FAILED, nobody.stderr)
-        self.assertRegex(nobody.stderr, "Connection refused; -b says where brokers are")
+        self.assertEqual(absent.returncode, FAILED, absent.stderr)
+        self.assertRegex(absent.stderr, "Connection refused; -b says where brokers are")
         self.assertEqual(subprocess.run([FAULTLINE, "config", "get", "broker", "default", "-b", self.broker.address],
                                         capture_output=True, text=True, timeout=60).stdout, "min.insync.replicas=1 *\n")
 

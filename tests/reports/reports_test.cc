@@ -79,11 +79,11 @@ TEST_CASE("reports: one finding of each rule is shown, with how many more there 
   verdict.outcome = checkers::Verdict::Outcome::invalid;
   checkers::Verdict unknown;
   unknown.outcome = checkers::Verdict::Outcome::unknown;
-  unknown.reason = "nobody looked";
+  unknown.reason = "time ran out";
   const std::array verdicts{NamedVerdict{"a", verdict}, NamedVerdict{"b", unknown}};
   CHECK(verdict_table(verdicts) ==
         "  a  invalid  lost-write 5, duplicate 1 (allowed)\n"
-        "  b  unknown  nobody looked\n");
+        "  b  unknown  time ran out\n");
   CHECK(findings_text(verdict, nullptr) ==
         "  lost-write: gone\n"
         "      rule: an acknowledged record stays in the log until retention deletes it (Jepsen's workload\n"

@@ -2,7 +2,7 @@
 
 The rules below are written down a second time, apart from the DEPS in the CMake files, so that a DEPS which allows too much is
 found. For every component and every folder that it must not see, a source which includes a header of that folder is given to the
-compiler with just the include folders of the component: it has to fail, and for the reason that the header is not found. One header
+compiler with just the include folders of the component: it has to fail, and because the header is not found. One header
 speaks for its folder, since all headers of a folder are in one include root. As a control, the same source with a header of the
 component's own has to pass.
 
@@ -17,8 +17,8 @@ import subprocess
 import sys
 import tempfile
 
-# What a folder must not see, by the start of the other folder's path. The longest start that fits a folder counts for it, together with
-# what PURE adds.
+# What a folder must not see, by the start of the other folder's path. The longest start that fits a folder counts for it,
+# together with what PURE adds.
 MUST_NOT_SEE = {
     "base": ["codec", "runtime", "sim", "quorum", "broker", "checkers", "trial", "reports", "campaign", "cli", "bench"],
     "codec": ["runtime", "sim", "quorum", "broker", "checkers", "trial", "reports", "campaign", "cli", "bench"],

@@ -28,7 +28,7 @@ TEST_CASE("cluster plan: one broker is a cluster by itself, and is left to forma
   REQUIRE_FALSE(servers[0].format.has_value());
 }
 
-TEST_CASE("cluster plan: voters are formatted alike, everybody knows where they are, and racks go round") {
+TEST_CASE("cluster plan: voters are formatted alike, every server knows where they are, and racks go round") {
   const Scenario scenario = drawn("[cluster]\nbrokers = 4\nracks = 2\n", 1);
   const std::vector<Server> servers = *plan_cluster(scenario, 1);
   REQUIRE(servers.size() == 4);

@@ -101,7 +101,7 @@ TEST_CASE("core: seeds differ in whom they freeze and how, and one seed always d
   REQUIRE(ways.size() == 4);
 }
 
-TEST_CASE("core: a partition owes progress if somebody in it has everything for certain, and enough replicas are there") {
+TEST_CASE("core: a partition owes progress if a replica in the core certainly has everything, and enough replicas are there") {
   REQUIRE(demanded_of({.isr = {0, 1}, .elr = {}}) == 1);
   REQUIRE(demanded_of({.isr = {0}, .elr = {2}}) == 1);
   REQUIRE(demanded_of({.isr = {0}, .elr = {}}) == 0);
@@ -122,7 +122,7 @@ TEST_CASE("core: that one is drawn to which most is promised") {
   REQUIRE(promised == 20);
 }
 
-TEST_CASE("core: its metadata are settled when the frozen are fenced and nobody else is") {
+TEST_CASE("core: its metadata are settled when the frozen brokers are fenced, and no others") {
   REQUIRE(not_settled(last_two, image_of({.isr = {1, 2}, .elr = {}})).empty());
   REQUIRE(not_settled(last_two, image_of({.isr = {1, 2}, .elr = {}}, false)).find("frozen") != std::string::npos);
   const Core first_two{.servers = {"broker-0", "broker-1"}, .rest = {"broker-2"}};
@@ -150,7 +150,7 @@ TEST_CASE("core: what the core owes and does not do is no progress, and owing to
   const RunResult vacuous = run_trial(scenario_of(owes_nothing + "[liveness]\ncore = \"majority\"\nmin_demanded = 1\n"), 1);
   REQUIRE(vacuous.findings.size() == 1);
   REQUIRE(vacuous.findings.front().anomaly == checkers::anomaly::vacuous);
-  // Nobody can be fenced in so short a time.
+  // The controller cannot fence a broker in so short a time.
   const std::string hasty =
       std::string(three) + "[[producer]]\nname = \"writer\"\n[liveness]\ncore = \"majority\"\nbound = \"900ms\"\n";
   const RunResult stuck = run_trial(scenario_of(hasty), 1);

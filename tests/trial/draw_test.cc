@@ -244,7 +244,7 @@ TEST_CASE("draw: a knob's value is in the broker's configuration of the run") {
   }
 }
 
-TEST_CASE("draw: no seed cuts the core to a majority while somebody changes the voters") {
+TEST_CASE("draw: no seed cuts the core to a majority while an admin changes the voters") {
   Scenario scenario = stormy();
   scenario.liveness.core = CoreKind::either;
   scenario.swarm.clear();

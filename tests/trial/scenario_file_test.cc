@@ -185,7 +185,7 @@ for = "1s"
           std::vector<std::string>{"trial.toml:2:11: cluster.brokers: expected from 1 to 100, got 1000000000000"});
 }
 
-TEST_CASE("scenario file: names that nobody has are refused where they stand") {
+TEST_CASE("scenario file: unknown names are refused where they stand") {
   REQUIRE(problem_of(with("[[fault]]\nat = \"1s\"\nkind = \"kill\"\nnode = \"broker-1\"\n"))
               .find("unknown node 'broker-1'; did you mean 'broker-0'?") != std::string::npos);
   REQUIRE(problem_of("[[topic]]\nname = \"orders\"\n[[producer]]\nname = \"w\"\ntopics = [\"order\"]") ==
@@ -328,7 +328,7 @@ TEST_CASE("scenario file: a fault that would come after the end is refused, and 
           "trial.toml:3:8: chaos.from: no fault can begin: the last one may at 5s");
 }
 
-TEST_CASE("scenario file: only a fault that waits for somebody has a delay") {
+TEST_CASE("scenario file: only a fault that waits for its target has a delay") {
   const std::string fault = "[[fault]]\nat = \"1s\"\nkind = \"kill\"\ndelay = \"5ms\"\n";
   REQUIRE(read_scenario(with(fault + "node = \"next controller\"\n"), "trial").problems.empty());
   REQUIRE(problem_of(with(fault + "node = \"active controller\"\n")).find(".delay: 'kill' does not take it") !=

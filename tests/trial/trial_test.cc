@@ -303,7 +303,7 @@ TEST_CASE("trial: a broker's disk is replaced where others have its records, and
   const auto wipes = [](const RunResult& result) {
     return std::ranges::find(result.ordered, "wipe", &FaultCount::kind) != result.ordered.end();
   };
-  // Each broker has records that nobody else has.
+  // Each broker has records that no other broker has.
   const RunResult spared = run_trial(read(cluster + wipe, {"topic[0].replication=1", "topic[0].partitions=6"}), 1);
   REQUIRE_FALSE(wipes(spared));
   const RunResult result = run_trial(read(cluster + wipe), 1);

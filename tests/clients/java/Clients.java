@@ -1,4 +1,5 @@
-// The Java client against a cluster: admin, producers of every compression, a consumer by assignment. Status 0 if all of it worked.
+// The Java client against a cluster: admin, producers of every compression, a consumer by assignment. Status 0 if all of it
+// worked.
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

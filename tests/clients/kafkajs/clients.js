@@ -1,5 +1,5 @@
-// kafkajs against a cluster: admin and producers. It has no consumer without a group, so what was acknowledged is counted by offsets.
-// Status 0 if all of it worked.
+// kafkajs against a cluster: admin and producers. It has no consumer without a group, so what was acknowledged is counted by
+// offsets. Status 0 if all of it worked.
 const { Kafka, CompressionTypes, logLevel } = require("kafkajs");
 
 const topic = "kafkajs-client";
