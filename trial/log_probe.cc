@@ -127,18 +127,14 @@ void LogProbe::compare_producers(std::int32_t node, const Partition& partition, 
                                            .remembered = remembered_by(partition)}));
 }
 
-void LogProbe::look_at_refusal(Broker& broker, const sim::News& news) {
-  std::string name;
+void LogProbe::look_at_refusal(Broker& broker, const BatchOutOfOrder& batch) {
   checkers::NumberedBatch refused;
-  for (const TraceField& field : news.fields) {
-    if (field.key == "partition") name = std::string(field.text);
-    if (field.key == "producer") refused.producer_id = field.number;
-    if (field.key == "epoch") refused.epoch = static_cast<std::int16_t>(field.number);
-    if (field.key == "first") refused.first_sequence = static_cast<std::int32_t>(field.number);
-    if (field.key == "last") refused.last_sequence = static_cast<std::int32_t>(field.number);
-  }
+  refused.producer_id = batch.producer_id;
+  refused.epoch = batch.producer_epoch;
+  refused.first_sequence = batch.first_sequence;
+  refused.last_sequence = batch.last_sequence;
   for_each_partition(broker, [&](const std::shared_ptr<Partition>& partition) {
-    if (partition->name() != name) return;
+    if (partition->name() != batch.partition) return;
     if (auto finding =
             checkers::check_refusal(broker.node_id(), partition->topic_partition(), refused, remembered_by(*partition)))
       state_.report({*std::move(finding)});

@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "broker/node/broker.h"
+#include "broker/replica/trace_points.h"
 #include "checkers/invariants/log_invariants.h"
 #include "checkers/invariants/producer_invariants.h"
-#include "sim/trace_log.h"
 #include "trial/restart_probe.h"
 #include "trial/trial_state.h"
 
@@ -45,7 +45,7 @@ class LogProbe {
   /// Requires: called on a fiber of the broker's node; nothing is appended meanwhile.
   void look_at_producers(Broker& broker);
   /// Looks into a refusal that the broker has just noted (partition.out_of_order). Does not suspend.
-  void look_at_refusal(Broker& broker, const sim::News& news);
+  void look_at_refusal(Broker& broker, const BatchOutOfOrder& batch);
 
   std::uint64_t looks() const { return looks_; }
   /// What a replica held when it was last recovered, in full: by topic, partition and node id.

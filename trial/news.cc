@@ -4,6 +4,7 @@
 #include <array>
 #include <string_view>
 
+#include "broker/replica/partition_directories.h"
 #include "sim/faults.h"
 #include "trial/cluster_plan.h"
 
@@ -19,14 +20,21 @@ constexpr std::array consequences{sim::FaultKind::torn_page, sim::FaultKind::los
                                   sim::FaultKind::lost_length, sim::FaultKind::buggify};
 
 /// The partition that it is about: "log" and "partition" say it, where either is a name such as "orders-0".
-std::string partition_of(const sim::News& news) {
+checkers::Subject partition_of(const sim::News& news) {
   for (const TraceField& field : news.fields) {
-    if (field.key == "partition" || field.key == "log") return std::string(field.text);
+    if (field.key != "partition" && field.key != "log") continue;
+    if (const auto partition = parse_partition_directory(field.text)) return *partition;
   }
   return {};
 }
 
 }  // namespace
+
+TopicPartition partition_in(std::string_view directory) {
+  const std::optional<TopicPartition> partition = parse_partition_directory(directory);
+  ENSURE(partition.has_value());
+  return *partition;
+}
 
 void note_news(const TrialState& state, const sim::News& news) {
   if (!state.on_happening) return;

@@ -3,28 +3,11 @@
 #include <algorithm>
 #include <memory>
 
-#include "broker/log/trace_points.h"
 #include "checkers/invariants/retention_invariants.h"
+#include "trial/news.h"
 
 namespace faultline::trial {
 namespace {
-
-std::int64_t number_of(const sim::News& news, std::string_view key) {
-  const auto field = std::ranges::find(news.fields, key, &TraceField::key);
-  return field == news.fields.end() ? 0 : field->number;
-}
-
-std::string directory_of(const sim::News& news) {
-  const auto field = std::ranges::find(news.fields, std::string_view("log"), &TraceField::key);
-  return field == news.fields.end() ? std::string() : std::string(field->text);
-}
-
-// A log's directory is named after its partition: ".../orders-0".
-TopicPartition partition_of(std::string_view directory) {
-  const std::string_view name = directory.substr(directory.rfind('/') + 1);
-  const std::size_t dash = name.rfind('-');
-  return {std::string(name.substr(0, dash)), static_cast<std::int32_t>(std::stoi(std::string(name.substr(dash + 1))))};
-}
 
 std::shared_ptr<Partition> find(Broker* broker, const std::string& directory) {
   if (broker == nullptr) return nullptr;
@@ -36,24 +19,24 @@ std::shared_ptr<Partition> find(Broker* broker, const std::string& directory) {
 }  // namespace
 
 void RetentionProbe::take_note(std::int32_t node, Broker* broker, const sim::News& news) {
-  if (news.point == &trace_log_retention) judge({node, directory_of(news)}, broker, news);
-  if (news.point != &trace_log_start_raised) return;
-  const LogName log{node, directory_of(news)};
-  const std::shared_ptr<Partition> partition = find(broker, log.second);
-  count(log, number_of(news, "log_start"), partition.get());
+  if (const auto decided = event_in<RetentionDecided>(news)) judge(LogName(node, decided->directory), broker, *decided);
+  if (const auto raised = event_in<LogStartRaised>(news)) {
+    const LogName log(node, raised->directory);
+    count(log, raised->log_start, find(broker, log.second).get());
+  }
 }
 
 // Told before it is done: from now on those records may be gone.
-void RetentionProbe::judge(const LogName& log, Broker* broker, const sim::News& news) {
-  const TopicPartition name = partition_of(log.second);
+void RetentionProbe::judge(const LogName& log, Broker* broker, const RetentionDecided& decided) {
+  const TopicPartition name = partition_in(log.second);
   const std::shared_ptr<Partition> partition = find(broker, log.second);
   checkers::RetentionStep step;
   step.node = log.first;
   step.partition = name;
-  step.log_start = number_of(news, "log_start");
-  step.segment_start = number_of(news, "segment");
+  step.log_start = decided.log_start;
+  step.segment_start = decided.segment_start;
   step.high_watermark = partition == nullptr ? step.log_start : partition->high_watermark();
-  step.bytes_left = number_of(news, "bytes_left");
+  step.bytes_left = decided.bytes_left;
   step.retention_bytes =
       std::stoll(std::string(state_.topic_setting(name.topic, "retention.bytes", "log.retention.bytes", "-1")));
   announced_[log] = step.log_start;

@@ -10,6 +10,7 @@
 #include <string>
 #include <utility>
 
+#include "broker/log/trace_points.h"
 #include "broker/node/broker.h"
 #include "sim/trace_log.h"
 #include "trial/trial_state.h"
@@ -32,7 +33,7 @@ class RetentionProbe {
  private:
   using LogName = std::pair<std::int32_t, std::string>;  // node and directory
 
-  void judge(const LogName& log, Broker* broker, const sim::News& news);
+  void judge(const LogName& log, Broker* broker, const RetentionDecided& decided);
   void count(const LogName& log, std::int64_t log_start, const Partition* partition);
 
   TrialState& state_;

@@ -83,12 +83,15 @@ class Trial {
     state_.on_happening = options.on_happening;
     world_.on_news([this](const sim::News& news) {
       note_news(state_, news);
-      if (news.point == &trace_out_of_order) look_at_refusal(news);
-      if (news.point == &quorum::trace_leader_changed) look_at_election(news);
+      if (const auto batch = event_in<BatchOutOfOrder>(news)) look_at_refusal(news.node, *batch);
+      if (const auto change = event_in<quorum::LeaderChanged>(news); change && change->leads) look_at_election();
       if (news.point != nullptr) look_at_retention(news);
     });
     if (drawn_.scenario.checks.invariants) {
-      world_.on_points({&trace_watermark_moved, &trace_log_checkpointed}, [this](const sim::News& news) { look_soon(news); });
+      world_.on_points({&WatermarkMoved::point, &LogCheckpointed::point}, [this](const sim::News& news) {
+        if (const auto moved = event_in<WatermarkMoved>(news)) look_soon(moved->directory);
+        if (const auto saved = event_in<LogCheckpointed>(news)) look_soon(saved->directory);
+      });
     }
     add_servers();
     add_clients();
@@ -233,29 +236,24 @@ class Trial {
     world_.schedule(after(world_.now(), tick_interval), [this] { tick(); });
   }
 
-  void look_at_refusal(const sim::News& news) {
+  void look_at_refusal(sim::NodeId node, const BatchOutOfOrder& batch) {
     if (!drawn_.scenario.checks.invariants) return;
     for (const auto& host : hosts_) {
-      if (host->node() == news.node && host->broker() != nullptr) probe_.look_at_refusal(*host->broker(), news);
+      if (host->node() == node && host->broker() != nullptr) probe_.look_at_refusal(*host->broker(), batch);
     }
   }
 
   // Most wrong states last a millisecond, until the next sync or the next answer. So a look is taken as soon as a node has done
   // the turn in which something moved that others rely on.
-  void look_soon(const sim::News& news) {
+  void look_soon(std::string_view directory) {
     if (!at_work_) return;
-    const auto log = std::ranges::find(news.fields, "log", &TraceField::key);
-    ENSURE(log != news.fields.end());
     if (moved_.empty()) world_.schedule(world_.now(), [this] { look_at_moved(); });
-    moved_.emplace(log->text);
+    moved_.emplace(directory);
   }
 
   void look_at_moved() {
     const std::vector<RunningServer> servers = running_servers(hosts_);
-    for (const std::string& log : std::exchange(moved_, {})) {
-      const std::size_t dash = log.rfind('-');
-      cluster_probe_.look_at({log.substr(0, dash), std::stoi(log.substr(dash + 1))}, servers, probe_);
-    }
+    for (const std::string& log : std::exchange(moved_, {})) cluster_probe_.look_at(partition_in(log), servers, probe_);
   }
 
   void look_at_retention(const sim::News& news) {
@@ -265,11 +263,9 @@ class Trial {
   }
 
   // A quorum may have several leaders between two ticks.
-  void look_at_election(const sim::News& news) {
+  void look_at_election() {
     if (!at_work_ || !drawn_.scenario.checks.invariants || !is_cluster(drawn_.scenario)) return;
-    const bool elected =
-        std::ranges::any_of(news.fields, [](const TraceField& field) { return field.key == "leads" && field.number != 0; });
-    if (elected) world_.schedule(world_.now(), [this] { cluster_probe_.look(running_servers(hosts_)); });
+    world_.schedule(world_.now(), [this] { cluster_probe_.look(running_servers(hosts_)); });
   }
 
   /// Requires: `name` is that of a broker; a scenario that aims such a fault at a client is refused.

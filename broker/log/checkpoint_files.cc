@@ -11,7 +11,7 @@ Result<> CheckpointFiles::save(const LogCheckpoint& log) {
   if (contents_.log == log) return {};
   TRY(replace(checkpoint_file, log.encode(), [this] { contents_.log.reset(); }));
   contents_.log = log;
-  context_.trace.emit(trace_log_checkpointed, {{"log", directory_}, {"recovery_point", log.recovery_point}});
+  emit_event(context_.trace, LogCheckpointed{directory_, log.recovery_point});
   return {};
 }
 

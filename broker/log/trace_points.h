@@ -1,7 +1,11 @@
 // Trace points of logs. Appends are not traced: the requests that cause them are.
 #pragma once
 
-#include "runtime/trace.h"
+#include <cstdint>
+#include <string_view>
+#include <tuple>
+
+#include "runtime/trace_event.h"
 
 namespace faultline {
 
@@ -10,14 +14,43 @@ inline constexpr TracePoint trace_log_refused{"log.refused", TraceLevel::error};
 inline constexpr TracePoint trace_log_fenced{"log.fenced", TraceLevel::error};
 inline constexpr TracePoint trace_log_no_space{"log.no_space", TraceLevel::warning};
 inline constexpr TracePoint trace_log_synced{"log.synced", TraceLevel::debug};
-inline constexpr TracePoint trace_log_checkpointed{"log.checkpointed", TraceLevel::debug};
 inline constexpr TracePoint trace_log_rolled{"log.rolled", TraceLevel::debug};
 inline constexpr TracePoint trace_log_corrupt_read{"log.corrupt_read", TraceLevel::error};
 inline constexpr TracePoint trace_log_mended{"log.mended", TraceLevel::warning};
-inline constexpr TracePoint trace_log_start_raised{"log.start_raised", TraceLevel::info};
-/// Retention is about to raise the log start. Fields: log, log_start, segment (the start of the one that holds it), bytes_left.
-inline constexpr TracePoint trace_log_retention{"log.retention", TraceLevel::info};
 inline constexpr TracePoint trace_log_truncated{"log.truncated", TraceLevel::info};
 inline constexpr TracePoint trace_log_remove_failed{"log.remove_failed", TraceLevel::warning};
+
+/// A log has written its checkpoint file.
+struct LogCheckpointed {
+  std::string_view directory;
+  std::int64_t recovery_point = 0;
+
+  static constexpr TracePoint point{"log.checkpointed", TraceLevel::debug};
+  static constexpr std::tuple fields{EventField("log", &LogCheckpointed::directory),
+                                     EventField("recovery_point", &LogCheckpointed::recovery_point)};
+};
+
+/// A log begins at a later offset now.
+struct LogStartRaised {
+  std::string_view directory;
+  std::int64_t log_start = 0;
+
+  static constexpr TracePoint point{"log.start_raised", TraceLevel::info};
+  static constexpr std::tuple fields{EventField("log", &LogStartRaised::directory),
+                                     EventField("log_start", &LogStartRaised::log_start)};
+};
+
+/// Retention is about to raise the log start.
+struct RetentionDecided {
+  std::string_view directory;
+  std::int64_t log_start = 0;
+  std::int64_t segment_start = 0;  // of the segment that holds the new log start
+  std::int64_t bytes_left = 0;
+
+  static constexpr TracePoint point{"log.retention", TraceLevel::info};
+  static constexpr std::tuple fields{
+      EventField("log", &RetentionDecided::directory), EventField("log_start", &RetentionDecided::log_start),
+      EventField("segment", &RetentionDecided::segment_start), EventField("bytes_left", &RetentionDecided::bytes_left)};
+};
 
 }  // namespace faultline

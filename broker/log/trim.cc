@@ -33,7 +33,7 @@ Result<> PartitionLog::raise_log_start(std::int64_t offset) {
   if (offset <= log_start_) return {};
   TRY(save_checkpoint(Closing::no, offset));
   epochs_.drop_before(log_start_);
-  context_.trace.emit(trace_log_start_raised, {{"log", directory_}, {"log_start", log_start_}});
+  emit_event(context_.trace, LogStartRaised{directory_, log_start_});
   tell_progress();
   return {};
 }
@@ -56,10 +56,10 @@ Result<std::uint32_t> PartitionLog::retire_segments(std::int64_t high_watermark)
   if (start > log_start_) {
     std::uint64_t bytes_left = 0;
     for (const SegmentPtr& segment : segments_.all()) bytes_left += segment->base_offset >= start ? segment->assigned_bytes : 0;
-    context_.trace.emit(trace_log_retention, {{"log", directory_},
-                                              {"log_start", start},
-                                              {"segment", segments_.holding(start)->base_offset},
-                                              {"bytes_left", bytes_left}});
+    emit_event(context_.trace, RetentionDecided{.directory = directory_,
+                                                .log_start = start,
+                                                .segment_start = segments_.holding(start)->base_offset,
+                                                .bytes_left = static_cast<std::int64_t>(bytes_left)});
     TRY(raise_log_start(start));
   }
   return segments_.remove_below(log_start_, deleted_);

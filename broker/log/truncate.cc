@@ -125,7 +125,7 @@ Result<> PartitionLog::start_over(std::int64_t offset) {
   if (started) {
     ENSURE(producers_.entries().empty());
     ENSURE(epochs_.entries().empty());
-    context_.trace.emit(trace_log_start_raised, {{"log", directory_}, {"log_start", log_start_}});
+    emit_event(context_.trace, LogStartRaised{directory_, log_start_});
   }
   tell_progress();
   return started;

@@ -124,7 +124,7 @@ void Partition::on_log_written() { watchers_.wake(Reader::follower); }
 void Partition::take(const replication::LeaderEffects& effects) {
   if (effects.watermark_moved) {
     log_->note_high_watermark(high_watermark());
-    host_.env.trace.emit(trace_watermark_moved, {{"log", log_->directory()}, {"watermark", high_watermark()}});
+    emit_event(host_.env.trace, WatermarkMoved{log_->directory(), high_watermark()});
   }
   if (effects.watermark_moved || effects.isr_changed) wake_all();
   if (effects.propose) host_.propose(*this, *effects.propose);

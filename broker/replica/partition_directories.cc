@@ -19,19 +19,6 @@ constexpr std::string_view topic_id_key = "topic-id";
 constexpr std::string_view deleted_prefix = "deleted~";  // no topic's name has a '~'
 constexpr std::size_t partition_file_bytes_max = 64 * 1024;
 
-/// The partition whose log would lie in a directory of that name.
-std::optional<TopicPartition> parse_partition_directory(std::string_view directory) {
-  const std::size_t dash = directory.rfind('-');
-  if (dash == std::string_view::npos) return std::nullopt;
-  TopicPartition name;
-  name.topic = directory.substr(0, dash);
-  const std::string_view digits = directory.substr(dash + 1);
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), name.partition);
-  const bool whole = error == std::errc() && end == digits.data() + digits.size();
-  if (!whole || to_string(name) != directory || !metadata::check_topic_name(name.topic)) return std::nullopt;
-  return name;
-}
-
 Slice encode_partition_metadata(const Uuid& topic_id) {
   return codec::seal_checkpoint(std::string(topic_id_key) + " " + to_string(topic_id) + "\n");
 }
@@ -45,6 +32,18 @@ Result<Uuid> decode_partition_metadata(Bytes bytes) {
 }
 
 }  // namespace
+
+std::optional<TopicPartition> parse_partition_directory(std::string_view directory) {
+  const std::size_t dash = directory.rfind('-');
+  if (dash == std::string_view::npos) return std::nullopt;
+  TopicPartition name;
+  name.topic = directory.substr(0, dash);
+  const std::string_view digits = directory.substr(dash + 1);
+  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), name.partition);
+  const bool whole = error == std::errc() && end == digits.data() + digits.size();
+  if (!whole || to_string(name) != directory || !metadata::check_topic_name(name.topic)) return std::nullopt;
+  return name;
+}
 
 PartitionDirectories::PartitionDirectories(Env& env, Duration disk_timeout)
     : env_(env), disk_timeout_(disk_timeout), ids_(env.random.stream("directory ids")), removals_(env.tasks) {}

@@ -11,7 +11,9 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/result.h"
@@ -22,6 +24,9 @@
 #include "runtime/sync.h"
 
 namespace faultline {
+
+/// The partition whose log would lie in a directory of that name. No other code takes a name such as "orders-3" apart.
+std::optional<TopicPartition> parse_partition_directory(std::string_view directory);
 
 class PartitionDirectories {
  public:

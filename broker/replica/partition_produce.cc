@@ -72,11 +72,8 @@ Outcome<std::optional<AppendedBatch>> Partition::judge_producer(const protocol::
   const replication::ProducerVerdict verdict = log_->producers().judge(claimed, host_.exhibits);
   if (const auto* refusal = std::get_if<replication::ProducerRefusal>(&verdict)) {
     if (*refusal == replication::ProducerRefusal::out_of_order_sequence) {
-      host_.env.trace.emit(trace_out_of_order, {{"partition", name_},
-                                                {"producer", claimed.producer_id},
-                                                {"epoch", claimed.epoch},
-                                                {"first", claimed.first_sequence},
-                                                {"last", claimed.last_sequence}});
+      emit_event(host_.env.trace,
+                 BatchOutOfOrder{name_, claimed.producer_id, claimed.epoch, claimed.first_sequence, claimed.last_sequence});
     }
     return producer_refusal(claimed, *refusal);
   }

@@ -161,9 +161,7 @@ void Node::notice_view() {
   const View now = view();
   if (now == view_) return;
   view_ = now;
-  env_.trace.emit(trace_leader_changed, {{"term", now.term.value()},
-                                         {"leader", now.leader ? now.leader->node.value() : -1},
-                                         {"leads", static_cast<int>(core_.leads())}});
+  emit_event(env_.trace, LeaderChanged{now.term.value(), now.leader ? now.leader->node.value() : -1, core_.leads()});
 }
 
 void Node::fail(const Error& error) {

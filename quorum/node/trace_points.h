@@ -1,11 +1,22 @@
 // Trace points of the quorum that programs read.
 #pragma once
 
-#include "runtime/trace.h"
+#include <cstdint>
+#include <tuple>
+
+#include "runtime/trace_event.h"
 
 namespace faultline::quorum {
 
-/// A node follows another leader, none, or leads itself. Fields: term, leader (-1: none), leads (0 or 1).
-inline constexpr TracePoint trace_leader_changed{"quorum.leader_changed", TraceLevel::info};
+/// A node follows another leader, none, or leads itself.
+struct LeaderChanged {
+  std::int64_t term = 0;
+  std::int32_t leader = 0;  // -1: none
+  bool leads = false;
+
+  static constexpr TracePoint point{"quorum.leader_changed", TraceLevel::info};
+  static constexpr std::tuple fields{EventField("term", &LeaderChanged::term), EventField("leader", &LeaderChanged::leader),
+                                     EventField("leads", &LeaderChanged::leads)};
+};
 
 }  // namespace faultline::quorum
