@@ -1,32 +1,46 @@
-"""kill -9 under a producer with acks=all: after a restart every acknowledged message is there, in order."""
+"""kill -9 under an idempotent producer with acks=all: after a restart every acknowledged message is there, in order."""
 
+import os
 import random
+import tempfile
 import time
 import unittest
 
 from broker import Broker, kcat
 from confluent_kafka import Producer
+from history import History
 
 ROUNDS = 5
+PARTITION = "survivors-0"
 
 
 class Kill(unittest.TestCase):
     def test_every_acknowledged_message_survives_kill_9(self):
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        history = History(os.path.join(folder, "history.jsonl"))
         acknowledged = []
 
-        def report(error, message):
-            if error is None:
-                acknowledged.append((message.offset(), message.value()))
+        def send(producer, number):
+            operation = history.invoke(0, "send", value=[[PARTITION, None, number]])
+
+            def report(error, message):
+                if error is None:
+                    acknowledged.append(number)
+                    history.complete(operation, 0, "ok", "send", value=[[PARTITION, message.offset(), number]])
+                else:
+                    history.complete(operation, 0, "info", "send", error=str(error))
+
+            producer.produce("survivors", f"{number}".encode(), on_delivery=report)
 
         draw = random.Random(3)
         with Broker() as broker:
             producer = Producer({"bootstrap.servers": broker.address, "acks": "all", "linger.ms": 1, "message.timeout.ms": 60_000,
-                                 "reconnect.backoff.max.ms": 200, "retry.backoff.ms": 50})
+                                 "reconnect.backoff.max.ms": 200, "retry.backoff.ms": 50, "enable.idempotence": True})
             sent = 0
             for _ in range(ROUNDS):
                 until = time.monotonic() + draw.uniform(0.3, 1.0)
                 while time.monotonic() < until:
-                    producer.produce("survivors", f"{sent}".encode(), on_delivery=report)
+                    send(producer, sent)
                     sent += 1
                     producer.poll(0)
                     if sent % 100 == 0:
@@ -34,7 +48,8 @@ class Kill(unittest.TestCase):
                 broker.kill()
                 broker.start()
             self.assertEqual(producer.flush(60), 0)
-            self.check(broker, acknowledged)
+            self.assertGreater(len(acknowledged), 1000)
+            self.check(broker, history)
 
     def test_kcat_through_a_kill(self):
         with Broker() as broker:
@@ -45,13 +60,14 @@ class Kill(unittest.TestCase):
             broker.start()
             self.assertEqual(kcat(broker, "-C", "-t", "bulk", "-o", "beginning", "-e", "-q"), lines)
 
-    def check(self, broker, acknowledged):
-        self.assertGreater(len(acknowledged), 1000)
+    def check(self, broker, history):
+        operation = history.invoke(1, "poll", final=True)
         text = kcat(broker, "-C", "-t", "survivors", "-o", "beginning", "-e", "-q", "-f", "%o %s\\n").decode()
-        stored = dict(line.split() for line in text.splitlines())
-        lost = [entry for entry in acknowledged if stored.get(str(entry[0])) != entry[1].decode()]
-        self.assertEqual(lost, [])
-        self.assertEqual(sorted(map(int, stored)), list(range(len(stored))))
+        records = [[PARTITION, *map(int, line.split())] for line in text.splitlines()]
+        self.assertEqual([offset for _, offset, _ in records], list(range(len(records))))
+        history.complete(operation, 1, "ok", "poll", value=records, end=[PARTITION, len(records)])
+        verdict, output = history.check()
+        self.assertEqual(verdict, 0, output)
 
 
 if __name__ == "__main__":
