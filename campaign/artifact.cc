@@ -15,6 +15,7 @@
 #include "checkers/formats/history_jsonl.h"
 #include "reports/spacetime.h"
 #include "reports/timeline.h"
+#include "trial/cluster_plan.h"
 #include "trial/draw.h"
 #include "trial/scenario_file.h"
 #include "trial/trial.h"
@@ -33,8 +34,8 @@ constexpr std::size_t max_timelines = 6;
 // What is shown of the notes on a run that its process did not survive.
 constexpr std::size_t last_notes = 60;
 
-// In a picture, text has less room.
-constexpr reports::SceneLimits picture_limits{.max_operations = 24, .max_faults = 12, .max_happenings = 16};
+// A picture has to fit on a screen. Of the operations it shows only the witness; the timeline has those around it.
+constexpr reports::SceneLimits picture_limits{.max_operations = 0, .max_faults = 8, .max_happenings = 12};
 
 Result<> write_file(const std::filesystem::path& path, const std::string& content) {
   std::ofstream file(path, std::ios::binary);
@@ -77,8 +78,22 @@ const Finding& finding_to_draw(const std::vector<Finding>& findings) {
   return shown == findings.end() ? findings.front() : *shown;
 }
 
+std::string picture_of(const RunResult& result, std::vector<Happening> happenings) {
+  const Finding& finding = finding_to_draw(result.findings);
+  // The story of a partition is told by its milestones. A finding about the quorum needs the other events.
+  if (!finding.subject.empty()) std::erase_if(happenings, [](const Happening& happening) { return !happening.milestone; });
+  return reports::spacetime_dot(result.history, finding, happenings, picture_limits);
+}
+
+// Events name nodes by their ids. That of a broker is in its name; that of a controller which is a process of its own is not.
+std::string legend(const trial::Scenario& drawn) {
+  if (!drawn.cluster.controllers_apart.high) return {};
+  const std::string first = trial::voter_names(drawn).front();
+  return fmt::format("{} has the node id {}, and so on\n", first, trial::server_id(first));
+}
+
 std::string timelines_text(const RunResult& result, const std::vector<Happening>& happenings) {
-  std::string text;
+  std::string text = result.findings.empty() ? std::string() : legend(result.drawn);
   std::set<std::string> kinds;
   for (const Finding& finding : result.findings) {
     if (kinds.size() == max_timelines || !kinds.insert(finding.anomaly).second) continue;
@@ -156,8 +171,7 @@ Result<> write_artifact(const std::string& folder, const trial::Scenario& scenar
   TRY(write_file(path / "history.jsonl", formats::write_history(result.history)));
   if (result.findings.empty()) return {};
   TRY(write_file(path / "timeline.txt", timelines));
-  return write_file(path / "finding.dot",
-                    reports::spacetime_dot(result.history, finding_to_draw(result.findings), notes.all(), picture_limits));
+  return write_file(path / "finding.dot", picture_of(result, notes.all()));
 }
 
 Result<> finish_crashed_artifact(const std::string& folder, const trial::Scenario& scenario, std::uint64_t seed,

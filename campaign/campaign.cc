@@ -194,11 +194,14 @@ std::string Campaign::text(double wall_seconds) const {
     starts += report.broker_starts;
     looked_up += report.records_looked_up;
   }
-  std::string text = fmt::format("\n{:<24}{:>8}\n", scenario_.name, "seeds");
+  const auto totals = totals_of(reports_);
+  std::size_t width = std::max<std::size_t>(22, scenario_.name.size());
+  for (const auto& [rank, total] : totals) width = std::max(width, total.anomaly.size());
+  std::string text = fmt::format("\n{:<{}}  {:>8}\n", scenario_.name, width, "seeds");
   for (const Exhibit exhibit : scenario_.exhibits) text += exhibit_text(exhibit);
-  for (const auto& [verdict, count] : verdicts) text += fmt::format("  {:<22}{:>8}\n", verdict, count);
-  for (const auto& [rank, total] : totals_of(reports_)) {
-    text += fmt::format("  {:<22}{:>8}  {} in all{}{}\n", total.anomaly, total.seeds.size(), total.count,
+  for (const auto& [verdict, count] : verdicts) text += fmt::format("  {:<{}}{:>8}\n", verdict, width, count);
+  for (const auto& [rank, total] : totals) {
+    text += fmt::format("  {:<{}}{:>8}  {} in all{}{}\n", total.anomaly, width, total.seeds.size(), total.count,
                         total.failure ? "" : ", tolerated", reports_.size() > 1 ? where_text(total) : "");
   }
   text += "\n" + reports::vacuity_text(tested()) + core_text();

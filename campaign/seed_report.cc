@@ -67,7 +67,7 @@ std::string details_of(const trial::RunResult& result) {
   std::string text;
   for (const Exhibit exhibit : result.drawn.exhibits) text += exhibit_text(exhibit);
   text += reports::findings_text(all, &result.history);
-  text += fmt::format("\nfaults of seed {}:\n", result.seed);
+  if (!result.drawn.faults.empty()) text += fmt::format("\nfaults of seed {}:\n", result.seed);
   std::size_t lines = 0;
   for (const trial::FaultSpec& fault : result.drawn.faults) {
     if (++lines > max_fault_lines) {

@@ -12,10 +12,11 @@ namespace faultline::checkers {
 
 struct Happening {
   Time at{};
-  std::string who;     // "broker-1"; empty: the trial as a whole
-  std::string what;    // "quorum.leader_changed term=3 leader=2 leads=1"
-  Subject subject{};   // the partition that it concerns, if it is a single one
-  bool fault = false;  // it was done to the system on purpose
+  std::string who;         // "broker-1"; empty: the trial as a whole
+  std::string what;        // "quorum.leader_changed term=3 leader=2 leads=1"
+  Subject subject{};       // the partition that it concerns, if it is a single one
+  bool fault = false;      // it was done to the system on purpose
+  bool milestone = false;  // one of the few that a picture shows: another leader or in-sync set, a log that was cut, an error
 
   bool operator==(const Happening&) const = default;
 };

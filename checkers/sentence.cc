@@ -101,6 +101,7 @@ struct PartText {
   std::string operator()(part::Node node) const { return names.node(node.node); }
   std::string operator()(part::Key key) const { return names.key(key.key); }
   std::string operator()(part::Instant instant) const { return seconds_text(instant.at); }
+  std::string operator()(part::Number number) const { return std::to_string(number.number); }
 };
 
 }  // namespace

@@ -58,11 +58,16 @@ struct Instant {
   Time at{};
   bool operator==(const Instant&) const = default;
 };
+/// Any other number: an epoch, a term, a sequence, a count.
+struct Number {
+  std::int64_t number = 0;
+  bool operator==(const Number&) const = default;
+};
 
 }  // namespace part
 
-using Part =
-    std::variant<std::string, part::Value, part::Offset, part::Operation, part::Process, part::Node, part::Key, part::Instant>;
+using Part = std::variant<std::string, part::Value, part::Offset, part::Operation, part::Process, part::Node, part::Key,
+                          part::Instant, part::Number>;
 
 template <class T, class Variant>
 inline constexpr bool is_one_of = false;
@@ -81,7 +86,7 @@ class Sentence {
   Sentence(P part) : parts_{Part(std::in_place_type<P>, part)} {}
   /// A number that stands for itself.
   template <std::integral I>
-  explicit Sentence(I number) : Sentence(std::to_string(number)) {}
+  explicit Sentence(I number) : Sentence(part::Number{static_cast<std::int64_t>(number)}) {}
 
   Sentence& operator+=(const Sentence& more);
   friend Sentence operator+(Sentence first, const Sentence& second) { return first += second; }

@@ -51,6 +51,7 @@ Json finding_json(const checkers::Finding& finding, const checkers::LogHistory* 
   json["offsets"] = all_of<part::Offset>(finding.sentence, [](part::Offset offset) { return offset.offset; });
   json["values"] = all_of<part::Value>(finding.sentence, [&](part::Value value) { return names.value(value.value); });
   json["nodes"] = all_of<part::Node>(finding.sentence, [&](part::Node node) { return names.node(node.node); });
+  json["numbers"] = all_of<part::Number>(finding.sentence, [](part::Number number) { return number.number; });
   json["operations"] = Json::array();
   for (const std::uint32_t operation : finding.witness) json["operations"].push_back(operation_json(operation, history));
   return json;

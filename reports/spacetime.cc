@@ -2,12 +2,12 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <map>
+#include <utility>
 #include <vector>
 
 #include "reports/dot_text.h"
 #include "reports/finding.h"
+#include "reports/grid.h"
 
 namespace faultline::reports {
 
@@ -38,58 +38,65 @@ std::string wrapped(std::string_view text, std::size_t width, std::size_t lines_
   return result;
 }
 
-// The moments of a scene become rows, the lanes columns; Graphviz's neato keeps both where they are put ("pos" with '!').
+constexpr std::string_view failure_style = R"(style=filled fillcolor="#f7c6c5" color="#b3261e" penwidth=2)";
+constexpr std::string_view allowed_style = R"(style=filled fillcolor="#fff0c2" color="#8a6d00" penwidth=2)";
+constexpr std::string_view bystander_style = "style=filled fillcolor=white color=gray60 fontcolor=gray40";
+constexpr std::string_view fault_style = R"(style="filled,dashed" fillcolor="#d8e2f7" color="#27408b")";
+constexpr std::string_view happening_style = R"(style="filled,rounded" fillcolor="#e8f3e8" color="#3c6e3c")";
+
+std::vector<Box> boxes_of(const LogHistory& history, const Finding& finding, const Scene& scene) {
+  const std::string_view witness_style = finding.failure ? failure_style : allowed_style;
+  std::vector<Box> boxes;
+  for (const std::uint32_t index : scene.operations) {
+    const LogOperation& operation = history.operations[index];
+    boxes.push_back({history.names.process(operation.process), operation.invoked, end_of(operation), fmt::format("op{}", index),
+                     fmt::format("op {}: {}", index, checkers::action_text(history, index)),
+                     in_witness(scene, index) ? witness_style : bystander_style});
+  }
+  for (std::size_t i = 0; i < scene.faults.size(); ++i) {
+    const FaultInterval& fault = *scene.faults[i];
+    boxes.push_back({fault.target, fault.begin, fault.end, fmt::format("fault{}", i), fault.name, fault_style});
+  }
+  for (std::size_t i = 0; i < scene.happenings.size(); ++i) {
+    const Happening& event = *scene.happenings[i].happening;
+    boxes.push_back(
+        {event.who.empty() ? "trial" : event.who, event.at, event.at, fmt::format("event{}", i), event.what, happening_style});
+  }
+  if (scene.witness.empty() && finding.seen)
+    boxes.push_back({"finding", finding.seen->at, finding.seen->at, "finding", finding.anomaly, witness_style});
+  return boxes;
+}
+
+// Graphviz's neato keeps everything where it is put ("pos" with '!').
 class Diagram {
  public:
-  Diagram(const LogHistory& history, const Finding& finding, std::span<const Happening> happenings, const SceneLimits& limits)
-      : history_(history), finding_(finding), scene_(scene_of(history, finding, happenings, limits)) {
-    for (const std::uint32_t index : scene_.operations) {
-      lane(client_of(index));
-      row(history.operations[index].invoked);
-      row(end_of(history.operations[index]));
-    }
-    for (const FaultInterval* fault : scene_.faults) {
-      lane(fault->target);
-      row(fault->begin);
-      row(fault->end);
-    }
-    for (const Scene::Event& event : scene_.happenings) {
-      lane(lane_of(*event.happening));
-      row(event.happening->at);
-    }
-    if (seen_only()) {
-      lane("finding");
-      row(finding_.seen->at);
-    }
-    int number = 0;
-    for (auto& [time, at] : rows_) at = number++;
-  }
+  explicit Diagram(std::vector<Box> boxes) : grid_(lay_out(std::move(boxes))) {}
 
-  std::string run() {
-    text_ = "digraph spacetime {\n  layout=neato; splines=false; node [shape=box fontname=\"Helvetica\" fontsize=9];\n";
-    line("  label=\"{}\"; labelloc=t; fontname=\"Helvetica\";",
-         escaped(finding_.anomaly + ": " + finding_text(finding_, &history_)));
-    for (std::size_t i = 0; i < lanes_.size(); ++i) draw_lane(i);
-    for (const auto& [time, at] : rows_) {
-      line("  \"t{}\" [shape=plaintext fontcolor=gray40 label=\"{}\" pos=\"-1.9,{}!\"];", at, checkers::seconds_text(time),
-           height(at));
+  std::string run(std::string_view title, std::size_t left_out) {
+    text_ = "digraph spacetime {\n  layout=neato; splines=false; outputorder=edgesfirst; pad=0.15;\n";
+    line("  node [shape=box fontname=\"Helvetica\" fontsize=9];");
+    line("  label=\"{}{}\"; labelloc=t; fontname=\"Helvetica\";", wrapped(title, title_letters, title_lines),
+         left_out == 0 ? "" : fmt::format("\\n({} faults and events in the middle are left out)", left_out));
+    for (std::size_t column = 0; column < grid_.columns.size(); ++column) draw_column(column);
+    for (std::size_t row = 0; row < grid_.rows.size(); ++row) {
+      line("  \"t{}\" [shape=plaintext fontcolor=gray40 label=\"{}\" pos=\"-1.5,{:.2f}!\"];", row,
+           checkers::seconds_text(grid_.rows[row]), down(row));
     }
-    for (const std::uint32_t index : scene_.operations) draw_operation(index);
-    for (std::size_t i = 0; i < scene_.faults.size(); ++i) draw_fault(i);
-    for (std::size_t i = 0; i < scene_.happenings.size(); ++i) draw_happening(i);
-    if (seen_only()) {
-      draw_box("finding", finding_.anomaly, lane("finding"), finding_.seen->at, finding_.seen->at, witness_style());
-    }
+    for (const Box& box : grid_.boxes) draw_box(box);
     return text_ + "}\n";
   }
 
  private:
-  static constexpr double lane_width = 3.0;  // inches
-  static constexpr double box_width = 2.6;
-  static constexpr double row_height = 0.45;
-  static constexpr double box_height_min = 0.36;
+  static constexpr double column_width = 2.15;  // inches
+  static constexpr double box_width = 2.05;
+  static constexpr double row_height = 0.5;
+  static constexpr double box_height_min = 0.46;
   static constexpr double line_height = 0.15;        // of a label at 9 points
-  static constexpr std::size_t letters_a_line = 34;  // of a label, in a box of that width
+  static constexpr std::size_t letters_a_line = 28;  // of a label, in a box of that width
+  static constexpr std::size_t head_letters = 22;    // of a line above a column
+  static constexpr std::size_t head_lines = 3;
+  static constexpr std::size_t title_letters = 100;
+  static constexpr std::size_t title_lines = 8;
 
   template <class... Args>
   void line(fmt::format_string<Args...> format, Args&&... args) {
@@ -97,69 +104,26 @@ class Diagram {
     text_ += '\n';
   }
 
-  std::string client_of(std::uint32_t index) const { return history_.names.process(history_.operations[index].process); }
+  static double down(std::size_t row) { return -row_height * static_cast<double>(row + 1); }
+  static double across(std::size_t column) { return column_width * static_cast<double>(column); }
 
-  std::size_t lane(const std::string& name) {
-    const auto found = std::find(lanes_.begin(), lanes_.end(), name);
-    if (found != lanes_.end()) return static_cast<std::size_t>(found - lanes_.begin());
-    lanes_.push_back(name);
-    return lanes_.size() - 1;
-  }
-  void row(Time time) { rows_.emplace(time, 0); }
-
-  static std::string height(int row) { return fmt::format("{:.2f}", -row_height * (row + 1)); }
-  static std::string across(std::size_t lane) { return fmt::format("{:.2f}", lane_width * static_cast<double>(lane)); }
-
-  void draw_lane(std::size_t i) {
-    const int last = static_cast<int>(rows_.size());
-    line("  \"lane{}\" [shape=plaintext fontsize=11 label=\"{}\" pos=\"{},0!\"];", i, escaped(lanes_[i]), across(i));
-    line("  \"lane{}e\" [shape=point style=invis pos=\"{},{}!\"];", i, across(i), height(last));
+  void draw_column(std::size_t i) {
+    line("  \"lane{}\" [shape=plaintext fontsize=11 label=\"{}\" pos=\"{:.2f},0!\"];", i,
+         wrapped(grid_.columns[i], head_letters, head_lines), across(i));
+    line("  \"lane{}e\" [shape=point style=invis pos=\"{:.2f},{:.2f}!\"];", i, across(i), down(grid_.rows.size()));
     line("  \"lane{}\" -> \"lane{}e\" [color=gray70 arrowsize=0.6];", i, i);
   }
 
-  // A box as high as the time it took.
-  void draw_box(const std::string& name, const std::string& label, std::size_t at, Time begin, Time end, std::string_view style) {
-    const int first = rows_.at(begin);
-    const int last = rows_.at(end);
-    const double middle = -row_height * (1 + (first + last) / 2.0);
-    const double box_height = row_height * (last - first) + box_height_min;
-    const auto lines = static_cast<std::size_t>(box_height / line_height);
-    line("  \"{}\" [label=\"{}\" pos=\"{},{:.2f}!\" fixedsize=true width={} height={:.2f} {}];", name,
-         wrapped(label, letters_a_line, lines), across(at), middle, box_width, box_height, style);
+  void draw_box(const Box& box) {
+    const double top = down(box.first_row);
+    const double bottom = down(box.last_row);
+    const double height = top - bottom + box_height_min;
+    line("  \"{}\" [label=\"{}\" pos=\"{:.2f},{:.2f}!\" fixedsize=true width={} height={:.2f} {}];", box.name,
+         wrapped(box.label, letters_a_line, static_cast<std::size_t>(height / line_height)), across(box.column),
+         (top + bottom) / 2, box_width, height, box.style);
   }
 
-  void draw_operation(std::uint32_t index) {
-    const LogOperation& operation = history_.operations[index];
-    const std::string label = fmt::format("op {}: {}", index, checkers::action_text(history_, index));
-    const std::string_view style =
-        !in_witness(scene_, index) ? "style=filled fillcolor=white color=gray60 fontcolor=gray40" : witness_style();
-    draw_box(fmt::format("op{}", index), label, lane(client_of(index)), operation.invoked, end_of(operation), style);
-  }
-
-  void draw_fault(std::size_t i) {
-    const FaultInterval& fault = *scene_.faults[i];
-    draw_box(fmt::format("fault{}", i), fault.name, lane(fault.target), fault.begin, fault.end,
-             "style=\"filled,dashed\" fillcolor=\"#d8e2f7\" color=\"#27408b\"");
-  }
-
-  void draw_happening(std::size_t i) {
-    const Happening& happening = *scene_.happenings[i].happening;
-    draw_box(fmt::format("event{}", i), happening.what, lane(lane_of(happening)), happening.at, happening.at,
-             "style=\"filled,rounded\" fillcolor=\"#e8f3e8\" color=\"#3c6e3c\"");
-  }
-
-  static std::string lane_of(const Happening& happening) { return happening.who.empty() ? "trial" : happening.who; }
-  bool seen_only() const { return scene_.witness.empty() && finding_.seen.has_value(); }
-  std::string_view witness_style() const {
-    return finding_.failure ? "style=filled fillcolor=\"#f7c6c5\" color=\"#b3261e\" penwidth=2"
-                            : "style=filled fillcolor=\"#fff0c2\" color=\"#8a6d00\" penwidth=2";
-  }
-
-  const LogHistory& history_;
-  const Finding& finding_;
-  const Scene scene_;
-  std::vector<std::string> lanes_;
-  std::map<Time, int> rows_;
+  const Grid grid_;
   std::string text_;
 };
 
@@ -167,7 +131,9 @@ class Diagram {
 
 std::string spacetime_dot(const LogHistory& history, const Finding& finding, std::span<const Happening> happenings,
                           const SceneLimits& limits) {
-  return Diagram(history, finding, happenings, limits).run();
+  const Scene scene = scene_of(history, finding, happenings, limits);
+  return Diagram(boxes_of(history, finding, scene))
+      .run(finding.anomaly + ": " + finding_text(finding, &history), scene.faults_left_out + scene.happenings_left_out);
 }
 
 }  // namespace faultline::reports

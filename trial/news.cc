@@ -4,6 +4,7 @@
 #include <array>
 #include <string_view>
 
+#include "broker/log/trace_points.h"
 #include "broker/replica/partition_directories.h"
 #include "sim/faults.h"
 #include "trial/cluster_plan.h"
@@ -59,6 +60,7 @@ void note_news(const TrialState& state, const sim::News& news) {
         return;
       happening.what = std::string(name) + " " + sim::format_fields(news.fields);
       happening.subject = partition_of(news);
+      happening.milestone = news.point == &trace_log_truncated || news.point->level == TraceLevel::error;
     }
   }
   state.on_happening(happening);

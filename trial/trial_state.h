@@ -58,9 +58,15 @@ struct TrialState {
   /// The records that have numbers of this client (trial/record_number.h) are those of `client`.
   void name_sender(std::uint32_t number, const std::string& client);
   void surprise(const std::string& node, std::string what) { surprises.push_back({now(), node, std::move(what)}); }
-  /// Adds to the notes on the run, if on_happening is set.
+  /// Adds to the notes on the run, if on_happening is set. What the trial notes of a partition is a milestone.
   void note(std::string who, std::string what, checkers::Subject partition = {}) const {
-    if (on_happening) on_happening({since_begin(now()), std::move(who), std::move(what), std::move(partition)});
+    const bool milestone = !partition.empty();
+    if (on_happening)
+      on_happening({.at = since_begin(now()),
+                    .who = std::move(who),
+                    .what = std::move(what),
+                    .subject = std::move(partition),
+                    .milestone = milestone});
   }
   /// `at` as reports have it: since the start of the trial; before that, since the start of the run.
   Time since_begin(Time at) const { return at - (began - Time{}); }

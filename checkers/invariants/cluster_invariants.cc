@@ -138,9 +138,10 @@ std::vector<Finding> check_acknowledged_committed(const PartitionView& view, std
     const std::span<const RecordAt> held = between(model->records, record.offset, record.offset + 1);
     const bool same = !held.empty() && held.front().value == record.value;
     if (record.offset < high_watermark && same) continue;
+    const char* const instead = held.empty() ? "holds no record" : "holds another record";
     add(findings, anomaly::acknowledged_not_committed, view.partition,
         "offset {} was acknowledged, and {} (the highest high watermark is {})", part::Offset{record.offset},
-        same ? "is not committed" : "holds another record", part::Offset{high_watermark});
+        same ? "is not committed" : instead, part::Offset{high_watermark});
     break;
   }
   return findings;

@@ -11,8 +11,8 @@ using namespace faultline::checkers;
 TEST_CASE("sentence: arguments stand in the places of the pattern, and texts beside each other are one part") {
   const Sentence inner = say("offset {}", part::Offset{5});
   const Sentence sentence = say("{} read {} values up to {}: {}", part::Operation{3}, 17, inner, std::string("done"));
-  CHECK(sentence.parts() == std::vector<Part>{part::Operation{3}, std::string(" read 17 values up to offset "), part::Offset{5},
-                                              std::string(": done")});
+  CHECK(sentence.parts() == std::vector<Part>{part::Operation{3}, std::string(" read "), part::Number{17},
+                                              std::string(" values up to offset "), part::Offset{5}, std::string(": done")});
   CHECK(to_text(sentence) == "op 3 read 17 values up to offset 5: done");
   CHECK(say("{}", "").empty());
 }

@@ -135,6 +135,9 @@ TEST_CASE("reports: a finding as JSON has its rule, what it is about, and the th
   CHECK(seen["seen_ns"] == 9'000'000);
   CHECK(seen["nodes"] == nlohmann::ordered_json::array({"broker-2"}));
   CHECK(seen["offsets"] == nlohmann::ordered_json::array({5, 3}));
+
+  const checkers::Finding epochs{.anomaly = "epoch-went-back", .sentence = checkers::say("the epoch went from {} to {}", 7, 6)};
+  CHECK(finding_json(epochs, &history)["numbers"] == nlohmann::ordered_json::array({7, 6}));
 }
 
 TEST_CASE("reports: the timeline marks the witness and shows the faults and operations around it, and only these") {
@@ -192,7 +195,7 @@ TEST_CASE("reports: the picture has a lane per client and per fault's target, an
   CHECK(dot.starts_with("digraph spacetime {\n"));
   CHECK(dot.ends_with("}\n"));
   for (const char* part :
-       {"label=\"writer\"", "label=\"reader\"", "label=\"node \\\"0\\\"\"", "\"op0\" [label=\"op 0: send t-0@0=writer#0: ok\"",
+       {"label=\"writer\"", "label=\"reader\"", "label=\"node \\\"0\\\"\"", "\"op0\" [label=\"op 0: send t-0@0=writer#0:\\nok\"",
         "\"fault0\" [label=\"crash\"", "label=\"0.005000 s\""}) {
     INFO(part);
     CHECK(dot.find(part) != std::string::npos);
