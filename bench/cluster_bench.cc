@@ -90,16 +90,6 @@ Result<> measure_trials(const Trials& trials, BenchResult& result) {
 
 // -- Three processes ------------------------------------------------------------------------------------------------------------
 
-// With Kafka's defaults (9 s for a session) the controller takes several seconds to notice that a broker is gone.
-const std::vector<std::string> brisk{"controller.quorum.fetch.timeout.ms=300", "broker.session.timeout.ms=600",
-                                     "broker.heartbeat.interval.ms=150"};
-
-std::vector<std::string> options_for(const std::vector<std::string>& settings) {
-  std::vector<std::string> options;
-  for (const std::string& setting : settings) options.insert(options.end(), {"--set", setting});
-  return options;
-}
-
 Result<> in_real_world(const std::function<Result<>(Env&)>& body) {
   const std::unique_ptr<RealWorld> world =
       TRY(RealWorld::open({.data_directory = {}, .trace_level = TraceLevel::error, .trace_file = {}}));
@@ -250,42 +240,6 @@ Result<> measure_latencies(BenchResult& result) {
   return measure_latency({"the same, logs in memory, 2 ms slower sync", memory, 2ms, 10}, result);
 }
 
-/// Kills the leader of a partition. Returns: seconds until the first record that was sent after that is acknowledged.
-Result<double> fail_over(Env& env, ProcessCluster& cluster, const std::string& topic) {
-  Admin admin(env, cluster_config(cluster));
-  Producer producer(env, producer_config(cluster));
-  const Slice value = Slice::copy_of(std::string(100, 'x'));
-  TRY(plain(producer.send_and_wait(record_for(topic, 0, value))));
-  const client::TopicMetadata metadata = TRY(plain(admin.describe_topic(topic, env.clock.now() + 10s)));
-  const std::int32_t leader = metadata.partitions.at(0).leader;
-  TRY(cluster.kill(leader));
-  const Time killed = env.clock.now();
-  TRY(plain(producer.send_and_wait(record_for(topic, 0, value))));
-  const double seconds = static_cast<double>((env.clock.now() - killed).count()) / 1e9;
-  TRY(cluster.start_again(leader));
-  return seconds;
-}
-
-Result<> measure_failover(BenchResult& result) {
-  constexpr int rounds = 5;
-  ProcessCluster cluster = TRY(ProcessCluster::start(3, options_for(brisk)));
-  TRY(in_real_world([&](Env& env) -> Result<> {
-    TRY(create_topic(env, cluster, "failover", 1));
-    Samples samples;
-    for (int round = 0; round < rounds; ++round) {
-      samples.push_back(TRY(fail_over(env, cluster, "failover")));
-      TRY(sleep_until(env.clock.now() + 2s));  // the one that came back catches up and joins
-    }
-    result.figures.push_back(
-        {"from kill -9 of a leader to the next acknowledgement, median", percentile(samples, 0.5) * 1e3, "ms", 0, 1000});
-    std::string settings;
-    for (const std::string& setting : brisk) settings += (settings.empty() ? "" : ", ") + setting;
-    result.notes.push_back("The brokers of the kill -9 had " + settings + "; everything else was measured with the defaults.");
-    return {};
-  }));
-  return cluster.stop();
-}
-
 /// Stops a node in good order, starts it again, and waits until all replicas of the topic are in sync.
 Result<> restart(Env& env, ProcessCluster& cluster, Admin& admin, const std::string& topic, std::int32_t node) {
   constexpr Duration poll = 5ms;
@@ -398,8 +352,6 @@ Result<BenchResult> run_cluster_bench(const std::function<void(std::string_view)
   TRY(measure_trials({"100 brokers, 60 s", "scenarios/hundred-brokers.toml", 1, 1, 60}, result));
   progress("latency of three processes");
   TRY(measure_latencies(result));
-  progress("failover");
-  TRY(measure_failover(result));
   progress("a rolling restart");
   TRY(measure_rolling_restart(result));
   progress("the cost of replication");

@@ -1,5 +1,5 @@
 // What a cluster costs: in the simulator, how many seeds an hour; on three real processes, how long an acknowledged write takes,
-// how long a partition takes no write after its leader was killed, and what replication and idleness cost.
+// and what a rolling restart, replication and idleness cost. Failover is measured with outside clients, by bench/versus.
 #pragma once
 
 #include <functional>

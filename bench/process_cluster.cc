@@ -73,19 +73,6 @@ std::vector<Endpoint> ProcessCluster::bootstrap() const {
   return endpoints;
 }
 
-Result<> ProcessCluster::kill(std::int32_t node) {
-  ChildProcess& child = nodes_.at(static_cast<std::size_t>(node) - 1).child;
-  ::kill(child.pid(), SIGKILL);
-  static_cast<void>(child.wait());  // it did not end well, as was intended
-  return {};
-}
-
-Result<> ProcessCluster::start_again(std::int32_t node) {
-  TRY(begin_start(node));
-  TRY(nodes_.at(static_cast<std::size_t>(node) - 1).child.read_line());
-  return {};
-}
-
 void ProcessCluster::begin_stop(std::int32_t node) const { ::kill(pid_of(node), SIGTERM); }
 
 Result<bool> ProcessCluster::has_ended(std::int32_t node) {

@@ -22,9 +22,6 @@ class ProcessCluster {
   std::vector<Endpoint> bootstrap() const;
   /// Node ids begin at 1.
   pid_t pid_of(std::int32_t node) const { return nodes_.at(static_cast<std::size_t>(node) - 1).child.pid(); }
-  /// kill -9, and a new process on the same directory and ports, which is ready when this returns.
-  Result<> kill(std::int32_t node);
-  Result<> start_again(std::int32_t node);
   /// For a restart in good order while the caller does other things: asks the node to end; starts it once has_ended(), and does
   /// not wait until it is ready.
   void begin_stop(std::int32_t node) const;

@@ -1,0 +1,112 @@
+"""Faultline, then Apache Kafka, at default settings and under the same outside clients. docs/BENCHMARKS.md says how."""
+
+import argparse
+import contextlib
+import json
+import signal
+import subprocess
+import sys
+import tempfile
+from dataclasses import dataclass
+
+import failover
+import load
+from clusters import Failed, Faultline, Kafka
+from confluent_kafka import libversion
+from figures import table
+from java import NoJava, fetch_jars
+
+INTERNAL_ERROR = 5  # as of `faultline bench`
+
+
+@dataclass
+class Plan:
+    name: str
+    kills: int
+    freezes: int
+    warm_up_seconds: int  # before each load; a Java virtual machine compiles meanwhile
+
+    def note(self):
+        return f"{self.name}: {self.kills} x kill -9, {self.freezes} x SIGSTOP; the first of every three hit the quorum's leader."
+
+    def progress(self, text):
+        print(f"{self.name}: {text}", file=sys.stderr)
+
+
+def measure(make_cluster, plan, jars):
+    with tempfile.TemporaryDirectory(prefix="faultline-") as directory, contextlib.closing(make_cluster(directory)) as cluster:
+        plan.progress("start, latency and throughput ...")
+        figures = list(load.measure_start(cluster))
+        cluster.create_topic(load.TOPIC)
+        figures += load.measure_latency(cluster, plan.warm_up_seconds)
+        figures += load.measure_throughput(cluster, plan.warm_up_seconds)
+        cluster.admin("topic", "delete", load.TOPIC)  # or a broker would recover it after each kill
+        cluster.create_topic(failover.TOPIC)
+        figures += failover.measure_freezes(cluster, plan.freezes, plan.progress)
+        figures += failover.measure_kills(cluster, plan.kills, jars, plan.progress)
+        return figures
+
+
+def compare(options):
+    """Returns figures and notes."""
+    ours = Plan("Faultline", options.kills, freezes=min(options.kills, 4), warm_up_seconds=1)
+    notes = [f"Brokers have their default settings. librdkafka is {libversion()[0]}.", ours.note()]
+    try:
+        jars = fetch_jars()
+    except NoJava as reason:
+        jars = None
+        notes.append(f"Apache Kafka and the Java client were NOT measured: {reason}.")
+    figures = measure(lambda directory: Faultline(options.program, directory), ours, jars)
+    if jars and not options.alone:
+        # Each fault costs Kafka ten seconds or more.
+        theirs = Plan(f"Apache Kafka {jars.version}", min(options.kills, 2), freezes=min(options.kills, 2), warm_up_seconds=15)
+        for figure, other in zip(figures, measure(lambda directory: Kafka(options.program, directory, jars), theirs, jars)):
+            figure.kafka = other.value
+        notes += [theirs.note(), "Faultline syncs to the disk before it acknowledges; Apache Kafka does not."]
+    return figures, notes
+
+
+def own_benchmark(options):
+    """What `faultline bench cluster` prints."""
+    done = subprocess.run([options.program, "bench", "cluster"] + ["--json"] * options.json, stdout=subprocess.PIPE, text=True)
+    if done.returncode != 0:
+        sys.exit(done.returncode)
+    return done.stdout
+
+
+def parse_options():
+    parser = argparse.ArgumentParser(prog="./dev bench", description=__doc__)
+    parser.add_argument("name", choices=["versus", "cluster"], help="cluster: the figures of `faultline bench cluster` first")
+    parser.add_argument("--program", default="build/release/cli/faultline", help="the build of Faultline to measure")
+    parser.add_argument("--alone", action="store_true", help="leave Apache Kafka out")
+    parser.add_argument("--kills", type=int, default=20, help="how often a leader is killed (20; one of Kafka at most twice)")
+    parser.add_argument("--json", action="store_true", help="print the figures as JSON")
+    options = parser.parse_args()
+    if options.kills < 1:
+        parser.error("--kills must be at least 1")
+    return options
+
+
+def main():
+    options = parse_options()
+    own = own_benchmark(options) if options.name == "cluster" else None
+    if own and not options.json:
+        print(own, flush=True)
+    figures, notes = compare(options)
+    if options.json:
+        result = json.loads(own) if own else {"name": options.name, "figures": [], "notes": []}
+        result["figures"] += [figure.to_json() for figure in figures]
+        result["notes"] += notes
+        print(json.dumps(result))
+    else:
+        print(table(figures), *notes, sep="\n")
+
+
+if __name__ == "__main__":
+    for ending in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        signal.signal(ending, lambda number, _: sys.exit(128 + number))  # unwinds, so that no broker is left behind
+    try:
+        main()
+    except Failed as failure:
+        print(f"bench: {failure}", file=sys.stderr)
+        sys.exit(INTERNAL_ERROR)

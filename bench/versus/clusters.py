@@ -1,0 +1,167 @@
+"""Three processes on loopback, each broker and controller, of Faultline or of Apache Kafka, with default settings.
+
+The two differ in how a process is started. Everything else goes through Kafka's protocol, by the same commands for both.
+"""
+
+import contextlib
+import json
+import os
+import socket
+import subprocess
+import time
+from pathlib import Path
+
+NODES = (1, 2, 3)
+PARTITIONS = 6
+PATIENCE_SECONDS = 120
+
+
+class Failed(Exception):
+    """A measurement cannot go on."""
+
+
+def run(*command):
+    """Returns what the command printed."""
+    done = subprocess.run([str(word) for word in command], capture_output=True, text=True)
+    if done.returncode != 0:
+        raise Failed(f"`{' '.join(done.args)}` ended with {done.returncode}: {done.stderr or done.stdout}")
+    return done.stdout
+
+
+def wait_for(what, attempt, interval=0.05):
+    """Calls `attempt` until it returns something true, and returns that. An attempt may raise Failed."""
+    deadline = time.monotonic() + PATIENCE_SECONDS
+    last = ""
+    while time.monotonic() < deadline:
+        try:
+            if result := attempt():
+                return result
+        except Failed as failure:
+            last = f"; {failure}"
+        time.sleep(interval)
+    raise Failed(f"waited {PATIENCE_SECONDS} s for {what}{last}")
+
+
+class Cluster:
+    """A subclass has start(), start_again(node) and close(), and keeps `addresses` and `pids`, both by node."""
+
+    def __init__(self, program, directory):
+        self.program, self.directory = program, Path(directory)
+        self.addresses, self.pids = {}, {}
+
+    def bootstrap(self, without=None):
+        return ",".join(address for node, address in self.addresses.items() if node != without)
+
+    def admin(self, *words, through=None):
+        return run(self.program, *words, "-b", through or self.bootstrap(), "--timeout", 10_000)
+
+    def wait_until_all_answer(self):
+        for node, address in self.addresses.items():
+            wait_for(f"an answer of broker {node}", lambda: self.admin("topic", "list", "--json", through=address))
+
+    def quorum_leader(self):
+        return json.loads(wait_for("a leader of the quorum", lambda: self.admin("quorum", "describe", "--json")))["leader"]
+
+    def create_topic(self, topic):
+        self.admin("topic", "create", topic, "--partitions", PARTITIONS, "--replication-factor", len(NODES),
+                   "--config", "min.insync.replicas=2")
+        self.settle(topic)
+
+    def settle(self, topic):
+        """Waits until every broker says that all replicas are in sync and the preferred ones lead. Returns the leaders."""
+
+        def leaders():
+            for address in self.addresses.values():
+                partitions = json.loads(self.admin("topic", "describe", topic, "--json", through=address))["partitions"]
+                if any(len(each["isr"]) < len(NODES) or each["end"] is None for each in partitions):
+                    return None
+                if any(each["leader"] != each["replicas"][0] for each in partitions):
+                    self.admin("leaders", "elect", topic)
+                    return None
+            return {each["partition"]: each["leader"] for each in partitions}
+
+        return wait_for(f"all replicas of {topic} to be in sync", leaders)
+
+    def processor_seconds(self):
+        """Of all brokers together, in user and kernel mode: proc(5)."""
+        stats = [Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split() for pid in self.pids.values()]
+        return sum(int(fields[11]) + int(fields[12]) for fields in stats) / os.sysconf("SC_CLK_TCK")
+
+    def resident_bytes(self):
+        """Of all brokers together."""
+        pages = sum(int(Path(f"/proc/{pid}/statm").read_text().split()[1]) for pid in self.pids.values())
+        return pages * os.sysconf("SC_PAGE_SIZE")
+
+
+class Faultline(Cluster):
+    def start(self):
+        self._command("up", "--brokers", len(NODES))
+        self._find_processes()
+
+    def start_again(self, node):
+        self._command("restart", node)
+        self._find_processes()
+
+    def close(self):
+        for node in NODES:
+            with contextlib.suppress(Failed):  # it does not run
+                self._command("kill", node)
+
+    def _command(self, *words):
+        return run(self.program, "cluster", *words, "--dir", self.directory / "faultline")
+
+    def _find_processes(self):
+        for node in json.loads(self._command("status", "--json"))["nodes"]:
+            self.addresses[node["node"]], self.pids[node["node"]] = node["address"], node["pid"]
+
+
+def free_addresses(count):
+    with contextlib.ExitStack() as held:
+        sockets = [held.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(count)]
+        return [f"127.0.0.1:{each.getsockname()[1]}" for each in sockets]
+
+
+class Kafka(Cluster):
+    # What kafka-server-start.sh gives the virtual machine.
+    JVM = ["-Xms1G", "-Xmx1G", "-server", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-XX:InitiatingHeapOccupancyPercent=35",
+           "-XX:+ExplicitGCInvokesConcurrent", "-XX:MaxInlineLevel=15"]
+
+    def __init__(self, program, directory, jars):
+        """Formats the data directories, so that start() does not pay for three more virtual machines."""
+        super().__init__(program, directory)
+        self.jars, self.processes = jars, {}
+        addresses = free_addresses(2 * len(NODES))
+        self.addresses = dict(zip(NODES, addresses))
+        controllers = dict(zip(NODES, addresses[len(NODES):]))
+        for node in NODES:
+            self._format(node, controllers)
+
+    def start(self):
+        for node in NODES:
+            self._launch(node)
+
+    def start_again(self, node):
+        self.processes[node].wait()
+        self._launch(node)
+
+    def close(self):
+        for process in self.processes.values():
+            process.kill()
+            process.wait()
+
+    def _properties(self, node):
+        return self.directory / f"{node}.properties"
+
+    def _format(self, node, controllers):
+        settings = {"node.id": node, "process.roles": "broker,controller", "log.dirs": self.directory / str(node),
+                    "listeners": f"PLAINTEXT://{self.addresses[node]},CONTROLLER://{controllers[node]}",
+                    "controller.listener.names": "CONTROLLER",
+                    "controller.quorum.voters": ",".join(f"{voter}@{address}" for voter, address in controllers.items())}
+        self._properties(node).write_text("".join(f"{key}={value}\n" for key, value in settings.items()))
+        run("java", "-cp", self.jars.class_path, "kafka.tools.StorageTool", "format", "--cluster-id", "AAAAAAAAAAAAAAAAAAAABg",
+            "--config", self._properties(node))
+
+    def _launch(self, node):
+        command = ["java", *self.JVM, "-cp", self.jars.class_path, "kafka.Kafka", self._properties(node)]
+        self.processes[node] = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        self.pids[node] = self.processes[node].pid

@@ -1,0 +1,31 @@
+"""Figures with their goals and with Apache Kafka's beside them, in the two forms that bench/result.h has."""
+
+from dataclasses import asdict, dataclass
+
+
+@dataclass
+class Figure:
+    name: str
+    value: float
+    unit: str
+    at_most: float | None = None
+    kafka: float | None = None
+
+    def holds(self):
+        return self.at_most is None or self.value <= self.at_most
+
+    def to_json(self):
+        return {key: value for key, value in asdict(self).items() if value is not None} | {"holds": self.holds()}
+
+
+def number(value):
+    return "" if value is None else f"{value:.0f}" if value >= 100 else f"{value:.3g}"
+
+
+def table(figures):
+    rows = [("figure", "measured", "unit", "goal", "Apache Kafka", "")]
+    for figure in figures:
+        goal = f"at most {number(figure.at_most)}" if figure.at_most else ""
+        verdict = "" if figure.holds() else "MISSED"
+        rows.append((figure.name, number(figure.value), figure.unit, goal, number(figure.kafka), verdict))
+    return "\n".join("{:<52} {:>10} {:<12} {:<20} {:>12} {}".format(*row).rstrip() for row in rows)
