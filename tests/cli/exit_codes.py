@@ -102,6 +102,8 @@ with tempfile.TemporaryDirectory() as name:
     expect("a run that did too little", idle, 1)
     assert "proved nothing" in idle.stdout and "safety" not in idle.stdout, idle.stdout
 
+    expect("the first command of the README", run(folder / "unclean-election.toml"), 0)
+
     inside = scratch / "inside"
     expect("a finding that no client saw", run(folder / "museum" / "kafka-7786.toml", "--seeds", "1..8", "--out", inside), 0)
     timeline = next(inside.iterdir()).joinpath("timeline.txt").read_text()
