@@ -1,13 +1,18 @@
 #include "cli/broker.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/resource.h>
+#include <unistd.h>
 
+#include <array>
+#include <climits>
 #include <csignal>
 #include <cstdio>
+#include <filesystem>
 #include <fstream>
 #include <sstream>
 
+#include "broker/config/value_text.h"
 #include "broker/server/run_broker.h"
 #include "cli/key_file.h"
 #include "runtime/asio/real_world.h"
@@ -28,16 +33,35 @@ Result<std::string> read_file(const std::string& path) {
   return text.str();
 }
 
+std::string machine_name() {
+  std::array<char, HOST_NAME_MAX + 1> name{};
+  return ::gethostname(name.data(), name.size()) == 0 ? name.data() : "localhost";
+}
+
+/// Absolute, as tools are told it.
+Result<std::string> data_path(const BrokerOptions& options, const BrokerConfig& config) {
+  const std::vector<std::string_view> configured = list_items(config.log_dirs);
+  if (options.data.empty() && configured.size() != 1) {
+    return Error(Errc::invalid_argument, "expected one data directory, from --data or from log.dirs");
+  }
+  std::error_code failure;
+  const std::filesystem::path path = std::filesystem::absolute(options.data.empty() ? configured.front() : options.data, failure);
+  if (failure) return Error(Errc::invalid_argument, "data directory: " + failure.message());
+  return (path.has_filename() ? path : path.parent_path()).string();
+}
+
 Result<BrokerConfig> configure(const BrokerOptions& options) {
   BrokerConfig config;
   if (!options.config.empty()) TRY(read_properties(config, options.config, TRY(read_file(options.config))));
   for (const std::string& setting : options.settings) {
     const std::size_t equals = setting.find('=');
     if (equals == std::string::npos) return Error(Errc::invalid_argument, "--set: expected KEY=VALUE, got '" + setting + "'");
-    TRY(set_broker_config(config, setting.substr(0, equals), setting.substr(equals + 1)));
+    TRY(set_property(config, setting.substr(0, equals), setting.substr(equals + 1)));
   }
   if (!options.listen.empty()) config.listeners = options.listen;
-  const Result<ClusterKey> key = read_key_file(key_file_in(options.data));
+  config.host_name = machine_name();
+  config.log_dirs = TRY(data_path(options, config));
+  const Result<ClusterKey> key = read_key_file(key_file_in(config.log_dirs));
   if (key || key.error() != Errc::not_found) config.cluster_key = TRY(key);
   TRY(config.validate());
   return config;
@@ -76,7 +100,8 @@ Result<> serve(RealWorld& world, Env& env, const BrokerConfig& config) {
   watch.on_ready = [&](Broker& broker, const BrokerServer& server) {
     const bool serves = config.has_broker_role();
     fmt::print("faultline {} {} ready on {} (cluster {}, {})\n", serves ? "broker" : "controller", broker.node_id(),
-               serves ? to_string(server.local()) : config.controller_listeners, broker.cluster_id(), world.backend_name());
+               to_string(serves ? server.local() : *config.controller_listen_endpoint()), broker.cluster_id(),
+               world.backend_name());
     std::fflush(stdout);
   };
   return run_broker(env, config, stop, watch);
@@ -92,10 +117,14 @@ ExitCode broker(const BrokerOptions& options) {
   const Result<IoBackend> backend = parse_backend(options.io);
   if (!backend) return usage_error(backend.error().detail);
 
+  if (!config->keys_without_effect.empty()) {
+    fmt::print(stderr, "faultline broker: these settings have no effect here: {}\n",
+               fmt::join(config->keys_without_effect, ", "));
+  }
   allow_open_files();
   std::signal(SIGPIPE, SIG_IGN);  // the process that reads the log may end; the broker goes on
   Result<std::unique_ptr<RealWorld>> world = RealWorld::open({.backend = *backend,
-                                                              .data_directory = options.data,
+                                                              .data_directory = config->log_dirs,
                                                               .trace_level = *level,
                                                               .trace_file = {},
                                                               .sync_delay = Duration(options.sync_delay_ns)});
@@ -106,7 +135,7 @@ ExitCode broker(const BrokerOptions& options) {
   Result<> ended;
   (*world)->run([&](Env& env) { ended = serve(**world, env, *config); });
   if (ended) return ExitCode::ok;
-  if (ended.error() == Errc::locked) return usage_error("another process uses the data directory " + options.data);
+  if (ended.error() == Errc::locked) return usage_error("another process uses the data directory " + config->log_dirs);
   fmt::print(stderr, "faultline broker: {}\n", to_string(ended.error()));
   return ended.error() == Errc::address_in_use ? ExitCode::usage : ExitCode::internal;
 }

@@ -174,7 +174,7 @@ void add_bench(CLI::App& app, BenchOptions& options, Command& command) {
 
 void add_broker(CLI::App& app, BrokerOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand("broker", "Run a broker on real sockets and files, until SIGTERM or SIGINT");
-  sub->add_option("--data", options.data, "Its data directory; made if it does not exist")->required()->type_name("DIR");
+  sub->add_option("--data", options.data, "Its data directory, instead of log.dirs; made if it does not exist")->type_name("DIR");
   sub->add_option("--listen", options.listen,
                   "Where to accept connections (default localhost:9092); port 0 lets the system choose")
       ->type_name("HOST:PORT");

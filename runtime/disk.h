@@ -40,6 +40,11 @@ struct DirectoryEntry {
   auto operator<=>(const DirectoryEntry&) const = default;
 };
 
+struct DiskSpace {
+  std::uint64_t total_bytes = 0;
+  std::uint64_t free_bytes = 0;  // that this process may use
+};
+
 class File {
  public:
   virtual ~File() = default;
@@ -89,6 +94,8 @@ class Disk {
   virtual Result<std::vector<DirectoryEntry>> list(std::string_view path, Time deadline) = 0;
   /// Makes the names in a directory durable as they are now. Errors: not_found, io_error, no_space, timed_out, cancelled.
   virtual Result<> sync_dir(std::string_view path, Time deadline) = 0;
+  /// Of the volume that holds the data directory. Errors: io_error, timed_out, cancelled.
+  virtual Result<DiskSpace> space(Time deadline) = 0;
   /// Takes the data directory for this process alone. Errors: locked, io_error, cancelled.
   virtual Result<std::unique_ptr<DirectoryLock>> lock() = 0;
 };

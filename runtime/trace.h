@@ -4,7 +4,10 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <initializer_list>
+#include <map>
+#include <string>
 #include <string_view>
 #include <type_traits>
 
@@ -34,19 +37,26 @@ class Trace {
  public:
   virtual ~Trace() = default;
 
-  void emit(const TracePoint& point, std::initializer_list<TraceField> fields = {}) {
-    if (point.level >= threshold_) record(point, fields);
-  }
-  bool enabled(TraceLevel level) const { return level >= threshold_; }
+  /// By component: the part of an event's name before the first dot.
+  using Thresholds = std::map<std::string, TraceLevel, std::less<>>;
 
- protected:
-  /// Events below it are not recorded.
-  void set_threshold(TraceLevel level) { threshold_ = level; }
+  void emit(const TracePoint& point, std::initializer_list<TraceField> fields = {}) {
+    if (enabled(point.level) && (of_components_.empty() || point.level >= threshold_of(point))) record(point, fields);
+  }
+  /// Whether any events of that level are recorded.
+  bool enabled(TraceLevel level) const { return level >= lowest_; }
+
+  /// Events below `level` are not recorded, unless their component has a threshold of its own.
+  void set_threshold(TraceLevel level, Thresholds of_components = {});
+  TraceLevel threshold() const { return threshold_; }
 
  private:
   virtual void record(const TracePoint& point, std::initializer_list<TraceField> fields) = 0;
+  TraceLevel threshold_of(const TracePoint& point) const;
 
   TraceLevel threshold_ = TraceLevel::debug;
+  Thresholds of_components_;
+  TraceLevel lowest_ = TraceLevel::debug;  // of all thresholds
 };
 
 }  // namespace faultline

@@ -183,6 +183,12 @@ Result<> SimDisk::sync_dir(std::string_view path, Time deadline) {
   return run({.kind = Kind::sync_dir, .path = std::string(path), .version = names_->version()}, options_.sync_time, deadline);
 }
 
+Result<DiskSpace> SimDisk::space(Time /*deadline*/) {
+  if (refused()) return Error(Errc::cancelled);
+  return DiskSpace{.total_bytes = options_.capacity_bytes == 0 ? UINT64_MAX : options_.capacity_bytes,
+                   .free_bytes = free_bytes()};
+}
+
 Result<std::unique_ptr<DirectoryLock>> SimDisk::lock() {
   if (refused()) return Error(Errc::cancelled);
   if (locked_) return Error(Errc::locked);

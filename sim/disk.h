@@ -35,6 +35,7 @@ class SimDisk final : public Disk {
   Result<> remove_directory(std::string_view path, Time deadline) override;
   Result<std::vector<DirectoryEntry>> list(std::string_view path, Time deadline) override;
   Result<> sync_dir(std::string_view path, Time deadline) override;
+  Result<DiskSpace> space(Time deadline) override;
   Result<std::unique_ptr<DirectoryLock>> lock() override;
 
   // --- for the world ---

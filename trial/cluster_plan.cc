@@ -51,6 +51,8 @@ class Plan {
     if (scenario_.cluster.racks.high > 0 && is_broker(name)) {
       config.rack = "rack-" + std::to_string(config.node_id % scenario_.cluster.racks.high);
     }
+    // A clock that a fault has set back by days stays there, and its broker would refuse every record until the end.
+    config.topic_defaults.message_timestamp_after_max_ms = INT64_MAX;
     if (is_cluster(scenario_)) {
       for (const auto& [key, value] : quick) TRY(set_broker_config(config, key, value));
       join(server);

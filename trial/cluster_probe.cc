@@ -211,7 +211,7 @@ void ClusterProbe::look_at_quorum(std::span<const RunningServer> servers) {
     nodes.push_back(snapshot_of(server));
     state_.report(elections_.observe(nodes.back()));
     // A node that lost its directory is another one.
-    QuorumMark& before = quorum_[server.name + " " + server.broker->log_directory()];
+    QuorumMark& before = quorum_[server.name + " " + to_string(server.broker->directory_id())];
     if (before.snapshot.incarnation != 0) {
       if (before.snapshot.incarnation != server.incarnation) forget_volatile(before);
       state_.report(checkers::check_quorum_progress(before.snapshot, nodes.back()));

@@ -256,7 +256,7 @@ void remake_topic(Env& env, TrialState& state, client::Admin& admin, const std::
   if (!insist(env, state, gone, [&](Time deadline) { return admin.delete_topic(id, deadline); })) return;
   const auto topic = std::ranges::find(state.scenario.topics, name, &Topic::name);
   const client::NewTopic wanted = new_topic(state.scenario, *topic);
-  // While brokers are fenced there may be no place for all replicas.
+  // While all brokers are fenced there is no leader for a new partition.
   const Wish there{node, "create " + name, protocol::ErrorCode::topic_already_exists,
                    protocol::ErrorCode::invalid_replication_factor};
   if (!insist(env, state, there, [&](Time deadline) { return admin.create_topic(wanted, deadline); })) return;
@@ -275,8 +275,7 @@ void run_final_reads(Env& env, TrialState& state, const std::string& client, std
 void run_metadata_changes(Env& env, TrialState& state, std::int16_t replication, bool& done) {
   client::Admin admin(env, state.cluster_config("core-admin", own_request_timeout));
   const client::NewTopic topic{.name = "core-proof", .partitions = 1, .replication_factor = replication, .configs = {}};
-  // A broker of the core that is slow to find a new controller is fenced for a moment, and there is no place for its replica till
-  // then.
+  // Brokers that are slow to find a new controller are fenced for a moment, and there may be no leader till then.
   const Wish there{"core-admin", "create " + topic.name, protocol::ErrorCode::topic_already_exists,
                    protocol::ErrorCode::invalid_replication_factor};
   if (!insist(env, state, there, [&](Time deadline) { return admin.create_topic(topic, deadline); })) return;

@@ -2,8 +2,12 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
 
+#include "broker/config/kafka_keys.h"
+#include "broker/config/listeners.h"
 #include "broker/config/properties.h"
+#include "broker/config/value_text.h"
 
 namespace faultline {
 namespace {
@@ -13,26 +17,39 @@ using BrokerKey = ConfigKey<BrokerConfig>;
 // Some thirty years. Times are counted in nanoseconds, and a few of them are multiplied.
 constexpr std::int64_t ms_max = 1'000'000'000'000;
 
+constexpr ValueForm decimal_form{ConfigType::decimal, "a number",
+                                 [](std::string_view text) { return decimal_value(text).has_value(); }};
+constexpr std::string_view no_pools = "One thread serves all requests and replicas.";
+constexpr std::string_view no_cleaner = "There is no log cleaner.";
+
 constexpr std::array<std::string_view, 4> roles{"broker,controller", "controller,broker", "broker", "controller"};
 constexpr std::array broker_keys{
     BrokerKey{"node.id", &BrokerConfig::node_id, "The number of this process in its cluster.", 0},
     BrokerKey{"process.roles", &BrokerConfig::process_roles, "What this process is: broker, controller, or both.", 0, 0, roles},
     BrokerKey{"cluster.id", &BrokerConfig::cluster_id, "The cluster's id; a data directory of another cluster is refused."},
     BrokerKey{"controller.listeners", &BrokerConfig::controller_listeners,
-              "Where a controller accepts the quorum and the brokers: HOST:PORT. (Kafka names it among the listeners.)"},
+              "Where a controller accepts the quorum and the brokers: HOST:PORT. Or see controller.listener.names."},
     BrokerKey{
         "controller.quorum.bootstrap.servers", &BrokerConfig::controller_quorum_bootstrap_servers,
         "Where the quorum can be found: ID@HOST:PORT,... Without it the process is a cluster of one. (Kafka's form has no ids.)"},
-    BrokerKey{"listeners", &BrokerConfig::listeners, "Where to accept connections: HOST:PORT."},
+    BrokerKey{"listeners", &BrokerConfig::listeners,
+              "Where to accept connections: [NAME://]HOST:PORT,... No host: all interfaces."},
     BrokerKey{"advertised.listeners", &BrokerConfig::advertised_listeners,
               "Where clients are told to connect, if not to the listener."},
+    BrokerKey{"controller.listener.names", &BrokerConfig::controller_listener_names,
+              "Which of the listeners is the controller's."},
+    BrokerKey{"inter.broker.listener.name", &BrokerConfig::inter_broker_listener_name,
+              "The listener that other brokers fetch from; by default PLAINTEXT, or the first."},
+    BrokerKey{"listener.security.protocol.map", &BrokerConfig::listener_security_protocol_map,
+              "NAME:PROTOCOL,... Only PLAINTEXT is served."},
+    BrokerKey{"log.dirs", &BrokerConfig::log_dirs, "The data directory."},
     BrokerKey{"broker.rack", &BrokerConfig::rack, "The rack or zone of this broker."},
     BrokerKey{"num.partitions", &BrokerConfig::num_partitions, "Partitions of a topic that is created without saying how many.",
               1},
     BrokerKey{"auto.create.topics.enable", &BrokerConfig::auto_create_topics_enable,
               "Create a topic when a client asks for its metadata."},
     BrokerKey{"delete.topic.enable", &BrokerConfig::delete_topic_enable, "Whether topics can be deleted."},
-    BrokerKey{"max.connections", &BrokerConfig::max_connections, "Connections beyond this are closed at once.", 1},
+    BrokerKey{"max.connections", &BrokerConfig::max_connections, "Connections beyond this are closed at once.", 1}.dynamic(),
     BrokerKey{"connections.max.idle.ms", &BrokerConfig::connections_max_idle_ms,
               "A connection without a request for this long is closed.", 1, ms_max},
     BrokerKey{"socket.request.max.bytes", &BrokerConfig::socket_request_max_bytes, "A larger request closes its connection.", 1},
@@ -47,7 +64,8 @@ constexpr std::array broker_keys{
               "(Kafka does not look.)",
               1, ms_max},
     BrokerKey{"producer.id.expiration.ms", &BrokerConfig::producer_id_expiration_ms,
-              "How long an idempotent producer that sends nothing is remembered, by each partition.", 1, ms_max},
+              "How long an idempotent producer that sends nothing is remembered, by each partition.", 1, ms_max}
+        .dynamic(),
     BrokerKey{
         "controller.quorum.fetch.timeout.ms", &BrokerConfig::controller_quorum_fetch_timeout_ms,
         "How long a voter that does not hear the quorum's leader waits, at least, before it stands for election. (Kafka: 2000.)",
@@ -76,7 +94,36 @@ constexpr std::array broker_keys{
     BrokerKey{"replica.fetch.response.max.bytes", &BrokerConfig::replica_fetch_response_max_bytes,
               "The largest answer that a follower asks for, but for a first batch larger than this.", 1},
     BrokerKey{"follower.replication.throttled.rate", &BrokerConfig::follower_replication_throttled_rate,
-              "Bytes a second that this broker fetches, at most, for replicas that are not in sync.", 1},
+              "Bytes a second that this broker fetches, at most, for throttled replicas that are not in sync.", 0}
+        .dynamic(),
+    BrokerKey{"leader.replication.throttled.rate", &BrokerConfig::leader_replication_throttled_rate,
+              "Bytes a second that this broker's throttled replicas send, at most, to followers that are not in sync.", 0}
+        .dynamic(),
+    BrokerKey{"background.threads", &BrokerConfig::background_threads, no_pools, 1}.without_effect().dynamic(),
+    BrokerKey{"num.io.threads", &BrokerConfig::num_io_threads, no_pools, 1}.without_effect().dynamic(),
+    BrokerKey{"num.network.threads", &BrokerConfig::num_network_threads, no_pools, 1}.without_effect().dynamic(),
+    BrokerKey{"num.recovery.threads.per.data.dir", &BrokerConfig::num_recovery_threads_per_data_dir, no_pools, 1}
+        .without_effect()
+        .dynamic(),
+    BrokerKey{"num.replica.fetchers", &BrokerConfig::num_replica_fetchers, no_pools, 1}.without_effect().dynamic(),
+    BrokerKey{"log.cleaner.backoff.ms", &BrokerConfig::log_cleaner_backoff_ms, no_cleaner, 0, ms_max}.without_effect().dynamic(),
+    BrokerKey{"log.cleaner.dedupe.buffer.size", &BrokerConfig::log_cleaner_dedupe_buffer_size, no_cleaner}
+        .without_effect()
+        .dynamic(),
+    BrokerKey{"log.cleaner.io.buffer.load.factor", &BrokerConfig::log_cleaner_io_buffer_load_factor, no_cleaner}
+        .in_form(decimal_form)
+        .without_effect()
+        .dynamic(),
+    BrokerKey{"log.cleaner.io.buffer.size", &BrokerConfig::log_cleaner_io_buffer_size, no_cleaner, 0}.without_effect().dynamic(),
+    BrokerKey{"log.cleaner.io.max.bytes.per.second", &BrokerConfig::log_cleaner_io_max_bytes_per_second, no_cleaner}
+        .in_form(decimal_form)
+        .without_effect()
+        .dynamic(),
+    BrokerKey{"log.cleaner.threads", &BrokerConfig::log_cleaner_threads, no_cleaner, 0}.without_effect().dynamic(),
+    BrokerKey{"replica.alter.log.dirs.io.max.bytes.per.second", &BrokerConfig::replica_alter_log_dirs_io_max_bytes_per_second,
+              "A broker has one data directory.", 0}
+        .without_effect()
+        .dynamic(),
     BrokerKey{
         "request.receive.timeout.ms", &BrokerConfig::request_receive_timeout_ms,
         "A request that takes longer to arrive than this, from its first byte to its last, closes its connection. (Kafka has no "
@@ -106,6 +153,25 @@ constexpr std::array topic_defaults{
     TopicDefaultKey{"message.max.bytes", "max.message.bytes"},
     TopicDefaultKey{"min.insync.replicas", "min.insync.replicas"},
     TopicDefaultKey{"unclean.leader.election.enable", "unclean.leader.election.enable"},
+    TopicDefaultKey{"compression.gzip.level", "compression.gzip.level"},
+    TopicDefaultKey{"compression.lz4.level", "compression.lz4.level"},
+    TopicDefaultKey{"compression.zstd.level", "compression.zstd.level"},
+    TopicDefaultKey{"log.cleaner.delete.retention.ms", "delete.retention.ms"},
+    TopicDefaultKey{"log.flush.interval.ms", "flush.ms"},
+    TopicDefaultKey{"log.local.retention.bytes", "local.retention.bytes"},
+    TopicDefaultKey{"log.local.retention.ms", "local.retention.ms"},
+    TopicDefaultKey{"log.cleaner.max.compaction.lag.ms", "max.compaction.lag.ms"},
+    TopicDefaultKey{"max.decompressed.message.bytes", "max.decompressed.message.bytes"},
+    TopicDefaultKey{"log.message.timestamp.after.max.ms", "message.timestamp.after.max.ms"},
+    TopicDefaultKey{"log.message.timestamp.before.max.ms", "message.timestamp.before.max.ms"},
+    TopicDefaultKey{"log.cleaner.min.cleanable.ratio", "min.cleanable.dirty.ratio"},
+    TopicDefaultKey{"log.cleaner.min.compaction.lag.ms", "min.compaction.lag.ms"},
+    TopicDefaultKey{"log.preallocate", "preallocate"},
+    TopicDefaultKey{"log.remote.copy.lag.bytes", "remote.copy.lag.bytes"},
+    TopicDefaultKey{"log.remote.copy.lag.ms", "remote.copy.lag.ms"},
+    TopicDefaultKey{"log.index.size.max.bytes", "segment.index.bytes"},
+    TopicDefaultKey{"log.roll.jitter.ms", "segment.jitter.ms"},
+    TopicDefaultKey{"log.roll.jitter.hours", "segment.jitter.ms", 3'600'000},
 };
 
 Result<> set_topic_default(BrokerConfig& config, const TopicDefaultKey& alias, std::string_view value) {
@@ -120,15 +186,12 @@ Result<> set_topic_default(BrokerConfig& config, const TopicDefaultKey& alias, s
   return topic_config_table().set(config.topic_defaults, alias.topic_key, std::to_string(units < 0 ? -1 : units * alias.scale));
 }
 
-Result<Endpoint> parse_listener(std::string_view text) {
-  constexpr std::string_view plaintext = "PLAINTEXT://";
-  if (text.starts_with(plaintext)) text.remove_prefix(plaintext.size());
-  if (text.find("://") != std::string_view::npos || text.find(',') != std::string_view::npos) {
-    return Error(Errc::invalid_argument, "expected one PLAINTEXT listener, HOST:PORT, got '" + std::string(text) + "'");
-  }
-  Result<Endpoint> endpoint = parse_endpoint(text);
-  if (!endpoint) return Error(Errc::invalid_argument, endpoint.error().detail);
-  return endpoint;
+/// Nothing if the key is neither a broker's nor a topic default.
+std::optional<bool> has_effect(std::string_view name) {
+  if (const BrokerKey* key = broker_table.find(name)) return key->has_effect;
+  const auto* alias = std::ranges::find(topic_defaults, name, &TopicDefaultKey::broker_key);
+  if (alias == topic_defaults.end()) return std::nullopt;
+  return topic_config_table().find(alias->topic_key)->has_effect;
 }
 
 }  // namespace
@@ -137,7 +200,7 @@ const ConfigTable<BrokerConfig>& broker_config_table() { return broker_table; }
 std::span<const TopicDefaultKey> topic_default_keys() { return topic_defaults; }
 
 Result<> BrokerConfig::validate() const {
-  TRY(listen_endpoint());
+  if (has_broker_role()) TRY(client_listeners(*this));
   TRY(bootstrap_servers());
   if (!is_alone() && has_controller_role()) TRY(controller_listen_endpoint());
   if (is_alone() && !(has_broker_role() && has_controller_role())) {
@@ -147,11 +210,6 @@ Result<> BrokerConfig::validate() const {
   if (broker_session_timeout_ms <= broker_heartbeat_interval_ms) {
     return Error(Errc::invalid_argument,
                  "broker.session.timeout.ms is not longer than broker.heartbeat.interval.ms: every broker would be fenced");
-  }
-  const Endpoint advertised = TRY(advertised_endpoint());
-  if (advertised.host == "0.0.0.0" || advertised.host == "::") {
-    return Error(Errc::invalid_argument, "advertised.listeners: clients cannot connect to " + advertised.host +
-                                             "; set advertised.listeners to a host name that they can reach");
   }
   if (topic_defaults.max_message_bytes > socket_request_max_bytes) {
     return Error(Errc::invalid_argument, "message.max.bytes is larger than socket.request.max.bytes");
@@ -169,13 +227,11 @@ Result<> BrokerConfig::validate() const {
   return {};
 }
 
-Result<Endpoint> BrokerConfig::listen_endpoint() const { return parse_listener(listeners); }
-
-Result<Endpoint> BrokerConfig::advertised_endpoint() const {
-  return parse_listener(advertised_listeners.empty() ? listeners : advertised_listeners);
-}
+bool BrokerConfig::is_alone() const { return controller_quorum_bootstrap_servers.empty() || is_its_own_quorum(*this); }
 
 Result<Endpoint> BrokerConfig::controller_listen_endpoint() const {
+  if (controller_listeners.empty() && !controller_listener_names.empty()) return TRY(named_controller_listener(*this))
+  .bound;
   Result<Endpoint> endpoint = parse_endpoint(controller_listeners);
   if (!endpoint) return Error(Errc::invalid_argument, "controller.listeners: " + endpoint.error().detail);
   return endpoint;
@@ -183,6 +239,7 @@ Result<Endpoint> BrokerConfig::controller_listen_endpoint() const {
 
 Result<std::map<std::int32_t, Endpoint>> BrokerConfig::bootstrap_servers() const {
   std::map<std::int32_t, Endpoint> servers;
+  if (is_alone()) return servers;
   std::string_view rest = controller_quorum_bootstrap_servers;
   while (!rest.empty()) {
     const std::size_t comma = std::min(rest.find(','), rest.size());
@@ -204,9 +261,24 @@ Result<> set_broker_config(BrokerConfig& config, std::string_view key, std::stri
     if (alias.broker_key == key) return set_topic_default(config, alias, value);
   }
   if (broker_table.find(key) != nullptr) return broker_table.set(config, key, value);
+  const std::vector<std::string_view> foreign = other_kafka_keys();
+  if (std::ranges::find(foreign, key) != foreign.end()) {
+    return Error(Errc::invalid_argument, std::string(key) + " is a setting of Kafka that has no effect here");
+  }
   std::vector<std::string_view> known = broker_table.names();
   for (const TopicDefaultKey& alias : topic_defaults) known.push_back(alias.broker_key);
+  known.insert(known.end(), foreign.begin(), foreign.end());
   return config_detail::unknown_key(key, known);
+}
+
+Result<> set_property(BrokerConfig& config, std::string_view key, std::string_view value) {
+  TRY(refuse_protection(key, value));
+  const std::string_view name = usual_key(key);
+  const std::optional<bool> effect = has_effect(name);
+  const bool is_foreign = !effect.has_value() && std::ranges::count(other_kafka_keys(), name) > 0;
+  if (!is_foreign) TRY(set_broker_config(config, name, value));
+  if (!effect.value_or(false)) config.keys_without_effect.emplace(key);
+  return {};
 }
 
 Result<> read_properties(BrokerConfig& config, std::string_view file_name, std::string_view text) {
@@ -215,7 +287,7 @@ Result<> read_properties(BrokerConfig& config, std::string_view file_name, std::
     TRY(parse_properties(file_name, text, [&](std::string_view key, std::string_view value) -> Result<> {
       const auto* alias = std::ranges::find(topic_defaults, key, &TopicDefaultKey::broker_key);
       const std::int64_t of_key = alias == std::end(topic_defaults) ? 1 : alias->scale;
-      return of_key == scale ? set_broker_config(config, key, value) : Result<>();
+      return of_key == scale ? set_property(config, key, value) : Result<>();
     }));
   }
   return {};

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -25,8 +26,12 @@ struct BrokerConfig {
   std::string cluster_id;                           // empty: that of the data directory, or drawn for a cluster of one
   std::string controller_listeners;                 // HOST:PORT; needed for the role of a controller in a cluster
   std::string controller_quorum_bootstrap_servers;  // ID@HOST:PORT,...; empty: a cluster of one
-  std::string listeners = "localhost:9092";         // HOST:PORT, with or without PLAINTEXT://
-  std::string advertised_listeners;                 // the address for clients; empty: that of the listener
+  std::string listeners = "localhost:9092";         // [NAME://]HOST:PORT,...
+  std::string advertised_listeners;                 // the addresses for clients; by default those of the listeners
+  std::string controller_listener_names;
+  std::string inter_broker_listener_name;
+  std::string listener_security_protocol_map;
+  std::string log_dirs;  // the path of the Env's disk
   std::string rack;
   std::int32_t num_partitions = 1;
   bool auto_create_topics_enable = true;
@@ -54,25 +59,38 @@ struct BrokerConfig {
   std::int64_t replica_fetch_wait_max_ms = 500;
   std::int32_t replica_fetch_response_max_bytes = 10 * 1024 * 1024;
   std::int64_t follower_replication_throttled_rate = INT64_MAX;
+  std::int64_t leader_replication_throttled_rate = INT64_MAX;
   TopicConfig topic_defaults;
   std::optional<ClusterKey> cluster_key;  // is no setting, so that no client can ask for it: the program reads it from its file
   Exhibits exhibits;                      // has no key: only a simulated run or a test sets it
+  std::string host_name = "localhost";    // has no key: the machine's, advertised for a listener without a host
+  std::set<std::string> keys_without_effect;  // that set_property() has met
+  // Without effect: only checked and kept, as Kafka's administrators change them on running brokers.
+  std::int32_t background_threads = 10;
+  std::int32_t num_io_threads = 8;
+  std::int32_t num_network_threads = 3;
+  std::int32_t num_recovery_threads_per_data_dir = 2;
+  std::int32_t num_replica_fetchers = 1;
+  std::int64_t log_cleaner_backoff_ms = 15'000;
+  std::int64_t log_cleaner_dedupe_buffer_size = 134'217'728;
+  std::string log_cleaner_io_buffer_load_factor = "0.9";
+  std::int32_t log_cleaner_io_buffer_size = 524'288;
+  std::string log_cleaner_io_max_bytes_per_second = "Infinity";
+  std::int32_t log_cleaner_threads = 1;
+  std::int64_t replica_alter_log_dirs_io_max_bytes_per_second = INT64_MAX;
 
   /// Checks values against each other. Errors: invalid_argument.
   Result<> validate() const;
   bool has_broker_role() const { return process_roles != "controller"; }
   bool has_controller_role() const { return process_roles != "broker"; }
   /// Whether this process is a cluster by itself.
-  bool is_alone() const { return controller_quorum_bootstrap_servers.empty(); }
+  bool is_alone() const;
   /// Whether peers count as members without a proof: in a cluster from before there were keys, until it requires one.
   bool trusts_all_peers() const { return !is_alone() && !(cluster_key && cluster_key->required); }
   /// Errors: invalid_argument.
   Result<Endpoint> controller_listen_endpoint() const;
   /// Where the quorum's nodes can be asked, by node id. Errors: invalid_argument.
   Result<std::map<std::int32_t, Endpoint>> bootstrap_servers() const;
-  /// Errors: invalid_argument.
-  Result<Endpoint> listen_endpoint() const;
-  Result<Endpoint> advertised_endpoint() const;
 };
 
 const ConfigTable<BrokerConfig>& broker_config_table();
@@ -87,6 +105,9 @@ std::span<const TopicDefaultKey> topic_default_keys();
 
 /// Sets one key, of the broker or a topic default. Errors: invalid_argument, with a suggestion for an unknown key.
 Result<> set_broker_config(BrokerConfig& config, std::string_view key, std::string_view value);
+
+/// The same for a line of Kafka's server.properties: a key of Kafka's that means nothing here is noted in `keys_without_effect`.
+Result<> set_property(BrokerConfig& config, std::string_view key, std::string_view value);
 
 /// Reads a properties file: "key=value" lines, '#' and '!' comments. Errors: invalid_argument, starting with "FILE:LINE: ".
 Result<> read_properties(BrokerConfig& config, std::string_view file_name, std::string_view text);

@@ -11,7 +11,7 @@ std::string_view broker_key_of(std::string_view topic_key) {
   for (const TopicDefaultKey& alias : topic_default_keys()) {
     if (alias.topic_key == topic_key && alias.scale == 1) return alias.broker_key;
   }
-  return {};
+  return topic_key;
 }
 
 /// The value that the metadata have for `broker`, an id or "" for all, under any of the keys that set this default.
@@ -28,6 +28,18 @@ std::optional<Value> ConfigSources::dynamic(const ConfigKey<TopicConfig>& key, c
 }
 
 std::optional<Value> ConfigSources::of_all_brokers(const ConfigKey<TopicConfig>& key) const {
+  return dynamic(key, "", ConfigSource::all_brokers);
+}
+
+std::optional<Value> ConfigSources::dynamic(const ConfigKey<BrokerConfig>& key, const std::string& broker,
+                                            ConfigSource source) const {
+  const metadata::ConfigValues& values = image_.config(ConfigScope::broker, broker);
+  const auto set = values.find(key.name);
+  if (set == values.end()) return std::nullopt;
+  return Value{set->first, set->second, source};
+}
+
+std::optional<Value> ConfigSources::of_all_brokers(const ConfigKey<BrokerConfig>& key) const {
   return dynamic(key, "", ConfigSource::all_brokers);
 }
 
@@ -55,6 +67,8 @@ std::vector<Value> ConfigSources::of_broker_key(const ConfigKey<BrokerConfig>& k
   const std::string started_with = broker_config_table().get(config_, key);
   const std::string built_in = broker_config_table().get(BrokerConfig{}, key);
   std::vector<Value> values;
+  if (auto own = dynamic(key, std::to_string(config_.node_id), ConfigSource::this_broker)) values.push_back(*std::move(own));
+  if (auto all = of_all_brokers(key)) values.push_back(*std::move(all));
   if (started_with != built_in) values.push_back({std::string(key.name), started_with, ConfigSource::started_with});
   values.push_back({std::string(key.name), built_in, ConfigSource::built_in});
   return values;

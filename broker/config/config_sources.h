@@ -19,6 +19,7 @@ enum class ConfigSource : std::int8_t {
   all_brokers = 3,  // in the metadata, for all brokers
   started_with = 4,
   built_in = 5,
+  logger = 6,
 };
 
 class ConfigSources {
@@ -36,19 +37,21 @@ class ConfigSources {
   std::vector<Value> of_topic_key(const ConfigKey<TopicConfig>& key, const metadata::ConfigValues& overrides) const;
   /// The same for a broker's default of a setting of topics.
   std::vector<Value> of_default(const ConfigKey<TopicConfig>& key) const;
-  /// For a setting that a broker only reads at its start.
+  /// For a setting of the broker itself.
   std::vector<Value> of_broker_key(const ConfigKey<BrokerConfig>& key) const;
   /// What is set for all brokers, and nothing else.
   std::optional<Value> of_all_brokers(const ConfigKey<TopicConfig>& key) const;
+  std::optional<Value> of_all_brokers(const ConfigKey<BrokerConfig>& key) const;
 
  private:
+  std::optional<Value> dynamic(const ConfigKey<BrokerConfig>& key, const std::string& broker, ConfigSource source) const;
   std::optional<Value> dynamic(const ConfigKey<TopicConfig>& key, const std::string& broker, ConfigSource source) const;
 
   const BrokerConfig& config_;
   const metadata::ClusterImage& image_;
 };
 
-/// The broker key that sets the default of a topic key in the same unit; empty if there is none.
+/// The broker key that sets the default of a topic key in the same unit; the topic key if there is none.
 std::string_view broker_key_of(std::string_view topic_key);
 
 }  // namespace faultline

@@ -40,6 +40,11 @@ Result<std::string> parse_word(std::string_view key, std::string_view text, std:
   return bad_value(key, text, (allowed.size() == 1 ? "" : "one of ") + list);
 }
 
+Result<> check_form(std::string_view key, std::string_view text, const ValueForm& form) {
+  if (form.accepts(text)) return {};
+  return bad_value(key, text, std::string(form.expected));
+}
+
 Error unknown_key(std::string_view key, std::span<const std::string_view> known) {
   std::string detail = "unknown configuration key '" + std::string(key) + "'";
   const std::string_view nearest = closest_word(key, known);

@@ -17,6 +17,16 @@ namespace faultline {
 /// Key and value, as written in a properties file or sent by a client.
 using ConfigEntry = std::pair<std::string, std::string>;
 
+/// Numbers of the protocol (org.apache.kafka.clients.admin.ConfigEntry.ConfigType).
+enum class ConfigType : std::int8_t { boolean = 1, string = 2, int32 = 3, int64 = 5, decimal = 6, list = 7 };
+
+/// What a setting must look like, where the type of its member does not say enough.
+struct ValueForm {
+  ConfigType type;
+  std::string_view expected;  // for an error message
+  bool (*accepts)(std::string_view text);
+};
+
 template <class Config>
 struct ConfigKey {
   using Member = std::variant<bool Config::*, std::int32_t Config::*, std::int64_t Config::*, std::string Config::*>;
@@ -27,12 +37,34 @@ struct ConfigKey {
   std::int64_t min = INT64_MIN;                    // for integers
   std::int64_t max = INT64_MAX;                    // for integers
   std::span<const std::string_view> allowed = {};  // for strings; empty allows any
+  const ValueForm* form = nullptr;
+  bool has_effect = true;   // false: a setting of Kafka's that is only checked and kept
+  bool is_dynamic = false;  // for a broker's: it can be changed while the broker runs
+
+  constexpr ConfigKey in_form(const ValueForm& wanted) && {
+    form = &wanted;
+    return *this;
+  }
+  constexpr ConfigKey without_effect() && {
+    has_effect = false;
+    return *this;
+  }
+  constexpr ConfigKey dynamic() && {
+    is_dynamic = true;
+    return *this;
+  }
+
+  ConfigType type() const {
+    constexpr ConfigType of_member[] = {ConfigType::boolean, ConfigType::int32, ConfigType::int64, ConfigType::string};
+    return form != nullptr ? form->type : of_member[member.index()];
+  }
 };
 
 namespace config_detail {
 Result<bool> parse_bool(std::string_view key, std::string_view text);
 Result<std::int64_t> parse_integer(std::string_view key, std::string_view text, std::int64_t min, std::int64_t max);
 Result<std::string> parse_word(std::string_view key, std::string_view text, std::span<const std::string_view> allowed);
+Result<> check_form(std::string_view key, std::string_view text, const ValueForm& form);
 Error unknown_key(std::string_view key, std::span<const std::string_view> known);
 }  // namespace config_detail
 
@@ -62,6 +94,7 @@ class ConfigTable {
   Result<> set(Config& config, std::string_view name, std::string_view value) const {
     const Key* key = find(name);
     if (key == nullptr) return config_detail::unknown_key(name, names());
+    if (key->form != nullptr) TRY(config_detail::check_form(name, value, *key->form));
     if (auto* flag = std::get_if<bool Config::*>(&key->member)) {
       config.** flag = TRY(config_detail::parse_bool(name, value));
     } else if (auto* narrow = std::get_if<std::int32_t Config::*>(&key->member)) {

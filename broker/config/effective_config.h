@@ -10,9 +10,9 @@
 
 namespace faultline {
 
-/// The defaults for topics on this broker. Settings that this build does not know are left out: only
+/// The settings of this broker, with its defaults for topics. Settings that this build does not know are left out: only
 /// a controller of a later one can have accepted them.
-TopicConfig effective_topic_defaults(const BrokerConfig& config, const metadata::ClusterImage& image);
+BrokerConfig effective_broker_config(const BrokerConfig& config, const metadata::ClusterImage& image);
 
 /// `defaults` with `overrides`, by topic keys, on top.
 TopicConfig with_overrides(TopicConfig defaults, const metadata::ConfigValues& overrides);

@@ -1,6 +1,6 @@
 // The settings of a topic, with Kafka's names and defaults. Only flush.messages is 1 here, so that an acknowledged write is on
-// the disk. Settings for features that this broker does not have (compaction, recompression) are refused, and not accepted
-// without effect.
+// the disk. Every setting of Kafka 4 is known, because tools send them all. Values that ask for a feature that this broker does
+// not have (compaction, tiered storage) are refused.
 #pragma once
 
 #include <cstdint>
@@ -24,6 +24,31 @@ struct TopicConfig {
   std::int32_t segment_bytes = 1 << 30;
   std::int64_t segment_ms = 604'800'000;
   bool unclean_leader_election_enable = false;
+  std::int64_t flush_ms = INT64_MAX;
+  std::string follower_replication_throttled_replicas;
+  std::string leader_replication_throttled_replicas;
+  std::int32_t max_decompressed_message_bytes = 2'147'483'639;
+  std::int64_t message_timestamp_after_max_ms = 3'600'000;
+  std::int64_t message_timestamp_before_max_ms = INT64_MAX;
+  // Without effect: only checked and kept.
+  std::int32_t compression_gzip_level = -1;
+  std::int32_t compression_lz4_level = 9;
+  std::int32_t compression_zstd_level = 3;
+  std::int64_t delete_retention_ms = 86'400'000;
+  bool errors_deadletterqueue_group_enable = false;
+  std::int64_t local_retention_bytes = -2;
+  std::int64_t local_retention_ms = -2;
+  std::int64_t max_compaction_lag_ms = INT64_MAX;
+  std::string min_cleanable_dirty_ratio = "0.5";
+  std::int64_t min_compaction_lag_ms = 0;
+  bool preallocate = false;
+  std::int64_t remote_copy_lag_bytes = -1;
+  std::int64_t remote_copy_lag_ms = 0;
+  bool remote_log_copy_disable = false;
+  bool remote_log_delete_on_disable = false;
+  bool remote_storage_enable = false;
+  std::int32_t segment_index_bytes = 10'485'760;
+  std::int64_t segment_jitter_ms = 0;
 
   bool operator==(const TopicConfig&) const = default;
 };

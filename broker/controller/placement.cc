@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
+#include <optional>
 #include <span>
 #include <string>
 
@@ -54,14 +56,33 @@ std::int32_t active_brokers(const metadata::ClusterImage& image) {
   return count;
 }
 
+/// Fills `replicas` up with brokers that are not active: from the racks that have the fewest replicas, among equals in turn.
+void add_inactive(const metadata::ClusterImage& image, std::vector<BrokerId>& replicas, std::size_t replication,
+                  std::size_t turn) {
+  std::vector<const metadata::BrokerRecord*> left;
+  for (const auto& [id, broker] : image.brokers()) {
+    if (!broker.active()) left.push_back(&broker);
+  }
+  std::ranges::rotate(left, left.begin() + static_cast<std::ptrdiff_t>(turn % left.size()));
+  std::map<std::optional<std::string>, int> in_rack;
+  for (const BrokerId id : replicas) ++in_rack[image.broker(id)->rack];
+  while (replicas.size() < replication) {
+    const auto best = std::ranges::min_element(left, {}, [&](const auto* broker) { return in_rack[broker->rack]; });
+    replicas.push_back((*best)->broker_id);
+    ++in_rack[(*best)->rack];
+    left.erase(best);
+  }
+}
+
 }  // namespace
 
 Outcome<std::vector<std::vector<BrokerId>>> place_replicas(const metadata::ClusterImage& image, std::int32_t partitions,
                                                            std::int32_t replication, RandomStream& random) {
   const std::int32_t active = active_brokers(image);
-  if (replication < 1 || replication > active) {
+  if (replication < 1 || static_cast<std::size_t>(replication) > image.brokers().size() || active == 0) {
     return Refusal(ErrorCode::invalid_replication_factor,
-                   fmt::format("replication factor {} with {} active brokers", replication, active));
+                   fmt::format("replication factor {} with {} registered brokers, {} of them active", replication,
+                               image.brokers().size(), active));
   }
   std::vector<Rack> racks = racks_of(image, random);
   std::vector<std::vector<BrokerId>> placed(static_cast<std::size_t>(partitions));
@@ -70,10 +91,11 @@ Outcome<std::vector<std::vector<BrokerId>>> place_replicas(const metadata::Clust
     // The first replica leads. Going on from the last replica would give every partition the same few leaders whenever the
     // brokers of a rack are a multiple of the replicas in it.
     for (Rack& rack : racks) rack.begin_at(partition / racks.size());
-    for (std::size_t turn = partition; replicas.size() < static_cast<std::size_t>(replication); ++turn) {
+    for (std::size_t turn = partition; replicas.size() < static_cast<std::size_t>(std::min(replication, active)); ++turn) {
       const BrokerId id = racks[turn % racks.size()].next_beside(replicas);
       if (id != metadata::no_broker) replicas.push_back(id);
     }
+    if (replication > active) add_inactive(image, replicas, static_cast<std::size_t>(replication), partition);
   }
   return placed;
 }

@@ -27,6 +27,7 @@ Outcome<> check_partition_count(std::int64_t count) {
 
 Outcome<> check_new_name(const metadata::ClusterImage& image, const std::string& name) {
   TRY(metadata::check_topic_name(name));
+  if (name == metadata::metadata_log_name) return Refusal(ErrorCode::invalid_request, name + " is the name of the metadata log");
   const TopicImage* similar = image.similar_topic(name);
   if (similar == nullptr) return {};
   if (similar->name == name) return Refusal(ErrorCode::topic_already_exists, fmt::format("there is a topic '{}'", name));

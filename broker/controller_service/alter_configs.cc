@@ -12,10 +12,11 @@ using protocol::AlterConfigsResponse;
 
 Outcome<> alter(Controller& controller, const AlterConfigsRequest::Resource& resource, bool validate_only) {
   const metadata::ConfigScope scope = TRY(scope_of(resource.resource_type));
+  TRY(check_keys_differ(resource.configs));
   std::vector<controller::ConfigEdit> edits;
   for (const auto& [key, value] : controller.image().config(scope, resource.resource_name)) edits.push_back({key, std::nullopt});
   for (const auto& config : resource.configs) {
-    if (!config.value) return Refusal(ErrorCode::invalid_config, "null value for configuration key " + config.name);
+    if (!config.value) return Refusal(ErrorCode::invalid_request, "null value for configuration key " + config.name);
     edits.push_back({config.name, config.value});
   }
   return controller.alter_config(scope, resource.resource_name, edits, validate_only);

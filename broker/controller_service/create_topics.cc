@@ -35,6 +35,7 @@ Outcome<controller::NewTopic> parse(const CreateTopicsRequest::Topic& wanted) {
   topic.partitions = wanted.num_partitions;
   topic.replication = wanted.replication_factor;
   topic.assignment = TRY(parse_assignment(wanted));
+  TRY(check_keys_differ(wanted.configs));
   for (const auto& config : wanted.configs) {
     if (!config.value) return Refusal(ErrorCode::invalid_config, "null value for configuration key " + config.name);
     topic.config.push_back({config.name, config.value});

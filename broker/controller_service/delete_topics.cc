@@ -1,6 +1,8 @@
 // DeleteTopics on the wire and as the controller has it: by name, or by id.
 #include "broker/protocol/delete_topics.h"
 
+#include <set>
+
 #include "broker/controller_service/decisions.h"
 #include "broker/controller_service/repeats.h"
 
@@ -18,7 +20,24 @@ std::vector<DeleteTopicsRequest::Topic> topics_of(const DeleteTopicsRequest& req
   return topics;
 }
 
+/// The topics of the request, where one that it names both by name and by id has the id both times: a repetition.
+std::vector<DeleteTopicsRequest::Topic> in_one_spelling(const metadata::ClusterImage& image, const DeleteTopicsRequest& request) {
+  std::vector<DeleteTopicsRequest::Topic> topics = topics_of(request);
+  std::set<Uuid> by_id;
+  for (const DeleteTopicsRequest::Topic& topic : topics) {
+    if (!topic.name) by_id.insert(topic.topic_id);
+  }
+  for (DeleteTopicsRequest::Topic& topic : topics) {
+    const metadata::TopicImage* named = topic.name && topic.topic_id.is_zero() ? image.topic(*topic.name) : nullptr;
+    if (named != nullptr && by_id.contains(named->id)) topic = {std::nullopt, named->id};
+  }
+  return topics;
+}
+
 Outcome<> remove(Controller& controller, DeleteTopicsResponse::Topic& answer) {
+  if (answer.name.has_value() != answer.topic_id.is_zero()) {
+    return Refusal(ErrorCode::invalid_request, "expected either the name or the id of a topic");
+  }
   const metadata::ClusterImage& image = controller.image();
   const metadata::TopicImage* topic = answer.name ? image.topic(*answer.name) : image.topic(answer.topic_id);
   if (topic == nullptr) return Refusal(answer.name ? ErrorCode::unknown_topic_or_partition : ErrorCode::unknown_topic_id);
@@ -30,11 +49,13 @@ Outcome<> remove(Controller& controller, DeleteTopicsResponse::Topic& answer) {
 DeleteTopicsResponse decide(Controller& controller, const DeleteTopicsRequest& request) {
   DeleteTopicsResponse response;
   answer_each(
-      topics_of(request), [](const auto& topic) { return std::pair(topic.name, topic.topic_id); },
+      in_one_spelling(controller.image(), request), [](const auto& topic) { return std::pair(topic.name, topic.topic_id); },
       [&](const DeleteTopicsRequest::Topic& topic, const Outcome<>& once) {
         auto& answer = response.responses.emplace_back();
         answer.name = topic.name;
         answer.topic_id = topic.topic_id;
+        const metadata::TopicImage* known = controller.image().topic(topic.topic_id);
+        if (!once && !topic.name && known != nullptr) answer.name = known->name;
         set_outcome(answer, once ? remove(controller, answer) : once);
       });
   return response;

@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "broker/controller_service/decisions.h"
+#include "broker/metadata/topic_name.h"
 #include "quorum/wire/convert.h"
 
 namespace faultline::control {
@@ -15,8 +16,6 @@ namespace {
 using protocol::DescribeQuorumRequest;
 using protocol::DescribeQuorumResponse;
 using Partition = DescribeQuorumResponse::Topic::Partition;
-
-constexpr std::string_view metadata_topic = "__cluster_metadata";
 
 std::int64_t end_offset(raft::Index last) { return raft::next_after(last).value(); }
 
@@ -80,7 +79,7 @@ DescribeQuorumResponse ControllerService::handle(const DescribeQuorumRequest& re
     auto& answers = response.topics.emplace_back();
     answers.topic_name = topic.topic_name;
     for (const auto& partition : topic.partitions) {
-      const bool known = topic.topic_name == metadata_topic && partition.partition_index == 0;
+      const bool known = topic.topic_name == metadata::metadata_log_name && partition.partition_index == 0;
       if (known && std::exchange(described, true)) continue;
       Partition answer = known ? describe(core, *leader, env_.clock) : Partition();
       answer.partition_index = partition.partition_index;

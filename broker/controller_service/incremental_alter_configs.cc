@@ -1,7 +1,8 @@
-// IncrementalAlterConfigs on the wire and as the controller has it. No setting of ours is a list, so there is nothing to append
-// to.
+// IncrementalAlterConfigs on the wire and as the controller has it.
 #include "broker/protocol/incremental_alter_configs.h"
 
+#include "broker/config/config_sources.h"
+#include "broker/config/value_text.h"
 #include "broker/controller_service/config_resources.h"
 
 namespace faultline::control {
@@ -12,29 +13,39 @@ using protocol::IncrementalAlterConfigsRequest;
 using protocol::IncrementalAlterConfigsResponse;
 using Resource = IncrementalAlterConfigsRequest::Resource;
 
-enum class Operation : std::int8_t {
-  set = 0,
-  remove = 1,
-  append = 2,
-  subtract = 3
-};  // org.apache.kafka.clients.admin.AlterConfigOp
+/// The list that `change` appends to or subtracts from. All lists that can change are settings of topics, or their defaults.
+Outcome<std::string> list_before(const Resource::Config& change, const metadata::ConfigValues& present) {
+  if (change.value->size() > list_bytes_max) return Refusal(ErrorCode::invalid_config, "the list is too long");
+  for (const auto& key : topic_config_table().keys()) {
+    if (key.type() != ConfigType::list || (change.name != key.name && change.name != broker_key_of(key.name))) continue;
+    const auto set = present.find(change.name);
+    return set != present.end() ? set->second : topic_config_table().get(TopicConfig{}, key);
+  }
+  return Refusal(ErrorCode::invalid_config, change.name + " is not a list");
+}
 
-Outcome<controller::ConfigEdit> parse(const Resource::Config& change) {
-  switch (static_cast<Operation>(change.config_operation)) {
-    case Operation::set:
-      if (!change.value) return Refusal(ErrorCode::invalid_config, "null value for configuration key " + change.name);
-      return controller::ConfigEdit{change.name, change.value};
-    case Operation::remove: return controller::ConfigEdit{change.name, std::nullopt};
-    case Operation::append:
-    case Operation::subtract: return Refusal(ErrorCode::invalid_config, change.name + " is not a list");
+/// Nothing: back to the default.
+Outcome<std::optional<std::string>> value_after(const Resource::Config& change, const metadata::ConfigValues& present) {
+  using protocol::ConfigOperation;
+  const auto operation = static_cast<ConfigOperation>(change.config_operation);
+  if (operation != ConfigOperation::remove && !change.value) {
+    return Refusal(ErrorCode::invalid_request, "null value for configuration key " + change.name);
+  }
+  switch (operation) {
+    case ConfigOperation::set: return change.value;
+    case ConfigOperation::remove: return std::optional<std::string>();
+    case ConfigOperation::append: return std::optional(list_with(TRY(list_before(change, present)), *change.value));
+    case ConfigOperation::subtract: return std::optional(list_without(TRY(list_before(change, present)), *change.value));
   }
   return Refusal(ErrorCode::invalid_request, "unknown operation " + std::to_string(change.config_operation));
 }
 
 Outcome<> alter(Controller& controller, const Resource& resource, bool validate_only) {
   const metadata::ConfigScope scope = TRY(scope_of(resource.resource_type));
+  TRY(check_keys_differ(resource.configs));
   std::vector<controller::ConfigEdit> edits;
-  for (const auto& change : resource.configs) edits.push_back(TRY(parse(change)));
+  const metadata::ConfigValues& present = controller.image().config(scope, resource.resource_name);
+  for (const auto& change : resource.configs) edits.push_back({ change.name, TRY(value_after(change, present)) });
   return controller.alter_config(scope, resource.resource_name, edits, validate_only);
 }
 

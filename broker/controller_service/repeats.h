@@ -3,6 +3,8 @@
 #pragma once
 
 #include <map>
+#include <set>
+#include <string_view>
 #include <type_traits>
 
 #include "broker/protocol/outcome.h"
@@ -22,6 +24,17 @@ void answer_each(const Items& items, KeyOf&& key_of, Answer&& answer) {
     left = 0;
     answer(item, once);
   }
+}
+
+/// Errors: INVALID_REQUEST, if two of a resource's settings have the same name.
+template <class Configs>
+Outcome<> check_keys_differ(const Configs& configs) {
+  std::set<std::string_view> seen;
+  for (const auto& config : configs) {
+    if (!seen.insert(config.name).second)
+      return Refusal(ErrorCode::invalid_request, "the request has duplicate configuration keys");
+  }
+  return {};
 }
 
 }  // namespace faultline::control

@@ -39,8 +39,7 @@ Uuid draw_id(RandomStream& ids) {
   return Uuid::of(high, low);
 }
 
-/// Whether there is such a setting, and it can be changed while a broker runs. Of a broker's settings only the defaults of topics
-/// can.
+/// Whether there is such a setting, and it can be changed while a broker runs.
 Outcome<> check_config_key(metadata::ConfigScope scope, std::string_view key) {
   if (scope == metadata::ConfigScope::topic) {
     if (topic_config_table().find(key) != nullptr) return {};
@@ -48,36 +47,41 @@ Outcome<> check_config_key(metadata::ConfigScope scope, std::string_view key) {
   }
   const auto keys = topic_default_keys();
   if (std::ranges::any_of(keys, [&](const TopicDefaultKey& alias) { return alias.broker_key == key; })) return {};
-  if (broker_config_table().find(key) != nullptr)
+  if (const auto* own = broker_config_table().find(key)) {
+    if (own->is_dynamic) return {};
     return Refusal(ErrorCode::invalid_config, std::string(key) + " cannot be changed while the broker runs");
+  }
   BrokerConfig unused;
   return Refusal(ErrorCode::invalid_config, set_broker_config(unused, key, "").error().detail);
 }
 
 /// Whether these settings are legal together: they are all that would be set for the resource.
 Outcome<> check_config(metadata::ConfigScope scope, const metadata::ConfigValues& values) {
+  TopicConfig topic;
+  BrokerConfig broker;
   for (const auto& [key, value] : values) {
     TRY(check_config_key(scope, key));
-    TopicConfig topic;
-    BrokerConfig broker;
     const Result<> set = scope == metadata::ConfigScope::topic ? topic_config_table().set(topic, key, value)
                                                                : set_broker_config(broker, key, value);
     if (!set) return Refusal(ErrorCode::invalid_config, set.error().detail);
+  }
+  if (topic.min_compaction_lag_ms > topic.max_compaction_lag_ms) {
+    return Refusal(ErrorCode::invalid_config, "min.compaction.lag.ms is greater than max.compaction.lag.ms");
   }
   return {};
 }
 
 }  // namespace
 
-Broker::Broker(Env& env, const BrokerConfig& config, Endpoint advertised)
-    : env_(env), config_(config), advertised_(std::move(advertised)), tasks_(env.tasks) {}
+Broker::Broker(Env& env, const BrokerConfig& config)
+    : env_(env), config_(config), in_force_(config), loggers_(env.trace), tasks_(env.tasks) {}
 
 Time Broker::disk_deadline() const { return after(env_.clock.now(), milliseconds(config_.disk_timeout_ms)); }
 
 Result<std::unique_ptr<Broker>> Broker::open(Env& env, const BrokerConfig& config) {
   TRY(config.validate());
-  Endpoint advertised = TRY(config.advertised_endpoint());
-  std::unique_ptr<Broker> broker(new Broker(env, config, std::move(advertised)));
+  std::unique_ptr<Broker> broker(new Broker(env, config));
+  if (config.has_broker_role()) broker->listeners_ = TRY(client_listeners(config));
   TRY(broker->open_directory());
   TRY(broker->join_quorum());
   if (config.has_broker_role()) TRY(broker->open_replicas());
@@ -187,8 +191,8 @@ Result<> Broker::open_replicas() {
   replicas.lag_time_max = milliseconds(config_.replica_lag_time_max_ms);
   replicas.fetch_wait_max = milliseconds(config_.replica_fetch_wait_max_ms);
   replicas.fetch_bytes_max = config_.replica_fetch_response_max_bytes;
-  const std::int64_t throttle = config_.follower_replication_throttled_rate;
-  replicas.catch_up_bytes_per_second = throttle == INT64_MAX ? 0 : throttle;
+  replicas.follower_bytes_per_second = config_.follower_replication_throttled_rate;
+  replicas.leader_bytes_per_second = config_.leader_replication_throttled_rate;
   replicas.scrub_interval = milliseconds(config_.log_scrub_interval_ms);
   replicas.exhibits = config_.exhibits;
   replicas.topic_config = [this](const metadata::ClusterImage& image, std::string_view topic) {
@@ -237,7 +241,12 @@ BrokerReports Broker::reports() {
 }
 
 /// Called after each step of the quorum that has changed the image, and when this incarnation has got its broker epoch.
-void Broker::follow_metadata() { replicas_->learn(metadata_.image(), lifecycle_->epoch()); }
+void Broker::follow_metadata() {
+  in_force_ = effective_broker_config(config_, metadata_.image());
+  replicas_->follower_throttle().set_rate(in_force_.follower_replication_throttled_rate);
+  replicas_->leader_throttle().set_rate(in_force_.leader_replication_throttled_rate);
+  replicas_->learn(metadata_.image(), lifecycle_->epoch());
+}
 
 Result<> Broker::run() {
   Companions parts(env_.tasks);
@@ -247,7 +256,7 @@ Result<> Broker::run() {
     metadata_.on_change([this] { follow_metadata(); });
     metadata_.on_change([this] { lifecycle_->follow_term(quorum_->core().term()); });
     parts.start("lifecycle",
-                [this] { return lifecycle_->run(advertised_, [this](metadata::BrokerEpoch) { follow_metadata(); }); });
+                [this] { return lifecycle_->run(listeners_, [this](metadata::BrokerEpoch) { follow_metadata(); }); });
     parts.start("maintenance", [this] { return maintain(); });
   }
   TRY(parts.wait());
@@ -307,7 +316,7 @@ Result<> Broker::maintain() {
   for (;;) {
     TRY(sleep_until(after(env_.clock.now(), milliseconds(config_.log_retention_check_interval_ms))));
     for (const std::shared_ptr<Partition>& partition : replicas_->partitions()) {
-      const Result<> tidied = partition->tidy(milliseconds(config_.producer_id_expiration_ms));
+      const Result<> tidied = partition->tidy(milliseconds(in_force_.producer_id_expiration_ms));
       if (tidied) continue;
       if (tidied.error() == Errc::cancelled) return tidied;
       env_.trace.emit(retention_failed, {{"log", partition->name()}, {"error", to_string(tidied.error().code)}});

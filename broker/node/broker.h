@@ -13,14 +13,17 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/result.h"
 #include "broker/config/broker_config.h"
+#include "broker/config/listeners.h"
 #include "broker/controller_service/controller_channel.h"
 #include "broker/controller_service/controller_service.h"
 #include "broker/controller_service/metadata_log.h"
 #include "broker/node/data_directory.h"
 #include "broker/node/lifecycle.h"
+#include "broker/node/loggers.h"
 #include "broker/node/peer_connections.h"
 #include "broker/node/producer_ids.h"
 #include "broker/replica/replicas.h"
@@ -58,11 +61,15 @@ class Broker {
   const BrokerConfig& config() const { return config_; }
   const std::string& cluster_id() const { return directory_->cluster_id(); }
   std::int32_t node_id() const { return config_.node_id; }
-  const Endpoint& advertised() const { return advertised_; }
-  /// The listener is bound: if the system chose the port, clients must be told that one.
-  void bound_to(const Endpoint& local) {
-    if (advertised_.port == 0) advertised_.port = local.port;
+  /// The settings with those of the metadata on top. The reference stays valid, and shows later changes.
+  const BrokerConfig& config_in_force() const { return in_force_; }
+  /// For clients and other brokers; none without the role of a broker.
+  const std::vector<ListenerConfig>& listeners() const { return listeners_; }
+  /// A listener is bound: if the system chose the port, clients must be told that one.
+  void bound_to(std::size_t listener, const Endpoint& local) {
+    if (listeners_[listener].advertised.port == 0) listeners_[listener].advertised.port = local.port;
   }
+  Loggers& loggers() { return loggers_; }
 
   /// The committed metadata that this broker knows. It has carried them out, or is about to.
   const metadata::ClusterImage& image() const { return metadata_.image(); }
@@ -76,11 +83,10 @@ class Broker {
   const PeerConnections& peers() const { return *peers_; }
   ProducerIds& producer_ids() { return *producer_ids_; }
   const Lifecycle& lifecycle() const { return *lifecycle_; }
-  /// The name of the data directory for tools: its id. The path is not for clients.
-  std::string log_directory() const { return to_string(directory_->directory_id()); }
+  const Uuid& directory_id() const { return directory_->directory_id(); }
 
  private:
-  Broker(Env& env, const BrokerConfig& config, Endpoint advertised);
+  Broker(Env& env, const BrokerConfig& config);
 
   Result<> open_directory();
   Result<> check_cluster_key() const;
@@ -103,7 +109,9 @@ class Broker {
   std::unique_ptr<DataDirectory> directory_;
   metadata::BrokerEpoch previous_epoch_ = metadata::no_broker_epoch;  // of a clean shutdown
   // Volatile.
-  Endpoint advertised_;
+  BrokerConfig in_force_;
+  std::vector<ListenerConfig> listeners_;
+  Loggers loggers_;
   control::MetadataLog metadata_;
   std::unique_ptr<quorum::Node> quorum_;
   std::unique_ptr<control::ControllerService> service_;

@@ -20,9 +20,6 @@ constexpr TracePoint registration_refused{"broker.registration_refused", TraceLe
 constexpr TracePoint standing_changed{"broker.standing", TraceLevel::info};
 constexpr TracePoint disk_failed_point{"broker.disk_failed", TraceLevel::error};
 
-// The name of the only listener in the metadata.
-constexpr const char* listener_name = "PLAINTEXT";
-
 // Between attempts to register: an earlier incarnation may still have a session.
 constexpr Duration registration_pause = 200ms;
 // Between heartbeats while the broker waits for a change: to be unfenced, or to leave.
@@ -49,9 +46,9 @@ Lifecycle::Lifecycle(Env& env, control::ControllerChannel& channel, BrokerIdenti
   incarnation_ = Uuid::of(high, ids.next());
 }
 
-Result<> Lifecycle::run(const Endpoint& advertised, const std::function<void(BrokerEpoch)>& on_epoch) {
+Result<> Lifecycle::run(const std::vector<ListenerConfig>& listeners, const std::function<void(BrokerEpoch)>& on_epoch) {
   for (;;) {
-    TRY(register_broker(advertised));
+    TRY(register_broker(listeners));
     on_epoch(epoch_);
     while (TRY(heartbeat())) {
     }
@@ -59,12 +56,14 @@ Result<> Lifecycle::run(const Endpoint& advertised, const std::function<void(Bro
   }
 }
 
-Result<> Lifecycle::register_broker(const Endpoint& advertised) {
+Result<> Lifecycle::register_broker(const std::vector<ListenerConfig>& listeners) {
   BrokerRegistrationRequest request;
   request.broker_id = identity_.broker_id;
   request.cluster_id = identity_.cluster_id;
   request.incarnation_id = incarnation_;
-  request.listeners.push_back({.name = listener_name, .host = advertised.host, .port = advertised.port});
+  for (const ListenerConfig& listener : listeners) {
+    request.listeners.push_back({.name = listener.name, .host = listener.advertised.host, .port = listener.advertised.port});
+  }
   if (!identity_.rack.empty()) request.rack = identity_.rack;
   for (const metadata::FeatureRange& feature : metadata::supported_features())
     request.features.push_back(

@@ -15,6 +15,7 @@
 
 #include "base/result.h"
 #include "base/time.h"
+#include "broker/config/listeners.h"
 #include "broker/controller/requests.h"
 #include "broker/controller_service/controller_channel.h"
 #include "broker/metadata/records.h"
@@ -54,7 +55,7 @@ class Lifecycle {
   /// Registers and sends heartbeats until cancelled. `on_epoch` is called with every new epoch of this incarnation, before the
   /// next request. Suspends. Errors: invalid_argument (the cluster refuses this broker for good); the disk's, when the controller
   /// knows of its failure, or could not be reached; cancelled.
-  Result<> run(const Endpoint& advertised, const std::function<void(metadata::BrokerEpoch)>& on_epoch);
+  Result<> run(const std::vector<ListenerConfig>& listeners, const std::function<void(metadata::BrokerEpoch)>& on_epoch);
 
   /// BrokerReports::applied has moved. If the controller waits for it before it unfences this broker, it is told at once.
   void carried_out(std::int64_t applied);
@@ -74,7 +75,7 @@ class Lifecycle {
  private:
   /// Whether metadata that contain this incarnation's registration are carried out.
   bool caught_up(std::int64_t applied) const { return applied > epoch_; }
-  Result<> register_broker(const Endpoint& advertised);
+  Result<> register_broker(const std::vector<ListenerConfig>& listeners);
   Result<bool> heartbeat();
   Result<> wait_for_next(Duration pause);
 

@@ -39,7 +39,7 @@ client::ClientResult<Endpoint> PeerConnections::endpoint_of(metadata::BrokerId b
   if (record == nullptr || record->endpoints.empty()) {
     return Error(Errc::not_found, "broker " + std::to_string(broker) + " is not registered");
   }
-  const metadata::Endpoint& endpoint = record->endpoints.front();
+  const metadata::Endpoint& endpoint = record->endpoints.front();  // its inter.broker.listener.name
   return Endpoint{endpoint.host, endpoint.port};
 }
 

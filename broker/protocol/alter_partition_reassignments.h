@@ -43,12 +43,15 @@ struct AlterPartitionReassignmentsRequest {
 
   std::int32_t timeout_ms = 60000;
   std::vector<Topic> topics;
+  bool allow_replication_factor_change = true;  // KIP-860
 
   bool operator==(const AlterPartitionReassignmentsRequest&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("timeout_ms", &Self::timeout_ms), field("topics", &Self::topics));
+    return std::tuple(field("timeout_ms", &Self::timeout_ms),
+                      field("allow_replication_factor_change", &Self::allow_replication_factor_change, since(1)),
+                      field("topics", &Self::topics));
   }
 };
 
@@ -85,14 +88,17 @@ struct AlterPartitionReassignmentsResponse {
   ErrorCode error_code = ErrorCode::none;
   std::optional<std::string> error_message;
   std::vector<Topic> responses;
+  bool allow_replication_factor_change = true;
   std::int64_t metadata_applied = -1;  // ours: see docs/formats/wire.md
 
   bool operator==(const AlterPartitionReassignmentsResponse&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
-                      field("error_message", &Self::error_message), field("responses", &Self::responses),
+    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("allow_replication_factor_change", &Self::allow_replication_factor_change, since(1)),
+                      field("error_code", &Self::error_code), field("error_message", &Self::error_message),
+                      field("responses", &Self::responses),
                       field("metadata_applied", &Self::metadata_applied, tagged(own_tags, 0)));
   }
 };

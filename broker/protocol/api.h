@@ -30,6 +30,7 @@ enum class ApiKey : std::int16_t {
   offset_for_leader_epoch = 23,
   describe_configs = 32,
   alter_configs = 33,
+  alter_replica_log_dirs = 34,
   describe_log_dirs = 35,
   create_partitions = 37,
   elect_leaders = 43,
@@ -61,10 +62,10 @@ struct ApiInfo {
 };
 
 /// In order of key. Produce is advertised from 0, because librdkafka drops gzip, snappy and lz4 when it is not.
-inline constexpr std::array<ApiInfo, 30> apis{{
+inline constexpr std::array<ApiInfo, 31> apis{{
     {ApiKey::produce, "Produce", 3, 12, 9, 0},
-    {ApiKey::fetch, "Fetch", 4, 17, 12, 4},
-    {ApiKey::list_offsets, "ListOffsets", 1, 8, 6, 1},
+    {ApiKey::fetch, "Fetch", 4, 18, 12, 4},
+    {ApiKey::list_offsets, "ListOffsets", 1, 11, 6, 1},
     {ApiKey::metadata, "Metadata", 0, 12, 9, 0},
     {ApiKey::find_coordinator, "FindCoordinator", 0, 5, 3, 0},
     {ApiKey::api_versions, "ApiVersions", 0, 4, 3, 0},
@@ -75,11 +76,12 @@ inline constexpr std::array<ApiInfo, 30> apis{{
     {ApiKey::offset_for_leader_epoch, "OffsetForLeaderEpoch", 2, 4, 4, 2},
     {ApiKey::describe_configs, "DescribeConfigs", 1, 4, 4, 1},
     {ApiKey::alter_configs, "AlterConfigs", 0, 2, 2, 0},
+    {ApiKey::alter_replica_log_dirs, "AlterReplicaLogDirs", 1, 2, 2, 1},
     {ApiKey::describe_log_dirs, "DescribeLogDirs", 1, 4, 2, 1},
     {ApiKey::create_partitions, "CreatePartitions", 0, 3, 2, 0},
     {ApiKey::elect_leaders, "ElectLeaders", 0, 2, 2, 0},
     {ApiKey::incremental_alter_configs, "IncrementalAlterConfigs", 0, 1, 1, 0},
-    {ApiKey::alter_partition_reassignments, "AlterPartitionReassignments", 0, 0, 0, 0},
+    {ApiKey::alter_partition_reassignments, "AlterPartitionReassignments", 0, 1, 0, 0},
     {ApiKey::list_partition_reassignments, "ListPartitionReassignments", 0, 0, 0, 0},
     {ApiKey::describe_quorum, "DescribeQuorum", 0, 2, 0, 0},
     {ApiKey::alter_partition, "AlterPartition", 2, 3, 0, 2},

@@ -61,12 +61,19 @@ Error library_failure(std::string_view library, std::string_view what) {
   return Error(Errc::internal, std::string(library) + ": " + std::string(what));
 }
 
+/// Removes from the front of `bytes` what is compressed between two pauses.
+Bytes take_piece(Bytes& bytes, std::size_t piece_bytes) {
+  const Bytes piece = bytes.first(std::min(bytes.size(), piece_bytes));
+  bytes = bytes.subspan(piece.size());
+  return piece;
+}
+
 // ---- gzip ----
 
 constexpr int gzip_window_bits = 15 + 16;  // zlib's way of asking for the gzip wrapper
 constexpr int gzip_memory_level = 8;       // zlib's default
 
-Result<Slice> gzip_compress(Bytes bytes) {
+Result<Slice> gzip_compress(Bytes bytes, Pause pause) {
   z_stream stream{};
   if (deflateInit2(&stream, Z_DEFAULT_COMPRESSION, Z_DEFLATED, gzip_window_bits, gzip_memory_level, Z_DEFAULT_STRATEGY) != Z_OK) {
     return library_failure("zlib", "deflateInit2");
@@ -74,10 +81,14 @@ Result<Slice> gzip_compress(Bytes bytes) {
   const std::unique_ptr<z_stream, decltype(&deflateEnd)> guard(&stream, deflateEnd);
   if (bytes.size() > UINT_MAX / 2) return Error(Errc::too_large, "gzip input");
   Buffer out(deflateBound(&stream, static_cast<uLong>(bytes.size())));
-  stream.next_in = const_cast<Bytef*>(bytes.data());
-  stream.avail_in = static_cast<uInt>(bytes.size());
   stream.next_out = out.data();
   stream.avail_out = static_cast<uInt>(out.size());
+  for (; !bytes.empty(); pause()) {
+    const Bytes piece = take_piece(bytes, 16 << 10);
+    stream.next_in = const_cast<Bytef*>(piece.data());
+    stream.avail_in = static_cast<uInt>(piece.size());
+    if (deflate(&stream, Z_NO_FLUSH) != Z_OK) return library_failure("zlib", "deflate");
+  }
   if (deflate(&stream, Z_FINISH) != Z_STREAM_END) return library_failure("zlib", "deflate");
   return std::move(out).freeze(stream.total_out);
 }
@@ -118,7 +129,7 @@ constexpr std::size_t snappy_java_header_bytes = 16;
 constexpr std::size_t snappy_java_block_bytes = 32 * 1024;
 constexpr std::int32_t snappy_java_version = 1;
 
-Result<Slice> snappy_compress(Bytes bytes) {
+Result<Slice> snappy_compress(Bytes bytes, Pause pause) {
   const std::size_t blocks = (bytes.size() + snappy_java_block_bytes - 1) / snappy_java_block_bytes;
   Buffer out(snappy_java_header_bytes + blocks * (4 + snappy::MaxCompressedLength(snappy_java_block_bytes)));
   std::memcpy(out.data(), snappy_java_magic.data(), snappy_java_magic.size());
@@ -131,6 +142,7 @@ Result<Slice> snappy_compress(Bytes bytes) {
     snappy::RawCompress(block.data(), block.size(), reinterpret_cast<char*>(out.data() + used + 4), &length);
     store_be(out.data() + used, static_cast<std::int32_t>(length));
     used += 4 + length;
+    pause();
   }
   return std::move(out).freeze(used);
 }
@@ -171,14 +183,28 @@ Result<Slice> snappy_decompress(Bytes bytes, std::size_t bytes_max) {
 
 // ---- lz4 ----
 
-Result<Slice> lz4_compress(Bytes bytes) {
+Result<Slice> lz4_compress(Bytes bytes, Pause pause) {
   LZ4F_preferences_t preferences{};
   preferences.frameInfo.blockSizeID = LZ4F_max64KB;
   preferences.frameInfo.blockMode = LZ4F_blockIndependent;  // Java clients refuse linked blocks
+  LZ4F_cctx* raw = nullptr;
+  if (LZ4F_isError(LZ4F_createCompressionContext(&raw, LZ4F_VERSION)) != 0) return library_failure("lz4", "no context");
+  const std::unique_ptr<LZ4F_cctx, decltype(&LZ4F_freeCompressionContext)> context(raw, LZ4F_freeCompressionContext);
+  preferences.autoFlush = 1;  // each piece is a block, so that the library keeps no input
   Buffer out(LZ4F_compressFrameBound(bytes.size(), &preferences));
-  const std::size_t length = LZ4F_compressFrame(out.data(), out.size(), bytes.data(), bytes.size(), &preferences);
-  if (LZ4F_isError(length) != 0) return library_failure("lz4", LZ4F_getErrorName(length));
-  return std::move(out).freeze(length);
+  std::size_t used = 0;
+  const auto wrote = [&](std::size_t length) -> Result<> {
+    if (LZ4F_isError(length) != 0) return library_failure("lz4", LZ4F_getErrorName(length));
+    used += length;
+    return {};
+  };
+  TRY(wrote(LZ4F_compressBegin(raw, out.data(), out.size(), &preferences)));
+  for (; !bytes.empty(); pause()) {
+    const Bytes piece = take_piece(bytes, 64 << 10);
+    TRY(wrote(LZ4F_compressUpdate(raw, out.data() + used, out.size() - used, piece.data(), piece.size(), nullptr)));
+  }
+  TRY(wrote(LZ4F_compressEnd(raw, out.data() + used, out.size() - used, nullptr)));
+  return std::move(out).freeze(used);
 }
 
 Result<Slice> lz4_decompress(Bytes bytes, std::size_t bytes_max) {
@@ -208,11 +234,19 @@ Result<Slice> lz4_decompress(Bytes bytes, std::size_t bytes_max) {
 
 // ---- zstd ----
 
-Result<Slice> zstd_compress(Bytes bytes) {
+Result<Slice> zstd_compress(Bytes bytes, Pause pause) {
   Buffer out(ZSTD_compressBound(bytes.size()));
-  const std::size_t length = ZSTD_compress(out.data(), out.size(), bytes.data(), bytes.size(), ZSTD_CLEVEL_DEFAULT);
-  if (ZSTD_isError(length) != 0) return library_failure("zstd", ZSTD_getErrorName(length));
-  return std::move(out).freeze(length);
+  const std::unique_ptr<ZSTD_CCtx, decltype(&ZSTD_freeCCtx)> context(ZSTD_createCCtx(), ZSTD_freeCCtx);
+  if (context == nullptr) return library_failure("zstd", "no context");
+  ZSTD_CCtx_setPledgedSrcSize(context.get(), bytes.size());
+  ZSTD_outBuffer output{out.data(), out.size(), 0};
+  for (;; pause()) {
+    const Bytes piece = take_piece(bytes, ZSTD_BLOCKSIZE_MAX);
+    ZSTD_inBuffer input{piece.data(), piece.size(), 0};
+    const std::size_t left = ZSTD_compressStream2(context.get(), &output, &input, bytes.empty() ? ZSTD_e_end : ZSTD_e_flush);
+    if (left != 0) return library_failure("zstd", ZSTD_getErrorName(left));
+    if (bytes.empty()) return std::move(out).freeze(output.pos);
+  }
 }
 
 Result<Slice> zstd_decompress(Bytes bytes, std::size_t bytes_max) {
@@ -254,13 +288,13 @@ std::string_view to_string(Codec codec) {
   return "?";
 }
 
-Result<Slice> compress(Codec codec, Bytes bytes) {
+Result<Slice> compress(Codec codec, Bytes bytes, Pause pause) {
   switch (codec) {
     case Codec::none: return Slice::copy_of(bytes);
-    case Codec::gzip: return gzip_compress(bytes);
-    case Codec::snappy: return snappy_compress(bytes);
-    case Codec::lz4: return lz4_compress(bytes);
-    case Codec::zstd: return zstd_compress(bytes);
+    case Codec::gzip: return gzip_compress(bytes, pause);
+    case Codec::snappy: return snappy_compress(bytes, pause);
+    case Codec::lz4: return lz4_compress(bytes, pause);
+    case Codec::zstd: return zstd_compress(bytes, pause);
   }
   return Error(Errc::unsupported, "codec " + std::to_string(static_cast<int>(codec)));
 }

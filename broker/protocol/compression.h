@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "base/bytes.h"
+#include "base/pause.h"
 #include "base/result.h"
 #include "base/slice.h"
 
@@ -24,7 +25,7 @@ std::string_view to_string(Codec codec);
 /// `bytes` compressed at the codec's default level. The same bytes give the same result every time.
 ///
 /// Errors: unsupported for a number without a codec; internal if the library fails.
-Result<Slice> compress(Codec codec, Bytes bytes);
+Result<Slice> compress(Codec codec, Bytes bytes, Pause pause = no_pause);
 
 /// The decompressed bytes; Codec::none copies.
 ///

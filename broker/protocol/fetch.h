@@ -42,6 +42,7 @@ struct FetchRequest {
       std::int64_t log_start_offset = -1;
       std::int32_t partition_max_bytes = 0;
       Uuid replica_directory_id;
+      std::int64_t high_watermark = INT64_MAX;  // for Kafka's quorum (KIP-1166); the replicas of topics do not send it
 
       bool operator==(const Partition&) const = default;
 
@@ -52,7 +53,8 @@ struct FetchRequest {
             field("fetch_offset", &Self::fetch_offset), field("last_fetched_epoch", &Self::last_fetched_epoch, since(12)),
             field("log_start_offset", &Self::log_start_offset, since(5)),
             field("partition_max_bytes", &Self::partition_max_bytes),
-            field("replica_directory_id", &Self::replica_directory_id, tagged(0, 17)));
+            field("replica_directory_id", &Self::replica_directory_id, tagged(0, 17)),
+            field("high_watermark", &Self::high_watermark, tagged(1, 18)));
       }
     };
 

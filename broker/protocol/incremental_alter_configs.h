@@ -14,6 +14,9 @@
 
 namespace faultline::protocol {
 
+/// The values of `config_operation` (org.apache.kafka.clients.admin.AlterConfigOp).
+enum class ConfigOperation : std::int8_t { set = 0, remove = 1, append = 2, subtract = 3 };
+
 struct IncrementalAlterConfigsRequest {
   static constexpr ApiKey api_key = ApiKey::incremental_alter_configs;
 

@@ -1,5 +1,6 @@
-// ListOffsets: the offset at a point in time. Timestamps -1 (latest), -2 (earliest), -3 (greatest timestamp, version 7) and -4
-// (earliest local, version 8) are asked for by name. Version 0, which answered with lists of offsets, is not served.
+// ListOffsets: the offset at a point in time. Timestamps -1 (latest), -2 (earliest), -3 (greatest timestamp, version 7), -4
+// (earliest local, 8), -5 (latest in tiered storage, 9) and -6 (next to go there, 11) are asked for by name. Version 0, which
+// answered with lists of offsets, is not served.
 #pragma once
 
 #include <cstdint>
@@ -47,13 +48,14 @@ struct ListOffsetsRequest {
   std::int32_t replica_id = 0;
   std::int8_t isolation_level = 0;
   std::vector<Topic> topics;
+  std::int32_t timeout_ms = 0;  // for reads of tiered storage (KIP-1075)
 
   bool operator==(const ListOffsetsRequest&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
     return std::tuple(field("replica_id", &Self::replica_id), field("isolation_level", &Self::isolation_level, since(2)),
-                      field("topics", &Self::topics));
+                      field("topics", &Self::topics), field("timeout_ms", &Self::timeout_ms, since(10)));
   }
 };
 

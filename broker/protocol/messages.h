@@ -7,6 +7,7 @@
 #include "broker/protocol/alter_configs.h"
 #include "broker/protocol/alter_partition.h"
 #include "broker/protocol/alter_partition_reassignments.h"
+#include "broker/protocol/alter_replica_log_dirs.h"
 #include "broker/protocol/api_versions.h"
 #include "broker/protocol/broker_heartbeat.h"
 #include "broker/protocol/broker_registration.h"
@@ -47,17 +48,18 @@ struct MessageList {
 using AllRequests =
     MessageList<ProduceRequest, FetchRequest, ListOffsetsRequest, MetadataRequest, FindCoordinatorRequest, ApiVersionsRequest,
                 CreateTopicsRequest, DeleteTopicsRequest, DeleteRecordsRequest, InitProducerIdRequest,
-                OffsetForLeaderEpochRequest, DescribeConfigsRequest, AlterConfigsRequest, DescribeLogDirsRequest,
-                CreatePartitionsRequest, ElectLeadersRequest, IncrementalAlterConfigsRequest, AlterPartitionReassignmentsRequest,
-                ListPartitionReassignmentsRequest, DescribeQuorumRequest, AlterPartitionRequest, UpdateFeaturesRequest,
-                DescribeClusterRequest, BrokerRegistrationRequest, BrokerHeartbeatRequest, UnregisterBrokerRequest,
-                AllocateProducerIdsRequest, DescribeTopicPartitionsRequest, AddRaftVoterRequest, RemoveRaftVoterRequest>;
+                OffsetForLeaderEpochRequest, DescribeConfigsRequest, AlterConfigsRequest, AlterReplicaLogDirsRequest,
+                DescribeLogDirsRequest, CreatePartitionsRequest, ElectLeadersRequest, IncrementalAlterConfigsRequest,
+                AlterPartitionReassignmentsRequest, ListPartitionReassignmentsRequest, DescribeQuorumRequest,
+                AlterPartitionRequest, UpdateFeaturesRequest, DescribeClusterRequest, BrokerRegistrationRequest,
+                BrokerHeartbeatRequest, UnregisterBrokerRequest, AllocateProducerIdsRequest, DescribeTopicPartitionsRequest,
+                AddRaftVoterRequest, RemoveRaftVoterRequest>;
 
 using AllResponses =
     MessageList<ProduceResponse, FetchResponse, ListOffsetsResponse, MetadataResponse, FindCoordinatorResponse,
                 ApiVersionsResponse, CreateTopicsResponse, DeleteTopicsResponse, DeleteRecordsResponse, InitProducerIdResponse,
-                OffsetForLeaderEpochResponse, DescribeConfigsResponse, AlterConfigsResponse, DescribeLogDirsResponse,
-                CreatePartitionsResponse, ElectLeadersResponse, IncrementalAlterConfigsResponse,
+                OffsetForLeaderEpochResponse, DescribeConfigsResponse, AlterConfigsResponse, AlterReplicaLogDirsResponse,
+                DescribeLogDirsResponse, CreatePartitionsResponse, ElectLeadersResponse, IncrementalAlterConfigsResponse,
                 AlterPartitionReassignmentsResponse, ListPartitionReassignmentsResponse, DescribeQuorumResponse,
                 AlterPartitionResponse, UpdateFeaturesResponse, DescribeClusterResponse, BrokerRegistrationResponse,
                 BrokerHeartbeatResponse, UnregisterBrokerResponse, AllocateProducerIdsResponse, DescribeTopicPartitionsResponse,

@@ -39,23 +39,40 @@ Result<> check_headers(RawRecord& record) {
   return {};
 }
 
-/// Returns: the greatest timestamp.
-Result<std::int64_t> check_records(const BatchView& batch, Bytes records, const ProduceRules& rules) {
+Result<ProducedBatch> check_records(const BatchView& batch, Bytes records, const ProduceRules& rules) {
   std::int64_t max_timestamp = INT64_MIN;
+  std::int64_t min_timestamp = INT64_MAX;
+  const std::size_t record_bytes_max = batch.codec() == Codec::none ? SIZE_MAX : rules.compressed_record_bytes_max;
   RawRecord record;  // reused: clearing it for each record would cost more than reading it
   const std::int32_t count = batch.count();
   const std::int64_t base_timestamp = batch.base_timestamp();
   for (std::int32_t i = 0; i < count; ++i) {
+    const std::size_t bytes_before = records.size();
     if (!read_raw_record(records, record)) return invalid("record " + std::to_string(i) + " is cut or malformed");
+    if (bytes_before - records.size() > record_bytes_max) return invalid("a record exceeds max.decompressed.message.bytes");
     if (record.offset_delta != i)
       return invalid("record " + std::to_string(i) + " has offset delta " + std::to_string(record.offset_delta));
     if (rules.keys_required && !record.key.has_value())
       return invalid("record " + std::to_string(i) + " has no key in a compacted topic");
     if (record.header_count > 0) TRY(check_headers(record));
-    max_timestamp = std::max(max_timestamp, wrapping_sum(base_timestamp, record.timestamp_delta));
+    const std::int64_t timestamp = wrapping_sum(base_timestamp, record.timestamp_delta);
+    max_timestamp = std::max(max_timestamp, timestamp);
+    if (timestamp != no_timestamp) min_timestamp = std::min(min_timestamp, timestamp);
   }
   if (!records.empty()) return invalid("bytes after the last record");
-  return max_timestamp;
+  return ProducedBatch{batch, max_timestamp, min_timestamp};
+}
+
+/// `batch`, whose decompressed records are `plain`, with the topic's codec. One pass over `plain`, with pauses.
+Result<BatchView> recompress(const BatchView& batch, const Slice& plain, const ProduceRules& rules) {
+  const Codec wanted = rules.stored_as.value_or(batch.codec());
+  if (wanted == batch.codec()) return batch;
+  Slice stored = plain;
+  if (wanted != Codec::none) stored = TRY(compress(wanted, plain, rules.pause));
+  if (batch_header_bytes + stored.size() > rules.batch_bytes_max) {
+    return Error(Errc::too_large, "with the topic's compression.type the batch exceeds max.message.bytes");
+  }
+  return batch.with_records(wanted, stored);
 }
 
 }  // namespace
@@ -66,11 +83,11 @@ Result<ProducedBatch> check_produced(const Slice& records, const ProduceRules& r
   const BatchView& batch = *parsed;
   if (batch.size() != records.size()) return invalid("more than one batch for a partition");
   TRY(check_header(batch, rules));
-  if (batch.codec() == Codec::none) return ProducedBatch {
-      batch, TRY(check_records(batch, batch.records(), rules))
-    };
-  const Slice decompressed = TRY(decompress(batch.codec(), batch.records(), rules.decompressed_bytes_max));
-  return ProducedBatch { batch, TRY(check_records(batch, decompressed, rules)) };
+  Slice plain = batch.records();
+  if (batch.codec() != Codec::none) plain = TRY(decompress(batch.codec(), plain, rules.decompressed_bytes_max));
+  ProducedBatch produced = TRY(check_records(batch, plain, rules));
+  produced.batch = TRY(recompress(batch, plain, rules));
+  return produced;
 }
 
 ErrorCode produce_error_code(Errc code) {

@@ -3,7 +3,9 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 
+#include "base/pause.h"
 #include "base/result.h"
 #include "base/slice.h"
 #include "broker/protocol/error_code.h"
@@ -13,22 +15,26 @@
 namespace faultline::protocol {
 
 struct ProduceRules {
-  std::size_t batch_bytes_max = 1048588;  // max.message.bytes, of the batch as stored
-  bool keys_required = false;             // of a compacted topic
-  bool zstd_allowed = true;               // from version 7 of Produce on
+  std::size_t batch_bytes_max = 1048588;               // max.message.bytes, of the batch as stored
+  std::optional<Codec> stored_as = std::nullopt;       // compression.type; nothing: as it comes
+  std::size_t compressed_record_bytes_max = SIZE_MAX;  // max.decompressed.message.bytes
+  bool keys_required = false;                          // of a compacted topic
+  bool zstd_allowed = true;                            // from version 7 of Produce on
   std::size_t decompressed_bytes_max = decompressed_bytes_max_default;
+  Pause pause = no_pause;
 };
 
 struct ProducedBatch {
-  BatchView batch;
+  BatchView batch;             // as it is to be stored
   std::int64_t max_timestamp;  // of the records; the one in the header may be wrong
+  std::int64_t min_timestamp;  // of the records that have one; INT64_MAX if none has
 };
 
 /// Checks the `records` of one partition in a produce request: exactly one batch of version 2, its checksum, no control batch, a
 /// sequence if there is a producer id, as many records as it says with offsets 0, 1, 2, ..., and the rules.
 ///
 /// Errors: produce_error_code says what each becomes. malformed: not a batch, or one that no client may send; corrupt: checksum;
-///         too_large: the batch, or what it decompresses to; unsupported: its compression.
+///         too_large: the batch, or what it is decompressed or recompressed to; unsupported: its compression.
 Result<ProducedBatch> check_produced(const Slice& records, const ProduceRules& rules);
 
 /// The error code for a client whose batch was refused with `code`.

@@ -1,5 +1,6 @@
 #include "broker/protocol/record_batch.h"
 
+#include <algorithm>
 #include <string>
 
 #include "base/crc32c.h"
@@ -44,6 +45,15 @@ std::int32_t BatchView::last_sequence() const {
 }
 
 std::uint32_t BatchView::computed_crc() const { return crc32c(bytes_.bytes().subspan(attributes_at)); }
+
+BatchView BatchView::with_records(Codec stored_as, Bytes stored) const {
+  Buffer buffer(batch_header_bytes + stored.size());
+  std::ranges::copy(stored, std::copy_n(bytes_.data(), batch_header_bytes, buffer.data()));
+  store_be(buffer.data() + 8, static_cast<std::int32_t>(buffer.size() - batch_prefix_bytes));
+  store_be(buffer.data() + attributes_at, static_cast<std::uint16_t>((attributes() & ~7) | static_cast<int>(stored_as)));
+  store_be(buffer.data() + crc_at, crc32c(Bytes(buffer.data(), buffer.size()).subspan(attributes_at)));
+  return BatchView(std::move(buffer).freeze());
+}
 
 void BatchView::stamp(std::int64_t base_offset, std::int32_t leader_epoch) const {
   std::uint8_t* header = bytes_.writable().data();

@@ -1,9 +1,9 @@
 // Record batches, version 2: the unit that is produced, stored, replicated and fetched. docs/formats/record_batch.md has the
 // layout.
 //
-// A batch is never rebuilt on its way through the broker. BatchView reads the header in place. The leader writes base offset and
-// leader epoch into the received bytes, outside the checksum. Only a topic with append timestamps needs a new checksum. The
-// broker reads the records only to check them.
+// A batch is not rebuilt on its way through the broker, unless its topic asks for another codec. BatchView reads the header in
+// place. The leader writes base offset and leader epoch into the received bytes, outside the checksum. Only a topic with append
+// timestamps needs a new checksum. The broker reads the records only to check them.
 #pragma once
 
 #include <cstddef>
@@ -76,6 +76,9 @@ class BatchView {
 
   /// Whether the checksum over everything from the attributes on is right.
   bool crc_matches() const { return crc() == computed_crc(); }
+
+  /// A new batch with this header and `stored` for its records, which are compressed with `stored_as`.
+  BatchView with_records(Codec stored_as, Bytes stored) const;
 
   // What the leader writes before it appends. Requires: no other code reads these bytes yet.
 

@@ -1,36 +1,47 @@
-// CatchUpThrottle: limits how much replicas that are far behind fetch, so that those in sync have enough of the network.
+// CatchUpThrottle: limits the traffic of replicas that are far behind, so that those in sync have enough of the network (KIP-73).
+// A broker has one for what it fetches, and one for what it sends as a leader.
 //
-// A bucket of bytes for the whole broker, filled at a fixed rate. What was fetched for replicas outside of the ISR is taken out
-// after the fact, so that it may go below zero; while it is, they are left out of fetches. In whole numbers: decisions depend on
-// it.
+// A bucket of bytes, filled at a fixed rate. What was copied is taken out after the fact, so that the bucket may go below zero;
+// while it is, throttled replicas get no records. In whole numbers: decisions depend on it.
 #pragma once
 
-#include <algorithm>
 #include <cstdint>
+#include <map>
+#include <string_view>
 
 #include "base/time.h"
+#include "base/topic_partition.h"
+#include "broker/config/throttled_replicas.h"
 
 namespace faultline {
 
 class CatchUpThrottle {
  public:
-  /// 0: no limit.
-  explicit CatchUpThrottle(std::int64_t bytes_per_second) : bytes_per_second_(bytes_per_second) {}
+  static constexpr std::int64_t no_limit = INT64_MAX;
 
-  /// When more may be fetched: now or later.
-  Time due(Time now) const { return bytes_per_second_ <= 0 ? now : std::max(now, free_at_); }
+  /// A throttle that begins with a limit holds for all replicas of broker `self`. Otherwise only for those that topics list.
+  CatchUpThrottle(std::int32_t self, std::int64_t bytes_per_second)
+      : self_(self), covers_all_(bytes_per_second != no_limit), bytes_per_second_(bytes_per_second) {}
 
-  void took(std::int64_t bytes, Time now) {
-    if (bytes_per_second_ <= 0 || bytes <= 0) return;
-    // What was not used for longer than a second is gone.
-    const Time from = std::max(free_at_, now - std::chrono::seconds(1));
-    const std::int64_t nanoseconds =
-        bytes / bytes_per_second_ * 1'000'000'000 + bytes % bytes_per_second_ * 1'000'000'000 / bytes_per_second_;
-    free_at_ = from + std::chrono::nanoseconds(nanoseconds);
-  }
+  /// Another rate begins with a full bucket: the debt of a very low one could last for days.
+  void set_rate(std::int64_t bytes_per_second);
+  /// `replicas` is the value of the topic's setting.
+  void add_list(const Uuid& topic, std::string_view replicas);
+  void forget_lists() { lists_.clear(); }
+
+  /// When more of the partition may be copied: now or later.
+  Time due(const TopicIdPartition& partition, Time now) const;
+  void took(const TopicIdPartition& partition, std::int64_t bytes, Time now);
 
  private:
-  const std::int64_t bytes_per_second_;
+  bool covers(const TopicIdPartition& partition) const;
+
+  // Constant after construction.
+  const std::int32_t self_;
+  const bool covers_all_;
+  // Volatile.
+  std::int64_t bytes_per_second_;
+  std::map<Uuid, ThrottledReplicas> lists_;
   Time free_at_{};
 };
 

@@ -119,7 +119,24 @@ void Partition::on_log_progress() {
 }
 
 // Followers can fetch what is written, while this broker's sync still runs.
-void Partition::on_log_written() { watchers_.wake(Reader::follower); }
+void Partition::on_log_written() {
+  watchers_.wake(Reader::follower);
+  plan_flush();
+}
+
+// flush.ms, for a log that does not sync every write.
+void Partition::plan_flush() {
+  if (config_.flush_messages == 1 || config_.flush_ms >= longest_ms || retired_) return;
+  const Time due = after(host_.env.clock.now(), std::chrono::milliseconds(config_.flush_ms));
+  if (due >= flush_due_ || log_->durable_end() == log_->written_end()) return;
+  flush_due_ = due;
+  tasks_.spawn("partition.flush", [this, due] {
+    if (!sleep_until(due)) return;
+    flush_due_ = no_deadline;
+    // To wait starts the sync. A failure fences the log, which reports it.
+    static_cast<void>(log_->wait_durable(log_->ticket_up_to(log_->written_end()), after(due, host_.disk_timeout)));
+  });
+}
 
 void Partition::take(const replication::LeaderEffects& effects) {
   if (effects.watermark_moved) {
@@ -143,6 +160,7 @@ Result<> Partition::configure(const TopicConfig& config) {
   configured_ = false;
   TRY(log_->configure(log_config_of(config, host_.disk_timeout, host_.exhibits)));
   configured_ = true;
+  plan_flush();
   return {};
 }
 

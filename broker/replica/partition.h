@@ -6,8 +6,7 @@
 // unknown what becomes of their records. The next role begins when the log is ready for it: durable to its end and, for a leader,
 // with the new epoch on the disk.
 //
-// A partition has no timers: Replicas ticks the leaders, and ReplicaFetcher drives the followers, so that an idle partition costs
-// nothing.
+// An idle partition has no timers and costs nothing: Replicas ticks the leaders, and ReplicaFetcher drives the followers.
 //
 //   FollowerRole    when a follower may fetch                              (follower_role.h)
 //   ReadRepair      the repair that reads wait for                         (read_repair.h)
@@ -173,7 +172,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// idempotent producer has sent before is not appended again: the answer is the original's.
   /// Errors: CORRUPT_MESSAGE, INVALID_RECORD, MESSAGE_TOO_LARGE, UNSUPPORTED_COMPRESSION_TYPE, NOT_ENOUGH_REPLICAS (acks is -1
   /// and the in-sync set is too small), NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR, OUT_OF_ORDER_SEQUENCE_NUMBER,
-  /// INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE. Nothing was appended then.
+  /// INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, RECORD_LIST_TOO_LARGE, INVALID_TIMESTAMP. Nothing was appended then.
   Outcome<AppendedBatch> append(const protocol::Records& records, std::int16_t acks, protocol::Version produce_version);
 
   /// Suspends until the append is as safe as `acks` asks: -1, the watermark has passed it; 1, it is durable here.
@@ -297,6 +296,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   // partition.cc
   void on_log_progress();
   void on_log_written();
+  void plan_flush();
   replication::LeaderLog leader_log() const;
   replication::FollowerLog follower_log() const;
   void take(const replication::LeaderEffects& effects);
@@ -335,8 +335,9 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   bool configured_ = false;
   std::unique_ptr<PartitionLog> log_;
   std::variant<Idle, LeaderRole, FollowerRole> role_;
-  std::int64_t high_watermark_;  // while there is no role
-  std::int64_t watched_start_;   // the log start when consumers were last woken
+  std::int64_t high_watermark_;   // while there is no role
+  std::int64_t watched_start_;    // the log start when consumers were last woken
+  Time flush_due_ = no_deadline;  // by flush.ms
   bool in_sync_ = false;
   bool failure_told_ = false;
   bool retired_ = false;

@@ -3,15 +3,13 @@
 
 #include "broker/protocol/produced_batch.h"
 #include "broker/replica/partition.h"
+#include "broker/replica/produce_rules.h"
 #include "broker/replica/trace_points.h"
 
 namespace faultline {
 namespace {
 
 constexpr std::int16_t acks_all = -1;
-
-// Clients that know zstd use this version of Produce or a later one (KIP-110).
-constexpr protocol::Version zstd_since = 7;
 
 Refusal producer_refusal(const replication::ProducerBatch& batch, replication::ProducerRefusal why) {
   const std::string who = "producer " + std::to_string(batch.producer_id) + ", epoch " + std::to_string(batch.epoch);
@@ -32,8 +30,7 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
                                                        " in sync, min.insync.replicas is " +
                                                        std::to_string(config_.min_insync_replicas));
   }
-  const protocol::ProduceRules produce_rules{.batch_bytes_max = static_cast<std::size_t>(config_.max_message_bytes),
-                                             .zstd_allowed = produce_version >= zstd_since};
+  const protocol::ProduceRules produce_rules = produce_rules_of(config_, produce_version);
   const Result<protocol::ProducedBatch> checked = protocol::check_produced(records.joined(), produce_rules);
   if (!checked) return Refusal(protocol::produce_error_code(checked.error().code), checked.error().detail);
   const protocol::BatchView& batch = checked->batch;
@@ -43,9 +40,11 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
     return *original;
   }
 
+  const std::int64_t now_ms = to_unix_ms(host_.env.clock.wall_now());
+  TRY(check_new_batch(config_, *checked, now_ms));
   AppendedBatch appended;
   if (append_time) {
-    appended.log_append_time_ms = to_unix_ms(host_.env.clock.wall_now());
+    appended.log_append_time_ms = now_ms;
     batch.set_timestamps(protocol::TimestampType::log_append_time, appended.log_append_time_ms);
   } else {
     // The greatest timestamp comes from the records, not from the client's header: searches by time and retention depend on it.

@@ -55,6 +55,8 @@ void Replicas::compare() {
     }
   } else {
     if (!std::exchange(damage_reported_, true)) forget_damage();
+    follower_throttle_.forget_lists();
+    leader_throttle_.forget_lists();
     for (const auto& [id, topic] : image_->topics()) compare_topic(topic, brokers_changed);
     for (auto& [id, slot] : slots_) {
       const metadata::PartitionRecord* record = image_->partition(id.topic_id, id.partition);
@@ -84,7 +86,7 @@ void Replicas::compare_topic(const metadata::TopicImage& topic, bool brokers_cha
   std::optional<TopicConfig> config;
   for (const metadata::PartitionRecord& record : topic.partitions) {
     if (!replication::contains(record.replicas, config_.broker_id)) continue;
-    if (!config) config = settings_of(topic.name);
+    if (!config) config = take_throttle_lists(topic.id, settings_of(topic.name));
     Slot& slot = slots_[{record.topic_id, record.partition}];
     const bool same_state = slot.target && slot.target->state.partition_epoch == record.partition_epoch &&
                             slot.target->state.leader_epoch == record.leader_epoch;
@@ -105,6 +107,13 @@ TopicConfig Replicas::settings_of(const std::string& topic) const {
     // The controller has let nothing else in.
     static_cast<void>(topic_config_table().set(config, key, value));
   }
+  return config;
+}
+
+// Returns: the settings without the lists. These grow with the number of partitions, and each partition copies the settings.
+TopicConfig Replicas::take_throttle_lists(const Uuid& topic, TopicConfig config) {
+  follower_throttle_.add_list(topic, std::exchange(config.follower_replication_throttled_replicas, {}));
+  leader_throttle_.add_list(topic, std::exchange(config.leader_replication_throttled_replicas, {}));
   return config;
 }
 
@@ -272,7 +281,7 @@ ReplicaFetcher& Replicas::fetcher_of(BrokerId leader) {
                                .timeout = config_.fetch_timeout,
                                .bytes_max = config_.fetch_bytes_max,
                                .partition_bytes_max = config_.partition_bytes_max};
-    fetcher = std::make_unique<ReplicaFetcher>(env_, peers_, config, leader, throttle_);
+    fetcher = std::make_unique<ReplicaFetcher>(env_, peers_, config, leader, follower_throttle_);
     fetcher->set_broker_epoch(self_epoch_);
     tasks_.spawn("replicas.fetcher", [fetcher = fetcher.get()] { fetcher->run(); });
   }

@@ -109,7 +109,10 @@ ReplicaFetcher::Round ReplicaFetcher::gather() {
 
 void ReplicaFetcher::add_to(Round& round, const TopicIdPartition& id, const std::shared_ptr<Partition>& partition, Time now) {
   Time due = partition->fetch_due(leader_);
-  if (due != no_deadline && partition->lacks_committed()) due = std::max(due, throttle_.due(now));
+  // An administrator may lift the throttle long before it lets the partition go on, so the fetcher looks again meanwhile.
+  if (due != no_deadline && partition->lacks_committed()) {
+    due = std::max(due, std::min(throttle_.due(id, now), after(now, config_.wait_max)));
+  }
   if (due > now) {
     round.next_due = std::min(round.next_due, partition->waits_for_disk(leader_) ? after(now, late_log_patience) : due);
     return;
@@ -137,7 +140,7 @@ void ReplicaFetcher::take_in(Round& round, const protocol::FetchResponse& respon
       if (asked == round.asked.end()) continue;
       Partition& partition = *asked->second.partition;
       if (!answer.records.empty()) {
-        if (!partition.in_sync()) throttle_.took(static_cast<std::int64_t>(answer.records.size()), env_.clock.now());
+        if (!partition.in_sync()) throttle_.took(id, static_cast<std::int64_t>(answer.records.size()), env_.clock.now());
         (partition.in_sync() ? in_sync_took : late_took) = true;
         // The leader stops at the first partition that does not fit. The next request starts there.
         start_at_[partition.in_sync()] = {id.topic_id, id.partition + 1};

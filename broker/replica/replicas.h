@@ -45,9 +45,9 @@ struct ReplicasConfig {
   Duration fetch_timeout{5s};                  // for an answer, on top of the wait: a leader that is gone may not say so
   std::int32_t fetch_bytes_max = 10 << 20;     // replica.fetch.response.max.bytes
   std::int32_t partition_bytes_max = 1 << 20;  // replica.fetch.max.bytes
-  /// follower.replication.throttled.rate, for replicas that are not in sync; 0: no limit.
-  std::int64_t catch_up_bytes_per_second = 0;
-  Duration scrub_interval = std::chrono::hours(7 * 24);  // log.scrub.interval.ms
+  std::int64_t follower_bytes_per_second = CatchUpThrottle::no_limit;  // follower.replication.throttled.rate, at the start
+  std::int64_t leader_bytes_per_second = CatchUpThrottle::no_limit;    // leader.replication.throttled.rate, at the start
+  Duration scrub_interval = std::chrono::hours(7 * 24);                // log.scrub.interval.ms
   Exhibits exhibits;
   /// The settings of a topic, if they are more than the defaults above with what is set for the topic on top.
   std::function<TopicConfig(const metadata::ClusterImage&, std::string_view topic)> topic_config;
@@ -87,6 +87,9 @@ class Replicas {
   std::vector<TopicIdPartition> offline() const;
   /// Those whose logs were read, and are not believed.
   std::vector<TopicIdPartition> refused() const;
+
+  CatchUpThrottle& follower_throttle() { return follower_throttle_; }
+  CatchUpThrottle& leader_throttle() { return leader_throttle_; }
 
   /// Where the log of a partition ends, for the choice of the longest. Nothing if it is not here or cannot be read.
   std::optional<controller::LogEnd> log_end(const TopicIdPartition& id) const;
@@ -141,6 +144,7 @@ class Replicas {
   bool learn_brokers();
   void compare_topic(const metadata::TopicImage& topic, bool brokers_changed);
   TopicConfig settings_of(const std::string& topic) const;
+  TopicConfig take_throttle_lists(const Uuid& topic, TopicConfig config);
   void aim(const TopicIdPartition& id, Slot& slot, std::optional<Target> target);
   static bool carried_out(const Slot& slot);
   bool replaceable(const Slot& slot) const;
@@ -177,7 +181,8 @@ class Replicas {
   Event news_;
   Condition applied_moved_;
   Condition slot_freed_;
-  CatchUpThrottle throttle_;
+  CatchUpThrottle follower_throttle_;
+  CatchUpThrottle leader_throttle_;
   IsrUpdates isr_updates_;
   Scrubber scrubber_;
   std::map<BrokerId, std::unique_ptr<ReplicaFetcher>> fetchers_;

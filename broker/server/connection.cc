@@ -11,14 +11,16 @@ constexpr TracePoint connection_closed{"server.connection_closed", TraceLevel::d
 }  // namespace
 
 Connection::Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter& starter, RequestMemory& memory,
-                       ConnectionLimits limits)
+                       ConnectionLimits limits, std::string listener)
     : env_(env),
       stream_(std::move(stream)),
       starter_(starter),
       limits_(limits),
       frames_(*stream_, env.clock, memory, limits.frame),
       in_flight_(limits.requests_in_flight_max),
-      readers_(env.tasks) {}
+      readers_(env.tasks) {
+  caller_.listener = std::move(listener);
+}
 
 void Connection::run() {
   readers_.spawn("connection reader", [this] {

@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "base/result.h"
@@ -62,7 +63,8 @@ struct ConnectionLimits {
 
 class Connection {
  public:
-  Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter& starter, RequestMemory& memory, ConnectionLimits limits);
+  Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter& starter, RequestMemory& memory, ConnectionLimits limits,
+             std::string listener);
 
   /// Serves until the peer goes, an error or stop_reading(). Suspends.
   void run();

@@ -1,4 +1,5 @@
 #include "broker/server/connection_server.h"
+#include "runtime/companions.h"
 
 namespace faultline {
 namespace {
@@ -28,47 +29,54 @@ ConnectionServer::ConnectionServer(Env& env, const BrokerConfig& config, Request
       request_memory_(static_cast<std::uint64_t>(config.queued_max_request_bytes)),
       serving_(env.tasks) {}
 
-Result<> ConnectionServer::listen(const Endpoint& endpoint) {
-  listener_ = TRY(env_.network.listen(endpoint));
-  const std::string address = to_string(listener_->local());
-  env_.trace.emit(listening, {{"address", address}});
-  return {};
+Result<Endpoint> ConnectionServer::listen(std::string name, const Endpoint& endpoint) {
+  std::unique_ptr<Listener> socket = TRY(env_.network.listen(endpoint));
+  const std::string address = to_string(socket->local());
+  env_.trace.emit(listening, {{"listener", name}, {"address", address}});
+  listeners_.push_back({std::move(name), std::move(socket)});
+  return listeners_.back().socket->local();
 }
 
 Result<> ConnectionServer::run() {
-  Result<> ended;
-  while (!stopping_) {
-    Result<std::unique_ptr<Stream>> accepted = listener_->accept(no_deadline);
-    if (accepted) {
-      serve(std::move(*accepted));
-    } else if (accepted.error() == Errc::cancelled || accepted.error() == Errc::closed) {
-      if (!stopping_) ended = accepted.error();
-      break;
-    } else {
-      env_.trace.emit(accept_failed, {{"error", to_string(accepted.error().code)}});
-      ended = sleep_until(after(env_.clock.now(), accept_pause));
-      if (!ended) break;
-    }
-  }
-  listener_->close();
+  Companions acceptors(env_.tasks);
+  for (const NamedListener& listener : listeners_)
+    acceptors.start("acceptor", [this, &listener] { return accept_from(listener); });
+  const Result<> waited = acceptors.wait();
+  const Result<> ended = acceptors.end();
+  stop();
   for (const auto& [number, connection] : connections_) connection->stop_reading();
   serving_.join();
-  return ended;
+  return waited ? ended : waited;
+}
+
+Result<> ConnectionServer::accept_from(const NamedListener& listener) {
+  while (!stopping_) {
+    Result<std::unique_ptr<Stream>> accepted = listener.socket->accept(no_deadline);
+    if (accepted) {
+      serve(std::move(*accepted), listener.name);
+    } else if (accepted.error() == Errc::cancelled || accepted.error() == Errc::closed) {
+      if (!stopping_) return accepted.error();
+    } else {
+      env_.trace.emit(accept_failed, {{"error", to_string(accepted.error().code)}});
+      TRY(sleep_until(after(env_.clock.now(), accept_pause)));
+    }
+  }
+  return {};
 }
 
 void ConnectionServer::stop() {
   stopping_ = true;
-  if (listener_ != nullptr) listener_->close();
+  for (const NamedListener& listener : listeners_) listener.socket->close();
 }
 
-void ConnectionServer::serve(std::unique_ptr<Stream> stream) {
+void ConnectionServer::serve(std::unique_ptr<Stream> stream, const std::string& listener) {
   if (serving_.size() >= static_cast<std::size_t>(config_.max_connections)) {
     env_.trace.emit(connection_refused, {{"max_connections", config_.max_connections}});
     return;
   }
-  serving_.spawn("connection", [this, held = std::make_shared<std::unique_ptr<Stream>>(std::move(stream))] {
+  serving_.spawn("connection", [this, &listener, held = std::make_shared<std::unique_ptr<Stream>>(std::move(stream))] {
     if (stopping_) return;  // accepted while this stops: the connection would miss the call to stop
-    Connection connection(env_, std::move(*held), starter_, request_memory_, limits());
+    Connection connection(env_, std::move(*held), starter_, request_memory_, limits(), listener);
     const std::uint64_t number = next_connection_++;
     connections_.emplace(number, &connection);
     connection.run();

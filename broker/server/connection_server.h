@@ -1,9 +1,11 @@
-// ConnectionServer: accepts connections on one listener, and ends them in order.
+// ConnectionServer: accepts connections on its listeners, and ends them in order. Limits hold for all listeners together.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <string>
+#include <vector>
 
 #include "broker/config/broker_config.h"
 #include "broker/server/connection.h"
@@ -17,10 +19,11 @@ class ConnectionServer {
   /// `config` and `starter` outlive this.
   ConnectionServer(Env& env, const BrokerConfig& config, RequestStarter& starter);
 
-  /// Binds the listener. Errors: as Network::listen.
-  Result<> listen(const Endpoint& endpoint);
-  /// The address on which it listens. If port 0 was asked for, it has the port that was chosen. Requires: listen() succeeded.
-  const Endpoint& local() const { return listener_->local(); }
+  /// Binds one more listener, before run(). Returns: its address; for port 0 with the port that was chosen.
+  /// Errors: as Network::listen.
+  Result<Endpoint> listen(std::string name, const Endpoint& endpoint);
+  /// The address of the first listener. Requires: listen() succeeded.
+  const Endpoint& local() const { return listeners_.front().socket->local(); }
   /// Serves until stop() or the task is cancelled. When it returns, all requests that were read have been answered. A connection
   /// reads as many as it may have in flight. Later requests stay unread: they have no effect, and get no answer.
   Result<> run();
@@ -29,7 +32,13 @@ class ConnectionServer {
   std::size_t connection_count() const { return connections_.size(); }
 
  private:
-  void serve(std::unique_ptr<Stream> stream);
+  struct NamedListener {
+    std::string name;
+    std::unique_ptr<Listener> socket;
+  };
+
+  Result<> accept_from(const NamedListener& listener);
+  void serve(std::unique_ptr<Stream> stream, const std::string& listener);
   ConnectionLimits limits() const;
 
   // Constant after construction.
@@ -38,7 +47,7 @@ class ConnectionServer {
   RequestStarter& starter_;
   // Volatile.
   RequestMemory request_memory_;
-  std::unique_ptr<Listener> listener_;
+  std::vector<NamedListener> listeners_;
   std::map<std::uint64_t, Connection*> connections_;  // in order of arrival
   std::uint64_t next_connection_ = 0;
   bool stopping_ = false;

@@ -106,6 +106,10 @@ bool ControllerDispatcher::take_over(Stream& stream, const Slice& first_frame, c
 ControllerServer::ControllerServer(Env& env, Broker& broker)
     : broker_(broker), decisions_(env.tasks), dispatcher_(broker, decisions_), connections_(env, broker.config(), dispatcher_) {}
 
-Result<> ControllerServer::listen() { return connections_.listen(TRY(broker_.config().controller_listen_endpoint())); }
+Result<> ControllerServer::listen() {
+  const Endpoint endpoint = TRY(broker_.config().controller_listen_endpoint());
+  TRY(connections_.listen("CONTROLLER", endpoint));
+  return {};
+}
 
 }  // namespace faultline

@@ -9,11 +9,13 @@ BrokerServer::BrokerServer(Env& env, Broker& broker)
       response_memory_(static_cast<std::uint64_t>(
           std::max<std::int64_t>(broker.config().queued_max_request_bytes, broker.config().fetch_max_bytes))),
       dispatcher_(env, broker, response_memory_),
-      connections_(env, broker.config(), dispatcher_) {}
+      connections_(env, broker.config_in_force(), dispatcher_) {}
 
 Result<> BrokerServer::listen() {
-  TRY(connections_.listen(TRY(broker_.config().listen_endpoint())));
-  broker_.bound_to(connections_.local());
+  for (std::size_t i = 0; i < broker_.listeners().size(); ++i) {
+    const ListenerConfig& listener = broker_.listeners()[i];
+    broker_.bound_to(i, TRY(connections_.listen(listener.name, listener.bound)));
+  }
   return {};
 }
 

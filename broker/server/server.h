@@ -13,7 +13,7 @@ class BrokerServer {
  public:
   BrokerServer(Env& env, Broker& broker);
 
-  /// Binds the listener. Errors: as Network::listen.
+  /// Binds the listeners. Errors: as Network::listen.
   Result<> listen();
   /// As ConnectionServer's.
   const Endpoint& local() const { return connections_.local(); }

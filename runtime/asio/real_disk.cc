@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -190,6 +191,15 @@ Result<> RealDisk::sync_dir(std::string_view path, Time deadline) {
   return perform(lanes_.syncs, deadline, [root = root_, delay = lanes_.sync_delay, name = TRY(checked(path, true))] {
     if (delay > Duration::zero()) std::this_thread::sleep_for(delay);
     return sync_directory_now(root, name);
+  });
+}
+
+Result<DiskSpace> RealDisk::space(Time deadline) {
+  TRY(checked("", true));
+  return perform(lanes_.reads, deadline, [root = root_]() -> Result<DiskSpace> {
+    struct statvfs volume{};
+    if (uninterrupted([&] { return fstatvfs(root, &volume); }) != 0) return file_error(errno, "measure", "data directory");
+    return DiskSpace{.total_bytes = volume.f_blocks * volume.f_frsize, .free_bytes = volume.f_bavail * volume.f_frsize};
   });
 }
 

@@ -94,6 +94,7 @@ class RealDisk final : public Disk {
   Result<> remove_directory(std::string_view path, Time deadline) override;
   Result<std::vector<DirectoryEntry>> list(std::string_view path, Time deadline) override;
   Result<> sync_dir(std::string_view path, Time deadline) override;
+  Result<DiskSpace> space(Time deadline) override;
   Result<std::unique_ptr<DirectoryLock>> lock() override;
 
  private:

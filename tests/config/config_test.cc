@@ -3,6 +3,7 @@
 
 #include "base/suggest.h"
 #include "broker/config/broker_config.h"
+#include "broker/config/listeners.h"
 
 using namespace faultline;
 
@@ -30,7 +31,7 @@ TEST_CASE("config: a properties file sets broker keys and topic defaults under K
   CHECK(config.topic_defaults.retention_ms == 7'200'000);
   CHECK(config.topic_defaults.flush_messages == 10'000);
   CHECK_FALSE(config.auto_create_topics_enable);
-  CHECK(config.listen_endpoint().value() == Endpoint{"127.0.0.1", 9093});
+  CHECK(client_listeners(config).value().front().bound == Endpoint{"127.0.0.1", 9093});
   CHECK(config.validate().has_value());
 }
 
@@ -65,6 +66,35 @@ TEST_CASE("config: values that contradict each other are refused") {
   config = {};
   config.listeners = "SSL://localhost:9093";
   CHECK(config.validate().has_error());
+}
+
+TEST_CASE("config: listeners have names, and the one that other brokers use comes first") {
+  BrokerConfig config = *parse(
+      "listeners=outside://:9092, INSIDE://:9094,QUORUM://[::1]:9093\ncontroller.listener.names=QUORUM\n"
+      "advertised.listeners=OUTSIDE://example.org:19092\ninter.broker.listener.name=INSIDE");
+  config.host_name = "box";
+  CHECK(client_listeners(config).value() == std::vector<ListenerConfig>{{"INSIDE", {"0.0.0.0", 9094}, {"box", 9094}},
+                                                                        {"OUTSIDE", {"0.0.0.0", 9092}, {"example.org", 19092}}});
+  CHECK(config.controller_listen_endpoint().value() == Endpoint{"::1", 9093});
+  for (const char* wrong :
+       {"listeners=", "listeners=A://a:1,a://a:2", "listeners=A://a:1\nlistener.security.protocol.map=A:SSL",
+        "advertised.listeners=B://b:1", "inter.broker.listener.name=B", "controller.listener.names=PLAINTEXT"}) {
+    INFO(wrong);
+    CHECK(parse(wrong)->validate().has_error());
+  }
+}
+
+TEST_CASE("config: a node whose quorum is only itself is a cluster of one, and no other node is") {
+  const auto alone = [](const std::string& more) {
+    return parse("listeners=PLAINTEXT://:9092,C://:9093\ncontroller.listener.names=C\n" + more)->is_alone();
+  };
+  CHECK(alone("controller.quorum.bootstrap.servers=localhost:9093"));
+  CHECK(alone("controller.quorum.voters=1@kafka:9093"));
+  CHECK_FALSE(alone("controller.quorum.bootstrap.servers=other:9093"));
+  CHECK_FALSE(alone("controller.quorum.bootstrap.servers=localhost:9193"));
+  CHECK_FALSE(alone("controller.quorum.voters=2@localhost:9093"));
+  CHECK_FALSE(alone("controller.quorum.voters=1@kafka:9093,2@other:9093"));
+  CHECK_FALSE(alone("controller.quorum.voters=1@kafka:9093\ncluster.id=grows"));
 }
 
 TEST_CASE("config: a process is a broker, a controller, or both, and nothing else") {

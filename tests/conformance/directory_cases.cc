@@ -181,3 +181,11 @@ TEST_CASE("directory: read_whole refuses a file above its limit") {
     CHECK(code_of(read_whole(nodes.a.disk, "missing", 9, no_deadline)) == Errc::not_found);
   });
 }
+
+TEST_CASE("directory: its volume has room, and no more than its size") {
+  in_every_world([](Nodes& nodes) {
+    const DiskSpace space = need(nodes.a.disk.space(no_deadline));
+    CHECK(space.free_bytes > 0);
+    CHECK(space.free_bytes <= space.total_bytes);
+  });
+}

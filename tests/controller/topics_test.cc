@@ -61,6 +61,25 @@ TEST_CASE("controller: brokers that are not there are in no new ISR, and alone m
   CHECK(cluster.controller.create_topic(topic, false).error().code == ErrorCode::invalid_replica_assignment);
 }
 
+TEST_CASE("controller: fenced brokers get replicas where the active ones are too few, in the racks that have none") {
+  Cluster cluster;
+  for (const BrokerId id : {1, 2, 3, 4}) cluster.join(id, id == 4 ? "b" : "a");
+  for (const BrokerId id : {3, 4}) cluster.fall_silent(id);
+  const auto create = [&](const std::string& name, std::int32_t replication) {
+    return cluster.controller.create_topic(
+        {.name = name, .partitions = 4, .replication = replication, .assignment = {}, .config = {}}, false);
+  };
+  for (const auto& partition : cluster.image().topic(create("two", 2).value().id)->partitions)
+    CHECK(partition.isr == partition.replicas);
+  for (const auto& partition : cluster.image().topic(create("three", 3).value().id)->partitions) {
+    CHECK(partition.replicas.back() == 4);
+    CHECK(partition.isr.size() == 2);
+  }
+  CHECK(create("five", 5).error().code == ErrorCode::invalid_replication_factor);
+  for (const BrokerId id : {1, 2}) cluster.fall_silent(id);
+  CHECK(create("one", 1).error().code == ErrorCode::invalid_replication_factor);
+}
+
 TEST_CASE("controller: one request creates as many partitions as one entry of the log is to hold, and no more") {
   constexpr std::int32_t most = 10'000;
   Cluster cluster;

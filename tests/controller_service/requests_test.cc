@@ -129,7 +129,7 @@ TEST_CASE("control: one call replaces a configuration, the other changes setting
   replace.resources.push_back({4, "11", {{"x", std::nullopt}}});
   CHECK(codes_of(cluster.ask(client, replace).responses) ==
         std::vector{ErrorCode::none, ErrorCode::unknown_topic_or_partition, ErrorCode::invalid_request, ErrorCode::none,
-                    ErrorCode::broker_id_not_registered, ErrorCode::invalid_config});
+                    ErrorCode::broker_id_not_registered, ErrorCode::invalid_request});
   CHECK(values() == metadata::ConfigValues{{"retention.ms", "5"}, {"segment.ms", "6"}});
   CHECK(cluster.image().config(metadata::ConfigScope::broker, "").size() == 2);
   replace.resources = {{4, "", {{"retention.ms", "7"}}}};  // min.insync.replicas has no default there
@@ -147,7 +147,7 @@ TEST_CASE("control: one call replaces a configuration, the other changes setting
   CHECK(change("segment.ms", 1, std::nullopt) == ErrorCode::none);
   CHECK(values() == metadata::ConfigValues{{"retention.ms", "9"}});
   CHECK(change("no.such.key", 1, std::nullopt) == ErrorCode::invalid_config);
-  CHECK(change("retention.ms", 0, std::nullopt) == ErrorCode::invalid_config);
+  CHECK(change("retention.ms", 0, std::nullopt) == ErrorCode::invalid_request);
   CHECK(change("retention.ms", 2, "9") == ErrorCode::invalid_config);
   CHECK(change("retention.ms", 9, "9") == ErrorCode::invalid_request);
   CHECK(values() == metadata::ConfigValues{{"retention.ms", "9"}});

@@ -123,6 +123,7 @@ class ScriptedDisk : public Disk {
     }
     return {};
   }
+  Result<DiskSpace> space(Time) override { return Error(Errc::unsupported, "a log does not ask"); }
   Result<std::unique_ptr<DirectoryLock>> lock() override {
     if (!lock_.expired()) return Error(Errc::locked);
     auto token = std::make_shared<int>(0);

@@ -105,3 +105,16 @@ TEST_CASE("partitioner: murmur2 is the Java client's") {
   CHECK(partition_of_key(as_bytes("abc"), 10) == 7);
   CHECK(partition_of_key(as_bytes("foobar"), 7) == static_cast<std::int32_t>((-790332482 & 0x7fffffff) % 7));
 }
+
+TEST_CASE("compression: a megabyte of noise is compressed with pauses, and comes back") {
+  static int pauses = 0;
+  faultline::RandomStream random(1);
+  std::string noise((1 << 20) + GENERATE(0U, 1U), ' ');
+  for (char& c : noise) c = static_cast<char>(random.next());
+  for (const Codec codec : {Codec::gzip, Codec::snappy, Codec::lz4, Codec::zstd}) {
+    pauses = 0;
+    const Slice packed = compress(codec, as_bytes(noise), [] { ++pauses; }).value();
+    CHECK(pauses >= 7);
+    CHECK((as_text(decompress(codec, packed, 2 << 20).value()) == noise));
+  }
+}

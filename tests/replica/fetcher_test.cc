@@ -13,7 +13,7 @@ using protocol::FetchResponse;
 struct FetcherTrial {
   Env& env;
   Peers peers;
-  CatchUpThrottle throttle{0};
+  CatchUpThrottle throttle{self, CatchUpThrottle::no_limit};
   ReplicaFetcher fetcher;
   TaskGroup tasks;
 

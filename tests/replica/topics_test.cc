@@ -203,7 +203,7 @@ TEST_CASE("topics: a replica that catches up is slowed down as far as was asked 
   ReplicaCluster::Options options;
   options.brokers = 2;
   const bool slow = GENERATE(false, true);
-  options.replicas.catch_up_bytes_per_second = slow ? 20'000 : 0;
+  options.replicas.follower_bytes_per_second = slow ? 20'000 : CatchUpThrottle::no_limit;
   options.replicas.partition_bytes_max = 4'000;
   ReplicaCluster cluster(options);
   const TopicIdPartition name = cluster.topic("orders", {1, 2});
@@ -221,7 +221,7 @@ TEST_CASE("topics: a replica that has joined the in-sync set is not slowed down 
   ReplicaCluster::Options options;
   options.brokers = 2;
   options.replicas.lag_time_max = 20s;
-  options.replicas.catch_up_bytes_per_second = 200;
+  options.replicas.follower_bytes_per_second = 200;
   ReplicaCluster cluster(options);
   const TopicIdPartition name = cluster.topic("orders", {1, 2});
   cluster.cut_link(1, 2);

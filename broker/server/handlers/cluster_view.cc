@@ -1,3 +1,5 @@
+#include <algorithm>
+
 #include "broker/server/handlers/cluster_view.h"
 
 namespace faultline {
@@ -6,22 +8,23 @@ using metadata::BrokerId;
 using metadata::BrokerRecord;
 using metadata::ClusterImage;
 
-const metadata::Endpoint* client_endpoint(const BrokerRecord& broker) {
-  return broker.endpoints.empty() ? nullptr : &broker.endpoints.front();
+const metadata::Endpoint* client_endpoint(const BrokerRecord& broker, std::string_view listener) {
+  const auto found = std::ranges::find(broker.endpoints, listener, &metadata::Endpoint::listener);
+  return found == broker.endpoints.end() ? nullptr : &*found;
 }
 
-bool is_alive(const ClusterImage& image, BrokerId id) {
+bool is_alive(const ClusterImage& image, BrokerId id, std::string_view listener) {
   const BrokerRecord* broker = image.broker(id);
-  return broker != nullptr && !broker->fenced && client_endpoint(*broker) != nullptr;
+  return broker != nullptr && !broker->fenced && client_endpoint(*broker, listener) != nullptr;
 }
 
-BrokerId controller_for_clients(Broker& broker) {
+BrokerId controller_for_clients(Broker& broker, std::string_view listener) {
   const ClusterImage& image = broker.image();
   const std::optional<raft::ReplicaKey> leader = broker.quorum().core().leader();
-  if (leader && is_alive(image, leader->node.value())) return leader->node.value();
-  if (is_alive(image, broker.node_id())) return broker.node_id();
+  if (leader && is_alive(image, leader->node.value(), listener)) return leader->node.value();
+  if (is_alive(image, broker.node_id(), listener)) return broker.node_id();
   for (const auto& [id, record] : image.brokers()) {
-    if (is_alive(image, id)) return id;
+    if (is_alive(image, id, listener)) return id;
   }
   return metadata::no_broker;
 }
@@ -32,10 +35,12 @@ OfflineLogs offline_logs(Broker& broker) {
 }
 
 protocol::MetadataResponse::Topic::Partition describe_partition(Broker& broker, const metadata::PartitionRecord& record,
-                                                                const OfflineLogs& offline) {
+                                                                const OfflineLogs& offline, std::string_view listener) {
   protocol::MetadataResponse::Topic::Partition partition;
   const bool broken_here = offline.contains({record.topic_id, record.partition});
-  const auto can_serve = [&](BrokerId id) { return is_alive(broker.image(), id) && !(broken_here && id == broker.node_id()); };
+  const auto can_serve = [&](BrokerId id) {
+    return is_alive(broker.image(), id, listener) && !(broken_here && id == broker.node_id());
+  };
   partition.partition_index = record.partition;
   partition.leader_epoch = record.leader_epoch;
   partition.replica_nodes = record.replicas;

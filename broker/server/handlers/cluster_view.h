@@ -13,15 +13,15 @@
 
 namespace faultline {
 
-/// Where clients reach a broker; nullptr if it has registered no endpoint.
-const metadata::Endpoint* client_endpoint(const metadata::BrokerRecord& broker);
+/// Where the clients of `listener` reach a broker; nullptr if it has no listener of that name.
+const metadata::Endpoint* client_endpoint(const metadata::BrokerRecord& broker, std::string_view listener);
 
-/// Whether the broker is registered and not fenced. Clients are told of no other brokers.
-bool is_alive(const metadata::ClusterImage& image, metadata::BrokerId id);
+/// Whether the broker is registered with that listener, and not fenced. Clients are told of no other brokers.
+bool is_alive(const metadata::ClusterImage& image, metadata::BrokerId id, std::string_view listener);
 
 /// The broker that clients take for the controller. Any broker will do, as all pass such requests on to the active controller;
 /// the node that leads the quorum saves a step, if it is a broker. -1 if no broker is alive.
-metadata::BrokerId controller_for_clients(Broker& broker);
+metadata::BrokerId controller_for_clients(Broker& broker, std::string_view listener);
 
 /// Logs that this broker cannot open. The metadata do not have them.
 using OfflineLogs = std::set<TopicIdPartition>;
@@ -29,7 +29,7 @@ OfflineLogs offline_logs(Broker& broker);
 
 /// A partition as Metadata describes it. Of the brokers that cannot serve it, none appears as the leader.
 protocol::MetadataResponse::Topic::Partition describe_partition(Broker& broker, const metadata::PartitionRecord& record,
-                                                                const OfflineLogs& offline);
+                                                                const OfflineLogs& offline, std::string_view listener);
 
 /// The committed state of a partition, or nullptr.
 const metadata::PartitionRecord* find_partition(const metadata::ClusterImage& image, std::string_view topic, std::int32_t index);
@@ -43,14 +43,14 @@ constexpr bool is_elsewhere(ErrorCode code) {
 /// first (KIP-951). `answer`, the partition's, is a part of `response`.
 template <class Response, class PartitionAnswer>
 void hint_leader(const metadata::ClusterImage& image, const metadata::PartitionRecord* partition, PartitionAnswer& answer,
-                 Response& response) {
-  if (partition == nullptr || !is_alive(image, partition->leader)) return;
+                 Response& response, std::string_view listener) {
+  if (partition == nullptr || !is_alive(image, partition->leader, listener)) return;
   answer.current_leader = {partition->leader, partition->leader_epoch};
   for (const auto& known : response.node_endpoints) {
     if (known.node_id == partition->leader) return;
   }
   const metadata::BrokerRecord& leader = *image.broker(partition->leader);
-  const metadata::Endpoint& endpoint = *client_endpoint(leader);
+  const metadata::Endpoint& endpoint = *client_endpoint(leader, listener);
   response.node_endpoints.push_back({leader.broker_id, endpoint.host, endpoint.port, leader.rack});
 }
 

@@ -21,6 +21,9 @@ std::size_t share_of(const Semaphore& memory) { return std::max(memory.available
 /// From this version on, clients can be sent to a follower, and followers answer them.
 constexpr protocol::Version racks_since = 11;
 
+/// Clients that know zstd use this version or a later one (KIP-110).
+constexpr protocol::Version zstd_readers_since = 10;
+
 /// Bytes that a read would find now, at most `enough`. An offset outside of its log counts as enough: the client waits for the
 /// error.
 std::size_t readable_bytes(const std::vector<FetchTarget>& targets, std::size_t enough) {
@@ -48,6 +51,15 @@ void refuse_unreadable(std::vector<FetchTarget>& targets, ReadFrom from) {
     const Outcome<> current = target.partition->check_leader_epoch(target.wanted->current_leader_epoch, from);
     if (!current) refuse_fetch(*target.answer, current.error().code);
     return !current;
+  });
+}
+
+/// The same for partitions whose batches the broker compresses with zstd.
+void refuse_zstd_topics(std::vector<FetchTarget>& targets) {
+  std::erase_if(targets, [](const FetchTarget& target) {
+    const bool is_zstd = target.partition->config().compression_type == "zstd";
+    if (is_zstd) refuse_fetch(*target.answer, ErrorCode::unsupported_compression_type);
+    return is_zstd;
   });
 }
 
@@ -108,6 +120,7 @@ Result<FetchAnswer> handle_consumer_fetch(HandlerContext context, const FetchReq
   const Time deadline = poll_deadline(context, request);
   const ReadFrom from = version >= racks_since ? ReadFrom::any_replica : ReadFrom::leader;
   refuse_unreadable(targets, from);
+  if (version < zstd_readers_since) refuse_zstd_topics(targets);
   const bool diverged = answer_diverged(targets);
   const bool sent_elsewhere = !request.rack_id.empty() && send_elsewhere(targets, request.rack_id);
   auto most = static_cast<std::size_t>(std::clamp(request.max_bytes, 0, context.broker.config().fetch_max_bytes));

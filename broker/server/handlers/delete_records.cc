@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "broker/metadata/topic_name.h"
 #include "broker/server/handlers/answer_each.h"
 #include "broker/server/handlers/handler.h"
 
@@ -18,6 +19,7 @@ protocol::DeleteRecordsResponse handle(HandlerContext context, const protocol::D
   };
   std::map<std::pair<std::string, std::int32_t>, UnderWay> under_way;
   const auto remove = [&](const std::string& topic, const Request::Topic::Partition& wanted) -> Outcome<std::int64_t> {
+    if (metadata::is_internal_topic(topic)) return Refusal(ErrorCode::invalid_topic_exception);
     std::shared_ptr<Partition> partition = TRY(context.broker.replicas().partition(topic, wanted.partition_index));
     const Deletion deletion = TRY(partition->delete_records_before(wanted.offset));
     under_way.insert_or_assign({topic, wanted.partition_index}, UnderWay{std::move(partition), deletion});

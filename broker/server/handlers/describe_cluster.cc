@@ -17,9 +17,9 @@ protocol::DescribeClusterResponse handle(HandlerContext context, const protocol:
   }
   if (request.include_cluster_authorized_operations) response.cluster_authorized_operations = all_cluster_operations;
   response.cluster_id = broker.cluster_id();
-  response.controller_id = controller_for_clients(broker);
+  response.controller_id = controller_for_clients(broker, context.caller.listener);
   for (const auto& [id, record] : broker.image().brokers()) {
-    const metadata::Endpoint* endpoint = client_endpoint(record);
+    const metadata::Endpoint* endpoint = client_endpoint(record, context.caller.listener);
     if (endpoint == nullptr || (record.fenced && !request.include_fenced_brokers)) continue;
     response.brokers.push_back({id, endpoint->host, endpoint->port, record.rack, record.fenced});
   }

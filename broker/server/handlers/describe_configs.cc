@@ -5,6 +5,7 @@
 
 #include "broker/config/config_sources.h"
 #include "broker/server/handlers/handler.h"
+#include "broker/server/handlers/own_resources.h"
 
 namespace faultline {
 namespace {
@@ -12,7 +13,6 @@ namespace {
 // Numbers of the protocol (org.apache.kafka.common.config.ConfigResource and ConfigEntry name them).
 constexpr auto topic_resource = static_cast<std::int8_t>(metadata::ConfigScope::topic);
 constexpr auto broker_resource = static_cast<std::int8_t>(metadata::ConfigScope::broker);
-enum class Type : std::int8_t { boolean = 1, string = 2, int32 = 3, int64 = 5 };
 
 using protocol::DescribeConfigsRequest;
 using Description = protocol::DescribeConfigsResponse::Resource::Config;
@@ -27,24 +27,36 @@ class Describer {
   /// `name` differs from the key's name for a topic's default: brokers have their own names for these.
   template <class Config>
   void add(const ConfigKey<Config>& key, std::string_view name, const Values& values, bool read_only) {
-    const auto& wanted = resource_.configuration_keys;
-    if (wanted && !wanted->empty() && std::ranges::find(*wanted, name) == wanted->end()) return;
+    if (!is_wanted(name)) return;
     Description& description = descriptions_.emplace_back();
     description.name = std::string(name);
     description.value = values.front().text;
     description.read_only = read_only;
     description.config_source = static_cast<std::int8_t>(values.front().source);
-    constexpr Type types[] = {Type::boolean, Type::int32, Type::int64, Type::string};  // in the order of ConfigKey::Member
-    description.config_type = static_cast<std::int8_t>(types[key.member.index()]);
-    if (request_.include_documentation) description.documentation = std::string(key.documentation);
+    description.config_type = static_cast<std::int8_t>(key.type());
+    if (request_.include_documentation)
+      description.documentation = (key.has_effect ? "" : "No effect here. ") + std::string(key.documentation);
     if (!request_.include_synonyms) return;
     for (const ConfigSources::Value& value : values)
       description.synonyms.push_back({value.key, value.text, static_cast<std::int8_t>(value.source)});
   }
 
+  void add_logger(const std::string& name, const std::string& level) {
+    if (!is_wanted(name)) return;
+    Description& description = descriptions_.emplace_back();
+    description.name = name;
+    description.value = level;
+    description.config_source = static_cast<std::int8_t>(ConfigSource::logger);
+  }
+
   std::vector<Description> take() { return std::move(descriptions_); }
 
  private:
+  bool is_wanted(std::string_view name) const {
+    const auto& wanted = resource_.configuration_keys;
+    return !wanted || wanted->empty() || std::ranges::find(*wanted, name) != wanted->end();
+  }
+
   const DescribeConfigsRequest& request_;
   const DescribeConfigsRequest::Resource& resource_;
   std::vector<Description> descriptions_;
@@ -68,8 +80,7 @@ const ConfigKey<TopicConfig>* key_of(const TopicDefaultKey& alias) {
 Outcome<> describe_broker(Broker& broker, const std::string& name, Describer& describer) {
   const ConfigSources sources(broker.config(), broker.image());
   const bool all_brokers = name.empty();
-  if (!all_brokers && name != std::to_string(broker.node_id()))
-    return Refusal(ErrorCode::invalid_request, "this is broker " + std::to_string(broker.node_id()));
+  if (!all_brokers) TRY(check_is_this_broker(broker, name));
   for (const TopicDefaultKey& alias : topic_default_keys()) {
     const ConfigKey<TopicConfig>* key = key_of(alias);
     if (key == nullptr) continue;
@@ -79,15 +90,26 @@ Outcome<> describe_broker(Broker& broker, const std::string& name, Describer& de
       describer.add(*key, alias.broker_key, {*value}, /*read_only=*/false);
     }
   }
-  if (all_brokers) return {};
-  for (const auto& key : broker_config_table().keys())
-    describer.add(key, key.name, sources.of_broker_key(key), /*read_only=*/true);
+  for (const auto& key : broker_config_table().keys()) {
+    if (!all_brokers) {
+      describer.add(key, key.name, sources.of_broker_key(key), /*read_only=*/!key.is_dynamic);
+    } else if (const auto value = sources.of_all_brokers(key)) {
+      describer.add(key, key.name, {*value}, /*read_only=*/false);
+    }
+  }
+  return {};
+}
+
+Outcome<> describe_loggers(Broker& broker, const std::string& name, Describer& describer) {
+  TRY(check_is_this_broker(broker, name));
+  for (const auto& [logger, level] : broker.loggers().levels()) describer.add_logger(logger, level);
   return {};
 }
 
 Outcome<> describe(Broker& broker, const DescribeConfigsRequest::Resource& resource, Describer& describer) {
   if (resource.resource_type == topic_resource) return describe_topic(broker, resource.resource_name, describer);
   if (resource.resource_type == broker_resource) return describe_broker(broker, resource.resource_name, describer);
+  if (resource.resource_type == logger_resource) return describe_loggers(broker, resource.resource_name, describer);
   return Refusal(ErrorCode::invalid_request, "unknown kind of resource");
 }
 

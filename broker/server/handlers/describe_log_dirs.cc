@@ -1,5 +1,5 @@
 // DescribeLogDirs: the size of each replica in this broker's data directory, and how far its log end is behind the high
-// watermark.
+// watermark; the directory's path, and the room on its volume (KIP-827).
 #include <algorithm>
 #include <map>
 #include <vector>
@@ -9,6 +9,8 @@
 namespace faultline {
 
 protocol::DescribeLogDirsResponse handle(HandlerContext context, const protocol::DescribeLogDirsRequest& request) {
+  const Duration timeout = std::chrono::milliseconds(context.broker.config().disk_timeout_ms);
+  const Result<DiskSpace> space = context.env.disk.space(after(context.env.clock.now(), timeout));
   std::map<TopicPartition, std::shared_ptr<Partition>> here;
   for (const std::shared_ptr<Partition>& partition : context.broker.replicas().partitions())
     here[partition->topic_partition()] = partition;
@@ -23,7 +25,11 @@ protocol::DescribeLogDirsResponse handle(HandlerContext context, const protocol:
   }
   protocol::DescribeLogDirsResponse response;
   auto& directory = response.results.emplace_back();
-  directory.log_dir = context.broker.log_directory();
+  directory.log_dir = context.broker.config().log_dirs;
+  if (space) {  // otherwise -1: not known
+    directory.total_bytes = static_cast<std::int64_t>(std::min<std::uint64_t>(space->total_bytes, INT64_MAX));
+    directory.usable_bytes = static_cast<std::int64_t>(std::min<std::uint64_t>(space->free_bytes, INT64_MAX));
+  }
   for (const auto& [name, indexes] : wanted) {
     auto topic = decltype(directory.topics)::value_type{};
     topic.name = name;

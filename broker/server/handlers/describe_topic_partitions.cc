@@ -41,8 +41,8 @@ std::set<std::string> names_from_cursor(const metadata::ClusterImage& image, con
 }
 
 PageResponse::Topic::Partition described_in_page(Broker& broker, const metadata::PartitionRecord& record,
-                                                 const OfflineLogs& offline) {
-  const protocol::MetadataResponse::Topic::Partition partition = describe_partition(broker, record, offline);
+                                                 const OfflineLogs& offline, std::string_view listener) {
+  const protocol::MetadataResponse::Topic::Partition partition = describe_partition(broker, record, offline, listener);
   PageResponse::Topic::Partition answer;
   answer.error_code = partition.error_code;
   answer.partition_index = partition.partition_index;
@@ -57,7 +57,7 @@ PageResponse::Topic::Partition described_in_page(Broker& broker, const metadata:
   return answer;
 }
 
-PageResponse describe_page(Broker& broker, const PageRequest& request) {
+PageResponse describe_page(Broker& broker, const PageRequest& request, std::string_view listener) {
   PageResponse response;
   const metadata::ClusterImage& image = broker.image();
   const OfflineLogs offline = offline_logs(broker);
@@ -76,10 +76,11 @@ PageResponse describe_page(Broker& broker, const PageRequest& request) {
       continue;
     }
     answer.topic_id = topic->id;
+    answer.is_internal = metadata::is_internal_topic(name);
     answer.topic_authorized_operations = all_topic_operations;
     const std::size_t first = first_in_page(request, name);
     for (std::size_t i = first; i < topic->partitions.size() && room > 0; ++i, --room)
-      answer.partitions.push_back(described_in_page(broker, topic->partitions[i], offline));
+      answer.partitions.push_back(described_in_page(broker, topic->partitions[i], offline, listener));
     if (first + answer.partitions.size() < topic->partitions.size()) {
       response.next_cursor =
           protocol::DescribeTopicPartitionsCursor{name, static_cast<std::int32_t>(first + answer.partitions.size())};
@@ -92,7 +93,7 @@ PageResponse describe_page(Broker& broker, const PageRequest& request) {
 }  // namespace
 
 protocol::DescribeTopicPartitionsResponse handle(HandlerContext context, const PageRequest& request) {
-  if (cursor_is_valid(request)) return describe_page(context.broker, request);
+  if (cursor_is_valid(request)) return describe_page(context.broker, request, context.caller.listener);
   PageResponse response;
   for (const PageRequest::Topic& topic : request.topics) {
     PageResponse::Topic& answer = response.topics.emplace_back();

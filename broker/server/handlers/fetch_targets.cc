@@ -73,7 +73,7 @@ void hint_leaders(HandlerContext context, FetchResponse& response) {
       const metadata::PartitionRecord* partition = topic.topic.empty()
                                                        ? image.partition(topic.topic_id, answer.partition_index)
                                                        : find_partition(image, topic.topic, answer.partition_index);
-      hint_leader(image, partition, answer, response);
+      hint_leader(image, partition, answer, response, context.caller.listener);
     }
   }
 }

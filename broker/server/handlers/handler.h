@@ -21,6 +21,7 @@ struct HandlerContext {
 };
 
 // In alphabetical order. Errors are codes inside the response; no handler fails as a whole.
+protocol::AlterReplicaLogDirsResponse handle(HandlerContext context, const protocol::AlterReplicaLogDirsRequest& request);
 protocol::CreateTopicsResponse handle(HandlerContext context, const protocol::CreateTopicsRequest& request);
 protocol::DeleteRecordsResponse handle(HandlerContext context, const protocol::DeleteRecordsRequest& request);
 protocol::DeleteTopicsResponse handle(HandlerContext context, const protocol::DeleteTopicsRequest& request);
@@ -29,6 +30,7 @@ protocol::DescribeConfigsResponse handle(HandlerContext context, const protocol:
 protocol::DescribeLogDirsResponse handle(HandlerContext context, const protocol::DescribeLogDirsRequest& request);
 protocol::DescribeTopicPartitionsResponse handle(HandlerContext context, const protocol::DescribeTopicPartitionsRequest& request);
 protocol::FindCoordinatorResponse handle(HandlerContext context, const protocol::FindCoordinatorRequest& request);
+protocol::IncrementalAlterConfigsResponse handle(HandlerContext context, const protocol::IncrementalAlterConfigsRequest& request);
 protocol::InitProducerIdResponse handle(HandlerContext context, const protocol::InitProducerIdRequest& request);
 protocol::MetadataResponse handle(HandlerContext context, const protocol::MetadataRequest& request, protocol::Version version);
 protocol::ListOffsetsResponse handle(HandlerContext context, const protocol::ListOffsetsRequest& request,

@@ -1,4 +1,6 @@
 // ListOffsets: the offset that belongs to a timestamp, or to a special one: latest, earliest, the greatest timestamp.
+#include <array>
+
 #include "broker/server/handlers/answer_each.h"
 #include "broker/server/handlers/handler.h"
 
@@ -12,25 +14,33 @@ ErrorCode known_to_version(ErrorCode code, protocol::Version version) {
   return code;
 }
 
+// The special timestamps are -1, -2, ...: the first version of the request that may ask for each.
+constexpr std::array<protocol::Version, 6> special_timestamp_since{0, 0, 7, 8, 9, 11};
+// This one and the next ask about tiered storage. There is none, so there is no such offset.
+constexpr std::int64_t latest_tiered_timestamp = -5;
+// Tools that compare replicas send this replica id, and followers answer them too.
+constexpr std::int32_t debugging_replica_id = -2;
+
+bool has_timestamp(protocol::Version version, std::int64_t timestamp) {
+  if (timestamp >= 0) return true;
+  const auto index = static_cast<std::size_t>(-(timestamp + 1));
+  return index < special_timestamp_since.size() && version >= special_timestamp_since[index];
+}
+
 }  // namespace
 
 protocol::ListOffsetsResponse handle(HandlerContext context, const protocol::ListOffsetsRequest& request,
                                      protocol::Version version) {
   using Request = protocol::ListOffsetsRequest;
   using Response = protocol::ListOffsetsResponse;
-  constexpr std::int64_t max_timestamp = -3;
-  constexpr std::int64_t earliest_local = -4;
-  constexpr protocol::Version max_timestamp_since = 7;
-  constexpr protocol::Version earliest_local_since = 8;
+  const ReadFrom from = request.replica_id == debugging_replica_id ? ReadFrom::any_replica : ReadFrom::leader;
   const auto find = [&](const std::string& topic, const Request::Topic::Partition& wanted) -> Outcome<OffsetAndTimestamp> {
     const std::int64_t asked = wanted.timestamp;
-    if ((asked == max_timestamp && version < max_timestamp_since) ||
-        (asked == earliest_local && version < earliest_local_since) || asked < earliest_local) {
-      return Refusal(ErrorCode::unsupported_version, "no such special timestamp");
-    }
+    if (!has_timestamp(version, asked)) return Refusal(ErrorCode::unsupported_version, "no such special timestamp");
     const std::shared_ptr<Partition> partition = TRY(context.broker.replicas().partition(topic, wanted.partition_index));
-    TRY(partition->check_leader_epoch(wanted.current_leader_epoch));
-    Outcome<OffsetAndTimestamp> found = partition->find_offset(asked);
+    TRY(partition->check_leader_epoch(wanted.current_leader_epoch, from));
+    if (asked <= latest_tiered_timestamp) return OffsetAndTimestamp{};
+    Outcome<OffsetAndTimestamp> found = partition->find_offset(asked, from);
     if (!found) return Refusal(known_to_version(found.error().code, version), found.error().message);
     return found;
   };

@@ -34,18 +34,21 @@ std::map<std::string_view, const TopicImage*> by_name(const ClusterImage& image)
   return topics;
 }
 
-MetadataResponse::Topic describe_topic(Broker& broker, const TopicImage& topic, const OfflineLogs& offline) {
+MetadataResponse::Topic describe_topic(HandlerContext context, const TopicImage& topic, const OfflineLogs& offline) {
   MetadataResponse::Topic answer;
   answer.name = topic.name;
   answer.topic_id = topic.id;
-  for (const PartitionRecord& record : topic.partitions) answer.partitions.push_back(describe_partition(broker, record, offline));
+  answer.is_internal = metadata::is_internal_topic(topic.name);
+  for (const PartitionRecord& record : topic.partitions)
+    answer.partitions.push_back(describe_partition(context.broker, record, offline, context.caller.listener));
   return answer;
 }
 
-bool has_leaders(const ClusterImage& image, std::string_view name) {
+bool has_leaders(const ClusterImage& image, std::string_view name, std::string_view listener) {
   const TopicImage* topic = image.topic(name);
-  return topic != nullptr &&
-         std::ranges::all_of(topic->partitions, [&](const PartitionRecord& record) { return is_alive(image, record.leader); });
+  return topic != nullptr && std::ranges::all_of(topic->partitions, [&](const PartitionRecord& record) {
+           return is_alive(image, record.leader, listener);
+         });
 }
 
 /// Creates the topics and waits for a while until they have leaders.
@@ -60,6 +63,10 @@ std::map<std::string, ErrorCode> create_missing(HandlerContext context, const st
       refused[name] = legal.error().code;
       continue;
     }
+    if (metadata::is_internal_topic(name)) {  // the defaults of other topics are not what its coordinator needs
+      refused[name] = ErrorCode::invalid_topic_exception;
+      continue;
+    }
     auto& topic = request.topics.emplace_back();
     topic.name = name;
     topic.num_partitions = context.broker.config().num_partitions;
@@ -71,7 +78,7 @@ std::map<std::string, ErrorCode> create_missing(HandlerContext context, const st
     const bool is_there = answer.error_code == ErrorCode::none || answer.error_code == ErrorCode::topic_already_exists;
     if (!is_there && !client::is_retriable(answer.error_code)) refused[answer.name] = answer.error_code;
     if (!is_there) continue;
-    const auto is_usable = [&] { return has_leaders(context.broker.image(), answer.name); };
+    const auto is_usable = [&] { return has_leaders(context.broker.image(), answer.name, context.caller.listener); };
     static_cast<void>(wait_for_metadata(context, is_usable, deadline));
   }
   return refused;
@@ -85,12 +92,15 @@ MetadataResponse::Topic describe_missing(const MetadataRequest::Topic& wanted, E
   return answer;
 }
 
+/// An id counts before a name: Kafka's admin client sends an empty name with it.
+bool goes_by_name(const MetadataRequest::Topic& topic) { return topic.name && topic.topic_id.is_zero(); }
+
 void describe_wanted(HandlerContext context, const std::vector<MetadataRequest::Topic>& wanted, bool may_create,
                      MetadataResponse& response) {
   const ClusterImage& image = context.broker.image();
   std::set<std::string> missing;
   for (const MetadataRequest::Topic& topic : wanted) {
-    if (topic.name && image.topic(*topic.name) == nullptr) missing.insert(*topic.name);
+    if (goes_by_name(topic) && image.topic(*topic.name) == nullptr) missing.insert(*topic.name);
   }
   std::map<std::string, ErrorCode> refused;
   if (may_create && !missing.empty()) refused = create_missing(context, missing);
@@ -98,11 +108,12 @@ void describe_wanted(HandlerContext context, const std::vector<MetadataRequest::
   // A topic that is asked for twice is answered once: its description is far larger than the question.
   std::set<std::pair<std::string_view, Uuid>> answered;
   for (const MetadataRequest::Topic& topic : wanted) {
-    if (!answered.emplace(topic.name ? std::string_view(*topic.name) : std::string_view(), topic.topic_id).second) continue;
-    const TopicImage* found = topic.name ? image.topic(*topic.name) : image.topic(topic.topic_id);
+    if (!answered.emplace(goes_by_name(topic) ? std::string_view(*topic.name) : std::string_view(), topic.topic_id).second)
+      continue;
+    const TopicImage* found = goes_by_name(topic) ? image.topic(*topic.name) : image.topic(topic.topic_id);
     if (found != nullptr) {
-      response.topics.push_back(describe_topic(context.broker, *found, offline));
-    } else if (!topic.name) {
+      response.topics.push_back(describe_topic(context, *found, offline));
+    } else if (!goes_by_name(topic)) {
       response.topics.push_back(describe_missing(topic, ErrorCode::unknown_topic_id));
     } else if (const auto refusal = refused.find(*topic.name); refusal != refused.end()) {
       response.topics.push_back(describe_missing(topic, refusal->second));
@@ -137,7 +148,7 @@ MetadataResponse handle(HandlerContext context, const MetadataRequest& request, 
   const bool all = !request.topics || (version < null_means_all_since && request.topics->empty());
   if (all) {
     const OfflineLogs offline = offline_logs(broker);
-    for (const auto& [name, topic] : by_name(broker.image())) response.topics.push_back(describe_topic(broker, *topic, offline));
+    for (const auto& [name, topic] : by_name(broker.image())) response.topics.push_back(describe_topic(context, *topic, offline));
   } else {
     const bool may_create =
         broker.config().auto_create_topics_enable && (version < client_decides_since || request.allow_auto_topic_creation);
@@ -145,8 +156,8 @@ MetadataResponse handle(HandlerContext context, const MetadataRequest& request, 
   }
   // After topics were created, so that the brokers in the answer include the leaders in it.
   for (const auto& [id, record] : broker.image().brokers()) {
-    if (!is_alive(broker.image(), id)) continue;
-    const metadata::Endpoint& endpoint = *client_endpoint(record);
+    if (!is_alive(broker.image(), id, context.caller.listener)) continue;
+    const metadata::Endpoint& endpoint = *client_endpoint(record, context.caller.listener);
     response.brokers.push_back({id, endpoint.host, endpoint.port, record.rack});
   }
   if (request.include_cluster_authorized_operations) response.cluster_authorized_operations = all_cluster_operations;
@@ -156,7 +167,7 @@ MetadataResponse handle(HandlerContext context, const MetadataRequest& request, 
     }
   }
   response.cluster_id = broker.cluster_id();
-  response.controller_id = controller_for_clients(broker);
+  response.controller_id = controller_for_clients(broker, context.caller.listener);
   return response;
 }
 

@@ -1,6 +1,7 @@
 // Produce: batches are checked and appended in the order in which requests arrive. Then the answer waits until the records are as
 // safe as acks asks: with -1 until the high watermark has passed them, with 1 until they are durable on this broker. With 0 there
 // is no answer.
+#include "broker/metadata/topic_name.h"
 #include "broker/server/handlers/cluster_view.h"
 #include "broker/server/handlers/handler.h"
 
@@ -51,6 +52,10 @@ ProducedPartition append_one(HandlerContext context, Started& started, const Pro
     refuse(answer, Refusal(ErrorCode::transactional_id_authorization_failed, "this broker has no transactions"));
     return answer;
   }
+  if (metadata::is_internal_topic(request.topic_data[topic_index].name)) {
+    refuse(answer, Refusal(ErrorCode::invalid_topic_exception, "clients do not write to internal topics"));
+    return answer;
+  }
   Outcome<std::shared_ptr<Partition>> found =
       context.broker.replicas().partition(request.topic_data[topic_index].name, wanted.index);
   if (!found) {
@@ -75,7 +80,8 @@ void hint_leaders(HandlerContext context, ProduceResponse& response) {
   const metadata::ClusterImage& image = context.broker.image();
   for (ProduceResponse::Topic& topic : response.responses) {
     for (ProducedPartition& answer : topic.partition_responses) {
-      if (is_elsewhere(answer.error_code)) hint_leader(image, find_partition(image, topic.name, answer.index), answer, response);
+      if (is_elsewhere(answer.error_code))
+        hint_leader(image, find_partition(image, topic.name, answer.index), answer, response, context.caller.listener);
     }
   }
 }

@@ -8,6 +8,7 @@
 // The answer takes no memory from the budget. There are never more such answers than other brokers, and producers, who wait for
 // the followers, must not be held up by a consumer that reads slowly.
 #include <algorithm>
+#include <optional>
 
 #include "broker/server/handlers/fetch_targets.h"
 
@@ -29,16 +30,29 @@ bool have_new_bounds_for(BrokerId follower, const std::vector<FetchTarget>& targ
   return std::ranges::any_of(targets, [&](const FetchTarget& target) { return target.partition->has_new_bounds_for(follower); });
 }
 
-bool has_bytes(const std::vector<FetchTarget>& targets, std::size_t enough) {
+// Only such followers are throttled: producers wait for all others, as they are in sync or about to be.
+bool lacks_committed(const FetchTarget& target) { return target.wanted->fetch_offset < target.partition->high_watermark(); }
+
+/// Until when leader.replication.throttled.rate keeps records from the follower; nothing if it does not.
+std::optional<Time> throttled_until(HandlerContext context, const FetchTarget& target) {
+  if (!lacks_committed(target)) return std::nullopt;
+  const Time now = context.env.clock.now();
+  const Time due = context.broker.replicas().leader_throttle().due(target.partition->id(), now);
+  return due > now ? std::optional(due) : std::nullopt;
+}
+
+bool has_bytes(HandlerContext context, const std::vector<FetchTarget>& targets, std::size_t enough) {
   std::size_t total = 0;
   for (const FetchTarget& target : targets) {
+    if (throttled_until(context, target)) continue;
     total += target.partition->readable_bytes(target.wanted->fetch_offset, Reader::follower);
     if (total >= enough) return true;
   }
   return total >= enough;
 }
 
-void read_target(const FetchTarget& target, const Fetcher& fetcher, std::size_t max_bytes, bool at_least_one) {
+void read_target(HandlerContext context, const FetchTarget& target, const Fetcher& fetcher, std::size_t max_bytes,
+                 bool at_least_one) {
   const FetchRequest::Topic::Partition& wanted = *target.wanted;
   const ReplicaFetch fetch{.follower = {.replica = fetcher.replica,
                                         .broker_epoch = fetcher.broker_epoch,
@@ -57,13 +71,20 @@ void read_target(const FetchTarget& target, const Fetcher& fetcher, std::size_t 
   answer.diverging_epoch = {};
   if (read.diverging) answer.diverging_epoch = {read.diverging->epoch, read.diverging->end_offset};
   answer.records = std::move(read.records);
+  if (!lacks_committed(target)) return;
+  const auto bytes = static_cast<std::int64_t>(answer.records.size());
+  context.broker.replicas().leader_throttle().took(target.partition->id(), bytes, context.env.clock.now());
 }
 
-void read_targets(const std::vector<FetchTarget>& targets, const Fetcher& fetcher, std::size_t budget) {
+void read_targets(HandlerContext context, const std::vector<FetchTarget>& targets, const Fetcher& fetcher, std::size_t budget) {
   bool nothing_yet = true;
   for (const FetchTarget& target : targets) {
+    if (throttled_until(context, target)) {
+      read_target(context, target, fetcher, 0, false);  // the follower's position counts all the same
+      continue;
+    }
     const std::size_t most = std::min(budget, static_cast<std::size_t>(std::max(target.wanted->partition_max_bytes, 0)));
-    read_target(target, fetcher, most, nothing_yet);
+    read_target(context, target, fetcher, most, nothing_yet);
     nothing_yet = nothing_yet && target.answer->records.empty();
     budget = left_after(target, budget, nothing_yet, Reader::follower);
   }
@@ -83,17 +104,18 @@ Result<FetchAnswer> handle_replica_fetch(HandlerContext context, const FetchRequ
   FetchAnswer answer;
   const Fetcher fetcher = fetcher_of(request, version);
   const std::vector<FetchTarget> targets = find_targets(context, request, version, answer.response);
-  const Time deadline = poll_deadline(context, request);
+  Time deadline = poll_deadline(context, request);
+  for (const FetchTarget& target : targets) deadline = std::min(deadline, throttled_until(context, target).value_or(no_deadline));
   const auto most = static_cast<std::size_t>(std::clamp(request.max_bytes, 0, context.broker.config().fetch_max_bytes));
   const std::size_t min_bytes = std::min(static_cast<std::size_t>(std::max(request.min_bytes, 0)), most);
-  const auto has_records = [&] { return has_bytes(targets, min_bytes); };
-  read_targets(targets, fetcher, most);
+  const auto has_records = [&] { return has_bytes(context, targets, min_bytes); };
+  read_targets(context, targets, fetcher, most);
   if (all_were_read(answer.response) && record_bytes(answer.response) < min_bytes) {
     TRY(long_poll(context, targets, Reader::follower, deadline,
                   [&] { return has_records() || have_new_bounds_for(fetcher.replica, targets); }));
     const Time give_up = std::min(deadline, after(context.env.clock.now(), patience_for_records));
     TRY(long_poll(context, targets, Reader::follower, give_up, has_records));
-    read_targets(targets, fetcher, most);
+    read_targets(context, targets, fetcher, most);
   }
   // If the connection has ended during the wait, the answer is not sent.
   if (!context.caller.polls.ended()) note_bounds_sent(fetcher.replica, targets);

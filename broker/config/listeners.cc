@@ -1,0 +1,132 @@
+#include "broker/config/listeners.h"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "broker/config/value_text.h"
+
+namespace faultline {
+namespace {
+
+constexpr std::string_view plaintext = "PLAINTEXT";
+constexpr std::string_view all_interfaces = "0.0.0.0";
+
+using Listeners = std::vector<ListenerConfig>;
+
+Error bad_listener(std::string_view key, const std::string& what) {
+  return Error(Errc::invalid_argument, std::string(key) + ": " + what);
+}
+
+std::string in_capitals(std::string_view text) {
+  std::string capitals(text);
+  for (char& c : capitals) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
+  return capitals;
+}
+
+Listeners::iterator find_listener(Listeners& listeners, std::string_view name) {
+  return std::ranges::find(listeners, name, &ListenerConfig::name);
+}
+
+bool is_controller_listener(const BrokerConfig& config, const ListenerConfig& listener) {
+  const std::string names = in_capitals(config.controller_listener_names);
+  return std::ranges::count(list_items(names), listener.name) > 0;
+}
+
+Result<ListenerConfig> parse_listener(std::string_view text, const std::string& host_name) {
+  constexpr std::string_view separator = "://";
+  std::string name(plaintext);
+  if (const std::size_t end = text.find(separator); end != std::string_view::npos && end > 0) {
+    name = in_capitals(text.substr(0, end));
+    text.remove_prefix(end + separator.size());
+  }
+  const bool has_host = text.rfind(':') != 0;
+  const Endpoint bound = TRY(parse_endpoint(std::string(has_host ? "" : all_interfaces).append(text)));
+  return ListenerConfig{name, bound, {has_host ? bound.host : host_name, bound.port}};
+}
+
+Result<Listeners> parse_listeners(std::string_view key, std::string_view list, const std::string& host_name) {
+  Listeners listeners;
+  for (const std::string_view item : list_items(list)) {
+    Result<ListenerConfig> listener = parse_listener(item, host_name);
+    if (!listener) return bad_listener(key, listener.error().detail);
+    if (find_listener(listeners, listener->name) != listeners.end()) {
+      return bad_listener(key, "each listener needs a name of its own, and two are called " + listener->name);
+    }
+    listeners.push_back(*std::move(listener));
+  }
+  return listeners;
+}
+
+Result<> check_plaintext(const BrokerConfig& config, const std::string& name) {
+  std::string_view security = name == "SSL" || name.starts_with("SASL_") ? name : plaintext;
+  const std::string map = in_capitals(config.listener_security_protocol_map);
+  for (const std::string_view item : list_items(map)) {
+    const std::size_t colon = item.find(':');
+    if (colon == std::string_view::npos) {
+      return bad_listener("listener.security.protocol.map", "expected NAME:PROTOCOL, got '" + std::string(item) + "'");
+    }
+    if (without_blanks(item.substr(0, colon)) == name) security = without_blanks(item.substr(colon + 1));
+  }
+  if (security == plaintext) return {};
+  return bad_listener("listeners", name + " has the protocol " + std::string(security) + ", and only PLAINTEXT is served");
+}
+
+Result<Listeners> all_listeners(const BrokerConfig& config) {
+  Listeners listeners = TRY(parse_listeners("listeners", config.listeners, config.host_name));
+  for (const ListenerConfig& listener : listeners) TRY(check_plaintext(config, listener.name));
+  const Listeners advertised = TRY(parse_listeners("advertised.listeners", config.advertised_listeners, config.host_name));
+  for (const ListenerConfig& told : advertised) {
+    if (const auto listener = find_listener(listeners, told.name); listener != listeners.end()) {
+      listener->advertised = told.advertised;
+    } else if (!is_controller_listener(config, told)) {
+      return bad_listener("advertised.listeners", "none of the listeners is called " + told.name);
+    }
+  }
+  return listeners;
+}
+
+}  // namespace
+
+Result<Listeners> client_listeners(const BrokerConfig& config) {
+  Listeners listeners = TRY(all_listeners(config));
+  std::erase_if(listeners, [&](const ListenerConfig& listener) { return is_controller_listener(config, listener); });
+  if (listeners.empty()) return bad_listener("listeners", "a broker needs a listener for its clients");
+  for (const ListenerConfig& listener : listeners) {
+    const std::string& host = listener.advertised.host;
+    if (host != all_interfaces && host != "::") continue;
+    return bad_listener("advertised.listeners", "clients cannot connect to " + host + "; advertise " + listener.name +
+                                                    " with a host name that they can reach");
+  }
+  const std::string named = in_capitals(config.inter_broker_listener_name);
+  if (const auto first = find_listener(listeners, named.empty() ? plaintext : named); first != listeners.end()) {
+    std::rotate(listeners.begin(), first, first + 1);
+  } else if (!named.empty()) {
+    return bad_listener("inter.broker.listener.name", "none of the broker's listeners is called " + named);
+  }
+  return listeners;
+}
+
+Result<ListenerConfig> named_controller_listener(const BrokerConfig& config) {
+  Listeners listeners = TRY(all_listeners(config));
+  std::erase_if(listeners, [&](const ListenerConfig& listener) { return !is_controller_listener(config, listener); });
+  if (listeners.size() == 1) return listeners.front();
+  return bad_listener("controller.listener.names",
+                      "expected the name of one of the listeners, got '" + config.controller_listener_names + "'");
+}
+
+bool is_its_own_quorum(const BrokerConfig& config) {
+  if (config.controller_listener_names.empty() || !config.has_broker_role() || !config.has_controller_role()) return false;
+  const std::vector<std::string_view> servers = list_items(config.controller_quorum_bootstrap_servers);
+  if (servers.size() != 1) return false;
+  // With a cluster id this is the first voter of a cluster that other nodes can join.
+  if (servers.front().starts_with(std::to_string(config.node_id) + "@")) return config.cluster_id.empty();
+  const Result<Endpoint> server = parse_endpoint(servers.front());
+  if (!server) return false;
+  const bool is_local = server->host == "localhost" || server->host == "127.0.0.1";
+  const Result<ListenerConfig> own = named_controller_listener(config);
+  if (!own) return is_local;
+  return *server == own->advertised || (is_local && (own->bound.port == server->port || own->bound.port == 0));
+}
+
+}  // namespace faultline

@@ -1,0 +1,24 @@
+// ThrottledReplicas: the replicas of a topic that a replication throttle holds for (KIP-73): "PARTITION:BROKER,...", or "*".
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string_view>
+#include <utility>
+
+namespace faultline {
+
+class ThrottledReplicas {
+ public:
+  /// Nothing if `text` is no such list.
+  static std::optional<ThrottledReplicas> parse(std::string_view text);
+
+  bool contains(std::int32_t partition, std::int32_t broker) const { return all_ || named_.contains({partition, broker}); }
+
+ private:
+  bool all_ = false;
+  std::set<std::pair<std::int64_t, std::int64_t>> named_;
+};
+
+}  // namespace faultline

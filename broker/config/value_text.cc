@@ -1,0 +1,47 @@
+#include "broker/config/value_text.h"
+
+#include <algorithm>
+#include <charconv>
+#include <set>
+
+namespace faultline {
+
+std::string_view without_blanks(std::string_view text) {
+  constexpr std::string_view blanks = " \t\r\f";
+  const std::size_t first = text.find_first_not_of(blanks);
+  if (first == std::string_view::npos) return {};
+  return text.substr(first, text.find_last_not_of(blanks) - first + 1);
+}
+
+std::vector<std::string_view> list_items(std::string_view list) {
+  std::vector<std::string_view> items;
+  for (list = without_blanks(list); !list.empty();) {
+    const std::size_t comma = std::min(list.find(','), list.size());
+    items.push_back(without_blanks(list.substr(0, comma)));
+    list.remove_prefix(std::min(comma + 1, list.size()));
+  }
+  return items;
+}
+
+std::string list_with(std::string_view list, std::string_view more) {
+  return list_without(std::string(list) + "," + std::string(more), {});
+}
+
+std::string list_without(std::string_view list, std::string_view unwanted) {
+  const std::vector<std::string_view> items = list_items(unwanted);
+  std::set<std::string_view> left_out(items.begin(), items.end());  // and each item after its first time
+  std::string kept;
+  for (const std::string_view item : list_items(list)) {
+    if (!item.empty() && left_out.insert(item).second) kept.append(kept.empty() ? "" : ",").append(item);
+  }
+  return kept;
+}
+
+std::optional<double> decimal_value(std::string_view text) {
+  double value = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
+  return value;
+}
+
+}  // namespace faultline

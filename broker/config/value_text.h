@@ -1,0 +1,29 @@
+// The values of settings that are more than a word or an integer: lists with commas, and decimal numbers.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace faultline {
+
+/// The longest list that a client may set, as in Kafka.
+inline constexpr std::size_t list_bytes_max = 32'767;
+
+/// Without blanks at both ends.
+std::string_view without_blanks(std::string_view text);
+
+/// The items between commas, without blanks around them. An empty text has none.
+std::vector<std::string_view> list_items(std::string_view list);
+
+/// `list`, followed by the items of `more` that it lacks.
+std::string list_with(std::string_view list, std::string_view more);
+/// `list` without the items of `unwanted`.
+std::string list_without(std::string_view list, std::string_view unwanted);
+
+/// The number that all of `text` spells: "0.5", "1E-2".
+std::optional<double> decimal_value(std::string_view text);
+
+}  // namespace faultline

@@ -1,0 +1,34 @@
+// Loggers: the levels of a broker's trace in the words of Kafka's tools (KIP-412). A logger is the first word of the names of
+// events: "log" for "log.rolled". One without a level of its own has that of "root". Levels last until the process ends.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "broker/protocol/outcome.h"
+#include "runtime/trace.h"
+
+namespace faultline {
+
+class Loggers {
+ public:
+  /// `trace` outlives this.
+  explicit Loggers(Trace& trace);
+
+  /// Every logger, with the level in force.
+  std::map<std::string, std::string> levels() const;
+
+  /// Without a level the logger follows the root again. Errors: INVALID_CONFIG (no such logger or level), INVALID_REQUEST (the
+  /// root would have no level).
+  static Outcome<> check(std::string_view logger, const std::optional<std::string>& level);
+  /// Requires: check() has accepted it.
+  void set(const std::string& logger, const std::optional<std::string>& level);
+
+ private:
+  Trace& trace_;
+  std::map<std::string, std::string> own_levels_;  // always with the root's
+};
+
+}  // namespace faultline

@@ -1,0 +1,19 @@
+// What the settings of a topic ask of a producer's batch.
+#pragma once
+
+#include <cstdint>
+
+#include "broker/config/topic_config.h"
+#include "broker/protocol/outcome.h"
+#include "broker/protocol/produced_batch.h"
+#include "codec/schema.h"
+
+namespace faultline {
+
+protocol::ProduceRules produce_rules_of(const TopicConfig& config, codec::Version produce_version);
+
+/// The rules for a batch that is no duplicate. The clock or the settings may have changed since an original was appended, and
+/// its retry must not be refused for that. Errors: RECORD_LIST_TOO_LARGE, INVALID_TIMESTAMP (KIP-937).
+Outcome<> check_new_batch(const TopicConfig& config, const protocol::ProducedBatch& produced, std::int64_t now_ms);
+
+}  // namespace faultline

@@ -1,0 +1,21 @@
+// The resources of the config APIs that only the broker they name can answer for.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "broker/node/broker.h"
+#include "broker/protocol/outcome.h"
+
+namespace faultline {
+
+/// A number of the protocol (org.apache.kafka.common.config.ConfigResource).
+inline constexpr std::int8_t logger_resource = 8;
+
+/// Errors: INVALID_REQUEST, if `name` is not this broker's id.
+inline Outcome<> check_is_this_broker(const Broker& broker, const std::string& name) {
+  if (name == std::to_string(broker.node_id())) return {};
+  return Refusal(ErrorCode::invalid_request, "this is broker " + std::to_string(broker.node_id()));
+}
+
+}  // namespace faultline
