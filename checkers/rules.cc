@@ -99,6 +99,8 @@ constexpr std::array rules{
     Rule{anomaly::committed_beyond_durable, safety, "replicas",
          "a leader commits only what is durable on its own disk, where topics sync before they acknowledge",
          "Kafka documentation, flush.messages"},
+    Rule{anomaly::committed_below_minimum, safety, "replicas",
+         "a leader commits nothing while its ISR is below min.insync.replicas", "KIP-966"},
     Rule{anomaly::member_lacks_committed, safety, "replicas",
          "each replica that may be elected has everything that was ever committed", "KIP-966"},
     Rule{anomaly::epochs_differ, safety, "replicas", "replicas have committed records in the same leader epochs", "KIP-101"},

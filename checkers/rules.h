@@ -70,6 +70,7 @@ inline constexpr std::string_view leader_without_its_epoch = "leader-without-its
 inline constexpr std::string_view two_leaders_in_epoch = "two-leaders-in-epoch";
 inline constexpr std::string_view joined_too_early = "joined-too-early";
 inline constexpr std::string_view committed_beyond_durable = "committed-beyond-durable";
+inline constexpr std::string_view committed_below_minimum = "committed-below-minimum";
 inline constexpr std::string_view member_lacks_committed = "member-lacks-committed";
 inline constexpr std::string_view epochs_differ = "epochs-differ";
 inline constexpr std::string_view producers_differ = "producers-differ";

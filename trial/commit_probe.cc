@@ -57,13 +57,18 @@ bool none_breaks_promises(const Scenario& scenario, FaultKind mildest) {
   });
 }
 
+bool alters_settings(const Admin& admin) { return std::ranges::count(admin.actions, AdminAction::alter_config) > 0; }
+
 }  // namespace
 
 bool disks_keep_promises(const Scenario& scenario) { return none_breaks_promises(scenario, FaultKind::bit_rot); }
 
 bool metadata_keep_promises(const Scenario& scenario) { return none_breaks_promises(scenario, FaultKind::latent_sector_error); }
 
-CommitProbe::CommitProbe(const TrialState& state) : state_(state), judges_(disks_keep_promises(state.scenario)) {}
+CommitProbe::CommitProbe(const TrialState& state)
+    : state_(state),
+      judges_(disks_keep_promises(state.scenario)),
+      minimum_is_fixed_(std::ranges::none_of(state.scenario.admins, alters_settings)) {}
 
 std::vector<checkers::Finding> CommitProbe::look(std::span<const RunningServer> servers, const DecidedViews& decided) {
   std::vector<checkers::Finding> findings;
@@ -77,6 +82,7 @@ std::vector<checkers::Finding> CommitProbe::look(std::span<const RunningServer> 
     const auto replicas = found == running.end() ? std::span<const RunningReplica>() : std::span(found->second);
     for (checkers::Finding& finding : judge(view, replicas, decided.broker_epochs, with_producers))
       findings.push_back(std::move(finding));
+    for (checkers::Finding& finding : judge_minimum(view.partition, replicas)) findings.push_back(std::move(finding));
   }
   return findings;
 }
@@ -121,6 +127,25 @@ std::vector<checkers::Finding> CommitProbe::judge(const checkers::PartitionView&
   }
   const auto gone = state_.gone_below.find(name);
   return watch_.observe(view, replicas, acknowledged_end(name), gone == state_.gone_below.end() ? 0 : gone->second);
+}
+
+// The minimum is the scenario's, not what the broker takes it for.
+std::vector<checkers::Finding> CommitProbe::judge_minimum(const checkers::Subject& subject,
+                                                          std::span<const RunningReplica> running) {
+  std::vector<checkers::Finding> findings;
+  if (!minimum_is_fixed_) return findings;
+  for (const auto& [server, partition] : running) {
+    if (!partition->leads()) continue;
+    const replication::PartitionState& known = partition->leading()->isr().committed();
+    const checkers::LeaderMarks marks{.node = server->broker->node_id(),
+                                      .partition_epoch = known.partition_epoch,
+                                      .replicas = known.replicas.size(),
+                                      .in_sync = known.isr.size(),
+                                      .high_watermark = partition->high_watermark()};
+    const auto minimum = static_cast<std::size_t>(state_.min_insync_replicas(partition->topic_partition().topic));
+    for (checkers::Finding& finding : minimum_watch_.observe(subject, marks, minimum)) findings.push_back(std::move(finding));
+  }
+  return findings;
 }
 
 std::int64_t CommitProbe::acknowledged_end(const TopicPartition& partition) const {

@@ -14,6 +14,7 @@
 
 #include "broker/node/broker.h"
 #include "checkers/invariants/commit_watch.h"
+#include "checkers/invariants/minimum_watch.h"
 #include "trial/trial_state.h"
 
 namespace faultline::trial {
@@ -58,11 +59,14 @@ class CommitProbe {
   static std::map<TopicIdPartition, std::vector<RunningReplica>> replicas_of(std::span<const RunningServer> servers);
   std::vector<checkers::Finding> judge(const checkers::PartitionView& decided, std::span<const RunningReplica> running,
                                        const std::map<std::int32_t, std::int64_t>& broker_epochs, bool with_producers);
+  std::vector<checkers::Finding> judge_minimum(const checkers::Subject& subject, std::span<const RunningReplica> running);
   std::int64_t acknowledged_end(const TopicPartition& partition) const;
 
   const TrialState& state_;
   const bool judges_;
+  const bool minimum_is_fixed_;  // no administrator changes min.insync.replicas
   checkers::CommitWatch watch_;
+  checkers::MinimumWatch minimum_watch_;
   std::uint64_t looks_ = 0;
 };
 

@@ -1,0 +1,22 @@
+#include "checkers/invariants/minimum_watch.h"
+
+#include <algorithm>
+
+#include "checkers/invariants/partition_finding.h"
+
+namespace faultline::checkers {
+
+std::vector<Finding> MinimumWatch::observe(const Subject& partition, const LeaderMarks& leader, std::size_t minimum) {
+  std::vector<Finding> findings;
+  if (leader.in_sync >= std::min(minimum, leader.replicas)) return findings;
+  // A new entry stands for the creation of the partition: epoch 0, and nothing committed.
+  const LeaderMarks before = std::exchange(last_[{partition, leader.node}], leader);
+  if (before.partition_epoch != leader.partition_epoch || leader.high_watermark <= before.high_watermark) return findings;
+  add(findings, anomaly::committed_below_minimum, partition,
+      "{} has moved the high watermark from {} to {} in partition epoch {}, with {} in the ISR and a minimum of {}",
+      part::Node{leader.node}, part::Offset{before.high_watermark}, part::Offset{leader.high_watermark}, leader.partition_epoch,
+      leader.in_sync, minimum);
+  return findings;
+}
+
+}  // namespace faultline::checkers

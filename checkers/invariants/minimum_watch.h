@@ -1,0 +1,35 @@
+// A white-box invariant: a leader commits nothing, and so acknowledges nothing to acks=all, while its ISR is below the minimum.
+//
+// A partition can begin like that, if it is created while brokers are down. Records that it committed then would be missed only
+// if its few replicas were lost too; the watch sees the first of them.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <utility>
+#include <vector>
+
+#include "checkers/verdict.h"
+
+namespace faultline::checkers {
+
+/// A leader at one moment, with the committed state of the partition as it knows it.
+struct LeaderMarks {
+  std::int32_t node = 0;
+  std::int32_t partition_epoch = 0;  // 0: as it was created
+  std::size_t replicas = 0;
+  std::size_t in_sync = 0;
+  std::int64_t high_watermark = 0;
+};
+
+class MinimumWatch {
+ public:
+  /// `minimum` is the least value that min.insync.replicas has during the run.
+  std::vector<Finding> observe(const Subject& partition, const LeaderMarks& leader, std::size_t minimum);
+
+ private:
+  std::map<std::pair<Subject, std::int32_t>, LeaderMarks> last_;  // of each leader, when it was last seen below the minimum
+};
+
+}  // namespace faultline::checkers
