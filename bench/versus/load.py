@@ -1,7 +1,7 @@
 """What a cluster costs without faults: its start, its memory, and writes of librdkafka with acks=all to three replicas."""
 
+import itertools
 import statistics
-import threading
 import time
 
 from clusters import NODES, PARTITIONS, PATIENCE_SECONDS, Failed, run
@@ -9,6 +9,12 @@ from confluent_kafka import Producer
 from figures import Figure
 
 TOPIC = "load"
+
+
+def repeat_for(seconds, work):
+    until = time.monotonic() + seconds
+    while time.monotonic() < until:
+        work()
 
 
 def measure_start(cluster):
@@ -21,33 +27,24 @@ def measure_start(cluster):
 
 
 def measure_latency(cluster, warm_up_seconds):
-    """A message every millisecond, whatever the answers do. Each is timed from produce() to its delivery report."""
-    measured = 4000
-    count = warm_up_seconds * 1000 + measured
+    """One message at a time. At a fixed rate, a system that cannot keep up would show the length of its queue instead."""
     producer = Producer({"bootstrap.servers": cluster.bootstrap(), "linger.ms": 0, "socket.nagle.disable": True})
     producer.list_topics(TOPIC, timeout=PATIENCE_SECONDS)
-    times = []
+    partitions = itertools.cycle(range(PARTITIONS))
 
-    def report(error, message):
-        if error is None:
-            times.append(message.latency() * 1e3)
-
-    def send_all():
+    def one_message():
+        errors = []
         began = time.monotonic()
-        for index in range(count):
-            time.sleep(max(0, began + index / 1000 - time.monotonic()))
-            producer.produce(TOPIC, bytes(1000), partition=index % PARTITIONS, on_delivery=report)
+        producer.produce(TOPIC, bytes(1000), partition=next(partitions), on_delivery=lambda error, _: errors.append(error))
+        producer.poll(PATIENCE_SECONDS)
+        if errors != [None]:
+            raise Failed(f"a message was not acknowledged: {errors or 'no answer'}")
+        return (time.monotonic() - began) * 1e3
 
-    sender = threading.Thread(target=send_all, daemon=True)
-    sender.start()
-    while sender.is_alive():
-        producer.poll(0.1)
-    producer.flush(PATIENCE_SECONDS)
-    if len(times) < count:
-        raise Failed(f"only {len(times)} of {count} messages were acknowledged")
-    percentiles = statistics.quantiles(times[-measured:], n=100)
-    yield Figure("latency, 1,000 messages/s of 1 KB, p50", percentiles[49], "ms")
-    yield Figure("latency, 1,000 messages/s of 1 KB, p99", percentiles[98], "ms")
+    repeat_for(warm_up_seconds, one_message)
+    percentiles = statistics.quantiles([one_message() for _ in range(2000)], n=100)
+    yield Figure("latency of one message of 1 KB at a time, p50", percentiles[49], "ms")
+    yield Figure("latency of one message of 1 KB at a time, p99", percentiles[98], "ms")
 
 
 def measure_throughput(cluster, warm_up_seconds):
@@ -61,9 +58,7 @@ def measure_throughput(cluster, warm_up_seconds):
         run("kcat", "-P", "-b", cluster.bootstrap(), "-t", TOPIC, "-l", lines)
         return count / (time.monotonic() - began), (cluster.processor_seconds() - used) / count * 1e6
 
-    warm = time.monotonic() + warm_up_seconds
-    while time.monotonic() < warm:
-        one_run()
+    repeat_for(warm_up_seconds, one_run)
     rates, costs = zip(*(one_run() for _ in range(3)))
     yield Figure("throughput, messages of 100 B", statistics.median(rates), "1/s")
     yield Figure("CPU of three brokers for each of these messages", statistics.median(costs), "us")
