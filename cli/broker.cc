@@ -1,9 +1,11 @@
 #include "cli/broker.h"
 
 #include <fmt/format.h>
+#include <sys/random.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <climits>
 #include <csignal>
@@ -12,6 +14,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "broker/config/budgets.h"
 #include "broker/config/value_text.h"
 #include "broker/server/run_broker.h"
 #include "cli/key_file.h"
@@ -83,11 +86,18 @@ Result<IoBackend> parse_backend(const std::string& text) {
 }
 
 // A partition takes a file, a client a socket, and most shells allow 1,024 of both. The JVM does the same for Kafka.
-void allow_open_files() {
+// Returns: how many the process may have.
+std::int64_t allow_open_files() {
   rlimit limit{};
-  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur == limit.rlim_max) return;
-  limit.rlim_cur = limit.rlim_max;
-  ::setrlimit(RLIMIT_NOFILE, &limit);
+  ENSURE(::getrlimit(RLIMIT_NOFILE, &limit) == 0);
+  if (const rlimit raised{limit.rlim_max, limit.rlim_max}; ::setrlimit(RLIMIT_NOFILE, &raised) == 0) limit = raised;
+  return static_cast<std::int64_t>(std::min<rlim_t>(limit.rlim_cur, INT32_MAX));
+}
+
+void print_limits(const BrokerConfig& config) {
+  const MemoryBudget memory = memory_budget(config);
+  fmt::print("limits: {} connections, {} partitions, {} MiB of memory ({} MiB of it for traffic)\n", config.max_connections,
+             config.max_partitions_per_broker, (memory.traffic + memory.state) >> 20, memory.traffic >> 20);
 }
 
 Result<> serve(RealWorld& world, Env& env, const BrokerConfig& config) {
@@ -102,6 +112,7 @@ Result<> serve(RealWorld& world, Env& env, const BrokerConfig& config) {
     fmt::print("faultline {} {} ready on {} (cluster {}, {})\n", serves ? "broker" : "controller", broker.node_id(),
                to_string(serves ? server.local() : *config.controller_listen_endpoint()), broker.cluster_id(),
                world.backend_name());
+    print_limits(config);
     std::fflush(stdout);
   };
   return run_broker(env, config, stop, watch);
@@ -110,7 +121,7 @@ Result<> serve(RealWorld& world, Env& env, const BrokerConfig& config) {
 }  // namespace
 
 ExitCode broker(const BrokerOptions& options) {
-  const Result<BrokerConfig> config = configure(options);
+  Result<BrokerConfig> config = configure(options);
   if (!config) return usage_error(config.error().detail);
   const Result<TraceLevel> level = parse_level(options.log_level);
   if (!level) return usage_error(level.error().detail);
@@ -121,13 +132,15 @@ ExitCode broker(const BrokerOptions& options) {
     fmt::print(stderr, "faultline broker: these settings have no effect here: {}\n",
                fmt::join(config->keys_without_effect, ", "));
   }
-  allow_open_files();
+  ENSURE(::getentropy(config->producer_id_secret.bytes.data(), config->producer_id_secret.bytes.size()) == 0);
+  fit_to_descriptors(*config, allow_open_files());
   std::signal(SIGPIPE, SIG_IGN);  // the process that reads the log may end; the broker goes on
   Result<std::unique_ptr<RealWorld>> world = RealWorld::open({.backend = *backend,
                                                               .data_directory = config->log_dirs,
                                                               .trace_level = *level,
                                                               .trace_file = {},
-                                                              .sync_delay = Duration(options.sync_delay_ns)});
+                                                              .sync_delay = Duration(options.sync_delay_ns),
+                                                              .trace_lines_per_second = config->max_log_lines_per_second});
   if (!world) {
     fmt::print(stderr, "faultline broker: {}\n", to_string(world.error()));
     return ExitCode::internal;

@@ -11,12 +11,17 @@
 
 namespace faultline::codec {
 
+class Reader;
+
 /// Reads a whole message body; `records` fields share `body`.
 ///
 /// Requires: `version` is one that api.h lists for M.
 /// Errors:   truncated, malformed (also when bytes are left over), too_large; the detail is the path of the field.
 template <class M>
 Result<M> decode(const Slice& body, Version version);
+/// The same for what is left in `reader`, within that reader's limits.
+template <class M>
+Result<M> decode(Reader& reader, Version version);
 
 /// Appends `message` to `encoder`. Requires: as decode. Fields that `version` does not have are left out.
 template <class M>

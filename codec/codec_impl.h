@@ -92,9 +92,7 @@ Length read_sized(Reader& reader, T& value, Format format) {
   if (kind != Length::present) return kind;
   bool ok = false;
   if constexpr (std::same_as<T, std::string>) {
-    Bytes bytes;
-    ok = reader.view(length, bytes);
-    if (ok) value.assign(as_text(bytes));
+    ok = reader.text(length, value);
   } else if constexpr (std::same_as<T, Records>) {
     Slice bytes;
     ok = reader.slice(length, bytes);
@@ -145,6 +143,7 @@ bool read_tagged_fields(Reader& reader, T& value, Format format) {
   } else {
     std::uint32_t count = 0;
     if (!reader.uvarint(count)) return false;
+    if (count != 0 && !reader.begin_array(count, 1)) return false;
     for (std::uint32_t i = 0; i < count; ++i) {
       std::uint32_t tag = 0;
       std::uint32_t size = 0;
@@ -309,7 +308,10 @@ void write(Encoder& encoder, const T& value, Format format) {
     for (const Slice& part : value.parts()) encoder.splice(part);
   } else if constexpr (is_vector<T>) {
     write_length<std::int32_t>(encoder, value.size(), format);
-    for (const auto& element : value) write(encoder, element, format);
+    for (const auto& element : value) {
+      write(encoder, element, format);
+      if constexpr (Struct<typename T::value_type>) encoder.end_element();
+    }
   } else if constexpr (is_optional<T>) {
     if (!value.has_value()) return write_null<typename T::value_type>(encoder, format);
     if constexpr (Struct<typename T::value_type>) encoder.integer(std::int8_t{1});
@@ -370,8 +372,13 @@ void print_value(std::string& out, const T& value, Version version) {
 
 template <class M>
 Result<M> decode(const Slice& body, Version version) {
-  const codec::Format format = format_of<M>(version);
   Reader reader(body);
+  return decode<M>(reader, version);
+}
+
+template <class M>
+Result<M> decode(Reader& reader, Version version) {
+  const codec::Format format = format_of<M>(version);
   M message;
   if (!read(reader, message, format)) return reader.error();
   if (reader.remaining() != 0) return Error(Errc::malformed, fmt::format("{} bytes after the message", reader.remaining()));
@@ -395,5 +402,6 @@ std::string print(const M& message, Version version) {
 // Compiles the codec of a message.
 #define FAULTLINE_MESSAGE(M)                            \
   template Result<M> decode<M>(const Slice&, Version);  \
+  template Result<M> decode<M>(Reader&, Version);       \
   template void encode<M>(Encoder&, const M&, Version); \
   template std::string print<M>(const M&, Version)

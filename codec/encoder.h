@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/endian.h"
+#include "base/pause.h"
 #include "base/slice.h"
 
 namespace faultline::codec {
@@ -40,6 +41,13 @@ class Encoder {
 
   /// `value` at this place of the result, shared if it is big.
   void splice(const Slice& value);
+
+  /// `pause` is called now and then between the elements of long arrays.
+  void set_pause(Pause pause) { pause_ = pause; }
+  void end_element() {
+    constexpr std::size_t elements_per_slice = 256;
+    if (++elements_ % elements_per_slice == 0) pause_();
+  }
 
   /// Bytes so far, spliced ones included.
   std::size_t size() const { return used_ + spliced_; }
@@ -75,6 +83,8 @@ class Encoder {
   std::size_t used_ = 0;
   std::size_t spliced_ = 0;
   std::vector<Splice> splices_;
+  std::size_t elements_ = 0;
+  Pause pause_ = no_pause;
 };
 
 /// Bytes of the length in front of each frame; it does not count itself.

@@ -17,9 +17,19 @@ bool Reader::long_uvarint(std::uint32_t& value) {
   return fail(Errc::malformed, "varint over 32 bits");
 }
 
+bool Reader::text(std::size_t count, std::string& value) {
+  Bytes bytes;
+  if (!view(count, bytes)) return false;
+  if (count > text_bytes_left_) return fail(Errc::too_large, "too much text in one message");
+  text_bytes_left_ -= count;
+  value.assign(as_text(bytes));
+  return true;
+}
+
 bool Reader::skip_tagged_fields() {
   std::uint32_t count = 0;
   if (!uvarint(count)) return false;
+  if (count != 0 && !begin_array(count, 1)) return false;
   for (std::uint32_t i = 0; i < count; ++i) {
     std::uint32_t tag = 0;
     std::uint32_t size = 0;

@@ -7,6 +7,7 @@
 // Memory is bounded too. An array's count must fit the bytes that are left, and one message may hold at most
 // `max_array_elements` in all its arrays: a decoded element can be fifty times as large as its bytes, and without that limit
 // a 100 MiB frame of empty strings would become gigabytes. Code that reads what this program has written can lift that limit.
+// Tagged fields count as elements. The bytes of all strings, which are copied, can be limited too.
 #pragma once
 
 #include <concepts>
@@ -24,12 +25,18 @@ inline constexpr std::size_t max_array_elements = 1u << 20;
 
 class Reader {
  public:
-  explicit Reader(Slice bytes, std::size_t elements_max = max_array_elements)
-      : bytes_(std::move(bytes)), at_(bytes_.data()), end_(at_ + bytes_.size()), elements_left_(elements_max) {}
+  explicit Reader(Slice bytes, std::size_t elements_max = max_array_elements, std::size_t text_bytes_max = SIZE_MAX)
+      : bytes_(std::move(bytes)),
+        at_(bytes_.data()),
+        end_(at_ + bytes_.size()),
+        elements_left_(elements_max),
+        text_bytes_left_(text_bytes_max) {}
   Reader(const Reader&) = delete;
   Reader& operator=(const Reader&) = delete;
 
   std::size_t remaining() const { return static_cast<std::size_t>(end_ - at_); }
+  std::size_t elements_left() const { return elements_left_; }
+  std::size_t text_bytes_left() const { return text_bytes_left_; }
 
   template <std::integral T>
   bool integer(T& value) {
@@ -57,6 +64,9 @@ class Reader {
     at_ += count;
     return true;
   }
+
+  /// A copy of the next `count` bytes.
+  bool text(std::size_t count, std::string& value);
 
   /// The next `count` bytes as a part of the frame.
   bool slice(std::size_t count, Slice& value) {
@@ -105,6 +115,7 @@ class Reader {
   const std::uint8_t* at_;
   const std::uint8_t* end_;
   std::size_t elements_left_;
+  std::size_t text_bytes_left_;
   Errc code_ = Errc::none;
   std::string what_;
   std::string path_;

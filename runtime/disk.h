@@ -66,6 +66,11 @@ class File {
 
   /// The present size, durable or not. Errors: io_error, cancelled.
   virtual Result<std::uint64_t> size() = 0;
+
+  /// Checks that the next start would find this file where it was opened: writes and syncs succeed also after another process has
+  /// removed or moved it, or a directory above it. A disk that no other process can reach has nothing to check. Does not suspend.
+  /// Errors: io_error.
+  virtual Result<> check_in_place() { return {}; }
 };
 
 /// Released with this object, and when the process ends, however it ends.

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <utility>
 
-#include "base/check.h"
 #include "runtime/sync.h"
 
 namespace faultline {
@@ -23,16 +22,6 @@ class HeldPermits {
   }
   ~HeldPermits() {
     if (semaphore_ != nullptr) semaphore_->release(count_);
-  }
-
-  std::uint64_t count() const { return count_; }
-  /// Whether other fibers wait for permits while some are held here.
-  bool contended() const { return semaphore_ != nullptr && count_ > 0 && semaphore_->contended(); }
-  /// Gives back all but `count`. Requires: count <= count().
-  void shrink_to(std::uint64_t count) {
-    ENSURE(count <= count_);
-    if (semaphore_ != nullptr) semaphore_->release(count_ - count);
-    count_ = count;
   }
 
  private:

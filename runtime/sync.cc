@@ -107,6 +107,14 @@ Result<> sleep_until(Time time) {
   return {};
 }
 
+void give_way() { give_way_before({}); }
+
+void give_way_before(Duration expected) {
+  Fiber* fiber = Fiber::current();
+  ENSURE(fiber != nullptr);
+  fiber->tasks().give_way(expected);
+}
+
 Result<> yield() {
   Fiber* fiber = Fiber::current();
   ENSURE(fiber != nullptr);

@@ -143,4 +143,11 @@ Result<> sleep_until(Time time);
 /// Lets every other ready fiber run first. Errors: cancelled.
 Result<> yield();
 
+/// A place in long work at which other fibers may run. Returns at once unless the loop has been busy for a millisecond. Else it
+/// suspends, also a cancelled fiber, and of the fibers that have given way the one that has had the least time goes on first.
+/// Fibers that never give way go before all of them.
+void give_way();
+/// The same before a step that is expected to take this long.
+void give_way_before(Duration expected);
+
 }  // namespace faultline

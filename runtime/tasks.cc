@@ -2,6 +2,7 @@
 
 #include <cxxabi.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <cstring>
 
@@ -23,6 +24,11 @@ struct ExceptionGlobals {
 ExceptionGlobals& exception_globals() { return *reinterpret_cast<ExceptionGlobals*>(abi::__cxa_get_globals()); }
 
 constexpr std::uintptr_t stack_alignment = 64;
+
+// How long fibers that give way may run together before the loop looks at sockets and timers again.
+constexpr Duration turn_length = 1ms;
+// A fiber that has used less than its share is ahead of the others by up to so much, and so of all new ones.
+constexpr Duration credit_max = 10ms;
 
 }  // namespace
 
@@ -72,8 +78,9 @@ void Tasks::start(Fiber& fiber, TaskGroup* group) {
   ++fiber_count_;
   if (group != nullptr) group->add(fiber);
   fiber.doomed_ = dropping_;
+  fiber.served_ = served_floor_;
   ready_.push_back(&fiber);
-  if (ready_.size() == 1) on_ready();
+  announce();
 }
 
 void Tasks::entry(transfer_t transfer) {
@@ -129,6 +136,40 @@ Wake Tasks::yield_current() {
   return fiber.wake_;
 }
 
+// Fair queueing (Demers, Keshav and Shenker, 1989), with fibers for flows and processor time for bytes.
+void Tasks::give_way(Duration expected) {
+  if (stopwatch_ == nullptr) return;
+  Fiber& fiber = *Fiber::current_;
+  if (fiber.doomed_) unwind(fiber);
+  ENSURE(fiber.no_suspend_depth_ == 0);
+  const Time now = stopwatch_->now();
+  if (now - turn_began_ < turn_length && (in_shared_turn_ || gave_way_.empty())) return;
+  fiber.state_ = Fiber::State::ready;
+  const Duration ran = now - resumed_at_;
+  gave_way_.emplace(fiber.served_ + ran + std::max(ran, expected), &fiber);
+  switch_to_loop(fiber);
+  if (fiber.doomed_) unwind(fiber);
+}
+
+// A short request passes through several fibers. So ready fibers go first, but for no longer than a turn.
+void Tasks::resume_those_that_gave_way() {
+  turn_began_ = stopwatch_->now();
+  if (!ready_.empty() && turn_began_ - last_shared_turn_ < turn_length) return;
+  in_shared_turn_ = true;
+  do {
+    Fiber& fiber = *gave_way_.begin()->second;
+    gave_way_.erase(gave_way_.begin());
+    served_floor_ = std::max(served_floor_, fiber.served_);
+    resume(fiber);
+    last_shared_turn_ = stopwatch_->now();
+  } while (!gave_way_.empty() && escaped_ == nullptr && last_shared_turn_ - turn_began_ < turn_length);
+  in_shared_turn_ = false;
+}
+
+void Tasks::announce() {
+  if (!std::exchange(announced_, true)) on_ready();
+}
+
 void Tasks::unwind(Fiber& fiber) {
   // It fails if a destructor waits, or a catch (...) has swallowed FiberUnwind.
   ENSURE(!fiber.unwinding_);
@@ -150,6 +191,12 @@ void Tasks::resume(Fiber& fiber) {
   const ExceptionGlobals ours = globals;
   globals = {fiber.caught_exceptions_, fiber.uncaught_exceptions_};
   Fiber::current_ = &fiber;
+  if (stopwatch_ != nullptr) {
+    // Time that a fiber uses while no other waits is not held against it: it earns credit.
+    if (gave_way_.empty() && !in_shared_turn_) fiber.served_ = std::min(fiber.served_ - turn_length / 4, served_floor_);
+    fiber.served_ = std::max(fiber.served_, served_floor_ - credit_max);
+    resumed_at_ = stopwatch_->now();
+  }
   sanitizer::enter_fiber(loop_sanitizer_, fiber.sanitizer_, fiber.stack_.low, fiber.stack_.size());
   const transfer_t transfer = jump_fcontext(fiber.context_, this);
   sanitizer::back_in_loop(loop_sanitizer_);
@@ -158,6 +205,7 @@ void Tasks::resume(Fiber& fiber) {
   fiber.caught_exceptions_ = globals.caught_exceptions;
   fiber.uncaught_exceptions_ = globals.uncaught_exceptions;
   globals = ours;
+  if (stopwatch_ != nullptr) fiber.served_ += stopwatch_->now() - resumed_at_;
   if (fiber.state_ == Fiber::State::finished) finish(fiber);
 }
 
@@ -179,7 +227,7 @@ void Tasks::make_ready(Fiber& fiber, Wake why) {
   fiber.state_ = Fiber::State::ready;
   fiber.wake_ = why;
   ready_.push_back(&fiber);
-  if (ready_.size() == 1) on_ready();
+  announce();
 }
 
 void Tasks::cancel(Fiber& fiber) {
@@ -192,6 +240,8 @@ void Tasks::run_ready() {
   ENSURE(Fiber::current() == nullptr);
   ENSURE(running_batch_.empty());
   std::swap(running_batch_, ready_);
+  announced_ = false;
+  if (stopwatch_ != nullptr) turn_began_ = stopwatch_->now();
   for (std::size_t i = 0; i < running_batch_.size(); ++i) {
     if (schedule_ != nullptr && running_batch_.size() - i > 1) {
       const std::size_t j = i + schedule_->below(running_batch_.size() - i);
@@ -200,14 +250,15 @@ void Tasks::run_ready() {
     resume(*running_batch_[i]);
     if (escaped_ != nullptr) [[unlikely]] {
       // The rest of the batch stays ready, in front of the fibers that became ready since.
-      const bool announced = !ready_.empty();
       ready_.insert(ready_.begin(), running_batch_.begin() + static_cast<std::ptrdiff_t>(i) + 1, running_batch_.end());
-      running_batch_.clear();
-      if (!announced && !ready_.empty()) on_ready();
-      std::rethrow_exception(std::exchange(escaped_, nullptr));
+      break;
     }
   }
   running_batch_.clear();
+  if (!gave_way_.empty() && escaped_ == nullptr) resume_those_that_gave_way();
+  if (has_ready()) announce();
+  if (escaped_ != nullptr) [[unlikely]]
+    std::rethrow_exception(std::exchange(escaped_, nullptr));
 }
 
 void Tasks::fire_timers(Time now) {
@@ -233,6 +284,8 @@ void Tasks::drop_all() {
     ENSURE(newest_ != &fiber);
   }
   ready_.clear();
+  gave_way_.clear();
+  announced_ = false;
   escaped_ = nullptr;
   dropping_ = false;
 }

@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <exception>
+#include <map>
 #include <new>
 #include <string_view>
 #include <type_traits>
@@ -18,6 +19,7 @@
 
 #include "base/random.h"
 #include "base/time.h"
+#include "runtime/clock.h"
 #include "runtime/fiber.h"
 #include "runtime/fiber_stack.h"
 #include "runtime/timer_queue.h"
@@ -43,7 +45,7 @@ class Tasks {
   /// Runs the fibers that are ready now, each until it parks. Those that become ready meanwhile wait for the next call.
   /// An exception that escapes a fiber (a failed test assertion) is rethrown here. Requires: called outside of fibers.
   void run_ready();
-  bool has_ready() const { return !ready_.empty(); }
+  bool has_ready() const { return !ready_.empty() || !gave_way_.empty(); }
   /// The earliest armed timer. It may turn out to be early for its fiber, in which case fire_timers() arms it again.
   Time next_timer() const { return timers_.next(); }
   /// Wakes every fiber whose deadline is at or before `now`.
@@ -60,6 +62,11 @@ class Tasks {
 
   /// Puts the running fiber behind every ready one; see yield() in runtime/sync.h.
   Wake yield_current();
+
+  /// From now on fibers are timed by `stopwatch`, which outlives them. A world in which code takes no time sets none.
+  void set_stopwatch(const Clock& stopwatch) { stopwatch_ = &stopwatch; }
+  /// See give_way() in runtime/sync.h.
+  void give_way(Duration expected);
 
   std::size_t fiber_count() const { return fiber_count_; }
   bool dropping() const { return dropping_; }
@@ -84,6 +91,8 @@ class Tasks {
   void make_ready(Fiber& fiber, Wake why);
   void cancel(Fiber& fiber);
   void resume(Fiber& fiber);
+  void announce();
+  void resume_those_that_gave_way();
   void finish(Fiber& fiber);
   static void entry(boost::context::detail::transfer_t transfer);
   void switch_to_loop(Fiber& fiber);
@@ -101,6 +110,14 @@ class Tasks {
   std::uint64_t next_id_ = 1;
   RandomStream* schedule_ = nullptr;
   bool dropping_ = false;
+  bool announced_ = false;  // on_ready() was called, and run_ready() not yet
+  const Clock* stopwatch_ = nullptr;
+  std::multimap<Duration, Fiber*> gave_way_;  // by what each will have been served after its next step
+  Duration served_floor_{};                   // a fiber that was idle starts from here: it cannot save time up
+  Time turn_began_{};
+  Time resumed_at_{};  // of the running fiber
+  Time last_shared_turn_{};
+  bool in_shared_turn_ = false;  // fibers that gave way are running
   boost::context::detail::fcontext_t loop_context_ = nullptr;
   const void* loop_stack_bottom_ = nullptr;  // for the sanitizers
   std::size_t loop_stack_bytes_ = 0;

@@ -13,7 +13,7 @@ constexpr std::size_t images_per_look = 8;
 // Asked for one by one, and not by way of the snapshot, which may be what leaves something out.
 std::vector<metadata::Record> contents_of(const metadata::ClusterImage& image) {
   using metadata::ConfigScope;
-  std::vector<metadata::Record> contents{metadata::ProducerIdsRecord{image.next_producer_id()}};
+  std::vector<metadata::Record> contents{image.producer_ids()};
   const auto add_settings = [&](ConfigScope scope, const std::string& name) {
     for (const auto& [key, value] : image.config(scope, name))
       contents.emplace_back(metadata::ConfigRecord{scope, name, key, value});

@@ -16,6 +16,8 @@ using BrokerKey = ConfigKey<BrokerConfig>;
 
 // Some thirty years. Times are counted in nanoseconds, and a few of them are multiplied.
 constexpr std::int64_t ms_max = 1'000'000'000'000;
+// Amounts of memory are added up.
+constexpr std::int64_t memory_bytes_max = std::int64_t{1} << 50;
 
 constexpr ValueForm decimal_form{ConfigType::decimal, "a number",
                                  [](std::string_view text) { return decimal_value(text).has_value(); }};
@@ -49,12 +51,37 @@ constexpr std::array broker_keys{
     BrokerKey{"auto.create.topics.enable", &BrokerConfig::auto_create_topics_enable,
               "Create a topic when a client asks for its metadata."},
     BrokerKey{"delete.topic.enable", &BrokerConfig::delete_topic_enable, "Whether topics can be deleted."},
-    BrokerKey{"max.connections", &BrokerConfig::max_connections, "Connections beyond this are closed at once.", 1}.dynamic(),
+    BrokerKey{"max.connections", &BrokerConfig::max_connections,
+              "Connections of clients beyond this, on all listeners, are closed.", 1}
+        .dynamic(),
+    BrokerKey{"max.connections.per.ip", &BrokerConfig::max_connections_per_ip,
+              "Connections of clients from one address beyond this are closed. (Kafka sets no limit by default.)", 1}
+        .dynamic(),
+    BrokerKey{"max.request.elements", &BrokerConfig::max_request_elements,
+              "A client's request with more topics, partitions and other elements of arrays closes its connection.", 100,
+              1'000'000},
+    BrokerKey{"max.partitions", &BrokerConfig::max_partitions, "The controller refuses to make more partitions in the cluster.",
+              1},
+    BrokerKey{"max.partitions.per.broker", &BrokerConfig::max_partitions_per_broker,
+              "The controller refuses to put more replicas on a broker, and a broker makes no more.", 1},
+    BrokerKey{"max.segments.per.broker", &BrokerConfig::max_segments_per_broker,
+              "With so many segments on a broker, those below 64 MiB grow on instead of being closed.", 1},
+    BrokerKey{"max.producers.per.partition", &BrokerConfig::max_producers_per_partition,
+              "A partition that remembers so many idempotent producers refuses new ones.", 1, 100'000},
+    BrokerKey{"max.producers.per.broker", &BrokerConfig::max_producers_per_broker,
+              "The same for the sum over all partitions of a broker.", 1},
+    BrokerKey{"max.config.value.bytes", &BrokerConfig::max_config_value_bytes, "A longer value of a setting is refused.", 32,
+              65'536},
+    BrokerKey{"max.log.lines.per.second", &BrokerConfig::max_log_lines_per_second,
+              "Further lines of the same kind are counted and left out, but for --log-level debug.", 1},
+    BrokerKey{"log.cache.bytes", &BrokerConfig::log_cache_bytes, "Memory for the newest batches of all partitions.", 0,
+              memory_bytes_max},
     BrokerKey{"connections.max.idle.ms", &BrokerConfig::connections_max_idle_ms,
               "A connection without a request for this long is closed.", 1, ms_max},
     BrokerKey{"socket.request.max.bytes", &BrokerConfig::socket_request_max_bytes, "A larger request closes its connection.", 1},
     BrokerKey{"queued.max.request.bytes", &BrokerConfig::queued_max_request_bytes,
-              "Memory for requests with records that are being received or answered, and as much again for all others.", 1},
+              "Memory for the requests of clients, as they were received. That for answers follows from it.", 1,
+              memory_bytes_max},
     BrokerKey{"fetch.max.bytes", &BrokerConfig::fetch_max_bytes,
               "The largest answer to a fetch, but for a first batch larger than this.", 1024},
     BrokerKey{"log.retention.check.interval.ms", &BrokerConfig::log_retention_check_interval_ms, "How often retention runs.", 1,

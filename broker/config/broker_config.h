@@ -15,6 +15,7 @@
 #include "base/exhibit.h"
 #include "base/result.h"
 #include "base/time.h"
+#include "base/uuid.h"
 #include "broker/config/config_table.h"
 #include "broker/config/topic_config.h"
 
@@ -37,6 +38,19 @@ struct BrokerConfig {
   bool auto_create_topics_enable = true;
   bool delete_topic_enable = true;
   std::int32_t max_connections = 10'000;
+  std::int32_t max_connections_per_ip = 5'000;
+  std::int32_t max_request_elements = 25'000;
+  std::int32_t max_partitions = 50'000;
+  std::int32_t max_partitions_per_broker = 10'000;
+  std::int32_t max_segments_per_broker = 100'000;
+  std::int32_t max_producers_per_partition = 10'000;
+  std::int32_t max_producers_per_broker = 200'000;
+  std::int32_t max_config_value_bytes = 32'767;
+  std::int32_t max_log_lines_per_second = 100;
+  std::int64_t log_cache_bytes = 256 * 1024 * 1024;
+  std::int32_t connection_descriptors = INT32_MAX;  // has no key: holds also if max.connections is raised later
+  std::int32_t spare_descriptors = 256;             // has no key: see fit_to_descriptors()
+  Uuid producer_id_secret = Uuid::of(1, 1);  // has no key: the program draws it, as the seam's random numbers are not secret
   std::int64_t connections_max_idle_ms = 600'000;
   std::int32_t socket_request_max_bytes = 100 * 1024 * 1024;
   std::int64_t queued_max_request_bytes = 256 * 1024 * 1024;

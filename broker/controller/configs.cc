@@ -3,7 +3,7 @@
 
 #include <map>
 
-#include "broker/controller/partition_changes.h"
+#include "broker/controller/controller.h"
 #include "broker/controller/reassignment.h"
 
 namespace faultline::controller {
@@ -66,26 +66,33 @@ Outcome<> Controller::alter_config(ConfigScope scope, const std::string& name, c
                                    bool validate_only) {
   TRY(check_place(image_, scope, name));
   TRY(check_not_shared(scope, name, edits));
+  TRY(spend(1));
   const ConfigValues before = image_.config(scope, name);
   ConfigValues wanted = before;
   for (const ConfigEdit& edit : edits) {
     if (edit.value.has_value()) {
       wanted.insert_or_assign(edit.key, *edit.value);
-    } else if (wanted.erase(edit.key) == 0) {
-      TRY(config_.check_config_key(scope, edit.key));
+    } else {
+      wanted.erase(edit.key);
     }
   }
-  TRY(config_.check_config(scope, wanted));
+  TRY(check_settings(scope, edits, before, wanted));
+  Footprint growth;
+  growth.add_settings(name, before, -1);
+  growth.add_settings(name, wanted);
+  TRY(footprint_.check_growth(growth, config_.limits));
   if (scope == ConfigScope::broker && name.empty() && !wanted.contains(minimum_key)) {
     return Refusal(ErrorCode::invalid_config,
                    "min.insync.replicas of all brokers has no default to go back to: set it to another value");
   }
   if (validate_only) return {};
 
-  // Other settings may be set for thousands of topics at once, and each would cost a look at every partition.
   const bool concerns_leaders = !same_value(minimum_key, before, wanted) || !same_value(unclean_key, before, wanted);
   std::map<Uuid, std::int32_t> minimum_before;
-  if (concerns_leaders) {
+  if (concerns_leaders && scope == ConfigScope::topic) {
+    const Uuid id = image_.topic(name)->id;
+    minimum_before[id] = min_insync_replicas(id);
+  } else if (concerns_leaders) {
     for (const auto& [id, topic] : image_.topics()) minimum_before[id] = min_insync_replicas(id);
   }
   for (const auto& [key, value] : wanted) {
@@ -95,29 +102,38 @@ Outcome<> Controller::alter_config(ConfigScope scope, const std::string& name, c
   for (const auto& [key, value] : before) {
     if (!wanted.contains(key)) decide(ConfigRecord{scope, name, key, std::nullopt});
   }
-  if (!concerns_leaders) return {};
-  // The eligible replicas were found with the old minimum. And if unclean elections are allowed now, there may be a replica to
-  // elect.
-  change_partitions(
-      [&](const PartitionRecord& partition) {
-        return partition.leader == metadata::no_broker ||
-               minimum_before[partition.topic_id] != min_insync_replicas(partition.topic_id);
-      },
-      [&](const PartitionRecord& partition) {
-        const std::int32_t minimum = min_insync_replicas(partition.topic_id);
-        PartitionChange change;
-        change.forget_elr = minimum_before[partition.topic_id] != minimum;
-        // A reassignment may have waited only for this.
-        if (partition.leader != metadata::no_broker) complete_reassignment(partition, minimum, change);
-        return change;
-      });
+  for (const auto& [id, minimum] : minimum_before) follow_settings(id, minimum);
   return {};
+}
+
+// The eligible replicas were found with the old minimum. And if unclean elections are allowed now, there may be a replica to
+// elect.
+void Controller::follow_settings(const Uuid& topic, std::int32_t minimum_before) {
+  const std::int32_t minimum = min_insync_replicas(topic);
+  const std::vector<PartitionRecord> partitions = image_.topic(topic)->partitions;  // a copy: each decision changes the image
+  for (const PartitionRecord& partition : partitions) {
+    const bool has_leader = partition.leader != metadata::no_broker;
+    if (has_leader && minimum == minimum_before) continue;
+    PartitionChange update;
+    update.forget_elr = minimum != minimum_before;
+    // A reassignment may have waited only for this.
+    if (has_leader) complete_reassignment(partition, minimum, update);
+    change(partition, update);
+  }
+}
+
+// Before the first registration, so that every broker that serves clients knows the secret.
+void Controller::begin_producer_ids() {
+  if (!image_.producer_ids().secret.is_zero() || config_.producer_id_secret.is_zero()) return;
+  decide(metadata::ProducerIdsRecord{image_.next_producer_id(), config_.producer_id_secret, image_.next_producer_id()});
 }
 
 Outcome<ProducerIdBlock> Controller::allocate_producer_ids(BrokerId broker, BrokerEpoch epoch) {
   TRY(current_broker(broker, epoch));
   const ProducerIdBlock block{image_.next_producer_id(), config_.producer_id_block};
-  decide(metadata::ProducerIdsRecord{block.first + block.count});
+  metadata::ProducerIdsRecord ids = image_.producer_ids();
+  ids.next_producer_id += block.count;
+  decide(ids);
   return block;
 }
 

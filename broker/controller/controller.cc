@@ -39,6 +39,7 @@ void Controller::lead(Time now, ClusterImage committed, std::optional<LastContro
   leading_ = true;
   noticed_ = now;
   image_ = std::move(committed);
+  footprint_ = Footprint::of(image_);
   for (const auto& [id, broker] : image_.brokers()) {
     if (broker.fenced) continue;
     const bool was_controller = last && last->node == id;
@@ -46,6 +47,7 @@ void Controller::lead(Time now, ClusterImage committed, std::optional<LastContro
   }
   if (image_.features().empty()) begin_features();
   begin_shared_settings();
+  begin_producer_ids();
   next_balance_ = config_.leader_balance ? after(now, config_.leader_balance_interval) : no_deadline;
 }
 
@@ -61,6 +63,8 @@ void Controller::resign() {
 
 void Controller::decide(metadata::Record record) {
   ENSURE(leading_);
+  footprint_.follow(image_, record);
+  decided_bytes_ += record_bytes_max(record);
   ENSURE(image_.apply(record).has_value());
   decided_.push_back(std::move(record));
 }

@@ -13,6 +13,7 @@
 //      image when it is won and the entry of the new term is applied.
 //
 // A function that refuses has decided nothing. Error codes are those that Kafka's controller answers with.
+// What would make the metadata or one entry too large is refused with POLICY_VIOLATION (footprint.h, request_limits.cc).
 #pragma once
 
 #include <cstdint>
@@ -27,6 +28,7 @@
 #include "base/random.h"
 #include "base/time.h"
 #include "broker/controller/election.h"
+#include "broker/controller/footprint.h"
 #include "broker/controller/requests.h"
 #include "broker/controller/sessions.h"
 #include "broker/metadata/features.h"
@@ -46,6 +48,8 @@ struct ControllerConfig {
   bool default_unclean_election = false;
   std::int64_t default_flush_messages = 1;
   std::int32_t producer_id_block = 1000;
+  Uuid producer_id_secret;  // becomes the cluster's, if that has none yet
+  MetadataLimits limits;
   /// The features of this program. A new cluster begins with all of them at their highest levels.
   std::vector<metadata::FeatureRange> features = metadata::supported_features();
   Exhibits exhibits;
@@ -72,7 +76,8 @@ class Controller {
   const ClusterImage& image() const { return image_; }
   /// What was decided since the last call, in order. Requires: leading().
   std::vector<metadata::Record> take_records() {
-    validated_ = 0;
+    effort_ = 0;
+    decided_bytes_ = 0;
     return std::exchange(decided_, {});
   }
 
@@ -158,9 +163,15 @@ class Controller {
   std::vector<TopicIdPartition> log_ends_wanted(BrokerId broker) const;
   void balance_leaders();
 
+  // request_limits.cc
+  /// Call it before the work. Errors: POLICY_VIOLATION.
+  Outcome<> spend(std::size_t effort);
+  /// `edits` lead from `before` to `wanted`. Errors: INVALID_CONFIG.
+  Outcome<> check_settings(metadata::ConfigScope scope, const std::vector<ConfigEdit>& edits,
+                           const metadata::ConfigValues& before, const metadata::ConfigValues& wanted);
+
   // topics.cc
   /// `replication`: how many replicas each partition is to have.
-  Outcome<> check_room_for(std::size_t partitions) const;
   Outcome<> check_assignment(const std::vector<std::vector<BrokerId>>& assignment, std::size_t replication) const;
   Outcome<std::vector<std::vector<BrokerId>>> replicas_of_new(const NewTopic& topic);
   void add_partition(const Uuid& topic, std::int32_t index, const std::vector<BrokerId>& replicas);
@@ -168,6 +179,8 @@ class Controller {
 
   // configs.cc
   void begin_shared_settings();
+  void begin_producer_ids();
+  void follow_settings(const Uuid& topic, std::int32_t minimum_before);
 
   // features.cc
   void begin_features();
@@ -184,7 +197,9 @@ class Controller {
   bool leading_ = false;
   ClusterImage image_;
   std::vector<metadata::Record> decided_;
-  std::size_t validated_ = 0;  // partitions that were only asked about since they were taken
+  std::int64_t decided_bytes_ = 0;
+  std::size_t effort_ = 0;  // since the records were taken
+  Footprint footprint_;     // of image_
   Sessions sessions_;
   Time noticed_{};  // when the driver was last here
   std::map<BrokerId, std::int64_t>

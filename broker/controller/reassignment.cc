@@ -43,6 +43,7 @@ void complete_reassignment(const PartitionRecord& partition, std::int32_t min_in
 Outcome<> Controller::reassign(const TopicIdPartition& id, const std::optional<std::vector<BrokerId>>& replicas) {
   const PartitionRecord* found = image_.partition(id.topic_id, id.partition);
   if (found == nullptr) return Refusal(ErrorCode::unknown_topic_or_partition);
+  TRY(spend(1));
   const PartitionRecord partition = *found;
   const std::vector<BrokerId> present = replicas_before_move(partition);
   if (!replicas.has_value() && !reassigning(partition)) return Refusal(ErrorCode::no_reassignment_in_progress);
@@ -55,6 +56,10 @@ Outcome<> Controller::reassign(const TopicIdPartition& id, const std::optional<s
   move.removing = without(present, wanted);
   move.replicas = wanted;
   move.replicas->insert(move.replicas->end(), move.removing->begin(), move.removing->end());
+  Footprint growth;
+  growth.add_partition(partition.replicas, -1);
+  growth.add_partition(*move.replicas);
+  TRY(footprint_.check_growth(growth, config_.limits));
   const auto stays = [&](BrokerId id) { return contains(*move.replicas, id); };
   // If the ISR is empty, the eligible replicas have all records. If there are none, any replica that last had them may have kept
   // the most.

@@ -37,15 +37,6 @@ Outcome<> check_new_name(const metadata::ClusterImage& image, const std::string&
 
 }  // namespace
 
-// One request is one entry of the metadata log, which travels, and is carried out, in one piece. The limit is Kafka's.
-Outcome<> Controller::check_room_for(std::size_t partitions) const {
-  constexpr std::size_t records_of_request_max = 10'000;
-  if (decided_.size() + validated_ + partitions <= records_of_request_max) return {};
-  return Refusal(
-      ErrorCode::policy_violation,
-      fmt::format("one request creates at most {} partitions: ask for the others in another one", records_of_request_max));
-}
-
 Outcome<> Controller::check_assignment(const std::vector<std::vector<BrokerId>>& assignment, std::size_t replication) const {
   for (const std::vector<BrokerId>& replicas : assignment) {
     const std::set<BrokerId> distinct(replicas.begin(), replicas.end());
@@ -71,31 +62,33 @@ Outcome<std::vector<std::vector<BrokerId>>> Controller::replicas_of_new(const Ne
       return Refusal(ErrorCode::invalid_request, "an assignment stands instead of counts");
     }
     TRY(check_partition_count(static_cast<std::int64_t>(topic.assignment.size())));
+    TRY(spend(topic.assignment.size()));
     TRY(check_assignment(topic.assignment, topic.assignment.front().size()));
     return topic.assignment;
   }
   const std::int32_t count = topic.partitions == -1 ? config_.default_partitions : topic.partitions;
   const std::int32_t replication = topic.replication == -1 ? config_.default_replication : topic.replication;
   TRY(check_partition_count(count));
-  TRY(check_room_for(static_cast<std::size_t>(count)));  // before the work
+  TRY(spend(static_cast<std::size_t>(count)));
   return place_replicas(image_, count, replication, random_);
 }
 
 Outcome<CreatedTopic> Controller::create_topic(const NewTopic& topic, bool validate_only) {
   TRY(check_new_name(image_, topic.name));
   const std::vector<std::vector<BrokerId>> placed = TRY(replicas_of_new(topic));
-  TRY(check_room_for(placed.size()));
   ConfigValues values;
   for (const ConfigEdit& edit : topic.config) {
     if (edit.value.has_value()) values.insert_or_assign(edit.key, *edit.value);
   }
-  TRY(config_.check_config(ConfigScope::topic, values));
+  TRY(check_settings(ConfigScope::topic, topic.config, {}, values));
+  Footprint growth;
+  growth.add_name(topic.name);
+  growth.add_settings(topic.name, values);
+  for (const std::vector<BrokerId>& replicas : placed) growth.add_partition(replicas);
+  TRY(footprint_.check_growth(growth, config_.limits));
   const Uuid id = new_topic_id();
   const CreatedTopic created{id, static_cast<std::int32_t>(placed.size()), static_cast<std::int32_t>(placed.front().size())};
-  if (validate_only) {
-    validated_ += placed.size();
-    return created;
-  }
+  if (validate_only) return created;
   decide(metadata::TopicRecord{id, topic.name});
   for (const auto& [key, value] : values) decide(ConfigRecord{ConfigScope::topic, topic.name, key, value});
   for (std::size_t i = 0; i < placed.size(); ++i) add_partition(id, static_cast<std::int32_t>(i), placed[i]);
@@ -140,7 +133,7 @@ Outcome<> Controller::create_partitions(std::string_view name, std::int32_t coun
     return Refusal(ErrorCode::invalid_partitions, fmt::format("topic '{}' has {} partitions already", name, present));
   }
   TRY(check_partition_count(count));
-  TRY(check_room_for(static_cast<std::size_t>(count - present)));
+  TRY(spend(static_cast<std::size_t>(count - present)));
   std::vector<std::vector<BrokerId>> placed = assignment;
   const std::size_t replication = replicas_before_move(topic->partitions.front()).size();
   if (assignment.empty()) {
@@ -151,6 +144,9 @@ Outcome<> Controller::create_partitions(std::string_view name, std::int32_t coun
   } else {
     TRY(check_assignment(assignment, replication));
   }
+  Footprint growth;
+  for (const std::vector<BrokerId>& replicas : placed) growth.add_partition(replicas);
+  TRY(footprint_.check_growth(growth, config_.limits));
   if (validate_only) return {};
   const Uuid id = topic->id;
   for (std::size_t i = 0; i < placed.size(); ++i) add_partition(id, present + static_cast<std::int32_t>(i), placed[i]);

@@ -28,6 +28,9 @@
 
 namespace faultline::control {
 
+/// For give_way_before(): what a client's request is expected to take, which is decided in one piece.
+inline constexpr Duration usual_decision_time = 2ms;
+
 class ControllerService {
  public:
   /// `node` applies its log to `log`; both outlive this.

@@ -1,7 +1,9 @@
 // ListPartitionReassignments: the moves that are under way.
 #include "broker/protocol/list_partition_reassignments.h"
 
-#include <algorithm>
+#include <map>
+#include <set>
+#include <string_view>
 
 #include "broker/controller/reassignment.h"
 #include "broker/controller_service/decisions.h"
@@ -13,20 +15,18 @@ namespace {
 using protocol::ListPartitionReassignmentsRequest;
 using protocol::ListPartitionReassignmentsResponse;
 
-bool asks_for(const ListPartitionReassignmentsRequest& request, const std::string& topic, std::int32_t partition) {
-  if (!request.topics) return true;
-  return std::any_of(request.topics->begin(), request.topics->end(), [&](const auto& asked) {
-    return asked.name == topic && metadata::contains(asked.partition_indexes, partition);
-  });
-}
-
 ListPartitionReassignmentsResponse list(const metadata::ClusterImage& image, const ListPartitionReassignmentsRequest& request) {
+  std::map<std::string_view, std::set<std::int32_t>> asked;
+  if (request.topics) {
+    for (const auto& topic : *request.topics)
+      asked[topic.name].insert(topic.partition_indexes.begin(), topic.partition_indexes.end());
+  }
   ListPartitionReassignmentsResponse response;
   for (const auto& [id, topic] : image.topics()) {
     ListPartitionReassignmentsResponse::Topic moves;
     moves.name = topic.name;
     for (const metadata::PartitionRecord& partition : topic.partitions) {
-      if (!controller::reassigning(partition) || !asks_for(request, topic.name, partition.partition)) continue;
+      if (!controller::reassigning(partition) || (request.topics && !asked[topic.name].contains(partition.partition))) continue;
       moves.partitions.push_back({partition.partition, partition.replicas, partition.adding, partition.removing});
     }
     if (!moves.partitions.empty()) response.topics.push_back(std::move(moves));

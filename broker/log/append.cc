@@ -10,6 +10,9 @@ Result<AppendInfo> PartitionLog::append(const protocol::BatchView& batch, std::i
   if (batch.size() > static_cast<std::size_t>(config_.max_message_bytes)) {
     return Error(Errc::too_large, "batch of " + std::to_string(batch.size()) + " bytes");
   }
+  // A client that does not wait for its answers leaves its batches here when its requests have given their memory back.
+  if (context_.commons != nullptr && context_.commons->unwritten_bytes.full())
+    return Error(Errc::resource_exhausted, "the disk is too far behind");
   ENSURE(leader_epoch >= epochs_.latest().value_or(0));
   batch.stamp(log_end_, leader_epoch);
   const Result<BatchHeader> header = read_batch_header(batch);
@@ -80,10 +83,12 @@ void PartitionLog::enqueue(const BatchHeader& header, Slice batch) {
   if (segment->assigned_bytes == 0) segment->first_append = segment->last_append;
   segment->assigned_bytes += header.bytes;
   epochs_.assign(header.leader_epoch, header.base_offset);
-  tail_.add(header.base_offset, header.next_offset(), batch);
+  batch = tail_.add(header.base_offset, header.next_offset(), std::move(batch));
   log_end_ = header.next_offset();
   if (header.has_producer()) producers_.appended(header.producer(), segment->last_append);
-  queue_.push_back({segment, header, std::move(batch)});
+  producer_count_.set(producers_.entries().size());
+  queue_.push_back({segment, header, std::move(batch),
+                    Counted(context_.commons, &LogCommons::unwritten_bytes, header.bytes + sizeof(Queued))});
 }
 
 }  // namespace faultline

@@ -1,6 +1,7 @@
 // LogContext: what a log uses of its node's Env. It has no network.
 #pragma once
 
+#include "broker/log/log_commons.h"
 #include "runtime/env.h"
 
 namespace faultline {
@@ -11,9 +12,12 @@ struct LogContext {
   Tasks& tasks;
   Trace& trace;
   Buggify& buggify;
+  LogCommons* commons = nullptr;  // outlives the log; none for a log that is on its own
 
   /// The part of a node's world that its logs may use.
-  static LogContext of(const Env& env) { return {env.disk, env.clock, env.tasks, env.trace, env.buggify}; }
+  static LogContext of(const Env& env, LogCommons* commons = nullptr) {
+    return {env.disk, env.clock, env.tasks, env.trace, env.buggify, commons};
+  }
 };
 
 }  // namespace faultline

@@ -14,11 +14,14 @@ LogSegments::LogSegments(const LogContext& context, const std::string& directory
                          std::vector<SegmentPtr> segments)
     : context_(context), directory_(directory), config_(config), segments_(std::move(segments)) {
   ENSURE(!segments_.empty());
+  for (const SegmentPtr& segment : segments_) segment->count_in(context_.commons);
 }
 
 SegmentPtr LogSegments::make(std::int64_t base_offset) const {
   const auto interval = static_cast<std::uint64_t>(config_.index_interval_bytes);
-  return std::make_shared<Segment>(directory_, base_offset, interval, context_.clock.now());
+  SegmentPtr segment = std::make_shared<Segment>(directory_, base_offset, interval, context_.clock.now());
+  segment->count_in(context_.commons);
+  return segment;
 }
 
 SegmentPtr LogSegments::holding(std::int64_t offset) const {
@@ -53,15 +56,21 @@ std::uint64_t LogSegments::bytes_between(std::int64_t offset, std::int64_t end) 
 bool LogSegments::must_roll(const BatchHeader& header) const {
   const Segment& active = *segments_.back();
   if (active.assigned_bytes == 0) return false;
-  if (active.assigned_bytes + header.bytes > static_cast<std::uint64_t>(config_.segment_bytes)) return true;
   // Offsets inside a segment are 32-bit in Kafka's index files.
   if (header.last_offset() - active.base_offset > std::numeric_limits<std::int32_t>::max()) return true;
+  // Tiny segments must not use up the broker's descriptors and memory.
+  constexpr std::uint64_t small_segment_bytes = 64 << 20;
+  const LogCommons* commons = context_.commons;
+  const bool too_many = commons != nullptr && (commons->segments.full() || commons->closing_segments.full());
+  if (too_many && active.assigned_bytes < small_segment_bytes) return false;
+  if (active.assigned_bytes + header.bytes > static_cast<std::uint64_t>(config_.segment_bytes)) return true;
   if (context_.clock.now() - active.first_append >= std::chrono::milliseconds(config_.segment_ms)) return true;
   return context_.buggify.fires("log.tiny_segment");
 }
 
 void LogSegments::roll(std::int64_t base_offset) {
   Segment& previous = *segments_.back();
+  previous.begin_closing();
   if (previous.synced_bytes == previous.assigned_bytes) previous.seal();  // otherwise sync() seals it
   segments_.push_back(make(base_offset));
   context_.trace.emit(trace_log_rolled, {{"log", directory_}, {"base_offset", base_offset}});
@@ -74,7 +83,8 @@ void LogSegments::begin_at(std::int64_t base_offset) { segments_ = {make(base_of
 Result<> LogSegments::write(Segment& segment, std::span<const Slice> batches) {
   if (segment.written_bytes == 0 && !segment.is_open()) TRY(segment.create(context_.disk, patience()));
   const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, patience()));
-  return file->write_at(segment.written_bytes, batches, patience().deadline());
+  TRY(file->write_at(segment.written_bytes, batches, patience().deadline()));
+  return config_.group_commit() ? Result<>() : file->check_in_place();  // in either case before the acknowledgement
 }
 
 std::vector<SegmentPtr> LogSegments::unsynced() const {
@@ -95,6 +105,7 @@ Result<> LogSegments::sync(Segment& segment) {
   // The mistake: the second answer is believed, though the disk does not try again to write the pages that failed.
   if (!synced && config_.exhibits.on(Exhibit::fsync_trap)) synced = file->sync(patience().deadline());
   TRY(synced);
+  if (covered > segment.synced_bytes) TRY(file->check_in_place());
   if (!segment.name_durable) {
     TRY(context_.disk.sync_dir(directory_, patience().deadline()));
     segment.name_durable = true;

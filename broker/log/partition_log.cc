@@ -30,7 +30,8 @@ PartitionLog::PartitionLog(const LogContext& context, std::string directory, con
       written_end_(recovered.log_end),
       durable_end_(recovered.log_end),
       high_watermark_(recovered.checkpoint.high_watermark),
-      tail_(static_cast<std::size_t>(config.tail_cache_bytes)),
+      tail_(static_cast<std::size_t>(config.tail_cache_bytes), context.commons),
+      producer_count_(context.commons, &LogCommons::producers, recovered.producers.size()),
       retention_(context, config_),
       deleted_(context, config_, closing_, tasks_),
       tasks_(context.tasks) {

@@ -131,6 +131,8 @@ class PartitionLog {
   /// About how many bytes a read at `offset` finds below `end`: exact while they are in memory, else by the sparse index. Zero
   /// only if there are none.
   std::uint64_t bytes_between(std::int64_t offset, std::int64_t end) const;
+  /// No written batch that holds `offset` is larger than this. Requires: offset is not below the log start.
+  std::size_t batch_bytes_max(std::int64_t offset) const { return segments_.holding(offset)->largest_batch_bytes; }
 
   /// The first batch below `upper_bound`, and not wholly below `from`, that may hold a record of at least `timestamp`. If the log
   /// starts inside that batch, the record may be one that was deleted. Suspends. Errors: as read.
@@ -161,7 +163,12 @@ class PartitionLog {
   /// The idempotent producers as of log_end(). A leader judges each batch of a client by them before it appends it.
   const ProducerStates& producers() const { return producers_; }
   /// Forgets producers that have been idle for `age`.
-  void expire_producers(Duration age) { producers_.expire(context_.clock.now(), age); }
+  void expire_producers(Duration age) {
+    producers_.expire(context_.clock.now(), age);
+    producer_count_.set(producers_.entries().size());
+  }
+  /// Whether the logs of the broker remember as many producers as they may together.
+  bool producers_full() const { return context_.commons != nullptr && context_.commons->producers.full(); }
 
   // --- cutting and trimming ---
 
@@ -247,6 +254,7 @@ class PartitionLog {
     SegmentPtr segment;
     BatchHeader header;
     Slice batch;
+    Counted unwritten;
   };
 
   PartitionLog(const LogContext& context, std::string directory, const LogConfig& config, RecoveredLog&& recovered);
@@ -346,6 +354,7 @@ class PartitionLog {
   std::uint64_t bytes_since_checkpoint_ = 0;
   std::deque<Queued> queue_;
   TailCache tail_;
+  Counted producer_count_;
   TakenBack taken_back_;
   std::optional<Error> fence_;
   std::optional<Error> no_room_;           // the last failure of a full disk

@@ -33,10 +33,20 @@ Segment::Segment(std::string_view directory, std::int64_t base, std::uint64_t in
       last_append(now),
       index(index_interval_bytes) {}
 
+Segment::~Segment() {
+  if (commons_ != nullptr) std::erase(commons_->read_files, this);
+}
+
+void Segment::count_in(LogCommons* commons) {
+  commons_ = commons;
+  counted_ = Counted(commons, &LogCommons::segments, 1);
+}
+
 void Segment::add(const BatchHeader& header) {
   ENSURE(header.base_offset == next_offset);
   index.add(header.base_offset, written_bytes, header.max_timestamp);
   written_bytes += header.bytes;
+  largest_batch_bytes = std::max<std::size_t>(largest_batch_bytes, header.bytes);
   next_offset = header.next_offset();
 }
 
@@ -54,12 +64,25 @@ void Segment::seal() {
   index.thin(sealed_index_interval_bytes);
   file_.reset();
   writable_ = false;
+  closing_ = {};
+}
+
+void Segment::keep_for_reads(std::shared_ptr<File> opened) {
+  if (commons_ != nullptr) {
+    if (commons_->read_files.size() >= commons_->read_files_max) {
+      Segment& oldest = *commons_->read_files.front();
+      if (!oldest.writable_) oldest.file_.reset();
+      commons_->read_files.pop_front();
+    }
+    commons_->read_files.push_back(this);
+  }
+  file_ = std::move(opened);
 }
 
 Result<std::shared_ptr<File>> Segment::file(Disk& disk, DiskPatience patience) {
   if (file_ == nullptr) {
     std::shared_ptr<File> opened = TRY(disk.open(path, OpenMode::read, patience.deadline()));
-    if (file_ == nullptr) file_ = std::move(opened);  // another fiber may have been quicker
+    if (file_ == nullptr) keep_for_reads(std::move(opened));  // another fiber may have been quicker
   }
   return file_;
 }
@@ -158,6 +181,10 @@ Result<ReadResult> Segment::read(Disk& disk, DiskPatience patience, std::int64_t
     result.next_offset = header->next_offset();
     expected = header->next_offset();
     at += header->bytes;
+  }
+  // A reader is charged for the batches that it gets, so they must not keep much more in memory.
+  if (at < run.size() / 2) {
+    for (Slice& batch : result.batches) batch = Slice::copy_of(batch.bytes());
   }
   // Not after a cut: these batches may be gone. Not if nothing was read: no batch need begin at `offset`.
   if (cuts == cuts_ && !result.batches.empty()) {

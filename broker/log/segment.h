@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "broker/log/batch_walker.h"
+#include "broker/log/log_commons.h"
 #include "broker/log/sparse_index.h"
 #include "broker/log/tail_cache.h"
 #include "runtime/disk.h"
@@ -29,6 +30,14 @@ inline constexpr std::string_view deleted_suffix = ".deleted";
 class Segment {
  public:
   Segment(std::string_view directory, std::int64_t base_offset, std::uint64_t index_interval_bytes, Time now);
+  ~Segment();
+  Segment(const Segment&) = delete;
+  Segment& operator=(const Segment&) = delete;
+
+  /// From now on the segment and its open file count in `commons`, if there are any.
+  void count_in(LogCommons* commons);
+  /// Call it when the segment does not grow any more, but cannot be sealed before a sync.
+  void begin_closing() { closing_ = Counted(commons_, &LogCommons::closing_segments, 1); }
 
   // Constant after construction.
   const std::int64_t base_offset;
@@ -39,6 +48,7 @@ class Segment {
   std::uint64_t written_bytes = 0;   // of whole batches in the file
   std::uint64_t synced_bytes = 0;    // of these, covered by a successful sync
   std::uint64_t assigned_bytes = 0;  // written, being written, or queued
+  std::size_t largest_batch_bytes = 0;
   bool name_durable = false;
   Time first_append;  // by the monotonic clock; after a restart, by the timestamp of the first batch
   Time last_append;
@@ -111,7 +121,11 @@ class Segment {
   template <class Visit>
   Result<> walk(Disk& disk, DiskPatience patience, std::uint64_t position, std::int64_t expected, Visit&& visit);
   Error corrupt_at(std::uint64_t position, std::string_view what) const;
+  void keep_for_reads(std::shared_ptr<File> opened);
 
+  LogCommons* commons_ = nullptr;
+  Counted counted_;
+  Counted closing_;
   std::shared_ptr<File> file_;  // shared with reads under way, which outlive a deletion
   bool writable_ = false;
   std::uint64_t cuts_ = 0;

@@ -11,20 +11,35 @@ constexpr std::size_t held_times_max = 4;
 
 }  // namespace
 
-void TailCache::add(std::int64_t base_offset, std::int64_t next_offset, Slice batch) {
+Slice TailCache::add(std::int64_t base_offset, std::int64_t next_offset, Slice batch) {
   if (!entries_.empty()) ENSURE(entries_.back().next_offset == base_offset);
   const std::size_t size = batch.size();
   if (batch.held_bytes() / held_times_max > size) batch = Slice::copy_of(batch.bytes());
-  entries_.push_back({base_offset, next_offset, bytes_added_, std::move(batch)});
+  entries_.push_back({base_offset, next_offset, bytes_added_, batch,
+                      Counted(commons_, &LogCommons::cached_bytes, batch.held_bytes() + sizeof(Entry))});
   bytes_ += size;
   bytes_added_ += size;
   shrink();
+  if (commons_ != nullptr) share_memory();
+  return batch;
+}
+
+void TailCache::drop_oldest() {
+  bytes_ -= entries_.front().batch.size();
+  entries_.pop_front();
 }
 
 void TailCache::shrink() {
-  while (bytes_ > bytes_max_) {
-    bytes_ -= entries_.front().batch.size();
-    entries_.pop_front();
+  while (bytes_ > bytes_max_) drop_oldest();
+}
+
+void TailCache::share_memory() {
+  std::list<TailCache*>& caches = commons_->caches;
+  if (!place_) place_ = caches.insert(caches.end(), this);
+  caches.splice(caches.end(), caches, *place_);
+  while (commons_->cached_bytes.count > commons_->cached_bytes.max) {
+    TailCache& coldest = *caches.front();
+    coldest.entries_.empty() ? coldest.clear() : coldest.drop_oldest();
   }
 }
 
@@ -42,6 +57,8 @@ void TailCache::truncate_from(std::int64_t end_offset) {
 }
 
 void TailCache::clear() {
+  if (place_) commons_->caches.erase(*place_);
+  place_.reset();
   entries_.clear();
   bytes_ = 0;
 }

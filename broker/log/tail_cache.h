@@ -3,15 +3,17 @@
 // Most consumers read what was just written. They get the very bytes that came from the producer and went to the disk: no read,
 // no copy, no checksum. The cache has a limit in bytes, and drops the oldest batch first. A Slice keeps the whole buffer of its
 // request in memory, which may be for a hundred partitions. So a batch that is a small part of its request is copied, and the
-// real use of memory stays within a few times the limit.
+// real use of memory stays within a few times the limit. All caches of a broker have a limit together, too (log_commons.h).
 #pragma once
 
 #include <cstdint>
 #include <deque>
+#include <list>
 #include <optional>
 #include <vector>
 
 #include "base/slice.h"
+#include "broker/log/log_commons.h"
 
 namespace faultline {
 
@@ -32,10 +34,14 @@ struct ReadLimits {
 
 class TailCache {
  public:
-  explicit TailCache(std::size_t bytes_max) : bytes_max_(bytes_max) {}
+  explicit TailCache(std::size_t bytes_max, LogCommons* commons = nullptr) : commons_(commons), bytes_max_(bytes_max) {}
+  ~TailCache() { clear(); }
+  TailCache(const TailCache&) = delete;
+  TailCache& operator=(const TailCache&) = delete;
 
   /// Requires: base_offset is the end of what was added before, unless the cache is empty.
-  void add(std::int64_t base_offset, std::int64_t next_offset, Slice batch);
+  /// Returns: the batch, or its copy.
+  Slice add(std::int64_t base_offset, std::int64_t next_offset, Slice batch);
   /// Forgets batches that end after `end_offset`.
   void truncate_from(std::int64_t end_offset);
   void clear();
@@ -57,10 +63,15 @@ class TailCache {
     std::int64_t next_offset;
     std::uint64_t bytes_before;  // running total of all that was ever added in front of it
     Slice batch;
+    Counted memory;
   };
   std::deque<Entry>::const_iterator find(std::int64_t offset) const;
   void shrink();
+  void drop_oldest();
+  void share_memory();
 
+  LogCommons* const commons_;
+  std::optional<std::list<TailCache*>::iterator> place_;  // among the caches of the commons
   std::size_t bytes_max_;
   std::deque<Entry> entries_;
   std::size_t bytes_ = 0;

@@ -17,6 +17,11 @@ Error misfit(const Record& record, std::string_view why) {
 }  // namespace
 
 bool SimilarNames::operator()(std::string_view a, std::string_view b) const {
+  // Names often begin alike.
+  for (constexpr std::size_t step = 16; a.size() > step && b.starts_with(a.substr(0, step));) {
+    a.remove_prefix(step);
+    b.remove_prefix(step);
+  }
   const auto folded = [](char letter) { return letter == '.' ? '_' : letter; };
   return std::ranges::lexicographical_compare(a, b, {}, folded, folded);
 }
@@ -92,8 +97,8 @@ Result<> ClusterImage::take(const ConfigRecord& record) {
 }
 
 Result<> ClusterImage::take(const ProducerIdsRecord& record) {
-  if (record.next_producer_id < next_producer_id_) return misfit(record, "producer ids go back");
-  next_producer_id_ = record.next_producer_id;
+  if (record.next_producer_id < next_producer_id()) return misfit(record, "producer ids go back");
+  producer_ids_ = record;
   return {};
 }
 
@@ -154,7 +159,7 @@ std::vector<Record> ClusterImage::snapshot() const {
   for (const auto& [name, values] : configs_) {
     for (const auto& [key, value] : values) records.emplace_back(ConfigRecord{name.first, name.second, key, value});
   }
-  records.emplace_back(ProducerIdsRecord{next_producer_id_});
+  records.emplace_back(producer_ids_);
   for (const auto& [name, level] : features_) records.emplace_back(FeatureRecord{name, level});
   return records;
 }

@@ -50,6 +50,7 @@ class ClusterImage {
   bool active(BrokerId id) const;
 
   const std::map<Uuid, TopicImage>& topics() const { return topics_; }
+  const std::map<std::string, Uuid, SimilarNames>& topic_ids() const { return topic_ids_; }
   const TopicImage* topic(const Uuid& id) const;
   const TopicImage* topic(std::string_view name) const;
   /// The topic of that name, or of one that differs from it in '.' and '_' only.
@@ -59,7 +60,8 @@ class ClusterImage {
   /// The values that were set for the resource, without defaults.
   const ConfigValues& config(ConfigScope scope, std::string_view name) const;
 
-  std::int64_t next_producer_id() const { return next_producer_id_; }
+  std::int64_t next_producer_id() const { return producer_ids_.next_producer_id; }
+  const ProducerIdsRecord& producer_ids() const { return producer_ids_; }
 
   const FeatureLevels& features() const { return features_; }
 
@@ -92,7 +94,7 @@ class ClusterImage {
   std::map<Uuid, TopicImage> topics_;
   std::map<std::string, Uuid, SimilarNames> topic_ids_;
   std::map<ConfigName, ConfigValues> configs_;
-  std::int64_t next_producer_id_ = 0;
+  ProducerIdsRecord producer_ids_;
   FeatureLevels features_;
 };
 

@@ -174,12 +174,17 @@ struct ConfigRecord {
 /// All producer ids below this one have been allocated.
 struct ProducerIdsRecord {
   std::int64_t next_producer_id = 0;
+  /// Numbers from `hidden_from` on become ids by a permutation with this key (broker/node/producer_ids.h); zero: none yet.
+  Uuid secret = {};
+  std::int64_t hidden_from = 0;
 
   bool operator==(const ProducerIdsRecord&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(codec::field("next_producer_id", &Self::next_producer_id));
+    return std::tuple(codec::field("next_producer_id", &Self::next_producer_id),
+                      codec::field("secret", &Self::secret, codec::tagged(0, 0)),
+                      codec::field("hidden_from", &Self::hidden_from, codec::tagged(1, 0)));
   }
 };
 

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "broker/config/budgets.h"
 #include "broker/config/effective_config.h"
 #include "broker/node/clean_shutdown.h"
 #include "broker/node/format.h"
@@ -31,6 +32,15 @@ Duration milliseconds(std::int64_t count) { return std::chrono::milliseconds(cou
 HeartbeatTimes heartbeat_times(const BrokerConfig& config) {
   const Duration interval = milliseconds(config.broker_heartbeat_interval_ms);
   return {.interval = interval, .patience = std::max(interval, milliseconds(config.broker_session_timeout_ms) / 2)};
+}
+
+void set_limits(LogCommons& logs, const BrokerConfig& config) {
+  logs.cached_bytes.max = config.log_cache_bytes;
+  logs.unwritten_bytes.max = unwritten_bytes_max(config);
+  logs.producers.max = config.max_producers_per_broker;
+  logs.segments.max = config.max_segments_per_broker;
+  logs.closing_segments.max = config.spare_descriptors;
+  logs.read_files_max = static_cast<std::size_t>(config.spare_descriptors);
 }
 
 Uuid draw_id(RandomStream& ids) {
@@ -177,6 +187,10 @@ controller::ControllerConfig Broker::controller_config() const {
   config.default_unclean_election = config_.topic_defaults.unclean_leader_election_enable;
   config.default_flush_messages = config_.topic_defaults.flush_messages;
   config.exhibits = config_.exhibits;
+  config.producer_id_secret = config_.producer_id_secret;
+  config.limits = {.partitions = config_.max_partitions,
+                   .partitions_per_broker = config_.max_partitions_per_broker,
+                   .config_value_bytes = static_cast<std::size_t>(config_.max_config_value_bytes)};
   config.check_config = check_config;
   config.check_config_key = check_config_key;
   return config;
@@ -194,6 +208,9 @@ Result<> Broker::open_replicas() {
   replicas.follower_bytes_per_second = config_.follower_replication_throttled_rate;
   replicas.leader_bytes_per_second = config_.leader_replication_throttled_rate;
   replicas.scrub_interval = milliseconds(config_.log_scrub_interval_ms);
+  replicas.partitions_max = static_cast<std::size_t>(config_.max_partitions_per_broker);
+  replicas.producers_max = static_cast<std::size_t>(config_.max_producers_per_partition);
+  set_limits(directory_->partitions().commons(), config_);
   replicas.exhibits = config_.exhibits;
   replicas.topic_config = [this](const metadata::ClusterImage& image, std::string_view topic) {
     return effective_topic_config(config_, image, topic);
@@ -316,6 +333,7 @@ Result<> Broker::maintain() {
   for (;;) {
     TRY(sleep_until(after(env_.clock.now(), milliseconds(config_.log_retention_check_interval_ms))));
     for (const std::shared_ptr<Partition>& partition : replicas_->partitions()) {
+      give_way();
       const Result<> tidied = partition->tidy(milliseconds(in_force_.producer_id_expiration_ms));
       if (tidied) continue;
       if (tidied.error() == Errc::cancelled) return tidied;

@@ -1,15 +1,25 @@
 // ProducerIds: gives each idempotent producer its id. The controller gives a broker one block of ids at a time, so that no id is
 // given twice in the cluster. After a crash the rest of a block is never used.
+//
+// A client that knew the next id could write with it first, and the honest producer's batch would pass for a duplicate. So the
+// numbers of a block become ids by a permutation with a secret of the cluster. Every broker can undo it, and so tell an id that
+// was given out from one that was made up, without asking the broker that holds the block.
 #pragma once
 
 #include <cstdint>
 #include <functional>
 
 #include "base/time.h"
+#include "broker/metadata/records.h"
 #include "broker/protocol/outcome.h"
 #include "runtime/sync.h"
 
 namespace faultline {
+
+/// The id for a number of a block. Requires: there is a secret.
+std::int64_t producer_id_of(const metadata::ProducerIdsRecord& ids, std::int64_t number);
+/// Whether a broker may have given out `id`. `ids` may be out of date. Of made-up ids about one in 2^38 passes.
+bool is_given_out(const metadata::ProducerIdsRecord& ids, std::int64_t id);
 
 class ProducerIds {
  public:
@@ -22,8 +32,8 @@ class ProducerIds {
 
   explicit ProducerIds(TakeBlock take_block) : take_block_(std::move(take_block)) {}
 
-  /// An id that no producer has. Suspends: for the first of a block. Errors: COORDINATOR_LOAD_IN_PROGRESS (no block in time), as
-  /// take_block.
+  /// A number that no producer has. Suspends: for the first of a block. Errors: COORDINATOR_LOAD_IN_PROGRESS (no block in time),
+  /// as take_block.
   Outcome<std::int64_t> next(Time deadline);
 
  private:

@@ -1,6 +1,7 @@
 #include "broker/protocol/compression.h"
 
 #include <lz4frame.h>
+#include <snappy-sinksource.h>
 #include <snappy.h>
 #include <zlib.h>
 #include <zstd.h>
@@ -17,7 +18,11 @@
 namespace faultline::protocol {
 namespace {
 
-/// Output that grows by doubling and never past its limit.
+// Between two pauses a library takes in, and puts out, at most so many bytes.
+constexpr std::size_t input_slice_bytes = 64 << 10;
+constexpr std::size_t output_slice_bytes = 256 << 10;
+
+/// Output that grows, and never past its limit.
 class Output {
  public:
   Output(std::size_t first_bytes, std::size_t bytes_max)
@@ -25,12 +30,15 @@ class Output {
 
   std::uint8_t* at() { return buffer_.data() + used_; }
   std::size_t room() const { return buffer_.size() - used_; }
+  std::size_t slice() const { return std::min(room(), output_slice_bytes); }
   void advance(std::size_t count) { used_ += count; }
 
   /// Makes room for one byte more, at least. Returns: whether the limit allows it.
   bool grow() {
     if (buffer_.size() >= bytes_max_) return false;
-    Buffer bigger(std::min(std::max<std::size_t>(buffer_.size() * 2, 256), bytes_max_));
+    // To copy much would take long, and pages that are never written cost nothing.
+    const std::size_t factor = buffer_.size() < (1 << 20) ? 2 : 64;
+    Buffer bigger(std::min(std::max<std::size_t>(buffer_.size() * factor, 256), bytes_max_));
     if (used_ != 0) std::memcpy(bigger.data(), buffer_.data(), used_);
     buffer_ = std::move(bigger);
     return true;
@@ -93,17 +101,17 @@ Result<Slice> gzip_compress(Bytes bytes, Pause pause) {
   return std::move(out).freeze(stream.total_out);
 }
 
-Result<Slice> gzip_decompress(Bytes bytes, std::size_t bytes_max) {
+Result<Slice> gzip_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
   if (bytes.empty()) return Error(Errc::malformed, "gzip: empty");
-  if (bytes.size() > UINT_MAX) return Error(Errc::too_large, "gzip input");
   z_stream stream{};
   if (inflateInit2(&stream, gzip_window_bits) != Z_OK) return library_failure("zlib", "inflateInit2");
   const std::unique_ptr<z_stream, decltype(&inflateEnd)> guard(&stream, inflateEnd);
-  stream.next_in = const_cast<Bytef*>(bytes.data());
-  stream.avail_in = static_cast<uInt>(bytes.size());
   Output out(bytes.size() * expected_ratio, bytes_max);
-  while (true) {
-    const std::size_t room = std::min<std::size_t>(out.room(), UINT_MAX);
+  for (;; pause()) {
+    const std::size_t offered = std::min(bytes.size(), input_slice_bytes);
+    stream.next_in = const_cast<Bytef*>(bytes.data());
+    stream.avail_in = static_cast<uInt>(offered);
+    const std::size_t room = out.slice();
     std::uint8_t nowhere = 0;  // shows whether there is more output when the limit is reached
     stream.next_out = room == 0 ? &nowhere : out.at();
     stream.avail_out = room == 0 ? 1 : static_cast<uInt>(room);
@@ -111,13 +119,14 @@ Result<Slice> gzip_decompress(Bytes bytes, std::size_t bytes_max) {
     const std::size_t produced = (room == 0 ? 1 : room) - stream.avail_out;
     if (room == 0 && produced != 0) return too_large(bytes_max);
     out.advance(produced);
+    bytes = bytes.subspan(offered - stream.avail_in);
+    if (out.room() == 0) out.grow();
     if (status == Z_STREAM_END) {
-      if (stream.avail_in == 0) return std::move(out).finish();
+      if (bytes.empty()) return std::move(out).finish();
       if (inflateReset(&stream) != Z_OK) return library_failure("zlib", "inflateReset");  // a file of several members
       continue;
     }
     if (status != Z_OK) return Error(Errc::malformed, "gzip: bad or cut stream");
-    if (out.room() == 0) out.grow();
   }
 }
 
@@ -147,25 +156,43 @@ Result<Slice> snappy_compress(Bytes bytes, Pause pause) {
   return std::move(out).freeze(used);
 }
 
+/// Gives snappy its input in slices.
+class SlicedSource final : public snappy::Source {
+ public:
+  SlicedSource(Bytes bytes, Pause pause) : rest_(as_text(bytes)), pause_(pause) {}
+
+  std::size_t Available() const override { return rest_.size(); }
+  const char* Peek(std::size_t* count) override {
+    *count = std::min(rest_.size(), input_slice_bytes);
+    pause_();
+    return rest_.data();
+  }
+  void Skip(std::size_t count) override { rest_.remove_prefix(count); }
+
+ private:
+  std::string_view rest_;
+  const Pause pause_;
+};
+
 /// Appends one bare block.
-Result<> snappy_block(Bytes block, Output& out, std::size_t bytes_max) {
+Result<> snappy_block(Bytes block, Output& out, std::size_t bytes_max, Pause pause) {
   const auto* data = reinterpret_cast<const char*>(block.data());
   std::size_t length = 0;
   if (!snappy::GetUncompressedLength(data, block.size(), &length)) return Error(Errc::malformed, "snappy: no length");
   // The block is checked before its length is believed: a check costs less than a gigabyte of zeros.
   if (length > bytes_max) return too_large(bytes_max);
-  if (!snappy::IsValidCompressedBuffer(data, block.size())) return Error(Errc::malformed, "snappy: bad block");
+  if (SlicedSource source(block, pause); !snappy::IsValidCompressed(&source)) return Error(Errc::malformed, "snappy: bad block");
   if (!out.reserve(length)) return too_large(bytes_max);
-  if (!snappy::RawUncompress(data, block.size(), reinterpret_cast<char*>(out.at())))
+  if (SlicedSource source(block, pause); !snappy::RawUncompress(&source, reinterpret_cast<char*>(out.at())))
     return Error(Errc::malformed, "snappy: bad block");
   out.advance(length);
   return {};
 }
 
-Result<Slice> snappy_decompress(Bytes bytes, std::size_t bytes_max) {
+Result<Slice> snappy_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
   Output out(std::min(bytes.size() * expected_ratio, bytes_max), bytes_max);
   if (!as_text(bytes).starts_with(snappy_java_magic)) {
-    TRY(snappy_block(bytes, out, bytes_max));
+    TRY(snappy_block(bytes, out, bytes_max, pause));
     return std::move(out).finish();
   }
   if (bytes.size() < snappy_java_header_bytes) return Error(Errc::malformed, "snappy: cut header");
@@ -175,7 +202,7 @@ Result<Slice> snappy_decompress(Bytes bytes, std::size_t bytes_max) {
     const auto length = load_be<std::uint32_t>(bytes.data());
     bytes = bytes.subspan(4);
     if (length > bytes.size()) return Error(Errc::malformed, "snappy: cut block");
-    TRY(snappy_block(bytes.first(length), out, bytes_max));
+    TRY(snappy_block(bytes.first(length), out, bytes_max, pause));
     bytes = bytes.subspan(length);
   }
   return std::move(out).finish();
@@ -207,16 +234,16 @@ Result<Slice> lz4_compress(Bytes bytes, Pause pause) {
   return std::move(out).freeze(used);
 }
 
-Result<Slice> lz4_decompress(Bytes bytes, std::size_t bytes_max) {
+Result<Slice> lz4_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
   LZ4F_dctx* raw = nullptr;
   if (LZ4F_isError(LZ4F_createDecompressionContext(&raw, LZ4F_VERSION)) != 0) return library_failure("lz4", "no context");
   const std::unique_ptr<LZ4F_dctx, decltype(&LZ4F_freeDecompressionContext)> context(raw, LZ4F_freeDecompressionContext);
   Output out(bytes.size() * expected_ratio, bytes_max);
-  while (true) {
+  for (;; pause()) {
     std::uint8_t nowhere = 0;
     const bool full = out.room() == 0;
-    std::size_t produced = full ? 1 : out.room();
-    std::size_t consumed = bytes.size();
+    std::size_t produced = full ? 1 : out.slice();
+    std::size_t consumed = std::min(bytes.size(), input_slice_bytes);
     const std::size_t hint =
         LZ4F_decompress(context.get(), full ? &nowhere : out.at(), &produced, bytes.data(), &consumed, nullptr);
     if (LZ4F_isError(hint) != 0) return Error(Errc::malformed, std::string("lz4: ") + LZ4F_getErrorName(hint));
@@ -249,7 +276,7 @@ Result<Slice> zstd_compress(Bytes bytes, Pause pause) {
   }
 }
 
-Result<Slice> zstd_decompress(Bytes bytes, std::size_t bytes_max) {
+Result<Slice> zstd_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
   const std::unique_ptr<ZSTD_DCtx, decltype(&ZSTD_freeDCtx)> context(ZSTD_createDCtx(), ZSTD_freeDCtx);
   if (context == nullptr) return library_failure("zstd", "no context");
   // A frame's window is allocated before anything is produced; a batch within the limit never needs a wider one.
@@ -258,18 +285,19 @@ Result<Slice> zstd_decompress(Bytes bytes, std::size_t bytes_max) {
   ZSTD_DCtx_setParameter(context.get(), ZSTD_d_windowLogMax, window_log);
   Output out(bytes.size() * expected_ratio, bytes_max);
   ZSTD_inBuffer input{bytes.data(), bytes.size(), 0};
-  while (true) {
+  for (;; pause()) {
     std::uint8_t nowhere = 0;
     const bool full = out.room() == 0;
-    ZSTD_outBuffer output{full ? &nowhere : out.at(), full ? 1 : out.room(), 0};
+    ZSTD_outBuffer output{full ? &nowhere : out.at(), full ? 1 : out.slice(), 0};
     const std::size_t consumed_before = input.pos;
+    input.size = std::min(bytes.size(), input.pos + input_slice_bytes);
     const std::size_t hint = ZSTD_decompressStream(context.get(), &output, &input);
     if (ZSTD_isError(hint) != 0) return Error(Errc::malformed, std::string("zstd: ") + ZSTD_getErrorName(hint));
     if (full && output.pos != 0) return too_large(bytes_max);
     out.advance(output.pos);
     // Several frames in a row are one stream.
-    if (hint == 0 && input.pos == input.size) return std::move(out).finish();
-    if (input.pos == input.size && output.pos == 0 && input.pos == consumed_before)
+    if (hint == 0 && input.pos == bytes.size()) return std::move(out).finish();
+    if (input.pos == bytes.size() && output.pos == 0 && input.pos == consumed_before)
       return Error(Errc::malformed, "zstd: cut frame");
     if (out.room() == 0) out.grow();
   }
@@ -299,15 +327,15 @@ Result<Slice> compress(Codec codec, Bytes bytes, Pause pause) {
   return Error(Errc::unsupported, "codec " + std::to_string(static_cast<int>(codec)));
 }
 
-Result<Slice> decompress(Codec codec, Bytes bytes, std::size_t bytes_max) {
+Result<Slice> decompress(Codec codec, Bytes bytes, std::size_t bytes_max, Pause pause) {
   switch (codec) {
     case Codec::none:
       if (bytes.size() > bytes_max) return too_large(bytes_max);
       return Slice::copy_of(bytes);
-    case Codec::gzip: return gzip_decompress(bytes, bytes_max);
-    case Codec::snappy: return snappy_decompress(bytes, bytes_max);
-    case Codec::lz4: return lz4_decompress(bytes, bytes_max);
-    case Codec::zstd: return zstd_decompress(bytes, bytes_max);
+    case Codec::gzip: return gzip_decompress(bytes, bytes_max, pause);
+    case Codec::snappy: return snappy_decompress(bytes, bytes_max, pause);
+    case Codec::lz4: return lz4_decompress(bytes, bytes_max, pause);
+    case Codec::zstd: return zstd_decompress(bytes, bytes_max, pause);
   }
   return Error(Errc::unsupported, "codec " + std::to_string(static_cast<int>(codec)));
 }

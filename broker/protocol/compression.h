@@ -30,6 +30,6 @@ Result<Slice> compress(Codec codec, Bytes bytes, Pause pause = no_pause);
 /// The decompressed bytes; Codec::none copies.
 ///
 /// Errors: malformed; too_large if the result has more than `bytes_max` bytes; unsupported for a number without a codec.
-Result<Slice> decompress(Codec codec, Bytes bytes, std::size_t bytes_max);
+Result<Slice> decompress(Codec codec, Bytes bytes, std::size_t bytes_max, Pause pause = no_pause);
 
 }  // namespace faultline::protocol

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "base/pause.h"
 #include "base/result.h"
 #include "base/slice.h"
 #include "broker/protocol/api.h"
@@ -56,8 +57,9 @@ std::vector<Slice> request_frame(std::int32_t correlation_id, std::optional<std:
 
 /// A whole response frame, length included.
 template <class M>
-std::vector<Slice> response_frame(std::int32_t correlation_id, Version version, const M& message) {
+std::vector<Slice> response_frame(std::int32_t correlation_id, Version version, const M& message, Pause pause = no_pause) {
   Encoder encoder;
+  encoder.set_pause(pause);
   encoder.integer(std::int32_t{0});
   encode_response_header(encoder, M::api_key, version, correlation_id);
   encode(encoder, message, version);

@@ -30,8 +30,9 @@ Result<> check_header(const BatchView& batch, const ProduceRules& rules) {
   return {};
 }
 
-Result<> check_headers(RawRecord& record) {
+Result<> check_headers(RawRecord& record, Pause pause) {
   for (std::int32_t i = 0; i < record.header_count; ++i) {
+    if ((i + 1) % records_per_slice == 0) pause();
     RawHeader header;
     if (!read_raw_header(record.headers, header)) return invalid("record header");
   }
@@ -48,13 +49,14 @@ Result<ProducedBatch> check_records(const BatchView& batch, Bytes records, const
   const std::int64_t base_timestamp = batch.base_timestamp();
   for (std::int32_t i = 0; i < count; ++i) {
     const std::size_t bytes_before = records.size();
+    if ((i + 1) % records_per_slice == 0) rules.pause();
     if (!read_raw_record(records, record)) return invalid("record " + std::to_string(i) + " is cut or malformed");
     if (bytes_before - records.size() > record_bytes_max) return invalid("a record exceeds max.decompressed.message.bytes");
     if (record.offset_delta != i)
       return invalid("record " + std::to_string(i) + " has offset delta " + std::to_string(record.offset_delta));
     if (rules.keys_required && !record.key.has_value())
       return invalid("record " + std::to_string(i) + " has no key in a compacted topic");
-    if (record.header_count > 0) TRY(check_headers(record));
+    if (record.header_count > 0) TRY(check_headers(record, rules.pause));
     const std::int64_t timestamp = wrapping_sum(base_timestamp, record.timestamp_delta);
     max_timestamp = std::max(max_timestamp, timestamp);
     if (timestamp != no_timestamp) min_timestamp = std::min(min_timestamp, timestamp);
@@ -84,7 +86,7 @@ Result<ProducedBatch> check_produced(const Slice& records, const ProduceRules& r
   if (batch.size() != records.size()) return invalid("more than one batch for a partition");
   TRY(check_header(batch, rules));
   Slice plain = batch.records();
-  if (batch.codec() != Codec::none) plain = TRY(decompress(batch.codec(), plain, rules.decompressed_bytes_max));
+  if (batch.codec() != Codec::none) plain = TRY(decompress(batch.codec(), plain, rules.decompressed_bytes_max, rules.pause));
   ProducedBatch produced = TRY(check_records(batch, plain, rules));
   produced.batch = TRY(recompress(batch, plain, rules));
   return produced;

@@ -13,7 +13,7 @@ class Cursor {
   explicit Cursor(Bytes bytes) : at_(bytes.data()), end_(bytes.data() + bytes.size()) {}
 
   bool integer(std::int64_t& value) {
-    const std::uint8_t* next = read_varint(at_, end_, value);
+    const std::uint8_t* next = codec::read_varint(at_, end_, value);
     if (next == nullptr) [[unlikely]]
       return false;
     at_ = next;
@@ -88,9 +88,9 @@ bool read_raw_header(Bytes& bytes, RawHeader& header) {
   return true;
 }
 
-Result<RecordIterator> RecordIterator::open(const BatchView& batch, std::size_t decompressed_bytes_max) {
+Result<RecordIterator> RecordIterator::open(const BatchView& batch, std::size_t decompressed_bytes_max, Pause pause) {
   if (batch.codec() == Codec::none) return RecordIterator(batch, batch.records());
-  return RecordIterator(batch, TRY(decompress(batch.codec(), batch.records(), decompressed_bytes_max)));
+  return RecordIterator(batch, TRY(decompress(batch.codec(), batch.records(), decompressed_bytes_max, pause)));
 }
 
 Result<bool> RecordIterator::next(RawRecord& record) {
@@ -103,13 +103,20 @@ Result<bool> RecordIterator::next(RawRecord& record) {
   return true;
 }
 
+std::int64_t RecordIterator::offset_of(const RawRecord& record) const {
+  return wrapping_sum(batch_.base_offset(), record.offset_delta);
+}
+
+std::int64_t RecordIterator::timestamp_of(const RawRecord& record) const {
+  if (batch_.timestamp_type() == TimestampType::log_append_time) return batch_.max_timestamp();
+  return wrapping_sum(batch_.base_timestamp(), record.timestamp_delta);
+}
+
 Result<bool> RecordIterator::next(Record& record) {
   RawRecord raw;
   if (!TRY(next(raw))) return false;
-  record.offset = wrapping_sum(batch_.base_offset(), raw.offset_delta);
-  record.timestamp = batch_.timestamp_type() == TimestampType::log_append_time
-                         ? batch_.max_timestamp()
-                         : wrapping_sum(batch_.base_timestamp(), raw.timestamp_delta);
+  record.offset = offset_of(raw);
+  record.timestamp = timestamp_of(raw);
   record.key = share(raw.key);
   record.value = share(raw.value);
   record.headers.clear();

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "base/pause.h"
 #include "base/result.h"
 #include "base/slice.h"
 #include "broker/protocol/record_batch.h"
@@ -17,6 +18,9 @@ namespace faultline::protocol {
 /// How far a batch may grow when decompressed, unless the caller knows better. Producers bound a batch to about a mebibyte before
 /// they compress it.
 inline constexpr std::size_t decompressed_bytes_max_default = std::size_t{64} << 20;
+
+/// How many records, or headers, are read between two pauses.
+inline constexpr std::int32_t records_per_slice = 256;
 
 /// The least that a record takes: seven fields of a byte each.
 inline constexpr std::size_t record_bytes_min = 7;
@@ -60,7 +64,8 @@ class RecordIterator {
   /// Decompresses at once. The records share the batch's bytes, or the decompressed ones.
   ///
   /// Errors: as decompress().
-  static Result<RecordIterator> open(const BatchView& batch, std::size_t decompressed_bytes_max = decompressed_bytes_max_default);
+  static Result<RecordIterator> open(const BatchView& batch, std::size_t decompressed_bytes_max = decompressed_bytes_max_default,
+                                     Pause pause = no_pause);
 
   /// Puts the next record into `record`, whose memory it uses again. Returns: whether there was one.
   ///
@@ -68,6 +73,8 @@ class RecordIterator {
   Result<bool> next(Record& record);
   /// The same without a copy of the record's bytes. Errors in headers are not found.
   Result<bool> next(RawRecord& record);
+  std::int64_t offset_of(const RawRecord& record) const;
+  std::int64_t timestamp_of(const RawRecord& record) const;
 
  private:
   RecordIterator(BatchView batch, Slice records)

@@ -33,6 +33,7 @@
 #include "broker/metadata/records.h"
 #include "broker/protocol/fetch.h"
 #include "broker/protocol/outcome.h"
+#include "broker/replica/batch_checker.h"
 #include "broker/replica/follower_role.h"
 #include "broker/replica/read_repair.h"
 #include "broker/replica/record_search.h"
@@ -126,6 +127,9 @@ struct PartitionHost {
   std::function<void(Partition&)> log_failed;
   /// The log has met damage, which PartitionLog::take_damage() reports. The repair reports to Partition::repairs().
   std::function<void(Partition&)> repair;
+  std::size_t producers_max = SIZE_MAX;  // of one partition
+  BatchChecker batches{};
+  Mutex searching{};  // a search by time keeps a whole batch in memory, decompressed
 };
 
 class Partition final : public std::enable_shared_from_this<Partition> {
@@ -168,11 +172,12 @@ class Partition final : public std::enable_shared_from_this<Partition> {
 
   // --- producing (partition_produce.cc) ---
 
-  /// Checks, stamps and appends the one batch that a produce request has for this partition. Does not suspend. A batch that an
+  /// Checks, stamps and appends the one batch that a produce request has for this partition. May suspend. A batch that an
   /// idempotent producer has sent before is not appended again: the answer is the original's.
   /// Errors: CORRUPT_MESSAGE, INVALID_RECORD, MESSAGE_TOO_LARGE, UNSUPPORTED_COMPRESSION_TYPE, NOT_ENOUGH_REPLICAS (acks is -1
   /// and the in-sync set is too small), NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR, OUT_OF_ORDER_SEQUENCE_NUMBER,
-  /// INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, RECORD_LIST_TOO_LARGE, INVALID_TIMESTAMP. Nothing was appended then.
+  /// INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, RECORD_LIST_TOO_LARGE, INVALID_TIMESTAMP, THROTTLING_QUOTA_EXCEEDED (too many
+  /// producers). Nothing was appended then.
   Outcome<AppendedBatch> append(const protocol::Records& records, std::int16_t acks, protocol::Version produce_version);
 
   /// Suspends until the append is as safe as `acks` asks: -1, the watermark has passed it; 1, it is durable here.
@@ -303,6 +308,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   void wake_all();
 
   // partition_produce.cc
+  bool has_room_for_producer() const;
   Outcome<std::optional<AppendedBatch>> judge_producer(const protocol::BatchView& batch) const;
   static Refusal append_failure(const Error& error);
 

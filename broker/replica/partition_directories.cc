@@ -118,7 +118,7 @@ Result<PartitionDirectories::FoundLog> PartitionDirectories::open_log(const Foun
   RecoveryReport report;
   const std::string directory = to_string(found.name);
   Result<std::unique_ptr<PartitionLog>> log =
-      PartitionLog::open(LogContext::of(env_), directory, LogOpen::existing, config, report);
+      PartitionLog::open(LogContext::of(env_, &commons_), directory, LogOpen::existing, config, report);
   if (log) return FoundLog{found.name, found.topic_id, std::move(*log), false, report.damaged};
   if (log.error() == Errc::cancelled) return log.error();
   env_.trace.emit(
@@ -140,7 +140,7 @@ Result<std::unique_ptr<PartitionLog>> PartitionDirectories::create_log(const Top
   const std::string path = directory + "/" + std::string(partition_file);
   TRY(replace_file(env_.disk, path, encode_partition_metadata(topic_id), deadline()));
   RecoveryReport report;
-  return PartitionLog::open(LogContext::of(env_), directory, LogOpen::create, config, report);
+  return PartitionLog::open(LogContext::of(env_, &commons_), directory, LogOpen::create, config, report);
 }
 
 Result<> PartitionDirectories::delete_log(const TopicPartition& name) {

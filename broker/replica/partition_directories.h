@@ -33,6 +33,9 @@ class PartitionDirectories {
   /// Requires: the data directory is locked by this process for as long as this lives.
   PartitionDirectories(Env& env, Duration disk_timeout);
 
+  /// Of all logs that are opened or created here; without limits until they are set.
+  LogCommons& commons() { return commons_; }
+
   /// The log of a partition that was here before.
   struct FoundLog {
     TopicPartition name;
@@ -69,6 +72,7 @@ class PartitionDirectories {
   Env& env_;
   const Duration disk_timeout_;
   // Volatile.
+  LogCommons commons_;
   RandomStream ids_;
   Mutex removing_;
   TaskGroup removals_;

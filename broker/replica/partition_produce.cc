@@ -23,6 +23,9 @@ Refusal producer_refusal(const replication::ProducerBatch& batch, replication::P
 }  // namespace
 
 Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::int16_t acks, protocol::Version produce_version) {
+  const protocol::ProduceRules produce_rules = produce_rules_of(config_, produce_version);
+  const Result<protocol::ProducedBatch> checked = host_.batches.check(records.joined(), produce_rules);
+  const NoSuspend decision;
   const replication::Leader* rules = leading();
   if (rules == nullptr) return Refusal(ErrorCode::not_leader_or_follower);
   if (acks == acks_all && !rules->enough_replicas()) {
@@ -30,8 +33,6 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
                                                        " in sync, min.insync.replicas is " +
                                                        std::to_string(config_.min_insync_replicas));
   }
-  const protocol::ProduceRules produce_rules = produce_rules_of(config_, produce_version);
-  const Result<protocol::ProducedBatch> checked = protocol::check_produced(records.joined(), produce_rules);
   if (!checked) return Refusal(protocol::produce_error_code(checked.error().code), checked.error().detail);
   const protocol::BatchView& batch = checked->batch;
   const bool append_time = config_.message_timestamp_type == "LogAppendTime";
@@ -59,10 +60,19 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
   return appended;
 }
 
+bool Partition::has_room_for_producer() const {
+  constexpr std::size_t producers_in_any_case = 16;  // so that crowded partitions do not shut the others
+  const std::size_t count = log_->producers().entries().size();
+  return count < host_.producers_max && (count < producers_in_any_case || !log_->producers_full());
+}
+
 // Returns: the original, if the batch is a duplicate; nothing, if it may be appended.
 Outcome<std::optional<AppendedBatch>> Partition::judge_producer(const protocol::BatchView& batch) const {
   if (!batch.has_producer_id()) return std::optional<AppendedBatch>();
   if (batch.is_transactional()) return Refusal(ErrorCode::invalid_txn_state, "this broker has no transactions");
+  if (!has_room_for_producer() && !log_->producers().entries().contains(batch.producer_id())) {
+    return Refusal(ErrorCode::throttling_quota_exceeded, "max.producers.per.partition or max.producers.per.broker is reached");
+  }
   replication::ProducerBatch claimed;
   claimed.producer_id = batch.producer_id();
   claimed.epoch = batch.producer_epoch();

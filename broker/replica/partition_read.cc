@@ -171,7 +171,14 @@ std::optional<BrokerId> Partition::preferred_read_replica(std::string_view rack,
 // --- by time ---
 
 Outcome<OffsetAndTimestamp> Partition::find_offset(std::int64_t timestamp, ReadFrom from) {
-  return read_repaired([&] { return find_offset_once(timestamp, from); });
+  if (timestamp < 0 && timestamp != max_timestamp) return find_offset_once(timestamp, from);
+  return read_repaired([&]() -> Outcome<OffsetAndTimestamp> {
+    const std::int32_t epoch = leader_epoch();
+    const Result<Mutex::Guard> alone = host_.searching.lock();
+    if (!alone) return Refusal(alone.error());
+    if (leader_epoch() != epoch) return Refusal(ErrorCode::not_leader_or_follower, "the leader epoch has ended meanwhile");
+    return find_offset_once(timestamp, from);
+  });
 }
 
 Outcome<OffsetAndTimestamp> Partition::find_offset_once(std::int64_t timestamp, ReadFrom from) {

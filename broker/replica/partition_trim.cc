@@ -47,7 +47,9 @@ Result<> Partition::tidy(Duration producer_age) {
   const Mutex::Guard guard = TRY(trimming_.lock());
   // Before the topic's settings are in force, retention could delete records that should stay.
   if (retired_ || !configured_ || log_->fenced()) return {};
-  log_->expire_producers(producer_age);
+  // Well above the two minutes for which producers send a batch again by default (delivery.timeout.ms).
+  constexpr Duration age_in_a_crowd = 300s;
+  log_->expire_producers(has_room_for_producer() ? producer_age : std::min(producer_age, age_in_a_crowd));
   TRY(log_->apply_retention(high_watermark()));
   return log_->write_checkpoint();
 }

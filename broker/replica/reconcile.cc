@@ -6,6 +6,7 @@
 
 #include "broker/replica/repair.h"
 #include "broker/replica/replicas.h"
+#include "runtime/held_permits.h"
 
 namespace faultline {
 namespace {
@@ -38,6 +39,11 @@ void Replicas::follow_metadata() {
   while (news_.wait()) {
     news_.reset();
     compare();
+    for (const TopicIdPartition& id : std::exchange(new_jobs_, {})) {
+      jobs_.spawn("replicas.change", [this, id, since = compared_before_] { work_on(id, since); });
+      give_way();
+    }
+    give_way();
   }
 }
 
@@ -159,9 +165,8 @@ bool Replicas::hopeless(const Slot& slot) const {
 
 void Replicas::start_job(const TopicIdPartition& id, Slot& slot) {
   slot.job_runs = true;
-  const std::int64_t since = compared_before_;
-  under_way_.insert(since);
-  jobs_.spawn("replicas.change", [this, id, since] { work_on(id, since); });
+  under_way_.insert(compared_before_);
+  new_jobs_.push_back(id);
 }
 
 void Replicas::work_on(const TopicIdPartition& id, std::int64_t since) {
@@ -226,12 +231,15 @@ Result<> Replicas::step(const TopicIdPartition& id, Slot& slot) {
 
 Result<> Replicas::make(const TopicIdPartition& id, Slot& slot, const Target& target) {
   // A topic of the same name that is on its way out still has the directory.
-  TRY(slot_freed_.wait_until([&] {
-    return !slot.target ||
-           std::ranges::none_of(slots_, [&](const auto& other) { return other.first != id && other.second.name == target.name; });
-  }));
+  TRY(slot_freed_.wait_until([&] { return !slot.target || slot.name == target.name || !names_.contains(target.name); }));
   if (!slot.target) return {};
+  // The controller goes by its own limit, which may be higher.
+  if (slot.name != target.name && names_.size() >= config_.partitions_max)
+    return Error(Errc::resource_exhausted, "max.partitions.per.broker is reached");
   slot.name = target.name;
+  names_.insert(target.name);
+  TRY(directory_changes_.acquire());
+  const HeldPermits place(directory_changes_, 1);
   const LogConfig config = log_config_of(target.config, config_.disk_timeout, config_.exhibits);
   std::unique_ptr<PartitionLog> log = TRY(directory_.create_log(target.name, id.topic_id, config));
   slot.partition = std::make_shared<Partition>(host_, id.topic_id, target.name, target.config, std::move(log));
@@ -247,8 +255,11 @@ Result<> Replicas::remove(Slot& slot) {
     slot.leaving = nullptr;
   }
   if (slot.name == TopicPartition{}) return {};  // it was never made
+  TRY(directory_changes_.acquire());
+  const HeldPermits place(directory_changes_, 1);
   TRY(directory_.delete_log(slot.name));
   env_.trace.emit(log_removed, {{"partition", to_string(slot.name)}});
+  names_.erase(slot.name);
   slot.name = {};
   slot.bad_log = false;
   return {};

@@ -2,6 +2,7 @@
 
 #include "broker/protocol/record.h"
 #include "broker/protocol/record_batch.h"
+#include "runtime/sync.h"
 
 namespace faultline {
 namespace {
@@ -9,10 +10,13 @@ namespace {
 /// Calls `visit` for each record above the log start, until it returns false.
 template <class Visit>
 Result<> visit_records(const PartitionLog& log, const protocol::BatchView& batch, Visit&& visit) {
-  protocol::RecordIterator records = TRY(protocol::RecordIterator::open(batch));
-  for (protocol::Record record; TRY(records.next(record));) {
-    if (record.offset < log.log_start()) continue;
-    if (!visit(OffsetAndTimestamp{record.offset, record.timestamp, batch.partition_leader_epoch()})) return {};
+  protocol::RecordIterator records =
+      TRY(protocol::RecordIterator::open(batch, protocol::decompressed_bytes_max_default, give_way));
+  for (protocol::RawRecord record; TRY(records.next(record));) {
+    if ((record.offset_delta + 1) % protocol::records_per_slice == 0) give_way();
+    if (records.offset_of(record) < log.log_start()) continue;
+    if (!visit(OffsetAndTimestamp{records.offset_of(record), records.timestamp_of(record), batch.partition_leader_epoch()}))
+      return {};
   }
   return {};
 }

@@ -42,7 +42,8 @@ Replicas::Replicas(Env& env, PartitionDirectories& directory, const ReplicasConf
                               const replication::IsrProposal& proposal) { isr_updates_.submit(partition, proposal); },
             .may_fetch = [this](Partition& partition, BrokerId leader) { fetcher_of(leader).add(partition); },
             .log_failed = [this](Partition& partition) { note_failure(partition); },
-            .repair = [this](Partition& partition) { repair(partition); }},
+            .repair = [this](Partition& partition) { repair(partition); },
+            .producers_max = config.producers_max},
       follower_throttle_(config.broker_id, config.follower_bytes_per_second),
       leader_throttle_(config.broker_id, config.leader_bytes_per_second),
       isr_updates_(env, peers_, config.broker_id),
@@ -94,6 +95,7 @@ Result<> Replicas::open_one(const PartitionDirectories::FoundDirectory& found) {
   }
   Slot& slot = slots_[id];
   slot.name = log.name;
+  names_.insert(log.name);
   slot.bad_log = log.log == nullptr;
   slot.refused = log.refused;
   if (slot.bad_log) {

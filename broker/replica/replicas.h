@@ -48,6 +48,8 @@ struct ReplicasConfig {
   std::int64_t follower_bytes_per_second = CatchUpThrottle::no_limit;  // follower.replication.throttled.rate, at the start
   std::int64_t leader_bytes_per_second = CatchUpThrottle::no_limit;    // leader.replication.throttled.rate, at the start
   Duration scrub_interval = std::chrono::hours(7 * 24);                // log.scrub.interval.ms
+  std::size_t partitions_max = SIZE_MAX;                               // max.partitions.per.broker
+  std::size_t producers_max = SIZE_MAX;                                // max.producers.per.partition
   Exhibits exhibits;
   /// The settings of a topic, if they are more than the defaults above with what is set for the topic on top.
   std::function<TopicConfig(const metadata::ClusterImage&, std::string_view topic)> topic_config;
@@ -168,6 +170,10 @@ class Replicas {
   std::int64_t brokers_as_of_ = 0;  // of the image that host_ was taken from
   std::map<TopicIdPartition, Slot> slots_;
   std::set<TopicIdPartition> damaged_;
+  std::set<TopicPartition> names_;          // of the slots that have one
+  std::vector<TopicIdPartition> new_jobs_;  // of the last comparison, which have no fiber yet
+  // To make or remove a directory takes several syncs. Thousands at once would keep those of records and metadata waiting.
+  Semaphore directory_changes_{12};
   const metadata::ClusterImage* image_ = nullptr;
   metadata::BrokerEpoch self_epoch_ = metadata::no_broker_epoch;
   bool damage_reported_ = false;

@@ -16,7 +16,13 @@ enum class Reader : std::uint8_t {
 class Watchers {
  public:
   /// `event` is set whenever there may be more to read, or the role of the replica ends, until it is removed.
-  void add(Event& event, Reader reader) { events_of(reader).push_back(&event); }
+  /// Returns: false if it is the event that was added last, as for a fetch that names the partition twice.
+  bool add(Event& event, Reader reader) {
+    std::vector<Event*>& events = events_of(reader);
+    if (!events.empty() && events.back() == &event) return false;
+    events.push_back(&event);
+    return true;
+  }
   void remove(Event& event) {
     std::erase(consumers_, &event);
     std::erase(followers_, &event);

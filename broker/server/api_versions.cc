@@ -25,8 +25,8 @@ ApiVersionsResponse describe(const std::vector<ApiKey>& served, const metadata::
 
 }  // namespace
 
-Result<FinishRequest> start_api_versions(const protocol::RequestHeader& header, const Slice& body, std::vector<ApiKey> served,
-                                         const metadata::ClusterImage& image) {
+Result<FinishRequest> start_api_versions(const protocol::RequestHeader& header, const Slice& body, Caller& caller,
+                                         std::vector<ApiKey> served, const metadata::ClusterImage& image) {
   if (!protocol::api_info(ApiKey::api_versions).has(header.api_version)) {
     return FinishRequest([header]() -> Result<Reply> {
       ApiVersionsResponse response;
@@ -35,8 +35,8 @@ Result<FinishRequest> start_api_versions(const protocol::RequestHeader& header, 
       return Reply{protocol::response_frame(header.correlation_id, 0, response), {}};
     });
   }
-  return FinishRequest([header, body, served = std::move(served), &image]() -> Result<Reply> {
-    TRY(protocol::decode<protocol::ApiVersionsRequest>(body, header.api_version));
+  return FinishRequest([header, body, served = std::move(served), &caller, &image]() -> Result<Reply> {
+    TRY(decode_charged<protocol::ApiVersionsRequest>(body, header.api_version, caller, image));
     return reply_to(header, describe(served, image));
   });
 }

@@ -3,26 +3,35 @@
 #include <algorithm>
 #include <array>
 
+#include "codec/reader.h"
+
 namespace faultline {
 namespace {
 
 constexpr TracePoint connection_closed{"server.connection_closed", TraceLevel::debug};
+constexpr TracePoint request_refused{"server.request_refused", TraceLevel::warning};
+
+// Enough for a handshake.
+constexpr FrameLimits probation_limits{.frame_bytes_max = 1024, .idle_timeout = 1s, .receive_timeout = 1s};
 
 }  // namespace
 
-Connection::Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter& starter, RequestMemory& memory,
+Connection::Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter& starter, Admission& admission,
                        ConnectionLimits limits, std::string listener)
     : env_(env),
       stream_(std::move(stream)),
       starter_(starter),
       limits_(limits),
-      frames_(*stream_, env.clock, memory, limits.frame),
+      seat_(admission, *stream_),
+      caller_(admission.client_pools(), limits.request_elements_max),
+      frames_(*stream_, env.clock, caller_.memory.requests, seat_.on_probation() ? probation_limits : limits.frame),
       in_flight_(limits.requests_in_flight_max),
       readers_(env.tasks) {
   caller_.listener = std::move(listener);
 }
 
 void Connection::run() {
+  if (seat_.refused()) return;
   readers_.spawn("connection reader", [this] {
     const Result<> ended = read_requests();
     trace_end("reader", ended);
@@ -39,7 +48,7 @@ void Connection::run() {
   in_flight_.close();
   stop_reading();
   readers_.join();
-  if (ended && !peer_ended_) linger();
+  if (ended && !peer_ended_ && !seat_.on_probation()) linger();
 }
 
 void Connection::stop_reading() {
@@ -62,7 +71,7 @@ Result<std::optional<Frame>> Connection::next_frame() {
 Result<std::optional<Frame>> Connection::first_frame() {
   caller_.member = starter_.trusts_all_peers();
   std::optional<Frame> first = TRY(next_frame());
-  if (!first || !quorum::is_hello(first->bytes)) return first;
+  if (!first || !quorum::is_hello(first->bytes)) return seat_.on_probation() ? std::nullopt : std::move(first);
   first->memory = {};
   const NextFrame next = [this]() -> Result<Slice> {
     const std::optional<Frame> frame = TRY(next_frame());
@@ -71,6 +80,9 @@ Result<std::optional<Frame>> Connection::first_frame() {
   };
   TRY(starter_.authenticator().accept(*stream_, first->bytes, next, after(env_.clock.now(), limits_.contended_timeout)));
   caller_.member = true;
+  caller_.elements_max = codec::max_array_elements;
+  seat_.promote(caller_.memory);
+  frames_.set_limits(limits_.frame);
   return next_frame();
 }
 
@@ -95,6 +107,7 @@ Result<> Connection::read_requests() {
       peer_ended_ = true;
       return {};
     }
+    if (!caller_.member) give_way();
     FinishRequest finish = TRY(starter_.start(frame->bytes, caller_));
     TRY(in_flight_.send(InFlight{std::move(finish), std::move(frame->memory)}));
   }
@@ -108,6 +121,7 @@ Result<> Connection::answer_requests() {
     const InFlight request = TRY(std::move(next));
     const Reply reply = TRY(request.finish());
     if (reply.frame.empty()) continue;
+    if (!caller_.member) give_way();
     TRY(send(reply));
     if (caller_.dismissed) return {};
   }
@@ -123,7 +137,7 @@ Result<> Connection::send(const Reply& reply) {
     const Result<> sent = rest.write_all(*stream_, std::min(look, end));
     if (sent || !(sent.error() == Errc::timed_out) || look >= end) return sent;
     const bool takes_too_long = rest.written() == before || look >= after(begin, limits_.contended_send_timeout);
-    if (stopping_ || (takes_too_long && reply.memory.contended())) return sent;
+    if (stopping_ || (takes_too_long && caller_.memory.contended())) return sent;
   }
 }
 
@@ -139,6 +153,8 @@ void Connection::linger() {
 }
 
 void Connection::trace_end(std::string_view side, const Result<>& ended) {
+  if (!ended && ended.error() == Errc::too_large && !seat_.on_probation())
+    env_.trace.emit(request_refused, {{"peer", stream_->peer().host}, {"why", ended.error().detail}});
   if (!env_.trace.enabled(connection_closed.level)) return;
   const std::string peer = to_string(stream_->peer());
   env_.trace.emit(connection_closed,

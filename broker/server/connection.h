@@ -18,6 +18,7 @@
 
 #include "base/result.h"
 #include "base/slice.h"
+#include "broker/server/admission.h"
 #include "broker/server/handlers/caller.h"
 #include "broker/server/request_reader.h"
 #include "quorum/auth/authenticator.h"
@@ -26,10 +27,11 @@
 
 namespace faultline {
 
-/// A finished request: the frame to send, none for acks=0; `memory` is held until it is sent.
+/// A finished request: the frame to send, none for acks=0; the charges are held until it is sent.
 struct Reply {
   std::vector<Slice> frame;
-  HeldPermits memory;
+  MemoryCharge memory = {};
+  MemoryCharge records = {};
 };
 
 /// Does the second half of a request. Errors: anything; the connection is closed without an answer.
@@ -55,15 +57,16 @@ class RequestStarter {
 struct ConnectionLimits {
   FrameLimits frame;
   std::size_t requests_in_flight_max = 0;
-  Duration send_timeout{};            // if a peer has not received an answer after this time, its connection is closed
-  Duration contended_timeout{};       // the same if it receives nothing, and others wait for the memory or the broker stops
-  Duration contended_send_timeout{};  // the same for a peer that receives too little
-  Duration linger{};                  // how long the connection stays open after the last answer
+  std::size_t request_elements_max = 0;  // of a client's request
+  Duration send_timeout{};               // if a peer has not received an answer after this time, its connection is closed
+  Duration contended_timeout{};          // the same if it receives nothing, and others wait for the memory or the broker stops
+  Duration contended_send_timeout{};     // the same for a peer that receives too little
+  Duration linger{};                     // how long the connection stays open after the last answer
 };
 
 class Connection {
  public:
-  Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter& starter, RequestMemory& memory, ConnectionLimits limits,
+  Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter& starter, Admission& admission, ConnectionLimits limits,
              std::string listener);
 
   /// Serves until the peer goes, an error or stop_reading(). Suspends.
@@ -75,7 +78,7 @@ class Connection {
  private:
   struct InFlight {
     FinishRequest finish;
-    HeldPermits memory;
+    MemoryCharge memory;
   };
 
   Result<std::optional<Frame>> next_frame();
@@ -93,8 +96,9 @@ class Connection {
   RequestStarter& starter_;
   const ConnectionLimits limits_;
   // Volatile.
-  RequestReader frames_;
+  Admission::Seat seat_;
   Caller caller_;
+  RequestReader frames_;
   Channel<InFlight> in_flight_;
   bool may_be_cancelled_ = false;  // the reading fiber: it waits for a frame
   bool stopping_ = false;

@@ -1,4 +1,5 @@
 #include "broker/server/connection_server.h"
+
 #include "runtime/companions.h"
 
 namespace faultline {
@@ -6,13 +7,12 @@ namespace {
 
 constexpr TracePoint listening{"server.listening", TraceLevel::info};
 constexpr TracePoint accept_failed{"server.accept_failed", TraceLevel::warning};
-constexpr TracePoint connection_refused{"server.connection_refused", TraceLevel::warning};
 
 // So many requests of a connection can be started and not yet answered. More requests wait in the socket.
 constexpr std::size_t requests_in_flight_max = 64;
 // The pause when there are no descriptors left. Connections end all the time, so it is short.
 constexpr Duration accept_pause = 100ms;
-// How long a client that neither reads nor sends may hold memory for which other requests wait, or delay a stop. Well below the
+// How long a client that does not read may hold memory for which other requests wait, or delay a stop. Well below the
 // 30 s that clients wait for an answer.
 constexpr Duration stalled_peer_patience = 5s;
 // As long as clients wait for an answer by default (request.timeout.ms). Then they try again on another connection.
@@ -22,12 +22,8 @@ constexpr Duration linger_time = 1s;
 
 }  // namespace
 
-ConnectionServer::ConnectionServer(Env& env, const BrokerConfig& config, RequestStarter& starter)
-    : env_(env),
-      config_(config),
-      starter_(starter),
-      request_memory_(static_cast<std::uint64_t>(config.queued_max_request_bytes)),
-      serving_(env.tasks) {}
+ConnectionServer::ConnectionServer(Env& env, const BrokerConfig& config, RequestStarter& starter, Admission& admission)
+    : env_(env), config_(config), starter_(starter), admission_(admission), serving_(env.tasks) {}
 
 Result<Endpoint> ConnectionServer::listen(std::string name, const Endpoint& endpoint) {
   std::unique_ptr<Listener> socket = TRY(env_.network.listen(endpoint));
@@ -70,13 +66,10 @@ void ConnectionServer::stop() {
 }
 
 void ConnectionServer::serve(std::unique_ptr<Stream> stream, const std::string& listener) {
-  if (serving_.size() >= static_cast<std::size_t>(config_.max_connections)) {
-    env_.trace.emit(connection_refused, {{"max_connections", config_.max_connections}});
-    return;
-  }
+  if (!admission_.make_room()) return;
   serving_.spawn("connection", [this, &listener, held = std::make_shared<std::unique_ptr<Stream>>(std::move(stream))] {
     if (stopping_) return;  // accepted while this stops: the connection would miss the call to stop
-    Connection connection(env_, std::move(*held), starter_, request_memory_, limits(), listener);
+    Connection connection(env_, std::move(*held), starter_, admission_, limits(), listener);
     const std::uint64_t number = next_connection_++;
     connections_.emplace(number, &connection);
     connection.run();
@@ -87,9 +80,9 @@ void ConnectionServer::serve(std::unique_ptr<Stream> stream, const std::string& 
 ConnectionLimits ConnectionServer::limits() const {
   return {.frame = {.frame_bytes_max = config_.socket_request_max_bytes,
                     .idle_timeout = std::chrono::milliseconds(config_.connections_max_idle_ms),
-                    .receive_timeout = std::chrono::milliseconds(config_.request_receive_timeout_ms),
-                    .stalled_timeout = stalled_peer_patience},
+                    .receive_timeout = std::chrono::milliseconds(config_.request_receive_timeout_ms)},
           .requests_in_flight_max = requests_in_flight_max,
+          .request_elements_max = static_cast<std::size_t>(config_.max_request_elements),
           .send_timeout = std::chrono::milliseconds(config_.connections_max_idle_ms),
           .contended_timeout = stalled_peer_patience,
           .contended_send_timeout = slow_peer_patience,

@@ -16,8 +16,8 @@ namespace faultline {
 
 class ConnectionServer {
  public:
-  /// `config` and `starter` outlive this.
-  ConnectionServer(Env& env, const BrokerConfig& config, RequestStarter& starter);
+  /// All arguments outlive this.
+  ConnectionServer(Env& env, const BrokerConfig& config, RequestStarter& starter, Admission& admission);
 
   /// Binds one more listener, before run(). Returns: its address; for port 0 with the port that was chosen.
   /// Errors: as Network::listen.
@@ -45,8 +45,8 @@ class ConnectionServer {
   Env& env_;
   const BrokerConfig& config_;
   RequestStarter& starter_;
+  Admission& admission_;
   // Volatile.
-  RequestMemory request_memory_;
   std::vector<NamedListener> listeners_;
   std::map<std::uint64_t, Connection*> connections_;  // in order of arrival
   std::uint64_t next_connection_ = 0;

@@ -42,7 +42,15 @@ Result<FinishRequest> refuse_stranger(const ControllerCall& call) {
 /// connection run at once, each in a fiber, and are answered in order: a slow decision must not delay the heartbeats behind it.
 template <class Request>
 Result<FinishRequest> start_decision(ControllerCall call) {
-  if (!call.context.caller.member && !is_open_to_strangers<Request>) return refuse_stranger<client::Answer<Request>>(call);
+  if (!call.context.caller.member) {
+    if constexpr (is_open_to_strangers<Request>) {
+      return start_with<Request>(std::move(call), [](const ControllerCall& taken, const Request& request) {
+        return taken.context.broker.controller_service()->handle(request);
+      });
+    } else {
+      return refuse_stranger<client::Answer<Request>>(call);
+    }
+  }
   struct Decision {
     Request request;
     client::Answer<Request> answer;
@@ -51,6 +59,7 @@ Result<FinishRequest> start_decision(ControllerCall call) {
   const auto decision = std::make_shared<Decision>();  // shared with the connection, which may be gone before the decision
   decision->request = TRY(protocol::decode<Request>(call.body, call.header.api_version));
   call.context.decisions.spawn("decision", [decision, &service = *call.context.broker.controller_service()] {
+    if (!control::may_be_repeated<Request>) give_way_before(control::usual_decision_time);  // a client's, passed on
     decision->answer = service.handle(decision->request);
     decision->made.set();
   });
@@ -88,7 +97,7 @@ constexpr std::array controller_rows{
 constexpr std::span<const ServedApi<ControllerContext>> controller_apis{controller_rows};
 
 Result<FinishRequest> start_versions(ControllerCall call) {
-  return start_api_versions(call.header, call.body, keys_of(controller_apis), call.context.broker.image());
+  return start_api_versions(call.header, call.body, call.context.caller, keys_of(controller_apis), call.context.broker.image());
 }
 
 }  // namespace
@@ -103,8 +112,11 @@ bool ControllerDispatcher::take_over(Stream& stream, const Slice& first_frame, c
   return true;
 }
 
-ControllerServer::ControllerServer(Env& env, Broker& broker)
-    : broker_(broker), decisions_(env.tasks), dispatcher_(broker, decisions_), connections_(env, broker.config(), dispatcher_) {}
+ControllerServer::ControllerServer(Env& env, Broker& broker, Admission& admission)
+    : broker_(broker),
+      decisions_(env.tasks),
+      dispatcher_(broker, decisions_),
+      connections_(env, broker.config(), dispatcher_, admission) {}
 
 Result<> ControllerServer::listen() {
   const Endpoint endpoint = TRY(broker_.config().controller_listen_endpoint());

@@ -28,7 +28,7 @@ class ControllerDispatcher final : public RequestStarter {
 class ControllerServer {
  public:
   /// Requires: `broker` has the role of a controller.
-  ControllerServer(Env& env, Broker& broker);
+  ControllerServer(Env& env, Broker& broker, Admission& admission);
 
   /// Binds the listener. Errors: as Network::listen.
   Result<> listen();

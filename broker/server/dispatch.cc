@@ -31,18 +31,18 @@ Result<FinishRequest> start_forwarded(BrokerCall call) {
 
 Result<FinishRequest> start_fetch(BrokerCall call) {
   return FinishRequest([call = std::move(call)]() -> Result<Reply> {
-    const auto request = TRY(protocol::decode<protocol::FetchRequest>(call.body, call.header.api_version));
+    auto [request, memory] = TRY(decode_call<protocol::FetchRequest>(call));
     FetchAnswer answer = TRY(handle_fetch(call.context, request, call.header.api_version));
-    Reply reply = reply_to(call.header, answer.response);
-    reply.memory = std::move(answer.memory);
+    Reply reply = reply_to(call.header, answer.response, std::move(memory));
+    reply.records = std::move(answer.memory);
     return reply;
   });
 }
 
 Result<FinishRequest> start_produce_request(BrokerCall call) {
-  const auto request = TRY(protocol::decode<protocol::ProduceRequest>(call.body, call.header.api_version));
+  auto [request, memory] = TRY(decode_call<protocol::ProduceRequest>(call));
   const bool answered = request.acks != 0;
-  FinishProduce finish = start_produce(call.context, request, call.header.api_version);
+  FinishProduce finish = start_produce(call.context, request, call.header.api_version, std::move(memory));
   return FinishRequest([header = std::move(call.header), answered, finish = std::move(finish)]() -> Result<Reply> {
     const protocol::ProduceResponse response = TRY(finish());
     return answered ? reply_to(header, response) : Reply{};
@@ -86,7 +86,8 @@ constexpr std::span<const ServedApi<HandlerContext>> broker_apis{broker_rows};
 
 /// A follower that has got another partition sends this request behind its fetch, to end the long poll.
 Result<FinishRequest> start_versions(BrokerCall call) {
-  FinishRequest finish = TRY(start_api_versions(call.header, call.body, keys_of(broker_apis), call.context.broker.image()));
+  FinishRequest finish =
+      TRY(start_api_versions(call.header, call.body, call.context.caller, keys_of(broker_apis), call.context.broker.image()));
   Caller& caller = call.context.caller;
   if (!caller.member) return finish;
   caller.polls.interrupt();
@@ -99,7 +100,7 @@ Result<FinishRequest> start_versions(BrokerCall call) {
 }  // namespace
 
 Result<FinishRequest> Dispatcher::start(const Slice& frame, Caller& caller) {
-  return start_call(broker_apis, HandlerContext{env_, broker_, response_memory_, caller}, frame);
+  return start_call(broker_apis, HandlerContext{env_, broker_, forwarding_, caller}, frame);
 }
 
 }  // namespace faultline

@@ -8,8 +8,7 @@ namespace faultline {
 
 class Dispatcher : public RequestStarter {
  public:
-  Dispatcher(Env& env, Broker& broker, Semaphore& response_memory)
-      : env_(env), broker_(broker), response_memory_(response_memory) {}
+  Dispatcher(Env& env, Broker& broker) : env_(env), broker_(broker) {}
 
   quorum::Authenticator& authenticator() override { return broker_.quorum().authenticator(); }
   bool trusts_all_peers() const override { return broker_.config().trusts_all_peers(); }
@@ -19,7 +18,7 @@ class Dispatcher : public RequestStarter {
  private:
   Env& env_;
   Broker& broker_;
-  Semaphore& response_memory_;
+  Semaphore forwarding_{8};
 };
 
 }  // namespace faultline

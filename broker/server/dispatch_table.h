@@ -10,6 +10,7 @@
 #include "broker/metadata/image.h"
 #include "broker/protocol/api_versions.h"
 #include "broker/protocol/frame.h"
+#include "broker/server/charged_request.h"
 #include "broker/server/connection.h"
 
 namespace faultline {
@@ -31,23 +32,31 @@ struct ServedApi {
   StartCall<Context> start;
 };
 
+template <class Request, class Context>
+Result<Charged<Request>> decode_call(const Call<Context>& call) {
+  return decode_charged<Request>(call.body, call.header.api_version, call.context.caller, call.context.broker.image());
+}
+
+/// May suspend. `memory`: what was charged for the answer.
 template <class Response>
-Reply reply_to(const protocol::RequestHeader& header, const Response& response) {
-  return Reply{protocol::response_frame(header.correlation_id, header.api_version, response), {}};
+Reply reply_to(const protocol::RequestHeader& header, const Response& response, MemoryCharge memory = {}) {
+  return Reply{protocol::response_frame(header.correlation_id, header.api_version, response, give_way), std::move(memory)};
 }
 
 /// For handlers that do all their work when the request's turn comes: `answer(call, request)` returns the response.
 template <class Request, class Context, class Answer>
 Result<FinishRequest> start_with(Call<Context> call, Answer answer) {
   return FinishRequest([call = std::move(call), answer]() -> Result<Reply> {
-    const Request request = TRY(protocol::decode<Request>(call.body, call.header.api_version));
-    return reply_to(call.header, answer(call, request));
+    Charged<Request> charged = TRY(decode_call<Request>(call));
+    Reply reply = reply_to(call.header, answer(call, charged.request), std::move(charged.memory));
+    reply.memory.correct_to(reply.frame.front().held_bytes());
+    return reply;
   });
 }
 
 /// Answers ApiVersions with the APIs that are served and the cluster's features. If the client's version is newer than this
 /// build's, the answer has version 0, which every client can read, and this API's range.
-Result<FinishRequest> start_api_versions(const protocol::RequestHeader& header, const Slice& body,
+Result<FinishRequest> start_api_versions(const protocol::RequestHeader& header, const Slice& body, Caller& caller,
                                          std::vector<protocol::ApiKey> served, const metadata::ClusterImage& image);
 
 template <class Context>
@@ -60,7 +69,7 @@ std::vector<protocol::ApiKey> keys_of(std::span<const ServedApi<Context>> served
 /// Errors: unsupported (an API or version that is not served), malformed, truncated.
 template <class Context>
 Result<FinishRequest> start_call(std::span<const ServedApi<Context>> served, Context context, const Slice& frame) {
-  protocol::Reader reader(frame);
+  protocol::Reader reader(frame, context.caller.elements_max);
   protocol::RequestHeader header = TRY(protocol::decode_request_header(reader));
   for (const ServedApi<Context>& api : served) {
     if (api.key == header.api_key) return api.start({context, std::move(header), reader.rest()});

@@ -4,14 +4,16 @@
 #include <cstring>
 
 #include "base/endian.h"
-#include "broker/protocol/api.h"
 #include "broker/protocol/frame.h"
+#include "runtime/sync.h"
 
 namespace faultline {
 namespace {
 
-// A follower's fetch of 20,000 partitions is smaller.
-constexpr std::size_t question_bytes_max = 1 << 20;
+// Of a body, at most so much is charged, and allocated, before it has arrived. A request with one full batch fits.
+constexpr std::size_t step_bytes_max = 2 << 20;
+// How often the pace of a body is judged.
+constexpr Duration pace_interval = 1s;
 
 }  // namespace
 
@@ -35,28 +37,60 @@ Result<bool> RequestReader::fill_at_least(std::size_t count, Time first_byte_dea
   return true;
 }
 
-/// The budget of the request that follows, all of `size` bytes.
-Result<Semaphore*> RequestReader::memory_for(std::size_t size) {
-  if (size < sizeof(std::int16_t)) return &memory_.questions;  // too small for an API key: it will be refused
-  if (!TRY(fill_at_least(sizeof(std::int16_t), after(clock_.now(), limits_.receive_timeout))))
-    return Error(Errc::truncated, "end of stream inside a request");
-  const auto key = static_cast<protocol::ApiKey>(load_be<std::int16_t>(buffer_.data() + begin_));
-  const bool question = key != protocol::ApiKey::produce && size <= question_bytes_max;
-  return question ? &memory_.questions : &memory_.records;
+/// Small steps cost system calls. So they begin only when a quarter of the pool is in use, and then double what has arrived.
+std::size_t RequestReader::next_step(std::size_t received) const {
+  const bool plenty = memory_.pool().used() < memory_.pool().capacity() / 4;
+  return plenty ? step_bytes_max : std::clamp(received, buffer_bytes, step_bytes_max);
 }
 
-/// Reads the rest of a body. A few peers that announce large requests and send nothing must not block all others.
-Result<> RequestReader::receive(MutableBytes rest, const HeldPermits& memory) {
-  const Time deadline = after(clock_.now(), limits_.receive_timeout);
-  while (!rest.empty()) {
-    const Time look = std::min(deadline, after(clock_.now(), limits_.stalled_timeout));
-    const Result<std::size_t> got = stream_.read_some(rest, look);
-    if (!got && got.error() == Errc::timed_out && look < deadline && !memory.contended()) continue;
-    if (TRY(got) == 0)
-      return Error(Errc::truncated, "end of stream, " + std::to_string(rest.size()) + " bytes before the end of a request");
+/// While others wait for its memory, a peer that is too slow to meet its deadline does not get the time until then.
+Result<> RequestReader::receive(MutableBytes rest, Pace& pace) {
+  const std::size_t ready = std::min(rest.size(), buffered());
+  std::memcpy(rest.data(), buffer_.data() + begin_, ready);
+  begin_ += ready;
+  for (rest = rest.subspan(ready); !rest.empty();) {
+    if (const Time now = clock_.now(); now >= std::min(pace.next_look, pace.deadline)) {
+      if (now >= pace.deadline || (pace.since_look < pace.due_per_look && memory_.contended()))
+        return Error(Errc::timed_out, "a request arrives too slowly");
+      pace.next_look = after(now, pace_interval);
+      pace.since_look = 0;
+    }
+    const Result<std::size_t> got = stream_.read_some(rest, std::min(pace.next_look, pace.deadline));
+    if (!got && got.error() == Errc::timed_out) continue;
+    if (TRY(got) == 0) return Error(Errc::truncated, "end of stream inside a request");
+    pace.since_look += *got;
     rest = rest.subspan(*got);
   }
   return {};
+}
+
+Result<Frame> RequestReader::read_body(std::size_t size) {
+  const Time begin = clock_.now();
+  const auto looks = static_cast<std::size_t>(limits_.receive_timeout / pace_interval) + 1;
+  Pace pace{.deadline = after(begin, limits_.receive_timeout),
+            .next_look = after(begin, pace_interval),
+            .due_per_look = size / looks + 1};
+  MemoryCharge charge(memory_);
+  Buffer body;
+  for (std::size_t received = 0; received < size;) {
+    const std::size_t end = std::min(size, received + next_step(received));
+    if (received > 0 || !charge.try_grow(end, size - end)) {
+      const Time waits_since = clock_.now();
+      TRY(charge.grow(end - received, size - end));
+      give_way();
+      const Duration waited = clock_.now() - waits_since;  // not the peer's fault
+      pace.deadline = after(pace.deadline, waited);
+      pace.next_look = after(pace.next_look, waited);
+    }
+    if (end > body.size()) {
+      Buffer larger(end > step_bytes_max ? size : end);  // pages cost memory when they are written
+      if (received > 0) std::memcpy(larger.data(), body.data(), received);
+      body = std::move(larger);
+    }
+    TRY(receive(body.bytes().subspan(received, end - received), pace));
+    received = end;
+  }
+  return Frame{std::move(body).freeze(), std::move(charge)};
 }
 
 Result<std::optional<Frame>> RequestReader::next() {
@@ -68,18 +102,7 @@ Result<std::optional<Frame>> RequestReader::next() {
                                       std::to_string(limits_.frame_bytes_max));
   }
   begin_ += protocol::frame_length_bytes;
-
-  const auto size = static_cast<std::size_t>(length);
-  Semaphore& budget = *TRY(memory_for(size));
-  // No deadline: the requests that hold the memory have one, and this connection is not the cause.
-  TRY(budget.acquire(size));
-  HeldPermits memory(budget, size);
-  Buffer body(size);
-  const std::size_t ready = std::min(size, buffered());
-  if (ready > 0) std::memcpy(body.data(), buffer_.data() + begin_, ready);
-  begin_ += ready;
-  TRY(receive(body.bytes().subspan(ready), memory));
-  return std::optional<Frame>(Frame{std::move(body).freeze(), std::move(memory)});
+  return std::optional<Frame>(TRY(read_body(static_cast<std::size_t>(length))));
 }
 
 }  // namespace faultline

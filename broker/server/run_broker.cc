@@ -10,10 +10,12 @@ namespace {
 
 /// Runs the broker and its listeners, from the moment when they are bound.
 Result<> serve(Env& env, Broker& broker, Event& stop, const BrokerWatch& watch) {
-  BrokerServer server(env, broker);
+  Admission admission(env, broker.config_in_force());
+  BrokerServer server(env, broker, admission);
   std::optional<ControllerServer> controllers;
   if (broker.config().has_broker_role()) TRY(server.listen());
-  if (!broker.config().is_alone() && broker.config().has_controller_role()) TRY(controllers.emplace(env, broker).listen());
+  if (!broker.config().is_alone() && broker.config().has_controller_role())
+    TRY(controllers.emplace(env, broker, admission).listen());
 
   Event answered;
   Companions parts(env.tasks);

@@ -1,15 +1,9 @@
 #include "broker/server/server.h"
 
-#include <algorithm>
-
 namespace faultline {
 
-BrokerServer::BrokerServer(Env& env, Broker& broker)
-    : broker_(broker),
-      response_memory_(static_cast<std::uint64_t>(
-          std::max<std::int64_t>(broker.config().queued_max_request_bytes, broker.config().fetch_max_bytes))),
-      dispatcher_(env, broker, response_memory_),
-      connections_(env, broker.config_in_force(), dispatcher_) {}
+BrokerServer::BrokerServer(Env& env, Broker& broker, Admission& admission)
+    : broker_(broker), dispatcher_(env, broker), connections_(env, broker.config_in_force(), dispatcher_, admission) {}
 
 Result<> BrokerServer::listen() {
   for (std::size_t i = 0; i < broker_.listeners().size(); ++i) {

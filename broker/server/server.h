@@ -5,13 +5,12 @@
 #include "broker/server/connection_server.h"
 #include "broker/server/dispatch.h"
 #include "runtime/env.h"
-#include "runtime/sync.h"
 
 namespace faultline {
 
 class BrokerServer {
  public:
-  BrokerServer(Env& env, Broker& broker);
+  BrokerServer(Env& env, Broker& broker, Admission& admission);
 
   /// Binds the listeners. Errors: as Network::listen.
   Result<> listen();
@@ -25,7 +24,6 @@ class BrokerServer {
   // Constant after construction.
   Broker& broker_;
   // Volatile.
-  Semaphore response_memory_;
   Dispatcher dispatcher_;
   ConnectionServer connections_;
 };

@@ -34,6 +34,7 @@ void Store::write_queued() {
       }
       end = log_end_.index;
       TRY(log_->sync(deadline()));
+      TRY(log_->check_in_place());
       durable_ = end;
       for (const raft::Writes& writes : group) {
         if (writes.discard_to) TRY(discard_to(*writes.discard_to));

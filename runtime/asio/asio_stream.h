@@ -143,6 +143,8 @@ class AsioStream final : public Stream {
 
   // After this many calls in a row that did not have to wait, other fibers and the reactor run.
   static constexpr unsigned calls_per_turn = 32;
+  // A large write counts as one more call for each so many bytes.
+  static constexpr std::size_t bytes_per_call = 64 << 10;
 
   int descriptor() { return socket_.native_handle(); }
 
@@ -189,6 +191,7 @@ class AsioStream final : public Stream {
 
   std::size_t note_written(std::size_t count, std::size_t asked) {
     may_have_room_ = count == asked;
+    calls_this_turn_ += static_cast<unsigned>(count / bytes_per_call);
     return count;
   }
 

@@ -13,7 +13,9 @@
 #include <utility>
 
 #include "runtime/asio/posix_error.h"
+#include "runtime/asio/real_clock.h"
 #include "runtime/asio/real_file.h"
+#include "runtime/sync.h"
 
 namespace faultline {
 namespace {
@@ -37,6 +39,16 @@ int uninterrupted(Call&& call) {
   for (;;) {
     const int result = call();
     if (result >= 0 || errno != EINTR) return result;
+  }
+}
+
+/// For work that opens something. Many files are open for a moment only, so it waits for a free descriptor until the deadline.
+template <class Work>
+auto perform_opening(FileLane& lane, Time deadline, const Work& work) -> decltype(work()) {
+  for (Duration pause = 5ms;; pause = std::min<Duration>(2 * pause, 500ms)) {
+    auto done = perform(lane, deadline, work);
+    if (done || done.error() != Errc::resource_exhausted || after(machine_now(), pause) >= deadline) return done;
+    TRY(sleep_until(after(machine_now(), pause)));
   }
 }
 
@@ -113,11 +125,11 @@ Descriptor::~Descriptor() {
 }
 
 Result<std::unique_ptr<RealDisk>> RealDisk::open(const std::string& directory, DiskLanes& lanes) {
-  if (directory.empty()) return std::unique_ptr<RealDisk>(new RealDisk(-1, lanes));
+  if (directory.empty()) return std::unique_ptr<RealDisk>(new RealDisk(directory, -1, lanes));
   TRY(make_directories(directory));
   const int root = uninterrupted([&] { return ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC); });
   if (root < 0) return file_error(errno, "open directory", directory);
-  return std::unique_ptr<RealDisk>(new RealDisk(root, lanes));
+  return std::unique_ptr<RealDisk>(new RealDisk(directory, root, lanes));
 }
 
 RealDisk::~RealDisk() {
@@ -139,16 +151,17 @@ Result<std::string> RealDisk::checked(std::string_view path, bool may_be_root) c
 }
 
 Result<std::unique_ptr<File>> RealDisk::open(std::string_view path, OpenMode mode, Time deadline) {
-  const auto work = [root = root_, name = TRY(checked(path)), mode, &lanes = lanes_]() -> Result<std::unique_ptr<File>> {
+  const auto work = [root = root_, name = TRY(checked(path)), directory = directory_, mode,
+                     &lanes = lanes_]() -> Result<std::unique_ptr<File>> {
     const int number = uninterrupted([&] { return openat(root, name.c_str(), flags_of(mode) | O_CLOEXEC, file_permissions); });
     if (number < 0) return file_error(errno, "open", name);
     auto descriptor = std::make_shared<Descriptor>(number, name, lanes.removals);
     struct stat status{};
     if (fstat(number, &status) != 0) return file_error(errno, "stat", name);
     if (!S_ISREG(status.st_mode)) return Error(Errc::invalid_argument, "'" + name + "' is not a file");
-    return std::make_unique<RealFile>(std::move(descriptor), lanes);
+    return std::make_unique<RealFile>(std::move(descriptor), lanes, directory + "/" + name, status.st_ino);
   };
-  return perform(lanes_.changes, deadline, work);
+  return perform_opening(lanes_.changes, deadline, work);
 }
 
 Result<> RealDisk::rename(std::string_view from, std::string_view to, Time deadline) {
@@ -184,11 +197,12 @@ Result<> RealDisk::remove_directory(std::string_view path, Time deadline) {
 }
 
 Result<std::vector<DirectoryEntry>> RealDisk::list(std::string_view path, Time deadline) {
-  return perform(lanes_.changes, deadline, [root = root_, name = TRY(checked(path, true))] { return list_now(root, name); });
+  return perform_opening(lanes_.changes, deadline,
+                         [root = root_, name = TRY(checked(path, true))] { return list_now(root, name); });
 }
 
 Result<> RealDisk::sync_dir(std::string_view path, Time deadline) {
-  return perform(lanes_.syncs, deadline, [root = root_, delay = lanes_.sync_delay, name = TRY(checked(path, true))] {
+  return perform_opening(lanes_.syncs, deadline, [root = root_, delay = lanes_.sync_delay, name = TRY(checked(path, true))] {
     if (delay > Duration::zero()) std::this_thread::sleep_for(delay);
     return sync_directory_now(root, name);
   });

@@ -9,6 +9,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "runtime/asio/file_lane.h"
 #include "runtime/disk.h"
@@ -98,10 +99,11 @@ class RealDisk final : public Disk {
   Result<std::unique_ptr<DirectoryLock>> lock() override;
 
  private:
-  RealDisk(int root, DiskLanes& lanes) : root_(root), lanes_(lanes) {}
+  RealDisk(std::string directory, int root, DiskLanes& lanes) : directory_(std::move(directory)), root_(root), lanes_(lanes) {}
   /// Refuses paths that lead out of the data directory. Errors: invalid_argument, unsupported.
   Result<std::string> checked(std::string_view path, bool may_be_root = false) const;
 
+  const std::string directory_;
   const int root_;  // descriptor of the data directory
   DiskLanes& lanes_;
 };

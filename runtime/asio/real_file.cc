@@ -1,5 +1,6 @@
 #include "runtime/asio/real_file.h"
 
+#include <fcntl.h>
 #include <sys/stat.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -131,6 +132,13 @@ Result<> RealFile::truncate(std::uint64_t size, Time deadline) {
     }
     return {};
   });
+}
+
+// Asks for no times: after that, Linux would update them with the next write.
+Result<> RealFile::check_in_place() {
+  struct statx found{};
+  if (statx(AT_FDCWD, whole_path_.c_str(), AT_STATX_DONT_SYNC, STATX_INO, &found) == 0 && found.stx_ino == inode_) return {};
+  return Error(Errc::io_error, "'" + whole_path_ + "' was removed, moved or replaced while it was in use");
 }
 
 Result<std::uint64_t> RealFile::size() {

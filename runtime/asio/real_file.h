@@ -1,7 +1,9 @@
 // One open file; see real_disk.h for the lanes.
 #pragma once
 
+#include <cstdint>
 #include <memory>
+#include <string>
 #include <utility>
 
 #include "runtime/asio/real_disk.h"
@@ -11,18 +13,22 @@ namespace faultline {
 
 class RealFile final : public File {
  public:
-  RealFile(std::shared_ptr<Descriptor> descriptor, DiskLanes& lanes) : descriptor_(std::move(descriptor)), lanes_(lanes) {}
+  RealFile(std::shared_ptr<Descriptor> descriptor, DiskLanes& lanes, std::string whole_path, std::uint64_t inode)
+      : descriptor_(std::move(descriptor)), lanes_(lanes), whole_path_(std::move(whole_path)), inode_(inode) {}
 
   Result<Slice> read_at(std::uint64_t offset, std::size_t count, Time deadline) override;
   Result<> write_at(std::uint64_t offset, std::span<const Slice> pieces, Time deadline) override;
   Result<> sync(Time deadline) override;
   Result<> truncate(std::uint64_t size, Time deadline) override;
   Result<std::uint64_t> size() override;
+  Result<> check_in_place() override;
 
  private:
   // Shared with the tasks that this file has in the lanes, which may outlive it.
   const std::shared_ptr<Descriptor> descriptor_;
   DiskLanes& lanes_;
+  const std::string whole_path_;  // begins with the data directory's
+  const std::uint64_t inode_;
 };
 
 }  // namespace faultline

@@ -1,12 +1,14 @@
 #include "runtime/asio/real_trace.h"
 
 #include <fcntl.h>
+#include <poll.h>
 #include <unistd.h>
 
 #include <array>
 #include <cerrno>
 #include <chrono>
 #include <cstdio>
+#include <utility>
 
 #include "runtime/asio/posix_error.h"
 #include "runtime/asio/real_clock.h"
@@ -15,6 +17,8 @@ namespace faultline {
 namespace {
 
 constexpr mode_t trace_permissions = 0644;
+// Texts may quote a peer.
+constexpr std::size_t text_bytes_max = 800;
 
 std::string_view name_of(TraceLevel level) {
   switch (level) {
@@ -78,26 +82,43 @@ std::string trace_line(WallTime time, const TracePoint& point, std::initializer_
     if (field.text.empty()) {
       line += std::to_string(field.number);
     } else {
-      append_text(line, field.text);
+      append_text(line, field.text.substr(0, text_bytes_max));
     }
   }
   line += '\n';
   return line;
 }
 
-Result<std::unique_ptr<RealTrace>> RealTrace::open(const std::string& path, TraceLevel level) {
-  if (path.empty()) return std::unique_ptr<RealTrace>(new RealTrace(STDERR_FILENO, false, level));
+Result<std::unique_ptr<RealTrace>> RealTrace::open(const std::string& path, TraceLevel level, std::int64_t lines_per_second) {
+  if (path.empty()) return std::unique_ptr<RealTrace>(new RealTrace(STDERR_FILENO, false, level, lines_per_second));
   const int descriptor = ::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, trace_permissions);
   if (descriptor < 0) return file_error(errno, "open", path);
-  return std::unique_ptr<RealTrace>(new RealTrace(descriptor, true, level));
+  return std::unique_ptr<RealTrace>(new RealTrace(descriptor, true, level, lines_per_second));
 }
 
 RealTrace::~RealTrace() {
   if (owned_) ::close(descriptor_);
 }
 
+bool RealTrace::may_write(Kind& kind) const {
+  if (complete_) return true;
+  if (const Time now = machine_now(); now - kind.second_began >= 1s) {
+    kind.second_began = now;
+    kind.written = 0;
+  }
+  pollfd room{descriptor_, POLLOUT, 0};
+  return kind.written < lines_per_second_ && ::poll(&room, 1, 0) != 0;
+}
+
 void RealTrace::record(const TracePoint& point, std::initializer_list<TraceField> fields) {
-  const std::string line = trace_line(RealClock().wall_now(), point, fields);
+  Kind& kind = kinds_[point.name];
+  if (!may_write(kind)) {
+    ++kind.left_out;
+    return;
+  }
+  ++kind.written;
+  std::string line = trace_line(RealClock().wall_now(), point, fields);
+  if (kind.left_out > 0) line.insert(line.size() - 1, " lines_left_out=" + std::to_string(std::exchange(kind.left_out, 0)));
   // A broker does not stop because its trace cannot be written.
   [[maybe_unused]] const ssize_t written = ::write(descriptor_, line.data(), line.size());
 }

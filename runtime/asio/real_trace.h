@@ -2,12 +2,16 @@
 //
 //   2026-03-01T12:00:00.000123Z info broker.ready host=127.0.0.1 port=9092 reason="no \"quotes\" lost"
 //
-// The reactor's thread writes each line at once, so that the last events before a crash are there. Where stderr may block, choose
-// a high level.
+// The reactor's thread writes each line at once, so that the last events before a crash are there. Peers can cause events,
+// so lines are left out when there are too many of a kind in a second, or a pipe is full. The next line of that kind that is
+// written says how many. A trace that starts at level debug is complete.
 #pragma once
 
+#include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
+#include <string_view>
 
 #include "base/result.h"
 #include "base/time.h"
@@ -18,15 +22,28 @@ namespace faultline {
 class RealTrace final : public Trace {
  public:
   /// `path` "" means stderr. Errors: those of opening the file.
-  static Result<std::unique_ptr<RealTrace>> open(const std::string& path, TraceLevel level);
+  static Result<std::unique_ptr<RealTrace>> open(const std::string& path, TraceLevel level, std::int64_t lines_per_second);
   ~RealTrace() override;
 
  private:
-  RealTrace(int descriptor, bool owned, TraceLevel level) : descriptor_(descriptor), owned_(owned) { set_threshold(level); }
+  struct Kind {
+    Time second_began;
+    std::int64_t written = 0;  // in that second
+    std::int64_t left_out = 0;
+  };
+
+  RealTrace(int descriptor, bool owned, TraceLevel level, std::int64_t lines_per_second)
+      : descriptor_(descriptor), owned_(owned), lines_per_second_(lines_per_second), complete_(level == TraceLevel::debug) {
+    set_threshold(level);
+  }
   void record(const TracePoint& point, std::initializer_list<TraceField> fields) override;
+  bool may_write(Kind& kind) const;
 
   const int descriptor_;
   const bool owned_;
+  const std::int64_t lines_per_second_;
+  const bool complete_;  // by the level at the start: clients can change levels later
+  std::map<std::string_view, Kind> kinds_;
 };
 
 /// The line, with its line feed.

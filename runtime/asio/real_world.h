@@ -29,8 +29,9 @@ struct RealOptions {
   std::string
       data_directory;  // made, with its parents, if it does not exist; if empty, every call on the disk fails with `unsupported`
   TraceLevel trace_level = TraceLevel::warning;
-  std::string trace_file;  // lines are appended to it; if empty, they go to stderr
-  Duration sync_delay{};   // for measurements: every sync takes this much longer, as on a slower disk
+  std::string trace_file;                           // lines are appended to it; if empty, they go to stderr
+  Duration sync_delay{};                            // for measurements: every sync takes this much longer, as on a slower disk
+  std::int64_t trace_lines_per_second = INT64_MAX;  // of each kind of event, unless the level is debug
 };
 
 class RealWorld {

@@ -15,7 +15,8 @@ READY_SECONDS = 30
 class Broker:
     """Starts when entered, stops when left; restart() keeps the port and the data."""
 
-    def __init__(self, *settings, listen="127.0.0.1:0"):
+    def __init__(self, *settings, listen="127.0.0.1:0", descriptors=None):
+        self.descriptors = descriptors
         self.settings = settings
         self.listen = listen
         self.data = tempfile.mkdtemp(prefix="faultline-interop-")
@@ -42,6 +43,8 @@ class Broker:
         command = [FAULTLINE, "broker", "--data", self.data, "--listen", self.listen]
         for setting in self.settings:
             command += ["--set", setting]
+        if self.descriptors:
+            command = ["prlimit", f"--nofile={self.descriptors}", *command]
         self.process = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
         line = self.process.stdout.readline()
         match = re.search(r" ready on (\S+:\d+)", line)

@@ -247,7 +247,7 @@ TEST_CASE("connection: answers keep the order of their requests, also behind a l
   });
 }
 
-TEST_CASE("connection: peers that announce large requests and send nothing do not keep others from producing for long") {
+TEST_CASE("connection: peers that announce large requests and send nothing do not keep others from producing") {
   BrokerConfig config = test_config();
   config.queued_max_request_bytes = config.socket_request_max_bytes;
   BrokerWorld broker(config);
@@ -263,7 +263,7 @@ TEST_CASE("connection: peers that announce large requests and send nothing do no
     }
     const Time begin = env.clock.now();
     REQUIRE(produce(client, "t", 0, batch_of({"x"})).error_code == ErrorCode::none);
-    REQUIRE(env.clock.now() - begin < 20s);  // request.receive.timeout.ms is 30 s, for each of them
+    REQUIRE(env.clock.now() - begin < 100ms);
   });
 }
 

@@ -36,6 +36,51 @@ TEST_CASE("producer ids: none is given twice, by one broker after the other on a
   }
 }
 
+TEST_CASE("producer ids: those that were not given out are refused, also the neighbours of one that was") {
+  BrokerWorld broker;
+  broker.as_client([](Env& env) {
+    RawClient client(env);
+    REQUIRE(create_topic(client, "t") == ErrorCode::none);
+    const std::int64_t id = new_producer_id(client);
+    for (const std::int64_t guess : {std::int64_t{0}, std::int64_t{1}, id - 1, id + 1, id + 1000, INT64_MAX})
+      REQUIRE(produce(client, "t", 0, numbered({"x"}, guess, 0, 0)).error_code == ErrorCode::unknown_producer_id);
+    REQUIRE(produce(client, "t", 0, numbered({"x"}, id, 0, 0)).base_offset == 0);
+  });
+}
+
+TEST_CASE("producer ids: those from before the secret stay valid, and so are those of a block that is not heard of yet") {
+  const metadata::ProducerIdsRecord ids{.next_producer_id = 3000, .secret = Uuid::of(7, 8), .hidden_from = 2000};
+  CHECK(is_given_out(ids, 1999));
+  CHECK_FALSE(is_given_out(ids, 2000));
+  CHECK(is_given_out(ids, producer_id_of(ids, 5000)));
+  CHECK_FALSE(is_given_out(ids, producer_id_of({.secret = Uuid::of(7, 9)}, 2500)));
+}
+
+TEST_CASE("produce: at a limit on producers the known ones go on, and a new one gets in when others have been idle") {
+  BrokerConfig config = test_config();
+  (GENERATE(true, false) ? config.max_producers_per_partition : config.max_producers_per_broker) = 20;
+  BrokerWorld broker(config);
+  broker.as_client([](Env& env) {
+    RawClient client(env);
+    REQUIRE(create_topic(client, "t", 2) == ErrorCode::none);
+    const auto write = [&](std::int32_t partition, std::int64_t id, std::int32_t sequence) {
+      return produce(client, "t", partition, numbered({"x"}, id, 0, sequence)).error_code;
+    };
+    std::int64_t known = -1;
+    for (int i = 0; i < 20; ++i) {
+      known = new_producer_id(client);
+      REQUIRE(write(0, known, 0) == ErrorCode::none);
+    }
+    const std::int64_t late = new_producer_id(client);
+    REQUIRE(write(0, late, 0) == ErrorCode::throttling_quota_exceeded);
+    REQUIRE(write(1, late, 0) == ErrorCode::none);
+    REQUIRE(sleep_until(env.clock.now() + 310s).has_value());
+    REQUIRE(write(0, known, 1) == ErrorCode::none);
+    REQUIRE(sleep_until(env.clock.now() + 310s).has_value());
+    REQUIRE(write(0, late, 0) == ErrorCode::none);
+  });
+}
+
 TEST_CASE("producer ids: transactions are refused") {
   BrokerWorld broker;
   broker.as_client([](Env& env) {

@@ -1,6 +1,8 @@
 // answer_each: the loop of the handlers that ask each partition of a request for one thing.
 #pragma once
 
+#include "runtime/sync.h"
+
 namespace faultline {
 namespace answer_each_detail {
 
@@ -36,6 +38,7 @@ Response answer_each(const Request& request, Ask ask, Fill fill, const typename 
     name_of(answers) = name_of(topic);
     for (const typename Request::Topic::Partition& wanted : topic.partitions) {
       typename Response::Topic::Partition& answer = answers.partitions.emplace_back(blank);
+      give_way();
       index_of(answer) = index_of(wanted);
       if (const auto found = ask(name_of(topic), wanted)) {
         fill(answer, *found);

@@ -1,13 +1,21 @@
 // Caller: what the broker knows of the peer of one connection. All requests of the connection share it.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include "broker/server/handlers/long_polls.h"
+#include "broker/server/handlers/peer_memory.h"
 
 namespace faultline {
 
 struct Caller {
+  Caller(PeerPools& pools, std::size_t request_elements_max) : memory(pools), elements_max(request_elements_max) {}
+
+  PeerMemory memory;
+  std::size_t elements_max;  // in the arrays of one request
+  /// The last producer id of this connection that was found to be given out.
+  std::int64_t checked_producer_id = -1;
   /// Whether the peer may speak as a node of this cluster. Decided before its first request.
   bool member = false;
   /// Set with the answer that refuses a request for members. The connection ends after it: a member proves itself on a new one.

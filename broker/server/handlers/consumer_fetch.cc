@@ -13,10 +13,35 @@ namespace {
 using protocol::FetchRequest;
 
 /// Room that every answer gets: for a batch of the usual greatest size.
-constexpr std::uint64_t least_share = 1 << 20;
+constexpr std::int64_t least_share = 1 << 20;
 
 /// How much of the free memory one answer may take. A quarter, so that a few slow consumers leave some of it to all others.
-std::size_t share_of(const Semaphore& memory) { return std::max(memory.available() / 4, least_share); }
+std::size_t share_of(const MemoryPool& pool) {
+  return static_cast<std::size_t>(std::max((pool.capacity() - pool.used()) / 4, least_share));
+}
+
+// One read is checked in one piece, and each batch of an answer takes time and memory however small it is.
+constexpr std::size_t read_bytes_max = 4 << 20;
+constexpr std::size_t answer_batches_max = 20'000;
+
+std::size_t wanted_bytes(const FetchTarget& target) {
+  return std::min(static_cast<std::size_t>(std::max(target.wanted->partition_max_bytes, 0)), read_bytes_max);
+}
+
+/// How many bytes of records an answer may have at most if it is read now. Its first batch may be larger than `most`.
+std::size_t answer_bytes_max(const std::vector<FetchTarget>& targets, std::size_t most) {
+  std::size_t total = 0;
+  for (const FetchTarget& target : targets) {
+    const PartitionLog& log = target.partition->log();
+    const std::int64_t offset = target.wanted->fetch_offset;
+    if (offset < log.log_start() || offset >= log.log_end()) continue;
+    const std::size_t first_batch = log.batch_bytes_max(offset);
+    most = std::max(most, first_batch);
+    total += std::min<std::size_t>(log.bytes_between(offset, log.log_end()), std::max(wanted_bytes(target), first_batch));
+    give_way();
+  }
+  return std::min(total, most);
+}
 
 /// From this version on, clients can be sent to a follower, and followers answer them.
 constexpr protocol::Version racks_since = 11;
@@ -33,6 +58,7 @@ std::size_t readable_bytes(const std::vector<FetchTarget>& targets, std::size_t 
     if (offset < target.partition->log_start_offset() || offset > target.partition->log_end_offset()) return enough;
     total += target.partition->readable_bytes(offset, Reader::consumer);
     if (total >= enough) return enough;
+    if (total > 0) give_way();
   }
   return total;
 }
@@ -91,8 +117,10 @@ bool send_elsewhere(std::vector<FetchTarget>& targets, std::string_view rack) {
 
 void read_targets(const std::vector<FetchTarget>& targets, std::size_t budget, ReadFrom from, OnDamage on_damage) {
   bool nothing_yet = true;
+  std::size_t batches = 0;
   for (const FetchTarget& target : targets) {
-    const std::size_t most = std::min(budget, static_cast<std::size_t>(std::max(target.wanted->partition_max_bytes, 0)));
+    const std::size_t most = std::min(budget, wanted_bytes(target));
+    give_way();
     const auto check_and_read = [&]() -> Outcome<PartitionRead> {
       // The read of an earlier partition may have waited for a repair, and the epoch of this one changed meanwhile.
       TRY(target.partition->check_leader_epoch(target.wanted->current_leader_epoch, from));
@@ -108,7 +136,8 @@ void read_targets(const std::vector<FetchTarget>& targets, std::size_t budget, R
     target.answer->log_start_offset = read->log_start_offset;
     nothing_yet = nothing_yet && read->records.empty();
     target.answer->records = std::move(read->records);
-    budget = left_after(target, budget, nothing_yet, Reader::consumer);
+    batches += target.answer->records.parts().size();
+    budget = batches >= answer_batches_max ? 0 : left_after(target, budget, nothing_yet, Reader::consumer);
   }
 }
 
@@ -131,20 +160,19 @@ Result<FetchAnswer> handle_consumer_fetch(HandlerContext context, const FetchReq
   if (may_wait && !has_errors(answer.response)) {
     TRY(long_poll(context, targets, Reader::consumer, deadline, [&] { return readable_bytes(targets, min_bytes) >= min_bytes; }));
   }
-  // A consumer's fetch holds its memory while the batches that it asks for are repaired. The fetches of that repair take no
-  // memory from the budget of the broker that answers them: two brokers that repair for each other could wait for ever.
+  // A consumer's fetch holds its memory while the batches that it asks for are repaired. The fetches of that repair are a
+  // member's, and so do not wait for that memory.
   const bool repairs = fetcher_of(request, version).repairs();
-  if (!repairs) {
-    most = std::min(most, share_of(context.response_memory));
-    TRY(context.response_memory.acquire(most));
-    answer.memory = HeldPermits(context.response_memory, most);
-  }
+  most = std::min(most, share_of(context.caller.memory.records.pool()));
+  const std::size_t charged = answer_bytes_max(targets, most);
+  most = std::min(most, charged);
+  answer.memory = MemoryCharge(context.caller.memory.records);
+  TRY(answer.memory.grow(charged));
   refuse_unreadable(targets, from);  // the epoch that the client believes in may have ended while it waited
   answer_diverged(targets);
   read_targets(targets, most, from, repairs ? OnDamage::refuse : OnDamage::repair);
   hint_leaders(context, answer.response);
-  // A first batch may be larger than the memory that was acquired; the budget is made for the usual case.
-  answer.memory.shrink_to(std::min<std::uint64_t>(answer.memory.count(), record_bytes(answer.response)));
+  answer.memory.correct_to(record_bytes(answer.response));
   return answer;
 }
 

@@ -39,6 +39,7 @@ CreateTopicsResponse handle(HandlerContext context, const CreateTopicsRequest& r
   std::map<std::string_view, const CreateTopicsRequest::Topic*> wanted;
   for (const CreateTopicsRequest::Topic& topic : request.topics) wanted.emplace(topic.name, &topic);
   for (CreateTopicsResponse::Topic& answer : response.topics) {
+    give_way();
     const auto found = wanted.find(answer.name);
     if (answer.error_code == ErrorCode::none && found != wanted.end()) describe_configs(sources, *found->second, answer);
   }

@@ -120,6 +120,7 @@ protocol::DescribeConfigsResponse handle(HandlerContext context, const DescribeC
   // A resource that is asked for twice is answered once: its description is far larger than the question.
   std::set<std::pair<std::int8_t, std::string_view>> answered;
   for (const auto& resource : request.resources) {
+    give_way();
     if (!answered.emplace(resource.resource_type, resource.resource_name).second) continue;
     auto& place = response.results.emplace_back();
     place.resource_type = resource.resource_type;

@@ -32,7 +32,10 @@ std::size_t first_in_page(const PageRequest& request, const std::string& name) {
 /// The topics asked for, or all if none is named, without those before the cursor.
 std::set<std::string> names_from_cursor(const metadata::ClusterImage& image, const PageRequest& request) {
   std::set<std::string> names;
-  for (const PageRequest::Topic& topic : request.topics) names.insert(topic.name);
+  for (const PageRequest::Topic& topic : request.topics) {
+    names.insert(topic.name);
+    give_way();
+  }
   if (names.empty()) {
     for (const auto& [id, topic] : image.topics()) names.insert(topic.name);
   }
@@ -63,6 +66,7 @@ PageResponse describe_page(Broker& broker, const PageRequest& request, std::stri
   const OfflineLogs offline = offline_logs(broker);
   auto room = static_cast<std::size_t>(std::clamp(request.response_partition_limit, 1, partitions_in_a_page_max));
   for (const std::string& name : names_from_cursor(image, request)) {
+    give_way();
     if (room == 0) {
       response.next_cursor = protocol::DescribeTopicPartitionsCursor{name, 0};
       break;

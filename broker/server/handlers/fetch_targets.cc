@@ -35,6 +35,7 @@ std::vector<FetchTarget> find_targets(HandlerContext context, const FetchRequest
   response.responses.resize(request.topics.size());  // the targets keep pointers into it
   for (std::size_t t = 0; t < request.topics.size(); ++t) {
     const FetchRequest::Topic& topic = request.topics[t];
+    if (!context.caller.member) give_way();
     FetchResponse::Topic& answers = response.responses[t];
     answers.topic = topic.topic;
     answers.topic_id = topic.topic_id;

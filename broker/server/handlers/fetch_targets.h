@@ -17,6 +17,7 @@ struct FetchTarget {
   const protocol::FetchRequest::Topic::Partition* wanted = nullptr;
   protocol::FetchResponse::Topic::Partition* answer = nullptr;
   std::int32_t leader_epoch = -1;  // when the request came: a long poll ends when the partition's epoch is another
+  mutable bool watched = false;    // by the long poll; of a partition that is named many times only the first target is
 };
 
 /// The client of a fetch: a consumer, or another broker.
@@ -61,10 +62,12 @@ Result<> long_poll(HandlerContext context, const std::vector<FetchTarget>& targe
     const std::vector<FetchTarget>& targets;
     Event& event;
     Watch(const std::vector<FetchTarget>& watched, Event& set, Reader reader) : targets(watched), event(set) {
-      for (const FetchTarget& target : targets) target.partition->watchers().add(event, reader);
+      for (const FetchTarget& target : targets) target.watched = target.partition->watchers().add(event, reader);
     }
     ~Watch() {
-      for (const FetchTarget& target : targets) target.partition->watchers().remove(event);
+      for (const FetchTarget& target : targets) {
+        if (target.watched) target.partition->watchers().remove(event);
+      }
     }
     Watch(const Watch&) = delete;
     Watch& operator=(const Watch&) = delete;
@@ -77,6 +80,7 @@ Result<> long_poll(HandlerContext context, const std::vector<FetchTarget>& targe
     const Result<> woken = changed.wait(deadline);
     if (!woken && woken.error() == Errc::timed_out) return {};
     TRY(woken);
+    if (reader == Reader::consumer) give_way();
     changed.reset();
   }
   return {};

@@ -10,7 +10,9 @@ protocol::FindCoordinatorResponse handle(HandlerContext, const protocol::FindCoo
   response.error_message = std::string(why);
   response.node_id = -1;
   response.port = -1;
+  response.coordinators.reserve(request.coordinator_keys.size());
   for (const std::string& key : request.coordinator_keys) {
+    give_way();
     response.coordinators.push_back({key, -1, "", -1, ErrorCode::coordinator_not_available, std::string(why)});
   }
   return response;

@@ -10,6 +10,7 @@
 #include "broker/client/calls.h"
 #include "broker/protocol/messages.h"
 #include "broker/server/handlers/handler.h"
+#include "runtime/held_permits.h"
 
 namespace faultline {
 
@@ -47,13 +48,25 @@ client::Answer<Request> refused(const Request&, const Refusal& why) {
   return response;
 }
 
+template <class Request>
+Result<client::Answer<Request>> ask_controller(HandlerContext context, const Request& request, Time deadline) {
+  if constexpr (control::is_held_back<Request>) {
+    return context.broker.controller().call(request, deadline);
+  } else {
+    TRY(context.forwarding.acquire(1, deadline));
+    const HeldPermits place(context.forwarding, 1);
+    give_way_before(control::usual_decision_time);
+    return context.broker.controller().call(request, deadline);
+  }
+}
+
 /// The controller's answer, or a refusal. Suspends.
 template <class Request>
 client::Answer<Request> forward(HandlerContext context, const Request& request) {
   Result<client::Answer<Request>> answer = Error(Errc::timed_out, "the controller was not reached in time");
   while_wanted(context, [&] {
     const Time deadline = deadline_of(context, request);
-    answer = context.broker.controller().call(request, deadline);
+    answer = ask_controller(context, request, deadline);
     if (!answer) return;
     if constexpr (requires { answer->metadata_applied; }) {
       const std::int64_t applied = std::exchange(answer->metadata_applied, -1);

@@ -7,7 +7,7 @@
 #include "broker/protocol/messages.h"
 #include "broker/server/handlers/caller.h"
 #include "runtime/env.h"
-#include "runtime/held_permits.h"
+#include "runtime/memory_pool.h"
 #include "runtime/sync.h"
 
 namespace faultline {
@@ -16,7 +16,7 @@ namespace faultline {
 struct HandlerContext {
   Env& env;
   Broker& broker;
-  Semaphore& response_memory;
+  Semaphore& forwarding;  // places for clients' requests at the controller: this broker's heartbeats wait behind them
   Caller& caller;
 };
 
@@ -41,15 +41,16 @@ protocol::UpdateFeaturesResponse handle(HandlerContext context, const protocol::
 
 struct FetchAnswer {
   protocol::FetchResponse response;
-  HeldPermits memory;  // for the records, until they are sent
+  MemoryCharge memory;  // for the records, until they are sent
 };
 /// Waits for records as the request asks, then reads them. Suspends. Errors: cancelled.
 Result<FetchAnswer> handle_fetch(HandlerContext context, const protocol::FetchRequest& request, protocol::Version version);
 
 /// Checks and appends the records. Returns: a function that waits until they are as safe as the request asks, and gives the
-/// response.
+/// response. It keeps `memory`.
 /// Errors of that function: closed, with acks=0: there is no response to carry an error, so the connection has to be closed.
 using FinishProduce = std::function<Result<protocol::ProduceResponse>()>;
-FinishProduce start_produce(HandlerContext context, const protocol::ProduceRequest& request, protocol::Version version);
+FinishProduce start_produce(HandlerContext context, const protocol::ProduceRequest& request, protocol::Version version,
+                            MemoryCharge memory);
 
 }  // namespace faultline

@@ -18,12 +18,17 @@ protocol::InitProducerIdResponse handle(HandlerContext context, const protocol::
         request.transactional_id->empty() ? ErrorCode::invalid_request : ErrorCode::transactional_id_authorization_failed;
     return response;
   }
+  // A broker that has just started may not have learnt the cluster's secret yet.
+  if (context.broker.image().producer_ids().secret.is_zero()) {
+    response.error_code = ErrorCode::coordinator_load_in_progress;
+    return response;
+  }
   const Outcome<std::int64_t> id = context.broker.producer_ids().next(after(context.env.clock.now(), patience_with_controller));
   if (!id) {
     response.error_code = id.error().code;
     return response;
   }
-  response.producer_id = *id;
+  response.producer_id = producer_id_of(context.broker.image().producer_ids(), *id);
   return response;
 }
 

@@ -26,11 +26,13 @@ using protocol::MetadataResponse;
 // How long an answer waits for the topics that it creates. The request has no timeout, and clients soon ask again for a missing
 // topic.
 constexpr std::chrono::milliseconds patience_with_new_topics = 5s;
+// For one request. The others are created when the client asks again.
+constexpr std::size_t new_topics_max = 1000;
 
 /// The topics in the order of their names, as people read them.
-std::map<std::string_view, const TopicImage*> by_name(const ClusterImage& image) {
-  std::map<std::string_view, const TopicImage*> topics;
-  for (const auto& [id, topic] : image.topics()) topics.emplace(topic.name, &topic);
+std::vector<Uuid> by_name(const ClusterImage& image) {
+  std::vector<Uuid> topics;
+  for (const auto& [name, id] : image.topic_ids()) topics.push_back(id);
   return topics;
 }
 
@@ -59,6 +61,8 @@ std::map<std::string, ErrorCode> create_missing(HandlerContext context, const st
   protocol::CreateTopicsRequest request;
   request.timeout_ms = static_cast<std::int32_t>(patience_with_new_topics.count());
   for (const std::string& name : names) {
+    give_way();
+    if (request.topics.size() == new_topics_max) break;
     if (const Outcome<> legal = metadata::check_topic_name(name); !legal) {
       refused[name] = legal.error().code;
       continue;
@@ -100,6 +104,7 @@ void describe_wanted(HandlerContext context, const std::vector<MetadataRequest::
   const ClusterImage& image = context.broker.image();
   std::set<std::string> missing;
   for (const MetadataRequest::Topic& topic : wanted) {
+    give_way();
     if (goes_by_name(topic) && image.topic(*topic.name) == nullptr) missing.insert(*topic.name);
   }
   std::map<std::string, ErrorCode> refused;
@@ -108,8 +113,10 @@ void describe_wanted(HandlerContext context, const std::vector<MetadataRequest::
   // A topic that is asked for twice is answered once: its description is far larger than the question.
   std::set<std::pair<std::string_view, Uuid>> answered;
   for (const MetadataRequest::Topic& topic : wanted) {
-    if (!answered.emplace(goes_by_name(topic) ? std::string_view(*topic.name) : std::string_view(), topic.topic_id).second)
-      continue;
+    give_way();
+    const auto key =
+        goes_by_name(topic) ? std::pair(std::string_view(*topic.name), Uuid()) : std::pair(std::string_view(), topic.topic_id);
+    if (!answered.insert(key).second) continue;
     const TopicImage* found = goes_by_name(topic) ? image.topic(*topic.name) : image.topic(topic.topic_id);
     if (found != nullptr) {
       response.topics.push_back(describe_topic(context, *found, offline));
@@ -148,7 +155,10 @@ MetadataResponse handle(HandlerContext context, const MetadataRequest& request, 
   const bool all = !request.topics || (version < null_means_all_since && request.topics->empty());
   if (all) {
     const OfflineLogs offline = offline_logs(broker);
-    for (const auto& [name, topic] : by_name(broker.image())) response.topics.push_back(describe_topic(context, *topic, offline));
+    for (const Uuid& id : by_name(broker.image())) {
+      give_way();
+      if (const TopicImage* topic = broker.image().topic(id)) response.topics.push_back(describe_topic(context, *topic, offline));
+    }
   } else {
     const bool may_create =
         broker.config().auto_create_topics_enable && (version < client_decides_since || request.allow_auto_topic_creation);

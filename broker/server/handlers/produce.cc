@@ -2,6 +2,7 @@
 // safe as acks asks: with -1 until the high watermark has passed them, with 1 until they are durable on this broker. With 0 there
 // is no answer.
 #include "broker/metadata/topic_name.h"
+#include "broker/protocol/record_batch.h"
 #include "broker/server/handlers/cluster_view.h"
 #include "broker/server/handlers/handler.h"
 
@@ -11,10 +12,6 @@ namespace {
 using protocol::ProduceRequest;
 using protocol::ProduceResponse;
 using ProducedPartition = ProduceResponse::Topic::Partition;
-
-// A request can hold a hundred megabytes, and far more when decompressed. After this long it lets the other fibers of the thread
-// run.
-constexpr Duration turn_max = 5ms;
 
 constexpr bool known_acks(std::int16_t acks) { return acks == 0 || acks == 1 || acks == -1; }
 
@@ -30,6 +27,7 @@ struct Started {
   std::vector<Appended> appended;
   Time deadline;
   bool failed = false;
+  MemoryCharge memory;
 };
 
 void refuse(ProducedPartition& answer, const Refusal& refusal) {
@@ -37,6 +35,15 @@ void refuse(ProducedPartition& answer, const Refusal& refusal) {
   answer.base_offset = -1;
   answer.log_append_time_ms = -1;
   if (!refusal.message.empty()) answer.error_message = refusal.message;
+}
+
+/// A batch that cannot be read is left to the partition to refuse.
+bool has_made_up_producer(HandlerContext context, const protocol::Records& records) {
+  const Result<protocol::BatchView> batch = protocol::BatchView::parse(records.joined());
+  if (!batch || !batch->has_producer_id() || batch->producer_id() == context.caller.checked_producer_id) return false;
+  if (!is_given_out(context.broker.image().producer_ids(), batch->producer_id())) return true;
+  context.caller.checked_producer_id = batch->producer_id();
+  return false;
 }
 
 ProducedPartition append_one(HandlerContext context, Started& started, const ProduceRequest& request, std::size_t topic_index,
@@ -60,6 +67,10 @@ ProducedPartition append_one(HandlerContext context, Started& started, const Pro
       context.broker.replicas().partition(request.topic_data[topic_index].name, wanted.index);
   if (!found) {
     refuse(answer, found.error());
+    return answer;
+  }
+  if (has_made_up_producer(context, wanted.records)) {
+    refuse(answer, Refusal(ErrorCode::unknown_producer_id, "this cluster has not given out that producer id"));
     return answer;
   }
   const std::shared_ptr<Partition> partition = std::move(*found);
@@ -110,10 +121,11 @@ Result<ProduceResponse> finish(HandlerContext context, Started& started, std::in
 
 }  // namespace
 
-FinishProduce start_produce(HandlerContext context, const ProduceRequest& request, protocol::Version version) {
+FinishProduce start_produce(HandlerContext context, const ProduceRequest& request, protocol::Version version,
+                            MemoryCharge memory) {
   auto started = std::make_shared<Started>();  // shared only because std::function must be copyable
-  Time turn_began = context.env.clock.now();
-  started->deadline = after(turn_began, std::chrono::milliseconds(std::max(request.timeout_ms, 0)));
+  started->memory = std::move(memory);
+  started->deadline = after(context.env.clock.now(), std::chrono::milliseconds(std::max(request.timeout_ms, 0)));
   for (std::size_t t = 0; t < request.topic_data.size(); ++t) {
     ProduceResponse::Topic topic;
     topic.name = request.topic_data[t].name;
@@ -121,10 +133,7 @@ FinishProduce start_produce(HandlerContext context, const ProduceRequest& reques
       topic.partition_responses.push_back(
           append_one(context, *started, request, t, wanted, topic.partition_responses.size(), version));
       started->failed |= topic.partition_responses.back().error_code != ErrorCode::none;
-      if (context.env.clock.now() - turn_began > turn_max) {
-        static_cast<void>(yield());  // also if cancelled: a request that has appended something is finished
-        turn_began = context.env.clock.now();
-      }
+      give_way();
     }
     started->response.responses.push_back(std::move(topic));
   }

@@ -5,8 +5,8 @@
 // ends the wait too (Partition::has_new_bounds_for), but first waits a few milliseconds for records. Under load they come soon,
 // and without this pause half of all answers would have none.
 //
-// The answer takes no memory from the budget. There are never more such answers than other brokers, and producers, who wait for
-// the followers, must not be held up by a consumer that reads slowly.
+// The answer takes its memory from the pool of the members: producers, who wait for the followers, must not be held up by a
+// consumer that reads slowly.
 #include <algorithm>
 #include <optional>
 
@@ -109,13 +109,20 @@ Result<FetchAnswer> handle_replica_fetch(HandlerContext context, const FetchRequ
   const auto most = static_cast<std::size_t>(std::clamp(request.max_bytes, 0, context.broker.config().fetch_max_bytes));
   const std::size_t min_bytes = std::min(static_cast<std::size_t>(std::max(request.min_bytes, 0)), most);
   const auto has_records = [&] { return has_bytes(context, targets, min_bytes); };
-  read_targets(context, targets, fetcher, most);
+  const auto read = [&]() -> Result<> {
+    answer.memory = MemoryCharge(context.caller.memory.records);
+    TRY(answer.memory.grow(most));
+    read_targets(context, targets, fetcher, most);
+    answer.memory.correct_to(record_bytes(answer.response));
+    return {};
+  };
+  TRY(read());
   if (all_were_read(answer.response) && record_bytes(answer.response) < min_bytes) {
     TRY(long_poll(context, targets, Reader::follower, deadline,
                   [&] { return has_records() || have_new_bounds_for(fetcher.replica, targets); }));
     const Time give_up = std::min(deadline, after(context.env.clock.now(), patience_for_records));
     TRY(long_poll(context, targets, Reader::follower, give_up, has_records));
-    read_targets(context, targets, fetcher, most);
+    TRY(read());
   }
   // If the connection has ended during the wait, the answer is not sent.
   if (!context.caller.polls.ended()) note_bounds_sent(fetcher.replica, targets);

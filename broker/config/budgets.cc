@@ -1,0 +1,52 @@
+#include "broker/config/budgets.h"
+
+#include <algorithm>
+
+namespace faultline {
+namespace {
+
+constexpr std::int64_t kibibyte = 1024;
+constexpr std::int64_t mebibyte = 1024 * kibibyte;
+
+std::int64_t sum_of(const PoolSizes& pools) { return pools.requests + pools.appends + pools.answers + pools.records; }
+
+void lower(std::int32_t& limit, std::int64_t to) { limit = static_cast<std::int32_t>(std::clamp<std::int64_t>(to, 1, limit)); }
+
+}  // namespace
+
+PoolSizes client_pool_sizes(const BrokerConfig& config) {
+  const std::int64_t bytes = config.queued_max_request_bytes;
+  return {.requests = bytes,
+          .appends = bytes / 4,
+          .answers = bytes,
+          .records = std::max<std::int64_t>(bytes, config.fetch_max_bytes)};
+}
+
+std::int64_t unwritten_bytes_max(const BrokerConfig& config) { return config.queued_max_request_bytes + 64 * mebibyte; }
+
+MemoryBudget memory_budget(const BrokerConfig& config) {
+  constexpr std::int64_t decompression = 2 * (128 * mebibyte);  // one check and one search, each with its codec's window
+  constexpr std::int64_t program_and_metadata = 128 * mebibyte;
+  constexpr std::int64_t connection = 128 * kibibyte;  // two stacks, and its own bytes of each pool
+  constexpr std::int64_t partition = 48 * kibibyte;
+  const std::int64_t members = config.is_alone() ? 0 : sum_of(member_pool_sizes);
+  return {.traffic =
+              sum_of(client_pool_sizes(config)) + members + unwritten_bytes_max(config) + config.log_cache_bytes + decompression,
+          .state = program_and_metadata + connection * config.max_connections + partition * config.max_partitions_per_broker +
+                   kibibyte * config.max_segments_per_broker + kibibyte * config.max_producers_per_broker};
+}
+
+void fit_to_descriptors(BrokerConfig& config, std::int64_t descriptors) {
+  constexpr std::int64_t of_the_process = 32;  // the reactor, listeners, the quorum's files
+  lower(config.spare_descriptors, descriptors / 32);
+  const std::int64_t shared = descriptors - of_the_process - 4 * std::int64_t{config.spare_descriptors};
+  const std::int64_t for_connections = std::max(shared * 3 / 5, shared - config.max_partitions_per_broker);
+  if (for_connections < config.max_connections) {
+    lower(config.max_connections, for_connections);
+    lower(config.max_connections_per_ip, for_connections * 3 / 4);
+  }
+  lower(config.max_partitions_per_broker, shared - config.max_connections);
+  lower(config.connection_descriptors, shared - config.max_partitions_per_broker);
+}
+
+}  // namespace faultline

@@ -1,0 +1,35 @@
+// What follows from a broker's settings for its memory and its descriptors (docs/LIMITS.md).
+#pragma once
+
+#include <cstdint>
+
+#include "broker/config/broker_config.h"
+
+namespace faultline {
+
+/// The bytes of each pool of broker/server/handlers/peer_memory.h.
+struct PoolSizes {
+  std::int64_t requests = 0;
+  std::int64_t appends = 0;
+  std::int64_t answers = 0;
+  std::int64_t records = 0;
+};
+PoolSizes client_pool_sizes(const BrokerConfig& config);
+inline constexpr PoolSizes member_pool_sizes{.requests = 64 << 20, .appends = 0, .answers = 128 << 20, .records = 128 << 20};
+
+/// Of batches that are appended and wait for the disk.
+std::int64_t unwritten_bytes_max(const BrokerConfig& config);
+
+/// The most memory that a process needs when all of its limits are reached at once, in bytes.
+struct MemoryBudget {
+  std::int64_t traffic = 0;  // requests, answers and the records in them
+  std::int64_t state = 0;    // connections, partitions, segments, producers, metadata
+};
+MemoryBudget memory_budget(const BrokerConfig& config);
+
+/// Lowers the limits on connections and partitions so that the process gets by with so many descriptors. It keeps four times
+/// `spare_descriptors` apart: for connections on probation, for old segments that are read, for segments that wait for their last
+/// sync, and for other nodes and files that are open for a moment.
+void fit_to_descriptors(BrokerConfig& config, std::int64_t descriptors);
+
+}  // namespace faultline

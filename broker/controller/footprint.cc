@@ -1,0 +1,102 @@
+#include "broker/controller/footprint.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+#include <variant>
+
+namespace faultline::controller {
+namespace {
+
+// A record's type, ids, numbers and lengths.
+constexpr std::int64_t fixed_record_bytes = 48;
+
+// A replica is in three of a partition's lists at most.
+std::int64_t partition_bytes(const std::vector<metadata::BrokerId>& replicas) {
+  return fixed_record_bytes + 3 * std::int64_t{sizeof(metadata::BrokerId)} * std::ssize(replicas);
+}
+
+std::int64_t text_record_bytes(std::string_view name, std::string_view key = {}, std::string_view value = {}) {
+  return fixed_record_bytes + std::ssize(name) + std::ssize(key) + std::ssize(value);
+}
+
+// Brokers parse all values again whenever the metadata change, so these weigh more than their size.
+std::int64_t setting_weight(std::string_view resource, std::string_view key, std::string_view value) {
+  constexpr std::int64_t weight_of_value_byte = 16;
+  return text_record_bytes(resource, key) + weight_of_value_byte * std::ssize(value);
+}
+
+}  // namespace
+
+std::int64_t record_bytes_max(const metadata::Record& record) {
+  if (const auto* partition = std::get_if<metadata::PartitionRecord>(&record)) return partition_bytes(partition->replicas);
+  if (const auto* topic = std::get_if<metadata::TopicRecord>(&record)) return text_record_bytes(topic->name);
+  if (const auto* setting = std::get_if<metadata::ConfigRecord>(&record))
+    return text_record_bytes(setting->name, setting->key, setting->value.value_or(""));
+  return fixed_record_bytes;
+}
+
+Footprint Footprint::of(const metadata::ClusterImage& image) {
+  Footprint all;
+  for (const auto& [id, topic] : image.topics()) all.add_topic(image, topic, 1);
+  const auto add_broker = [&](const std::string& name) {
+    all.add_settings(name, image.config(metadata::ConfigScope::broker, name));
+  };
+  add_broker("");
+  for (const auto& [id, broker] : image.brokers()) add_broker(std::to_string(id));
+  return all;
+}
+
+void Footprint::add_name(std::string_view topic, int times) { weight_ += times * text_record_bytes(topic); }
+
+// The only replica of a partition may be fenced and registered again in one decision.
+void Footprint::add_partition(const std::vector<metadata::BrokerId>& replicas, int times) {
+  weight_ += times * std::max<std::int64_t>(std::ssize(replicas), 2) * partition_bytes(replicas);
+  partitions_ += times;
+  for (const metadata::BrokerId broker : replicas) replicas_[broker] += times;
+}
+
+void Footprint::add_settings(std::string_view resource, const metadata::ConfigValues& values, int times) {
+  for (const auto& [key, value] : values) weight_ += times * setting_weight(resource, key, value);
+}
+
+void Footprint::add_topic(const metadata::ClusterImage& image, const metadata::TopicImage& topic, int times) {
+  add_name(topic.name, times);
+  add_settings(topic.name, image.config(metadata::ConfigScope::topic, topic.name), times);
+  for (const metadata::PartitionRecord& partition : topic.partitions) add_partition(partition.replicas, times);
+}
+
+void Footprint::follow(const metadata::ClusterImage& image, const metadata::Record& record) {
+  if (const auto* partition = std::get_if<metadata::PartitionRecord>(&record)) {
+    if (const auto* old = image.partition(partition->topic_id, partition->partition)) add_partition(old->replicas, -1);
+    add_partition(partition->replicas);
+  } else if (const auto* topic = std::get_if<metadata::TopicRecord>(&record)) {
+    add_name(topic->name);
+  } else if (const auto* removal = std::get_if<metadata::RemoveTopicRecord>(&record)) {
+    add_topic(image, *image.topic(removal->topic_id), -1);
+  } else if (const auto* setting = std::get_if<metadata::ConfigRecord>(&record)) {
+    const metadata::ConfigValues& values = image.config(setting->scope, setting->name);
+    if (const auto old = values.find(setting->key); old != values.end())
+      weight_ -= setting_weight(setting->name, old->first, old->second);
+    if (setting->value) weight_ += setting_weight(setting->name, setting->key, *setting->value);
+  }
+}
+
+Outcome<> Footprint::check_growth(const Footprint& growth, const MetadataLimits& limits) const {
+  if (growth.partitions_ > 0 && partitions_ + growth.partitions_ > limits.partitions) {
+    return Refusal(ErrorCode::policy_violation, fmt::format("the cluster would have {} partitions; max.partitions is {}",
+                                                            partitions_ + growth.partitions_, limits.partitions));
+  }
+  for (const auto& [broker, more] : growth.replicas_) {
+    const auto held = replicas_.find(broker);
+    const std::int64_t then = more + (held == replicas_.end() ? 0 : held->second);
+    if (more <= 0 || then <= limits.partitions_per_broker) continue;
+    return Refusal(ErrorCode::policy_violation, fmt::format("broker {} would hold {} partitions; max.partitions.per.broker is {}",
+                                                            broker, then, limits.partitions_per_broker));
+  }
+  if (growth.weight_ <= 0 || weight_ + growth.weight_ <= limits.weight) return {};
+  return Refusal(ErrorCode::policy_violation, "the cluster's metadata are as large as they may be: delete topics or settings");
+}
+
+}  // namespace faultline::controller

@@ -1,0 +1,50 @@
+// Footprint: how much of the cluster's metadata clients have made, and how much they may make (docs/LIMITS.md).
+//
+// One decision is one entry of the quorum's log. When brokers fail, a decision may write each partition anew for each of its
+// replicas, and cannot be refused. So a partition weighs that much from its creation on, and the weight of all metadata stays
+// below the size of the largest entry. A snapshot is smaller still.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string_view>
+#include <vector>
+
+#include "broker/metadata/image.h"
+#include "broker/protocol/outcome.h"
+
+namespace faultline::controller {
+
+struct MetadataLimits {
+  std::int64_t partitions = INT64_MAX;             // max.partitions
+  std::int64_t partitions_per_broker = INT64_MAX;  // max.partitions.per.broker
+  std::size_t config_value_bytes = SIZE_MAX;       // max.config.value.bytes
+  std::int64_t weight = 15 << 20;
+};
+
+/// Of an image, or the difference that a decision would make. `times` is 1 for what comes and -1 for what goes.
+class Footprint {
+ public:
+  static Footprint of(const metadata::ClusterImage& image);
+
+  void add_name(std::string_view topic, int times = 1);
+  void add_partition(const std::vector<metadata::BrokerId>& replicas, int times = 1);
+  void add_settings(std::string_view resource, const metadata::ConfigValues& values, int times = 1);
+  /// Follows `record`, which is about to be applied to `image`.
+  void follow(const metadata::ClusterImage& image, const metadata::Record& record);
+
+  /// Whether nothing that grows would be over its limit. Errors: POLICY_VIOLATION.
+  Outcome<> check_growth(const Footprint& growth, const MetadataLimits& limits) const;
+
+ private:
+  void add_topic(const metadata::ClusterImage& image, const metadata::TopicImage& topic, int times);
+
+  std::int64_t weight_ = 0;
+  std::int64_t partitions_ = 0;
+  std::map<metadata::BrokerId, std::int64_t> replicas_;
+};
+
+/// At least the encoded size of a record of a topic, a partition or a setting.
+std::int64_t record_bytes_max(const metadata::Record& record);
+
+}  // namespace faultline::controller

@@ -1,0 +1,46 @@
+// How much one request of a client may make the controller do. It is decided in one piece, and is one entry of the metadata log.
+#include <fmt/format.h>
+
+#include "broker/controller/controller.h"
+
+namespace faultline::controller {
+namespace {
+
+// In partitions that are created; the limit is Kafka's.
+constexpr std::size_t effort_max = 10'000;
+// A refused setting costs a search for what the client may have meant.
+constexpr std::size_t effort_of_bad_setting = 100;
+constexpr std::size_t value_bytes_per_effort = 128;
+// The last step of a request may write each partition once more, which is at most half of MetadataLimits::weight.
+constexpr std::int64_t decided_bytes_max = 4 << 20;
+
+}  // namespace
+
+Outcome<> Controller::spend(std::size_t effort) {
+  if (effort_ + effort > effort_max || decided_bytes_ > decided_bytes_max) {
+    return Refusal(
+        ErrorCode::policy_violation,
+        fmt::format("one request makes at most {} partitions or changes: ask for the others in another one", effort_max));
+  }
+  effort_ += effort;
+  return {};
+}
+
+Outcome<> Controller::check_settings(metadata::ConfigScope scope, const std::vector<ConfigEdit>& edits,
+                                     const metadata::ConfigValues& before, const metadata::ConfigValues& wanted) {
+  const auto check = [&]() -> Outcome<> {
+    for (const ConfigEdit& edit : edits) {
+      if (!edit.value && !before.contains(edit.key)) TRY(config_.check_config_key(scope, edit.key));
+      if (!edit.value || edit.value->size() <= config_.limits.config_value_bytes) continue;
+      return Refusal(ErrorCode::invalid_config, fmt::format("{}: a value of {} bytes; max.config.value.bytes is {}", edit.key,
+                                                            edit.value->size(), config_.limits.config_value_bytes));
+    }
+    return config_.check_config(scope, wanted);
+  };
+  Outcome<> legal = check();
+  for (const auto& [key, value] : wanted) effort_ += value.size() / value_bytes_per_effort;
+  if (!legal) effort_ += effort_of_bad_setting;
+  return legal;
+}
+
+}  // namespace faultline::controller

@@ -1,0 +1,61 @@
+// LogCommons: what all logs of a broker use together, and how much of it they may. Clients choose how many partitions there are,
+// how small their segments and how many their producers, so a limit for each log would be none for the broker.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <list>
+#include <utility>
+
+namespace faultline {
+
+class Segment;
+class TailCache;
+
+struct Tally {
+  std::int64_t max = INT64_MAX;
+  std::int64_t count = 0;
+
+  bool full() const { return count >= max; }
+};
+
+struct LogCommons {
+  Tally cached_bytes;      // over it, the tail caches that were appended to longest ago give up batches
+  Tally unwritten_bytes;   // at it, clients' appends are refused
+  Tally producers;         // at it, new producers are refused
+  Tally segments;          // at it, small segments are not closed
+  Tally closing_segments;  // closed, but open until they are synced; at it, small segments are not closed
+  std::size_t read_files_max = SIZE_MAX;
+
+  std::list<TailCache*> caches;     // those with batches, by their last append
+  std::deque<Segment*> read_files;  // the segments that were last opened for a read
+};
+
+/// A part of a tally, for as long as this object lives.
+class Counted {
+ public:
+  Counted() = default;
+  /// Without `commons` it counts nothing.
+  Counted(LogCommons* commons, Tally LogCommons::* tally, std::size_t count)
+      : tally_(commons == nullptr ? nullptr : &(commons->*tally)) {
+    set(count);
+  }
+  Counted(Counted&& other) noexcept : tally_(std::exchange(other.tally_, nullptr)), count_(other.count_) {}
+  Counted& operator=(Counted&& other) noexcept {
+    std::swap(tally_, other.tally_);
+    std::swap(count_, other.count_);
+    return *this;
+  }
+  ~Counted() { set(0); }
+
+  void set(std::size_t count) {
+    const std::int64_t before = std::exchange(count_, static_cast<std::int64_t>(count));
+    if (tally_ != nullptr) tally_->count += count_ - before;
+  }
+
+ private:
+  Tally* tally_ = nullptr;
+  std::int64_t count_ = 0;
+};
+
+}  // namespace faultline

@@ -1,0 +1,65 @@
+// Admission: which connections a process keeps, on all of its listeners, and the memory that they share.
+//
+// Clients count against max.connections and max.connections.per.ip, members of the cluster do not. But a member looks like a
+// client until it has proved itself. So a connection beyond the limits is kept for a moment, *on probation*: it may do the
+// handshake and nothing else. When there are too many of those, the oldest is closed, once it has had the time for a handshake.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <string>
+
+#include "broker/config/broker_config.h"
+#include "broker/server/handlers/peer_memory.h"
+#include "runtime/env.h"
+
+namespace faultline {
+
+class Admission {
+ public:
+  /// The place of one connection. Its stream outlives it.
+  class Seat {
+   public:
+    Seat(Admission& admission, Stream& stream);
+    ~Seat();
+    Seat(const Seat&) = delete;
+    Seat& operator=(const Seat&) = delete;
+
+    bool on_probation() const { return !limit_reached_.empty(); }
+    /// Whether the connection is to be closed at once: a cluster of one has no other members.
+    bool refused() const { return on_probation() && admission_.config_.is_alone(); }
+    /// The peer has proved that it is a member.
+    void promote(PeerMemory& memory);
+
+   private:
+    friend class Admission;
+    void vacate();
+
+    Admission& admission_;
+    Stream& stream_;
+    const Time since_;
+    std::string_view limit_reached_;  // the name of the limit
+    bool counted_ = false;
+  };
+
+  /// `config` outlives this.
+  Admission(Env& env, const BrokerConfig& config);
+
+  /// Suspends until one more connection can be on probation. Errors: cancelled.
+  Result<> make_room();
+  PeerPools& client_pools() { return client_pools_; }
+
+ private:
+  // Constant after construction.
+  Env& env_;
+  const BrokerConfig& config_;
+  // Volatile.
+  PeerPools client_pools_;
+  PeerPools member_pools_;
+  std::int32_t clients_ = 0;
+  std::map<std::string, std::int32_t> clients_by_host_;
+  std::deque<Seat*> on_probation_;  // oldest first
+};
+
+}  // namespace faultline

@@ -1,0 +1,96 @@
+// MemoryPool: a budget of bytes that many peers share, each through a MemoryAccount, so that the greedy ones wait and the modest
+// ones do not.
+//
+//   - The first bytes of an account are its own: they are always granted, and do not count against the pool.
+//   - An account that takes more has to leave a multiple of what it holds free for the others (the dynamic thresholds of
+//     Choudhury and Hahne, 1998). Of those that wait, the one with the least need goes first.
+//   - A charge that grows in steps names what is still to come, and gets a step only while all of that would fit (the banker's
+//     rule). So charges never wait for each other in a circle.
+//   - A charge that is too large for these rules is granted when the pool has no other.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <utility>
+
+#include "base/result.h"
+#include "runtime/fiber.h"
+
+namespace faultline {
+
+class MemoryPool {
+ public:
+  explicit MemoryPool(std::int64_t capacity) : capacity_(capacity) {}
+  MemoryPool(const MemoryPool&) = delete;
+  MemoryPool& operator=(const MemoryPool&) = delete;
+
+  std::int64_t capacity() const { return capacity_; }
+  std::int64_t used() const { return used_; }
+
+ private:
+  friend class MemoryAccount;
+  friend class MemoryCharge;
+  void wake_next();
+
+  const std::int64_t capacity_;
+  std::int64_t used_ = 0;
+  std::multimap<std::int64_t, Fiber*, std::greater<>> waiting_;  // by the greatest used_ at which each may go on
+};
+
+/// What one peer holds of a pool. At most one fiber at a time waits for it.
+class MemoryAccount {
+ public:
+  static constexpr std::int64_t own_bytes = 16 << 10;
+
+  explicit MemoryAccount(MemoryPool& pool) : pool_(&pool) {}
+  MemoryAccount(const MemoryAccount&) = delete;
+  MemoryAccount& operator=(const MemoryAccount&) = delete;
+
+  const MemoryPool& pool() const { return *pool_; }
+  /// Whether another account waits for memory of which this one holds some.
+  bool contended() const { return shared() > 0 && pool_->waiting_.size() > (waiter_ == nullptr ? 0U : 1U); }
+  /// Goes over to another pool, with all charges. Requires: no fiber waits for this account.
+  void move_to(MemoryPool& pool);
+
+ private:
+  friend class MemoryCharge;
+  std::int64_t shared() const { return held_ > own_bytes ? held_ - own_bytes : 0; }
+  void change(std::int64_t bytes);
+
+  MemoryPool* pool_;
+  std::int64_t held_ = 0;
+  Fiber* waiter_ = nullptr;
+};
+
+/// Bytes of an account, which outlives this. They are given back with this object.
+class MemoryCharge {
+ public:
+  /// Of no account: only to be assigned to.
+  MemoryCharge() = default;
+  explicit MemoryCharge(MemoryAccount& account) : account_(&account) {}
+  MemoryCharge(MemoryCharge&& other) noexcept : account_(other.account_), bytes_(std::exchange(other.bytes_, 0)) {}
+  MemoryCharge& operator=(MemoryCharge&& other) noexcept {
+    std::swap(account_, other.account_);
+    std::swap(bytes_, other.bytes_);
+    return *this;
+  }
+  ~MemoryCharge() {
+    if (bytes_ != 0) account_->change(-bytes_);
+  }
+
+  /// Adds `bytes`, if they and those `to_come` may be taken now.
+  bool try_grow(std::size_t bytes, std::size_t to_come = 0);
+  /// Suspends until try_grow() succeeds. Errors: cancelled.
+  Result<> grow(std::size_t bytes, std::size_t to_come = 0);
+  /// Replaces an estimate by what is really in use, be it less or more.
+  void correct_to(std::size_t bytes);
+
+ private:
+  std::int64_t used_max(std::size_t more) const;
+
+  MemoryAccount* account_ = nullptr;
+  std::int64_t bytes_ = 0;
+};
+
+}  // namespace faultline

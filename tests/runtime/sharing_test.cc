@@ -1,0 +1,98 @@
+// How fibers share the processor (give_way) and memory (MemoryPool).
+#include <catch2/catch.hpp>
+#include <deque>
+#include <string>
+
+#include "runtime/memory_pool.h"
+#include "runtime/sync.h"
+#include "runtime/tasks.h"
+
+namespace faultline {
+namespace {
+
+/// Time passes when a fiber says that it has worked.
+class TimedWorld final : public Tasks, public Clock {
+ public:
+  explicit TimedWorld(FiberStackPool& stacks) : Tasks(stacks) { set_stopwatch(*this); }
+
+  Time now() const override { return now_; }
+  WallTime wall_now() const override { return {}; }
+  void work(Duration time) { now_ += time; }
+  void run() {
+    while (has_ready()) run_ready();
+  }
+
+ private:
+  void on_ready() override {}
+  void on_earlier_timer(Time) override {}
+
+  Time now_{};
+};
+
+constexpr std::size_t megabyte = 1'000'000;
+
+TEST_CASE("give_way: among a hundred busy fibers the loop turns every millisecond, and a short piece of work goes first") {
+  FiberStackPool stacks;
+  TimedWorld world(stacks);
+  for (int i = 0; i < 100; ++i) {
+    world.spawn_root("busy", [&] {
+      for (;;) {
+        give_way_before(500us);
+        world.work(500us);
+      }
+    });
+  }
+  for (int i = 0; i < 1000; ++i) {
+    const Time before = world.now();
+    world.run_ready();
+    REQUIRE(world.now() - before <= 2ms);
+  }
+  bool done = false;
+  world.spawn_root("short", [&] {
+    give_way();
+    done = true;
+  });
+  world.run_ready();
+  CHECK(done);
+  world.drop_all();
+  CHECK_FALSE(world.has_ready());
+}
+
+TEST_CASE("memory pool: large charges leave room for smaller ones, and the smallest are always granted") {
+  MemoryPool pool(100 * megabyte);
+  std::deque<MemoryAccount> accounts;
+  std::deque<MemoryCharge> charges;
+  const auto take = [&](std::size_t bytes) { return charges.emplace_back(accounts.emplace_back(pool)).try_grow(bytes); };
+  for (const std::size_t bytes : {10 * megabyte, megabyte, megabyte / 10}) {
+    REQUIRE(take(bytes));
+    while (take(bytes)) REQUIRE(pool.used() <= pool.capacity());
+  }
+  charges.front().correct_to(200 * megabyte);
+  CHECK(take(MemoryAccount::own_bytes));
+  charges.clear();
+  CHECK(pool.used() == 0);
+}
+
+TEST_CASE("memory pool: charges that grow side by side all get to their end, also those larger than the pool") {
+  const std::size_t steps = GENERATE(4U, 12U);
+  FiberStackPool stacks;
+  TimedWorld world(stacks);
+  MemoryPool pool(10 * megabyte);
+  int done = 0;
+  for (int i = 0; i < 20; ++i) {
+    world.spawn_root("grows", [&] {
+      MemoryAccount account(pool);
+      MemoryCharge charge(account);
+      for (std::size_t left = steps; left > 0; --left) {
+        if (!charge.grow(megabyte, (left - 1) * megabyte) || !yield()) return;
+        CHECK(pool.used() <= 12'000'000);
+      }
+      ++done;
+    });
+  }
+  world.run();
+  CHECK(done == 20);
+}
+
+}  // namespace
+}  // namespace faultline
