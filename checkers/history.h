@@ -66,8 +66,9 @@ struct LogRecord {
   bool operator==(const LogRecord&) const = default;
 };
 
-/// What is known of a record beyond its place and value. `key`, `bytes` and `tombstone` are those of the value, whichever operation tells
-/// them; producer, epoch, sequence and timestamp are as the log holds them (a poll) or as they were sent (a send).
+/// What is known of a record beyond its place and value. `key`, `bytes` and `tombstone` are those of the value, whichever
+/// operation tells them; producer, epoch, sequence and timestamp are as the log holds them (a poll) or as they were sent (a
+/// send).
 struct RecordAttributes {
   std::int64_t key = no_key;
   std::int64_t producer = -1;  // Kafka's producer id

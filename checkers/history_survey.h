@@ -74,8 +74,8 @@ struct HistorySurvey {
 
 HistorySurvey survey(const LogHistory& history);
 
-/// Calls visit(index, operation) for all operations in order, and asks ahead for the memory of those to come: that is what the time
-/// of a pass is spent on.
+/// Calls visit(index, operation) for all operations in order, and asks ahead for the memory of those to come: that is what the
+/// time of a pass is spent on.
 template <class Visit>
 void for_each_operation(const LogHistory& history, Visit visit) {
   constexpr std::size_t operations_ahead = 16;  // far enough for the farthest cache, near enough to be still there

@@ -39,7 +39,7 @@ struct Operation {
   std::uint32_t index = 0;
   bool operator==(const Operation&) const = default;
 };
-/// Who does operations.
+/// A client that does operations.
 struct Process {
   std::int32_t process = 0;
   bool operator==(const Process&) const = default;
@@ -131,13 +131,13 @@ struct Names {
   std::map<std::int32_t, std::string> processes{};  // "reader-1"; each start of a client is a process of its own
   std::map<std::int32_t, std::string> nodes{};      // "broker-2"
   std::vector<std::string> keys{};                  // by number; an empty one is the only object
-  /// Who sent a record, by the value of his record 0; the others count up from it. Record 17 of bulky-0 is "bulky-0#17".
+  /// The sender of a record, by the value of its record 0; the others count up from it. Record 17 of bulky-0 is "bulky-0#17".
   std::map<std::int64_t, std::string> senders{};
   /// Values that are no numbers, from first_text_value on.
   std::vector<std::string> texts{};
 
   std::string value(std::int64_t value) const;
-  /// Who sent the record of this value; empty if that is not known.
+  /// The sender of the record with this value; empty if that is not known.
   std::string sender(std::int64_t value) const;
   std::string process(std::int32_t process) const;
   std::string node(std::int32_t node) const;

@@ -1,5 +1,5 @@
-// Most formats hold the same events, which go through one by one. Two pairs do not: our words for a log and Jepsen's, between which lies
-// a LogHistory; and the session notation, whose 0 is a value or nothing, which only its end tells.
+// Most formats hold the same events, which go through one by one. Two pairs do not: our words for a log and Jepsen's, between
+// which lies a LogHistory; and the session notation, whose 0 is a value or nothing, which only its end tells.
 #include "checkers/formats/convert.h"
 
 #include <set>

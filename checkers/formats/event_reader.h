@@ -1,9 +1,9 @@
 // EventReader: the events of a history file, one after another, in the order in which they happened.
 //
-// Every format that we read becomes the same events here, so that the converters (to_log.h, to_operations.h, to_transactions.h) know
-// none of them. A file is data: whatever is wrong with it comes back as "file:line:column: what was expected", with what to do about
-// it, never as a crash. Memory is the window and one event, but for Porcupine's JSON lines, which come in no order of time and are
-// kept whole.
+// Every format that we read becomes the same events here, so that the converters (to_log.h, to_operations.h, to_transactions.h)
+// know none of them. A file is data: whatever is wrong with it comes back as "file:line:column: what was expected", with what to
+// do about it, never as a crash. Memory is the window and one event, but for Porcupine's JSON lines, which come in no order of
+// time and are kept whole.
 #pragma once
 
 #include <cstdint>

@@ -1,8 +1,8 @@
 // EventWriter: the counterpart of EventReader: events, one after another, as a file of some format.
 //
-// Formats differ in what they can say. What *no* file of a format says (Porcupine's operations know of no faults, the session notation
-// of no time) is left out and counted. What this history says and the format has no word for is refused, with its place, because a
-// verdict might depend on it; with `lossy` it is left out, and the result says so.
+// Formats differ in what they can say. What *no* file of a format says (Porcupine's operations know of no faults, the session
+// notation of no time) is left out and counted. What this history says and the format has no word for is refused, with its place,
+// because a verdict might depend on it; with `lossy` it is left out, and the result says so.
 // docs/CHECKING.md has the table.
 #pragma once
 

@@ -1,8 +1,8 @@
 // FaultCollector: what was done to the system, out of the events of processes that are no clients.
 //
-// In our own format a fault is one line with its end. Jepsen's nemesis leaves two :info events an operation, and an operation often
-// begins what another one ends (:start-partition and :stop-partition, :kill and :start, :pause and :resume): the fault lasts from
-// the first event of the one to the last of the other. What nothing ends lasts as long as its own operation.
+// In our own format a fault is one line with its end. Jepsen's nemesis leaves two :info events an operation, and an operation
+// often begins what another one ends (:start-partition and :stop-partition, :kill and :start, :pause and :resume): the fault
+// lasts from the first event of the one to the last of the other. What nothing ends lasts as long as its own operation.
 #pragma once
 
 #include <cstddef>
@@ -22,8 +22,8 @@ class FaultCollector {
  public:
   /// Notes an event of no client. `now`: its time.
   void add(const Event& event, Time now);
-  /// An operation was under way from `begin` to `end`, which is now; called as operations end. One that never ends is told of when it
-  /// begins, with both equal.
+  /// An operation was under way from `begin` to `end`, which is now; called as operations end. One that never ends is told of
+  /// when it begins, with both equal.
   void note_operation(Time begin, Time end);
   std::uint64_t count() const { return faults_.size(); }
   /// How many faults were in force during an operation.

@@ -281,8 +281,8 @@ bool FormParser::escaped_text(const char* opening, Value& result) {
   return true;
 }
 
-// JSON is UTF-8 and nothing else. Taken as they are, two names could become one when they are written again, with the odd bytes replaced.
-// EDN comes from printers of whatever a system answered, and is taken as it is.
+// JSON is UTF-8 and nothing else. Taken as they are, two names could become one when they are written again, with the odd bytes
+// replaced. EDN comes from printers of whatever a system answered, and is taken as it is.
 bool FormParser::check_utf8(const char* begin, const char* end) {
   if (notation_ != Notation::json) return true;
   const std::string_view bytes(begin, static_cast<std::size_t>(end - begin));

@@ -1,7 +1,7 @@
 // FormParser: one value at a time out of a window of text, as EDN or as JSON.
 //
-// The parser never waits and never reads past the window: a value that does not end inside it is `incomplete`, and the caller comes
-// back with a longer window. Depth is bounded, so that no input can exhaust the stack.
+// The parser never waits and never reads past the window: a value that does not end inside it is `incomplete`, and the caller
+// comes back with a longer window. Depth is bounded, so that no input can exhaust the stack.
 // EDN: https://github.com/edn-format/edn, and what Clojure's printer adds to it: records (#jepsen.history.Op{...}), regular
 // expressions, metadata, ##NaN. JSON: RFC 8259.
 #pragma once

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::array formats{Format::jsonl, Format::json, Format::edn, Format::jepsen_log, Format::porcupine, Format::sessions};
 
-// The first object says whose it is.
+// The first object tells the format.
 std::optional<Format> detect_json(const Value& first) {
   if (!first.is_map()) return std::nullopt;
   if (first.find("format").text() == "faultline-history") return Format::jsonl;

@@ -1,7 +1,8 @@
-// A LogHistory as text and back: one JSON object a line, one event an object. The grammar and an example: docs/formats/history.md.
+// A LogHistory as text and back: one JSON object a line, one event an object. The grammar and an example:
+// docs/formats/history.md.
 //
-// A file from outside is data: whatever is wrong with it comes back as "file:line:column: what was expected", never as a crash and
-// never as a history that breaks the promises of checkers/history.h.
+// A file from outside is data: whatever is wrong with it comes back as "file:line:column: what was expected", never as a crash
+// and never as a history that breaks the promises of checkers/history.h.
 #pragma once
 
 #include <string>
@@ -13,7 +14,8 @@
 
 namespace faultline::formats {
 
-/// `history` as JSONL, ending in a newline, in pieces of some 64 KiB. Strings that are not UTF-8 have the offending bytes replaced.
+/// `history` as JSONL, ending in a newline, in pieces of some 64 KiB. Strings that are not UTF-8 have the offending bytes
+/// replaced.
 void write_history(const checkers::LogHistory& history, const TextSink& sink);
 std::string write_history(const checkers::LogHistory& history);
 

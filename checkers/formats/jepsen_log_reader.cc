@@ -1,5 +1,5 @@
-// Jepsen's logs: history.txt ("5<TAB>:invoke<TAB>:cas<TAB>[1 2]") and jepsen.log, old and new, where the same stands at the end of a line
-// ("INFO  jepsen.util - 5 :invoke :cas [1 2]"). What is no event is passed over; a log has much of it.
+// Jepsen's logs: history.txt ("5<TAB>:invoke<TAB>:cas<TAB>[1 2]") and jepsen.log, old and new, where the same stands at the end
+// of a line ("INFO  jepsen.util - 5 :invoke :cas [1 2]"). What is no event is passed over; a log has much of it.
 #include <fmt/format.h>
 
 #include <limits>

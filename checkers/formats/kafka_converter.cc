@@ -169,8 +169,8 @@ class KafkaConverter final : public LogConverter {
     return {};
   }
 
-  // Who has subscribed may own other partitions at each poll. Where the history never says when that happened, it may always
-  // have.
+  // A process that has subscribed may own other partitions at each poll. Where the history never says when that happened, it may
+  // always have.
   static void forget_positions_of_members(LogHistory& history) {
     std::set<std::int32_t> members;
     for (LogOperation& operation : history.operations) {

@@ -183,8 +183,8 @@ void KafkaEvents::add_sends(const LogOperation& operation, bool offsets, std::ve
   }
 }
 
-// [:poll], and [:poll {k [[offset v] ...]}] in the end. A partition that comes up a second time, after another one, begins another poll:
-// so the order of the records is kept.
+// [:poll], and [:poll {k [[offset v] ...]}] in the end. A partition that comes up a second time, after another one, begins
+// another poll: so the order of the records is kept.
 void KafkaEvents::add_polls(const LogOperation& operation, bool completion, std::vector<Value>& mops) {
   if (operation.kind == OperationKind::send) return;
   const std::span<const LogRecord> records = history_.polled_by(operation);

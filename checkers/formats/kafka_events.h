@@ -1,8 +1,9 @@
-// KafkaEvents: a history of a log in the words of Jepsen's workload `kafka`, event by event: what kafka_converter.cc reads, the other
-// way round.
+// KafkaEvents: a history of a log in the words of Jepsen's workload `kafka`, event by event: what kafka_converter.cc reads, the
+// other way round.
 //
-// That workload knows sends, polls, transactions of both, :assign and :subscribe. Groups' commits, what is known of a record beyond its
-// offset and value, and the exact end of a poll it has no words for: such a history is refused, unless it may lose them.
+// That workload knows sends, polls, transactions of both, :assign and :subscribe. Groups' commits, what is known of a record
+// beyond its offset and value, and the exact end of a poll it has no words for: such a history is refused, unless it may lose
+// them.
 #pragma once
 
 #include <memory>

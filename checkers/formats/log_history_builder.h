@@ -47,8 +47,8 @@ class LogHistoryBuilder {
   checkers::PartitionIndex last_{0};
 };
 
-/// The last event of the sends of a history; 0 if it has none. Jepsen's workload reads everything once more when all has been sent:
-/// no field says so, the order does.
+/// The last event of the sends of a history; 0 if it has none. Jepsen's workload reads everything once more when all has been
+/// sent: no field says so, the order does.
 std::uint32_t last_event_of_sends(const checkers::LogHistory& history);
 
 /// The outcome that a completion's type says.

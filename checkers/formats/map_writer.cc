@@ -1,7 +1,8 @@
-// Events as maps, one a line: EDN as Jepsen has it, JSON as elle-cli has it, and our own format, which says in a header what it is about.
+// Events as maps, one a line: EDN as Jepsen has it, JSON as elle-cli has it, and our own format, which says in a header what it
+// is about.
 //
-// JSON has one kind of name, EDN has keywords for those that are part of the language of histories. So a text becomes a keyword where
-// EDN's readers expect one: types, functions, names of fields, the words of micro-operations.
+// JSON has one kind of name, EDN has keywords for those that are part of the language of histories. So a text becomes a keyword
+// where EDN's readers expect one: types, functions, names of fields, the words of micro-operations.
 #include <algorithm>
 #include <array>
 #include <vector>

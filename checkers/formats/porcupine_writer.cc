@@ -1,8 +1,8 @@
 // Porcupine's operations as JSON, in the order in which they end; those that never do come last.
 //
-// Porcupine's order is that of times, a return being later than a call of the same time. Events are in the order of their indices, so
-// that a time is at least one more than that of the event before. An operation that failed has not happened and is left out; one of
-// unknown outcome has no Return. Times that the file does not tell count events.
+// Porcupine's order is that of times, a return being later than a call of the same time. Events are in the order of their
+// indices, so that a time is at least one more than that of the event before. An operation that failed has not happened and is
+// left out; one of unknown outcome has no Return. Times that the file does not tell count events.
 #include <algorithm>
 #include <limits>
 #include <map>

@@ -1,8 +1,8 @@
 // Transactions over registers as r(key,value,session,txn) and w(...): integers only, a session a process.
 //
-// The notation knows what committed and, write by write, what aborted. It knows no time, so of a history with invocations only the order
-// within a process is kept. It has no word for nothing: a read of the initial value is a read of 0, which is right only as long as
-// no transaction writes 0 to that key.
+// The notation knows what committed and, write by write, what aborted. It knows no time, so of a history with invocations only
+// the order within a process is kept. It has no word for nothing: a read of the initial value is a read of 0, which is right only
+// as long as no transaction writes 0 to that key.
 #include <fmt/format.h>
 
 #include <algorithm>

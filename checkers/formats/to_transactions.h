@@ -1,7 +1,8 @@
 // TransactionConverter: events of transactions as a history for the transaction checkers (checkers/transactions).
 //
-// A transaction is an operation whose value is a vector of micro-operations: [:append k v] and [:r k [v ...]] over lists, [:w k v] and
-// [:r k v] over registers, as Elle has them. Its writes are known from the invocation on; what it read is known if it is ok.
+// A transaction is an operation whose value is a vector of micro-operations: [:append k v] and [:r k [v ...]] over lists, [:w k
+// v] and [:r k v] over registers, as Elle has them. Its writes are known from the invocation on; what it read is known if it is
+// ok.
 #pragma once
 
 #include <cstdint>

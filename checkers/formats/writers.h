@@ -17,7 +17,8 @@ std::unique_ptr<EventWriter> make_porcupine_writer(const WriteOptions& options, 
 /// r(key,value,session,txn) and w(key,value,session,txn).
 std::unique_ptr<EventWriter> make_session_writer(const WriteOptions& options, TextSink sink);
 
-/// Whether histories of this model name an object by the first half of a pair, [key value]; its functions tell a pair from a value.
+/// Whether histories of this model name an object by the first half of a pair, [key value]; its functions tell a pair from a
+/// value.
 bool has_keyed_values(const Workload& workload);
 /// The object and the rest of the value of an event of such a history; of others the value is all there is.
 Target keyed_target(const Event& event, const Workload& workload);

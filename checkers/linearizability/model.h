@@ -28,10 +28,11 @@
 // and some more help with long histories:
 //
 //   resets(input) -> bool, out_of_reach(state, input, output) -> bool
-//                                    for states that only grow, but for operations that reset them: true if no operations but resets
-//                                    lead from the state to one in which this observing operation has this output
+//                                    for states that only grow, but for operations that reset them: true if no operations but
+//                                    resets lead from the state to one in which this observing operation has this output
 //   bytes(state) -> std::size_t      what a state occupies on the heap, for the memory budget
-//   refine(operations, items)        takes away indefinite operations that cannot matter, and bounds those that must have happened
+//   refine(operations, items)        takes away indefinite operations that cannot matter, and bounds those that must have
+//                                    happened
 //   decide(operations, items)        answers without a search, where the history allows it
 //   touched(operation, values)       says what depends on what, to make witnesses smaller
 //   settles(operation), always_possible(operation)

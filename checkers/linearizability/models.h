@@ -1,7 +1,7 @@
 // The built-in models: sequential objects, as functions from a state and an operation to the next state.
 //
-// checkers/linearizability/model.h says what a model is, for programs that bring one of their own. Every object has a `key`, which
-// the reader of a history makes from whatever names it there (0 if there is one object only); objects are checked each for
+// checkers/linearizability/model.h says what a model is, for programs that bring one of their own. Every object has a `key`,
+// which the reader of a history makes from whatever names it there (0 if there is one object only); objects are checked each for
 // itself.
 //
 // Values are numbers. A reader that meets other values (nil, keywords, text) numbers them, and keeps `nil` for "nothing".
@@ -139,7 +139,7 @@ struct MutexInput {
   enum class Kind : std::uint8_t { acquire, release };
   Kind kind = Kind::acquire;
   Key key = 0;
-  std::int32_t owner = 0;  // who asks: the process, as a rule. Matters if the model checks owners
+  std::int32_t owner = 0;  // the caller: the process, as a rule. Matters if the model checks owners
   bool operator==(const MutexInput&) const = default;
 };
 struct MutexOutput {

@@ -4,9 +4,10 @@
 // model that fits: checkers/linearizability/models.h. Only what matters to the question is left:
 //
 //   - an operation that is known to have failed, that is, of which no attempt took effect, is left out;
-//   - an operation without a completion, or with an indefinite one, is `indefinite`: it may have taken effect at any time after its
-//     invocation, *or never*. Its completion, if there is one, bounds nothing, and its output is not looked at;
-//   - time is the order of events: indices are unique within a history, so that two operations overlap, or one is before the other.
+//   - an operation without a completion, or with an indefinite one, is `indefinite`: it may have taken effect at any time after
+//     its invocation, *or never*. Its completion, if there is one, bounds nothing, and its output is not looked at;
+//   - time is the order of events: indices are unique within a history, so that two operations overlap, or one is before the
+//     other.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// Queues and stacks whose values are put once and whose takes are all known, decided in O(n log n). A value is in the structure *for
-// sure* from the completion of its put to the invocation of its take.
+// Queues and stacks whose values are put once and whose takes are all known, decided in O(n log n). A value is in the structure
+// *for sure* from the completion of its put to the invocation of its take.
 //
 // Both: a take returns what was put, once, and does not end before the put began; while a take found nothing there was a moment
 // at which no value was in for sure.

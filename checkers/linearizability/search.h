@@ -10,11 +10,11 @@
 //   - one that would change nothing is not tried;
 //   - a configuration that has used up more of them than another, like it in all else, is *dominated* and not gone into.
 //
-// Where a state only grows (a log, a text that is appended to), an operation that is still to observe it tells early that an order
-// was wrong: such a configuration is given up at once.
+// Where a state only grows (a log, a text that is appended to), an operation that is still to observe it tells early that an
+// order was wrong: such a configuration is given up at once.
 //
-// The core knows nothing of models: states and kinds of steps are numbers, and a Stepper knows the function between them. So it is
-// compiled once.
+// The core knows nothing of models: states and kinds of steps are numbers, and a Stepper knows the function between them. So it
+// is compiled once.
 #pragma once
 
 #include <cstdint>

@@ -1,8 +1,8 @@
 // The models whose state is a sequence: queue, stack, append-only log.
 //
-// Their refine() matters more than their apply(): an indefinite put or append whose value was never seen cannot explain anything, and
-// one whose value was seen must have happened before it was. Without this each indefinite put doubles the sequences that a search
-// goes through; with it there are hardly any indefinite operations left.
+// Their refine() matters more than their apply(): an indefinite put or append whose value was never seen cannot explain anything,
+// and one whose value was seen must have happened before it was. Without this each indefinite put doubles the sequences that a
+// search goes through; with it there are hardly any indefinite operations left.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -1,9 +1,9 @@
 // Sets that only grow and are read whole, decided without a search: the sweep that decides logs, with sets for offsets.
 //
-// What the reads returned must be a chain, each set within the next. An element was added before the first read that has it and after the last
-// one that has not. So everything has a place: adds by the first read that has the element, then the reads of that set. Going through
-// the places in order, nothing can take effect before the latest invocation so far; what had ended by then has no place.
-// Sets without such reads need none of this: their elements are judged one by one.
+// What the reads returned must be a chain, each set within the next. An element was added before the first read that has it and
+// after the last one that has not. So everything has a place: adds by the first read that has the element, then the reads of that
+// set. Going through the places in order, nothing can take effect before the latest invocation so far; what had ended by then has
+// no place. Sets without such reads need none of this: their elements are judged one by one.
 #include <algorithm>
 #include <tuple>
 

@@ -1,13 +1,13 @@
-// Stacks whose values are pushed once and whose pops are all known, decided in O(n log n): the bound of Lee and Mathur, "Efficient
-// decrease-and-conquer linearizability monitoring" (arXiv:2410.04581), by taking values away one by one as they do. (Abdulla and
-// others, "Efficient linearizability monitoring", PLDI 2025, have O(n^2) for stacks and O(n log n) for queues.)
+// Stacks whose values are pushed once and whose pops are all known, decided in O(n log n): the bound of Lee and Mathur,
+// "Efficient decrease-and-conquer linearizability monitoring" (arXiv:2410.04581), by taking values away one by one as they do.
+// (Abdulla and others, "Efficient linearizability monitoring", PLDI 2025, have O(n^2) for stacks and O(n log n) for queues.)
 //
 // In the order of a stack the stays of two values are nested or apart. A value whose push and pop overlap can come and go in one
 // moment: it never matters. Of the others, where no value is in for sure the stack can be taken as empty, and what is before and
-// after that moment is judged by itself: a *run* is a stretch of time in which at every moment some value is in for sure. In a run one value
-// must be at the bottom all the time: its push can be before the first that ends, its pop after the last that begins. Any
-// value with this property may be taken for it, since it then allows whatever the others do. Without it the run falls apart
-// into smaller ones, and so on. A run without such a value has no order.
+// after that moment is judged by itself: a *run* is a stretch of time in which at every moment some value is in for sure. In a
+// run one value must be at the bottom all the time: its push can be before the first that ends, its pop after the last that
+// begins. Any value with this property may be taken for it, since it then allows whatever the others do. Without it the run falls
+// apart into smaller ones, and so on. A run without such a value has no order.
 //
 // Two trees find the bottom of a run: one gives the values whose push began before the run, each once, as runs get shorter; the
 // other, of these, the one whose pop ends last. A third counts the values that are in for sure at each moment, to find the gaps.
@@ -142,7 +142,8 @@ class StackOrder {
       stretches.back().first = end;
       if (end >= to) stretches.pop_back();
       if (begin == to) continue;
-      // The run is from moment `begin` to moment `end`; its values are neighbours, since they are sorted by the end of their push.
+      // The run is from moment `begin` to moment `end`; its values are neighbours, since they are sorted by the end of their
+      // push.
       const std::uint32_t first = first_row_from(moments_[begin]);
       const std::uint32_t last =
           end < moments_.size() ? first_row_from(moments_[end]) : static_cast<std::uint32_t>(values_.size());

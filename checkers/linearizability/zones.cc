@@ -1,9 +1,9 @@
 // Registers whose values are written once, decided in O(n log n): Gibbons and Korach, "Testing shared memories" (1997).
 //
 // The write of a value and its reads are a cluster: no other write takes effect between them. From the first completion in a
-// cluster to the last invocation in it the register holds its value for sure, if the former is before the latter: a *forward zone*. Else
-// the cluster can take effect at one moment between them, the last invocation and the first completion: a *backward zone*.
-// There is an order if and only if no read ends before its write begins, no two forward zones overlap, and no backward
+// cluster to the last invocation in it the register holds its value for sure, if the former is before the latter: a *forward
+// zone*. Else the cluster can take effect at one moment between them, the last invocation and the first completion: a *backward
+// zone*. There is an order if and only if no read ends before its write begins, no two forward zones overlap, and no backward
 // zone lies within a forward one.
 #include <algorithm>
 #include <limits>

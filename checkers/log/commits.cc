@@ -79,8 +79,8 @@ class Commits {
     }
   }
 
-  // A consumer that goes back to read again also commits again from there. It may do so for any group: what was committed before is no
-  // bound any more.
+  // A consumer that goes back to read again also commits again from there. It may do so for any group: what was committed before
+  // is no bound any more.
   void forget_highest(const LogOperation& moved) {
     for (const LogRecord& record : history_.records_of(moved)) {
       const std::uint32_t partition = record.partition.value();
@@ -182,7 +182,7 @@ class Commits {
   const LogCheck& check_;
   const LogHistory& history_;
   std::map<std::tuple<std::uint32_t, std::uint32_t, std::int32_t>, Commit> highest_;  // partition, group, generation
-  std::map<std::uint32_t, Commit> newest_;                                            // group: generation and who brought it
+  std::map<std::uint32_t, Commit> newest_;                                            // group: generation and its rebalance
   std::map<std::pair<std::uint32_t, std::uint32_t>, Committed> committed_;            // group, partition
 };
 

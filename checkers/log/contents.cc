@@ -147,7 +147,8 @@ class Contents {
     return model_.at_index(value.partition, value.first_index).offset;
   }
 
-  // Per value whether the process that read its partition to the end had it, or may have: from a poll of which no answer is known.
+  // Per value whether the process that read its partition to the end had it, or may have: from a poll of which no answer is
+  // known.
   std::vector<bool> seen_by_final_readers() const {
     std::set<std::int32_t> unsure;
     std::vector<bool> seen(model_.values.size(), false);
@@ -168,8 +169,8 @@ class Contents {
     return seen;
   }
 
-  // Whether an acknowledged record was not in the log any more when that was read to its end: it lay beyond the end, or the reader did not
-  // meet it.
+  // Whether an acknowledged record was not in the log any more when that was read to its end: it lay beyond the end, or the
+  // reader did not meet it.
   bool is_gone(const LogModel::Value& value, std::uint32_t read, bool seen) const {
     const LogOperation& writer = history_.operations[value.writer];
     const LogOperation& final_read = history_.operations[read];

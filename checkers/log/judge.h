@@ -1,8 +1,8 @@
 // The judge of a partitioned log: does what clients were told fit one log per partition, with nothing lost, doubled, reordered or
 // invented, and is everything kept that the configuration promises?
 //
-// One function for all histories of logs: those of trials, of `faultline check`, and of tests on real processes. A pure function of a
-// history, near linear in practice. The foundations, per partition:
+// One function for all histories of logs: those of trials, of `faultline check`, and of tests on real processes. A pure function
+// of a history, near linear in practice. The foundations, per partition:
 //   committed   an operation that is ok, or indefinite with a value that an ok poll returned
 //   log         offset -> values, from the polls of any outcome and the sends of committed operations
 //   index       the rank of an offset among those the log knows: holes (control records, lost attempts) do not count
@@ -46,26 +46,26 @@ struct RetentionPolicy {
 /// Which dependencies between operations are followed in search of cycles.
 enum class Dependencies : std::uint8_t {
   none,
-  reads,   // who was read precedes who read: G1c (with -process and -realtime) is a failure
-  writes,  // ... and the order of offsets: who wrote first, and who found the end before something was written
+  reads,   // a send precedes the polls that return it: G1c (with -process and -realtime) is a failure
+  writes,  // ... and the order of offsets: between two sends, and from a read of the end to the next send
 };
 
 /// How strictly a log is held to one order of all operations (linearizability.cc).
 struct LinearizabilityRules {
-  /// True: every offset belongs to an append, so that a hole needs an indefinite append to fill it. False where transaction markers,
-  /// compaction or a retry's unseen second copy may take offsets: holes then say nothing.
+  /// True: every offset belongs to an append, so that a hole needs an indefinite append to fill it. False where transaction
+  /// markers, compaction or a retry's unseen second copy may take offsets: holes then say nothing.
   bool fill_holes = true;
   /// True: a send may have appended its value more than once (retries without idempotence). One copy must take effect before the
   /// send ends; the others at any time after it began.
   bool duplicates_allowed = false;
   /// True: what one send appends to one partition is one batch, which lies side by side and becomes visible at once, so that no
-  /// exact read ends strictly inside it. Holes that only unseen batches of several records could fill make the answer `unknown`, and
-  /// so does a batch of which only a part was seen.
+  /// exact read ends strictly inside it. Holes that only unseen batches of several records could fill make the answer `unknown`,
+  /// and so does a batch of which only a part was seen.
   bool atomic_batches = false;
 };
 
-/// What the configuration on trial promises. Sequences, group generations and commits, and the visibility of transactions are judged
-/// wherever the history tells of them; what needs a promise has a member here.
+/// What the configuration on trial promises. Sequences, group generations and commits, and the visibility of transactions are
+/// judged wherever the history tells of them; what needs a promise has a member here.
 struct LogPromises {
   /// Anomalies that are told but do not make the history invalid. The defaults are those of a producer without idempotence:
   /// a retry after an attempt of unknown fate may append a second time, so `duplicate` is allowed. `int-send-skip` is never a
@@ -101,14 +101,14 @@ struct LogPromises {
   static LogPromises idempotent();
 };
 
-/// The cycles that Kafka's transactions show without a fault: writes are not isolated and become visible partition by partition, so
-/// that with Dependencies::writes every cycle is told and none is a failure. To be added to LogPromises::tolerated.
+/// The cycles that Kafka's transactions show without a fault: writes are not isolated and become visible partition by partition,
+/// so that with Dependencies::writes every cycle is told and none is a failure. To be added to LogPromises::tolerated.
 std::vector<std::string> cycles_normal_with_writes();
 
 /// Judges `history` by all rules.
 ///
-/// Returns: `unknown`, with the reasons, if it breaks the foundations (a value sent twice to one partition), or if nothing is wrong
-///          but some rule could not be decided.
+/// Returns: `unknown`, with the reasons, if it breaks the foundations (a value sent twice to one partition), or if nothing is
+///          wrong but some rule could not be decided.
 Verdict judge_log(const LogHistory& history, const LogPromises& promises = {});
 
 struct LogCheck;

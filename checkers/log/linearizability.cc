@@ -7,14 +7,14 @@
 //   - A poll without an exact end is a lower bound only: having reached t it demands that append t-1 was possible before its
 //     completion. It never moves the sweep: append 0 at [0,1], append 1 at [3,5] and a poll that saw offset 0 at [8,10] are fine.
 //   - Offsets that nothing is known of were taken by indefinite appends that were never seen: the lowest hole by the earliest.
-// Nothing is sorted that is not out of order: the model has the offsets in order, an exact read is put before the first known offset
-// at or beyond its end, and of all polls that returned a record only the first to end can be too early.
+// Nothing is sorted that is not out of order: the model has the offsets in order, an exact read is put before the first known
+// offset at or beyond its end, and of all polls that returned a record only the first to end can be too early.
 // What breaks the log itself (two values at an offset, a value that was never sent) is a violation before the sweep. The search
 // this replaces is exponential; tests/checkers compares the two on some hundred thousand small random histories.
 //
 // A violation is one finding per partition, whose witness ends with the operation that cannot be placed; before it comes the one
-// that stands in its way. No answer is possible for acknowledged sends or reads that do not say their offsets, nor for transactions,
-// whose appends and visibility are two moments.
+// that stands in its way. No answer is possible for acknowledged sends or reads that do not say their offsets, nor for
+// transactions, whose appends and visibility are two moments.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -157,7 +157,8 @@ class Sweep {
     }
   }
 
-  // Where the records end that go to the same partition as `record`. A send that comes back to a partition begins another batch there.
+  // Where the records end that go to the same partition as `record`. A send that comes back to a partition begins another batch
+  // there.
   std::uint32_t end_of_batch(std::uint32_t record, const LogOperation& operation) const {
     const PartitionIndex partition = history_.records[record].partition;
     const std::uint32_t end = operation.first_record + operation.record_count;

@@ -3,8 +3,8 @@
 //
 //   wr  an ok operation polled what another sent
 //   ww  two operations sent neighbours of one partition (by index), the first the earlier
-//   rw  a read that states an exact end precedes who sent the first record at or beyond it. A poll without an end says only how far it
-//       got, not that there was no more, and gives no such edge
+//   rw  a read that states an exact end precedes the operation that sent the first record at or beyond it. A poll without an end
+//       says only how far it got, not that there was no more, and gives no such edge
 // Operations take part if they are committed. The search is that of the transactions checker, and so are the names: G0, G1c,
 // G-single, G-nonadjacent, G2-item, each with its -process and -realtime form. With Dependencies::reads there are only wr edges,
 // from every record polled; with ww edges the last record polled of each partition says as much as all.
@@ -122,7 +122,7 @@ class Cycles {
     }
   }
 
-  // Who sent the first record at or beyond `offset`, or no_row.
+  // The operation that sent the first record at or beyond `offset`, or no_row.
   std::uint32_t first_writer_from(std::uint32_t partition, std::int64_t offset) const {
     const auto begin = model_.by_index.begin() + model_.partition_base[partition];
     const auto end = begin + model_.index_count(partition);

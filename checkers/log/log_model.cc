@@ -1,7 +1,7 @@
 // One look at all operations tells how far offsets and values reach (history_survey.h), so that finding the row of either is a
-// subtraction. A second pass gives each value and offset its row and finds at the row of a polled record's offset the very value it
-// holds. Consumers are mostly near the end of the log: what a poll asks for is still in the cache from the send. So whatever ties
-// the two together is settled there and then, and not in passes of its own.
+// subtraction. A second pass gives each value and offset its row and finds at the row of a polled record's offset the very value
+// it holds. Consumers are mostly near the end of the log: what a poll asks for is still in the cache from the send. So whatever
+// ties the two together is settled there and then, and not in passes of its own.
 #include "checkers/log/log_model.h"
 
 #include <fmt/format.h>

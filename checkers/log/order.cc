@@ -1,12 +1,12 @@
 // The anomalies of order: what one process sent, or polled, must move forward through a partition without gaps.
 //
-// For each (process, partition) the position is the last record of an earlier ok operation; it is read when an operation begins and
-// written when one ends, so that operations of one process that overlap are never compared. For processes that do one thing at a
-// time this is exactly "consecutive operations". What makes positions meaningless makes them forgotten: assign, seek, a rebalance,
-// and a poll that returned records but did not succeed.
+// For each (process, partition) the position is the last record of an earlier ok operation; it is read when an operation begins
+// and written when one ends, so that operations of one process that overlap are never compared. For processes that do one thing
+// at a time this is exactly "consecutive operations". What makes positions meaningless makes them forgotten: assign, seek, a
+// rebalance, and a poll that returned records but did not succeed.
 //
-// Processes share nothing, so the events need not be walked through in their order: one pass over the operations, each after those
-// of its process that had ended when it began.
+// Processes share nothing, so the events need not be walked through in their order: one pass over the operations, each after
+// those of its process that had ended when it began.
 #include <algorithm>
 #include <string_view>
 
@@ -186,8 +186,8 @@ class OrderCheck {
     return began >= at.forgotten_at && began >= processes_[at.process_row].forgotten_at;
   }
 
-  // An ok operation: its first record in each partition continues the position, the others continue each other. What lies directly
-  // behind the one before is in order whatever the rules. Returns: the only track, if all records are of one partition.
+  // An ok operation: its first record in each partition continues the position, the others continue each other. What lies
+  // directly behind the one before is in order whatever the rules. Returns: the only track, if all records are of one partition.
   template <class Compare>
   std::uint32_t walk(std::uint32_t index, std::uint32_t process_row, RecordRange range, Walk Track::* side, Compare compare) {
     std::uint32_t row = no_row;

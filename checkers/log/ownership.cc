@@ -1,4 +1,4 @@
-// Who owns a partition: in one generation of a group never two members, and some time after the last change always one.
+// The owners of a partition: in one generation of a group never two members, and some time after the last change always one.
 //
 // Whether a partition is owned is asked at one moment between each two changes. The moments ascend, so that one state per group
 // is moved from each to the next, and says at any time which partitions are wanted and not owned.

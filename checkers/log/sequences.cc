@@ -2,8 +2,8 @@
 //
 // Judged on the log itself, as ok polls told of it: the epoch and sequence of each record by its offset. A producer's records of
 // one epoch count up by one (after 2^31-1 comes 0). A number left out is an error only if each offset between its neighbours was
-// polled: elsewhere the record may be there, or be deleted, and merely not have been polled. A poll that tells the producer of one record tells those of
-// all: a record without one was sent without idempotence.
+// polled: elsewhere the record may be there, or be deleted, and merely not have been polled. A poll that tells the producer of
+// one record tells those of all: a record without one was sent without idempotence.
 #include <algorithm>
 #include <limits>
 #include <tuple>

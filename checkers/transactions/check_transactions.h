@@ -2,8 +2,8 @@
 // observations", VLDB 2020): what was read tells in which order the versions of each key came, the order of versions tells which
 // transaction depends on which, and a cycle of dependencies is an anomaly that no execution at the claimed level can show.
 //
-// All anomalies that are found are reported; those that the level of the options proscribes are failures. Linear in the size of the
-// history but for the search of cycles inside strongly connected components, which is bounded work per component.
+// All anomalies that are found are reported; those that the level of the options proscribes are failures. Linear in the size of
+// the history but for the search of cycles inside strongly connected components, which is bounded work per component.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +23,7 @@ namespace faultline::transactions {
 struct RegisterOrders {
   bool sequential_keys = false;      // writes of one process to a key take effect in its order
   bool linearizable_keys = false;    // a write that ended before another began precedes it
-  bool writes_follow_reads = false;  // who reads x and then writes it has overwritten what it read
+  bool writes_follow_reads = false;  // a transaction that reads x and then writes it has overwritten what it read
 };
 
 /// What `level` itself promises of single keys.
@@ -34,8 +34,8 @@ struct TransactionOptions {
   ConsistencyLevel level = ConsistencyLevel::strict_serializable;
   RegisterOrders register_orders;
   std::uint32_t findings_per_anomaly = 8;
-  /// Asked before each pass over the history and now and then in long ones: true ends the check, and what was not decided is `unknown`.
-  /// Empty: no budget.
+  /// Asked before each pass over the history and now and then in long ones: true ends the check, and what was not decided is
+  /// `unknown`. Empty: no budget.
   std::function<bool()> out_of_budget;
 };
 
@@ -70,8 +70,8 @@ struct TransactionVerdict {
   std::vector<ConsistencyLevel> ruled_out;
 };
 
-/// Judges `history`. Any history gets an answer; one that breaks the rules of its workload (a value written twice, an append among
-/// registers) is `unknown`, unless it is invalid whatever these mean.
+/// Judges `history`. Any history gets an answer; one that breaks the rules of its workload (a value written twice, an append
+/// among registers) is `unknown`, unless it is invalid whatever these mean.
 TransactionVerdict check_transactions(const TransactionHistory& history, const TransactionOptions& options);
 
 /// One line for people: "op 17, process 2: append(x, 3) read(y) -> [1 2], ok".

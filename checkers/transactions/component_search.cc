@@ -8,7 +8,8 @@ namespace faultline::transactions {
 
 namespace {
 
-// What one question may cost, in edges visited: about two seconds. Reached only by components of tens of thousands of transactions.
+// What one question may cost, in edges visited: about two seconds. Reached only by components of tens of thousands of
+// transactions.
 constexpr std::uint64_t search_edges_max = 300'000'000;
 constexpr std::uint64_t reach_edges_max = 600'000'000;
 constexpr std::size_t word_bits = 64;
@@ -150,7 +151,8 @@ void ComponentSearch::find_single(OrderKind order) {
          {.graph = local_, .label = parts_.of, .first_relay = transactions_, .first = rw_edges, .rest = rest}, 1);
 }
 
-// Collects those of `sources` that edges of `rest` lead back to from one of their rw successors. Returns false if the limit came first.
+// Collects those of `sources` that edges of `rest` lead back to from one of their rw successors. Returns false if the limit came
+// first.
 bool ComponentSearch::closes(std::span<const std::uint32_t> sources, KindSet rest, std::vector<std::uint32_t>& closing) {
   if (sources.empty()) return true;
   const auto inside = [&](std::uint32_t from, Edge e) { return parts_.of[from] == parts_.of[e.target()]; };

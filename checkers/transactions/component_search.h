@@ -1,13 +1,14 @@
 // Which cycles one strongly connected component holds, and a shortest one of each kind.
 //
-// For each set of edges of order (none, of processes, of real time) the component falls into smaller ones; each of those is asked for
-// the kinds of cycle from the worst to the mildest, leaving out what a found one implies (cycle_kind.h). That order is what makes each
-// question answerable without guessing, although "a cycle with exactly these edges" is in general a hard problem:
+// For each set of edges of order (none, of processes, of real time) the component falls into smaller ones; each of those is asked
+// for the kinds of cycle from the worst to the mildest, leaving out what a found one implies (cycle_kind.h). That order is what
+// makes each question answerable without guessing, although "a cycle with exactly these edges" is in general a hard problem:
 //
 //   G0, G1c        an edge of the wanted kind inside a component of the edges allowed
-//   G-single       who can be reached from its own rw successors without another rw: bit-parallel, 64 at a time
-//   G-nonadjacent  a component of the graph of (transaction, came here by rw), in which no rw follows an rw. Where there is no G0, G1c or
-//                  G-single, a shortest cycle there visits no transaction twice, since either half of such a cycle would be one as well
+//   G-single       a transaction that its own rw successors reach without another rw: bit-parallel, 64 at a time
+//   G-nonadjacent  a component of the graph of (transaction, came here by rw), in which no rw follows an rw. Where there is no
+//                  G0, G1c or G-single, a shortest cycle there visits no transaction twice, since either half of such a cycle
+//                  would be one as well
 //   G2-item        whatever is left
 #pragma once
 

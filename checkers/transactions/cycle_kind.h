@@ -6,8 +6,8 @@
 //   G-nonadjacent  several rw edges, no two in a row
 //   G2-item        several rw edges, some two in a row
 //
-// With edges between transactions of one process the name ends in -process, with edges of real time in -realtime. All rw edges here
-// come from reads of single keys; Adya's G2, which includes predicates, cannot be told from such histories beyond G2-item.
+// With edges between transactions of one process the name ends in -process, with edges of real time in -realtime. All rw edges
+// here come from reads of single keys; Adya's G2, which includes predicates, cannot be told from such histories beyond G2-item.
 #pragma once
 
 #include <array>

@@ -55,11 +55,11 @@ void add_order_edges(const TransactionHistory& history, const Effective& effecti
   const EdgeKind kind = by_process ? EdgeKind::process : EdgeKind::realtime;
   const std::vector<std::uint32_t> events = events_of(history, effective);
   std::map<std::int32_t, OrderChain> chains;
-  OrderChain everybody(edges, kind);
+  OrderChain of_all(edges, kind);
   for (std::uint32_t i = 0; i < events.size(); ++i) {
     if (events[i] == no_node) continue;
     const Transaction& transaction = history.transactions[events[i]];
-    OrderChain& chain = by_process ? chains.try_emplace(transaction.process, edges, kind).first->second : everybody;
+    OrderChain& chain = by_process ? chains.try_emplace(transaction.process, edges, kind).first->second : of_all;
     if (i == transaction.invoke_index) {
       chain.began(events[i]);
     } else {

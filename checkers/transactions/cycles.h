@@ -1,7 +1,7 @@
 // From a graph of dependencies to the cycles in it.
 //
-// A valid history has none, and most of an invalid one takes no part in any: nodes that nothing leads to are taken away until none is
-// left (Kahn 1962). What remains is split into strongly connected components, and each is searched on its own.
+// A valid history has none, and most of an invalid one takes no part in any: nodes that nothing leads to are taken away until
+// none is left (Kahn 1962). What remains is split into strongly connected components, and each is searched on its own.
 #pragma once
 
 #include <cstdint>

@@ -22,8 +22,8 @@ void EdgeList::add_product(std::span<const std::uint32_t> sources, std::span<con
   }
 }
 
-// Two chains over the targets, one from each end: `up[i]` leads to targets 0..i and `down[i]` to targets i..last. A source that is
-// target j itself enters up[j - 1] and down[j + 1], and so reaches all but itself.
+// Two chains over the targets, one from each end: `up[i]` leads to targets 0..i and `down[i]` to targets i..last. A source that
+// is target j itself enters up[j - 1] and down[j + 1], and so reaches all but itself.
 void EdgeList::add_relayed_product(std::span<const std::uint32_t> sources, std::span<const std::uint32_t> targets,
                                    EdgeKind kind) {
   const auto count = static_cast<std::uint32_t>(targets.size());

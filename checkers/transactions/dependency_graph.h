@@ -2,8 +2,8 @@
 //
 // Nodes are transactions first, then *relays*: nodes that stand for no transaction and keep the graph linear where a relation is
 // not. "Every reader of the last version precedes every writer after it" has readers x writers edges; through relays it has
-// readers + writers. An edge into a relay has the kind of the dependency, edges out of relays have the kind `relay` and no length,
-// so that paths, their kinds and their lengths are exactly those of the relation.
+// readers + writers. An edge into a relay has the kind of the dependency, edges out of relays have the kind `relay` and no
+// length, so that paths, their kinds and their lengths are exactly those of the relation.
 #pragma once
 
 #include <cstdint>

@@ -1,8 +1,8 @@
 // The order of a register's versions as far as visibility forces it.
 //
 // A transaction that writes without reading tells nothing of what was there before. But where a transaction that sees one write
-// of another sees all of them (read atomic and above), a reader that saw W and read x from another writer has shown that W's version of x was the older one. With
-// these orders a long fork of blind writes has the cycle that proves it.
+// of another sees all of them (read atomic and above), a reader that saw W and read x from another writer has shown that W's
+// version of x was the older one. With these orders a long fork of blind writes has the cycle that proves it.
 #pragma once
 
 #include <cstdint>

@@ -71,7 +71,7 @@ class ListReads {
     }
     if (!key.wrote && key.first_read != no_operation && versions_.fits(key.first_read)) {
       const std::uint32_t length = history_.operations[key.first_read].count;
-      // Whose append follows what it read needs no notice of its own: report_lost_updates looks at it for the others' sake.
+      // A transaction whose append directly follows what it read is not listed: report_lost_updates finds it from the others.
       if (versions_.writer_at(operation.key(), length) != t) updates_.push_back({operation.key().value(), length, t});
     }
     key.wrote = true;

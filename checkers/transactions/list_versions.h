@@ -1,12 +1,13 @@
-// The versions of lists. A list names its own history: [1 2 3] was [1 2] before, so the longest list that was read of a key is the
-// order of its versions, and a value that was appended and is not in it came later.
+// The versions of lists. A list names its own history: [1 2 3] was [1 2] before, so the longest list that was read of a key is
+// the order of its versions, and a value that was appended and is not in it came later.
 //
 // What is derived from it, for transactions that took effect:
 //   ww  the writer of a version -> the writer of the next version; the last version's writer -> every writer never seen
 //   wr  the writer of the last element of a list -> every reader of that list
 //   rw  a reader of a list -> the writer of the next version; of the whole list: every writer never seen
-// A list that is not a prefix of the longest one contradicts the order and contributes only its wr edge; a key with such a list says
-// nothing about writers never seen. Each pass goes through the history once, in its order, and touches the keys of the moment only.
+// A list that is not a prefix of the longest one contradicts the order and contributes only its wr edge; a key with such a list
+// says nothing about writers never seen. Each pass goes through the history once, in its order, and touches the keys of the
+// moment only.
 #pragma once
 
 #include <cstdint>

@@ -12,7 +12,7 @@ using checkers::Outcome;
 
 namespace {
 
-// A value that should not have been there, and who read it.
+// A value that should not have been there, and its reader.
 struct BadRead {
   Key key;
   Value value;

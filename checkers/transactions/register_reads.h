@@ -1,5 +1,5 @@
-// What transactions over registers read and wrote, seen from outside: per key the first read, if it came before any write, and the last
-// write. And what single transactions did wrong: internal, future-read, G1a, G1b, garbage-read, lost-update.
+// What transactions over registers read and wrote, seen from outside: per key the first read, if it came before any write, and
+// the last write. And what single transactions did wrong: internal, future-read, G1a, G1b, garbage-read, lost-update.
 #pragma once
 
 #include <cstdint>

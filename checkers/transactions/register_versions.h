@@ -1,12 +1,12 @@
-// The versions of registers. A register does not tell what it held before: without further assumptions only the initial nil is known to
-// precede every written value. What may be assumed (RegisterOrders) adds pairs of versions: what a transaction read precedes what it
-// wrote; what one transaction left precedes what the next one on that key, in its process or in time, found.
+// The versions of registers. A register does not tell what it held before: without further assumptions only the initial nil is
+// known to precede every written value. What may be assumed (RegisterOrders) adds pairs of versions: what a transaction read
+// precedes what it wrote; what one transaction left precedes what the next one on that key, in its process or in time, found.
 //
 // More is learned from what the claimed level forces (checkers/transactions/forced_versions.h).
 //
-// Edges, for transactions that took effect: wr from a value's writer to each reader; for a pair of versions ww from writer to writer and
-// rw from each reader of the older one (as its first operation on the key) to the writer of the newer one. A key whose pairs form a
-// cycle (cyclic-versions) contradicts the assumptions and keeps only what nil tells.
+// Edges, for transactions that took effect: wr from a value's writer to each reader; for a pair of versions ww from writer to
+// writer and rw from each reader of the older one (as its first operation on the key) to the writer of the newer one. A key whose
+// pairs form a cycle (cyclic-versions) contradicts the assumptions and keeps only what nil tells.
 #pragma once
 
 #include <cstdint>

@@ -1,8 +1,8 @@
 // The shortest cycle whose first edge is of one set of kinds and whose others are of another, by breadth-first searches.
 //
 // Edges out of relays have no length. A first round gives every start a few steps only: most cycles are short, and knowing one
-// bounds the depth of the second round, which searches all starts. Both rounds stop at a limit of edges visited, so that the work is
-// bounded and the same on every machine.
+// bounds the depth of the second round, which searches all starts. Both rounds stop at a limit of edges visited, so that the work
+// is bounded and the same on every machine.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// A history of transactions over several keys: who asked for what, what came back, and between which events.
+// A history of transactions over several keys: what each client asked for, what came back, and between which events.
 //
 // Flat on purpose, as 10 million transactions are to fit: transactions, micro-operations and the elements of list reads are three
 // arrays of 28-, 12- and 4-byte entries. Keys and values are 32-bit codes. A value that is an integer below 2^31 is its own code;

@@ -30,8 +30,8 @@ void VisibilityReads::collect_reads(const WriteIndex& writes, const RegisterRead
   read_rows_.push_back(static_cast<std::uint32_t>(reads_.size()));
 }
 
-// The write whose version `operation` of `t` read, or `nothing`. Of a list what others appended counts: its last element that is not
-// the transaction's own.
+// The write whose version `operation` of `t` read, or `nothing`. Of a list what others appended counts: its last element that is
+// not the transaction's own.
 const Write* VisibilityReads::write_seen(std::uint32_t t, const MicroOperation& operation, const WriteIndex& writes,
                                          bool& nothing) const {
   if (operation.function() == Function::read_register) {
@@ -60,8 +60,8 @@ void VisibilityReads::collect_writes(const RegisterReads& reads) {
   written_rows_.push_back(static_cast<std::uint32_t>(written_.size()));
 }
 
-// The processes whose transactions come one after another are the sessions. A transaction that took effect and is in none of them is
-// a session by itself.
+// The processes whose transactions come one after another are the sessions. A transaction that took effect and is in none of them
+// is a session by itself.
 void VisibilityReads::collect_sessions(const RegisterReads& reads) {
   const auto transactions = static_cast<std::uint32_t>(history_.transactions.size());
   session_before_.assign(transactions, no_transaction);
@@ -102,7 +102,8 @@ bool VisibilityReads::overlaps(std::uint32_t before, std::uint32_t t) const {
   return before != no_transaction && history_.transactions[before].completion_index > history_.transactions[t].invoke_index;
 }
 
-// All transactions in an order in which each follows whom it read from and its session; fewer if there is no such order.
+// All transactions in an order in which each follows its session and the writers that it read from; fewer if there is no such
+// order.
 std::vector<std::uint32_t> VisibilityReads::causal_order() const {
   const auto transactions = static_cast<std::uint32_t>(history_.transactions.size());
   EdgeList edges(transactions);

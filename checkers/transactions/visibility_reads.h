@@ -1,8 +1,8 @@
 // The inferences behind checkers/transactions/visibility.h: which commits must precede which, by the axioms of the three levels.
 //
-// Each is a pass over the transactions that calls a visitor with every forced order; the passes need no more memory than one block of
-// vector clocks. Where "which keys did W write that T also read" is asked, the smaller of the two sets is walked, which keeps the whole in
-// O(n * sqrt(n)).
+// Each is a pass over the transactions that calls a visitor with every forced order; the passes need no more memory than one
+// block of vector clocks. Where "which keys did W write that T also read" is asked, the smaller of the two sets is walked, which
+// keeps the whole in O(n * sqrt(n)).
 #pragma once
 
 #include <algorithm>
@@ -52,10 +52,10 @@ class VisibilityReads {
   /// The ok transaction before `t` in its session, or no_transaction. A process whose transactions overlap is no session.
   std::uint32_t session_before(std::uint32_t t) const { return session_before_[t]; }
 
-  /// Whom T read from earlier is visible to its later reads.
+  /// A writer that T read from earlier is visible to its later reads.
   template <class Visit>
   void infer_committed(Visit visit);
-  /// Whom T read from is visible to all its reads; with `sessions`, so is what precedes it in its session.
+  /// A writer that T read from is visible to all its reads; with `sessions`, so is what precedes it in its session.
   template <class Visit>
   void infer_atomic(bool sessions, Visit visit);
   /// Whether infer_causal is affordable: it takes transactions times sessions steps.
@@ -164,8 +164,8 @@ void VisibilityReads::infer_committed(Visit visit) {
       first_from[reads[i].writer] = t;
     }
     keys_read_.clear();
-    // Backwards, so that the mark of a key is its next read. A writer counts from where it is first read; for its later reads the step
-    // from one read of a key to the next does the rest.
+    // Backwards, so that the mark of a key is its next read. A writer counts from where it is first read; for its later reads the
+    // step from one read of a key to the next does the rest.
     for (auto i = static_cast<std::uint32_t>(reads.size()); i-- > 0;) {
       const OutsideRead& read = reads[i];
       const auto force = [&](Key key) {
@@ -195,7 +195,8 @@ void VisibilityReads::infer_atomic(bool sessions, Visit visit) {
         mark = {t, i};
         keys_read_.push_back(reads[i].key);
       } else if (reads[mark.read].writer != reads[i].writer && reads[mark.read].writer != initial()) {
-        // Two versions of one key: each writer is visible and must precede the other, which the loop below does the other way round.
+        // Two versions of one key: each writer is visible and must precede the other, which the loop below does the other way
+        // round.
         visit(ForcedOrder{reads[mark.read].writer, reads[i].writer, t, reads[i].key});
       }
     }

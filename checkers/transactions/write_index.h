@@ -1,4 +1,4 @@
-// Who wrote a value: a hash table per key, all in one array.
+// The writer of each value: a hash table per key, all in one array.
 //
 // Keys whose values are small and dense, as generators make them (1, 2, 3, ...), are addressed directly; the others by open
 // addressing. Either way the slots of one key are neighbours, so that the keys in use stay in the cache.
@@ -21,7 +21,8 @@ struct Write {
   std::uint32_t value = 0;
   std::uint32_t operation = no_operation;  // an index into TransactionHistory::operations; no_operation: a free slot
   std::uint32_t transaction_and_final = 0;
-  /// Of an append: one more than its position in the longest list read; 0 if that list does not have it. Others are free to use it.
+  /// Of an append: one more than its position in the longest list read; 0 if that list does not have it. Others are free to use
+  /// it.
   std::uint32_t place = 0;
 
   std::uint32_t transaction() const { return transaction_and_final >> 1; }
@@ -46,8 +47,8 @@ class WriteIndex {
   std::uint32_t slot_of(const Write& write) const { return static_cast<std::uint32_t>(&write - slots_.data()); }
   const Write& slot(std::uint32_t number) const { return slots_[number]; }
 
-  /// False for a key that breaks the rules of the workload: a value written twice, an operation of the other workload. Nothing can be
-  /// said about such a key.
+  /// False for a key that breaks the rules of the workload: a value written twice, an operation of the other workload. Nothing
+  /// can be said about such a key.
   bool usable(Key key) const { return rows_[key.value()].layout != Layout::unusable; }
   /// What is wrong with the first such key; empty if all are usable.
   const std::string& flaw() const { return flaw_; }

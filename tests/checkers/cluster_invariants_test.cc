@@ -73,7 +73,7 @@ TEST_CASE("quorum invariants: a term has one leader") {
   CHECK(watch.observe(second).empty());
 }
 
-TEST_CASE("cluster invariants: ISR and ELR are replicas, the leader is in the ISR, and who is fenced is not") {
+TEST_CASE("cluster invariants: ISR and ELR are replicas, the leader is in the ISR, and a fenced broker is not") {
   CHECK(check_view(view).empty());
   PartitionView with_fenced = view;
   with_fenced.fenced = {3};

@@ -31,14 +31,14 @@ std::vector<Finding> observed(const std::vector<ReplicaMarks>& replicas, std::in
 
 }  // namespace
 
-TEST_CASE("commit watch: whoever could be elected has everything that was committed, safely") {
+TEST_CASE("commit watch: a replica that could be elected has everything that was committed, safely") {
   CHECK(observed({leader(10, 10), member(2, 10, 9)}).empty());
   has_only(observed({leader(10, 10), member(2, 9, 9)}), anomaly::member_lacks_committed);
   has_only(observed({leader(10, 10), member(3, 9, 9)}), anomaly::member_lacks_committed);  // eligible
   has_only(observed({leader(10, 8), member(2, 9, 8)}, 10), anomaly::member_lacks_committed);
 }
 
-TEST_CASE("commit watch: what is committed stays so when nobody who knows it is there") {
+TEST_CASE("commit watch: what is committed stays so when no broker that knows it is running") {
   CommitWatch watch;
   CHECK(watch.observe(view, std::vector{leader(10, 10)}, 0).empty());
   has_only(watch.observe(view, std::vector{member(2, 9, 9)}, 0), anomaly::member_lacks_committed);
@@ -96,7 +96,7 @@ TEST_CASE("commit watch: what is committed is of one leader epoch everywhere") {
   CHECK(observed({longer, other}, 8).empty());  // where they part, nothing is committed
 }
 
-TEST_CASE("commit watch: who joins the ISR in an epoch has everything up to where that epoch starts") {
+TEST_CASE("commit watch: a replica that joins the ISR in an epoch has everything up to where that epoch starts") {
   CommitWatch watch;
   PartitionView alone = view;
   alone.isr = {1};
@@ -105,11 +105,11 @@ TEST_CASE("commit watch: who joins the ISR in an epoch has everything up to wher
   joined.isr = {1, 2};
   has_only(watch.observe(joined, std::vector{leader(10, 5), member(2, 7, 5)}, 5), anomaly::joined_too_early);
   CHECK(watch.observe(joined, std::vector{leader(10, 5), member(2, 8, 5)}, 5).empty());
-  // Who was in sync when the epoch began is held to what was committed alone.
+  // A replica that was in sync when the epoch began is held to what was committed alone.
   CHECK(observed({leader(10, 5), member(2, 7, 5)}, 5).empty());
 }
 
-TEST_CASE("commit watch: whoever could be elected has let go of what was deleted") {
+TEST_CASE("commit watch: a replica that could be elected has let go of what was deleted") {
   const auto observed_after_deletion = [](std::int64_t log_start, std::int32_t node) {
     ReplicaMarks other = member(node, 10, 10);
     other.log_start = log_start;

@@ -51,7 +51,7 @@ TEST_CASE("decision watch: every change has a partition epoch of its own") {
   has_only(decided(led, led), anomaly::partition_epoch_reused);
 }
 
-TEST_CASE("decision watch: who is elected had all records, or is said to be elected uncleanly") {
+TEST_CASE("decision watch: an elected replica had all records, or is said to be elected uncleanly") {
   CHECK(decided(leaderless(), elected(2, leaderless())).empty());
   PartitionView longest = elected(1, leaderless());
   has_only(decided(leaderless(), longest), anomaly::elected_unheard);
@@ -59,7 +59,7 @@ TEST_CASE("decision watch: who is elected had all records, or is said to be elec
   CHECK(decided(leaderless(), longest).empty());
 }
 
-TEST_CASE("decision watch: the longest log is found out when all are there who may have it, unless anybody may be elected") {
+TEST_CASE("decision watch: the longest log is chosen once all its possible holders are back, unless elections may be unclean") {
   PartitionView longest = elected(1, leaderless());
   longest.recovering = true;
   DecisionWatch::Brokers brokers = all_there;
@@ -68,7 +68,7 @@ TEST_CASE("decision watch: the longest log is found out when all are there who m
   CHECK(DecisionWatch().decided(leaderless(), longest, brokers, true).empty());
 }
 
-TEST_CASE("decision watch: who joins the ISR is there, on the word of a leader") {
+TEST_CASE("decision watch: a replica that joins the ISR is there, on the word of a leader") {
   PartitionView after = next_of(led);
   after.isr = {1, 2, 3};
   after.elr = {};
@@ -81,7 +81,7 @@ TEST_CASE("decision watch: who joins the ISR is there, on the word of a leader")
   has_only(decided(leaderless(), together), anomaly::admitted_unheard);
 }
 
-TEST_CASE("decision watch: who is eligible was in the ISR") {
+TEST_CASE("decision watch: an eligible replica was in the ISR") {
   PartitionView before = led;
   before.elr = {};
   PartitionView after = next_of(before);

@@ -50,7 +50,7 @@ TEST_CASE("log checker: an empty history and a plain one are valid") {
   is_valid(plain, LogPromises::idempotent());
 }
 
-TEST_CASE("log checker: lost-write: a read went past an acknowledged value that nobody ever got") {
+TEST_CASE("log checker: lost-write: a read went past an acknowledged value that no poll returned") {
   Script lost;
   lost.send(1, {0, 10});
   lost.send(2, {1, 11});
@@ -219,7 +219,7 @@ TEST_CASE("log checker: G1a: a value was read although its send had failed for c
   is_valid(poll_did_not_succeed);
 }
 
-TEST_CASE("log checker: garbage-read: a value that nobody sent, or that was sent only afterwards") {
+TEST_CASE("log checker: garbage-read: a value that no producer sent, or that was sent only afterwards") {
   Script invented;
   invented.send(1, {0, 10});
   invented.poll(2, {{0, 10}, {1, 99}});

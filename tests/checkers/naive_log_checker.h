@@ -158,7 +158,7 @@ class NaiveLogChecker {
     for (const LogOperation& operation : history_.operations) {
       const bool polls = operation.kind == OperationKind::poll || operation.kind == OperationKind::txn;
       if (operation.process != last->process || !polls) continue;
-      seen = seen || operation.outcome != Outcome::ok;  // who knows
+      seen = seen || operation.outcome != Outcome::ok;  // its answer is not known
       for (const LogRecord& record : side_of(operation, false))
         seen = seen || (record.partition.value() == value.first && record.value == value.second);
     }

@@ -15,7 +15,7 @@ constexpr Elector c{3, 30};
 
 }  // namespace
 
-TEST_CASE("vote watch: nobody votes for a log that is older than its own") {
+TEST_CASE("vote watch: no voter votes for a log that is older than its own") {
   VoteWatch watch;
   watch.stands(a, 5, {3, 10});
   CHECK(watch.decides(b, 5, a, {3, 10}).empty());
@@ -24,7 +24,7 @@ TEST_CASE("vote watch: nobody votes for a log that is older than its own") {
   has_only(watch.decides(b, 5, a, {4, 1}), anomaly::vote_for_older_log);
 }
 
-TEST_CASE("vote watch: a directory has one vote in a term, which it may repeat; on another disk a node is somebody else") {
+TEST_CASE("vote watch: a directory has one vote in a term, which it may repeat; on another disk a node is another voter") {
   VoteWatch watch;
   CHECK(watch.promises(a, 5, b).empty());
   CHECK(watch.promises(a, 5, b).empty());
@@ -48,7 +48,7 @@ TEST_CASE("vote watch: what a leader commits is on the disks of a majority of th
   has_only(watch.commits(a, 6, {5, 9}, voters), anomaly::committed_of_older_term);
 }
 
-TEST_CASE("vote watch: who had an entry, and has gone on under another leader, counts for it") {
+TEST_CASE("vote watch: a voter that had an entry, and has gone on under another leader, counts for it") {
   VoteWatch watch;
   watch.persists(a, {5, 9});
   watch.persists(b, {5, 9});

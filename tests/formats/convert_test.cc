@@ -150,7 +150,7 @@ TEST_CASE("transactions: completions without invocations say nothing about real 
   CHECK(check_transactions(read.history, {}).verdict.outcome == checkers::Verdict::Outcome::valid);
 }
 
-TEST_CASE("transactions: a session's read of 0, which nobody wrote, is of the initial value") {
+TEST_CASE("transactions: a session's read of 0, which no transaction wrote, is of the initial value") {
   using transactions::nil;
   CHECK(transactions_of("r(1,0,0,0)\nw(2,0,0,1)\nr(2,0,0,2)\n", false).history.operations_of(0)[0].value() == nil);
   CHECK(transactions_of("r(1,0,0,0)\nw(2,0,0,1)\nr(2,0,0,2)\n", false).history.operations_of(2)[0].value() ==

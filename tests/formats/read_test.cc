@@ -74,7 +74,7 @@ TEST_CASE("edn: comments, discarded forms, sets, tagged literals, characters, ra
         Lines{"? ok read [#{1 2} #inst \"2024-01-01\" \\a \\newline 2/3 1.5M 12 ##Inf \"a\\\"\xc3\xa9\\n\" (x/y) -7 8]"});
 }
 
-TEST_CASE("edn: those who are no clients are told apart, and what is missing is missing") {
+TEST_CASE("edn: processes that are no clients are told apart, and what is missing is missing") {
   CHECK(
       events_of(
           "{:type :info :process :nemesis :f :start-partition :value {\"n1\" #{\"n2\"}}}\n{:type :invoke :value [[:r 1 nil]]}") ==

@@ -1,7 +1,7 @@
 // What is written in any format and read again is the same history, or is refused.
 //
-// "The same" is what a checker sees: the operations, transactions or records that the converters make of the events. Times are not
-// compared, since verdicts hang on the order of events only and one format has none.
+// "The same" is what a checker sees: the operations, transactions or records that the converters make of the events. Times are
+// not compared, since verdicts hang on the order of events only and one format has none.
 #include <fmt/format.h>
 #include <rapidcheck.h>
 
@@ -367,7 +367,7 @@ const std::string small_register =
 
 }  // namespace
 
-TEST_CASE("writing: each format looks as those who use it expect") {
+TEST_CASE("writing: each format looks as its users expect") {
   CHECK(converted(small_register, Format::edn, Format::json, registers).text ==
         "{\"time\":5,\"process\":0,\"type\":\"invoke\",\"f\":\"cas\",\"value\":[\"x\",[1,2]]}\n"
         "{\"time\":6,\"process\":\"nemesis\",\"type\":\"info\",\"f\":\"kill\",\"value\":\"n1\"}\n"

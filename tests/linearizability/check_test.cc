@@ -46,7 +46,7 @@ TEST_CASE("linearizability: an indefinite operation may take effect late, or nev
 }
 
 TEST_CASE("linearizability: a compare-and-set that crashed is not forced to happen at the end") {
-  // If it had to happen, its expected value, which nobody ever wrote, would make this invalid.
+  // If it had to happen, its expected value, which no operation wrote, would make this invalid.
   CHECK(outcome_of({write(0, 1, 1), cas(2, no_event, 9, 3), read(3, 4, 1)}) == Verdict::Outcome::valid);
   CHECK(outcome_of({write(0, 1, 1), cas(2, no_event, 1, 3), read(4, 5, 3)}) == Verdict::Outcome::valid);
 }
@@ -76,7 +76,7 @@ TEST_CASE("linearizability: a stale read is found, with the writes that make it 
   }
 }
 
-TEST_CASE("linearizability: a read of what nobody wrote needs nothing else to be a witness") {
+TEST_CASE("linearizability: a read of what no operation wrote needs nothing else to be a witness") {
   const Result result = check(Register{}, std::vector{write(0, 1, 1), read(2, 3, 7), write(4, 5, 2)});
   REQUIRE(result.outcome == Verdict::Outcome::invalid);
   REQUIRE(result.witness.size() == 1);
@@ -202,7 +202,7 @@ TEST_CASE("linearizability: a sequential znode is named after the number of chil
   CHECK(check(Znodes{}, history).outcome == Verdict::Outcome::invalid);
 }
 
-TEST_CASE("linearizability: a dequeue of which nobody knows what it returned may have taken any value, or none") {
+TEST_CASE("linearizability: a dequeue whose answer is unknown may have taken any value, or none") {
   const auto put = [](std::uint32_t begin, Value value) {
     return QueueOperation{
         .invoke_index = begin, .completion_index = begin + 1, .outcome = Outcome::ok, .input = {.value = value}};

@@ -13,7 +13,8 @@
 
 namespace faultline::linearizability {
 
-/// `count` operations with random intervals that overlap more or less, some of them indefinite. Inputs and outputs are left empty.
+/// `count` operations with random intervals that overlap more or less, some of them indefinite. Inputs and outputs are left
+/// empty.
 template <class Op>
 void draw_intervals(RandomStream& random, std::size_t count, std::uint64_t indefinite_percent, std::vector<Op>& operations) {
   struct Event {

@@ -291,7 +291,7 @@ class NaiveRules {
     }
   }
 
-  // Has anybody gone to another place of the partition since?
+  // Has any consumer gone to another place of the partition since?
   bool moved_between(const LogOperation& earlier, const LogOperation& later, checkers::PartitionIndex partition) const {
     return std::ranges::any_of(history_.operations, [&](const LogOperation& move) {
       if (move.kind != OperationKind::seek && move.kind != OperationKind::assign) return false;

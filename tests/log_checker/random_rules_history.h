@@ -61,7 +61,8 @@ class NonsenseRules {
     return records;
   }
 
-  // Values are even numbers of partition 0 and odd ones of partition 1 in the order of sends; their true offsets follow from them.
+  // Values are even numbers of partition 0 and odd ones of partition 1 in the order of sends; their true offsets follow from
+  // them.
   std::int64_t true_offset(const LogRecord& record) const {
     const std::int64_t place = record.value / 2;
     const bool swapped = swaps_ && record.partition.value() == 0;

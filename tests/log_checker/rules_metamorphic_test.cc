@@ -31,7 +31,7 @@ LogHistory with_processes_permuted(LogHistory history) {
   return history;
 }
 
-// Somebody sends to a partition that nobody else knows.
+// A new process sends to a partition that no other process knows.
 LogHistory with_unrelated_partition(LogHistory history) {
   history.partitions.push_back("unrelated-0");
   const checkers::PartitionIndex partition(static_cast<std::uint32_t>(history.partitions.size() - 1));

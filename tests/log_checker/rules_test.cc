@@ -127,7 +127,7 @@ TEST_CASE("log rules: write-stall: a partition takes no write for longer than th
   story.poll(2, {});
   story.send(1, Story::at(no_offset, 11), Outcome::fail);
   story.send(1, Story::at(1, 12));
-  is_valid(story, promises);  // nobody wrote before, and 3 ms is not longer
+  is_valid(story, promises);  // no client wrote before, and 3 ms is not longer
   story.send(1, Story::at(no_offset, 13), Outcome::fail);
   story.send(1, Story::at(0, 14, 1));
   is_valid(story, promises);
@@ -181,7 +181,7 @@ TEST_CASE("log rules: split-ownership: two members own a partition in one genera
   has_only(story, anomaly::split_ownership);
 }
 
-TEST_CASE("log rules: unowned-partition: some time after the last change somebody owns every partition") {
+TEST_CASE("log rules: unowned-partition: some time after the last change some member owns every partition") {
   LogPromises promises;
   promises.ownership_bound = 3ms;
   Story story;
@@ -191,11 +191,11 @@ TEST_CASE("log rules: unowned-partition: some time after the last change somebod
   is_valid(story, promises);
   story.rebalance(1, 2, {});
   is_valid(story, promises);  // not within a window yet: judged when the bound had passed
-  Story nobody;
-  nobody.subscribe(1);
-  nobody.rebalance(1, 1, {});
-  nobody.send(2, Story::at(0, 10));
-  has_only(nobody, anomaly::unowned_partition, promises);
+  Story unowned;
+  unowned.subscribe(1);
+  unowned.rebalance(1, 1, {});
+  unowned.send(2, Story::at(0, 10));
+  has_only(unowned, anomaly::unowned_partition, promises);
 }
 
 TEST_CASE("log rules: commit-went-back, zombie-commit and lost-commit") {
@@ -277,7 +277,7 @@ TEST_CASE("log rules: a producer's sequence appears once, in order, without a ga
   judge(numbered(0, 2147483647), numbered(0, 0), "");
   judge(numbered(1, 0), numbered(0, 4), anomaly::zombie_append);
   judge(numbered(0, 4), numbered(1, 0), "");
-  // What was acknowledged and never polled may be deleted: nobody knows whose it was.
+  // What was acknowledged and never polled may be deleted: the history does not tell its producer.
   Story deleted;
   deleted.send(1, Story::at(1, 11));
   deleted.poll(2, {Story::at(0, 10)}, no_offset, {numbered(0, 3)});

@@ -1,5 +1,5 @@
-// The checker against executions: a history that some execution of a store explains is never found fault with, and of those that none
-// explains few escape. All executions are tried: serial ones, and those of snapshots of which the first to commit wins.
+// The checker against executions: a history that some execution of a store explains is never found fault with, and of those that
+// none explains few escape. All executions are tried: serial ones, and those of snapshots of which the first to commit wins.
 #include <algorithm>
 #include <catch2/catch.hpp>
 #include <map>
@@ -30,7 +30,7 @@ bool reads_fit(const PlannedTransaction& transaction, State snapshot) {
   return true;
 }
 
-// Tries all executions in which each transaction sees a snapshot, and nobody replaces what was committed since his own.
+// Tries all executions in which each transaction sees a snapshot, and replaces nothing that was committed since.
 class Executions {
  public:
   Executions(const PlannedHistory& plan, bool serial) : plan_(plan), serial_(serial), phases_(plan.transactions.size()) {}

@@ -80,7 +80,7 @@ TEST_CASE("transactions: an unrelated key changes nothing") {
     const bool lists = workload == Workload::list_append;
     std::uint32_t value = 0;
     std::vector<std::uint32_t> values;
-    // In the order of the events, each write goes to a key of its own and nobody reads it.
+    // In the order of the events, each write goes to a key of its own and no transaction reads it.
     for (PlannedTransaction& transaction : plan.transactions) {
       if (!random.chance({1, 2})) continue;
       ++value;

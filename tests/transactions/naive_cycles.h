@@ -1,7 +1,8 @@
 // Cycles by definition: all simple cycles of a small graph of typed edges, one by one.
 //
-// What checkers/transactions finds in linear passes is compared with this: per stage (data; and processes; and real time) and strongly
-// connected component, which kinds of cycle there are and how long the shortest is, save those that a worse one makes redundant.
+// What checkers/transactions finds in linear passes is compared with this: per stage (data; and processes; and real time) and
+// strongly connected component, which kinds of cycle there are and how long the shortest is, save those that a worse one makes
+// redundant.
 #pragma once
 
 #include <array>

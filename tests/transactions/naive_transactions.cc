@@ -104,7 +104,7 @@ void NaiveTransactions::judge_lists_of(std::uint32_t key) {
     }
   }
   for (std::size_t i = 0; i < dirty.size(); ++i) count("dirty-update");
-  // Who read a version before touching the key otherwise, and then appended to it.
+  // The transactions that read a version before touching the key otherwise, and then appended to it.
   std::map<List, std::set<std::uint32_t>> updates;
   std::set<std::uint32_t> touched;
   std::map<std::uint32_t, List> first_read;

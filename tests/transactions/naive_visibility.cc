@@ -1,5 +1,5 @@
-// Read committed, read atomic and causal by their definitions: is there any order of commits that extends reads (and sessions) and keeps the
-// axiom? All orders are tried.
+// Read committed, read atomic and causal by their definitions: is there any order of commits that extends reads (and sessions)
+// and keeps the axiom? All orders are tried.
 #include <algorithm>
 
 #include "checkers/transactions/consistency_level.h"
@@ -56,7 +56,7 @@ bool NaiveTransactions::session_order(std::uint32_t a, std::uint32_t b) const {
   return true;
 }
 
-// Whose value an ok read returned: a transaction, the initial state (one more than the last), or nobody that can be told. Of a list the
+// The source of an ok read: a transaction, the initial state (one more than the last), or none if it is unknown. Of a list the
 // last element that is not the reader's own counts.
 std::optional<std::uint32_t> NaiveTransactions::source_of(const Operation& read) const {
   const auto initial = static_cast<std::uint32_t>(history_.transactions.size());
@@ -126,8 +126,8 @@ NaiveTransactions::Relation NaiveTransactions::forced(const std::string& axiom, 
   return result;
 }
 
-// Pairs of writers of `key`: somebody saw the first, and read the second's version. Of a session the newest write that was seen speaks for
-// those before it.
+// Pairs of writers of `key`: a transaction saw the first, and read the second's version. Of a session the newest write that was
+// seen speaks for those before it.
 std::set<std::pair<std::uint32_t, std::uint32_t>> NaiveTransactions::forced_writers(std::uint32_t key) const {
   const bool causal = proscribes(options_.level, "causal-cycle");
   const Relation sources = visible_sources(causal);

@@ -49,12 +49,12 @@ TEST_CASE("transactions: operations of the other workload are not guessed at") {
   CHECK(judge(plan, Workload::rw_register).verdict.outcome == VerdictOutcome::unknown);
 }
 
-TEST_CASE("transactions: an indefinite transaction took effect only if someone saw it") {
+TEST_CASE("transactions: an indefinite transaction took effect only if another one saw it") {
   PlannedHistory plan;
   plan.add({.outcome = Outcome::indefinite, .operations = {append(0, 1), append(1, 1)}});
   plan.add({.process = 1, .operations = {list(0, {}), list(1, {})}});
   CHECK(judge(plan).verdict.outcome == VerdictOutcome::valid);
-  // Seen in one key, it counts in the other: whoever misses it there came before.
+  // Seen in one key, it counts in the other: a transaction that misses it there came before.
   plan.add({.process = 1, .operations = {list(0, {1}), list(1, {})}});
   CHECK(judge(plan).verdict.count("G-single") == 1);
 }

@@ -1,5 +1,5 @@
-// The checker against the definitions (naive_transactions.h): the same anomalies, the same number of times, and cycles that are real,
-// simple and as short as can be.
+// The checker against the definitions (naive_transactions.h): the same anomalies, the same number of times, and cycles that are
+// real, simple and as short as can be.
 #include <catch2/catch.hpp>
 #include <set>
 

@@ -10,9 +10,9 @@
 
 namespace faultline::transactions {
 
-/// A history that is nothing but a cycle of the edges of `shape`: each edge of data has a key of its own, from `first_key` on; process and
-/// realtime edges are made by the times, all other transactions overlap. One more transaction reads what must be read to know an order.
-/// Registers have no ww here. Requires: two edges or more, not all of order.
+/// A history that is nothing but a cycle of the edges of `shape`: each edge of data has a key of its own, from `first_key` on;
+/// process and realtime edges are made by the times, all other transactions overlap. One more transaction reads what must be read
+/// to know an order. Registers have no ww here. Requires: two edges or more, not all of order.
 PlannedHistory planted_cycle(std::span<const EdgeKind> shape, Workload workload, std::uint32_t first_key,
                              std::int32_t first_process);
 

@@ -145,7 +145,7 @@ class RandomHistory {
     if (operation.function == Function::read_register) {
       operation.value = 77;
     } else if (operation.function != Function::read_list) {
-      operation.value = 1 + below(3);  // perhaps somebody else's as well
+      operation.value = 1 + below(3);  // perhaps another transaction's as well
     } else if (values.empty()) {
       values.push_back(77);
     } else if (random_.chance({1, 3})) {
