@@ -36,6 +36,10 @@ class FindingList {
     add_to(kind_of(name, true), make);
   }
 
+  bool is_tolerated(std::string_view name) const {
+    return std::find(tolerated_.begin(), tolerated_.end(), name) != tolerated_.end();
+  }
+
   bool has_failure() const {
     return std::any_of(kinds_.begin(), kinds_.end(), [](const Kind& kind) { return kind.total.failure; });
   }
@@ -73,10 +77,6 @@ class FindingList {
     finding.anomaly = kind.total.anomaly;
     finding.failure = kind.total.failure;
     kind.findings.push_back(std::move(finding));
-  }
-
-  bool is_tolerated(std::string_view name) const {
-    return std::find(tolerated_.begin(), tolerated_.end(), name) != tolerated_.end();
   }
 
   Kind& kind_of(std::string_view name, bool failure) {

@@ -43,7 +43,7 @@ inline constexpr std::int64_t no_offset = -1;
 enum class OperationKind : std::uint8_t {
   send,          // records to append; offsets are filled in by the completion
   poll,          // records returned, in the order they were returned
-  assign,        // the consumer starts afresh: all of the process's positions are forgotten
+  assign,        // the consumer polls the listed partitions from now on; it keeps its position in those without an offset
   seek,          // the positions of the listed partitions are forgotten
   txn,           // a whole transaction: records sent, then records polled; `ok` is committed, `fail` is certainly aborted
   subscribe,     // the process joins its group for the listed partitions; none: it leaves. Positions are forgotten
@@ -91,6 +91,7 @@ struct OperationDetails {
   /// Of a txn: how many events had happened when its client asked to commit or abort. Until then it was certainly open.
   /// no_event if not recorded: it may have been asked for as soon as it was invoked.
   std::uint32_t decided_at = no_event;
+  std::vector<PartitionIndex> found_empty{};  // of a poll: partitions that its answer lists without any record
 
   bool operator==(const OperationDetails&) const = default;
 };
@@ -247,6 +248,7 @@ class HistoryRecorder {
 
   /// The exact end of a poll (see LogOperation::end_offset). Before or after its completion.
   void set_exact_end(OperationId id, PartitionIndex partition, std::int64_t end_offset);
+  void add_found_empty(OperationId id, PartitionIndex partition) { details_of(id).found_empty.push_back(partition); }
   void set_rebalanced(OperationId id);
   void set_read_committed(OperationId id);
   /// The operation belongs to `group`, whose generation its process believes to be `generation` (-1: it has none yet).

@@ -144,6 +144,8 @@ inline constexpr std::string_view lost_update = "lost-update";
 inline constexpr std::string_view cyclic_versions = "cyclic-versions";
 inline constexpr std::string_view read_committed_cycle = "read-committed-cycle";
 inline constexpr std::string_view read_atomic_cycle = "read-atomic-cycle";
+inline constexpr std::string_view read_committed_cycle_process = "read-committed-cycle-process";
+inline constexpr std::string_view read_atomic_cycle_process = "read-atomic-cycle-process";
 inline constexpr std::string_view causal_cycle = "causal-cycle";
 
 // The trial itself.

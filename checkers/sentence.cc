@@ -78,7 +78,9 @@ std::string Names::node(std::int32_t node) const {
 
 std::string Names::key(std::uint32_t key) const {
   if (key >= keys.size()) return fmt::format("key {}", key);
-  return keys[key].empty() ? std::string("the object") : "key " + keys[key];
+  if (keys[key].empty()) return "the object";
+  // A number alone would look like a value.
+  return keys[key].find_first_not_of("-0123456789") == std::string::npos ? "key " + keys[key] : keys[key];
 }
 
 std::string seconds_text(Time time) {

@@ -47,6 +47,10 @@ Result<std::optional<formats::Workload>> chosen_workload(const CheckOptions& opt
   if (const auto model = formats::parse_model(options.model)) return std::optional(Workload{WorkloadKind::model, *model});
   std::vector<std::string_view> names;
   for (const formats::Model model : formats::all_models()) names.push_back(to_string(model));
+  if (formats::is_unsupported_workload(options.model)) {
+    return Error(Errc::invalid_argument, fmt::format("--model {0}: a {0} workload is not supported; there are {1}", options.model,
+                                                     fmt::join(names, ", ")));
+  }
   return Error(Errc::invalid_argument, fmt::format("--model {}: unknown{}", options.model, did_you_mean(options.model, names)));
 }
 
@@ -130,6 +134,7 @@ Result<FileTask> common_task(const CheckOptions& options) {
       return Error(Errc::invalid_argument, fmt::format("--tolerate {}: {}", name, problem));
   }
   task.tolerated = options.tolerated;
+  task.initial = options.initial;
   for (const std::string& text : options.promised) {
     const Result<> added = add_promise(text, task.promises);
     if (!added) return Error(Errc::invalid_argument, fmt::format("--promise {}: {}", text, added.error().detail));
@@ -183,6 +188,7 @@ Result<std::vector<Job>> jobs_of(const CheckOptions& options, const FileTask& co
       job.task.level = entry->second.task.level;
       job.task.tolerated = entry->second.task.tolerated;
       job.task.promises = entry->second.task.promises;
+      job.task.initial = entry->second.task.initial;
       expected.erase(entry);
     }
     jobs.push_back(std::move(job));
@@ -196,6 +202,7 @@ Result<std::vector<Job>> jobs_of(const CheckOptions& options, const FileTask& co
     job.task.level = entry.task.level;
     job.task.tolerated = entry.task.tolerated;
     job.task.promises = entry.task.promises;
+    job.task.initial = entry.task.initial;
     jobs.push_back(std::move(job));
   }
   return jobs;

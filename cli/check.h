@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -18,8 +19,9 @@ struct CheckOptions {
   bool list_append = false;
   bool rw_register = false;
   std::string consistency;             // empty: the strictest
-  std::vector<std::string> tolerated;  // anomalies of a log that are no failure
+  std::vector<std::string> tolerated;  // anomalies that are no failure
   std::vector<std::string> promised;   // what a log promises beyond order: cli/promises.h
+  std::optional<std::string> initial;  // what registers and keys start with: checkers/formats/initial_values.h
   bool json = false;
   std::string dot;
   std::uint64_t memory_bytes = std::uint64_t{2} << 30;

@@ -16,6 +16,7 @@
 #include "checkers/log/judge.h"
 #include "checkers/transactions/check_transactions.h"
 #include "checkers/transactions/render_cycle.h"
+#include "cli/check_fit.h"
 #include "cli/check_report.h"
 #include "cli/history_input.h"
 #include "cli/progress.h"
@@ -63,6 +64,10 @@ class Judge {
       return out_of_reach(name_,
                           fmt::format("the time of {} s was over while the file was read", task_.timeout_ns / 1'000'000'000));
     judgement_.unmet = unmet(task_.required, judgement_.verdict.vacuity);
+    if (judgement_.verdict.outcome == checkers::Verdict::Outcome::valid && judgement_.unmet.empty() && !anything_succeeded()) {
+      judgement_.verdict.outcome = checkers::Verdict::Outcome::unknown;
+      judgement_.verdict.reason = "no read and no write succeeded, so the history proves nothing";
+    }
     return report_of(name_, judgement_, seconds());
   }
 
@@ -72,7 +77,36 @@ class Judge {
     return task_.timeout_ns > 0 && std::chrono::steady_clock::now() - started_ > std::chrono::nanoseconds(task_.timeout_ns);
   }
 
+  // A consumer chooses its partitions and its place without the system on trial.
+  bool anything_succeeded() const {
+    if (!judgement_.history) return judgement_.verdict.vacuity.ok > 0;
+    return std::ranges::any_of(judgement_.history->operations, [](const checkers::LogOperation& operation) {
+      using Kind = checkers::OperationKind;
+      const bool local = operation.kind == Kind::assign || operation.kind == Kind::seek || operation.kind == Kind::subscribe;
+      return operation.outcome == checkers::Outcome::ok && !local;
+    });
+  }
+
+  bool tolerates(std::string_view anomaly) const { return std::ranges::find(task_.tolerated, anomaly) != task_.tolerated.end(); }
+
+  Result<formats::InitialValues> given_initial() const {
+    if (!task_.initial) return formats::InitialValues();
+    Result<formats::InitialValues> initial = formats::InitialValues::parse(*task_.initial);
+    if (!initial) return Error(Errc::invalid_argument, fmt::format("--initial {}: {}", *task_.initial, initial.error().detail));
+    return initial;
+  }
+
+  Result<> tell_initial(const formats::InitialValues& initial, std::span<const std::string> keys) {
+    if (task_.initial && initial.misses(keys))
+      return Error(Errc::invalid_argument, fmt::format("{}: --initial {}: the history has no such key", name_, *task_.initial));
+    if (initial.empty()) return {};
+    judgement_.said.push_back("starts with   " + initial.text());
+    judgement_.extra["initial"] = initial.text();
+    return {};
+  }
+
   Result<formats::Workload> choose_workload(const HistoryInput& input) {
+    if (task_.workload && task_.workload->kind == WorkloadKind::model) TRY(input.check_supported());
     if (task_.workload) return *task_.workload;
     const formats::Guess guess = TRY(input.guess_workload("say --model M, --log, --elle-list-append or --elle-register"));
     judgement_.guessed = guess.reason;
@@ -80,8 +114,8 @@ class Judge {
   }
 
   Result<> judge(const formats::Workload& workload, HistoryInput& input) {
-    if (workload.kind != WorkloadKind::log && !task_.promises.texts.empty())
-      return Error(Errc::invalid_argument, name_ + ": --promise is about logs, and this is none");
+    if (const Result<> fits = check_fit(task_, workload); !fits)
+      return Error(fits.error().code, name_ + ": " + fits.error().detail);
     switch (workload.kind) {
       case WorkloadKind::log: return judge_log(input);
       case WorkloadKind::model: return judge_model(workload.model, input);
@@ -116,12 +150,10 @@ class Judge {
     checkers::LogHistory history = std::move(*converter).take();
     Result<checkers::LogPromises> promises = promises_for(history, task_.promises);
     if (!promises) return Error(promises.error().code, fmt::format("{}: --promise {}", name_, promises.error().detail));
-    const bool is_jepsens = input.format() != formats::Format::jsonl;
-    promises->final_polls_are_whole = is_jepsens;
-    if (is_jepsens) promises->dependencies = checkers::Dependencies::reads;
+    promises->final_polls_are_whole = true;
+    promises->dependencies = checkers::Dependencies::reads;
     promises->tolerated.insert(promises->tolerated.end(), task_.tolerated.begin(), task_.tolerated.end());
-    const bool retries_append_again = std::ranges::find(task_.tolerated, checkers::anomaly::duplicate) != task_.tolerated.end();
-    if (promises->linearizable) promises->linearizable->duplicates_allowed = retries_append_again;
+    if (promises->linearizable) promises->linearizable->duplicates_allowed = tolerates(checkers::anomaly::duplicate);
     judgement_.checker = "log";
     judgement_.verdict = checkers::judge_log(history, *promises);
     if (!task_.promises.texts.empty())
@@ -135,43 +167,43 @@ class Judge {
   }
 
   Result<> judge_model(formats::Model model, HistoryInput& input) {
-    formats::OperationConverter converter(model);
+    formats::InitialValues initial = TRY(given_initial());
+    formats::OperationConverter converter(model, std::move(initial));
     TRY(feed(converter, input));
     if (timed_out_) return {};
     const formats::ReadOperations read = std::move(converter).take();
+    TRY(tell_initial(read.initial, read.keys));
     linearizability::Options options;
     options.memory_bytes = static_cast<std::size_t>(task_.memory_bytes / search_share);
     options.keep_going = [this] { return !time_is_over(); };
     const linearizability::Result result = formats::check(read, options);
     judgement_.checker = fmt::format("model {}, linearizable", to_string(model));
-    judgement_.verdict = to_verdict(result);
+    judgement_.verdict = to_verdict(result, tolerates(checkers::anomaly::not_linearizable));
     judgement_.verdict.vacuity = read.vacuity;
     judgement_.said.push_back(fmt::format("decided by    {}", result.algorithm));
     judgement_.extra["linearizability"] = reports::linearizability_json(result);
     if (result.outcome == checkers::Verdict::Outcome::valid) return {};
+    if (result.witness.size() == 1 && has_initial_values(model) && read.initial.empty())
+      judgement_.said.emplace_back("starts with   nothing; --initial VALUE says otherwise");
     judgement_.details = reports::findings_text(judgement_.verdict, nullptr) + witness_text(result);
     if (task_.picture) judgement_.dot = reports::lanes_dot(result);
     return {};
   }
 
   Result<> judge_transactions(bool lists, HistoryInput& input) {
-    formats::TransactionConverter converter(lists);
+    formats::InitialValues initial = TRY(given_initial());
+    formats::TransactionConverter converter(lists, std::move(initial));
     TRY(feed(converter, input));
     if (timed_out_) return {};
     const formats::ReadTransactions read = std::move(converter).take();
     if (read.cut_short) return Error(Errc::too_large, name_ + ": more than 4 billion events, keys or values are too many");
+    TRY(tell_initial(read.initial, read.history.keys));
     transactions::TransactionOptions options;
+    options.tolerated = task_.tolerated;
     options.workload = lists ? transactions::Workload::list_append : transactions::Workload::rw_register;
     options.level = task_.level;
     options.out_of_budget = [this] { return time_is_over(); };
-    transactions::TransactionVerdict result = check_transactions(read.history, options);
-    if (!lists && result.verdict.outcome == checkers::Verdict::Outcome::valid) {
-      // Registers do not tell the order of their versions. If the order that the level promises contradicts the rest, the level
-      // is ruled out.
-      options.register_orders = transactions::orders_implied_by(task_.level);
-      result = check_transactions(read.history, options);
-      if (!result.ruled_out.empty()) result.ruled_out = {task_.level};
-    }
+    const transactions::TransactionVerdict result = check_level(read.history, options);
     judgement_.checker = fmt::format("{}, {}", lists ? "elle-list-append" : "elle-register", to_string(task_.level));
     judgement_.verdict = result.verdict;
     judgement_.verdict.vacuity = read.vacuity;

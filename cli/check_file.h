@@ -21,6 +21,7 @@ struct FileTask {
   std::optional<formats::Workload> workload;
   transactions::ConsistencyLevel level = transactions::ConsistencyLevel::strict_serializable;
   std::vector<std::string> tolerated;
+  std::optional<std::string> initial;
   GivenPromises promises;
   checkers::Requirements required;
   std::uint64_t memory_bytes = 0;

@@ -22,7 +22,7 @@ Result<FileReport::Outcome> parse_outcome(const std::string& name) {
 
 Result<> check_keys(const ordered_json& json) {
   constexpr std::string_view known[] = {"file",    "format",  "check",     "consistency", "tolerate",
-                                        "promise", "verdict", "anomalies", "about"};
+                                        "promise", "verdict", "anomalies", "about",       "initial"};
   for (const auto& [key, value] : json.items()) {
     if (std::ranges::find(known, key) == std::end(known)) return Error(Errc::malformed, fmt::format("unknown key \"{}\"", key));
   }
@@ -46,6 +46,7 @@ Result<ManifestEntry> entry_of(const ordered_json& json, const std::filesystem::
     if (!level) return Error(Errc::malformed, "unknown consistency level");
     entry.task.level = *level;
   }
+  if (json.contains("initial")) entry.task.initial = json.at("initial").dump();
   if (json.contains("tolerate")) json.at("tolerate").get_to(entry.task.tolerated);
   if (json.contains("anomalies")) json.at("anomalies").get_to(entry.expected.anomalies);
   for (const std::vector<std::string>* names : {&entry.task.tolerated, &entry.expected.anomalies}) {

@@ -17,6 +17,11 @@ Result<std::size_t> read_chunk(std::FILE* file, std::span<char> span) {
   return count;
 }
 
+Error unsupported(const formats::TextInput& input, const formats::Guess& guess) {
+  return input.error(0, fmt::format("this {} a {} workload ({}), which is not supported; docs/CHECKING.md lists those that are",
+                                    guess.tentative ? "looks like" : "is", guess.unsupported, guess.reason));
+}
+
 std::uint64_t size_of(std::FILE* file) {
   struct stat status{};
   return ::fstat(::fileno(file), &status) == 0 && status.st_size > 0 ? static_cast<std::uint64_t>(status.st_size) : 0;
@@ -74,13 +79,25 @@ std::uint64_t HistoryInput::bytes_read() const {
   return bytes;
 }
 
+Result<> HistoryInput::check_supported() const {
+  for (const Part& part : parts_) {
+    const formats::Guess guess = formats::guess_workload(format_, part.input->window(), part.input->complete());
+    if (!guess.unsupported.empty() && !guess.tentative) return unsupported(*part.input, guess);
+  }
+  return {};
+}
+
 // Of several files one may only read: the first that tells counts.
 Result<formats::Guess> HistoryInput::guess_workload(std::string_view remedy) const {
   formats::Guess last;
   for (const Part& part : parts_) {
-    last = formats::guess_workload(format_, part.input->window(), part.input->complete());
-    if (last.workload) return last;
+    const formats::Guess guess = formats::guess_workload(format_, part.input->window(), part.input->complete());
+    const bool tells = guess.workload || !guess.unsupported.empty();
+    if (tells || !last.tentative) last = guess;
+    if (tells && !guess.tentative) break;
   }
+  if (last.workload) return last;
+  if (!last.unsupported.empty()) return unsupported(*parts_.front().input, last);
   return parts_.front().input->error(0,
                                      fmt::format("what it is about cannot be told from the file ({}); {}", last.reason, remedy));
 }

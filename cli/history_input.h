@@ -30,6 +30,8 @@ class HistoryInput {
 
   /// What the history is about, if it tells; with the reason. Errors: it does not; `remedy` says what to do then.
   Result<formats::Guess> guess_workload(std::string_view remedy) const;
+  /// Errors: the history is plainly of a workload that no checker here judges.
+  Result<> check_supported() const;
 
  private:
   struct CloseFile {

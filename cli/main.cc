@@ -108,12 +108,18 @@ void add_check(CLI::App& app, CheckOptions& options, Command& command) {
   sub->add_option("--consistency", options.consistency,
                   "What transactions promise: strict-serializable (default), serializable, ...")
       ->type_name("LEVEL");
-  sub->add_option("--tolerate", options.tolerated, "An anomaly of a log that is no failure: duplicate, poll-skip, ...")
+  sub->add_option_function<std::string>(
+         "--initial", [&](const std::string& text) { options.initial = text; },
+         "What registers and keys hold at first: 0, or x=0,y=1; default: what the file says, else nothing")
+      ->type_name("VALUE");
+  sub->add_option("--tolerate", options.tolerated, "Anomalies that are no failure: duplicate, poll-skip, internal, G2-item, ...")
+      ->delimiter(',')
       ->allow_extra_args(false)
       ->type_name("ANOMALY");
   sub->add_option("--promise", options.promised,
                   "What a log promises beyond order: key-order, recency=TIME, writes=TIME, produce-p99=TIME,\n"
-                  "ownership=TIME, exactly-once=GROUP, "
+                  "ownership=TIME, exactly-once=GROUP, linearizable,\n"
+                  "rewind-on-abort (Jepsen's rule on positions after an aborted transaction),\n"
                   "retention=PARTITION,log-start=N,retention.ms=N,... or retention=PARTITION,cleanup.policy=compact,...")
       ->allow_extra_args(false)
       ->type_name("WHAT");

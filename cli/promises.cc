@@ -82,6 +82,15 @@ Result<> add_retention(std::string_view text, GivenPromises& promises) {
   return {};
 }
 
+bool needs_times(const GivenPromises& promises) {
+  const checkers::LogPromises& all = promises.of_all;
+  if (all.recency_bound || all.write_bound || all.produce_p99 || all.ownership_bound) return true;
+  return std::ranges::any_of(promises.retention, [](const auto& named) {
+    const checkers::RetentionPolicy& policy = named.second;
+    return policy.retention || policy.min_compaction_lag > Duration::zero() || policy.delete_retention > Duration::zero();
+  });
+}
+
 }  // namespace
 
 Result<> add_promise(std::string_view text, GivenPromises& promises) {
@@ -92,6 +101,8 @@ Result<> add_promise(std::string_view text, GivenPromises& promises) {
     promises.of_all.key_order = true;
   } else if (text == "linearizable") {
     promises.of_all.linearizable.emplace();
+  } else if (text == "rewind-on-abort") {
+    promises.of_all.rewinds_on_abort = true;
   } else if (name == "recency") {
     promises.of_all.recency_bound = TRY(time_of(value));
   } else if (name == "writes") {
@@ -107,14 +118,19 @@ Result<> add_promise(std::string_view text, GivenPromises& promises) {
     TRY(add_retention(value, promises));
   } else {
     return expected(
-        "key-order, linearizable, recency=TIME, writes=TIME, produce-p99=TIME, ownership=TIME, exactly-once=GROUP or "
-        "retention=PARTITION,SETTING,...");
+        "key-order, linearizable, recency=TIME, writes=TIME, produce-p99=TIME, ownership=TIME, exactly-once=GROUP, "
+        "rewind-on-abort or retention=PARTITION,SETTING,...");
   }
   promises.texts.emplace_back(text);
   return {};
 }
 
 Result<checkers::LogPromises> promises_for(const checkers::LogHistory& history, const GivenPromises& promises) {
+  const bool has_times = std::ranges::any_of(history.operations, [](const checkers::LogOperation& operation) {
+    return operation.invoked != Time{} || operation.completed != Time{};
+  });
+  if (!has_times && needs_times(promises))
+    return Error(Errc::invalid_argument, "with a time cannot be judged: the history has no times");
   checkers::LogPromises result = promises.of_all;
   for (const std::string& group : result.exactly_once_groups) {
     if (std::find(history.groups.begin() + 1, history.groups.end(), group) == history.groups.end())

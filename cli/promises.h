@@ -20,8 +20,8 @@ struct GivenPromises {
   std::vector<std::pair<std::string, checkers::RetentionPolicy>> retention;  // by the partition's name
 };
 
-/// Adds "key-order", "linearizable", "recency=TIME", "writes=TIME", "produce-p99=TIME", "ownership=TIME", "exactly-once=GROUP" or
-/// "retention=PARTITION,log-start=N,deleted-below=N,retention.ms=N,retention.bytes=N" or
+/// Adds "key-order", "linearizable", "recency=TIME", "writes=TIME", "produce-p99=TIME", "ownership=TIME", "exactly-once=GROUP",
+/// "rewind-on-abort", "retention=PARTITION,log-start=N,deleted-below=N,retention.ms=N,retention.bytes=N" or
 /// "retention=PARTITION,cleanup.policy=compact,min.compaction.lag.ms=N,delete.retention.ms=N", whose settings are Kafka's.
 ///
 /// Errors: invalid_argument, with what was expected.
@@ -29,7 +29,7 @@ Result<> add_promise(std::string_view text, GivenPromises& promises);
 
 /// The promises as the judge of `history` takes them.
 ///
-/// Errors: invalid_argument for a partition or a group that `history` does not have.
+/// Errors: invalid_argument for a partition, a group or times that `history` does not have.
 Result<checkers::LogPromises> promises_for(const checkers::LogHistory& history, const GivenPromises& promises);
 
 }  // namespace faultline::cli

@@ -31,6 +31,7 @@ checkers::LogPromises promises_of(TrialState& state) {
   const Scenario& scenario = state.scenario;
   checkers::LogPromises promises;
   promises.tolerated = tolerated(scenario);
+  promises.indefinite_in_order = false;  // a send may be several batches, and what acks=0 or 1 may lose is recorded as indefinite
   if (!tolerates(scenario, anomaly::duplicate)) {
     promises.tolerated.emplace_back(anomaly::duplicate);
     promises.idempotent_processes = state.idempotent_processes;

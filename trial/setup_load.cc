@@ -129,7 +129,7 @@ class FinalReader {
   // One poll of the history: everything from the beginning to the end that is fixed inside it.
   bool read(const TopicPartition& partition) {
     const checkers::PartitionIndex id = state_.history_partition(partition);
-    const std::vector<LogRecord> start{{id}};
+    const std::vector<LogRecord> start{{id, 0}};  // with an offset, so that a second read does not continue the first
     const OperationId assign = state_.recorder.invoke_positioning(OperationKind::assign, process_, state_.now(), start);
     state_.recorder.complete(assign, state_.now(), Outcome::ok);
 

@@ -17,12 +17,18 @@ std::span<const Operation> operations_of(const ReadOperations& read) {
   return *operations;
 }
 
+lin::Kv kv_of(const ReadOperations& read) {
+  lin::Kv kv;
+  for (const auto& [key, number] : read.start.by_key) kv.start.by_key[key] = plain_text(read.initial.of(read.keys[key]));
+  return kv;
+}
+
 lin::Result check_model(const ReadOperations& read, const lin::Options& options) {
   switch (read.model) {
-    case Model::register_: return lin::check(lin::Register{}, operations_of<lin::RegisterOperation>(read), options);
+    case Model::register_: return lin::check(lin::Register{read.start}, operations_of<lin::RegisterOperation>(read), options);
     case Model::multi_register:
-      return lin::check(lin::MultiRegister{}, operations_of<lin::MultiRegisterOperation>(read), options);
-    case Model::kv: return lin::check(lin::Kv{}, operations_of<lin::KvOperation>(read), options);
+      return lin::check(lin::MultiRegister{read.start}, operations_of<lin::MultiRegisterOperation>(read), options);
+    case Model::kv: return lin::check(kv_of(read), operations_of<lin::KvOperation>(read), options);
     case Model::mutex: return lin::check(lin::Mutex{}, operations_of<lin::MutexOperation>(read), options);
     case Model::owned_mutex:
       return lin::check(lin::Mutex{.check_owner = true}, operations_of<lin::MutexOperation>(read), options);

@@ -14,9 +14,24 @@ namespace faultline::formats {
 
 namespace {
 
+// Not every format has a header or comments, so what these say of initial values becomes an operation.
+Result<> copy_initial_values(const EventReader& reader, EventWriter& writer) {
+  if (reader.initial().is_nil()) return {};
+  Event event;
+  event.process = 0;
+  event.f = "init";
+  event.value = reader.initial().at(0);
+  TRY(writer.add(event, reader));
+  event.type = EventType::ok;
+  return writer.add(event, reader);
+}
+
 Result<LeftOut> copy(EventReader& reader, EventWriter& writer) {
   Event event;
-  while (TRY(reader.next(event))) TRY(writer.add(event, reader));
+  for (bool first = true; TRY(reader.next(event)); first = false) {
+    if (first) TRY(copy_initial_values(reader, writer));
+    TRY(writer.add(event, reader));
+  }
   TRY(writer.finish());
   return writer.left_out();
 }

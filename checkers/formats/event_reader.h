@@ -53,6 +53,8 @@ class EventReader {
 
   /// Of our own format: what the header says, a map. Complete when the first event has been read. Else nil.
   virtual Value header() const { return {}; }
+  /// What the file says of initial values before its first event (initial_values.h), or nil. Complete when the header is.
+  virtual Value initial() const { return {}; }
   /// Whether operations are tied by invocation and completion in an order of time; if not, only that within a process is known.
   virtual bool has_realtime() const { return true; }
 

@@ -133,10 +133,18 @@ class Writer {
       field(",", operation.end_offset);
       part("]");
     }
+    write_found_empty(operation);
     if (operation.rebalanced) part(R"(,"rebalanced":true)");
     if (operation.kind == OperationKind::rebalance) write_group(operation);
     write_decided(operation);
     if (operation.error != 0) part(R"(,"error":)" + quoted(history_.errors[operation.error]));
+  }
+
+  void write_found_empty(const LogOperation& operation) {
+    std::vector<std::string_view> listed;
+    for (const checkers::PartitionIndex id : history_.details_of(operation).found_empty)
+      listed.emplace_back(partitions_[id.value()]);
+    if (!listed.empty()) part(fmt::format(R"(,"empty":[{}])", fmt::join(listed, ",")));
   }
 
   void write_group(const LogOperation& operation) {

@@ -34,7 +34,9 @@ class KafkaConverter final : public LogConverter {
       faults_.add(event, now_);
       return {};
     }
+    if (event.f == "crash" && event.process) crashed_.insert(*event.process);
     if (is_ignored(event.f)) return {};
+    if (event.process && crashed_.erase(*event.process) != 0) start_afresh(*event.process);
     if (event.type == EventType::invoke) return invoke(event);
     return complete(event);
   }
@@ -49,6 +51,12 @@ class KafkaConverter final : public LogConverter {
   }
 
  private:
+  // A process that goes on after a :crash has a new consumer, to which nothing is assigned.
+  void start_afresh(std::int32_t process) {
+    checkers::HistoryRecorder& recorder = builder_.recorder();
+    recorder.complete(recorder.invoke_positioning(OperationKind::assign, process, now_, {}), now_, Outcome::ok);
+  }
+
   Result<> invoke(const Event& event) {
     const std::uint32_t number = builder_.next();
     TRY(builder_.pairing().open(event, number, *reader_));
@@ -64,9 +72,32 @@ class KafkaConverter final : public LogConverter {
       return recorder.invoke_positioning(kind, process, now_, records_);
     }
     const OperationKind kind = TRY(read_sends(event));
-    if (kind == OperationKind::poll) return recorder.invoke_poll(process, now_);
-    if (kind == OperationKind::txn) return recorder.invoke_txn(process, now_, records_);
-    return recorder.invoke_send(process, now_, records_);
+    asks_to_poll_.resize(builder_.next() + 1);
+    asks_to_poll_.back() = has_poll(event);
+    if (kind == OperationKind::send) return recorder.invoke_send(process, now_, records_);
+    const OperationId id =
+        kind == OperationKind::poll ? recorder.invoke_poll(process, now_) : recorder.invoke_txn(process, now_, records_);
+    if (event.fields.find("read-committed?").is_true()) recorder.set_read_committed(id);
+    return id;
+  }
+
+  static bool has_poll(const Event& event) {
+    return std::ranges::any_of(event.value.items(),
+                               [](const Value& mop) { return !mop.items().empty() && mop.items()[0].text() == "poll"; });
+  }
+
+  // What an ok completion must repeat beside the sends, which read_offsets() compares.
+  Result<> check_answer(const Event& event, OperationId id) {
+    const LogOperation& operation = builder_.operation(id);
+    if (has_values(operation.kind)) {
+      if (event.value.is_sequence() && has_poll(event) == asks_to_poll_[id.value()]) return {};
+      return reader_->error(event.value, "the completion must repeat the sends and polls of the invocation");
+    }
+    if (!event.value.is_sequence()) return {};
+    TRY(read_partitions(event));
+    const std::span<const LogRecord> asked = builder_.history().records_of(operation);
+    if (std::ranges::is_permutation(records_, asked, {}, &LogRecord::partition, &LogRecord::partition)) return {};
+    return reader_->error(event.value, "the completion must repeat the keys of the invocation");
   }
 
   Result<> read_partitions(const Event& event) {
@@ -116,6 +147,7 @@ class KafkaConverter final : public LogConverter {
     const OperationKind kind = builder_.operation(id).kind;
     const std::string problem = event.error.is_nil() ? std::string() : plain_text(event.error);
     const Outcome outcome = outcome_of(event.type);
+    if (outcome == Outcome::ok) TRY(check_answer(event, id));
     checkers::HistoryRecorder& recorder = builder_.recorder();
     if (kind == OperationKind::assign || kind == OperationKind::subscribe) {
       recorder.complete(id, now_, outcome, problem);
@@ -125,7 +157,7 @@ class KafkaConverter final : public LogConverter {
     tells_rebalances_ = tells_rebalances_ || !rebalances.is_nil();
     if (!rebalances.items().empty()) recorder.set_rebalanced(id);
     TRY(read_offsets(event, builder_.operation(id)));
-    TRY(read_polls(event));
+    if (kind != OperationKind::send) TRY(read_polls(event, id));
     if (kind == OperationKind::send) recorder.complete_send(id, now_, outcome, offsets_, problem);
     if (kind == OperationKind::poll) recorder.complete_poll(id, now_, outcome, polled_, problem);
     if (kind == OperationKind::txn) recorder.complete_txn(id, now_, outcome, offsets_, polled_, problem);
@@ -146,20 +178,21 @@ class KafkaConverter final : public LogConverter {
     return {};
   }
 
-  Result<> read_polls(const Event& event) {
+  Result<> read_polls(const Event& event, OperationId id) {
     polled_.clear();
     for (const Value& mop : event.value.items()) {
       const std::span<const Value> parts = mop.items();
       if (parts.size() < 2 || parts[0].text() != "poll" || parts[1].is_nil()) continue;
       if (!parts[1].is_map()) return reader_->error(parts[1], "expected [:poll {key [[offset value] ...]}]");
       const std::span<const Value> entries = parts[1].items();
-      for (std::size_t i = 0; i < entries.size(); i += 2) TRY(read_messages(entries[i], entries[i + 1]));
+      for (std::size_t i = 0; i < entries.size(); i += 2) TRY(read_messages(entries[i], entries[i + 1], id));
     }
     return {};
   }
 
-  Result<> read_messages(const Value& key, const Value& messages) {
+  Result<> read_messages(const Value& key, const Value& messages, OperationId id) {
     const checkers::PartitionIndex partition = builder_.partition(plain_text(key));
+    if (messages.items().empty()) builder_.recorder().add_found_empty(id, partition);
     for (const Value& message : messages.items()) {
       const std::span<const Value> pair = message.items();
       if (pair.size() != 2 || !pair[0].is_integer() || pair[0].integer() < 0)
@@ -194,6 +227,8 @@ class KafkaConverter final : public LogConverter {
   const EventReader* reader_ = nullptr;
   Time now_{};
   bool tells_rebalances_ = false;
+  std::set<std::int32_t> crashed_;  // processes whose last operation was a :crash
+  std::vector<bool> asks_to_poll_;  // per operation
   std::vector<LogRecord> records_;
   std::vector<LogRecord> polled_;
   std::vector<std::int64_t> offsets_;

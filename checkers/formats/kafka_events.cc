@@ -107,7 +107,6 @@ bool KafkaEvents::next_fault(Event& event) {
 
 Result<> KafkaEvents::check(const LogOperation& operation) {
   if (operation.end_offset != no_offset) TRY(lose("exact ends of polls"));
-  if (operation.read_committed) TRY(lose("\"read_committed\""));
   if (operation.kind == OperationKind::poll && operation.final_read != (operation.invoke_index > last_send_))
     TRY(lose("final polls other than those after all sends"));
   const checkers::OperationDetails& details = history_.details_of(operation);
@@ -158,11 +157,9 @@ void KafkaEvents::write(const LogOperation& operation, bool completion, Event& e
   if (has_values(operation.kind)) {
     add_sends(operation, completion, items);
     add_polls(operation, completion, items);
-    if (completion && operation.rebalanced) {
-      fields.push_back(Value::keyword("rebalance-log"));
-      fields.push_back(sequence({Value::keyword("rebalanced")}));
-    }
+    add_consumer_fields(operation, completion, fields);
   } else {
+    if (operation.kind == OperationKind::subscribe) members_.insert(operation.process);
     const std::span<const LogRecord> records = history_.records_of(operation);
     for (const LogRecord& record : records) items.push_back(partition(record.partition));
     if (!records.empty() && std::ranges::all_of(records, [](const LogRecord& record) { return record.offset == 0; })) {
@@ -172,6 +169,17 @@ void KafkaEvents::write(const LogOperation& operation, bool completion, Event& e
   }
   event.value = Value::items(arena_.copy(items));
   event.fields = Value::items(arena_.copy(fields), Kind::map);
+}
+
+// A member's empty :rebalance-log matters: a reader that finds none at all assumes a rebalance in every poll.
+void KafkaEvents::add_consumer_fields(const LogOperation& operation, bool completion, std::vector<Value>& fields) {
+  if (!completion) {
+    if (operation.read_committed) fields.insert(fields.end(), {Value::keyword("read-committed?"), Value::boolean(true)});
+  } else if (operation.rebalanced) {
+    fields.insert(fields.end(), {Value::keyword("rebalance-log"), sequence({Value::keyword("rebalanced")})});
+  } else if (members_.contains(operation.process)) {
+    fields.insert(fields.end(), {Value::keyword("rebalance-log"), sequence({})});
+  }
 }
 
 // [:send k v], and [:send k [offset v]] when the offset is known.
@@ -188,7 +196,8 @@ void KafkaEvents::add_sends(const LogOperation& operation, bool offsets, std::ve
 void KafkaEvents::add_polls(const LogOperation& operation, bool completion, std::vector<Value>& mops) {
   if (operation.kind == OperationKind::send) return;
   const std::span<const LogRecord> records = history_.polled_by(operation);
-  if (records.empty() && operation.kind == OperationKind::txn) return;
+  const std::vector<checkers::PartitionIndex>& found_empty = history_.details_of(operation).found_empty;
+  if (records.empty() && found_empty.empty() && operation.kind == OperationKind::txn) return;
   std::vector<Value> map;
   std::vector<checkers::PartitionIndex> in_map;
   const auto close = [&] {
@@ -205,6 +214,11 @@ void KafkaEvents::add_polls(const LogOperation& operation, bool completion, std:
       messages.push_back(sequence({Value::integer(records[begin].offset), Value::integer(records[begin].value)}));
     map.push_back(partition(id));
     map.push_back(Value::items(arena_.copy(messages)));
+    in_map.push_back(id);
+  }
+  for (const checkers::PartitionIndex id : found_empty) {
+    if (std::ranges::find(in_map, id) != in_map.end()) close();
+    map.insert(map.end(), {partition(id), sequence({})});
     in_map.push_back(id);
   }
   close();

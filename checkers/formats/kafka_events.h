@@ -7,6 +7,7 @@
 #pragma once
 
 #include <memory>
+#include <set>
 
 #include "checkers/formats/event_reader.h"
 #include "checkers/formats/event_writer.h"
@@ -32,6 +33,7 @@ class KafkaEvents final : public EventReader {
   Result<> check_records(const checkers::LogOperation& operation);
   Result<> lose(std::string_view what);
   void write(const checkers::LogOperation& operation, bool completion, Event& event);
+  void add_consumer_fields(const checkers::LogOperation& operation, bool completion, std::vector<Value>& fields);
   void add_sends(const checkers::LogOperation& operation, bool offsets, std::vector<Value>& mops);
   void add_polls(const checkers::LogOperation& operation, bool completion, std::vector<Value>& mops);
   Value partition(checkers::PartitionIndex id) const;
@@ -45,7 +47,8 @@ class KafkaEvents final : public EventReader {
   std::vector<std::size_t> faults_;  // in order of their beginning
   std::size_t next_fault_ = 0;
   std::size_t next_event_ = 0;
-  std::uint32_t operation_ = 0;  // of the event read last
+  std::uint32_t operation_ = 0;     // of the event read last
+  std::set<std::int32_t> members_;  // processes that have subscribed
   Arena arena_;
   LeftOut left_out_;
 };

@@ -45,11 +45,12 @@ enum Field : std::size_t {
   group,
   generation,
   decided,
-  read_committed
+  read_committed,
+  found_empty
 };
-constexpr std::array<std::string_view, 16> field_names{"index", "time",       "op",      "process",       "type", "f",
-                                                       "value", "error",      "final",   "rebalanced",    "end",  "polled",
-                                                       "group", "generation", "decided", "read_committed"};
+constexpr std::array<std::string_view, 17> field_names{"index", "time",       "op",      "process",        "type", "f",
+                                                       "value", "error",      "final",   "rebalanced",     "end",  "polled",
+                                                       "group", "generation", "decided", "read_committed", "empty"};
 
 struct Fields {
   std::bitset<field_names.size()> present;
@@ -86,6 +87,7 @@ class OwnConverter final : public LogConverter {
 
   Result<> read_header() {
     header_read_ = true;
+    if (!reader_->initial().is_nil()) return reader_->error("the header states an \"initial\" value, but a log starts empty");
     const Value partitions = reader_->header().find("partitions");
     const bool named = std::ranges::all_of(partitions.items(), [](const Value& name) { return name.kind() == Kind::text; });
     if (!partitions.is_nil() && (!partitions.is_sequence() || !named)) {
@@ -199,7 +201,7 @@ class OwnConverter final : public LogConverter {
     TRY(builder_.pairing().open(*event_, builder_.next(), *reader_));
     const bool final_read = TRY(flag(final));
     if (final_read && kind != OperationKind::poll) return fail(final, "only a poll can be final");
-    TRY(forbid({end, rebalanced, error, polled}, "belongs to a completion"));
+    TRY(forbid({end, rebalanced, error, polled, found_empty}, "belongs to a completion"));
     const bool lists_later = kind == OperationKind::poll || is_listing(kind);
     if (lists_later) TRY(forbid({value}, "of this operation belongs to its completion"));
     if (!lists_later) TRY(read_records(value, has_values(kind)));
@@ -231,7 +233,8 @@ class OwnConverter final : public LogConverter {
     const std::string_view name = fields_.has(group) ? TRY(text(group)) : std::string_view(known);
     if (name.empty())
       return fail(fields_.has(group) ? group : generation, "a generation is one of a \"group\", which has a name");
-    const std::int64_t number = fields_.has(generation) ? TRY(integer(generation, -1, std::numeric_limits<std::int32_t>::max())) : before.generation;
+    std::int64_t number = before.generation;
+    if (fields_.has(generation)) number = TRY(integer(generation, -1, std::numeric_limits<std::int32_t>::max()));
     builder_.recorder().set_group(id, name, static_cast<std::int32_t>(number));
     return {};
   }
@@ -255,9 +258,10 @@ class OwnConverter final : public LogConverter {
     if (operation.process != *event_->process) {
       return fail(process, fmt::format("the operation was invoked by process {}", operation.process));
     }
-    if (operation.kind != kind) return fail(f, fmt::format("the operation was invoked as \"{}\"", to_string(operation.kind)));
     TRY(forbid({final, read_committed}, "belongs to the invocation"));
-    if (kind != OperationKind::poll && kind != OperationKind::txn) TRY(forbid({end, rebalanced}, "belongs to a poll"));
+    if (kind != OperationKind::poll && kind != OperationKind::txn) TRY(forbid({end, found_empty}, "belongs to a poll"));
+    if (!has_values(kind)) TRY(forbid({rebalanced}, "belongs to a send, a poll or a txn"));
+    if (TRY(flag(rebalanced))) builder_.recorder().set_rebalanced(id);
     if (kind != OperationKind::txn) TRY(forbid({polled}, "belongs to a txn"));
     TRY(read_details(id));
     return complete(id, now, kind, outcome_of(event_->type), TRY(text(error)));
@@ -301,8 +305,16 @@ class OwnConverter final : public LogConverter {
     return {};
   }
 
+  Result<> read_found_empty(OperationId id) {
+    const Value& names = fields_.values[found_empty];
+    if (!names.is_sequence() || !std::ranges::all_of(names.items(), &Value::is_name))
+      return fail(found_empty, R"("empty" must be an array of partitions)");
+    for (const Value& name : names.items()) builder_.recorder().add_found_empty(id, builder_.partition(name.text()));
+    return {};
+  }
+
   Result<> read_poll_fields(OperationId id) {
-    if (TRY(flag(rebalanced))) builder_.recorder().set_rebalanced(id);
+    if (fields_.has(found_empty)) TRY(read_found_empty(id));
     if (!fields_.has(end)) return {};
     const std::span<const Value> items = fields_.values[end].items();
     const bool shaped =

@@ -2,8 +2,11 @@
 #include <fmt/format.h>
 
 #include <limits>
+#include <optional>
+#include <string>
 
 #include "checkers/formats/form_parser.h"
+#include "checkers/formats/initial_values.h"
 #include "checkers/formats/readers.h"
 
 namespace faultline::formats {
@@ -17,6 +20,7 @@ class MapReader final : public EventReader {
 
   Result<bool> next(Event& event) override {
     if (with_header_ && header_.is_nil()) TRY(read_header());
+    if (!any_ && notation_ == Notation::edn) initial_ = initial_values_in_comments(input_.window(), header_arena_);
     if (!TRY(next_form())) return false;
     TRY(read_event(event));
     return true;
@@ -26,6 +30,7 @@ class MapReader final : public EventReader {
     return input_.error(form_at_ + where.place(), message);
   }
   Value header() const override { return header_; }
+  Value initial() const override { return initial_; }
 
  private:
   // Steps over what is between two forms, brackets of the history included. Returns: false at the end of the history.
@@ -93,6 +98,7 @@ class MapReader final : public EventReader {
     const Value version = form_.find("version");
     if (!version.is_integer() || version.integer() != 1) return error(version, "expected \"version\":1");
     header_ = header_arena_.deep_copy(form_);
+    initial_ = header_.find("initial");
     return {};
   }
 
@@ -173,11 +179,27 @@ class MapReader final : public EventReader {
     if (value.is_nil()) return {};
     if (!value.is_integer()) return error(value, "\"index\" must be an integer");
     if (value.integer() <= last_index_) {
-      return error(value, fmt::format("index {} comes after index {}; sort the events by index", value.integer(), last_index_));
+      return error(value, index_problem(value.integer()));
     }
+    if (!first_index_ || value.integer() - 1 != last_index_) run_begin_ = value.integer();
+    if (!first_index_) first_index_ = value.integer();
     last_index_ = value.integer();
     event.index = last_index_;
     return {};
+  }
+
+  // Sorting by an index that each process counts for itself would invent an order in time, and a verdict with it.
+  std::string index_problem(std::int64_t index) const {
+    if (index == first_index_ || index >= run_begin_) {
+      return fmt::format(
+          "index {} is used twice, so the indices are no order of all events: does each process count its own? Remove "
+          "them if the lines are in the order of time; else give each process a file with times, and --merge these",
+          index);
+    }
+    return fmt::format(
+        "index {} comes after index {}; the lines must be in the order in which the events happened. An index tells "
+        "that order only if all processes share one counter; if each counts its own, remove the indices",
+        index, last_index_);
   }
 
   TextInput& input_;
@@ -187,12 +209,15 @@ class MapReader final : public EventReader {
   const Notation notation_;
   const bool with_header_;
   Value header_;
+  Value initial_;
   Value form_;
   std::size_t form_at_ = 0;   // in the window
   std::size_t form_end_ = 0;  // the same
   char closing_ = 0;          // of the bracket around the history, if there is one
   bool after_history_ = false;
   bool any_ = false;  // an event was read
+  std::optional<std::int64_t> first_index_;
+  std::int64_t run_begin_ = 0;  // all indices from here to the last one were used
   std::int64_t last_index_ = std::numeric_limits<std::int64_t>::min();
 };
 

@@ -23,6 +23,7 @@ class MergedReader final : public EventReader {
       begun_ = true;
       for (Source& source : sources_) TRY(advance(source));
       TRY(merge_headers());
+      TRY(merge_initial_values());
     } else {
       TRY(advance(sources_[current_]));
     }
@@ -41,6 +42,7 @@ class MergedReader final : public EventReader {
     return sources_[current_].from.reader->error(where, message);
   }
   Value header() const override { return header_; }
+  Value initial() const override { return initial_; }
   bool has_realtime() const override { return true; }
 
  private:
@@ -132,6 +134,15 @@ class MergedReader final : public EventReader {
     return source.events_until[static_cast<std::size_t>(std::min(events, known) - 1)];
   }
 
+  Result<> merge_initial_values() {
+    for (const Source& source : sources_) {
+      const Value stated = source.from.reader->initial();
+      if (initial_.is_nil()) initial_ = stated;
+      if (!stated.is_nil() && stated != initial_) return source.from.reader->error("an earlier file states other initial values");
+    }
+    return {};
+  }
+
   // All partitions, and the one model.
   Result<> merge_headers() {
     std::vector<Value> partitions;
@@ -155,6 +166,7 @@ class MergedReader final : public EventReader {
   std::size_t current_ = 0;  // of the event read last
   bool begun_ = false;
   Value header_;
+  Value initial_;
   Arena kept_;                                              // of the header
   Arena arena_;                                             // of the event read last
   std::unordered_map<std::int32_t, const Source*> owners_;  // of processes

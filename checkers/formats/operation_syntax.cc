@@ -124,7 +124,13 @@ faultline::Result<> read_output(const Value& value, const Event& event, const Sy
   }
   for (const Value& item : value.items()) {
     if (item.items().size() != 3) return context.reader.error(item, "expected [:read key value] or [:write key value]");
-    output.values.push_back(content(item.items()[2], context));
+    const std::span<const Value> parts = item.items();
+    const bool write = parts[0].text() == "w" || parts[0].text() == "write";
+    const linearizability::Value told = content(parts[2], context);
+    const MultiRegisterInput::Access repeated{write, number_of(parts[1], context), write ? told : nil};
+    if (repeated != input.accesses[output.values.size()])
+      return context.reader.error(item, "the completion must repeat the operations of the invocation, and this one differs");
+    output.values.push_back(told);
   }
   return {};
 }

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <unordered_map>
 
 #include "base/result.h"
@@ -20,8 +21,7 @@ class Pairing {
   Result<> open(const Event& event, std::uint32_t operation, const EventReader& reader);
 
   /// An operation ends. Returns: its number, or nothing if the history has no invocations, and this is all that is known of it.
-  ///
-  /// Errors: it was never invoked.
+  /// Errors: it was never invoked, or as another function.
   Result<std::optional<std::uint32_t>> close(const Event& event, const EventReader& reader);
 
   /// Whether some completion had no invocation.
@@ -33,9 +33,16 @@ class Pairing {
   }
 
  private:
-  std::unordered_map<std::int64_t, std::uint32_t> by_number_;
-  std::unordered_map<std::int64_t, std::uint32_t> by_process_;
-  std::optional<std::uint32_t> nameless_;
+  struct Invoked {
+    std::uint32_t operation = 0;
+    std::string f;
+  };
+
+  std::optional<Invoked> take(const Event& event);
+
+  std::unordered_map<std::int64_t, Invoked> by_number_;
+  std::unordered_map<std::int64_t, Invoked> by_process_;
+  std::optional<Invoked> nameless_;
   bool any_invocation_ = false;
   bool completions_only_ = false;
 };

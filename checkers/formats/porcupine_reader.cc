@@ -120,6 +120,7 @@ class PorcupineReader final : public EventReader {
     operation.completion = operation.invocation;
     operation.completion.type = EventType::ok;
     read_output(output == nullptr ? Value() : *output, operation.completion);
+    if (is_filler(operation.completion)) operation.completion.value = {};
     for (Event* event : {&operation.invocation, &operation.completion}) {
       event->process = operation.client;
       event->f = kept_.copy(event->f);
@@ -189,6 +190,14 @@ class PorcupineReader final : public EventReader {
     return bad(
         "the \"op\" of an \"Input\" must be a name (\"get\", \"put\", ...), a boolean, or 0 to 2 beside a \"key\" or an "
         "\"arg1\"");
+  }
+
+  // All operations of a Go program share one type of output, so that of a write has a number or a text that means nothing.
+  static bool is_filler(const Event& completion) {
+    constexpr std::array<std::string_view, 14> writes{"write", "w",     "put", "set",    "append", "send",   "enqueue",
+                                                      "push",  "offer", "add", "insert", "remove", "delete", "init"};
+    return (completion.value.is_integer() || completion.value.is_name()) &&
+           std::ranges::find(writes, completion.f) != writes.end();
   }
 
   static void read_output(const Value& output, Event& event) {

@@ -18,7 +18,8 @@ namespace {
 
 class PorcupineWriter final : public EventWriter {
  public:
-  PorcupineWriter(const WriteOptions& options, TextSink sink) : EventWriter(Format::porcupine, options, std::move(sink)) {}
+  PorcupineWriter(const WriteOptions& options, TextSink sink)
+      : EventWriter(Format::porcupine, options, std::move(sink)), checked_(options.workload.model) {}
 
   Result<> add(const Event& event, const EventReader& reader) override {
     if (!event.client) {
@@ -28,7 +29,8 @@ class PorcupineWriter final : public EventWriter {
     const std::int64_t now = std::max(clock_ + 1, event.time.value_or(std::numeric_limits<std::int64_t>::min()));
     if (now == std::numeric_limits<std::int64_t>::max()) return refuse("needs times below the largest integer", Value(), reader);
     clock_ = now;
-    return event.type == EventType::invoke ? begin(event, reader) : end(event, reader);
+    TRY(event.type == EventType::invoke ? begin(event, reader) : end(event, reader));
+    return checked_.add(event, reader);
   }
 
   Result<> finish() override {
@@ -111,6 +113,7 @@ class PorcupineWriter final : public EventWriter {
     end_line();
   }
 
+  OperationConverter checked_;  // refuses an answer that differs from its request, which this format would hide
   Pairing pairing_;
   std::map<std::uint32_t, Open> open_;  // and those of unknown outcome
   std::uint32_t operations_ = 0;

@@ -12,7 +12,9 @@
 #include <vector>
 
 #include "checkers/formats/pairing.h"
+#include "checkers/formats/to_transactions.h"
 #include "checkers/formats/writers.h"
+#include "checkers/transactions/check_transactions.h"
 
 namespace faultline::formats {
 
@@ -27,6 +29,8 @@ class SessionWriter final : public EventWriter {
       leave_out("events of faults");
       return {};
     }
+    if (states_initial_values(event)) return lose("initial values", event.value, reader);
+    if (!options_.lossy) TRY(whole_.add(event, reader));
     if (!event.process) return refuse("needs the process of each transaction", Value(), reader);
     if (event.type == EventType::invoke) return begin(event, reader);
     const bool invoked = TRY(pairing_.close(event, reader))
@@ -49,7 +53,12 @@ class SessionWriter final : public EventWriter {
       return Error(Errc::unsupported, "the format sessions has no word for a transaction that never ended and writes");
     for (const auto& [key, zero] : zeros_) {
       if (zero.written && zero.nothing_read) return about_zero(key, "is written as 0 and was read before it had a value");
-      if (!zero.written && zero.read && !zero.nothing_read) return about_zero(key, "was read as 0, which was never written");
+      if (!zero.written && zero.read) return about_zero(key, "was read as 0, which was never written");
+    }
+    if (verdict_needs_time()) {
+      return Error(
+          Errc::unsupported,
+          "the format sessions has no word for real time, and a verdict on this history depends on it; --lossy leaves this out");
     }
     flush();
     return {};
@@ -65,6 +74,21 @@ class SessionWriter final : public EventWriter {
     bool read = false;
     bool nothing_read = false;
   };
+
+  bool verdict_needs_time() {
+    using transactions::ConsistencyLevel;
+    transactions::TransactionHistory history = std::move(whole_).take().history;
+    if (!history.has_realtime) return false;
+    const auto outcome = [&](ConsistencyLevel level, bool timed) {
+      transactions::TransactionOptions options;
+      options.workload = transactions::Workload::rw_register;
+      options.level = level;
+      history.has_realtime = timed;
+      return check_level(history, options).verdict.outcome;
+    };
+    const auto differs = [&](ConsistencyLevel level) { return outcome(level, true) != outcome(level, false); };
+    return differs(ConsistencyLevel::strict_serializable) || differs(ConsistencyLevel::strong_snapshot_isolation);
+  }
 
   Error about_zero(std::int64_t key, std::string_view what) const {
     return Error(Errc::unsupported,
@@ -107,6 +131,7 @@ class SessionWriter final : public EventWriter {
       const bool nothing = parts.size() < 3 || parts[2].is_nil();
       if (is_write(mop) || !nothing) {
         const auto [key, value] = TRY(numbers(mop, reader));
+        if (value == 0 && !is_write(mop) && reader.has_realtime()) zeros_[key].read = true;
         write_line(is_write(mop) ? "w" : "r", key, value, *event.process, transactions_);
       } else if (parts.size() < 2 || !parts[1].is_integer()) {
         return refuse("has integers as keys and values", mop, reader);
@@ -124,11 +149,11 @@ class SessionWriter final : public EventWriter {
   void write_line(std::string_view function, std::int64_t key, std::int64_t value, std::int32_t session,
                   std::int64_t transaction) {
     if (value == 0 && function == "w") zeros_[key].written = true;
-    if (value == 0 && function == "r") zeros_[key].read = true;
     fmt::format_to(std::back_inserter(text_), "{}({},{},{},{})", function, key, value, session, transaction);
     end_line();
   }
 
+  TransactionConverter whole_{false};  // the history with its times; empty if it may lose them
   Pairing pairing_;
   std::map<std::int32_t, Writes> writes_of_;  // the transactions under way, by process
   std::map<std::int64_t, Zero> zeros_;

@@ -31,7 +31,28 @@ OperationVector empty_vector(Model model) {
   return {};
 }
 
+Target target_in(const Event& event, Model model, bool keyed) {
+  if (keyed) return target_of(event, false);
+  return {model == Model::znodes && event.key.is_nil() ? event.value.find("path") : event.key, event.value};
+}
+
+// The answer of a lock may be a token, and that of a znode its state. Those of a multi-register are compared where they are read.
+Request request_of(const Target& target, Model model, bool writes) {
+  const bool repeats =
+      model != Model::mutex && model != Model::owned_mutex && model != Model::znodes && model != Model::multi_register;
+  return {target.key, writes && repeats ? &target.value : nullptr};
+}
+
+Result<> check_answer(const Request& request, Target answer, const Event& event, Model model, const EventReader& reader) {
+  const bool with_offset = model == Model::log && answer.value.is_sequence() && answer.value.items().size() == 2;
+  if (with_offset) answer.value = answer.value.items()[1];
+  if (model == Model::znodes && event.f == "create") answer.key = event.key;  // a sequential znode gets a longer path
+  return request.check_answer(answer.key, answer.value, reader);
+}
+
 }  // namespace
+
+bool has_initial_values(Model model) { return model == Model::register_ || model == Model::multi_register || model == Model::kv; }
 
 std::span<const Model> all_models() { return models; }
 
@@ -58,7 +79,8 @@ std::optional<Model> parse_model(std::string_view name) {
   return found == models.end() ? std::nullopt : std::optional(*found);
 }
 
-OperationConverter::OperationConverter(Model model) {
+OperationConverter::OperationConverter(Model model, InitialValues initial) {
+  read_.initial = std::move(initial);
   read_.model = model;
   read_.operations = empty_vector(model);
 }
@@ -68,6 +90,10 @@ Result<> OperationConverter::add(const Event& event, const EventReader& reader) 
     tally_.add_fault(event);
     return {};
   }
+  const bool statement = TRY(read_.initial.read(event, reader));
+  if (!read_.initial.empty() && !has_initial_values(read_.model))
+    return reader.error("an initial value is stated, but a " + std::string(to_string(read_.model)) + " starts empty");
+  if (statement) return {};
   if (events_ == linearizability::no_event - 1) return reader.error("the history is too long: more than 4 billion events");
   return event.type == EventType::invoke ? begin(event, reader) : end(event, reader);
 }
@@ -88,6 +114,7 @@ Result<> OperationConverter::begin(const Event& event, const EventReader& reader
         return {};
       },
       read_.operations));
+  requests_.emplace(number, request_of(target_in(event, read_.model, note.keyed), read_.model, note.writes));
   ++events_;
   note.begun = tally_.time_of(event);
   tally_.begun(note.begun);
@@ -106,16 +133,17 @@ Result<> OperationConverter::end(const Event& event, const EventReader& reader) 
   note.failed = outcome == checkers::Outcome::fail;
   tally_.ended(note.begun, tally_.time_of(event), outcome, note.writes);
   const std::uint32_t index = events_++;
+  const auto request = requests_.extract(*number);
   if (outcome != checkers::Outcome::ok) return {};
   const SyntaxContext context{reader, keys_, read_.values};
-  Value value = event.value;
-  if (note.keyed) value = target_of(event, false).value;
+  const Target answer = target_in(event, read_.model, note.keyed);
+  TRY(check_answer(request.mapped(), answer, event, read_.model, reader));
   return std::visit(
       [&](auto& operations) -> Result<> {
         auto& operation = operations[*number];
         operation.completion_index = index;
         operation.outcome = linearizability::Outcome::ok;
-        return read_output(value, event, context, operation.input, operation.output);
+        return read_output(answer.value, event, context, operation.input, operation.output);
       },
       read_.operations);
 }
@@ -130,6 +158,10 @@ ReadOperations OperationConverter::take() && {
       },
       read_.operations);
   read_.keys = keys_.names();
+  for (std::uint32_t key = 0; key < read_.keys.size(); ++key) {
+    const Value initial = read_.initial.of(read_.keys[key]);
+    if (!initial.is_nil()) read_.start.by_key[key] = read_.values.number(initial);
+  }
   read_.vacuity = tally_.vacuity();
   read_.vacuity.partitions = read_.keys.size();
   return std::move(read_);

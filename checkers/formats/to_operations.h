@@ -11,12 +11,15 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <variant>
 #include <vector>
 
 #include "base/result.h"
+#include "checkers/formats/initial_values.h"
 #include "checkers/formats/names.h"
 #include "checkers/formats/pairing.h"
+#include "checkers/formats/request.h"
 #include "checkers/formats/tally.h"
 #include "checkers/linearizability/models.h"
 
@@ -30,6 +33,9 @@ std::string_view to_string(Model model);
 /// By name; "cas-register" is a register as well, "lock" a mutex.
 std::optional<Model> parse_model(std::string_view name);
 
+/// Whether its objects can have initial values.
+bool has_initial_values(Model model);
+
 using OperationVector =
     std::variant<std::vector<linearizability::RegisterOperation>, std::vector<linearizability::MultiRegisterOperation>,
                  std::vector<linearizability::KvOperation>, std::vector<linearizability::MutexOperation>,
@@ -41,6 +47,8 @@ struct ReadOperations {
   OperationVector operations;
   std::vector<std::string> keys;  // the names of the objects
   ValueNumbers values;            // what the operations' numbers stand for
+  InitialValues initial;
+  linearizability::Start<linearizability::Value> start{linearizability::nil};  // the same in the numbers of registers
   checkers::Vacuity vacuity;
 };
 
@@ -52,7 +60,7 @@ linearizability::Result check(const ReadOperations& read, linearizability::Optio
 
 class OperationConverter {
  public:
-  explicit OperationConverter(Model model);
+  explicit OperationConverter(Model model, InitialValues initial = {});
 
   /// Takes the event that `reader` has just read. Errors: malformed, with its place.
   Result<> add(const Event& event, const EventReader& reader);
@@ -75,7 +83,8 @@ class OperationConverter {
   NameTable keys_;
   Pairing pairing_;
   Tally tally_;
-  std::vector<Note> notes_;  // one per operation
+  std::vector<Note> notes_;                              // one per operation
+  std::unordered_map<std::uint32_t, Request> requests_;  // of the operations under way
   std::uint32_t events_ = 0;
 };
 

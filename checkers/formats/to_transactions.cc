@@ -62,6 +62,9 @@ Result<> TransactionConverter::add(const Event& event, const EventReader& reader
     return {};
   }
   if (builder_.full()) return {};
+  const bool statement = TRY(initial_.read(event, reader));
+  if (lists_ && !initial_.empty()) return reader.error("an initial value is stated, but a list starts empty");
+  if (statement) return {};
   realtime_ = realtime_ && reader.has_realtime();
   if (event.type == EventType::invoke) {
     TRY(begin(event, reader, true));
@@ -100,23 +103,42 @@ Result<> TransactionConverter::read_operations(const Event& event, const EventRe
   if (!event.value.is_sequence())
     return reader.error(event.value, "the value of a transaction must be a vector of micro-operations");
   for (const Value& mop : event.value.items()) {
-    const std::span<const Value> parts = mop.items();
-    const Mop kind = mop_of(mop);
-    if (kind == Mop::none) return reader.error(mop, mop_hint);
-    const bool read = kind == Mop::read;
-    const Function function = read ? Function::read_unknown : kind == Mop::append ? Function::append : Function::write;
-    open.operations.push_back({key_of(parts[1]), read ? transactions::Value(0) : value_of(parts[2]), function});
-    open.writes = open.writes || !read;
+    if (mop_of(mop) == Mop::none) return reader.error(mop, mop_hint);
+    open.operations.push_back(request_of(mop));
+    open.writes = open.writes || open.operations.back().function != Function::read_unknown;
   }
   return {};
 }
 
+TransactionConverter::Write TransactionConverter::request_of(const Value& mop) {
+  const Mop kind = mop_of(mop);
+  const Key key = key_of(mop.items()[1]);
+  if (kind == Mop::read) return {key, transactions::Value(0), Function::read_unknown};
+  return {key, value_of(mop.items()[2]), kind == Mop::append ? Function::append : Function::write};
+}
+
+// A completion that is not ok may have an error for its value, or end where the transaction was broken off.
+Result<> TransactionConverter::check_answer(const Event& event, const EventReader& reader, const Open& open) {
+  const bool ok = event.type == EventType::ok;
+  if (ok && !event.value.is_sequence())
+    return reader.error(event.value, "the value of a transaction must be a vector of micro-operations");
+  const std::span<const Value> mops = event.value.items();
+  for (std::size_t i = 0; i < mops.size(); ++i) {
+    if (mop_of(mops[i]) == Mop::none) return ok ? Result<>(reader.error(mops[i], mop_hint)) : Result<>();
+    if (i >= open.operations.size() || request_of(mops[i]) != open.operations[i])
+      return reader.error(mops[i], "the completion must repeat the operations of the invocation, and this one differs");
+  }
+  if (!ok || mops.size() == open.operations.size()) return {};
+  return reader.error(event.value,
+                      fmt::format("the completion must repeat the operations of the invocation: expected {}, found {}",
+                                  open.operations.size(), mops.size()));
+}
+
 Result<> TransactionConverter::complete(const Event& event, const EventReader& reader, Open& open) {
+  TRY(check_answer(event, reader, open));
   const checkers::Outcome outcome = outcome_of(event.type);
   if (outcome == checkers::Outcome::ok) {
-    if (!event.value.is_sequence())
-      return reader.error(event.value, "the value of a transaction must be a vector of micro-operations");
-    for (const Value& mop : event.value.items()) TRY(add_operation(mop, reader));
+    for (std::size_t i = 0; i < open.operations.size(); ++i) add_operation(event.value.items()[i], open.operations[i]);
   } else {
     add_known(open);
   }
@@ -125,15 +147,13 @@ Result<> TransactionConverter::complete(const Event& event, const EventReader& r
   return {};
 }
 
-Result<> TransactionConverter::add_operation(const Value& mop, const EventReader& reader) {
+void TransactionConverter::add_operation(const Value& mop, const Write& request) {
   const std::span<const Value> parts = mop.items();
-  const Mop kind = mop_of(mop);
-  if (kind == Mop::none) return reader.error(mop, mop_hint);
-  const Key key = key_of(parts[1]);
-  if (kind == Mop::append) {
-    builder_.append(key, value_of(parts[2]));
-  } else if (kind == Mop::write) {
-    builder_.write(key, value_of(parts[2]));
+  const Key key = request.key;
+  if (request.function == Function::append) {
+    builder_.append(key, request.value);
+  } else if (request.function == Function::write) {
+    builder_.write(key, request.value);
   } else if (parts.size() < 3) {
     builder_.read_unknown(key);
   } else if (lists_ && (parts[2].is_sequence() || parts[2].is_nil())) {
@@ -141,7 +161,6 @@ Result<> TransactionConverter::add_operation(const Value& mop, const EventReader
   } else {
     builder_.read_register(key, value_of(parts[2]));
   }
-  return {};
 }
 
 void TransactionConverter::add_list(Key key, const Value& list) {
@@ -163,15 +182,36 @@ void TransactionConverter::add_known(const Open& open) {
 }
 
 // The session notation has no word for "nothing": where no transaction writes 0, a read of 0 is one of the initial value.
-void TransactionConverter::settle_initial_zero(TransactionHistory& history) const {
-  std::vector<bool> zero_written(history.keys.size(), false);
-  for (const transactions::MicroOperation& operation : history.operations) {
-    if (operation.is_write() && operation.value().value() == 0) zero_written[operation.key().value()] = true;
+std::vector<transactions::Value> TransactionConverter::initial_versions() {
+  constexpr transactions::Value zero{0};
+  std::vector<transactions::Value> versions;
+  for (const std::string& key : builder_.history().keys) versions.push_back(value_of(initial_.of(key)));
+  if (realtime_) return versions;
+  std::ranges::replace(versions, transactions::nil, zero);
+  for (const transactions::MicroOperation& operation : builder_.history().operations) {
+    transactions::Value& version = versions[operation.key().value()];
+    if (operation.is_write() && operation.value() == zero && version == zero) version = transactions::nil;
   }
+  return versions;
+}
+
+// The checker calls every initial version nil. Where a key starts with something else, a nil of the file is a value like any
+// other.
+TransactionHistory TransactionConverter::take_history() {
+  if (realtime_ && initial_.empty()) return std::move(builder_).take();
+  std::vector<transactions::Value> versions = initial_versions();
+  const transactions::Value plain_nil = builder_.value(std::string_view("nil"));
+  TransactionHistory history = std::move(builder_).take();
+  history.initial = std::move(versions);
   for (transactions::MicroOperation& operation : history.operations) {
-    const bool zero = operation.function() == Function::read_register && operation.value().value() == 0;
-    if (zero && !zero_written[operation.key().value()]) operation.argument = transactions::nil.value();
+    if (operation.function() != Function::read_register && operation.function() != Function::write) continue;
+    if (operation.value() == history.initial_of(operation.key())) {
+      operation.argument = transactions::nil.value();
+    } else if (operation.value() == transactions::nil) {
+      operation.argument = plain_nil.value();
+    }
   }
+  return history;
 }
 
 ReadTransactions TransactionConverter::take() && {
@@ -188,8 +228,8 @@ ReadTransactions TransactionConverter::take() && {
   builder_.set_has_realtime(realtime_ && !pairing_.completions_only());
   ReadTransactions result;
   result.cut_short = builder_.full();
-  result.history = std::move(builder_).take();
-  if (!realtime_) settle_initial_zero(result.history);
+  result.history = take_history();
+  result.initial = std::move(initial_);
   result.vacuity = tally_.vacuity();
   result.vacuity.partitions = result.history.keys.size();
   return result;

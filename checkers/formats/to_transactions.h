@@ -8,9 +8,11 @@
 #include <cstdint>
 #include <string>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "base/result.h"
+#include "checkers/formats/initial_values.h"
 #include "checkers/formats/pairing.h"
 #include "checkers/formats/tally.h"
 #include "checkers/transactions/transaction_history.h"
@@ -19,6 +21,7 @@ namespace faultline::formats {
 
 struct ReadTransactions {
   transactions::TransactionHistory history;
+  InitialValues initial;
   checkers::Vacuity vacuity;
   bool cut_short = false;  // the history was too long for 32-bit indices; the rest was not read
 };
@@ -26,7 +29,7 @@ struct ReadTransactions {
 class TransactionConverter {
  public:
   /// `lists`: whether reads return lists (list-append) or values (rw-register).
-  explicit TransactionConverter(bool lists) : lists_(lists) {}
+  explicit TransactionConverter(bool lists, InitialValues initial = {}) : lists_(lists), initial_(std::move(initial)) {}
 
   /// Takes the event that `reader` has just read. Errors: malformed, with its place.
   Result<> add(const Event& event, const EventReader& reader);
@@ -37,6 +40,8 @@ class TransactionConverter {
     transactions::Key key;
     transactions::Value value{0};
     transactions::Function function = transactions::Function::write;  // or read_unknown
+
+    bool operator==(const Write&) const = default;
   };
   // A transaction under way. Slots are used again, and with them the memory of their lists.
   struct Open {
@@ -50,14 +55,18 @@ class TransactionConverter {
   Result<std::uint32_t> begin(const Event& event, const EventReader& reader, bool paired);
   Result<> read_operations(const Event& event, const EventReader& reader, Open& open);
   Result<> complete(const Event& event, const EventReader& reader, Open& open);
-  Result<> add_operation(const Value& mop, const EventReader& reader);
+  Write request_of(const Value& mop);
+  Result<> check_answer(const Event& event, const EventReader& reader, const Open& open);
+  void add_operation(const Value& mop, const Write& request);
   void add_list(transactions::Key key, const Value& list);
   void add_known(const Open& open);
-  void settle_initial_zero(transactions::TransactionHistory& history) const;
+  std::vector<transactions::Value> initial_versions();
+  transactions::TransactionHistory take_history();
   transactions::Key key_of(const Value& value);
   transactions::Value value_of(const Value& value);
 
   const bool lists_;
+  InitialValues initial_;
   bool realtime_ = true;
   transactions::TransactionHistoryBuilder builder_;
   Pairing pairing_;

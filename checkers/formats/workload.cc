@@ -1,4 +1,5 @@
 #include "checkers/formats/workload.h"
+#include "checkers/formats/operation_syntax.h"
 
 #include <fmt/format.h>
 
@@ -17,15 +18,35 @@ struct Seen {
   Names functions;  // of operations
   Names micro;      // of the parts of transactions
   bool list_read = false;
-  std::string stated;  // by the header
+  std::set<Kind> read_kinds;  // of what ok operations :read returned
+  Names arguments;            // of the invocations of :add, and of micro-operations :write
+  bool argument_repeated = false;
+  bool keyed_reads = false;  // the values of :read are pairs [key value]
+  std::string stated;        // by the header
 
+  void note_argument(const Value& key, const Value& argument) {
+    if (!arguments.insert(to_edn(key) + " " + to_edn(argument)).second) argument_repeated = true;
+  }
+  bool reads(Kind kind) const { return read_kinds.contains(kind); }
+  bool reads_collections() const { return reads(Kind::set) || reads(Kind::vector) || reads(Kind::list); }
   bool has(std::string_view f) const { return functions.contains(f); }
   bool any(std::initializer_list<std::string_view> names) const {
     return std::ranges::any_of(names, [&](std::string_view name) { return has(name); });
   }
 };
 
+void look_at_object(const Event& event, Seen& seen) {
+  const bool invoked = event.type == EventType::invoke;
+  const Target target = target_of(event, false);
+  if (event.f == "add" && invoked && target.value.is_integer()) seen.note_argument(target.key, target.value);
+  if (event.f != "read" && event.f != "r" && event.f != "get") return;
+  if (invoked) seen.keyed_reads = target.keyed;
+  if (event.type == EventType::ok) seen.read_kinds.insert((seen.keyed_reads ? target.value : event.value).kind());
+}
+
 void look_at(const Event& event, Seen& seen) {
+  if (states_initial_values(event)) return;
+  look_at_object(event, seen);
   if (!event.f.empty()) seen.functions.emplace(event.f);
   if (!event.value.is_sequence()) return;
   for (const Value& item : event.value.items()) {
@@ -35,6 +56,7 @@ void look_at(const Event& event, Seen& seen) {
     constexpr std::array<std::string_view, 7> micro{"append", "r", "w", "read", "write", "send", "poll"};
     if (std::ranges::find(micro, name) == micro.end()) continue;
     seen.micro.emplace(name);
+    if (name == "write" && parts.size() == 3 && event.type == EventType::invoke) seen.note_argument(parts[1], parts[2]);
     if ((name == "r" || name == "read") && parts.size() == 3 && parts[2].is_sequence()) seen.list_read = true;
   }
 }
@@ -56,6 +78,8 @@ std::optional<Workload> transactions_of(const Seen& seen) {
   const auto has = [&](std::string_view name) { return seen.micro.contains(name); };
   if (has("send") || has("poll")) return Workload{WorkloadKind::log};
   if (has("append") || seen.list_read) return Workload{WorkloadKind::list_append};
+  // Knossos spells its micro-operations out, and writes a value more than once, which Elle's method cannot judge.
+  if (has("write") && seen.argument_repeated) return Workload{WorkloadKind::model, Model::multi_register};
   if (has("w") || has("write")) return Workload{WorkloadKind::rw_register};
   return std::nullopt;
 }
@@ -75,7 +99,43 @@ std::optional<Workload> object_of(const Seen& seen) {
   return std::nullopt;
 }
 
+std::optional<Workload> only_reads_of(const Seen& seen) {
+  if (!seen.micro.empty()) return Workload{WorkloadKind::rw_register};
+  if (seen.functions.size() != 1 || seen.read_kinds.empty()) return std::nullopt;
+  return Workload{WorkloadKind::model, seen.reads_collections() ? Model::set : Model::register_};
+}
+
+// Workloads without a checker here, by a function that only they have.
+struct Foreign {
+  std::string_view workload;
+  std::string_view function;
+};
+constexpr std::array foreign_workloads{
+    Foreign{"bank", "transfer"},     Foreign{"counter", "inc"},         Foreign{"counter", "incr"},
+    Foreign{"counter", "increment"}, Foreign{"counter", "dec"},         Foreign{"counter", "decr"},
+    Foreign{"counter", "decrement"}, Foreign{"unique-ids", "generate"}, Foreign{"broadcast", "broadcast"},
+    Foreign{"echo", "echo"},         Foreign{"total-queue", "drain"}};
+
+// A counter and a set both have :add and :read. The read of a set is a collection, and a test of one adds each element once.
+std::optional<Guess> foreign_workload_of(const Seen& seen, const std::string& operations) {
+  for (const Foreign& foreign : foreign_workloads) {
+    if (seen.has(foreign.function)) return Guess{std::nullopt, operations, foreign.workload};
+  }
+  if (seen.has("read") && seen.functions.size() == 1 && seen.reads(Kind::map))
+    return Guess{std::nullopt, "reads that return a map of accounts", "bank", true};
+  if (!seen.has("add") || seen.reads_collections() || seen.any({"contains", "contains?", "remove", "delete"}))
+    return std::nullopt;
+  if (seen.reads(Kind::integer) || seen.reads(Kind::number))
+    return Guess{std::nullopt, "adds, and reads that return a number", "counter"};
+  if (seen.argument_repeated) return Guess{std::nullopt, "the same number is added more than once", "counter", true};
+  return std::nullopt;
+}
+
 }  // namespace
+
+bool is_unsupported_workload(std::string_view name) {
+  return std::ranges::find(foreign_workloads, name, &Foreign::workload) != foreign_workloads.end();
+}
 
 std::string_view to_string(const Workload& workload) {
   switch (workload.kind) {
@@ -106,7 +166,9 @@ Guess guess_workload(Format format, std::string_view sample, bool whole) {
   const std::string what = fmt::format("operations {}", fmt::join(seen.functions, ", "));
   if (const auto workload = transactions_of(seen))
     return {workload, fmt::format("transactions of {}", fmt::join(seen.micro, ", "))};
+  if (const auto foreign = foreign_workload_of(seen, what)) return *foreign;
   if (const auto workload = object_of(seen)) return {workload, what};
+  if (const auto workload = only_reads_of(seen)) return {.workload = workload, .reason = "only reads", .tentative = true};
   if (format == Format::jsonl) return {Workload{WorkloadKind::log}, "the format says so"};
   return {std::nullopt, seen.functions.empty() ? std::string("no operation of a client was found") : what};
 }

@@ -30,9 +30,14 @@ std::string_view to_string(const Workload& workload);
 /// By these names.
 std::optional<Workload> parse_workload(std::string_view name);
 
+/// Whether `name` is a workload of Jepsen or Maelstrom that no checker here judges.
+bool is_unsupported_workload(std::string_view name);
+
 struct Guess {
   std::optional<Workload> workload;
-  std::string reason;  // "operations append, get, put"; without a workload: what was seen, and why it does not tell
+  std::string reason;              // "operations append, get, put"; without a workload: what was seen, and why it does not tell
+  std::string_view unsupported{};  // the name of its workload, if no checker here judges that: "counter", "bank"
+  bool tentative = false;          // it has only reads or only adds: another file of the run, or the user, may know better
 };
 
 /// What the history that begins with `sample` is about. `whole`: the sample is all of it.

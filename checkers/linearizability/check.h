@@ -73,7 +73,8 @@ class Checker {
   // Judges by refining and searching. Refining is part of it: what a history says about an indefinite operation is not what a
   // part of that history says.
   struct SearchJudge final : Judge {
-    SearchJudge(const Checker& checker) : owner(checker), transitions(checker.model_, checker.operations_) {}
+    SearchJudge(const Checker& checker, std::span<const Item> items)
+        : owner(checker), transitions(checker.model_, checker.operations_, items) {}
 
     SearchAnswer judge(std::span<const ShrinkItem> all, Budget& budget) override {
       std::vector<Item> plain;
@@ -203,7 +204,7 @@ class Checker {
 
   bool search_object(std::span<const Item> items) {
     result_.algorithm = "search";
-    SearchJudge judge(*this);
+    SearchJudge judge(*this, items);
     SearchAnswer answer = judge.judge(items, budget_);
     result_.configurations += answer.configurations;
     if (answer.outcome == Outcome::invalid) {
@@ -239,7 +240,7 @@ class Checker {
     for (const std::uint32_t i : suspects) suspected[refined_items[i].index] = true;
     std::vector<Item> few;
     std::copy_if(items.begin(), items.end(), std::back_inserter(few), [&](const Item& item) { return suspected[item.index]; });
-    SearchJudge judge(*this);
+    SearchJudge judge(*this, items);
     Budget budget(options_, options_.witness_steps);
     SearchAnswer answer = judge.judge(few, budget);
     if (answer.outcome != Outcome::invalid) answer = {.outcome = Outcome::invalid};  // no steps were left to say how
@@ -318,7 +319,8 @@ class Checker {
       if (items.empty()) return "";
       const auto key = operations_[items.front().index].input.key;
       const bool only_one = key == 0 && members_.front().group == members_.back().group;
-      return only_one ? "" : options_.names.key(key);
+      const bool named = key < options_.names.keys.size() && !options_.names.keys[key].empty();
+      return only_one && !named ? "" : options_.names.key(key);
     }
     return "";
   }

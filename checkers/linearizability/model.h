@@ -16,6 +16,8 @@
 // `apply` answers with the next state, or with nothing if the operation cannot have this output in this state. A null output is
 // one that is not known: the model assumes the one that fits. The model must be deterministic: whatever state `apply` reaches
 // with an output, it reaches without knowing it too.
+// Where objects start in different states, initial_of(input) gives that of the object which the input is for.
+//
 //
 // Four more members are optional, and each makes the search faster, by powers where many operations are indefinite:
 //
@@ -74,6 +76,15 @@ concept Model =
       { model.hash(state) } -> std::convertible_to<std::uint64_t>;
       { model.describe(input, output) } -> std::convertible_to<checkers::Sentence>;
     };
+
+/// The state in which the object of `items` starts.
+template <Model M>
+typename M::State initial_state(const M& model, std::span<const OperationOf<M>> operations, std::span<const Item> items) {
+  if constexpr (requires { model.initial_of(operations.front().input); }) {
+    if (!items.empty()) return model.initial_of(operations[items.front().index].input);
+  }
+  return model.initial();
+}
 
 template <class M>
 concept Partitioned = requires(const M& model, const typename M::Input& input) {

@@ -13,7 +13,7 @@ namespace faultline::linearizability {
 
 // --- register ---------------------------------------------------------------------------------------------------------------
 
-Value Register::initial() const { return initial_value; }
+Value Register::initial() const { return start.of_all; }
 
 std::optional<Value> Register::apply(const Value& state, const RegisterInput& input, const RegisterOutput* output) const {
   switch (input.kind) {
@@ -75,8 +75,8 @@ std::optional<Registers> MultiRegister::apply(const Registers& state, const Mult
     const auto place = place_of(registers, access.key);
     const bool present = place != registers.end() && place->first == access.key;
     if (!access.write) {
-      if (output != nullptr && output->values[i] != (present ? place->second : initial_value)) return std::nullopt;
-    } else if (access.value == initial_value) {
+      if (output != nullptr && output->values[i] != (present ? place->second : start.of(access.key))) return std::nullopt;
+    } else if (access.value == start.of(access.key)) {
       if (present) registers.erase(place);
     } else if (present) {
       place->second = access.value;
@@ -147,7 +147,7 @@ Sentence MultiRegister::describe(const MultiRegisterInput& input, const MultiReg
 
 // --- key-value store --------------------------------------------------------------------------------------------------------
 
-std::string Kv::initial() const { return ""; }
+std::string Kv::initial() const { return start.of_all; }
 
 std::optional<std::string> Kv::apply(const std::string& state, const KvInput& input, const KvOutput* output) const {
   switch (input.kind) {

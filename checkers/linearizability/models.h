@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <limits>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -28,6 +29,18 @@ using Key = std::uint32_t;
 using Value = std::int64_t;
 /// What is in a register that was never written; what a dequeue returns if the queue is empty.
 inline constexpr Value nil = std::numeric_limits<Value>::min();
+
+/// What objects hold before the first write.
+template <class Content>
+struct Start {
+  Content of_all{};
+  std::map<Key, Content> by_key{};  // the exceptions
+
+  const Content& of(Key key) const {
+    const auto found = by_key.find(key);
+    return found == by_key.end() ? of_all : found->second;
+  }
+};
 
 // --- register, with or without compare-and-set ------------------------------------------------------------------------------
 
@@ -49,9 +62,10 @@ struct Register {
   using Output = RegisterOutput;
   using State = Value;
 
-  Value initial_value = nil;
+  Start<Value> start{nil};
 
   State initial() const;
+  State initial_of(const Input& input) const { return start.of(input.key); }
   std::optional<State> apply(const State& state, const Input& input, const Output* output) const;
   std::uint64_t hash(const State& state) const;
   Sentence describe(const Input& input, const Output* output) const;
@@ -85,7 +99,7 @@ struct MultiRegister {
   using Output = MultiRegisterOutput;
   using State = std::vector<std::pair<Key, Value>>;  // by key; those that hold the initial value are left out
 
-  Value initial_value = nil;
+  Start<Value> start{nil};
 
   State initial() const;
   std::optional<State> apply(const State& state, const Input& input, const Output* output) const;
@@ -117,7 +131,10 @@ struct Kv {
   using Output = KvOutput;
   using State = std::string;
 
+  Start<std::string> start{};
+
   State initial() const;
+  State initial_of(const Input& input) const { return start.of(input.key); }
   std::optional<State> apply(const State& state, const Input& input, const Output* output) const;
   std::uint64_t hash(const State& state) const;
   Sentence describe(const Input& input, const Output* output) const;

@@ -56,7 +56,7 @@ void explain(Result& result) {
       placed, result.witness.size() - 1, name_of(*last));
 }
 
-checkers::Verdict to_verdict(const Result& result) {
+checkers::Verdict to_verdict(const Result& result, bool tolerated) {
   checkers::Verdict verdict;
   verdict.outcome = result.outcome;
   verdict.reason = result.reason;
@@ -64,11 +64,14 @@ checkers::Verdict to_verdict(const Result& result) {
   verdict.vacuity.indefinite = result.indefinite;
   verdict.vacuity.ok = result.operations - result.indefinite;
   if (result.outcome != checkers::Verdict::Outcome::invalid) return verdict;
-  checkers::Finding finding{
-      .anomaly = std::string(checkers::anomaly::not_linearizable), .subject = result.object, .sentence = result.text};
+  if (tolerated) verdict.outcome = checkers::Verdict::Outcome::valid;
+  checkers::Finding finding{.anomaly = std::string(checkers::anomaly::not_linearizable),
+                            .failure = !tolerated,
+                            .subject = result.object,
+                            .sentence = result.text};
   for (const WitnessOperation& operation : result.witness) finding.witness.push_back(operation.source);
   verdict.findings.push_back(std::move(finding));
-  verdict.counts.push_back({std::string(checkers::anomaly::not_linearizable), true, 1});
+  verdict.counts.push_back({std::string(checkers::anomaly::not_linearizable), !tolerated, 1});
   return verdict;
 }
 

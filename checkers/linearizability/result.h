@@ -70,7 +70,8 @@ struct Result {
 };
 
 /// `result` in the form of all checkers' verdicts: the anomaly `not-linearizable` with the sources of the witness.
-checkers::Verdict to_verdict(const Result& result);
+/// `tolerated`: it is told, but is no failure.
+checkers::Verdict to_verdict(const Result& result, bool tolerated = false);
 
 /// The witness as lines for a terminal: event, process, operation, in order of invocation; at most `lines_max` of them.
 std::string witness_text(const Result& result, std::size_t lines_max = 40);

@@ -20,8 +20,10 @@ class Transitions final : public Stepper {
  public:
   using Op = OperationOf<M>;
 
-  Transitions(const M& model, std::span<const Op> operations) : model_(model), operations_(operations) {
-    state_id(model.initial());
+  /// For the object that `items` are on.
+  Transitions(const M& model, std::span<const Op> operations, std::span<const Item> items)
+      : model_(model), operations_(operations) {
+    state_id(initial_state(model, operations, items));
   }
 
   /// Item as the search wants it.

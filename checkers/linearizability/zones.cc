@@ -147,7 +147,7 @@ class Zones {
 }  // namespace
 
 std::optional<Decision> Register::decide(std::span<const RegisterOperation> operations, std::span<const Item> items) const {
-  return Zones(initial_value, operations, items).decide();
+  return Zones(initial_state(*this, operations, items), operations, items).decide();
 }
 
 // A cas links the value that it expects with the one it writes; one that failed only says what the value was not, which any write

@@ -6,6 +6,7 @@
 #include <set>
 #include <string_view>
 
+#include "checkers/log/final_polls.h"
 #include "checkers/log/log_rules.h"
 
 namespace faultline::checkers {
@@ -31,6 +32,9 @@ class Contents {
     find_precommitted_reads();
     return std::move(unjudged_);
   }
+
+  /// After run(): partitions with acknowledged records that were never read, and that the final polls left out.
+  const std::set<std::string>& left_out() const { return left_out_; }
 
  private:
   const std::string& name_of(std::uint32_t partition) const { return history_.partitions[partition]; }
@@ -70,7 +74,7 @@ class Contents {
   // lost-write and unseen, over the sent values that no ok poll returned; one value is never both.
   void find_lost_writes() {
     const std::vector<std::uint32_t> highest = highest_reads();
-    const std::uint32_t final_poll = promises_.final_polls_are_whole ? last_final_poll() : no_row;
+    const FinalPolls final_polls = promises_.final_polls_are_whole ? find_final_polls(history_) : FinalPolls();
     const std::vector<bool> seen_last = seen_by_final_readers();
     for (const LogModel::Value& value : model_.values) {
       if (value.writer == no_row || !model_.committed[value.writer] || no_longer_owed(value)) continue;
@@ -87,9 +91,8 @@ class Contents {
       } else if (writer.outcome == Outcome::ok && last != no_row &&
                  writer.completion_index < history_.operations[last].invoke_index && shows(last, value)) {
         report_unseen(value, last);
-      } else if (writer.outcome == Outcome::ok && final_poll != no_row &&
-                 writer.completion_index < history_.operations[final_poll].invoke_index) {
-        report_unseen(value, final_poll);
+      } else if (writer.outcome == Outcome::ok && last == no_row) {
+        judge_without_end(value, final_polls);
       }
     }
     for (std::uint32_t p = 0; p < history_.partitions.size(); ++p) {
@@ -98,13 +101,18 @@ class Contents {
     }
   }
 
-  std::uint32_t last_final_poll() const {
-    std::uint32_t last = no_row;
-    for (std::uint32_t i = 0; i < history_.operations.size(); ++i) {
-      const LogOperation& operation = history_.operations[i];
-      if (operation.final_read && operation.outcome == Outcome::ok) last = i;
+  // An acknowledged value that was never read, in a partition of which no final read states the end.
+  void judge_without_end(const LogModel::Value& value, const FinalPolls& polls) {
+    const auto follows = [&](std::uint32_t poll) {
+      return poll != no_row && history_.operations[value.writer].completion_index < history_.operations[poll].invoke_index;
+    };
+    if (!follows(polls.last)) return;
+    const std::uint32_t poll = polls.last_of_partition[value.partition];
+    if (follows(poll)) {
+      report_unseen(value, poll);
+    } else if (!found_.is_tolerated(anomaly::unseen)) {
+      left_out_.insert(name_of(value.partition));
     }
-    return last;
   }
 
   // The end of the last time during which more targets suffered a fault than was claimed to be survived.
@@ -201,11 +209,12 @@ class Contents {
   void report_unseen(const LogModel::Value& value, std::uint32_t last) {
     found_.add(loss_name(value, anomaly::unseen), [&] {
       const std::int64_t end = history_.operations[last].end_offset;
-      const Sentence where = end == no_offset ? "" : say(" at offset {}", part::Offset{end});
+      const Sentence where = end == no_offset ? "polled that partition and did not get it"
+                                              : say("found the end of the log at offset {}", part::Offset{end});
       return Finding{.subject = history_.subject(value.partition),
                      .witness = {value.writer, last},
-                     .sentence = say("{}, was never returned by any read; the final read, {}, found the end of the log{}",
-                                     origin(value), part::Operation{last}, where)};
+                     .sentence = say("{}, was never returned by any read; the final read, {}, {}", origin(value),
+                                     part::Operation{last}, where)};
     });
   }
 
@@ -323,12 +332,19 @@ class Contents {
   FindingList& found_;
   const std::optional<Time> excused_until_;
   std::vector<std::string> unjudged_;
+  std::set<std::string> left_out_;
 };
 
 }  // namespace
 
 void check_contents(const LogCheck& check) {
-  const std::vector<std::string> unjudged = Contents(check).run();
+  Contents contents(check);
+  const std::vector<std::string> unjudged = contents.run();
+  if (!contents.left_out().empty()) {
+    check.doubts.push_back(
+        fmt::format("no final read polled partition {}, so it cannot be told whether its unread records are there",
+                    fmt::join(contents.left_out(), ", ")));
+  }
   if (!check.promises.require_final_reads || unjudged.empty()) return;
   check.doubts.push_back(
       fmt::format("no final read reached a stated end of {}, so it cannot be told whether acknowledged records are left",

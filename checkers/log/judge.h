@@ -82,8 +82,15 @@ struct LogPromises {
   /// True: a partition with acknowledged records and no final read to a stated end makes the verdict `unknown`, since `unseen`
   /// could not be judged there.
   bool require_final_reads = false;
-  /// True: final polls read all there is, though they state no end. So Jepsen's Kafka workload means them.
+  /// True: final polls that state no end read all there is in the partitions that they poll. So Jepsen's Kafka workload means
+  /// them. Unread records of a partition that the final polls left out make the verdict `unknown`.
   bool final_polls_are_whole = false;
+  /// True: an indefinite operation that is committed is held to order. False for producers that split a send into requests which
+  /// time out one by one, or whose records may be lost.
+  bool indefinite_in_order = true;
+  /// True: after a poll or transaction that did not succeed, a consumer goes on where its last ok one ended (Jepsen's rule).
+  /// False: its position is not known then. Kafka's consumer does not go back unless the application seeks.
+  bool rewinds_on_abort = false;
 
   bool key_order = false;                     // records of one key from one producer lie in the order in which they were sent
   std::optional<Duration> recency_bound{};    // a consumer that polls gets the next record within this

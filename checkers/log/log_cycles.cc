@@ -1,7 +1,7 @@
 // Cycles of dependencies among the operations of a log: Adya's phenomena, where the version order is known, since it is the
 // offsets.
 //
-//   wr  an ok operation polled what another sent
+//   wr  an operation polled what another sent
 //   ww  two operations sent neighbours of one partition (by index), the first the earlier
 //   rw  a read that states an exact end precedes the operation that sent the first record at or beyond it. A poll without an end
 //       says only how far it got, not that there was no more, and gives no such edge
@@ -91,7 +91,7 @@ class Cycles {
 
   void add_reads() {
     for (std::uint32_t i = 0; i < operation_count(); ++i) {
-      if (history_.operations[i].outcome != Outcome::ok) continue;
+      if (!takes_part(i)) continue;
       const RecordRange polled = history_.polled_range(history_.operations[i]);
       std::uint32_t last_writer = no_row;
       for (std::uint32_t r = polled.begin; r < polled.end; ++r) {
@@ -203,6 +203,9 @@ class Cycles {
 
 void find_cycles(const LogCheck& check) {
   if (check.promises.dependencies == Dependencies::none) return;
+  // Where no operation both sends and polls, a cycle of reads and real time needs a poll that ended before its record was sent.
+  const bool reads_can_cycle = check.model.survey.count(OperationKind::txn) != 0 || !check.model.unexplained_reads.empty();
+  if (check.promises.dependencies == Dependencies::reads && !reads_can_cycle) return;
   if (std::string undecided = Cycles(check).run(); !undecided.empty()) check.doubts.push_back(std::move(undecided));
 }
 

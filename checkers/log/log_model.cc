@@ -240,8 +240,8 @@ class Builder {
 
   void note_repetition(const LogModel::Value& value, std::uint32_t operation) {
     if (model_.flaw) return;
-    model_.flaw = fmt::format("value {} of {} was sent by op {} and by op {}; values must be unique in a partition", value.value,
-                              history_.partitions[value.partition], value.writer, operation);
+    model_.flaw = fmt::format("value {} of {} was sent by op {} and by op {}; values must be unique in a partition",
+                              history_.names.value(value.value), history_.partitions[value.partition], value.writer, operation);
   }
 
   // An ok poll returned a value that `writer` sent.

@@ -2,8 +2,11 @@
 //
 // For each (process, partition) the position is the last record of an earlier ok operation; it is read when an operation begins
 // and written when one ends, so that operations of one process that overlap are never compared. For processes that do one thing
-// at a time this is exactly "consecutive operations". What makes positions meaningless makes them forgotten: assign, seek, a
-// rebalance, and a poll that returned records but did not succeed.
+// at a time this is exactly "consecutive operations". What makes positions meaningless makes them forgotten: a seek, a rebalance,
+// an assignment that drops the partition or gives it an offset, and a poll that returned records but did not succeed.
+//
+// An indefinite operation that is committed must continue the position and be in order itself. It leaves no position: it may have
+// taken effect after later operations of its process.
 //
 // Processes share nothing, so the events need not be walked through in their order: one pass over the operations, each after
 // those of its process that had ended when it began.
@@ -36,6 +39,7 @@ struct Track {
   Walk sent{};
   Walk polled{};
   std::uint32_t forgotten_at = 0;  // event index: positions of polls that began earlier mean nothing
+  std::uint32_t kept_at = 0;       // event index of the last assignment that kept the partition
 };
 
 // An operation that has begun and will end.
@@ -51,6 +55,7 @@ struct UnderWay {
 struct Process {
   std::int32_t id = 0;
   std::uint32_t forgotten_at = 0;  // likewise, of all its tracks
+  std::uint32_t assigned_at = 0;   // likewise, of the tracks that this assignment did not keep
   std::uint32_t latest_track = no_row;
   std::vector<UnderWay> under_way{};  // a heap
 };
@@ -91,7 +96,11 @@ class ProcessTable {
 class OrderCheck {
  public:
   explicit OrderCheck(const LogCheck& check)
-      : history_(check.history), model_(check.model), found_(check.found), processes_(check.model.survey.processes) {
+      : history_(check.history),
+        model_(check.model),
+        promises_(check.promises),
+        found_(check.found),
+        processes_(check.model.survey.processes) {
     for (std::uint32_t p = 0; p < check.owed_from.size(); ++p) {
       const auto begin = model_.by_index.begin() + model_.partition_base[p];
       const auto end = model_.by_index.begin() + model_.partition_base[p + 1];
@@ -137,15 +146,25 @@ class OrderCheck {
   std::uint32_t begin(std::uint32_t index, std::uint32_t process_row) {
     const LogOperation& operation = history_.operations[index];
     if (!has_values(operation.kind)) return forget_for(operation, process_row, operation.invoke_index), no_row;
-    if (operation.outcome != Outcome::ok) return no_row;
-    const std::uint32_t sent = walk(index, process_row, history_.sent_range(operation), &Track::sent,
-                                    [&](const Track&, const Position& from, const Position& to) { compare_sends(from, to); });
-    if (operation.kind == OperationKind::send || operation.rebalanced) return sent;
-    const std::uint32_t polled = walk(index, process_row, history_.polled_range(operation), &Track::polled,
-                                      [&](const Track& at, const Position& from, const Position& to) {
-                                        if (from.operation == index || usable(from, at)) compare_polls(from, to);
-                                      });
-    return operation.kind == OperationKind::poll ? polled : no_row;
+    const bool ok = operation.outcome == Outcome::ok;
+    const bool happened = ok || (promises_.indefinite_in_order && model_.committed[index]);
+    const bool polls = operation.kind != OperationKind::send && !operation.rebalanced && (happened || promises_.rewinds_on_abort);
+    const std::uint32_t sent = happened ? walk_sends(index, process_row) : no_row;
+    const std::uint32_t polled = polls ? walk_polls(index, process_row) : no_row;
+    if (!ok || operation.kind == OperationKind::txn) return no_row;
+    return operation.kind == OperationKind::send ? sent : polled;
+  }
+
+  std::uint32_t walk_sends(std::uint32_t index, std::uint32_t process_row) {
+    return walk(index, process_row, history_.sent_range(history_.operations[index]), &Track::sent,
+                [&](const Track&, const Position& from, const Position& to) { compare_sends(from, to); });
+  }
+
+  std::uint32_t walk_polls(std::uint32_t index, std::uint32_t process_row) {
+    return walk(index, process_row, history_.polled_range(history_.operations[index]), &Track::polled,
+                [&](const Track& at, const Position& from, const Position& to) {
+                  if (from.operation == index || usable(from, at)) compare_polls(from, to);
+                });
   }
 
   void end(const UnderWay& ended, std::uint32_t process_row) {
@@ -158,6 +177,7 @@ class OrderCheck {
     if (ended.only_track != no_row && (tracks_[ended.only_track].*side).last_walked.operation == ended.operation)
       return remember((tracks_[ended.only_track].*side).last_walked, tracks_[ended.only_track].*side);
     if (!has_values(operation.kind)) return forget_for(operation, process_row, operation.completion_index);
+    if (operation.outcome != Outcome::ok && promises_.rewinds_on_abort) return;
     if (operation.outcome != Outcome::ok) return forget(history_.polled_by(operation), process_row, operation.completion_index);
     remember(ended.operation, process_row, history_.sent_range(operation), &Track::sent);
     remember(ended.operation, process_row, history_.polled_range(operation), &Track::polled);
@@ -165,7 +185,7 @@ class OrderCheck {
 
   void forget_for(const LogOperation& operation, std::uint32_t process_row, std::uint32_t event) {
     switch (operation.kind) {
-      case OperationKind::assign:
+      case OperationKind::assign: assign(operation, process_row, event); break;
       case OperationKind::subscribe:
       case OperationKind::rebalance: processes_[process_row].forgotten_at = event; break;
       case OperationKind::seek: forget(history_.records_of(operation), process_row, event); break;
@@ -177,16 +197,31 @@ class OrderCheck {
     }
   }
 
+  void assign(const LogOperation& operation, std::uint32_t process_row, std::uint32_t event) {
+    if (operation.outcome == Outcome::fail) return;
+    for (const LogRecord& record : history_.records_of(operation)) {
+      Track& track = tracks_[track_row(process_row, record.partition.value())];
+      track.forgotten_at = record.offset == no_offset ? forgotten_at(track) : event;
+      track.kept_at = event;
+    }
+    processes_[process_row].assigned_at = event;
+  }
+
+  std::uint32_t forgotten_at(const Track& track) {
+    const Process& process = processes_[track.process_row];
+    return std::max({track.forgotten_at, process.forgotten_at, track.kept_at < process.assigned_at ? process.assigned_at : 0});
+  }
+
   void forget(std::span<const LogRecord> listed, std::uint32_t process_row, std::uint32_t event) {
     for (const LogRecord& record : listed) tracks_[track_row(process_row, record.partition.value())].forgotten_at = event;
   }
 
   bool usable(const Position& position, const Track& at) {
     const std::uint32_t began = history_.operations[position.operation].invoke_index;
-    return began >= at.forgotten_at && began >= processes_[at.process_row].forgotten_at;
+    return began >= forgotten_at(at);
   }
 
-  // An ok operation: its first record in each partition continues the position, the others continue each other. What lies
+  // The first record of an operation in each partition continues the position, the others continue each other. What lies
   // directly behind the one before is in order whatever the rules. Returns: the only track, if all records are of one partition.
   template <class Compare>
   std::uint32_t walk(std::uint32_t index, std::uint32_t process_row, RecordRange range, Walk Track::* side, Compare compare) {
@@ -304,6 +339,7 @@ class OrderCheck {
 
   const LogHistory& history_;
   const LogModel& model_;
+  const LogPromises& promises_;
   FindingList& found_;
   std::vector<std::uint32_t> first_owed_index_;  // per partition
   ProcessTable processes_;

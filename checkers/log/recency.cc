@@ -6,6 +6,7 @@
 // acknowledged longer before it lies below.
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include "checkers/log/log_rules.h"
 
@@ -83,7 +84,7 @@ class Recency {
 
   void end(const LogOperation& operation) {
     switch (operation.kind) {
-      case OperationKind::assign:
+      case OperationKind::assign: return assign(operation);
       case OperationKind::subscribe:
       case OperationKind::rebalance: positions_.erase(operation.process); return;
       case OperationKind::seek: return forget(operation, check_.history.records_of(operation));
@@ -92,6 +93,17 @@ class Recency {
       case OperationKind::send:
       case OperationKind::commit:
       case OperationKind::offset_fetch: return;
+    }
+  }
+
+  void assign(const LogOperation& operation) {
+    if (operation.outcome == Outcome::fail) return;
+    auto& positions = positions_[operation.process];
+    auto before = std::exchange(positions, {});
+    const std::span<const LogRecord> listed = check_.history.records_of(operation);
+    for (const LogRecord& record : listed) positions.insert(before.extract(record.partition.value()));
+    for (const LogRecord& record : listed) {
+      if (record.offset != no_offset) positions.erase(record.partition.value());
     }
   }
 

@@ -8,6 +8,7 @@
 
 #include "checkers/finding_list.h"
 #include "checkers/transactions/cycles.h"
+#include "checkers/transactions/execution_search.h"
 #include "checkers/transactions/forced_versions.h"
 #include "checkers/transactions/list_reads.h"
 #include "checkers/transactions/list_versions.h"
@@ -26,20 +27,29 @@ using checkers::Verdict;
 
 namespace {
 
-constexpr std::array single_anomalies{anomaly::aborted_read,       anomaly::intermediate_read,    anomaly::internal,
-                                      anomaly::future_read,        anomaly::garbage_read,         anomaly::duplicate_elements,
-                                      anomaly::incompatible_order, anomaly::dirty_update,         anomaly::lost_update,
-                                      anomaly::cyclic_versions,    anomaly::read_committed_cycle, anomaly::read_atomic_cycle,
-                                      anomaly::causal_cycle};
+constexpr std::string_view no_commit_order = "no-commit-order";
 
-std::vector<std::string> tolerated_by(ConsistencyLevel level) {
-  std::vector<std::string> names;
-  const auto add = [&](std::string name) {
-    if (!proscribes(level, name)) names.push_back(std::move(name));
-  };
-  for (const std::string_view name : single_anomalies) add(std::string(name));
-  for (const OrderKind order : order_kinds) {
-    for (const CycleKind kind : cycle_kinds) add(cycle_name(kind, order));
+constexpr std::array single_anomalies{anomaly::aborted_read,
+                                      anomaly::intermediate_read,
+                                      anomaly::internal,
+                                      anomaly::future_read,
+                                      anomaly::garbage_read,
+                                      anomaly::duplicate_elements,
+                                      anomaly::incompatible_order,
+                                      anomaly::dirty_update,
+                                      anomaly::lost_update,
+                                      anomaly::cyclic_versions,
+                                      anomaly::read_committed_cycle,
+                                      anomaly::read_atomic_cycle,
+                                      anomaly::read_committed_cycle_process,
+                                      anomaly::read_atomic_cycle_process,
+                                      anomaly::causal_cycle,
+                                      no_commit_order};
+
+std::vector<std::string> tolerated_by(const TransactionOptions& options) {
+  std::vector<std::string> names = options.tolerated;
+  for (const std::string& name : all_anomalies()) {
+    if (!proscribes(options.level, name)) names.push_back(name);
   }
   return names;
 }
@@ -99,7 +109,7 @@ class Check {
   Check(const TransactionHistory& history, const TransactionOptions& options)
       : history_(history),
         options_(options),
-        tolerated_(tolerated_by(options.level)),
+        tolerated_(tolerated_by(options)),
         found_(tolerated_, options.findings_per_anomaly) {}
 
   TransactionVerdict run() && {
@@ -203,11 +213,11 @@ class Check {
 
   void report(const ComponentCycle& component_cycle, const Versions& versions, Report what) {
     const std::string name = cycle_name(component_cycle.cycle_class.kind, component_cycle.cycle_class.order);
-    if (what == Report::failures && !proscribes(options_.level, name)) return;
+    if (what == Report::failures && found_.is_tolerated(name)) return;
     found_.add(name, [&] {
       Cycle cycle;
       cycle.anomaly = name;
-      cycle.failure = proscribes(options_.level, name);
+      cycle.failure = !found_.is_tolerated(name);
       for (const CycleEdge& edge : component_cycle.edges) {
         CycleStep& step = cycle.steps.emplace_back();
         step.transaction = edge.transaction;
@@ -256,6 +266,10 @@ class Check {
         return lists ? b + " read " + key + " with " + value + " at its end, which " + a + " appended"
                      : b + " read " + value + " from " + key + ", which " + a + " wrote";
       default: break;
+    }
+    if (step.value == nil && history_.initial_of(step.key) != nil) {
+      return a + " read the initial " + history_.version_text(step.key, nil) + " from " + key + ", which " + b + " replaced by " +
+             newer;
     }
     if (step.value == nil) {
       return a + " found nothing in " + key + (lists ? ", to which " + b + " appended " : ", to which " + b + " wrote ") + newer;
@@ -309,6 +323,21 @@ class Check {
   std::vector<std::string> doubts_;
 };
 
+// The last question, where nothing that the level proscribes was found.
+void search_executions(const TransactionHistory& history, const TransactionOptions& options, TransactionVerdict& result) {
+  Verdict& verdict = result.verdict;
+  const auto proscribed = [&](const checkers::AnomalyCount& count) { return proscribes(options.level, count.anomaly); };
+  if (verdict.outcome != Verdict::Outcome::valid || std::ranges::any_of(verdict.counts, proscribed)) return;
+  std::optional<Finding> finding = refute_executions(history, options.level);
+  if (!finding) return;
+  finding->anomaly = no_commit_order;
+  finding->failure = std::ranges::find(options.tolerated, no_commit_order) == options.tolerated.end();
+  if (finding->failure) verdict.outcome = Verdict::Outcome::invalid;
+  verdict.counts.insert(verdict.counts.begin(), checkers::AnomalyCount{finding->anomaly, finding->failure, 1});
+  verdict.findings.insert(verdict.findings.begin(), std::move(*finding));
+  result.ruled_out = {options.level};
+}
+
 }  // namespace
 
 std::string_view to_string(Dependency dependency) {
@@ -316,11 +345,36 @@ std::string_view to_string(Dependency dependency) {
   return names[static_cast<std::size_t>(dependency)];
 }
 
+// Each assumption says that some read is not stale. A stale read closes a cycle with one anti-dependency, so a level that allows
+// such a cycle promises nothing of the kind.
 RegisterOrders orders_implied_by(ConsistencyLevel level) {
-  const OrderKind order = order_of(level);
-  return {.sequential_keys = order != OrderKind::none,
-          .linearizable_keys = order == OrderKind::realtime,
-          .writes_follow_reads = proscribes(level, cycle_name(CycleKind::g_single, OrderKind::none))};
+  const auto forbids_stale_reads = [&](OrderKind order) { return proscribes(level, cycle_name(CycleKind::g_single, order)); };
+  return {.sequential_keys = forbids_stale_reads(OrderKind::process),
+          .linearizable_keys = forbids_stale_reads(OrderKind::realtime),
+          .writes_follow_reads = forbids_stale_reads(OrderKind::none)};
+}
+
+std::vector<std::string> all_anomalies() {
+  std::vector<std::string> names(single_anomalies.begin(), single_anomalies.end());
+  for (const OrderKind order : order_kinds) {
+    for (const CycleKind kind : cycle_kinds) names.push_back(cycle_name(kind, order));
+  }
+  return names;
+}
+
+TransactionVerdict check_level(const TransactionHistory& history, TransactionOptions options) {
+  TransactionVerdict plain = check_transactions(history, options);
+  options.register_orders = orders_implied_by(options.level);
+  const bool promises_more = options.workload == Workload::rw_register && options.register_orders.writes_follow_reads;
+  if (!promises_more || plain.verdict.outcome == Verdict::Outcome::invalid) return plain;
+  TransactionVerdict assumed = check_transactions(history, options);
+  const bool broken = std::ranges::any_of(assumed.verdict.counts, [&](const checkers::AnomalyCount& count) {
+    return proscribes(options.level, count.anomaly) && plain.verdict.count(count.anomaly) == 0;
+  });
+  assumed.ruled_out = broken ? std::vector{options.level} : plain.ruled_out;
+  // Repeatable read allows `internal`: its transactions have no snapshot.
+  if (proscribes(options.level, anomaly::internal)) search_executions(history, options, assumed);
+  return assumed;
 }
 
 TransactionVerdict check_transactions(const TransactionHistory& history, const TransactionOptions& options) {

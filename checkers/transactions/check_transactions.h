@@ -21,7 +21,7 @@ namespace faultline::transactions {
 
 /// What may be assumed of single keys to learn the order of a register's versions. Lists need none of it.
 struct RegisterOrders {
-  bool sequential_keys = false;      // writes of one process to a key take effect in its order
+  bool sequential_keys = false;      // a process never reads or writes an older version of a key than it did before
   bool linearizable_keys = false;    // a write that ended before another began precedes it
   bool writes_follow_reads = false;  // a transaction that reads x and then writes it has overwritten what it read
 };
@@ -33,6 +33,7 @@ struct TransactionOptions {
   Workload workload = Workload::list_append;
   ConsistencyLevel level = ConsistencyLevel::strict_serializable;
   RegisterOrders register_orders;
+  std::vector<std::string> tolerated{};  // anomalies that are no failure although the level proscribes them
   std::uint32_t findings_per_anomaly = 8;
   /// Asked before each pass over the history and now and then in long ones: true ends the check, and what was not decided is
   /// `unknown`. Empty: no budget.
@@ -73,6 +74,13 @@ struct TransactionVerdict {
 /// Judges `history`. Any history gets an answer; one that breaks the rules of its workload (a value written twice, an append
 /// among registers) is `unknown`, unless it is invalid whatever these mean.
 TransactionVerdict check_transactions(const TransactionHistory& history, const TransactionOptions& options);
+
+/// The same with all that the level promises. Registers are judged without assumptions first, and then with orders_implied_by()
+/// the level: what is found only then rules out that level, and no weaker one.
+TransactionVerdict check_level(const TransactionHistory& history, TransactionOptions options);
+
+/// The names of all that can be found in transactions.
+std::vector<std::string> all_anomalies();
 
 /// One line for people: "op 17, process 2: append(x, 3) read(y) -> [1 2], ok".
 std::string describe(const TransactionHistory& history, std::uint32_t transaction);

@@ -41,6 +41,8 @@ constexpr std::array rules{
           Order::none, false, false},
     Rules{strong_session_read_committed, "strong-session-read-committed", Cycles::g1c, Order::process, Visibility::committed,
           Order::process, false, false},
+    Rules{strong_session_read_atomic, "strong-session-read-atomic", Cycles::g1c, Order::process, Visibility::atomic,
+          Order::process, true, false},
     Rules{strong_session_snapshot_isolation, "strong-session-snapshot-isolation", Cycles::g_nonadjacent, Order::process,
           Visibility::causal, Order::process, true, true},
     Rules{strong_session_serializable, "strong-session-serializable", Cycles::g2, Order::process, Visibility::causal,

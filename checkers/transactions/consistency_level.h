@@ -25,6 +25,7 @@ enum class ConsistencyLevel : std::uint8_t {
   serializable,
   strong_session_read_uncommitted,
   strong_session_read_committed,
+  strong_session_read_atomic,
   strong_session_snapshot_isolation,
   strong_session_serializable,
   strong_snapshot_isolation,

@@ -15,9 +15,9 @@ std::string text_of(const TransactionHistory& history, const MicroOperation& ope
   const std::string key(history.key_name(operation.key()));
   switch (operation.function()) {
     case Function::append: return "append(" + key + ", " + history.value_text(operation.value()) + ")";
-    case Function::write: return "write(" + key + ", " + history.value_text(operation.value()) + ")";
+    case Function::write: return "write(" + key + ", " + history.version_text(operation.key(), operation.value()) + ")";
     case Function::read_list: return "read(" + key + ") -> " + list_text(history, operation);
-    case Function::read_register: return "read(" + key + ") -> " + history.value_text(operation.value());
+    case Function::read_register: return "read(" + key + ") -> " + history.version_text(operation.key(), operation.value());
     case Function::read_unknown: return "read(" + key + ")";
   }
   return {};

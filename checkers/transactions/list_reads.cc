@@ -170,8 +170,19 @@ class ListReads {
       const std::uint32_t owner = versions_.writer_at(Key(it->key), it->length);
       if (owner != no_transaction && updated(owner, *it)) group.push_back(owner);
       for (; it != end; ++it) group.push_back(it->transaction);
-      if (group.size() > 1) report_lost_update(*std::prev(end), std::move(group));
+      const Update& update = *std::prev(end);
+      if (group.size() > 1) std::erase_if(group, [&](std::uint32_t t) { return is_part_of_version(t, update); });
+      if (group.size() > 1) report_lost_update(update, std::move(group));
     }
+  }
+
+  // Whether the version that `update` read has an element of `transaction`: then it was not there before that transaction wrote.
+  bool is_part_of_version(std::uint32_t transaction, const Update& update) const {
+    return std::ranges::any_of(history_.operations_of(transaction), [&](const MicroOperation& operation) {
+      if (operation.key() != Key(update.key) || !operation.is_write()) return false;
+      const std::uint32_t place = writes_.find(operation.key(), operation.value())->place;
+      return place != 0 && place <= update.length;
+    });
   }
 
   // Whether `transaction` is ok, read as much of the key as `update` before it appended to it.

@@ -102,8 +102,9 @@ class RegisterReader {
     found_.add(anomaly::internal, [&] {
       return Finding{.subject = key_text(read.key()),
                      .witness = {t},
-                     .sentence = name_of(history_, t) + " read " + history_.value_text(read.value()) + " from " +
-                                 key_text(read.key()) + ", which it had itself left at " + history_.value_text(expected) + "."};
+                     .sentence = name_of(history_, t) + " read " + history_.version_text(read.key(), read.value()) + " from " +
+                                 key_text(read.key()) + ", which it had itself left at " +
+                                 history_.version_text(read.key(), expected) + "."};
     });
   }
 
@@ -154,6 +155,13 @@ class RegisterReader {
     }
   }
 
+  // A transaction that read what it wrote only later has not read a version that was there before it.
+  bool is_update(const Touch& touch) const {
+    if (!touch.has_read || !touch.has_write) return false;
+    const Write* source = touch.read == nil ? nullptr : writes_.find(touch.key, touch.read);
+    return source == nullptr || source->transaction() != touch.transaction;
+  }
+
   void report_lost_updates() {
     struct Update {
       Key key;
@@ -163,7 +171,7 @@ class RegisterReader {
     };
     std::vector<Update> updates;
     for (const Touch& touch : result_.touches) {
-      if (touch.has_read && touch.has_write) updates.push_back({touch.key, touch.read, touch.transaction});
+      if (is_update(touch)) updates.push_back({touch.key, touch.read, touch.transaction});
     }
     std::sort(updates.begin(), updates.end());
     for (std::size_t i = 0; i < updates.size();) {
@@ -173,8 +181,9 @@ class RegisterReader {
         found_.add(anomaly::lost_update, [&] {
           constexpr std::size_t shown = 4;
           Finding finding{.subject = key_text(updates[i].key),
-                          .sentence = std::to_string(end - i) + " transactions read " + history_.value_text(updates[i].read) +
-                                      " from " + key_text(updates[i].key) + ", and each replaced it:"};
+                          .sentence = std::to_string(end - i) + " transactions read " +
+                                      history_.version_text(updates[i].key, updates[i].read) + " from " +
+                                      key_text(updates[i].key) + ", and each replaced it:"};
           for (std::size_t j = i; j < std::min(end, i + shown); ++j) {
             finding.witness.push_back(updates[j].transaction);
             finding.sentence += (j == i ? " " : "; ") + name_of(history_, updates[j].transaction);

@@ -79,6 +79,8 @@ struct TransactionHistory {
   std::uint32_t event_count = 0;        // event indices are dense from 0, each used at most once
   /// False for formats that know sessions but no time: then only the order within a process means anything.
   bool has_realtime = true;
+  /// Empty, or per key what the file calls the version before the first write. Micro-operations call that version nil.
+  std::vector<Value> initial;
 
   std::span<const MicroOperation> operations_of(std::uint32_t transaction) const {
     const Transaction& t = transactions[transaction];
@@ -91,6 +93,9 @@ struct TransactionHistory {
   std::string_view key_name(Key key) const { return keys[key.value()]; }
   /// "17", "nil", or the text.
   std::string value_text(Value value) const;
+  Value initial_of(Key key) const { return initial.empty() ? nil : initial[key.value()]; }
+  /// A version of a register as the file calls it.
+  std::string version_text(Key key, Value value) const { return value_text(value == nil ? initial_of(key) : value); }
 };
 
 struct TransactionIdTag;

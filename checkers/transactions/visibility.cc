@@ -37,7 +37,8 @@ class VisibilityCheck {
         reads_(history, writes, reads, question.out_of_budget),
         question_(question),
         found_(found),
-        cycles_(cycles) {}
+        cycles_(cycles),
+        reported_(reads_.node_count(), false) {}
 
   bool stopped() const { return reads_.stopped(); }
   bool can_check_causal() const { return reads_.causal_is_affordable(); }
@@ -83,8 +84,9 @@ class VisibilityCheck {
       const auto out = graph.edges_of(node);
       const bool forced = std::any_of(
           out.begin(), out.end(), [&](Edge e) { return e.kind() == forced_kind && component[e.target()] == component[node]; });
-      if (forced) starts.emplace_back(component[node], node);
+      if (forced && !reported_[node]) starts.emplace_back(component[node], node);
     }
+    for (const auto& start : starts) reported_[start.second] = true;
     std::sort(starts.begin(), starts.end());
     ShortestCycle shortest;
     std::vector<std::uint32_t> group;
@@ -112,7 +114,7 @@ class VisibilityCheck {
       return {.sentence = "No order of commits is possible. The cycle that shows it was not found within the bounds."};
     Cycle cycle = cycle_of(found, axiom, sessions);
     cycle.anomaly = anomaly;
-    cycle.failure = proscribes(question_.level, anomaly);
+    cycle.failure = !found_.is_tolerated(anomaly);
     Finding result;
     std::string names = "Let";
     std::string proof;
@@ -204,6 +206,7 @@ class VisibilityCheck {
   const VisibilityQuestion& question_;
   FindingList& found_;
   std::vector<Cycle>& cycles_;
+  std::vector<bool> reported_;  // per node: a weaker axiom has put it on a cycle already, which was tolerated
 };
 
 }  // namespace
@@ -212,7 +215,8 @@ VisibilityAnswer check_visibility(const TransactionHistory& history, const Write
                                   const VisibilityQuestion& question, FindingList& found, std::vector<Cycle>& cycles) {
   VisibilityCheck check(history, writes, reads, question, found, cycles);
   const auto finds = [&](std::string_view name, Axiom axiom, bool sessions) {
-    return proscribes(question.level, name) && !check.stopped() && check.check(axiom, sessions, name);
+    return proscribes(question.level, name) && !check.stopped() && check.check(axiom, sessions, name) &&
+           !found.is_tolerated(name);
   };
   const auto answer = [&] { return check.stopped() ? VisibilityAnswer::out_of_budget : VisibilityAnswer::decided; };
   if (!question.versions_known && finds(anomaly::read_committed_cycle, Axiom::committed, false)) return answer();
@@ -222,8 +226,8 @@ VisibilityAnswer check_visibility(const TransactionHistory& history, const Write
     finds(anomaly::causal_cycle, Axiom::causal, true);
     return answer();
   }
-  const std::string in_sessions = std::string(anomaly::read_committed_cycle) + "-process";
-  if (!question.versions_known) finds(in_sessions, Axiom::committed, true);
+  if (!question.versions_known && finds(anomaly::read_committed_cycle_process, Axiom::committed, true)) return answer();
+  finds(anomaly::read_atomic_cycle_process, Axiom::atomic, true);
   return answer();
 }
 

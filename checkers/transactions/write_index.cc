@@ -53,7 +53,10 @@ void WriteIndex::measure(const TransactionHistory& history, Workload workload, s
       reject(key, "key " + std::string(history.key_name(key)) + " has operations that are not of this workload");
     }
     if (!operation.is_write()) continue;
-    if (operation.value() == nil) reject(key, "key " + std::string(history.key_name(key)) + ": nil is written");
+    if (operation.value() == nil) {
+      reject(key, "key " + std::string(history.key_name(key)) + ": its initial value " + history.version_text(key, nil) +
+                      " is written");
+    }
     Range& range = ranges[key.value()];
     ++range.count;
     range.least = std::min(range.least, operation.argument);

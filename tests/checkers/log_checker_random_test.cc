@@ -27,6 +27,8 @@ TEST_CASE("log checker: agrees with the definitions on 200,000 random histories,
     RandomStream random = RandomSource(seed).stream("nonsense");
     const LogHistory history = nonsense_history(random);
     LogPromises rules;
+    rules.rewinds_on_abort = random.chance({1, 3});
+    rules.indefinite_in_order = random.chance({3, 4});
     if (random.chance({1, 3}))
       rules.retention.push_back({.partition = PartitionIndex(0), .log_start = random.between(std::int64_t{0}, std::int64_t{4})});
     const Verdict verdict = check_log(history, rules);

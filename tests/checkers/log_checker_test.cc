@@ -250,6 +250,7 @@ TEST_CASE("log checker: poll-skip: two consecutive polls of one process leave a 
     repositioned.send_all(1, {{0, 10}, {1, 11}, {2, 12}});
     repositioned.poll(3, {{0, 10}, {1, 11}, {2, 12}});
     repositioned.poll(2, {{0, 10}});
+    repositioned.position(kind, 2, 1);  // an assignment of another partition drops this one
     repositioned.position(kind, 2);
     repositioned.poll(2, {{2, 12}});
     is_valid(repositioned);

@@ -16,7 +16,7 @@ namespace faultline::checkers {
 
 class NaiveLogChecker {
  public:
-  NaiveLogChecker(const LogHistory& history, const LogPromises& rules) : history_(history) {
+  NaiveLogChecker(const LogHistory& history, const LogPromises& rules) : history_(history), rules_(rules) {
     for (const RetentionPolicy& policy : rules.retention) retained_[policy.partition.value()] = policy.log_start;
   }
 
@@ -31,9 +31,9 @@ class NaiveLogChecker {
             return writer != writer_.end() && writer->second == &operation;
           });
       count(anomaly::precommitted_read, operation.kind == OperationKind::txn && own);
-      if (operation.outcome != Outcome::ok) continue;
-      judge_order(operation, true);
-      if (!operation.rebalanced) judge_order(operation, false);
+      const bool happened = rules_.indefinite_in_order ? committed(operation) : operation.outcome == Outcome::ok;
+      if (happened) judge_order(operation, true);
+      if (!operation.rebalanced && (happened || rules_.rewinds_on_abort)) judge_order(operation, false);
     }
     std::erase_if(counts_, [](const auto& entry) { return entry.second == 0; });
     return counts_;
@@ -202,13 +202,16 @@ class NaiveLogChecker {
       const bool listed = std::any_of(records.begin(), records.end(),
                                       [&](const LogRecord& record) { return record.partition.value() == partition; });
       const auto between = [&](std::uint32_t event) { return event > from.invoke_index && event < to.invoke_index; };
-      const bool moves = other.kind == OperationKind::assign || (other.kind == OperationKind::seek && listed);
+      const bool placed = std::ranges::any_of(
+          records, [&](const LogRecord& record) { return record.partition.value() == partition && record.offset != no_offset; });
+      const bool assigns = other.kind == OperationKind::assign && other.outcome != Outcome::fail;
+      const bool moves = (assigns && (placed || !listed)) || (other.kind == OperationKind::seek && listed);
       if (moves && (between(other.invoke_index) || between(other.completion_index))) return true;
       const auto polled = history_.polled_by(other);
       const bool half_done = other.outcome != Outcome::ok &&
                              std::any_of(polled.begin(), polled.end(),
                                          [&](const LogRecord& record) { return record.partition.value() == partition; });
-      if (half_done && between(other.completion_index)) return true;
+      if (half_done && !rules_.rewinds_on_abort && between(other.completion_index)) return true;
       if (other.rebalanced && between(other.invoke_index) && other.completion_index < to.invoke_index) return true;
     }
     return false;
@@ -233,6 +236,7 @@ class NaiveLogChecker {
   }
 
   const LogHistory& history_;
+  const LogPromises& rules_;
   std::map<std::uint32_t, std::int64_t> retained_;
   std::map<Key, const LogOperation*> writer_;
   std::map<Key, std::vector<const LogOperation*>> readers_;  // ok polls only

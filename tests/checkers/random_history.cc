@@ -63,7 +63,10 @@ class Nonsense {
       open_.push_back({script_.recorder().invoke_poll(process, script_.tick(), random_.chance({1, 4})), OperationKind::poll, 0});
     } else {
       const OperationKind kind = random_.chance({1, 2}) ? OperationKind::assign : OperationKind::seek;
-      const std::vector<LogRecord> records = nonsense_records(random_, 0);
+      std::vector<LogRecord> records = nonsense_records(random_, 0);
+      for (LogRecord& record : records) {
+        if (random_.chance({1, 2})) record.offset = no_offset;
+      }
       open_.push_back({script_.recorder().invoke_positioning(kind, process, script_.tick(), records), kind, 0});
     }
   }

@@ -30,7 +30,7 @@ TEST_CASE("sentence: a named thing goes by its name, and by its number without o
                     .senders = {{values_per_sender, "bulky-0"}},
                     .texts = {"[1 2]"}};
   CHECK(to_text(sentence, names) ==
-        "reader-0, process 2, broker-4, value 7, value bulky-0#7, value [1 2], key x, the object, at -0.001500 s");
+        "reader-0, process 2, broker-4, value 7, value bulky-0#7, value [1 2], x, the object, at -0.001500 s");
   CHECK(names.sender(values_per_sender + 7) == "bulky-0");
   CHECK(names.sender(7).empty());
   CHECK(names.sender(2 * values_per_sender).empty());

@@ -18,4 +18,7 @@ set_tests_properties(museum PROPERTIES LABELS program)
 add_test(NAME check_corpus COMMAND faultline check ${PROJECT_SOURCE_DIR}/checkers/corpus)
 add_test(NAME check_program
   COMMAND ${FAULTLINE_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/check_program.py $<TARGET_FILE:faultline> ${PROJECT_SOURCE_DIR}/checkers/corpus)
-set_tests_properties(check_corpus check_program PROPERTIES LABELS program)
+add_test(NAME check_answers
+  COMMAND ${FAULTLINE_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/check_answers.py $<TARGET_FILE:faultline>
+          ${PROJECT_SOURCE_DIR}/checkers/corpus)
+set_tests_properties(check_corpus check_program check_answers PROPERTIES LABELS program)

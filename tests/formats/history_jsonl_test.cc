@@ -145,7 +145,7 @@ TEST_CASE("history: a completion must fit its invocation") {
   CHECK(error_of(poll + "{\"time\":6,\"op\":1,\"process\":2,\"f\":\"poll\",\"type\":\"ok\"}") ==
         "h.jsonl:3:18: the operation was invoked by process 1");
   CHECK(error_of(poll + "{\"time\":6,\"op\":1,\"process\":1,\"f\":\"send\",\"type\":\"ok\"}") ==
-        "h.jsonl:3:30: the operation was invoked as \"poll\"");
+        "h.jsonl:3:34: the operation was invoked as \"poll\"");
   CHECK(error_of(poll + "{\"time\":6,\"op\":1,\"process\":1,\"f\":\"poll\",\"type\":\"invoke\"}") ==
         "h.jsonl:3:16: an operation with this number is still under way");
   CHECK(error_of(poll + "{\"time\":6,\"op\":1,\"process\":1,\"f\":\"poll\",\"type\":\"ok\",\"end\":[\"t-0\",-1]}") ==

@@ -84,8 +84,9 @@ TEST_CASE("edn: processes that are no clients are told apart, and what is missin
 TEST_CASE("edn: an error names line and column, and what to do") {
   const auto error = [](const std::string& text) { return events_of(text).back(); };
   CHECK(error("{:type :ok}\n{:type :done}") == "error: h:2:8: \"type\" must be \"invoke\", \"ok\", \"fail\" or \"info\"");
-  CHECK(error("{:type :ok :index 4}\n{:type :ok :index 4}") ==
-        "error: h:2:19: index 4 comes after index 4; sort the events by index");
+  CHECK(error("{:type :ok :index 4}\n{:type :ok :index 4}").starts_with("error: h:2:19: index 4 is used twice"));
+  CHECK(error("{:type :ok :index 4}\n{:type :ok :index 3}")
+            .starts_with("error: h:2:19: index 3 comes after index 4; the lines must"));
   CHECK(error("[{:type :ok}\n") == "error: h:2:1: the file ends before the ']' of the history; is it cut off?");
   CHECK(error("[{:type :ok}] {:type :ok}") == "error: h:1:15: something follows the end of the history");
   CHECK(error("{:type :ok}\n{:type :ok :value \"abc}") == "error: h:2:19: this text has no closing quote");
@@ -131,7 +132,7 @@ TEST_CASE("porcupine: operations become events in the order of their times, call
 TEST_CASE("porcupine: the inputs and outputs of its register and its etcd model") {
   CHECK(events_of(R"([{"ClientId":0,"Input":{"Op":false,"Value":3},"Call":1,"Output":0,"Return":2},)"
                   R"({"ClientId":0,"Input":{"Op":true,"Value":0},"Call":3,"Output":3,"Return":4}])") ==
-        Lines{"0 invoke write 3", "0 ok write 0", "0 invoke read nil", "0 ok read 3"});
+        Lines{"0 invoke write 3", "0 ok write nil", "0 invoke read nil", "0 ok read 3"});
   CHECK(events_of(R"({"ClientId":0,"Input":{"op":2,"arg1":1,"arg2":2},"Call":1,"Output":{"ok":false},"Return":2})"
                   R"({"ClientId":0,"Input":{"op":0,"arg1":0},"Call":3,"Output":{"exists":false,"value":0},"Return":4})"
                   R"({"ClientId":0,"Input":{"op":0,"arg1":0},"Call":5,"Output":{"unknown":true},"Return":6})") ==

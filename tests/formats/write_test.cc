@@ -333,7 +333,8 @@ TEST_CASE("writing: every history of the corpus, in every format that can expres
     const std::optional<Format> from = detect_format(text);
     REQUIRE(from.has_value());
     const Guess guess = guess_workload(*from, text, true);
-    if (!guess.workload) continue;  // the manifest says what it is about
+    if (!guess.workload) continue;                                               // the manifest says what it is about
+    if (meaning(text, *from, *guess.workload).starts_with("error: ")) continue;  // it is there as bad input
     for (const Format to : all_formats()) {
       const Converted result = converted(text, *from, to, *guess.workload);
       if (!result.error.empty()) continue;

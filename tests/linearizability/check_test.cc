@@ -146,11 +146,11 @@ TEST_CASE("linearizability: an object that is too hard does not hide one that is
   const Options options{.steps = 200'000, .names = {.keys = {"k0", "k1", "k2"}}};
   const Result result = check(Register{}, history, options);
   CHECK(result.outcome == Verdict::Outcome::invalid);
-  CHECK(result.object == "key k2");
+  CHECK(result.object == "k2");
   history.back().output.value = 1;
   const Result hard = check(Register{}, history, options);
   CHECK(hard.outcome == Verdict::Outcome::unknown);
-  CHECK(hard.object == "key k1");
+  CHECK(hard.object == "k1");
 }
 
 TEST_CASE("linearizability: an operation that ends before it begins is refused with a reason") {

@@ -15,6 +15,12 @@
 namespace faultline::linearizability {
 
 template <Model M>
+typename M::State start_of(const M& model, const typename M::Input& input) {
+  if constexpr (requires { model.start.of(input.key); }) return model.start.of(input.key);
+  return model.initial();
+}
+
+template <Model M>
 class Oracle {
  public:
   Oracle(const M& model, std::span<const OperationOf<M>> operations) : model_(model), operations_(operations) {}
@@ -26,7 +32,7 @@ class Oracle {
     for (std::uint32_t i = 0; i < operations_.size(); ++i) {
       if ((done >> i & 1) != 0) continue;
       const std::uint32_t others = ~object_of(i);
-      if (!explore(others, model_.initial())) return false;
+      if (!explore(others, start_of(model_, operations_[i].input))) return false;
       done |= ~others;
     }
     return true;
@@ -81,7 +87,7 @@ bool explains(const M& model, std::span<const OperationOf<M>> operations, std::s
     placed |= 1u << i;
     std::uint64_t group = groups[i];
     if constexpr (Partitioned<M>) group = model.partition(operation.input);
-    Object& object = objects.try_emplace(group, Object{0, model.initial()}).first->second;
+    Object& object = objects.try_emplace(group, Object{0, start_of(model, operation.input)}).first->second;
     if (operation.ok() && operation.completion_index < object.latest) return false;
     object.latest = std::max(object.latest, operation.invoke_index);
     const auto next = model.apply(object.state, operation.input, operation.ok() ? &operation.output : nullptr);

@@ -68,6 +68,15 @@ TEST_CASE("linearizability: registers that are accessed together are judged as t
 
 TEST_CASE("linearizability: key-value stores are judged as the definition says") { compare(KvSamples{}, Kv{}, "kv"); }
 
+TEST_CASE("linearizability: objects that do not start empty are judged as the definition says") {
+  compare(RegisterSamples{.initial = 0}, Register{{.of_all = 0}}, "cas register from 0");
+  compare(RegisterSamples{.cas = false, .distinct = true, .initial = 4}, Register{{.of_all = nil, .by_key = {{0, 4}}}},
+          "register from 4");
+  compare(MultiRegisterSamples{{0, 1, nil}}, MultiRegister{{.of_all = 0, .by_key = {{1, 1}, {2, nil}}}},
+          "multi-register from values");
+  compare(KvSamples{{"a", "ab"}}, Kv{{.of_all = "a", .by_key = {{1, "ab"}}}}, "kv from texts");
+}
+
 TEST_CASE("linearizability: mutexes are judged as the definition says") {
   compare(MutexSamples{.check_owner = false}, Mutex{}, "mutex", histories / 2);
   compare(MutexSamples{.check_owner = true}, Mutex{.check_owner = true}, "mutex with owners", histories / 2);

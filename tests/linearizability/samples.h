@@ -78,8 +78,9 @@ struct RegisterSamples {
   using Model = Register;
   bool cas = true;
   bool distinct = false;
+  Value initial = nil;
 
-  Value server() const { return nil; }
+  Value server() const { return initial; }
   RegisterInput draw_input(RandomStream& random, std::uint32_t i) const {
     RegisterInput input;
     input.kind = static_cast<RegisterInput::Kind>(random.below(cas ? 3 : 2));
@@ -105,8 +106,9 @@ struct RegisterSamples {
 
 struct MultiRegisterSamples {
   using Model = MultiRegister;
+  std::array<Value, 3> initial{nil, nil, nil};
 
-  std::array<Value, 3> server() const { return {nil, nil, nil}; }
+  std::array<Value, 3> server() const { return initial; }
   MultiRegisterInput draw_input(RandomStream& random, std::uint32_t) const {
     MultiRegisterInput input;
     const std::size_t count = 1 + random.below(2);
@@ -136,8 +138,9 @@ struct MultiRegisterSamples {
 
 struct KvSamples {
   using Model = Kv;
+  std::array<std::string, 2> initial{};
 
-  std::array<std::string, 2> server() const { return {}; }
+  std::array<std::string, 2> server() const { return initial; }
   KvInput draw_input(RandomStream& random, std::uint32_t) const {
     KvInput input;
     input.kind = static_cast<KvInput::Kind>(random.below(3));

@@ -124,7 +124,10 @@ class NaiveRules {
         const auto lists = [&](const auto& range) {
           return std::any_of(range.begin(), range.end(), [&](const LogRecord& r) { return r.partition.value() == partition; });
         };
-        const bool whole = operation.kind == OperationKind::assign || operation.kind == OperationKind::subscribe ||
+        const bool placed = std::ranges::any_of(
+            records, [&](const LogRecord& r) { return r.partition.value() == partition && r.offset != no_offset; });
+        const bool assigns = operation.kind == OperationKind::assign && operation.outcome != Outcome::fail;
+        const bool whole = (assigns && (placed || !lists(records))) || operation.kind == OperationKind::subscribe ||
                            operation.kind == OperationKind::rebalance || operation.rebalanced;
         if (whole || (operation.kind == OperationKind::seek && lists(records)) || (!ok(operation) && lists(polled)))
           result.reset();

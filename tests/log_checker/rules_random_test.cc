@@ -57,7 +57,7 @@ struct NaiveDependencies {
           }
           for (const LogRecord& record : history.polled_by(to)) {
             const bool same = record.partition == history.records[r].partition && record.value == history.records[r].value;
-            if (to.outcome == Outcome::ok && same) wr[a][b] = true;
+            if (same) wr[a][b] = true;
           }
         }
         for (std::uint32_t s = later.begin; s < later.end; ++s) {

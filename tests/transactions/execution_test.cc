@@ -62,7 +62,10 @@ class Executions {
     const auto before = replaced_;
     for (const PlannedOperation& operation : plan_.transactions[t].operations) {
       if (operation.function != Function::write) continue;
-      if (before.contains(t) && before.at(t).contains(operation.key)) return false;
+      if (before.contains(t) && before.at(t).contains(operation.key)) {
+        replaced_ = before;
+        return false;
+      }
       state[operation.key] = operation.value;
       for (std::size_t other = 0; other < phases_.size(); ++other) {
         if (other != t && phases_[other] == Phase::runs) replaced_[other].insert(operation.key);
@@ -104,6 +107,8 @@ Tally judge(ConsistencyLevel level, bool serial) {
                       << to_text(plan));
     }
     if (verdict.verdict.outcome == checkers::Verdict::Outcome::unknown) continue;  // values that were written twice
+    if (!invalid && (check_level(build(plan), options).verdict.outcome == checkers::Verdict::Outcome::valid) != explained)
+      FAIL("the search for an execution is wrong about history " << i << ":\n" << to_text(plan));
     tally.explained += explained;
     tally.unexplained += !explained;
     tally.found += !explained && invalid;

@@ -110,7 +110,9 @@ void NaiveTransactions::judge_lists_of(std::uint32_t key) {
   std::map<std::uint32_t, List> first_read;
   for (const Operation& o : operations_) {
     if (o.key != key || !ok(o.transaction)) continue;
-    if (!o.write && touched.count(o.transaction) == 0 && is_prefix(o.list, longest)) first_read[o.transaction] = o.list;
+    const bool has_own = std::ranges::any_of(o.list, [&](std::uint32_t value) { return wrote(o.transaction, key, value); });
+    if (!o.write && !has_own && touched.count(o.transaction) == 0 && is_prefix(o.list, longest))
+      first_read[o.transaction] = o.list;
     if (o.write && first_read.count(o.transaction) != 0) updates[first_read[o.transaction]].insert(o.transaction);
     touched.insert(o.transaction);
   }
@@ -249,7 +251,7 @@ void NaiveTransactions::register_edges(std::uint32_t key) {
   }
   std::map<std::uint32_t, std::set<std::uint32_t>> updates;
   for (const auto& [t, value] : read) {
-    if (left.count(t) != 0) updates[value].insert(t);
+    if (left.count(t) != 0 && !wrote(t, key, value)) updates[value].insert(t);
   }
   for (const auto& [value, group] : updates) {
     if (group.size() > 1) count("lost-update");

@@ -67,6 +67,11 @@ class NaiveTransactions {
     return it == written_.end() ? std::nullopt : std::optional(it->second);
   }
 
+  bool wrote(std::uint32_t t, std::uint32_t key, std::uint32_t value) const {
+    const auto source = writer(key, value);
+    return source && source->transaction == t;
+  }
+
   void collect();
   void judge_lists();
   void judge_lists_of(std::uint32_t key);

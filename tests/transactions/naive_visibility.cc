@@ -157,17 +157,22 @@ std::optional<std::set<std::string>> NaiveTransactions::visibility() const {
     return !has_order(forced(axiom, visible_sources(sessions)));
   };
   using Names = std::set<std::string>;
+  const auto atomic_in_sessions = [&] {
+    return proscribes(level, "read-atomic-cycle-process") && violates("atomic", true) ? Names{"read-atomic-cycle-process"}
+                                                                                      : Names{};
+  };
   if (options_.workload == Workload::list_append) {
     if (proscribes(level, "G-single") || !proscribes(level, "read-atomic-cycle")) return Names{};
     if (violates("atomic", false)) return Names{"read-atomic-cycle"};
-    return proscribes(level, "causal-cycle") && violates("causal", true) ? Names{"causal-cycle"} : Names{};
+    if (!proscribes(level, "causal-cycle")) return atomic_in_sessions();
+    return violates("causal", true) ? Names{"causal-cycle"} : Names{};
   }
   if (!proscribes(level, "read-committed-cycle")) return Names{};
   if (violates("committed", false)) return Names{"read-committed-cycle"};
   if (proscribes(level, "read-atomic-cycle") && violates("atomic", false)) return Names{"read-atomic-cycle"};
   if (proscribes(level, "causal-cycle")) return violates("causal", true) ? Names{"causal-cycle"} : Names{};
   const bool in_sessions = proscribes(level, "read-committed-cycle-process");
-  return in_sessions && violates("committed", true) ? Names{"read-committed-cycle-process"} : Names{};
+  return in_sessions && violates("committed", true) ? Names{"read-committed-cycle-process"} : atomic_in_sessions();
 }
 
 }  // namespace faultline::transactions

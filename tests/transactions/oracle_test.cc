@@ -178,7 +178,7 @@ TEST_CASE("transactions: lists are judged as the definitions judge them") {
     }
   }
   CHECK(missing(met, {"internal", "future-read", "G1a", "G1b", "garbage-read", "duplicate-elements", "incompatible-order",
-                      "dirty-update", "lost-update", "read-atomic-cycle", "causal-cycle"}) == "");
+                      "dirty-update", "lost-update", "read-atomic-cycle", "read-atomic-cycle-process", "causal-cycle"}) == "");
 }
 
 TEST_CASE("transactions: registers are judged as the definitions judge them") {
@@ -200,7 +200,8 @@ TEST_CASE("transactions: registers are judged as the definitions judge them") {
     }
   }
   CHECK(missing(met, {"internal", "future-read", "G1a", "G1b", "garbage-read", "lost-update", "cyclic-versions",
-                      "read-committed-cycle", "read-committed-cycle-process", "read-atomic-cycle", "causal-cycle"}) == "");
+                      "read-committed-cycle", "read-committed-cycle-process", "read-atomic-cycle", "read-atomic-cycle-process",
+                      "causal-cycle"}) == "");
 }
 
 // One transaction writes all keys, some write without having read, and some read, all at the same time.

@@ -1,0 +1,51 @@
+// InitialValues: what registers and keys hold before the first write, where that is not nothing.
+//
+// A statement is one value for all keys, or a map from keys to values. The user may give one, which overrules the file. A file
+// states it in the header of our own format, in a comment before its first event, or by operations :init before all others.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "checkers/formats/event_reader.h"
+
+namespace faultline::formats {
+
+class InitialValues {
+ public:
+  /// What a user types: 0, abc, "a b", x=0,y=1, or a map in EDN or JSON. Errors: invalid_argument.
+  static Result<InitialValues> parse(std::string_view text);
+
+  /// Looks at an event of a client. Returns: whether it is a statement and no operation. Errors: malformed, with its place.
+  Result<bool> read(const Event& event, const EventReader& reader);
+
+  /// What `key` holds at first; nil if nothing was stated.
+  Value of(std::string_view key) const;
+  bool empty() const { return of_all_.is_nil() && by_key_.empty(); }
+  /// Whether it is only about keys that are not among `keys`.
+  bool misses(std::span<const std::string> keys) const;
+  /// For reports: "0", "x=0, y=1 (told from the file)".
+  std::string text() const;
+
+ private:
+  void add(const Value& key, const Value& statement);
+
+  Arena arena_;
+  Value of_all_;
+  std::map<std::string, Value, std::less<>> by_key_;
+  bool given_ = false;  // by the user
+  bool head_read_ = false;
+  bool operations_began_ = false;
+};
+
+/// Whether `event` is an :init. One that has micro-operations is a transaction like any other.
+bool states_initial_values(const Event& event);
+
+/// The statement in the EDN comments with which `text` begins, or nil: "; initial: 0", "; A multi-register with x=0 and y=0".
+Value initial_values_in_comments(std::string_view text, Arena& arena);
+
+}  // namespace faultline::formats

@@ -1,0 +1,41 @@
+#include "checkers/formats/request.h"
+
+#include <fmt/format.h>
+
+#include "checkers/formats/names.h"
+
+namespace faultline::formats {
+
+namespace {
+
+// Clojure prints one sequence as a list and an equal one as a vector.
+std::string comparable_text(const Value& content) {
+  return plain_text(content.is_sequence() ? Value::items(content.items()) : content);
+}
+
+}  // namespace
+
+Request::Request(const Value& key, const Value* argument) : key_(comparable_text(key)), has_argument_(argument != nullptr) {
+  if (argument == nullptr) return;
+  argument_ = comparable_text(*argument);
+  is_name_ = argument->is_name();
+  is_map_ = argument->is_map();
+}
+
+bool Request::only_acknowledges(const Value& answer) const {
+  if (answer.is_name()) return !is_name_ || answer.text().empty() || answer.text() == "ok" || answer.text() == "OK";
+  return answer.is_nil() || answer.kind() == Kind::boolean || (answer.is_map() && !is_map_);
+}
+
+Result<> Request::check_answer(const Value& key, const Value& answer, const EventReader& reader) const {
+  const auto differs = [&](std::string_view what, const std::string& asked, const Value& found) {
+    return reader.error(found, fmt::format("the completion must repeat the {} of the invocation: expected {}, found {}", what,
+                                           asked, comparable_text(found)));
+  };
+  if (!key.is_nil() && comparable_text(key) != key_) return differs("key", key_, key);
+  if (has_argument_ && !only_acknowledges(answer) && comparable_text(answer) != argument_)
+    return differs("value", argument_, answer);
+  return {};
+}
+
+}  // namespace faultline::formats

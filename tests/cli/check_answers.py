@@ -1,0 +1,117 @@
+"""What users of other checkers type into `faultline check`, and the right answers; and that `convert` changes no verdict."""
+
+import json
+import pathlib
+import re
+import subprocess
+import sys
+
+program, corpus = sys.argv[1], pathlib.Path(sys.argv[2])
+VALID, INVALID, REFUSED, UNKNOWN = range(4)
+
+
+def run(*arguments, text):
+    return subprocess.run([program, *arguments, "-"], capture_output=True, text=True, input=text)
+
+
+def expect(what, options, text, status, *said, never=None):
+    ran = run("check", *options.split(), text=text)
+    output = " ".join((ran.stdout + ran.stderr).split())
+    assert ran.returncode == status, f"{what}: status {ran.returncode}, not {status}\n{output}"
+    assert all(words in output for words in said), f"{what}: {said} is not in\n{output}"
+    assert never is None or never not in output, f"{what}: {never!r} is in\n{output}"
+    print(f"{what}: {('valid', 'invalid', 'refused', 'unknown')[status]}")
+
+
+def op(f, asked, answered=None, outcome="ok"):
+    event = "{{:process 0 :type :{} :f :{} :value {}}}\n"
+    return event.format("invoke", f, asked) + event.format(outcome, f, answered or asked)
+
+
+def file(name):
+    return (corpus / name).read_text()
+
+
+zero, two_keys = op("read", "nil", "0"), op("read", "[:x nil]", "[:x 1]") + op("read", "[:y nil]", "[:y 2]")
+expect("a register that starts at 0", "--initial 0", zero, VALID, "starts with 0", "only reads")
+expect("one that starts empty", "", zero, INVALID, "--initial VALUE")
+expect("a negative start", "--initial -1", op("read", "nil", "-1"), VALID)
+expect("a word as the start", "--initial abc", op("read", "nil", '"abc"'), VALID)
+for given in ("x=1,y=2", '{"x":1,"y":2}', "{:x,1,:y,2}"):
+    expect(f"--initial {given}", f"--initial {given}", two_keys, VALID)
+expect("a start in a comment", "", "; A multi-register with x=1 and y=2\n" + two_keys, VALID, "x=1, y=2 (told from the file)")
+expect("the option overrules the file", "--initial 1", op("init", "0") + zero, INVALID)
+expect("a late :init", "", zero + op("init", "0"), REFUSED, "stdin:3:1:")
+expect("a start of no key", "--initial z=1", two_keys, REFUSED, "no such key")
+expect("a start that is cut off", "--initial {:x", zero, REFUSED, "expected one value")
+expect("a start of a queue", "--initial 0", file("queue-order.edn"), REFUSED, "--initial is about registers")
+expect("a transaction misses the start", "--initial 0", op("txn", "[[:r 1 nil]]"), INVALID, "garbage-read")
+expect("a transaction writes the start", "--initial 0", op("txn", "[[:w 1 0]]"), UNKNOWN, "initial value 0 is written")
+expect("a witness shows the start", "", file("rw-initial.edn"), INVALID, "read 50 from x", never="nil")
+
+expect("sessions that only read", "", file("sessions-no-writes-twin.txt"), VALID)
+expect("transactions that only read", "", op("txn", "[[:r 1 nil]]"), VALID)
+expect("a set that is only read", "", op("read", "nil", "#{}"), VALID, "model set")
+stale = file("sessions-going-back.txt")
+expect("a stale read", "--consistency strong-session-read-uncommitted", stale, VALID, never="rules out strong-session-read-")
+expect("no rewind unless it is promised", "", file("kafka-rewind.edn"), VALID)
+
+for options, text in (
+    ("", op("txn", "[[:append 1 1]]", "[[:append 1 2]]")),
+    ("", op("txn", "[[:w 1 1]]", "[[:w 1 1] [:r 1 1]]")),
+    ("", op("txn", "[[:w 1 1]]", "[[:w 2 1]]", "fail")),
+    ("--model multi-register", op("txn", "[[:read :x nil]]", "[[:read :y nil]]")),
+    ("", op("read", "[:x nil]", "[:y nil]")),
+    ("", op("cas", "[1 2]", "[1 3]")),
+    ("", op("put", '"a"', '"b"')),
+    ("", op("enqueue", "1", "2")),
+    ("", op("write", "1").replace(":ok :f :write", ":ok :f :read")),
+    ("", op("txn", "[[:send 1 1] [:poll]]", "[[:send 1 [0 1]]]")),
+    ("", op("assign", "[1]", "[2]")),
+):
+    expect("another answer: " + text.splitlines()[1], options, text, REFUSED, "stdin:2:")
+
+expect("a tolerated cycle", "--tolerate G2-item,internal", file("list-G2-item.edn"), VALID, "G2-item 1 (allowed)")
+expect("another anomaly is tolerated", "--tolerate internal", file("list-G2-item.edn"), INVALID)
+expect("a tolerated object", "--tolerate not-linearizable", zero, VALID, "(allowed)")
+expect("no anomaly", "--tolerate internl", zero, REFUSED, "did you mean 'internal'")
+expect("an anomaly of another kind", "--tolerate poll-skip", file("list-G0.edn"), REFUSED, "which has G1a")
+fractured, options = "w(1,1,7,7)\nw(2,1,7,7)\nr(1,0,8,8)\nr(2,1,8,8)\n", "--consistency causal --tolerate read-atomic-cycle"
+expect("a tolerated axiom", options, fractured, VALID)
+expect("it does not hide a stronger one", options, fractured + stale, INVALID, "causal-cycle")
+
+for text in (op("assign", "[1]") + op("send", "[[:send 1 1]]", outcome="fail"), op("txn", "[[:append 1 1]]", outcome="info")):
+    expect("nothing succeeded", "", text, UNKNOWN, "proves nothing")
+expect("a partition that was not polled", "", file("kafka-never-polled.edn"), UNKNOWN, "partition 5", never="unseen")
+own_index = "".join(f"{{:index 0 :process {process} :type :invoke :f :write :value 1}}\n" for process in (0, 1))
+expect("an index for each process", "", own_index, REFUSED, "count its own", never="sort")
+expect("the name of the only object", "", op("read", "[:lamp nil]", "[:lamp 1]"), INVALID, "on lamp")
+expect("the names of registers", "--model multi-register", file("multi-register.edn"), INVALID, "read x -> 1", never="key 0")
+
+for options in ("", "--model set", "--model counter"):
+    expect(f"a counter {options}", options, op("add", "1") + op("read", "nil", "1"), REFUSED, "counter workload")
+expect("a counter that is not read", "", op("add", "1") * 2, REFUSED, "counter workload")
+expect("a bank", "", op("transfer", "{:from 0 :to 1 :amount 2}"), REFUSED, "bank workload")
+expect("a bank that is only read", "", op("read", "nil", "{0 5 1 5}"), REFUSED, "bank workload")
+
+
+def options_of(entry):
+    kind = entry["check"]
+    options = [f"--{kind}"] if re.match("log|elle-", kind) else ["--model", kind.removeprefix("model:")]
+    options += [f"--{name}={entry[name]}" for name in ("consistency", "initial") if name in entry]
+    return options + [f"--{name}={word}" for name in ("tolerate", "promise") for word in entry.get(name, [])]
+
+
+converted = 0
+for entry in json.loads(file("manifest.json"))["histories"]:
+    timed = any(re.search(r"=\d+m?s|\.ms=", promise) for promise in entry.get("promise", []))
+    for form in ("jsonl", "json", "edn", "jepsen-log", "porcupine", "sessions"):
+        written = run("convert", "--to", form, "--about", entry["check"], text=file(entry["file"]))
+        if written.returncode == REFUSED:
+            continue
+        ran = run("check", "--json", *options_of(entry), text=written.stdout)
+        wanted = "bad input" if timed and form == "jepsen-log" else entry["verdict"]
+        assert json.loads(ran.stdout)["verdict"] == wanted, f"{entry['file']} as {form}:\n{written.stdout}{ran.stdout}"
+        converted += 1
+assert converted > 800, converted
+print(f"{converted} conversions changed no verdict")
