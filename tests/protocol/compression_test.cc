@@ -11,6 +11,7 @@
 #include "codec/varint.h"
 
 using namespace faultline;
+using namespace faultline::codec;
 using namespace faultline::protocol;
 
 namespace {
