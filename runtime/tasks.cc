@@ -28,7 +28,7 @@ constexpr std::uintptr_t stack_alignment = 64;
 // How long fibers that give way may run together before the loop looks at sockets and timers again.
 constexpr Duration turn_length = 1ms;
 // A fiber that has used less than its share is ahead of the others by up to so much, and so of all new ones.
-constexpr Duration credit_max = 10ms;
+constexpr Duration credit_max = 50ms;
 
 }  // namespace
 
@@ -158,8 +158,9 @@ void Tasks::resume_those_that_gave_way() {
   in_shared_turn_ = true;
   do {
     Fiber& fiber = *gave_way_.begin()->second;
+    // By the place in the queue (Golestani, 1994), so that the floor also rises while only new fibers run.
+    served_floor_ = std::max(served_floor_, gave_way_.begin()->first - 1ns);  // just before fibers of the same place
     gave_way_.erase(gave_way_.begin());
-    served_floor_ = std::max(served_floor_, fiber.served_);
     resume(fiber);
     last_shared_turn_ = stopwatch_->now();
   } while (!gave_way_.empty() && escaped_ == nullptr && last_shared_turn_ - turn_began_ < turn_length);
@@ -193,7 +194,7 @@ void Tasks::resume(Fiber& fiber) {
   Fiber::current_ = &fiber;
   if (stopwatch_ != nullptr) {
     // Time that a fiber uses while no other waits is not held against it: it earns credit.
-    if (gave_way_.empty() && !in_shared_turn_) fiber.served_ = std::min(fiber.served_ - turn_length / 4, served_floor_);
+    if (gave_way_.empty() && !in_shared_turn_) fiber.served_ = std::min(fiber.served_ - turn_length, served_floor_);
     fiber.served_ = std::max(fiber.served_, served_floor_ - credit_max);
     resumed_at_ = stopwatch_->now();
   }
