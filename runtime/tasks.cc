@@ -138,7 +138,11 @@ Wake Tasks::yield_current() {
 
 // Fair queueing (Demers, Keshav and Shenker, 1989), with fibers for flows and processor time for bytes.
 void Tasks::give_way(Duration expected) {
-  if (stopwatch_ == nullptr) return;
+  if (stopwatch_ == nullptr) {
+    // Where code takes no time, a random schedule decides: callers must be right whether other fibers run here or not.
+    if (schedule_ != nullptr && schedule_->chance({1, 8})) yield_current();
+    return;
+  }
   Fiber& fiber = *Fiber::current_;
   if (fiber.doomed_) unwind(fiber);
   ENSURE(fiber.no_suspend_depth_ == 0);

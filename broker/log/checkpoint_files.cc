@@ -17,11 +17,11 @@ Result<> CheckpointFiles::save(const LogCheckpoint& log) {
 
 Result<> CheckpointFiles::save(const EpochCache& epochs) {
   if (contents_.epochs == epochs.entries()) return {};
-  const std::vector<EpochStart> entries = epochs.entries();
+  std::vector<EpochStart> entries = epochs.entries();  // the cache may change during the write
   // The mistake: without the sync, a power cut can leave the new name without its content.
   const bool synced = !config_.exhibits.on(Exhibit::kafka_16541);
   TRY(replace(epoch_file, encode_epochs(epochs), [this] { contents_.epochs.reset(); }, synced));
-  contents_.epochs = entries;
+  contents_.epochs = std::move(entries);
   return {};
 }
 
@@ -35,7 +35,7 @@ Result<> CheckpointFiles::save(ProducerCheckpoint producers) {
 
 Result<> CheckpointFiles::remove_producers() {
   const Result<> removed = context_.disk.remove(path_of(producer_file), deadline());
-  if (!removed && !(removed.error() == Errc::not_found)) return removed;
+  if (!removed && !(removed.error() == Errc::not_found)) return removed.error();
   TRY(context_.disk.sync_dir(directory_, deadline()));
   contents_.producers = ProducerCheckpoint();
   return {};

@@ -187,7 +187,8 @@ controller::ControllerConfig Broker::controller_config() const {
   config.default_unclean_election = config_.topic_defaults.unclean_leader_election_enable;
   config.default_flush_messages = config_.topic_defaults.flush_messages;
   config.exhibits = config_.exhibits;
-  config.producer_id_secret = config_.producer_id_secret;
+  // Older programs do not know the secret, and give out plain numbers. None is left when the cluster requires its key.
+  if (!config_.trusts_all_peers()) config.producer_id_secret = config_.producer_id_secret;
   config.limits = {.partitions = config_.max_partitions,
                    .partitions_per_broker = config_.max_partitions_per_broker,
                    .config_value_bytes = static_cast<std::size_t>(config_.max_config_value_bytes)};

@@ -1,6 +1,10 @@
 #include "broker/node/producer_ids.h"
 
-#include "base/siphash.h"
+#include <nettle/aes.h>
+
+#include <array>
+
+#include "base/endian.h"
 
 namespace faultline {
 namespace {
@@ -12,12 +16,16 @@ constexpr std::int64_t hidden_mark = std::int64_t{1} << (2 * half_bits);
 // So many numbers may have been allocated without this broker having heard of it.
 constexpr std::int64_t numbers_unheard_of = 1 << 24;
 
-/// A Feistel network (Luby and Rackoff, 1988). The same rounds in the opposite order undo it.
+/// A Feistel network (Luby and Rackoff, 1988) over AES. The same rounds in the opposite order undo it.
 std::int64_t permuted(const Uuid& secret, std::int64_t value, std::initializer_list<std::int64_t> rounds) {
+  aes128_ctx aes{};
+  aes128_set_encrypt_key(&aes, secret.bytes.data());
   for (const std::int64_t round : rounds) {
     const int from = round % 2 == 0 ? 0 : half_bits;
-    const auto input = static_cast<std::uint64_t>(round << half_bits | (value >> from & half_mask));
-    value ^= (static_cast<std::int64_t>(siphash(secret.bytes, input)) & half_mask) << (half_bits - from);
+    std::array<std::uint8_t, AES_BLOCK_SIZE> block{};
+    store_be(block.data(), round << half_bits | (value >> from & half_mask));
+    aes128_encrypt(&aes, block.size(), block.data(), block.data());
+    value ^= (load_be<std::int64_t>(block.data()) & half_mask) << (half_bits - from);
   }
   return value;
 }
@@ -25,11 +33,12 @@ std::int64_t permuted(const Uuid& secret, std::int64_t value, std::initializer_l
 }  // namespace
 
 std::int64_t producer_id_of(const metadata::ProducerIdsRecord& ids, std::int64_t number) {
+  if (ids.secret.is_zero()) return number;
   return hidden_mark | permuted(ids.secret, number, {0, 1, 2, 3, 4, 5});
 }
 
 bool is_given_out(const metadata::ProducerIdsRecord& ids, std::int64_t id) {
-  if (ids.secret.is_zero()) return true;  // the broker has no metadata yet, and so leads nothing
+  if (ids.secret.is_zero()) return true;  // a cluster that does not require its key yet
   if (id < hidden_mark) return id < ids.hidden_from;
   return permuted(ids.secret, id - hidden_mark, {5, 4, 3, 2, 1, 0}) < ids.next_producer_id + numbers_unheard_of;
 }

@@ -16,7 +16,7 @@
 
 namespace faultline {
 
-/// The id for a number of a block. Requires: there is a secret.
+/// The id for a number of a block. Without a secret it is the number itself.
 std::int64_t producer_id_of(const metadata::ProducerIdsRecord& ids, std::int64_t number);
 /// Whether a broker may have given out `id`. `ids` may be out of date. Of made-up ids about one in 2^38 passes.
 bool is_given_out(const metadata::ProducerIdsRecord& ids, std::int64_t id);

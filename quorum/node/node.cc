@@ -110,7 +110,7 @@ void Node::serve(Stream& stream, const Slice& first_frame, const NextFrame& next
 }
 
 void Node::received(ClusterMessage received) {
-  if (const Result<> admitted = admit(received.message); !admitted) return refuse(admitted.error());
+  if (const Result<> screened = screen(received.message); !screened) return refuse(screened.error());
   if (const std::optional<raft::ReplicaKey> leader = leader_named_in(received.message)) {
     if (const Result<Endpoint> endpoint = parse_endpoint(received.leader_endpoint)) hint_ = Hint{*leader, *endpoint};
   }

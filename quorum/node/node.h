@@ -5,7 +5,7 @@
 // before the call returns: the store takes over the writes and the transport the messages, both without waiting. A fiber of its
 // own applies committed entries in order, since it may first have to read a snapshot from the disk.
 //
-// Files: node.cc (life, steps, callers' requests), apply.cc (committed entries, snapshots), admission.cc (messages that are
+// Files: node.cc (life, steps, callers' requests), apply.cc (committed entries, snapshots), screening.cc (messages that are
 // refused), departure.cc (processes that have ended), transport.h. The core's side of the contract: quorum/raft/core.h.
 #pragma once
 
@@ -148,9 +148,9 @@ class Node {
   void fail(const Error& error);
   View view() const { return {core_.leader(), core_.term()}; }
 
-  // admission.cc
-  Result<> admit(const raft::Message& message) const;
-  Result<> admit_chunk(const raft::SnapshotChunk& chunk) const;
+  // screening.cc
+  Result<> screen(const raft::Message& message) const;
+  Result<> screen_chunk(const raft::SnapshotChunk& chunk) const;
   void keep_chunks(const raft::Writes& writes);
   void refuse(const Error& why);
 

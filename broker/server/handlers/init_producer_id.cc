@@ -9,6 +9,14 @@ namespace {
 // again.
 constexpr Duration patience_with_controller = 5s;
 
+Outcome<std::int64_t> new_producer_id(Broker& broker, Time deadline) {
+  const std::int64_t number = TRY(broker.producer_ids().next(deadline));
+  // Metadata that have the number's block say whether the cluster had a secret by then.
+  if (!broker.metadata().wait_until([&] { return number < broker.image().next_producer_id(); }, deadline))
+    return Refusal(ErrorCode::coordinator_load_in_progress);
+  return producer_id_of(broker.image().producer_ids(), number);
+}
+
 }  // namespace
 
 protocol::InitProducerIdResponse handle(HandlerContext context, const protocol::InitProducerIdRequest& request) {
@@ -18,17 +26,12 @@ protocol::InitProducerIdResponse handle(HandlerContext context, const protocol::
         request.transactional_id->empty() ? ErrorCode::invalid_request : ErrorCode::transactional_id_authorization_failed;
     return response;
   }
-  // A broker that has just started may not have learnt the cluster's secret yet.
-  if (context.broker.image().producer_ids().secret.is_zero()) {
-    response.error_code = ErrorCode::coordinator_load_in_progress;
-    return response;
-  }
-  const Outcome<std::int64_t> id = context.broker.producer_ids().next(after(context.env.clock.now(), patience_with_controller));
+  const Outcome<std::int64_t> id = new_producer_id(context.broker, after(context.env.clock.now(), patience_with_controller));
   if (!id) {
     response.error_code = id.error().code;
     return response;
   }
-  response.producer_id = producer_id_of(context.broker.image().producer_ids(), *id);
+  response.producer_id = *id;
   return response;
 }
 

@@ -1,4 +1,4 @@
-// Admission: a member's message reaches the core, and so the disk, only if a correct node could have sent it.
+// Screening: a member's message reaches the core, and so the disk, only if a correct node could have sent it.
 //
 // quorum/wire checks each message by itself, quorum/raft/plausibility.h checks it against this node's log, and the state machine
 // checks commands and snapshots. A committed command that cannot be read would end every node, at every start.
@@ -14,9 +14,9 @@ constexpr TracePoint refused{"quorum.refused", TraceLevel::error};
 
 }  // namespace
 
-Result<> Node::admit(const raft::Message& message) const {
+Result<> Node::screen(const raft::Message& message) const {
   TRY(raft::check_plausible(core_, message));
-  if (const auto* chunk = std::get_if<raft::SnapshotChunk>(&message.body)) return admit_chunk(*chunk);
+  if (const auto* chunk = std::get_if<raft::SnapshotChunk>(&message.body)) return screen_chunk(*chunk);
   if (const auto* append = std::get_if<raft::AppendRequest>(&message.body)) {
     for (const raft::Entry& entry : append->entries) {
       if (const auto* command = std::get_if<raft::Command>(&entry.body)) TRY(machine_.check_command(command->data));
@@ -26,7 +26,7 @@ Result<> Node::admit(const raft::Message& message) const {
 }
 
 /// Checks a snapshot with the chunk that completes it, before the core lets it replace the log.
-Result<> Node::admit_chunk(const raft::SnapshotChunk& chunk) const {
+Result<> Node::screen_chunk(const raft::SnapshotChunk& chunk) const {
   if (chunk.offset + chunk.data.size() != chunk.snapshot.size_bytes) return {};
   std::vector<Slice> pieces;
   if (chunk.offset > 0) {
