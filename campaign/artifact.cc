@@ -15,7 +15,6 @@
 #include "checkers/formats/history_jsonl.h"
 #include "reports/spacetime.h"
 #include "reports/timeline.h"
-#include "trial/cluster_plan.h"
 #include "trial/draw.h"
 #include "trial/scenario_file.h"
 #include "trial/trial.h"
@@ -85,15 +84,8 @@ std::string picture_of(const RunResult& result, std::vector<Happening> happening
   return reports::spacetime_dot(result.history, finding, happenings, picture_limits);
 }
 
-// Events name nodes by their ids. That of a broker is in its name; that of a controller which is a process of its own is not.
-std::string legend(const trial::Scenario& drawn) {
-  if (!drawn.cluster.controllers_apart.high) return {};
-  const std::string first = trial::voter_names(drawn).front();
-  return fmt::format("{} has the node id {}, and so on\n", first, trial::server_id(first));
-}
-
 std::string timelines_text(const RunResult& result, const std::vector<Happening>& happenings) {
-  std::string text = result.findings.empty() ? std::string() : legend(result.drawn);
+  std::string text;
   std::set<std::string> kinds;
   for (const Finding& finding : result.findings) {
     if (kinds.size() == max_timelines || !kinds.insert(finding.anomaly).second) continue;

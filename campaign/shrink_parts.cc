@@ -139,13 +139,13 @@ class Renumbering {
  public:
   explicit Renumbering(const std::vector<bool>& out) : out_(out) {}
 
-  /// The next `count` parts are the members of `group`. Returns: how many of them stay.
-  std::int64_t staying(const std::string& group, std::int64_t count) {
+  /// The next `count` parts are the members of `group`, numbered from `first`. Returns: how many of them stay.
+  std::int64_t staying(const std::string& group, std::int64_t count, std::int64_t first = 0) {
     std::int64_t stay = 0;
     for (std::int64_t i = 0; i < count; ++i) {
       const bool goes = out_[next_++];
       // The name of the group alone is that of no node.
-      names_[group + "-" + std::to_string(i)] = goes ? group : group + "-" + std::to_string(stay);
+      names_[group + "-" + std::to_string(first + i)] = goes ? group : group + "-" + std::to_string(first + stay);
       if (!goes) ++stay;
     }
     return stay;
@@ -217,7 +217,7 @@ Scenario without_servers(Scenario scenario, const std::vector<bool>& out) {
   Renumbering numbers(out);
   const std::int64_t apart = controllers_apart(scenario);
   const std::int64_t brokers = numbers.staying("broker", cluster.brokers.low);
-  const std::int64_t controllers = numbers.staying("controller", apart);
+  const std::int64_t controllers = numbers.staying("controller", apart, trial::first_controller_id);
   if (brokers == 0 || (apart > 0 && controllers == 0)) return scenario;
   cluster.brokers = {brokers, brokers};
   if (controllers != apart) cluster.voters = {controllers, controllers};

@@ -80,7 +80,12 @@ ExitCode format(const FormatOptions& options) {
   if (const Result<> written = write_key_file(own_key_file, *key); !written) return fail(written.error(), ExitCode::failed);
   fmt::print("{} is node {} of cluster {}: directory {}, {}\n", options.data, storage->node_id, storage->cluster_id,
              to_string(storage->directory_id), storage->voters.empty() ? "an observer" : "a voter");
-  if (makes_key) fmt::print("{} is a new cluster key: give it to every other node with `format --key FILE`\n", own_key_file);
+  if (makes_key) {
+    fmt::print(
+        "{} is a new cluster key: give it to every other node with `format --key FILE`.\n"
+        "If another node of this cluster was formatted before, this one needs its key: `key install FILE --data {}`.\n",
+        own_key_file, options.data);
+  }
   return ExitCode::ok;
 }
 

@@ -6,9 +6,6 @@
 namespace faultline::trial {
 namespace {
 
-// The node id of controller-0, where controllers are processes of their own: above those of all brokers.
-constexpr std::int32_t first_controller_id = 1000;
-
 // A trial lasts seconds: what Kafka gives a cluster half a minute for must happen in one. A scenario's own values come on top.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 6> quick{{
     {"broker.heartbeat.interval.ms", "300"},
@@ -91,10 +88,7 @@ class Plan {
 
 bool is_broker(const std::string& name) { return name.starts_with("broker-"); }
 
-std::int32_t server_id(const std::string& name) {
-  const std::int32_t number = std::stoi(name.substr(name.rfind('-') + 1));
-  return is_broker(name) ? number : first_controller_id + number;
-}
+std::int32_t server_id(const std::string& name) { return std::stoi(name.substr(name.find('-') + 1)); }
 
 bool is_cluster(const Scenario& scenario) { return scenario.cluster.brokers.high > 1 || scenario.cluster.controllers_apart.high; }
 

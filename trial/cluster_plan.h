@@ -25,7 +25,7 @@ struct Server {
 /// Whether the server of this name is a broker, and no controller apart.
 bool is_broker(const std::string& name);
 
-/// The node id of a server: N of broker-N, 1000 + N of controller-N.
+/// The node id of a server: N of broker-N or controller-N.
 std::int32_t server_id(const std::string& name);
 
 /// Whether there is more than one process.

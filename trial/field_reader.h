@@ -51,7 +51,8 @@ void read_value(Reading& reading, const Node& node, const std::string& path, Enu
   std::vector<std::string_view> known;
   for (const auto& [candidate, name] : names_of(Enum{})) {
     known.push_back(name);
-    if (node.kind == Node::Kind::text && node.text == name) {
+    if ((node.kind == Node::Kind::text && node.text == name) ||
+        (node.kind == Node::Kind::integer && std::to_string(node.number) == name)) {
       value = candidate;
       return;
     }
@@ -91,6 +92,7 @@ void read_value(Reading& reading, const Node& node, const std::string& path, std
 
 template <class T>
 void read_value(Reading& reading, const Node& node, const std::string& path, std::vector<T>& value, const Limits& limits) {
+  if (node.kind == Node::Kind::table) return reading.expected(path, node, "an array (of tables: in [[double brackets]])");
   if (node.kind != Node::Kind::array) return reading.expected(path, node, "an array");
   value.clear();
   for (std::size_t i = 0; i < node.items.size(); ++i) {

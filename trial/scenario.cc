@@ -8,9 +8,9 @@ namespace {
 // What a cluster has of anything unless it is told otherwise.
 constexpr std::int64_t usual = 3;
 
-std::vector<std::string> numbered(const std::string& name, std::int64_t count) {
+std::vector<std::string> numbered(const std::string& name, std::int64_t count, std::int64_t first = 0) {
   std::vector<std::string> names;
-  for (std::int64_t i = 0; i < count; ++i) names.push_back(name + "-" + std::to_string(i));
+  for (std::int64_t i = 0; i < count; ++i) names.push_back(name + "-" + std::to_string(first + i));
   return names;
 }
 
@@ -35,7 +35,8 @@ std::vector<std::string> server_names(const Scenario& scenario) {
 }
 
 std::vector<std::string> voter_names(const Scenario& scenario) {
-  return numbered(scenario.cluster.controllers_apart.high ? "controller" : "broker", voter_count(scenario.cluster));
+  const std::int64_t count = voter_count(scenario.cluster);
+  return scenario.cluster.controllers_apart.high ? numbered("controller", count, first_controller_id) : numbered("broker", count);
 }
 
 std::int64_t replication_of(const Scenario& scenario, const Topic& topic) {

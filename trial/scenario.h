@@ -257,8 +257,11 @@ struct Scenario {
 /// The kind of a family: stated, or else the one that it is named after.
 std::optional<FaultKind> family_kind(std::string_view name, const FaultFamily& family);
 
-/// The names of all nodes of a scenario: "broker-0", "controller-0" if controllers are apart, then "NAME-0", "NAME-1" for each
-/// client. Of a scenario that is not drawn: as many as there can be.
+/// Controllers that are processes of their own have node ids from here on: above those of all brokers.
+inline constexpr std::int64_t first_controller_id = 1000;
+
+/// The names of all nodes of a scenario: "broker-0", "controller-1000" if controllers are apart, then "NAME-0", "NAME-1" for
+/// each client. Of a scenario that is not drawn: as many as there can be.
 std::vector<std::string> broker_names(const Scenario& scenario);
 /// Brokers, then controllers that are processes of their own.
 std::vector<std::string> server_names(const Scenario& scenario);

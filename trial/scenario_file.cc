@@ -22,6 +22,17 @@ Position position_of(const Reading& reading, std::string path) {
   }
 }
 
+// Older files count controllers from 0.
+void call_controllers_by_id(const Scenario& scenario, FaultParameters& fault) {
+  if (!scenario.cluster.controllers_apart.high) return;
+  const std::vector<std::string> controllers = voter_names(scenario);
+  for (std::size_t i = 0; i < controllers.size(); ++i) {
+    for (std::string* name : {&fault.node, &fault.peer}) {
+      if (*name == "controller-" + std::to_string(i)) *name = controllers[i];
+    }
+  }
+}
+
 }  // namespace
 
 ReadScenario read_scenario(std::string_view text, std::string_view name, std::span<const std::string> settings) {
@@ -40,6 +51,8 @@ ReadScenario read_scenario(std::string_view text, std::string_view name, std::sp
   result.scenario.name = name;
   read_value(reading, parsed.root, "", result.scenario, Limits{});
   if (!reading.is_partial) {
+    for (FaultSpec& fault : result.scenario.faults) call_controllers_by_id(result.scenario, fault);
+    for (auto& [key, family] : result.scenario.chaos.families) call_controllers_by_id(result.scenario, family);
     for (Problem& problem : problems_of(result.scenario, reading.unread)) {
       problem.at = position_of(reading, problem.path);
       reading.problems.push_back(std::move(problem));

@@ -44,6 +44,8 @@ Result<raft::Voter> parse_voter(std::string_view text) {
   const Result<std::int64_t> id = config_detail::parse_integer("node id", text.substr(0, at), 0, INT32_MAX);
   const Result<Endpoint> endpoint = parse_endpoint(text.substr(at + 1, colon - at - 1));
   const Result<Uuid> directory = parse_uuid(text.substr(colon + 1));
+  if (id && endpoint && !directory)
+    return Error(Errc::invalid_argument, wrong().detail + ": a directory id is 16 bytes as 22 letters of URL-safe base64");
   if (!id || !endpoint || !directory || directory->is_zero()) return wrong();
   return raft::Voter{.key = replica_key(static_cast<std::int32_t>(*id), *directory), .endpoint = to_string(*endpoint)};
 }

@@ -83,7 +83,7 @@ TEST_CASE("shrink: a node that a fault strikes cannot be left out without the fa
 
 TEST_CASE("shrink: controllers that are processes of their own are left out one by one, but for the last") {
   const Scenario one = without("servers", cluster(), {4, 5});
-  CHECK(trial::voter_names(one) == std::vector<std::string>{"controller-0"});
+  CHECK(trial::voter_names(one) == std::vector<std::string>{"controller-1000"});
   CHECK(without("servers", one, {4}) == one);
   CHECK(without("servers", cluster(), {0, 1, 2, 3}) == cluster());
 }

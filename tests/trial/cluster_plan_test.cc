@@ -53,8 +53,8 @@ TEST_CASE("cluster plan: voters are formatted alike, every server knows where th
 TEST_CASE("cluster plan: a broker's node id is the number in its name, and controllers apart are counted from 1000") {
   REQUIRE(server_id("broker-0") == 0);
   REQUIRE(server_id("broker-12") == 12);
-  REQUIRE(server_id("controller-0") == 1000);
-  REQUIRE(server_id("controller-2") == 1002);
+  REQUIRE(server_id("controller-1000") == 1000);
+  REQUIRE(server_id("controller-1002") == 1002);
 }
 
 TEST_CASE("cluster plan: controllers can be processes of their own, and a seed gives other ids") {
