@@ -38,6 +38,8 @@ std::string list_without(std::string_view list, std::string_view unwanted) {
 }
 
 std::optional<double> decimal_value(std::string_view text) {
+  constexpr std::size_t letters_max = 40;  // every partition keeps the text
+  if (text.size() > letters_max) return std::nullopt;
   double value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
   if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;

@@ -261,6 +261,10 @@ BrokerReports Broker::reports() {
 /// Called after each step of the quorum that has changed the image, and when this incarnation has got its broker epoch.
 void Broker::follow_metadata() {
   in_force_ = effective_broker_config(config_, metadata_.image());
+  if (config_.trusts_all_peers()) {  // nodes without a key count as clients: lower limits could lock them out for good
+    in_force_.max_connections = std::max(in_force_.max_connections, config_.max_connections);
+    in_force_.max_connections_per_ip = std::max(in_force_.max_connections_per_ip, config_.max_connections_per_ip);
+  }
   replicas_->follower_throttle().set_rate(in_force_.follower_replication_throttled_rate);
   replicas_->leader_throttle().set_rate(in_force_.leader_replication_throttled_rate);
   replicas_->learn(metadata_.image(), lifecycle_->epoch());

@@ -129,12 +129,14 @@ void Partition::plan_flush() {
   if (config_.flush_messages == 1 || config_.flush_ms >= longest_ms || retired_) return;
   const Time due = after(host_.env.clock.now(), std::chrono::milliseconds(config_.flush_ms));
   if (due >= flush_due_ || log_->durable_end() == log_->written_end()) return;
-  flush_due_ = due;
-  tasks_.spawn("partition.flush", [this, due] {
-    if (!sleep_until(due)) return;
-    flush_due_ = no_deadline;
+  if (std::exchange(flush_due_, due) != no_deadline) return flush_due_moved_.notify_all();
+  tasks_.spawn("partition.flush", [this] {
+    Result<> moved;
+    while (moved) moved = flush_due_moved_.wait(flush_due_);
+    if (moved.error() != Errc::timed_out) return;
+    const Time deadline = after(std::exchange(flush_due_, no_deadline), host_.disk_timeout);
     // To wait starts the sync. A failure fences the log, which reports it.
-    static_cast<void>(log_->wait_durable(log_->ticket_up_to(log_->written_end()), after(due, host_.disk_timeout)));
+    static_cast<void>(log_->wait_durable(log_->ticket_up_to(log_->written_end()), deadline));
   });
 }
 

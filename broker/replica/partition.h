@@ -344,6 +344,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   std::int64_t high_watermark_;   // while there is no role
   std::int64_t watched_start_;    // the log start when consumers were last woken
   Time flush_due_ = no_deadline;  // by flush.ms
+  Condition flush_due_moved_;     // for the one fiber that waits until then
   bool in_sync_ = false;
   bool failure_told_ = false;
   bool retired_ = false;

@@ -47,6 +47,8 @@ void Connection::run() {
   }
   in_flight_.close();
   stop_reading();
+  // The reader may wait for the memory of requests that will not be answered any more.
+  while (in_flight_.size() > 0) static_cast<void>(in_flight_.receive());
   readers_.join();
   if (ended && !peer_ended_ && !seat_.on_probation()) linger();
 }

@@ -13,6 +13,8 @@ import pathlib
 import re
 import resource
 import shutil
+import socket
+import struct
 import subprocess
 import time
 import types
@@ -172,6 +174,25 @@ class Surroundings(unittest.TestCase):
                     with contextlib.suppress(ConnectionError):
                         self.assertFalse(takes_writes(broker.address, b"canary"))
                     self.assertIn("was removed, moved or replaced", broker.process.communicate(timeout=30)[1])
+
+    def test_a_connection_that_is_reset_while_it_waits_for_its_own_memory_ends(self):
+        with broker_with_canary_topic() as broker:
+            with wire.connect(broker.address) as peer:
+                peer.sendall(wire.fetch(b"canary", [0], wait_ms=500) + wire.produce(b"no", [b""] * attacks.MANY) * 5)
+                time.sleep(0.3)
+                peer.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+            time.sleep(0.5)
+            self.assertEqual(broker.stop()[0], 0)
+
+    def test_changes_of_settings_do_not_pile_up_in_partitions(self):
+        with Broker() as broker, Attacker(broker.address, 0) as admin:
+            topic = admin.topic([attacks.TINY] * 100, partitions=100, settings=[(b"flush.messages", b"1000000")])
+            before = broker.resident_bytes()
+            for step in range(100):
+                admin.ask(wire.set_config([topic], b"flush.ms", b"%d" % (10**10 - step * 10**6)))
+            self.assertLess(broker.resident_bytes() - before, 20 * attacks.MIB)
+            long_ratio = (b"min.cleanable.dirty.ratio", b"0.5".ljust(30_000, b"0"))
+            self.assertEqual(admin.create(b"other", settings=[long_ratio]), attacks.INVALID_CONFIG)
 
     def test_refusals_are_logged_at_a_bounded_rate_and_the_rest_is_counted(self):
         with Broker("max.log.lines.per.second=5") as broker:

@@ -75,11 +75,15 @@ Result<> long_poll(HandlerContext context, const std::vector<FetchTarget>& targe
   const Watch watch(targets, changed, reader);
   const LongPolls::Membership poll(context.caller.polls, changed);
   const auto epoch_ended = [](const FetchTarget& target) { return target.partition->leader_epoch() != target.leader_epoch; };
+  // A fetch waits longer than clients usually ask for only while no other request needs its memory.
+  constexpr Duration usual_wait = 500ms;
+  const Time may_wait_until = after(context.env.clock.now(), usual_wait);
   while (!enough() && !context.caller.polls.ended() && !context.caller.polls.interrupted() &&
          std::ranges::none_of(targets, epoch_ended)) {
-    const Result<> woken = changed.wait(deadline);
-    if (!woken && woken.error() == Errc::timed_out) return {};
-    TRY(woken);
+    const Result<> woken = changed.wait(std::min(deadline, after(context.env.clock.now(), usual_wait)));
+    if (!woken && woken.error() != Errc::timed_out) return woken.error();
+    const Time now = context.env.clock.now();
+    if (now >= deadline || (now >= may_wait_until && context.caller.memory.contended())) return {};
     if (reader == Reader::consumer) give_way();
     changed.reset();
   }
