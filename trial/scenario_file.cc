@@ -33,6 +33,15 @@ void call_controllers_by_id(const Scenario& scenario, FaultParameters& fault) {
   }
 }
 
+// Users keep the explicit scenarios of failures. Those of older programs name a node for every drawn fault, needed or not.
+void accept_older_files(Scenario& scenario) {
+  for (FaultSpec& fault : scenario.faults) {
+    call_controllers_by_id(scenario, fault);
+    if (!fault.id.empty() && !info_of(fault.kind).takes_node) fault.node.clear();
+  }
+  for (auto& [key, family] : scenario.chaos.families) call_controllers_by_id(scenario, family);
+}
+
 }  // namespace
 
 ReadScenario read_scenario(std::string_view text, std::string_view name, std::span<const std::string> settings) {
@@ -51,8 +60,7 @@ ReadScenario read_scenario(std::string_view text, std::string_view name, std::sp
   result.scenario.name = name;
   read_value(reading, parsed.root, "", result.scenario, Limits{});
   if (!reading.is_partial) {
-    for (FaultSpec& fault : result.scenario.faults) call_controllers_by_id(result.scenario, fault);
-    for (auto& [key, family] : result.scenario.chaos.families) call_controllers_by_id(result.scenario, family);
+    accept_older_files(result.scenario);
     for (Problem& problem : problems_of(result.scenario, reading.unread)) {
       problem.at = position_of(reading, problem.path);
       reading.problems.push_back(std::move(problem));
