@@ -1,6 +1,7 @@
 #include "trial/admin_load.h"
 
 #include <algorithm>
+#include <tuple>
 
 #include "broker/client/admin.h"
 #include "broker/protocol/elect_leaders.h"
@@ -170,9 +171,12 @@ class AdminLoad {
   // One change at a time, as an operator would: who came back on another disk is removed under its old one, who is no voter
   // becomes one, and if all are, one of them is taken away.
   void change_voters() {
-    const client::ClientResult<client::QuorumDescription> quorum = admin_.describe_quorum(deadline());
+    client::ClientResult<client::QuorumDescription> quorum = admin_.describe_quorum(deadline());
     if (!quorum) return told(quorum);
     const std::vector<std::string> names = voter_names(state_.scenario);
+    // A lost directory that was just removed is listed as an observer for a while. Its replacement has more of the log.
+    std::ranges::sort(quorum->observers, {},
+                      [](const auto& one) { return std::tuple(-one.log_end_offset, one.id, one.directory); });
     for (const client::QuorumReplica& observer : quorum->observers) {
       const auto name = std::find_if(names.begin(), names.end(), [&](const auto& one) { return server_id(one) == observer.id; });
       if (name == names.end()) continue;
