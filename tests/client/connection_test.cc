@@ -36,7 +36,7 @@ TEST_CASE("connection: the highest version of both sides is used") {
     CHECK(simulated.cluster.last_version[ApiKey::metadata] == 7);
     need(opened.connection->call(MetadataRequest{}, {.version_max = 5}));
     CHECK(simulated.cluster.last_version[ApiKey::metadata] == 5);
-    CHECK(*opened.connection->version_of(ApiKey::fetch) == 17);
+    CHECK(*opened.connection->version_of(ApiKey::fetch) == 18);
     CHECK(opened.connection->version_of(ApiKey::fetch, 3).error().transport == Errc::unsupported);
   });
 }
