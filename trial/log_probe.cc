@@ -19,6 +19,7 @@ checkers::PartitionSnapshot marks_of(std::int32_t node, std::uint64_t incarnatio
   snapshot.high_watermark = partition.high_watermark();
   snapshot.durable_end = partition.log().durable_end();
   snapshot.log_end = partition.log().log_end();
+  snapshot.must_start_over = snapshot.log_start == snapshot.log_end && !partition.log().epochs().latest();
   return snapshot;
 }
 

@@ -103,7 +103,7 @@ std::vector<Finding> check_progress(const PartitionSnapshot& before, const Parti
     replica.broken(anomaly::watermark_went_back, "the high watermark went from {} to {}", part::Offset{before.high_watermark},
                    part::Offset{after.high_watermark});
   }
-  if (after.log_start < before.log_start) {
+  if (after.log_start < before.log_start && !before.must_start_over) {
     replica.broken(anomaly::log_start_went_back, "the log start went from {} to {}", part::Offset{before.log_start},
                    part::Offset{after.log_start});
   }

@@ -37,6 +37,9 @@ struct PartitionSnapshot {
   bool compacted = false;           // by log compaction: holes are allowed
   /// In the order in which they lie in the log; the first may reach below log_start. Nothing: only the marks were looked at.
   std::optional<std::vector<BatchSnapshot>> batches{};
+  /// The log has neither records nor a leader epoch, so that it cannot be compared with its leader's. It begins anew at the
+  /// leader's log start, which may be lower: its own may be from before an unclean election.
+  bool must_start_over = false;
 };
 
 /// What lies at an offset of a log.

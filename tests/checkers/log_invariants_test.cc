@@ -82,6 +82,14 @@ TEST_CASE("log invariants: two states: the watermark may go back only over a res
   CHECK(progress_with([](S& s) { s.batches->erase(s.batches->begin()); }) == "nothing");
 }
 
+TEST_CASE("log invariants: an empty log may begin anew below its start only if it has no leader epoch") {
+  PartitionSnapshot empty;
+  empty.log_start = empty.durable_end = empty.log_end = 12;
+  CHECK(check_progress(empty, PartitionSnapshot()).size() == 1);
+  empty.must_start_over = true;
+  CHECK(check_progress(empty, PartitionSnapshot()).empty());
+}
+
 TEST_CASE("log invariants: acknowledged records are in the durable image unless retention took them") {
   const Records acknowledged{{1, 21}, {3, 23}, {4, 24}, {7, 27}};
   CHECK(only(check_acknowledged(sound(), acknowledged, Records{{3, 23}, {4, 24}, {5, 25}, {7, 27}})) == "nothing");
