@@ -1,5 +1,7 @@
 #include "campaign/worker_pool.h"
 
+#include <unistd.h>
+
 #include <catch2/catch.hpp>
 #include <csignal>
 #include <cstdio>
@@ -32,8 +34,7 @@ TEST_CASE("worker pool: seeds whose processes die are told with the first words 
 TEST_CASE("worker pool: once there are enough answers, the other workers are not waited for") {
   int answers = 0;
   const auto work = [](std::uint64_t seed) -> std::string {
-    while (seed > 1) {  // only a signal ends it
-    }
+    while (seed > 1) ::pause();  // until the worker is killed
     return "done";
   };
   REQUIRE(run_in_workers({1, 1000}, 2, work,
