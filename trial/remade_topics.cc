@@ -20,13 +20,13 @@ void RemadeTopics::goes(const std::string& topic, const std::string& node) {
   topics_.at(topic).goes_by = node;
 }
 
-std::optional<RemadeTopics::Uuid> RemadeTopics::standing(const std::string& topic) const {
+std::optional<Uuid> RemadeTopics::standing(const std::string& topic) const {
   const auto found = topics_.find(topic);
   if (found == topics_.end() || !found->second.goes_by.empty()) return std::nullopt;
   return found->second.newest;
 }
 
-std::map<std::string, RemadeTopics::Uuid> RemadeTopics::unfinished(const std::string& node) const {
+std::map<std::string, Uuid> RemadeTopics::unfinished(const std::string& node) const {
   std::map<std::string, Uuid> topics;
   for (const auto& [name, topic] : topics_) {
     if (topic.goes_by == node) topics[name] = topic.newest;

@@ -19,8 +19,6 @@ namespace faultline::trial {
 
 class RemadeTopics {
  public:
-  using Uuid = Uuid;
-
   /// The topic stands under this id.
   void stands(const std::string& topic, const Uuid& id);
   /// `node` is about to delete it, and will make it again. Requires: the topic stands.
