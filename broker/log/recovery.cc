@@ -32,6 +32,7 @@ class Recovery {
   Result<> read_producers();
   Result<> list_directory();
   Result<> walk_all();
+  Result<> close_walked(Segment& segment);
   Result<bool> walk_segment(Segment& segment, std::uint64_t file_bytes, std::int64_t must_end_at);
   Result<> check_batch(const BatchHeader& header, std::int64_t expected) const;
   void note_producer(const BatchHeader& header);
@@ -66,6 +67,7 @@ class Recovery {
   ProducerStates producers_since_save_;  // by the file, and the batches behind its end
   std::int64_t end_ = 0;                 // of the good prefix so far
   std::uint64_t tail_file_bytes_ = 0;    // size of the file that the last good batch is in
+  std::size_t segments_written_ = 0;     // walked ones, above the recovery point
 };
 
 Error Recovery::corrupt(std::string detail) {
@@ -242,6 +244,19 @@ Result<> Recovery::note_damage() {
   return {};
 }
 
+// A log may have more segments than the process has descriptors. Only a few that were written anew stay open until
+// make_durable(). Others are synced first: the error of a write may be forgotten when its file is closed.
+Result<> Recovery::close_walked(Segment& segment) {
+  constexpr std::size_t kept_open_max = 8;
+  if (segment.next_offset > log_.checkpoint.recovery_point) {
+    if (++segments_written_ <= kept_open_max) return {};
+    const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, patience_));
+    TRY(file->sync(patience_.deadline()));
+  }
+  segment.seal();
+  return {};
+}
+
 Result<> Recovery::walk_all() {
   const LogCheckpoint& checkpoint = log_.checkpoint;
   end_ = found_.empty() ? checkpoint.log_start : found_.front().base_offset;
@@ -257,6 +272,7 @@ Result<> Recovery::walk_all() {
       if (promises() && end_ < checkpoint.recovery_point) return corrupt(fmt::format("no segment starts at {}", end_));
       break;
     }
+    if (!log_.segments.empty()) TRY(close_walked(*log_.segments.back()));
     auto segment = make_segment(found.base_offset);
     const bool last = index + 1 == found_.size();
     const std::int64_t limit = last ? INT64_MAX : found_[index + 1].base_offset;

@@ -124,6 +124,8 @@ class Canary(unittest.TestCase):
             broker.kill()
             broker.start()
             wait_until(lambda: takes_writes(broker.address, b"canary"), "a write after the restart")
+            broker.process.kill()
+            self.assertNotIn("log_refused", broker.process.stderr.read())
         return bird.p99, peak
 
     def on_a_cluster(self, attack):
