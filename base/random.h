@@ -4,6 +4,9 @@
 // from a run therefore moves no draw of any other consumer, which is what makes replay and shrinking possible. Derive a stream
 // once and keep it: the name is hashed at that moment, a draw costs a nanosecond.
 //
+// The streams of a simulated world also read its salt, which is 0 until the world branches (sim::World::reseed). One assignment
+// so gives fresh draws to every stream, wherever it is kept.
+//
 // No floating point and no std distributions here: they differ between compilers and machines. One draw per statement: the
 // order in which arguments are evaluated differs between compilers too.
 #pragma once
@@ -36,16 +39,20 @@ struct Ratio {
   bool operator==(const Ratio&) const = default;
 };
 
+inline constexpr std::uint64_t no_salt = 0;
+
 class RandomStream {
  public:
   RandomStream() = default;
-  explicit RandomStream(std::uint64_t key) : key_(key) {}
+  /// Requires: `salt` outlives the last draw.
+  explicit RandomStream(std::uint64_t key, const std::uint64_t* salt = &no_salt) : key_(key), salt_(salt) {}
 
   /// 64 uniform bits.
   std::uint64_t next() {
+    const std::uint64_t key = key_ ^ *salt_;
     // Two rounds: one multiply alone shows its structure for consecutive counters.
-    const std::uint64_t round = mix64(key_ ^ 0x9e3779b97f4a7c15u, ++counter_ * 0xd6e8feb86659fd93u ^ key_);
-    return mix64(round ^ 0xa0761d6478bd642fu, key_ ^ 0xe7037ed1a0b428dbu);
+    const std::uint64_t round = mix64(key ^ 0x9e3779b97f4a7c15u, ++counter_ * 0xd6e8feb86659fd93u ^ key);
+    return mix64(round ^ 0xa0761d6478bd642fu, key ^ 0xe7037ed1a0b428dbu);
   }
 
   /// Uniform in [0, bound). Requires: bound > 0.
@@ -85,19 +92,22 @@ class RandomStream {
  private:
   std::uint64_t key_ = 0;
   std::uint64_t counter_ = 0;
+  const std::uint64_t* salt_ = &no_salt;
 };
 
 /// A family of streams under one seed. Children are told apart by name alone.
 class RandomSource {
  public:
-  explicit RandomSource(std::uint64_t seed) : seed_(seed) {}
+  /// Requires: `salt` outlives the last draw of every stream of the family.
+  explicit RandomSource(std::uint64_t seed, const std::uint64_t* salt = &no_salt) : seed_(seed), salt_(salt) {}
 
-  RandomStream stream(std::string_view name) const { return RandomStream(hash_text(name, seed_)); }
-  RandomSource child(std::string_view name) const { return RandomSource(hash_text(name, seed_ ^ 0x5851f42d4c957f2du)); }
+  RandomStream stream(std::string_view name) const { return RandomStream(hash_text(name, seed_), salt_); }
+  RandomSource child(std::string_view name) const { return RandomSource(hash_text(name, seed_ ^ 0x5851f42d4c957f2du), salt_); }
   std::uint64_t seed() const { return seed_; }
 
  private:
   std::uint64_t seed_;
+  const std::uint64_t* salt_;
 };
 
 }  // namespace faultline

@@ -46,8 +46,8 @@ Scenario without_faults(Scenario scenario, const std::vector<bool>& out) {
 // --- settings ---
 
 // Keys that are no settings: how things are called, how many there are, when and how often they happen, and what is judged.
-constexpr std::array<std::string_view, 11> not_settings{"every", "name",   "brokers",  "partitions", "count",     "duration",
-                                                        "fault", "expect", "tolerate", "log",        "invariants"};
+constexpr std::array<std::string_view, 12> not_settings{"every", "name",   "brokers",  "partitions", "count",      "duration",
+                                                        "fault", "expect", "tolerate", "log",        "invariants", "branch"};
 
 // Goes through the settings of a scenario, in the order of trial/fields.h, and takes out those that are to go.
 class SettingWalk {

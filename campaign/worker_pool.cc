@@ -186,10 +186,7 @@ class Pool {
   void bury(std::size_t index) {
     const Worker worker = workers_[index];
     workers_.erase(workers_.begin() + static_cast<std::ptrdiff_t>(index));
-    std::string how = how_it_ended(wait_for_end(worker));
-    if (worker.words >= 0) {
-      if (const std::string said = first_line_of(worker.words); !said.empty()) how += ": " + said;
-    }
+    std::string how = cause_of_death(wait_for_end(worker), worker.words);
     close_files(worker);
     if (!worker.seed) return;
     events_.on_crash(*worker.seed, std::move(how));
@@ -204,6 +201,11 @@ class Pool {
 };
 
 }  // namespace
+
+std::string cause_of_death(int status, int words) {
+  const std::string said = words >= 0 ? first_line_of(words) : std::string();
+  return how_it_ended(status) + (said.empty() ? "" : ": " + said);
+}
 
 bool run_in_workers(SeedRange seeds, unsigned jobs, const std::function<std::string(std::uint64_t)>& work,
                     const PoolEvents& events) {

@@ -35,4 +35,7 @@ struct PoolEvents {
 bool run_in_workers(SeedRange seeds, unsigned jobs, const std::function<std::string(std::uint64_t seed)>& work,
                     const PoolEvents& events);
 
+/// How a process died, as on_crash is told it. `status`: of waitpid(); `words`: a file that was its stderr, or -1.
+std::string cause_of_death(int status, int words);
+
 }  // namespace faultline::campaign

@@ -11,7 +11,7 @@ namespace faultline::sim {
 
 struct Kernel {
   explicit Kernel(const Options& world_options)
-      : options(world_options), random(world_options.seed), trace(world_options.trace_keep, world_options.trace_window) {}
+      : options(world_options), random(world_options.seed, &salt), trace(world_options.trace_keep, world_options.trace_window) {}
 
   void at(Time time, EventKind kind, std::uint32_t target, std::uint32_t generation = 0) {
     queue.push(Event{time < now ? now : time, kind, target, generation});
@@ -24,6 +24,7 @@ struct Kernel {
   }
 
   const Options options;
+  std::uint64_t salt = no_salt;
   const RandomSource random;
   Time now{};
   EventQueue queue;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <string>
 #include <utility>
 
 #include "base/check.h"
@@ -129,6 +130,8 @@ Env& World::env(NodeId node) { return state_->node(node).env(); }
 Time World::now() const { return state_->kernel.now; }
 const Options& World::options() const { return state_->kernel.options; }
 RandomSource World::random(std::string_view name) const { return state_->kernel.random.child("nemesis").child(name); }
+RandomSource World::root_random() const { return state_->kernel.random; }
+void World::reseed(std::uint64_t seed) { state_->kernel.salt = hash_text(std::to_string(seed), state_->kernel.salt); }
 const FaultLog& World::faults() const { return state_->kernel.faults; }
 std::uint64_t World::hash() const { return state_->kernel.trace.hash(); }
 std::uint64_t World::event_count() const { return state_->kernel.trace.count(); }

@@ -140,6 +140,11 @@ class World {
   const Options& options() const;
   /// The family of random streams with this name. Code that orders faults has its own, so that it moves no draw of others.
   RandomSource random(std::string_view name) const;
+  /// The family from which all others descend.
+  RandomSource root_random() const;
+  /// From now on every stream of this world gives other draws, which depend on `seed` and on all earlier calls. What has been
+  /// drawn stays: a message under way arrives when it was to.
+  void reseed(std::uint64_t seed);
   const FaultLog& faults() const;
   std::uint64_t hash() const;
   std::uint64_t event_count() const;

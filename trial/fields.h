@@ -144,6 +144,13 @@ void describe(V& v, std::type_identity<Chaos>) {
 }
 
 template <class V>
+void describe(V& v, std::type_identity<Branch>) {
+  v("at", &Branch::at, required);
+  v("seed", &Branch::seed);
+  v("calm", &Branch::calm);
+}
+
+template <class V>
 void describe(V& v, std::type_identity<Knob>) {
   v("one_of", &Knob::one_of, required);
 }
@@ -204,6 +211,7 @@ void describe(V& v, std::type_identity<Scenario>) {
   v("admin", &Scenario::admins);
   v("chaos", &Scenario::chaos);
   v("fault", &Scenario::faults);
+  v("branch", &Scenario::branches);
   v("knobs", &Scenario::knobs);
   v("checks", &Scenario::checks);
   v("expect", &Scenario::expect);

@@ -74,7 +74,7 @@ void Nemesis::schedule(Time start) {
 }
 
 void Nemesis::begin(std::size_t index) {
-  if (healed_) return;
+  if (ceased_) return;
   const FaultSpec& fault = scenario_.faults[index];
   const std::vector<std::string> names = targets_of(fault);
   if (!waits_for_target(fault)) return strike(index, names);
@@ -86,7 +86,7 @@ void Nemesis::begin(std::size_t index) {
 }
 
 void Nemesis::strike(std::size_t index, const std::vector<std::string>& names) {
-  if (healed_) return;
+  if (ceased_) return;
   const FaultSpec& fault = scenario_.faults[index];
   Active& active = active_[index];
   for (const std::string& name : names) {
@@ -315,7 +315,7 @@ std::vector<sim::NodeId> Nemesis::peers_of(const FaultSpec& fault, const std::st
 }
 
 void Nemesis::heal() {
-  healed_ = true;
+  cease();
   while (!in_force_.empty()) end(in_force_.back());
   world_.heal_all();
   for (const auto& [name, id] : nodes_) world_.restart(id, Duration{});

@@ -35,6 +35,8 @@ class Nemesis {
   void set_before_end(std::function<void(const std::string& node)> look) { before_end_ = std::move(look); }
   /// Orders all faults, counted from `start`.
   void schedule(Time start);
+  /// Lets no further fault begin.
+  void cease() { ceased_ = true; }
   /// Ends every fault, starts every node that is down, and lets no further fault begin.
   void heal();
 
@@ -109,7 +111,7 @@ class Nemesis {
   std::map<std::string, Applied> applied_;
   std::map<FaultKind, std::uint64_t> begun_;
   std::vector<Interval> unlisted_;
-  bool healed_ = false;
+  bool ceased_ = false;
 };
 
 }  // namespace faultline::trial

@@ -177,6 +177,16 @@ struct Chaos {
   bool operator==(const Chaos&) const = default;
 };
 
+/// From `at` on, the run has fresh random streams: other latencies, other pauses of clients, other losses at a power failure.
+/// Until then it is the run without the branch, event for event. Faults keep their times.
+struct Branch {
+  Duration at{};
+  std::int64_t seed = 1;
+  bool calm = false;  // no fault begins from `at` on; those in force take their course
+
+  bool operator==(const Branch&) const = default;
+};
+
 /// A value of the broker's configuration that is drawn for each seed. Exactly one of the two is set.
 struct Knob {
   std::optional<Range<std::int64_t>> range;
@@ -200,6 +210,37 @@ struct Checks {
   checkers::Requirements require;
 
   bool operator==(const Checks&) const = default;
+};
+
+enum class Measure : std::uint8_t {
+  produce_latency,      // from a send to its acknowledgement
+  end_to_end_latency,   // from a send to the first poll that returns its record
+  throughput,           // acknowledged records in each second
+  consumer_lag,         // acknowledged records of a partition that no consumer has read yet
+  replica_lag,          // records by which a running replica is behind its leader
+  time_without_leader,  // of a partition, at a stretch
+};
+
+/// A promise of the scenario's author: a bound on a measure.
+struct Property {
+  std::string name;  // empty: that of the measure
+  Measure measure = Measure::produce_latency;
+  std::optional<ConfigText> at_most;  // a duration or a number, as the measure is
+  std::optional<ConfigText> at_least;
+  Ratio share{1, 1};                // of the samples must keep the bounds
+  std::vector<std::string> topics;  // empty: all
+  Duration from{};
+  std::optional<Duration> until;  // empty: the end of the trial
+
+  bool operator==(const Property&) const = default;
+};
+
+/// The nodes of a system that is not the broker (docs/PROPERTIES.md). Its servers take the place of the brokers.
+struct OwnSystem {
+  std::vector<std::string> servers;
+  std::vector<std::string> clients;
+
+  bool operator==(const OwnSystem&) const = default;
 };
 
 /// What the run must come to. Without a finding: valid.
@@ -237,6 +278,7 @@ struct Scenario {
   /// Of several fibers of a process that are ready, any may be the next; else the one that has waited longest.
   bool random_schedule = false;
   Cluster cluster;
+  OwnSystem system;
   NetworkModel network;
   DiskModel disk;
   std::vector<Topic> topics;
@@ -245,9 +287,11 @@ struct Scenario {
   std::vector<Admin> admins;
   std::vector<FaultSpec> faults;
   Chaos chaos;
+  std::vector<Branch> branches;
   Named<Knob> knobs;
   std::vector<SwarmGroup> swarm;
   Checks checks;
+  std::vector<Property> properties;
   Expect expect;
   Liveness liveness;
 

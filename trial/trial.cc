@@ -293,7 +293,24 @@ class Trial {
     }
   }
 
+  void take(const Branch& branch) {
+    world_.reseed(static_cast<std::uint64_t>(branch.seed));
+    if (branch.calm) nemesis_->cease();
+  }
+
+  // Both kinds are scheduled at one place, so that a branch from a file comes between the same two events as it did when it was
+  // first taken.
+  void schedule_branches() {
+    for (const Branch& branch : drawn_.scenario.branches) world_.schedule(within(branch.at), [this, &branch] { take(branch); });
+    for (std::size_t i = 0; i < options_.branch_points.size(); ++i) {
+      world_.schedule(within(options_.branch_points[i].at), [this, i] {
+        if (options_.on_branch_point(i)) take(taken_.emplace_back(options_.branch_points[i]));
+      });
+    }
+  }
+
   void work() {
+    schedule_branches();
     tell_topics_apart();
     for (const auto& client : clients_) world_.restart(client->node, Duration{});
     nemesis_->schedule(world_.now());
@@ -409,6 +426,7 @@ class Trial {
     if (options_.last_events > 0) result.last_events = world_.last_events(options_.last_events);
     if (options_.keep_trace) result.trace = world_.take_log();
     result.drawn = drawn_.scenario;
+    result.drawn.branches.insert(result.drawn.branches.end(), taken_.begin(), taken_.end());
     return result;
   }
 
@@ -459,6 +477,7 @@ class Trial {
   std::string not_converged_;  // when time was up
   std::optional<CoreProof> core_;
   std::set<std::string> moved_;  // logs, since the last look at them
+  std::vector<Branch> taken_;    // of the branch points
   Time proved_ = no_deadline;
   bool set_up_ = false;
   bool clients_finished_ = false;

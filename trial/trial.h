@@ -44,6 +44,10 @@ struct TrialOptions {
   std::function<void(const checkers::Happening&)> on_happening{};
   /// The trial begins, so long after the start of the run.
   std::function<void(Duration set_up_time)> on_begin{};
+  /// At each of these instants of the trial, `on_branch_point` is asked with its place in the list whether the run takes that
+  /// branch. RunResult::drawn has those that were taken. campaign/branching.h forks there.
+  std::vector<Branch> branch_points{};
+  std::function<bool(std::size_t place)> on_branch_point{};
 };
 
 struct RunResult {

@@ -83,7 +83,7 @@ struct TrialState {
   bool allows_unclean_election(const std::string& topic) const;
   /// What was acknowledged of a partition, by offset.
   std::vector<checkers::RecordAt> acknowledged_in(const TopicPartition& partition) const;
-  RandomSource client_source(const std::string& node) const { return RandomSource(seed).child("client").child(node); }
+  RandomSource client_source(const std::string& node) const { return world.root_random().child("client").child(node); }
 
   std::string_view topic_setting(std::string_view topic, std::string_view key, std::string_view broker_key,
                                  std::string_view standard) const;

@@ -1,0 +1,117 @@
+#include "campaign/branching.h"
+
+#include <fcntl.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <csignal>
+#include <cstring>
+#include <optional>
+#include <utility>
+
+namespace faultline::campaign {
+namespace {
+
+// A file in memory to which many processes append letters, each with one write, and from which their ancestor reads them.
+class Mailbox {
+ public:
+  Mailbox() : fd_(::memfd_create("futures", MFD_CLOEXEC)), usable_(fd_ >= 0 && ::fcntl(fd_, F_SETFL, O_APPEND) == 0) {}
+  ~Mailbox() {
+    if (fd_ >= 0) ::close(fd_);
+  }
+  Mailbox(const Mailbox&) = delete;
+  Mailbox& operator=(const Mailbox&) = delete;
+
+  bool usable() const { return usable_; }
+
+  void post(std::size_t place, bool died, const std::string& text) const {
+    const Envelope envelope{place, text.size(), died ? 1u : 0u};
+    std::string letter(sizeof(envelope), '\0');
+    std::memcpy(letter.data(), &envelope, sizeof(envelope));
+    letter += text;
+    if (std::cmp_not_equal(::write(fd_, letter.data(), letter.size()), letter.size())) ::_exit(1);
+  }
+
+  void deliver(const PoolEvents& events) {
+    Envelope envelope{};
+    while (read_at(delivered_, &envelope, sizeof(envelope))) {
+      std::string text(envelope.bytes, '\0');
+      if (!read_at(delivered_ + sizeof(envelope), text.data(), text.size())) return;
+      delivered_ += sizeof(envelope) + text.size();
+      (envelope.died != 0 ? events.on_crash : events.on_answer)(envelope.place, std::move(text));
+    }
+  }
+
+ private:
+  struct Envelope {
+    std::uint64_t place;
+    std::uint64_t bytes;
+    std::uint64_t died;
+  };
+
+  bool read_at(std::size_t position, void* into, std::size_t bytes) const {
+    return std::cmp_equal(::pread(fd_, into, bytes, static_cast<off_t>(position)), bytes);
+  }
+
+  const int fd_;
+  const bool usable_;
+  std::size_t delivered_ = 0;  // bytes
+};
+
+// Returns: true in the copy; false in this process, once the copy has ended.
+bool fork_future(std::size_t place, const Mailbox& mailbox) {
+  if (::ftruncate(STDERR_FILENO, 0) == 0) ::lseek(STDERR_FILENO, 0, SEEK_SET);
+  const pid_t pid = ::fork();
+  if (pid == 0) ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  if (pid <= 0) return pid == 0;
+  int status = 0;
+  while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {
+  }
+  if (status != 0) mailbox.post(place, true, cause_of_death(status, STDERR_FILENO));
+  return false;
+}
+
+// Makes the run up to the last of the branches at `places`.
+[[noreturn]] void run_trunk(const trial::Scenario& scenario, std::uint64_t seed, const Branching& branching,
+                            const std::vector<std::size_t>& places, const Mailbox& mailbox) {
+  trial::TrialOptions options = branching.trial;
+  for (const std::size_t place : places) options.branch_points.push_back(branching.branches[place]);
+  std::optional<std::size_t> taken;
+  std::size_t left = places.size();
+  options.on_branch_point = [&](std::size_t point) {
+    if (taken) return false;
+    if (fork_future(places[point], mailbox)) taken = places[point];
+    if (!taken && --left == 0) ::_exit(0);
+    return taken.has_value();
+  };
+  const trial::RunResult result = trial::run_trial(scenario, seed, options);
+  if (taken) mailbox.post(*taken, false, branching.answer(*taken, result));
+  ::_exit(0);
+}
+
+}  // namespace
+
+bool run_branches(const trial::Scenario& scenario, std::uint64_t seed, const Branching& branching, const PoolEvents& events) {
+  if (branching.branches.empty()) return true;
+  Mailbox mailbox;
+  if (!mailbox.usable()) return false;
+  const std::size_t trunks = std::clamp<std::size_t>(branching.jobs, 1, branching.branches.size());
+  const auto work = [&](std::uint64_t trunk) -> std::string {
+    std::vector<std::size_t> places;
+    for (std::size_t place = trunk; place < branching.branches.size(); place += trunks) places.push_back(place);
+    run_trunk(scenario, seed, branching, places, mailbox);
+  };
+  const auto of_trunk = [](std::uint64_t, const std::string&) {};  // it ends its process, and has no answer of its own
+  const auto tick = [&] {
+    mailbox.deliver(events);
+    events.on_tick();
+  };
+  return run_in_workers({0, trunks - 1}, branching.jobs, work,
+                        {.on_answer = of_trunk, .on_crash = of_trunk, .on_tick = tick, .enough = events.enough, .quiet = true});
+}
+
+}  // namespace faultline::campaign
