@@ -4,7 +4,7 @@ namespace faultline::sim {
 
 std::string_view to_string(FaultKind kind) {
   switch (kind) {
-    case FaultKind::crash: return "crash";
+    case FaultKind::crash: return "power_loss";
     case FaultKind::kill: return "kill";
     case FaultKind::pause: return "pause";
     case FaultKind::slow: return "slow";

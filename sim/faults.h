@@ -50,7 +50,7 @@ enum class FaultKind : std::uint8_t {
 };
 inline constexpr std::size_t fault_kinds = static_cast<std::size_t>(FaultKind::buggify) + 1;
 
-/// The lower-case name of `kind`, as in the enum.
+/// The lower-case name of `kind`, as in the enum; a crash is a "power_loss", as in scenarios.
 std::string_view to_string(FaultKind kind);
 
 struct FaultEvent {

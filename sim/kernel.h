@@ -5,6 +5,7 @@
 #include "sim/event_queue.h"
 #include "sim/faults.h"
 #include "sim/options.h"
+#include "sim/tap.h"
 #include "sim/trace_log.h"
 
 namespace faultline::sim {
@@ -30,6 +31,7 @@ struct Kernel {
   EventQueue queue;
   TraceLog trace;
   FaultLog faults;
+  Tap tap;
 };
 
 }  // namespace faultline::sim

@@ -90,6 +90,13 @@ std::string RunLog::format(std::size_t index, const TraceLegend& legend) const {
   return line;
 }
 
+void TraceLog::on_news(std::function<void(const News&)> listener) {
+  listener_ = [earlier = std::move(listener_), later = std::move(listener)](const News& news) {
+    if (earlier) earlier(news);
+    later(news);
+  };
+}
+
 void TraceLog::add_point(Time at, NodeId node, const TracePoint& point, std::initializer_list<TraceField> fields) {
   std::uint64_t content = hash_text(point.name);
   for (const TraceField& field : fields) {

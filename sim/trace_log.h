@@ -131,8 +131,8 @@ class TraceLog {
   }
   void add_point(Time at, NodeId node, const TracePoint& point, std::initializer_list<TraceField> fields);
 
-  /// From now on `listener` gets all News. It must not call the world.
-  void on_news(std::function<void(const News&)> listener) { listener_ = std::move(listener); }
+  /// From now on `listener` gets all News, after the listeners before it. It must not call the world.
+  void on_news(std::function<void(const News&)> listener);
 
   /// From now on `listener` gets every event of these points, whatever its level. It must not call the world, but for schedule().
   void on_points(std::vector<const TracePoint*> points, std::function<void(const News&)> listener) {

@@ -6,6 +6,14 @@
 #include "sim/sockets.h"
 
 namespace faultline::sim {
+namespace {
+
+Flow flow_of(const Connection& connection, std::size_t side) {
+  return {connection.serial, connection.half[1].local.port, side == 0, connection.half[side].host,
+          connection.half[1 - side].host};
+}
+
+}  // namespace
 
 std::size_t Internet::write(Connection& connection, std::size_t side, std::span<const Bytes> pieces) {
   Pipe& pipe = connection.pipe[side];
@@ -24,6 +32,7 @@ std::size_t Internet::write(Connection& connection, std::size_t side, std::span<
     const Bytes part = piece.first(std::min<std::uint64_t>(left, piece.size()));
     if (part.empty()) continue;
     pipe.bytes.append(part);
+    if (kernel_.tap.on_write) kernel_.tap.on_write(flow_of(connection, side), part);
     hash = hash_bytes(part, hash);
     left -= part.size();
   }
@@ -102,6 +111,7 @@ void Internet::on_deliver(std::uint32_t target, std::uint32_t generation) {
     if (!apply(connection, side, segment)) break;
   }
   if (pipe.arrived != before) kernel_.record(to.host, TraceKind::deliver, connection.serial, pipe.arrived - before);
+  if (kernel_.tap.on_arrival) kernel_.tap.on_arrival(flow_of(connection, side), pipe.arrived);
   schedule_delivery(connection, side);
   if (pipe.readable() > 0 && pipe.reader != nullptr) {
     wake(*pipe.reader);

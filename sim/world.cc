@@ -46,6 +46,7 @@ void World::State::run_ready_nodes() {
     ENSURE(++steps_at_this_instant < most_steps_at_an_instant);
     node->run_turn();
     running = nullptr;
+    if (kernel.tap.after_turn) kernel.tap.after_turn(node->id());
   }
 }
 
@@ -136,6 +137,8 @@ const FaultLog& World::faults() const { return state_->kernel.faults; }
 std::uint64_t World::hash() const { return state_->kernel.trace.hash(); }
 std::uint64_t World::event_count() const { return state_->kernel.trace.count(); }
 void World::on_news(std::function<void(const News&)> listener) { state_->kernel.trace.on_news(std::move(listener)); }
+Tap& World::tap() { return state_->kernel.tap; }
+
 void World::on_points(std::vector<const TracePoint*> points, std::function<void(const News&)> listener) {
   state_->kernel.trace.on_points(std::move(points), std::move(listener));
 }

@@ -21,6 +21,7 @@
 #include "sim/choices.h"
 #include "sim/faults.h"
 #include "sim/options.h"
+#include "sim/tap.h"
 #include "sim/trace_log.h"
 
 namespace faultline::sim {
@@ -133,10 +134,12 @@ class World {
   void unfreeze_clock(NodeId node);
 
   // --- what happened ---
-  /// From now on `listener` gets all News. It must not call the world, but for name_of().
+  /// From now on `listener` gets all News, after the listeners before it. It must not call the world, but for name_of().
   void on_news(std::function<void(const News&)> listener);
   /// From now on `listener` gets every event of these points, whatever its level. It must not call the world, but for schedule().
   void on_points(std::vector<const TracePoint*> points, std::function<void(const News&)> listener);
+  /// Changes apply from now on.
+  Tap& tap();
   const Options& options() const;
   /// The family of random streams with this name. Code that orders faults has its own, so that it moves no draw of others.
   RandomSource random(std::string_view name) const;

@@ -126,6 +126,7 @@ class Trial {
   Trial& operator=(const Trial&) = delete;
 
   RunResult run() {
+    if (options_.on_built) options_.on_built(world_, [this](sim::NodeId node) { return broker_on(node); });
     const Duration bound = drawn_.scenario.liveness.bound;
     // Topics are spread over the brokers that there are: all of them first.
     bool set_up = state_.wait_until([this] { return all_brokers_serve(); }, within(bound));
@@ -226,6 +227,9 @@ class Trial {
       nodes_[client.name] = client.node;
     }
   }
+
+  // Servers are the first nodes of the world.
+  Broker* broker_on(sim::NodeId node) const { return node.value() < hosts_.size() ? hosts_[node.value()]->broker() : nullptr; }
 
   Time within(Duration time) const { return after(world_.now(), time); }
 

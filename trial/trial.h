@@ -22,7 +22,17 @@
 #include "sim/trace_log.h"
 #include "trial/scenario.h"
 
+namespace faultline {
+class Broker;
+namespace sim {
+class World;
+}
+}  // namespace faultline
+
 namespace faultline::trial {
+
+/// The process on a node; nullptr if the node is a client, or its process is not there to be looked at.
+using BrokerOn = std::function<Broker*(sim::NodeId node)>;
 
 struct FaultCount {
   std::string kind;
@@ -39,6 +49,8 @@ struct CoreReport {
 struct TrialOptions {
   bool keep_trace = false;      // every event, for first_divergence()
   std::size_t last_events = 0;  // how many of the newest to keep as text
+  /// The nodes exist and none has run: an observer can tap the world (sim/tap.h). Both arguments last as long as the run.
+  std::function<void(sim::World& world, BrokerOn broker_on)> on_built{};
   /// Told of everything worth knowing at once, so that it is known also of a run that its process does not survive. Times count
   /// from the start of the trial; those of what is told before on_begin, from the start of the run.
   std::function<void(const checkers::Happening&)> on_happening{};

@@ -1,0 +1,32 @@
+// Tap: how an observer sees what the trace only hashes: the bytes on every connection, and the state of a node between its turns.
+//
+// A tap changes nothing: it adds no event and draws no number, so a run has the same hash with and without one.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+
+#include "base/bytes.h"
+#include "sim/options.h"
+
+namespace faultline::sim {
+
+/// One direction of a connection.
+struct Flow {
+  std::uint32_t connection = 0;  // as the trace numbers it
+  std::uint16_t port = 0;        // on which it was accepted
+  bool to_server = false;
+  NodeId from = no_node;
+  NodeId to = no_node;
+};
+
+/// Each function may be empty. None may change the world.
+struct Tap {
+  std::function<void(const Flow& flow, Bytes bytes)> on_write{};
+  /// The first `bytes` of all that were written have reached the other machine.
+  std::function<void(const Flow& flow, std::uint64_t bytes)> on_arrival{};
+  /// The fibers of `node` have run, and are suspended again.
+  std::function<void(NodeId node)> after_turn{};
+};
+
+}  // namespace faultline::sim
