@@ -7,7 +7,8 @@ Result<AppendInfo> PartitionLog::append(const protocol::BatchView& batch, std::i
   if (config_.exhibits.on(Exhibit::kafka_6683)) note_producer_early(batch);
   TRY(check_open());
   if (cut_to_.has_value()) return *no_room_;
-  if (batch.size() > static_cast<std::size_t>(config_.max_message_bytes)) {
+  // A marker that is refused would leave its transaction open for ever.
+  if (!batch.is_control() && batch.size() > static_cast<std::size_t>(config_.max_message_bytes)) {
     return Error(Errc::too_large, "batch of " + std::to_string(batch.size()) + " bytes");
   }
   // A client that does not wait for its answers leaves its batches here when its requests have given their memory back.
@@ -86,7 +87,7 @@ void PartitionLog::enqueue(const BatchHeader& header, Slice batch) {
   batch = tail_.add(header.base_offset, header.next_offset(), std::move(batch));
   log_end_ = header.next_offset();
   if (header.has_producer()) producers_.appended(header.producer(), segment->last_append);
-  producer_count_.set(producers_.entries().size());
+  count_producers();
   queue_.push_back({segment, header, std::move(batch),
                     Counted(context_.commons, &LogCommons::unwritten_bytes, header.bytes + sizeof(Queued))});
 }

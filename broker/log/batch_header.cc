@@ -51,6 +51,10 @@ Result<BatchHeader> read_batch_header(Bytes bytes) {
     return Error(Errc::corrupt, "offsets overflow");
   }
   header.bytes = batch_prefix_bytes + static_cast<std::size_t>(length);
+  if (header.is_marker() && header.bytes <= bytes.size()) {
+    header.damaged_marker = !batch_checksum_matches(bytes.first(header.bytes));
+    header.marker = protocol::read_marker_record(bytes.first(header.bytes).subspan(batch_header_bytes));
+  }
   return header;
 }
 
@@ -65,8 +69,11 @@ replication::ProducerBatch BatchHeader::producer() const {
   batch.last_offset = last_offset();
   batch.timestamp_ms = max_timestamp;
   batch.transactional = transactional;
-  // A batch without a sequence, as group coordinators write, has nothing to remember but its epoch.
-  batch.marker = control || base_sequence < 0;
+  batch.marker = control;
+  if (marker) {
+    batch.aborts = !marker->commit;
+    batch.source = {marker->coordinator_epoch, marker->decision_offset};
+  }
   return batch;
 }
 

@@ -9,9 +9,11 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 
 #include "base/bytes.h"
 #include "base/result.h"
+#include "broker/protocol/marker.h"
 #include "broker/protocol/record_batch.h"
 #include "broker/replication/producer_state.h"
 
@@ -31,15 +33,18 @@ struct BatchHeader {
   std::int16_t producer_epoch = -1;
   bool transactional = false;
   bool control = false;
+  bool damaged_marker = false;  // a marker whose checksum is wrong: how its transaction ended is not known
+  std::optional<protocol::MarkerRecord> marker{};
 
   std::int64_t last_offset() const { return base_offset + last_offset_delta; }
   std::int64_t next_offset() const { return base_offset + last_offset_delta + 1; }
   bool has_producer() const { return producer_id >= 0; }
+  bool is_marker() const { return control && transactional; }
   /// Requires: has_producer().
   replication::ProducerBatch producer() const;
 };
 
-/// Reads the header at the start of `bytes`, which may end before the batch does.
+/// Reads the header at the start of `bytes`, which may end before the batch does. Of a whole marker it reads the record too.
 /// Errors: truncated (less than a header); corrupt (no batch of magic 2 starts here).
 Result<BatchHeader> read_batch_header(Bytes bytes);
 

@@ -27,8 +27,12 @@ Result<std::optional<BatchHeader>> BatchWalker::next(Depth depth) {
   if (end_ - position_ < batch_header_bytes) return Error(Errc::corrupt, "the file ends inside a batch header");
   TRY(fill(batch_header_bytes));
   const std::size_t skip = static_cast<std::size_t>(position_ - run_position_);
-  const BatchHeader header = TRY(read_batch_header(run_.bytes().subspan(skip)));
+  BatchHeader header = TRY(read_batch_header(run_.bytes().subspan(skip)));
   if (header.bytes > end_ - position_) return Error(Errc::corrupt, "the file ends inside a batch");
+  if (header.is_marker() && skip + header.bytes > run_.size()) {
+    TRY(fill(header.bytes));
+    header = TRY(read_batch_header(run_.bytes()));
+  }
   if (depth == Depth::checksums) {
     TRY(fill(header.bytes));
     batch_ = run_.part(static_cast<std::size_t>(position_ - run_position_), header.bytes);

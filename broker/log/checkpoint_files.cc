@@ -27,7 +27,8 @@ Result<> CheckpointFiles::save(const EpochCache& epochs) {
 
 Result<> CheckpointFiles::save(ProducerCheckpoint producers) {
   const std::optional<ProducerCheckpoint>& saved = contents_.producers;
-  if (saved && producers.entries == saved->entries && saved->end_offset <= producers.end_offset) return {};
+  const bool same = saved && producers.entries == saved->entries && producers.ended == saved->ended;
+  if (same && saved->end_offset <= producers.end_offset) return {};
   TRY(replace(producer_file, producers.encode(), [this] { contents_.producers.reset(); }));
   contents_.producers = std::move(producers);
   return {};

@@ -20,11 +20,12 @@ struct Tally {
 };
 
 struct LogCommons {
-  Tally cached_bytes;      // over it, the tail caches that were appended to longest ago give up batches
-  Tally unwritten_bytes;   // at it, clients' appends are refused
-  Tally producers;         // at it, new producers are refused
-  Tally segments;          // at it, small segments are not closed
-  Tally closing_segments;  // closed, but open until they are synced; at it, small segments are not closed
+  Tally cached_bytes;                            // over it, the tail caches that were appended to longest ago give up batches
+  Tally unwritten_bytes;                         // at it, clients' appends are refused
+  Tally producers;                               // at it, new producers are refused
+  Tally aborted_transactions{.max = 1'000'000};  // at it, new transactions are refused
+  Tally segments;                                // at it, small segments are not closed
+  Tally closing_segments;                        // closed, but open until they are synced; at it, small segments are not closed
   std::size_t read_files_max = SIZE_MAX;
 
   std::list<TailCache*> caches;     // those with batches, by their last append

@@ -32,10 +32,14 @@ PartitionLog::PartitionLog(const LogContext& context, std::string directory, con
       high_watermark_(recovered.checkpoint.high_watermark),
       tail_(static_cast<std::size_t>(config.tail_cache_bytes), context.commons),
       producer_count_(context.commons, &LogCommons::producers, recovered.producers.size()),
+      aborted_count_(context.commons, &LogCommons::aborted_transactions, 0),
       retention_(context, config_),
       deleted_(context, config_, closing_, tasks_),
       tasks_(context.tasks) {
-  producers_.restore(std::move(recovered.producers), context.clock.now());
+  producers_.restore(std::move(recovered.producers), context.clock.now(), recovered.ended_transactions);
+  producers_.transactions().watermark_reached(noted_high_watermark());
+  producers_.transactions().drop_before(log_start_);
+  count_producers();
 }
 
 PartitionLog::~PartitionLog() = default;
@@ -66,6 +70,25 @@ Result<std::unique_ptr<PartitionLog>> PartitionLog::open(const LogContext& conte
   // Records must not be acknowledged before their sync if that cannot be noted. Until configure() succeeds, the log syncs first.
   if (!config.group_commit() && !log->note_page_cache(true)) log->config_.flush_messages = 1;
   return log;
+}
+
+void PartitionLog::count_producers() {
+  producer_count_.set(producers_.entries().size());
+  aborted_count_.set(producers_.transactions().aborted_count());
+}
+
+std::int64_t PartitionLog::last_stable_offset(std::int64_t high_watermark) const {
+  // While producers are read back, their open transactions are not known.
+  const std::int64_t stable = reading_back_producers_ ? 0 : producers_.transactions().last_stable_offset(high_watermark);
+  return std::min(std::max(stable, log_start_), high_watermark);
+}
+
+bool PartitionLog::has_room_for_transaction() const {
+  constexpr std::size_t aborted_in_any_case = 100;  // so that crowded partitions do not shut the others
+  constexpr std::size_t aborted_max = 250'000;      // each checkpoint writes them all
+  const std::size_t count = producers_.transactions().aborted_count();
+  const bool broker_full = context_.commons != nullptr && context_.commons->aborted_transactions.full();
+  return count < (broker_full ? aborted_in_any_case : aborted_max);
 }
 
 Result<> PartitionLog::check_open() const {

@@ -165,10 +165,22 @@ class PartitionLog {
   /// Forgets producers that have been idle for `age`.
   void expire_producers(Duration age) {
     producers_.expire(context_.clock.now(), age);
-    producer_count_.set(producers_.entries().size());
+    count_producers();
   }
   /// Whether the logs of the broker remember as many producers as they may together.
   bool producers_full() const { return context_.commons != nullptr && context_.commons->producers.full(); }
+
+  // --- transactions ---
+
+  /// Where a reader of committed records has to stop. At most `high_watermark`.
+  std::int64_t last_stable_offset(std::int64_t high_watermark) const;
+  /// Whether the log could remember one more aborted transaction.
+  bool has_room_for_transaction() const;
+  /// Compaction has removed this marker, and the records of its transaction before that.
+  void forget_aborted(replication::ProducerId producer_id, std::int64_t marker_offset) {
+    producers_.transactions().forget_aborted(producer_id, marker_offset);
+    count_producers();
+  }
 
   // --- cutting and trimming ---
 
@@ -209,7 +221,10 @@ class PartitionLog {
   /// The high watermark of the checkpoint, or the one noted since. At most log_end().
   std::int64_t noted_high_watermark() const { return std::min(high_watermark_, log_end_); }
   /// For the next checkpoint. Never above what this replica knows to be committed.
-  void note_high_watermark(std::int64_t offset) { high_watermark_ = offset; }
+  void note_high_watermark(std::int64_t offset) {
+    high_watermark_ = offset;
+    producers_.transactions().watermark_reached(offset);
+  }
   /// Notes on the disk, if that is possible, that this log may lack records that it acknowledged: the next opening reports it as
   /// damaged. Suspends.
   Result<> note_damage();
@@ -264,6 +279,7 @@ class PartitionLog {
   Result<> check_open() const;
   void fence(const Error& cause);
   void tell_progress();
+  void count_producers();
 
   // save.cc
   enum class Closing : std::uint8_t { no, yes };
@@ -355,6 +371,7 @@ class PartitionLog {
   std::deque<Queued> queue_;
   TailCache tail_;
   Counted producer_count_;
+  Counted aborted_count_;
   TakenBack taken_back_;
   std::optional<Error> fence_;
   std::optional<Error> no_room_;           // the last failure of a full disk

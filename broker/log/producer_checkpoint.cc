@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <limits>
+#include <utility>
 
 #include "codec/text_checkpoint.h"
 
@@ -44,6 +45,20 @@ Result<> add_batch(ProducerEntries& entries, const std::vector<std::int64_t>& nu
   return {};
 }
 
+Result<> add_marker(ProducerEntries& entries, const std::vector<std::int64_t>& numbers) {
+  if (numbers.size() != 3 || entries.empty() || !std::in_range<std::int32_t>(numbers[0])) return bad("a marker line");
+  ProducerEntry& entry = entries.rbegin()->second;
+  entry.last_marker = {static_cast<std::int32_t>(numbers[0]), numbers[1]};
+  entry.unnumbered_ms = numbers[2];
+  return {};
+}
+
+Result<> add_ended(ProducerCheckpoint& checkpoint, const std::vector<std::int64_t>& numbers, bool aborted) {
+  if (numbers.size() != 3 || numbers[1] >= numbers[2] || numbers[2] >= checkpoint.end_offset) return bad("a transaction line");
+  checkpoint.ended.push_back({numbers[0], numbers[1], numbers[2], aborted});
+  return {};
+}
+
 }  // namespace
 
 Slice ProducerCheckpoint::encode() const {
@@ -55,6 +70,14 @@ Slice ProducerCheckpoint::encode() const {
       body += fmt::format("batch {} {} {} {} {}\n", batch.first_sequence, batch.last_sequence, batch.base_offset,
                           batch.last_offset, batch.timestamp_ms);
     }
+    if (entry.last_marker != replication::MarkerSource() || entry.unnumbered_ms != -1) {
+      body += fmt::format("marker {} {} {}\n", entry.last_marker.coordinator_epoch, entry.last_marker.decision_offset,
+                          entry.unnumbered_ms);
+    }
+  }
+  for (const replication::EndedTransaction& transaction : ended) {
+    body += fmt::format("{} {} {} {}\n", transaction.aborted ? "aborted" : "committed", transaction.producer_id,
+                        transaction.first_offset, transaction.marker_offset);
   }
   return codec::seal_checkpoint(body);
 }
@@ -69,6 +92,10 @@ Result<ProducerCheckpoint> ProducerCheckpoint::decode(Bytes bytes) {
       TRY(add_producer(checkpoint.entries, lines[i].numbers));
     } else if (lines[i].key == "batch") {
       TRY(add_batch(checkpoint.entries, lines[i].numbers));
+    } else if (lines[i].key == "marker") {
+      TRY(add_marker(checkpoint.entries, lines[i].numbers));
+    } else if (lines[i].key == "aborted" || lines[i].key == "committed") {
+      TRY(add_ended(checkpoint, lines[i].numbers, lines[i].key == "aborted"));
     } else {
       return bad("unknown line");
     }

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <string_view>
+#include <vector>
 
 #include "base/bytes.h"
 #include "base/result.h"
@@ -20,6 +21,7 @@ using replication::ProducerStates;
 struct ProducerCheckpoint {
   std::int64_t end_offset = 0;  // of the log that the entries speak of
   ProducerEntries entries;
+  std::vector<replication::EndedTransaction> ended{};
 
   bool operator==(const ProducerCheckpoint&) const = default;
 

@@ -113,7 +113,7 @@ Result<> Recovery::read_producers() {
   } else if (!can_do_without(bytes.error())) {
     return bytes.error();
   }
-  producers_since_save_.restore(log_.saved_producers.entries, {});
+  producers_since_save_.restore(log_.saved_producers.entries, {}, log_.saved_producers.ended);
   return {};
 }
 
@@ -123,6 +123,8 @@ void Recovery::note_producer(const BatchHeader& header) {
   if (header.next_offset() > log_.saved_producers.end_offset) producers_since_save_.appended(header.producer(), {});
   producers_.settle(end_);
   producers_since_save_.settle(end_);
+  producers_.transactions().watermark_reached(log_.checkpoint.high_watermark);
+  producers_since_save_.transactions().watermark_reached(log_.checkpoint.high_watermark);
 }
 
 Result<> Recovery::list_directory() {
@@ -162,6 +164,9 @@ Result<> Recovery::list_directory() {
 Result<> Recovery::check_batch(const BatchHeader& header, std::int64_t expected) const {
   if (header.base_offset != expected) {
     return Error(Errc::corrupt, fmt::format("offset {} where {} was expected", header.base_offset, expected));
+  }
+  if (header.damaged_marker && header.next_offset() > log_.saved_producers.end_offset) {
+    return Error(Errc::corrupt, fmt::format("the marker at offset {} is damaged", header.base_offset));
   }
   const std::optional<std::int32_t> latest = log_.epochs.latest();
   if (header.leader_epoch < 0 || (latest.has_value() && header.leader_epoch < *latest)) {
@@ -377,7 +382,9 @@ Result<RecoveredLog> Recovery::run() {
   }
   log_.epochs.merge_noted(epochs, end_);
   log_.epochs.drop_before(log_.checkpoint.log_start);
-  log_.producers = file_fits ? producers_since_save_.entries() : producers_.entries();
+  const ProducerStates& producers = file_fits ? producers_since_save_ : producers_;
+  log_.producers = producers.entries();
+  log_.ended_transactions = producers.transactions().ended_below(end_);
   if (log_.segments.empty()) {
     log_.segments.push_back(make_segment(end_));
   }

@@ -64,6 +64,7 @@ struct RecoveredLog {
   bool has_checkpoint = false;
   std::vector<EpochStart> saved_epochs;  // as they are on the disk
   ProducerEntries producers;
+  std::vector<replication::EndedTransaction> ended_transactions;
   ProducerCheckpoint saved_producers;  // as it is on the disk
   std::int64_t log_end = 0;
 };

@@ -25,7 +25,8 @@ Result<> PartitionLog::save_files(Closing closing, std::int64_t log_start) {
   // The producers as of the durable end: a batch that may still be taken back has not happened yet. Not while the log is being
   // cut below that, or some are missing.
   if (promised_max_ >= durable_end_ && !reading_back_producers_) {
-    TRY(checkpoints_.save(ProducerCheckpoint{durable_end_, producers_.entries_at(durable_end_)}));
+    TRY(checkpoints_.save(ProducerCheckpoint{durable_end_, producers_.entries_at(durable_end_),
+                                             producers_.transactions().ended_below(durable_end_)}));
   }
   const bool closed = closing == Closing::yes;  // with everything synced
   TRY(checkpoints_.save(LogCheckpoint{std::max(log_start, log_start_), std::min(durable_end_, promised_max_),

@@ -33,6 +33,8 @@ Result<> PartitionLog::raise_log_start(std::int64_t offset) {
   if (offset <= log_start_) return {};
   TRY(save_checkpoint(Closing::no, offset));
   epochs_.drop_before(log_start_);
+  producers_.transactions().drop_before(log_start_);
+  count_producers();
   emit_event(context_.trace, LogStartRaised{directory_, log_start_});
   tell_progress();
   return {};

@@ -139,7 +139,7 @@ Result<> PartitionLog::drop_everything() {
   producers_ = {};
   high_watermark_ = 0;
   const std::optional<ProducerCheckpoint>& saved = checkpoints_.contents().producers;
-  if (!saved || !saved->entries.empty()) TRY(drop_saved_producers());
+  if (!saved || !saved->entries.empty() || !saved->ended.empty()) TRY(drop_saved_producers());
   TRY(drop_segments());
   cut_to_.reset();
   return {};
@@ -176,10 +176,12 @@ Result<> PartitionLog::read_back_producers(const std::vector<replication::Produc
     for (;;) {
       const std::optional<BatchHeader> header = TRY(walker.next(BatchWalker::Depth::headers));
       if (!header.has_value() || header->next_offset() > end) break;
+      if (header->damaged_marker) return Error(Errc::corrupt, segment->path + ": a marker is damaged");
       const bool wanted = header->has_producer() && header->next_offset() > from &&
                           std::binary_search(lost.begin(), lost.end(), header->producer_id);
       if (wanted) found.appended(header->producer(), now);
       found.settle(header->next_offset());
+      found.transactions().drop_before(header->next_offset());
     }
   }
   for (const replication::ProducerId id : lost) {

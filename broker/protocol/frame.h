@@ -35,12 +35,12 @@ struct RequestHeader {
 /// Returns: also an ApiVersions header of a version above ours: such a client wants a version 0 answer with UNSUPPORTED_VERSION,
 ///          and the rest of its frame is not to be read. Check with find_api(ApiKey::api_versions)->has(version).
 /// Errors:  unsupported for any other key or version that is not in `apis`; truncated; malformed.
-Result<RequestHeader> decode_request_header(Reader& reader);
+Result<RequestHeader> decode_request_header(codec::Reader& reader);
 
 void encode_request_header(Encoder& encoder, const RequestHeader& header);
 
 /// Reads a response's header. Returns: the correlation id. Requires: `key` and `version` are in `apis`.
-Result<std::int32_t> decode_response_header(Reader& reader, ApiKey key, Version version);
+Result<std::int32_t> decode_response_header(codec::Reader& reader, ApiKey key, Version version);
 
 void encode_response_header(Encoder& encoder, ApiKey key, Version version, std::int32_t correlation_id);
 

@@ -41,6 +41,7 @@
 #include "broker/replication/fetch_check.h"
 #include "broker/replication/follower.h"
 #include "broker/replication/leader.h"
+#include "broker/replication/marker_rules.h"
 #include "codec/records.h"
 #include "codec/schema.h"
 #include "runtime/env.h"
@@ -64,6 +65,21 @@ struct AppendedBatch {
   CommitTicket ticket;
 };
 
+/// From this version on a produce request adds its partitions to the transaction (KIP-890).
+inline constexpr protocol::Version produce_enlists_since = 12;
+
+/// What a leader knew of a producer before its coordinator was asked about a transaction.
+struct TransactionGuard {
+  replication::ProducerId producer_id = -1;
+  std::int16_t producer_epoch = -1;
+  bool open = false;  // the transaction has batches here already: the coordinator need not be asked
+  std::int32_t leader_epoch = -1;
+  std::int64_t last_offset = -1;
+  std::int32_t coordinator_epoch = -1;  // of the producer's last marker
+
+  bool operator==(const TransactionGuard&) const = default;
+};
+
 /// Names a deletion that the leader has carried out, for wait_deleted().
 struct Deletion {
   std::int64_t offset = 0;  // nothing below is to be read again
@@ -74,6 +90,9 @@ struct PartitionRead {
   std::int64_t high_watermark = -1;
   std::int64_t log_start_offset = -1;
   protocol::Records records;
+  std::int64_t last_stable_offset = -1;
+  /// Of the transactions in `records`, by first offset. Only for Reader::committed_consumer.
+  std::vector<protocol::FetchResponse::Topic::Partition::AbortedTransaction> aborted;
 };
 
 /// What a follower's fetch asks of one partition.
@@ -162,6 +181,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   std::int64_t log_start_offset() const { return log_->log_start(); }
   /// As this replica knows it.
   std::int64_t high_watermark() const;
+  std::int64_t last_stable_offset() const { return log_->last_stable_offset(high_watermark()); }
   std::int64_t log_end_offset() const { return log_->log_end(); }
   PartitionLog& log() { return *log_; }
   const PartitionLog& log() const { return *log_; }
@@ -177,13 +197,26 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// Errors: CORRUPT_MESSAGE, INVALID_RECORD, MESSAGE_TOO_LARGE, UNSUPPORTED_COMPRESSION_TYPE, NOT_ENOUGH_REPLICAS (acks is -1
   /// and the in-sync set is too small), NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR, OUT_OF_ORDER_SEQUENCE_NUMBER,
   /// INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, RECORD_LIST_TOO_LARGE, INVALID_TIMESTAMP, THROTTLING_QUOTA_EXCEEDED (too many
-  /// producers). Nothing was appended then.
-  Outcome<AppendedBatch> append(const protocol::Records& records, std::int16_t acks, protocol::Version produce_version);
+  /// producers). Nothing was appended then. A transactional batch needs a `guard` whose transaction the coordinator has confirmed.
+  Outcome<AppendedBatch> append(const protocol::Records& records, std::int16_t acks, protocol::Version produce_version,
+                                const TransactionGuard* guard = nullptr);
 
   /// Suspends until the append is as safe as `acks` asks: -1, the watermark has passed it; 1, it is durable here.
   /// Errors: NOT_LEADER_OR_FOLLOWER (the leader epoch is over: outcome unknown), NOT_ENOUGH_REPLICAS_AFTER_APPEND,
   /// KAFKA_STORAGE_ERROR (the disk failed, or was full), REQUEST_TIMED_OUT.
   Outcome<> wait_committed(const CommitTicket& ticket, std::int16_t acks, Time deadline);
+
+  // --- transactions (partition_transactions.cc); none of these suspends ---
+
+  /// Errors: NOT_LEADER_OR_FOLLOWER, INVALID_PRODUCER_EPOCH, THROTTLING_QUOTA_EXCEEDED (too many aborted transactions).
+  Outcome<TransactionGuard> take_guard(replication::ProducerId producer_id, std::int16_t epoch) const;
+  /// Whether what the coordinator has said since take_guard() still holds. Errors: CONCURRENT_TRANSACTIONS; as take_guard().
+  Outcome<> check_guard(const TransactionGuard& guard) const;
+  /// The client will send this batch again. If its producer is new here, later batches must not be accepted before it.
+  void expect_again(const protocol::BatchView& batch);
+  /// Appends the marker, unless the log has it already. Errors: NOT_LEADER_OR_FOLLOWER, INVALID_PRODUCER_EPOCH,
+  /// TRANSACTION_COORDINATOR_FENCED, THROTTLING_QUOTA_EXCEEDED (too many producers), KAFKA_STORAGE_ERROR.
+  Outcome<CommitTicket> append_marker(const replication::Marker& marker);
 
   // --- reading and repairing (partition_read.cc) ---
 
@@ -192,7 +225,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// CORRUPT_MESSAGE (a batch is damaged, and no other replica had a good copy so far; no byte of it is returned),
   /// KAFKA_STORAGE_ERROR.
   Outcome<PartitionRead> read(std::int64_t offset, std::size_t max_bytes, bool at_least_one, ReadFrom from = ReadFrom::leader,
-                              OnDamage on_damage = OnDamage::repair);
+                              OnDamage on_damage = OnDamage::repair, Reader reader = Reader::consumer);
 
   /// Answers a follower, up to the end of what is written, and notes the follower's position. Call it as soon as the fetch has
   /// come, before any wait: acknowledgements depend on it. Suspends: as a read of the disk does. If a batch is damaged the answer
@@ -216,7 +249,8 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// -1 latest, -2 earliest, -3 the greatest timestamp, -4 local earliest, else the first record at or after that time.
   /// Errors: NOT_LEADER_OR_FOLLOWER, OFFSET_NOT_AVAILABLE (a new leader whose watermark is not yet where the old one's was,
   /// KIP-207), KAFKA_STORAGE_ERROR, CORRUPT_MESSAGE.
-  Outcome<OffsetAndTimestamp> find_offset(std::int64_t timestamp, ReadFrom from = ReadFrom::leader);
+  Outcome<OffsetAndTimestamp> find_offset(std::int64_t timestamp, ReadFrom from = ReadFrom::leader,
+                                          Reader reader = Reader::consumer);
 
   /// The largest epoch known that is not above `leader_epoch`, and where it ends; (-1, -1) if there is none (KIP-101, KIP-279).
   EpochEnd end_of_epoch(std::int32_t leader_epoch) const { return log_->end_offset_for_epoch(leader_epoch); }
@@ -293,6 +327,11 @@ class Partition final : public std::enable_shared_from_this<Partition> {
     std::int64_t high_watermark = -1;
     std::int64_t log_start = -1;
   };
+  struct Expected {
+    replication::ProducerId producer_id;
+    std::int16_t epoch;
+    std::int32_t sequence;
+  };
   struct LeaderRole {
     replication::Leader rules;
     std::map<BrokerId, Bounds> sent;  // in the last answer to each follower
@@ -312,11 +351,16 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   Outcome<std::optional<AppendedBatch>> judge_producer(const protocol::BatchView& batch) const;
   static Refusal append_failure(const Error& error);
 
+  // partition_transactions.cc
+  Outcome<> admit_to_transaction(const protocol::BatchView& batch, protocol::Version produce_version,
+                                 const TransactionGuard* guard);
+
   // partition_read.cc
   template <class Read>
   std::invoke_result_t<Read> read_repaired(Read&& read);
-  Outcome<PartitionRead> read_once(std::int64_t offset, std::size_t max_bytes, bool at_least_one, ReadFrom from);
-  Outcome<OffsetAndTimestamp> find_offset_once(std::int64_t timestamp, ReadFrom from);
+  Outcome<PartitionRead> read_once(std::int64_t offset, std::size_t max_bytes, bool at_least_one, ReadFrom from, Reader reader);
+  std::int64_t end_for(Reader reader) const;
+  Outcome<OffsetAndTimestamp> find_offset_once(std::int64_t timestamp, ReadFrom from, Reader reader);
   ErrorCode check_replica(const ReplicaFetch& fetch) const;
   void note_fetch(const ReplicaFetch& fetch, replication::ReadOutcome outcome);
   std::int32_t epoch_at(std::int64_t offset) const;
@@ -350,6 +394,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   bool retired_ = false;
   bool trims_ = false;  // follow_log_start() is at work
   bool being_cut_ = false;
+  std::vector<Expected> expected_;  // see expect_again(); oldest first
   Watchers watchers_;
   // Notified when the acknowledgeable end, the high watermark or a follower's log start has moved, the ISR has changed, or a role
   // or a repair has ended.

@@ -16,13 +16,17 @@ Refusal producer_refusal(const replication::ProducerBatch& batch, replication::P
   if (why == replication::ProducerRefusal::invalid_producer_epoch) {
     return Refusal(ErrorCode::invalid_producer_epoch, who + " has been followed by a later epoch");
   }
+  if (why == replication::ProducerRefusal::transaction_open) {
+    return Refusal(ErrorCode::invalid_txn_state, who + " has a transaction open, and the batch is not transactional");
+  }
   return Refusal(ErrorCode::out_of_order_sequence_number,
                  who + ": sequence " + std::to_string(batch.first_sequence) + " does not follow the last one");
 }
 
 }  // namespace
 
-Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::int16_t acks, protocol::Version produce_version) {
+Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::int16_t acks, protocol::Version produce_version,
+                                         const TransactionGuard* guard) {
   const protocol::ProduceRules produce_rules = produce_rules_of(config_, produce_version);
   const Result<protocol::ProducedBatch> checked = host_.batches.check(records.joined(), produce_rules);
   const NoSuspend decision;
@@ -43,6 +47,7 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
 
   const std::int64_t now_ms = to_unix_ms(host_.env.clock.wall_now());
   TRY(check_new_batch(config_, *checked, now_ms));
+  if (batch.is_transactional()) TRY(admit_to_transaction(batch, produce_version, guard));
   AppendedBatch appended;
   if (append_time) {
     appended.log_append_time_ms = now_ms;
@@ -69,7 +74,6 @@ bool Partition::has_room_for_producer() const {
 // Returns: the original, if the batch is a duplicate; nothing, if it may be appended.
 Outcome<std::optional<AppendedBatch>> Partition::judge_producer(const protocol::BatchView& batch) const {
   if (!batch.has_producer_id()) return std::optional<AppendedBatch>();
-  if (batch.is_transactional()) return Refusal(ErrorCode::invalid_txn_state, "this broker has no transactions");
   if (!has_room_for_producer() && !log_->producers().entries().contains(batch.producer_id())) {
     return Refusal(ErrorCode::throttling_quota_exceeded, "max.producers.per.partition or max.producers.per.broker is reached");
   }
@@ -78,6 +82,7 @@ Outcome<std::optional<AppendedBatch>> Partition::judge_producer(const protocol::
   claimed.epoch = batch.producer_epoch();
   claimed.first_sequence = batch.base_sequence();
   claimed.last_sequence = batch.last_sequence();
+  claimed.transactional = batch.is_transactional();
   const replication::ProducerVerdict verdict = log_->producers().judge(claimed, host_.exhibits);
   if (const auto* refusal = std::get_if<replication::ProducerRefusal>(&verdict)) {
     if (*refusal == replication::ProducerRefusal::out_of_order_sequence) {

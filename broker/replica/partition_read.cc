@@ -20,10 +20,30 @@ ErrorCode read_error_code(const Error& error) {
 
 Refusal read_refusal(const Error& error) { return Refusal(read_error_code(error), to_string(error)); }
 
+// Made from the batches, so that the list is no longer than the answer, whatever compaction has removed around them.
+auto aborted_in(const std::vector<Slice>& batches, const replication::TransactionIndex& index) {
+  using Aborted = protocol::FetchResponse::Topic::Partition::AbortedTransaction;
+  std::vector<Aborted> aborted;
+  if (index.aborted_count() == 0) return aborted;
+  for (const Slice& bytes : batches) {
+    const protocol::BatchView batch = protocol::BatchView::parse(bytes).value();
+    const replication::EndedTransaction* found = index.aborted_at(batch.producer_id(), batch.last_offset());
+    if (found != nullptr && batch.count() > 0) aborted.push_back({found->producer_id, found->first_offset});
+  }
+  std::ranges::sort(aborted, {}, &Aborted::first_offset);
+  aborted.erase(std::unique(aborted.begin(), aborted.end()), aborted.end());
+  return aborted;
+}
+
 }  // namespace
 
+std::int64_t Partition::end_for(Reader reader) const {
+  if (reader == Reader::follower) return log_->written_end();
+  return reader == Reader::consumer ? high_watermark() : last_stable_offset();
+}
+
 std::size_t Partition::readable_bytes(std::int64_t offset, Reader reader) const {
-  const std::int64_t end = reader == Reader::follower ? log_->written_end() : high_watermark();
+  const std::int64_t end = end_for(reader);
   return offset >= end ? 0 : static_cast<std::size_t>(log_->bytes_between(offset, end));
 }
 
@@ -45,15 +65,17 @@ std::invoke_result_t<Read> Partition::read_repaired(Read&& read) {
 }
 
 Outcome<PartitionRead> Partition::read(std::int64_t offset, std::size_t max_bytes, bool at_least_one, ReadFrom from,
-                                       OnDamage on_damage) {
-  const auto read = [&] { return read_once(offset, max_bytes, at_least_one, from); };
+                                       OnDamage on_damage, Reader reader) {
+  const auto read = [&] { return read_once(offset, max_bytes, at_least_one, from, reader); };
   return on_damage == OnDamage::repair ? read_repaired(read) : read();
 }
 
-Outcome<PartitionRead> Partition::read_once(std::int64_t offset, std::size_t max_bytes, bool at_least_one, ReadFrom from) {
+Outcome<PartitionRead> Partition::read_once(std::int64_t offset, std::size_t max_bytes, bool at_least_one, ReadFrom from,
+                                            Reader reader) {
   TRY(check_leader_epoch(replication::no_epoch, from));
   PartitionRead read;
   read.high_watermark = high_watermark();
+  read.last_stable_offset = last_stable_offset();
   read.log_start_offset = log_start_offset();
   if (offset > log_->log_end() && !leads()) return Refusal(ErrorCode::offset_not_available, "this follower is behind");
   // An offset between the watermark and the log end is no error: there are no records for the consumer yet.
@@ -61,10 +83,11 @@ Outcome<PartitionRead> Partition::read_once(std::int64_t offset, std::size_t max
     return Refusal(ErrorCode::offset_out_of_range, "the log holds " + std::to_string(read.log_start_offset) + " to " +
                                                        std::to_string(read.high_watermark) + ", not " + std::to_string(offset));
   }
-  if (offset >= read.high_watermark) return read;
-  Result<ReadResult> found =
-      log_->read(offset, {.upper_bound = read.high_watermark, .max_bytes = max_bytes, .min_one_batch = at_least_one});
+  const std::int64_t end = end_for(reader);
+  if (offset >= end) return read;
+  Result<ReadResult> found = log_->read(offset, {.upper_bound = end, .max_bytes = max_bytes, .min_one_batch = at_least_one});
   if (!found) return read_refusal(found.error());
+  if (reader == Reader::committed_consumer) read.aborted = aborted_in(found->batches, log_->producers().transactions());
   for (Slice& batch : found->batches) read.records.append(std::move(batch));
   return read;
 }
@@ -170,32 +193,31 @@ std::optional<BrokerId> Partition::preferred_read_replica(std::string_view rack,
 
 // --- by time ---
 
-Outcome<OffsetAndTimestamp> Partition::find_offset(std::int64_t timestamp, ReadFrom from) {
-  if (timestamp < 0 && timestamp != max_timestamp) return find_offset_once(timestamp, from);
+Outcome<OffsetAndTimestamp> Partition::find_offset(std::int64_t timestamp, ReadFrom from, Reader reader) {
+  if (timestamp < 0 && timestamp != max_timestamp) return find_offset_once(timestamp, from, reader);
   return read_repaired([&]() -> Outcome<OffsetAndTimestamp> {
     const std::int32_t epoch = leader_epoch();
     const Result<Mutex::Guard> alone = host_.searching.lock();
     if (!alone) return Refusal(alone.error());
     if (leader_epoch() != epoch) return Refusal(ErrorCode::not_leader_or_follower, "the leader epoch has ended meanwhile");
-    return find_offset_once(timestamp, from);
+    return find_offset_once(timestamp, from, reader);
   });
 }
 
-Outcome<OffsetAndTimestamp> Partition::find_offset_once(std::int64_t timestamp, ReadFrom from) {
+Outcome<OffsetAndTimestamp> Partition::find_offset_once(std::int64_t timestamp, ReadFrom from, Reader reader) {
   TRY(check_leader_epoch(replication::no_epoch, from));
   const replication::Leader* rules = leading();
   const bool end_known = rules == nullptr || rules->latest_offset_known();
   Refusal not_yet(ErrorCode::offset_not_available, "a new leader does not know yet what its predecessor had committed");
   if (timestamp == latest_timestamp) {
     if (!end_known) return not_yet;
-    return OffsetAndTimestamp{high_watermark(), -1, leader_epoch()};
+    return OffsetAndTimestamp{end_for(reader), -1, leader_epoch()};
   }
   if (timestamp == earliest_timestamp || timestamp == earliest_local_timestamp) {
     return OffsetAndTimestamp{log_start_offset(), -1, epoch_at(log_start_offset())};
   }
-  const Result<std::optional<OffsetAndTimestamp>> found = timestamp == max_timestamp
-                                                              ? newest_record(*log_, high_watermark())
-                                                              : first_record_since(*log_, timestamp, high_watermark());
+  const Result<std::optional<OffsetAndTimestamp>> found =
+      timestamp == max_timestamp ? newest_record(*log_, end_for(reader)) : first_record_since(*log_, timestamp, end_for(reader));
   if (!found) return read_refusal(found.error());
   if (*found) return **found;
   if (!end_known) return not_yet;

@@ -9,8 +9,9 @@
 namespace faultline {
 
 enum class Reader : std::uint8_t {
-  consumer,  // reads up to the high watermark
-  follower,  // reads up to the end of what the leader has written
+  consumer,            // reads up to the high watermark
+  committed_consumer,  // reads up to the last stable offset
+  follower,            // reads up to the end of what the leader has written
 };
 
 class Watchers {
@@ -32,7 +33,7 @@ class Watchers {
   }
 
  private:
-  std::vector<Event*>& events_of(Reader reader) { return reader == Reader::consumer ? consumers_ : followers_; }
+  std::vector<Event*>& events_of(Reader reader) { return reader == Reader::follower ? followers_ : consumers_; }
 
   std::vector<Event*> consumers_;
   std::vector<Event*> followers_;

@@ -18,6 +18,7 @@ void ProducerEntry::remember(const RememberedBatch& batch) {
 
 bool ProducerEntry::operator==(const ProducerEntry& other) const {
   return epoch == other.epoch && last_offset == other.last_offset && transaction_start == other.transaction_start &&
+         last_marker == other.last_marker && unnumbered_ms == other.unnumbered_ms &&
          std::ranges::equal(batches(), other.batches());
 }
 
@@ -34,6 +35,7 @@ ProducerVerdict ProducerStates::judge(const ProducerBatch& batch, const Exhibits
       if (same) return DuplicateBatch{known};
     }
   }
+  if (entry.transaction_start && !batch.transactional) return ProducerRefusal::transaction_open;
   const bool starts = !same_epoch || entry.batches().empty();
   const std::int32_t expected = starts ? 0 : sequence_after(entry.batches().back().last_sequence, 1);
   if (batch.first_sequence != expected) return ProducerRefusal::out_of_order_sequence;
@@ -50,11 +52,19 @@ void ProducerStates::appended(const ProducerBatch& batch, Time now) {
     entry.forget_batches();
   }
   entry.last_offset = batch.last_offset;
-  if (batch.marker) {
-    entry.transaction_start.reset();
+  if (batch.marker || batch.first_sequence < 0) {
+    entry.unnumbered_ms = batch.timestamp_ms;
   } else {
     entry.remember({batch.first_sequence, batch.last_sequence, batch.base_offset, batch.last_offset, batch.timestamp_ms});
-    if (batch.transactional && !entry.transaction_start.has_value()) entry.transaction_start = batch.base_offset;
+  }
+  if (batch.marker) {
+    if (entry.transaction_start)
+      transactions_.end({batch.producer_id, *entry.transaction_start, batch.last_offset, batch.aborts});
+    entry.transaction_start.reset();
+    entry.last_marker = batch.source;
+  } else if (batch.transactional && !entry.transaction_start) {
+    entry.transaction_start = batch.base_offset;
+    transactions_.begin(batch.producer_id, batch.base_offset);
   }
   last_seen_[batch.producer_id] = now;
 }
@@ -82,13 +92,28 @@ std::vector<ProducerId> ProducerStates::take_back(std::int64_t end) {
     entries_.erase(id);
     last_seen_.erase(id);
   }
+  transactions_.cut(end);
+  index_open_transactions();
   return lost;
 }
 
+void ProducerStates::index_open_transactions() {
+  for (const auto& [id, entry] : entries_) {
+    if (entry.transaction_start) transactions_.begin(id, *entry.transaction_start);
+  }
+}
+
+const ProducerEntry* ProducerStates::find(ProducerId id) const {
+  const auto found = entries_.find(id);
+  return found == entries_.end() ? nullptr : &found->second;
+}
+
 void ProducerStates::expire(Time now, Duration age) {
+  // A marker above the watermark may be cut off, which opens its transaction again.
+  const std::set<ProducerId> unstable = transactions_.unstable_producers();
   std::erase_if(entries_, [&](const auto& item) {
-    const auto& [id, entry] = item;
-    const bool old = now - last_seen_[id] >= age && !entry.transaction_start.has_value();
+    const ProducerId id = item.first;
+    const bool old = now - last_seen_[id] >= age && !unstable.contains(id);
     if (old) last_seen_.erase(id);
     return old;
   });
@@ -108,14 +133,18 @@ ProducerEntries ProducerStates::entries_at(std::int64_t offset) const {
 
 void ProducerStates::put(ProducerId id, const ProducerEntry& entry, Time now) {
   entries_[id] = entry;
+  if (entry.transaction_start) transactions_.begin(id, *entry.transaction_start);
   last_seen_[id] = now;
 }
 
-void ProducerStates::restore(ProducerEntries entries, Time now) {
+void ProducerStates::restore(ProducerEntries entries, Time now, std::span<const EndedTransaction> ended) {
   entries_ = std::move(entries);
   undo_.clear();
   last_seen_.clear();
   for (const auto& [id, entry] : entries_) last_seen_[id] = now;
+  transactions_ = {};
+  for (const EndedTransaction& transaction : ended) transactions_.end(transaction);
+  index_open_transactions();
 }
 
 }  // namespace faultline::replication

@@ -9,6 +9,7 @@
 //   a new epoch, or one with only a marker so far  starts at sequence 0
 //   the same epoch                                continues after the last sequence, which wraps after INT32_MAX
 //   an unknown producer                           accepted at any sequence: its state may have expired with its batches
+//   not transactional, with a transaction open    INVALID_TXN_STATE
 //
 // The state is a function of the log: it changes with each append, is undone when the append is taken back, and can be rebuilt
 // from the batches. Followers do not check again what the leader has accepted.
@@ -26,25 +27,34 @@
 
 #include "base/exhibit.h"
 #include "base/time.h"
+#include "broker/replication/transaction_index.h"
 
 namespace faultline::replication {
 
-using ProducerId = std::int64_t;
-
 /// How many batches of a producer are remembered: as many as a client may have in flight.
 inline constexpr std::size_t remembered_batches = 5;
+
+/// Which coordinator has sent a marker, and for which decision in its log; -1 where that is not known.
+struct MarkerSource {
+  std::int32_t coordinator_epoch = -1;
+  std::int64_t decision_offset = -1;
+
+  bool operator==(const MarkerSource&) const = default;
+};
 
 /// What a batch's header says of its producer.
 struct ProducerBatch {
   ProducerId producer_id = -1;
   std::int16_t epoch = -1;
-  std::int32_t first_sequence = -1;
+  std::int32_t first_sequence = -1;  // -1 in the batches that brokers write
   std::int32_t last_sequence = -1;
   std::int64_t base_offset = 0;
   std::int64_t last_offset = 0;
   std::int64_t timestamp_ms = -1;
   bool transactional = false;
-  bool marker = false;  // a control batch: it ends a transaction and has no sequence
+  bool marker = false;    // a control batch: it ends a transaction and has no sequence
+  bool aborts = false;    // of a marker
+  MarkerSource source{};  // of a marker
 };
 
 struct RememberedBatch {
@@ -62,6 +72,8 @@ class ProducerEntry {
   std::int16_t epoch = -1;
   std::int64_t last_offset = -1;                  // of its newest batch, markers included
   std::optional<std::int64_t> transaction_start;  // an open transaction's first offset
+  MarkerSource last_marker;
+  std::int64_t unnumbered_ms = -1;  // the timestamp of its newest batch without a sequence
 
   /// Oldest first.
   std::span<const RememberedBatch> batches() const { return std::span(batches_).first(count_); }
@@ -79,7 +91,7 @@ struct AcceptBatch {};
 struct DuplicateBatch {
   RememberedBatch original;
 };
-enum class ProducerRefusal : std::uint8_t { invalid_producer_epoch, out_of_order_sequence };
+enum class ProducerRefusal : std::uint8_t { invalid_producer_epoch, out_of_order_sequence, transaction_open };
 using ProducerVerdict = std::variant<AcceptBatch, DuplicateBatch, ProducerRefusal>;
 
 using ProducerEntries = std::map<ProducerId, ProducerEntry>;
@@ -100,14 +112,18 @@ class ProducerStates {
   /// None if `end` is at or above the settled offset.
   std::vector<ProducerId> take_back(std::int64_t end);
 
-  /// Forgets producers that have been idle for `age`; never one with an open transaction. The age is by the monotonic clock, from
-  /// the last append or from when the state was loaded.
+  /// Forgets producers that have been idle for `age`; never one with an unstable transaction. The age is by the monotonic clock,
+  /// from the last append or from when the state was loaded.
   void expire(Time now, Duration age);
 
   const ProducerEntries& entries() const { return entries_; }
+  /// nullptr for an unknown producer.
+  const ProducerEntry* find(ProducerId id) const;
+  const TransactionIndex& transactions() const { return transactions_; }
+  TransactionIndex& transactions() { return transactions_; }
   /// The entries as they were when the log ended at `offset`. Requires: offset is at or above what was settled.
   ProducerEntries entries_at(std::int64_t offset) const;
-  void restore(ProducerEntries entries, Time now);
+  void restore(ProducerEntries entries, Time now, std::span<const EndedTransaction> ended = {});
   /// Puts a producer back whose state was read from the log.
   void put(ProducerId id, const ProducerEntry& entry, Time now);
 
@@ -118,7 +134,10 @@ class ProducerStates {
     std::optional<ProducerEntry> before;
   };
 
+  void index_open_transactions();
+
   ProducerEntries entries_;
+  TransactionIndex transactions_;
   std::map<ProducerId, Time> last_seen_;  // of each entry
   std::deque<Undo> undo_;                 // offsets grow
 };

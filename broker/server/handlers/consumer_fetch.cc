@@ -51,12 +51,12 @@ constexpr protocol::Version zstd_readers_since = 10;
 
 /// Bytes that a read would find now, at most `enough`. An offset outside of its log counts as enough: the client waits for the
 /// error.
-std::size_t readable_bytes(const std::vector<FetchTarget>& targets, std::size_t enough) {
+std::size_t readable_bytes(const std::vector<FetchTarget>& targets, std::size_t enough, Reader reader) {
   std::size_t total = 0;
   for (const FetchTarget& target : targets) {
     const std::int64_t offset = target.wanted->fetch_offset;
     if (offset < target.partition->log_start_offset() || offset > target.partition->log_end_offset()) return enough;
-    total += target.partition->readable_bytes(offset, Reader::consumer);
+    total += target.partition->readable_bytes(offset, reader);
     if (total >= enough) return enough;
     if (total > 0) give_way();
   }
@@ -66,7 +66,7 @@ std::size_t readable_bytes(const std::vector<FetchTarget>& targets, std::size_t 
 /// Fills in what an answer without records says of a partition.
 void put_bounds(const FetchTarget& target) {
   target.answer->high_watermark = target.partition->high_watermark();
-  target.answer->last_stable_offset = target.answer->high_watermark;
+  target.answer->last_stable_offset = target.partition->last_stable_offset();
   target.answer->log_start_offset = target.partition->log_start_offset();
 }
 
@@ -115,7 +115,7 @@ bool send_elsewhere(std::vector<FetchTarget>& targets, std::string_view rack) {
   return sent > 0;
 }
 
-void read_targets(const std::vector<FetchTarget>& targets, std::size_t budget, ReadFrom from, OnDamage on_damage) {
+void read_targets(const std::vector<FetchTarget>& targets, std::size_t budget, ReadFrom from, OnDamage on_damage, Reader reader) {
   bool nothing_yet = true;
   std::size_t batches = 0;
   for (const FetchTarget& target : targets) {
@@ -124,7 +124,7 @@ void read_targets(const std::vector<FetchTarget>& targets, std::size_t budget, R
     const auto check_and_read = [&]() -> Outcome<PartitionRead> {
       // The read of an earlier partition may have waited for a repair, and the epoch of this one changed meanwhile.
       TRY(target.partition->check_leader_epoch(target.wanted->current_leader_epoch, from));
-      return target.partition->read(target.wanted->fetch_offset, most, nothing_yet, from, on_damage);
+      return target.partition->read(target.wanted->fetch_offset, most, nothing_yet, from, on_damage, reader);
     };
     Outcome<PartitionRead> read = check_and_read();
     if (!read) {
@@ -132,12 +132,13 @@ void read_targets(const std::vector<FetchTarget>& targets, std::size_t budget, R
       continue;
     }
     target.answer->high_watermark = read->high_watermark;
-    target.answer->last_stable_offset = read->high_watermark;
+    target.answer->last_stable_offset = read->last_stable_offset;
+    if (reader == Reader::committed_consumer) target.answer->aborted_transactions = std::move(read->aborted);
     target.answer->log_start_offset = read->log_start_offset;
     nothing_yet = nothing_yet && read->records.empty();
     target.answer->records = std::move(read->records);
     batches += target.answer->records.parts().size();
-    budget = batches >= answer_batches_max ? 0 : left_after(target, budget, nothing_yet, Reader::consumer);
+    budget = batches >= answer_batches_max ? 0 : left_after(target, budget, nothing_yet, reader);
   }
 }
 
@@ -148,6 +149,7 @@ Result<FetchAnswer> handle_consumer_fetch(HandlerContext context, const FetchReq
   std::vector<FetchTarget> targets = find_targets(context, request, version, answer.response);
   const Time deadline = poll_deadline(context, request);
   const ReadFrom from = version >= racks_since ? ReadFrom::any_replica : ReadFrom::leader;
+  const Reader reader = consumer_with(request.isolation_level);
   refuse_unreadable(targets, from);
   if (version < zstd_readers_since) refuse_zstd_topics(targets);
   const bool diverged = answer_diverged(targets);
@@ -158,7 +160,8 @@ Result<FetchAnswer> handle_consumer_fetch(HandlerContext context, const FetchReq
   // A request without partitions only closes a fetch session: it is answered at once.
   const bool may_wait = !targets.empty() && !diverged && !sent_elsewhere;
   if (may_wait && !has_errors(answer.response)) {
-    TRY(long_poll(context, targets, Reader::consumer, deadline, [&] { return readable_bytes(targets, min_bytes) >= min_bytes; }));
+    TRY(long_poll(context, targets, Reader::consumer, deadline,
+                  [&] { return readable_bytes(targets, min_bytes, reader) >= min_bytes; }));
   }
   // A consumer's fetch holds its memory while the batches that it asks for are repaired. The fetches of that repair are a
   // member's, and so do not wait for that memory.
@@ -170,7 +173,7 @@ Result<FetchAnswer> handle_consumer_fetch(HandlerContext context, const FetchReq
   TRY(answer.memory.grow(charged));
   refuse_unreadable(targets, from);  // the epoch that the client believes in may have ended while it waited
   answer_diverged(targets);
-  read_targets(targets, most, from, repairs ? OnDamage::refuse : OnDamage::repair);
+  read_targets(targets, most, from, repairs ? OnDamage::refuse : OnDamage::repair, reader);
   hint_leaders(context, answer.response);
   answer.memory.correct_to(record_bytes(answer.response));
   return answer;

@@ -20,6 +20,11 @@ struct HandlerContext {
   Caller& caller;
 };
 
+/// For the isolation level of a Fetch or a ListOffsets.
+constexpr Reader consumer_with(std::int8_t isolation_level) {
+  return isolation_level == 0 ? Reader::consumer : Reader::committed_consumer;
+}
+
 // In alphabetical order. Errors are codes inside the response; no handler fails as a whole.
 protocol::AlterReplicaLogDirsResponse handle(HandlerContext context, const protocol::AlterReplicaLogDirsRequest& request);
 protocol::CreateTopicsResponse handle(HandlerContext context, const protocol::CreateTopicsRequest& request);

@@ -40,7 +40,7 @@ protocol::ListOffsetsResponse handle(HandlerContext context, const protocol::Lis
     const std::shared_ptr<Partition> partition = TRY(context.broker.replicas().partition(topic, wanted.partition_index));
     TRY(partition->check_leader_epoch(wanted.current_leader_epoch, from));
     if (asked <= latest_tiered_timestamp) return OffsetAndTimestamp{};
-    Outcome<OffsetAndTimestamp> found = partition->find_offset(asked, from);
+    Outcome<OffsetAndTimestamp> found = partition->find_offset(asked, from, consumer_with(request.isolation_level));
     if (!found) return Refusal(known_to_version(found.error().code, version), found.error().message);
     return found;
   };

@@ -1,0 +1,33 @@
+// Markers: the control batches that end a transaction in a partition (KIP-98). Layout: docs/formats/record_batch.md.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "base/bytes.h"
+#include "base/slice.h"
+#include "broker/protocol/record_batch.h"
+
+namespace faultline::protocol {
+
+/// What the one record of a marker says.
+struct MarkerRecord {
+  bool commit = false;
+  std::int32_t coordinator_epoch = -1;
+  /// Where the coordinator's log has the decision, or -1. It tells transactions apart that share a producer epoch.
+  std::int64_t decision_offset = -1;
+
+  bool operator==(const MarkerRecord&) const = default;
+};
+
+BatchView marker_batch(std::int64_t producer_id, std::int16_t producer_epoch, const MarkerRecord& marker, std::int64_t now_ms);
+
+/// `records`: the bytes behind the header of a control batch. Nothing if they do not begin with the record of a marker.
+std::optional<MarkerRecord> read_marker_record(Bytes records);
+
+/// Nothing for other batches, and for a marker that compaction has emptied.
+inline std::optional<MarkerRecord> read_marker(const BatchView& batch) {
+  return batch.is_control() ? read_marker_record(batch.bytes().bytes().subspan(batch_header_bytes)) : std::nullopt;
+}
+
+}  // namespace faultline::protocol
