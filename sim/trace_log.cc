@@ -110,7 +110,9 @@ void TraceLog::add_point(Time at, NodeId node, const TracePoint& point, std::ini
   ++count_;
   const News news{.at = at, .node = node, .kind = TraceKind::point, .point = &point, .fields = {fields.begin(), fields.size()}};
   if (listener_ && point.level > TraceLevel::debug) listener_(news);
-  if (std::find(watched_.begin(), watched_.end(), &point) != watched_.end()) watcher_(news);
+  for (const auto& [watched, watcher] : watchers_) {
+    if (watched == &point) watcher(news);
+  }
   if (keep_ == TraceKeep::none) return;
   // The record first: it may begin a new generation, and the fields must be in the same one as the record.
   store(TraceRecord{at, TraceKind::point, node, 0, content, hash_.value()});

@@ -135,9 +135,8 @@ class TraceLog {
   void on_news(std::function<void(const News&)> listener);
 
   /// From now on `listener` gets every event of these points, whatever its level. It must not call the world, but for schedule().
-  void on_points(std::vector<const TracePoint*> points, std::function<void(const News&)> listener) {
-    watched_ = std::move(points);
-    watcher_ = std::move(listener);
+  void on_points(const std::vector<const TracePoint*>& points, const std::function<void(const News&)>& listener) {
+    for (const TracePoint* point : points) watchers_.emplace_back(point, listener);
   }
 
   /// A node was added; its number is the next one.
@@ -168,8 +167,7 @@ class TraceLog {
   const std::size_t window_;
   // Constant once the run has begun.
   std::function<void(const News&)> listener_;
-  std::vector<const TracePoint*> watched_;
-  std::function<void(const News&)> watcher_;
+  std::vector<std::pair<const TracePoint*, std::function<void(const News&)>>> watchers_;
   // Volatile.
   RunningHash hash_;
   std::uint64_t count_ = 0;

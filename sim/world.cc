@@ -139,8 +139,8 @@ std::uint64_t World::event_count() const { return state_->kernel.trace.count(); 
 void World::on_news(std::function<void(const News&)> listener) { state_->kernel.trace.on_news(std::move(listener)); }
 Tap& World::tap() { return state_->kernel.tap; }
 
-void World::on_points(std::vector<const TracePoint*> points, std::function<void(const News&)> listener) {
-  state_->kernel.trace.on_points(std::move(points), std::move(listener));
+void World::on_points(const std::vector<const TracePoint*>& points, const std::function<void(const News&)>& listener) {
+  state_->kernel.trace.on_points(points, listener);
 }
 std::vector<std::string> World::last_events(std::size_t limit) const { return state_->kernel.trace.last(limit); }
 void World::count_times_from(Time begin) { state_->kernel.trace.count_times_from(begin); }

@@ -137,7 +137,7 @@ class World {
   /// From now on `listener` gets all News, after the listeners before it. It must not call the world, but for name_of().
   void on_news(std::function<void(const News&)> listener);
   /// From now on `listener` gets every event of these points, whatever its level. It must not call the world, but for schedule().
-  void on_points(std::vector<const TracePoint*> points, std::function<void(const News&)> listener);
+  void on_points(const std::vector<const TracePoint*>& points, const std::function<void(const News&)>& listener);
   /// Changes apply from now on.
   Tap& tap();
   const Options& options() const;

@@ -90,7 +90,9 @@ void Nemesis::strike(std::size_t index, const std::vector<std::string>& names) {
   const FaultSpec& fault = scenario_.faults[index];
   Active& active = active_[index];
   for (const std::string& name : names) {
-    if (strike(fault, name, active)) active.nodes.push_back(name);
+    if (!strike(fault, name, active)) continue;
+    active.nodes.push_back(name);
+    if (on_strike_) on_strike_(fault, name);
   }
   if (active.nodes.empty()) return;
   ++begun_[fault.kind];

@@ -33,6 +33,8 @@ class Nemesis {
   void set_find_target(FindTarget find) { find_target_ = std::move(find); }
   /// Called with a node's name right before its process is ended: probes take a last look at what only that node knows.
   void set_before_end(std::function<void(const std::string& node)> look) { before_end_ = std::move(look); }
+  using OnStrike = std::function<void(const FaultSpec& fault, const std::string& node)>;
+  void set_on_strike(OnStrike listener) { on_strike_ = std::move(listener); }
   /// Orders all faults, counted from `start`.
   void schedule(Time start);
   /// Lets no further fault begin.
@@ -105,6 +107,7 @@ class Nemesis {
   // Volatile.
   BrokerActs broker_acts_;
   FindTarget find_target_;
+  OnStrike on_strike_;
   std::function<void(const std::string& node)> before_end_;
   std::vector<Active> active_;         // by index of the fault
   std::vector<std::size_t> in_force_;  // indices, in the order in which they began

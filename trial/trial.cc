@@ -97,6 +97,7 @@ class Trial {
     add_clients();
     nemesis_ = std::make_unique<Nemesis>(world_, drawn_.scenario, seed, nodes_);
     nemesis_->set_find_target([this](const Target& target) { return find(target); });
+    nemesis_->set_on_strike(options.on_strike);
     nemesis_->set_before_end([this](const std::string& name) {
       if (!drawn_.scenario.checks.invariants) return;
       cluster_probe_.look(running_servers(hosts_));

@@ -56,6 +56,8 @@ struct TrialOptions {
   std::function<void(const checkers::Happening&)> on_happening{};
   /// The trial begins, so long after the start of the run.
   std::function<void(Duration set_up_time)> on_begin{};
+  /// A fault of the drawn scenario has struck `node`.
+  std::function<void(const FaultSpec& fault, const std::string& node)> on_strike{};
   /// At each of these instants of the trial, `on_branch_point` is asked with its place in the list whether the run takes that
   /// branch. RunResult::drawn has those that were taken. campaign/branching.h forks there.
   std::vector<Branch> branch_points{};

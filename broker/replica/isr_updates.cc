@@ -2,13 +2,14 @@
 
 #include <utility>
 
+#include "broker/replica/trace_points.h"
+
 namespace faultline {
 namespace {
 
 using Answer = replication::IsrAnswer;
 using Response = protocol::AlterPartitionResponse;
 
-constexpr TracePoint answered{"isr.answered", TraceLevel::debug};
 constexpr TracePoint not_answered{"isr.not_answered", TraceLevel::debug};
 
 // For an answer; and between two attempts, as the controller may just be changing.
@@ -112,7 +113,7 @@ bool IsrUpdates::take_in(const Batch& batch, const Response& response, bool repe
       answer.min_insync_replicas = found->min_insync_replicas;
     }
     again |= answer.kind == Answer::Kind::retriable;
-    env_.trace.emit(answered, {{"partition", partition->name()}, {"number", answer.number}, {"answer", to_string(code)}});
+    emit_event(env_.trace, IsrAnswered{partition->name(), answer.number, to_string(code), repeated});
     partition->isr_answered(pending.proposal.leader_epoch, answer);  // which may submit() again
   }
   return again;

@@ -96,6 +96,7 @@ Outcome<std::optional<AppendedBatch>> Partition::judge_producer(const protocol::
   AppendedBatch appended;
   appended.base_offset = duplicate->original.base_offset;
   appended.log_append_time_ms = duplicate->original.timestamp_ms;
+  emit_event(host_.env.trace, BatchRepeated{name_, duplicate->original.last_offset, high_watermark()});
   // The original may not be safe yet: the retry waits for it, too.
   const bool early = host_.exhibits.on(Exhibit::duplicate_acknowledged_early);
   appended.ticket = {log_->ticket_up_to(early ? log_->log_start() : duplicate->original.last_offset + 1), leader_epoch()};

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/replica/trace_points.h"
+
 namespace faultline {
 namespace {
 
@@ -144,6 +146,10 @@ void ReplicaFetcher::take_in(Round& round, const protocol::FetchResponse& respon
         (partition.in_sync() ? in_sync_took : late_took) = true;
         // The leader stops at the first partition that does not fit. The next request starts there.
         start_at_[partition.in_sync()] = {id.topic_id, id.partition + 1};
+      }
+      if (answer.error_code != ErrorCode::none) {
+        emit_event(env_.trace, FetchRefused{partition.name(), protocol::to_string(answer.error_code),
+                                            asked->second.position.leader_epoch, partition.leader_epoch()});
       }
       partition.fetched(asked->second.position, answer);
       round.asked.erase(asked);

@@ -24,6 +24,43 @@ struct BatchOutOfOrder {
       EventField("last", &BatchOutOfOrder::last_sequence)};
 };
 
+/// A batch came again that the log has already.
+struct BatchRepeated {
+  std::string_view partition;
+  std::int64_t last_offset = 0;  // of the original
+  std::int64_t watermark = 0;
+
+  static constexpr TracePoint point{"partition.batch_repeated", TraceLevel::debug};
+  static constexpr std::tuple fields{EventField("partition", &BatchRepeated::partition),
+                                     EventField("last_offset", &BatchRepeated::last_offset),
+                                     EventField("watermark", &BatchRepeated::watermark)};
+};
+
+/// A leader has learnt what became of its proposal of an in-sync set.
+struct IsrAnswered {
+  std::string_view partition;
+  std::uint64_t number = 0;  // of the proposal
+  std::string_view answer;   // Kafka's name of the error
+  bool repeated = false;     // the request was sent more than once
+
+  static constexpr TracePoint point{"isr.answered", TraceLevel::debug};
+  static constexpr std::tuple fields{EventField("partition", &IsrAnswered::partition), EventField("number", &IsrAnswered::number),
+                                     EventField("answer", &IsrAnswered::answer), EventField("repeated", &IsrAnswered::repeated)};
+};
+
+/// A leader has answered a follower's fetch with an error.
+struct FetchRefused {
+  std::string_view partition;
+  std::string_view error;
+  std::int32_t asked_epoch = 0;  // the leader epoch of the request
+  std::int32_t epoch = 0;        // that of the follower now
+
+  static constexpr TracePoint point{"fetcher.refused", TraceLevel::debug};
+  static constexpr std::tuple fields{EventField("partition", &FetchRefused::partition), EventField("error", &FetchRefused::error),
+                                     EventField("asked_epoch", &FetchRefused::asked_epoch),
+                                     EventField("epoch", &FetchRefused::epoch)};
+};
+
 /// The high watermark has moved at the leader.
 struct WatermarkMoved {
   std::string_view directory;
