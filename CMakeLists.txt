@@ -49,6 +49,8 @@ foreach(folder
     broker/replica
     broker/client
     broker/controller_service
+    broker/coordinator/machine
+    broker/coordinator
     broker/node
     broker/server/handlers
     broker/server

@@ -4,11 +4,14 @@
 #include <cstdint>
 #include <span>
 #include <string_view>
+#include <vector>
 
 namespace faultline {
 
 using Bytes = std::span<const std::uint8_t>;
 using MutableBytes = std::span<std::uint8_t>;
+/// Bytes with a copy of their own, for small values that outlive the frame in which they came.
+using Blob = std::vector<std::uint8_t>;
 
 /// The bytes of `text`, not copied.
 inline Bytes as_bytes(std::string_view text) { return {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()}; }

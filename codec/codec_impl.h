@@ -93,6 +93,8 @@ Length read_sized(Reader& reader, T& value, Format format) {
   bool ok = false;
   if constexpr (std::same_as<T, std::string>) {
     ok = reader.text(length, value);
+  } else if constexpr (std::same_as<T, Blob>) {
+    ok = reader.blob(length, value);
   } else if constexpr (std::same_as<T, Records>) {
     Slice bytes;
     ok = reader.slice(length, bytes);
@@ -306,6 +308,9 @@ void write(Encoder& encoder, const T& value, Format format) {
   } else if constexpr (std::same_as<T, Records>) {
     write_length<std::int32_t>(encoder, value.size(), format);
     for (const Slice& part : value.parts()) encoder.splice(part);
+  } else if constexpr (std::same_as<T, Blob>) {
+    write_length<std::int32_t>(encoder, value.size(), format);
+    encoder.bytes(value);
   } else if constexpr (is_vector<T>) {
     write_length<std::int32_t>(encoder, value.size(), format);
     for (const auto& element : value) {
@@ -335,7 +340,7 @@ void print_value(std::string& out, const T& value, Version version) {
     out += to_string(value);
   } else if constexpr (std::same_as<T, std::string>) {
     fmt::format_to(std::back_inserter(out), "{:?}", value);
-  } else if constexpr (std::same_as<T, Records>) {
+  } else if constexpr (std::same_as<T, Records> || std::same_as<T, Blob>) {
     fmt::format_to(std::back_inserter(out), "<{} bytes>", value.size());
   } else if constexpr (is_vector<T>) {
     std::string_view separator = "";

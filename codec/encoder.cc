@@ -40,6 +40,11 @@ std::vector<Slice> Encoder::finish() && {
   return result;
 }
 
+Blob Encoder::finish_blob() && {
+  ENSURE(splices_.empty());
+  return Blob(buffer_.data(), buffer_.data() + used_);
+}
+
 std::vector<Slice> finish_frame(Encoder encoder) {
   ENSURE(encoder.size() >= frame_length_bytes);
   ENSURE(encoder.size() - frame_length_bytes <= INT32_MAX);

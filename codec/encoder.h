@@ -63,6 +63,8 @@ class Encoder {
 
   /// The bytes, in order.
   std::vector<Slice> finish() &&;
+  /// The same as one copy. Requires: nothing was spliced.
+  Blob finish_blob() &&;
 
  private:
   std::uint8_t* extend(std::size_t count) {

@@ -17,12 +17,24 @@ bool Reader::long_uvarint(std::uint32_t& value) {
   return fail(Errc::malformed, "varint over 32 bits");
 }
 
-bool Reader::text(std::size_t count, std::string& value) {
-  Bytes bytes;
+bool Reader::view_to_copy(std::size_t count, Bytes& bytes) {
   if (!view(count, bytes)) return false;
   if (count > text_bytes_left_) return fail(Errc::too_large, "too much text in one message");
   text_bytes_left_ -= count;
+  return true;
+}
+
+bool Reader::text(std::size_t count, std::string& value) {
+  Bytes bytes;
+  if (!view_to_copy(count, bytes)) return false;
   value.assign(as_text(bytes));
+  return true;
+}
+
+bool Reader::blob(std::size_t count, Blob& value) {
+  Bytes bytes;
+  if (!view_to_copy(count, bytes)) return false;
+  value.assign(bytes.begin(), bytes.end());
   return true;
 }
 

@@ -67,6 +67,7 @@ class Reader {
 
   /// A copy of the next `count` bytes.
   bool text(std::size_t count, std::string& value);
+  bool blob(std::size_t count, Blob& value);
 
   /// The next `count` bytes as a part of the frame.
   bool slice(std::size_t count, Slice& value) {
@@ -110,6 +111,7 @@ class Reader {
 
  private:
   bool long_uvarint(std::uint32_t& value);
+  bool view_to_copy(std::size_t count, Bytes& bytes);
 
   Slice bytes_;
   const std::uint8_t* at_;

@@ -21,6 +21,8 @@ using Answer = typename AnswerTo<Request>::Type;
 
 }  // namespace faultline::client
 
+FAULTLINE_CALL(AddOffsetsToTxn);
+FAULTLINE_CALL(AddPartitionsToTxn);
 FAULTLINE_CALL(AddRaftVoter);
 FAULTLINE_CALL(AllocateProducerIds);
 FAULTLINE_CALL(AlterConfigs);
@@ -29,26 +31,45 @@ FAULTLINE_CALL(AlterPartitionReassignments);
 FAULTLINE_CALL(ApiVersions);
 FAULTLINE_CALL(BrokerHeartbeat);
 FAULTLINE_CALL(BrokerRegistration);
+FAULTLINE_CALL(ConsumerGroupDescribe);
+FAULTLINE_CALL(ConsumerGroupHeartbeat);
 FAULTLINE_CALL(CreatePartitions);
 FAULTLINE_CALL(CreateTopics);
+FAULTLINE_CALL(DeleteGroups);
 FAULTLINE_CALL(DeleteRecords);
 FAULTLINE_CALL(DeleteTopics);
 FAULTLINE_CALL(DescribeCluster);
 FAULTLINE_CALL(DescribeConfigs);
+FAULTLINE_CALL(DescribeGroups);
 FAULTLINE_CALL(DescribeLogDirs);
+FAULTLINE_CALL(DescribeProducers);
 FAULTLINE_CALL(DescribeQuorum);
 FAULTLINE_CALL(DescribeTopicPartitions);
+FAULTLINE_CALL(DescribeTransactions);
 FAULTLINE_CALL(ElectLeaders);
+FAULTLINE_CALL(EndTxn);
 FAULTLINE_CALL(Fetch);
+FAULTLINE_CALL(FindCoordinator);
+FAULTLINE_CALL(Heartbeat);
 FAULTLINE_CALL(IncrementalAlterConfigs);
 FAULTLINE_CALL(InitProducerId);
+FAULTLINE_CALL(JoinGroup);
+FAULTLINE_CALL(LeaveGroup);
+FAULTLINE_CALL(ListGroups);
 FAULTLINE_CALL(ListOffsets);
 FAULTLINE_CALL(ListPartitionReassignments);
+FAULTLINE_CALL(ListTransactions);
 FAULTLINE_CALL(Metadata);
+FAULTLINE_CALL(OffsetCommit);
+FAULTLINE_CALL(OffsetDelete);
+FAULTLINE_CALL(OffsetFetch);
 FAULTLINE_CALL(OffsetForLeaderEpoch);
 FAULTLINE_CALL(Produce);
 FAULTLINE_CALL(RemoveRaftVoter);
+FAULTLINE_CALL(SyncGroup);
+FAULTLINE_CALL(TxnOffsetCommit);
 FAULTLINE_CALL(UnregisterBroker);
 FAULTLINE_CALL(UpdateFeatures);
+FAULTLINE_CALL(WriteTxnMarkers);
 
 #undef FAULTLINE_CALL

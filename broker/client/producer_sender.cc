@@ -186,10 +186,11 @@ void Producer::send_request(const Request& request) {
   if (message.topic_data.empty()) {
     // No batch could be encoded, and all have failed.
   } else if (config_.acks == 0) {
-    ClientResult<> sent = cluster_.send_only(request.broker, message, {.deadline = deadline});
+    ClientResult<> sent = cluster_.send_only(request.broker, message, {deadline, protocol::last_produce_version_by_name});
     if (!sent) error = std::move(sent).error();
   } else {
-    ClientResult<protocol::ProduceResponse> answered = cluster_.call(request.broker, message, {.deadline = deadline});
+    ClientResult<protocol::ProduceResponse> answered =
+        cluster_.call(request.broker, message, {deadline, protocol::last_produce_version_by_name});
     if (answered) {
       answer = *std::move(answered);
     } else {

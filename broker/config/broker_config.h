@@ -74,6 +74,32 @@ struct BrokerConfig {
   std::int32_t replica_fetch_response_max_bytes = 10 * 1024 * 1024;
   std::int64_t follower_replication_throttled_rate = INT64_MAX;
   std::int64_t leader_replication_throttled_rate = INT64_MAX;
+  std::int32_t metadata_version_max = 2;
+  std::int32_t offsets_topic_num_partitions = 50;
+  std::int32_t offsets_topic_replication_factor = 3;
+  std::int32_t offsets_topic_segment_bytes = 104'857'600;
+  std::int32_t offsets_commit_timeout_ms = 5'000;
+  std::int32_t offsets_retention_minutes = 10'080;
+  std::int64_t offsets_retention_check_interval_ms = 600'000;
+  std::int32_t offset_metadata_max_bytes = 4'096;
+  std::int32_t group_initial_rebalance_delay_ms = 3'000;
+  std::int32_t group_min_session_timeout_ms = 6'000;
+  std::int32_t group_max_session_timeout_ms = 1'800'000;
+  std::int32_t group_max_size = INT32_MAX;
+  std::int32_t group_consumer_session_timeout_ms = 45'000;
+  std::int32_t group_consumer_heartbeat_interval_ms = 5'000;
+  std::int32_t group_consumer_max_size = INT32_MAX;
+  std::string group_consumer_assignors = "uniform,range";
+  std::string group_consumer_migration_policy = "bidirectional";
+  std::int64_t group_coordinator_max_bytes = 268'435'456;
+  std::int32_t transaction_state_log_num_partitions = 50;
+  std::int32_t transaction_state_log_replication_factor = 3;
+  std::int32_t transaction_state_log_min_isr = 2;
+  std::int32_t transaction_state_log_segment_bytes = 104'857'600;
+  std::int32_t transaction_max_timeout_ms = 3'600'000;
+  std::int32_t transactional_id_expiration_ms = 604'800'000;
+  std::int64_t transaction_coordinator_max_bytes = 134'217'728;
+  bool transaction_partition_verification_enable = true;
   TopicConfig topic_defaults;
   std::optional<ClusterKey> cluster_key;  // is no setting, so that no client can ask for it: the program reads it from its file
   Exhibits exhibits;                      // has no key: only a simulated run or a test sets it

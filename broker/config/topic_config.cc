@@ -8,7 +8,8 @@
 namespace faultline {
 namespace {
 
-constexpr ValueForm cleanup_policies{ConfigType::list, "'delete'", [](std::string_view text) { return text == "delete"; }};
+constexpr ValueForm cleanup_policies{ConfigType::list, "'delete' or 'compact'",
+                                     [](std::string_view text) { return text == "delete" || text == "compact"; }};
 constexpr ValueForm replica_list{ConfigType::list, "PARTITION:BROKER,... or *",
                                  [](std::string_view text) { return ThrottledReplicas::parse(text).has_value(); }};
 constexpr ValueForm gzip_level{ConfigType::int32, "a value from 1 to 9, or -1",

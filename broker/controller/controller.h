@@ -184,6 +184,7 @@ class Controller {
 
   // features.cc
   void begin_features();
+  void finish_upgrade();
   Outcome<> check_level(const FeatureUpdate& update) const;
 
   // alter_partition.cc

@@ -32,6 +32,15 @@ void Controller::begin_features() {
   }
 }
 
+// A cluster of an older program gets the features of this one as soon as its last registered broker knows them.
+void Controller::finish_upgrade() {
+  const FeatureRange* own = find(config_.features, metadata::metadata_version);
+  if (own == nullptr || level_of(image_, own->name) >= own->max || image_.brokers().empty()) return;
+  std::vector<FeatureUpdate> updates;
+  for (const FeatureRange& feature : config_.features) updates.push_back({feature.name, feature.max, LevelChange::up});
+  static_cast<void>(update_features(updates, false));  // refused as long as an older broker is registered
+}
+
 Outcome<> Controller::check_level(const FeatureUpdate& update) const {
   const FeatureRange* known = find(config_.features, update.name);
   if (known == nullptr) {
@@ -47,12 +56,15 @@ Outcome<> Controller::check_level(const FeatureUpdate& update) const {
                      fmt::format("broker {} does not know level {} of {}", id, update.level, update.name));
     }
   }
-  const auto present = image_.features().find(update.name);
-  const std::int16_t level = present == image_.features().end() ? std::int16_t{0} : present->second;
+  const std::int16_t level = level_of(image_, update.name);
   const bool other_way = update.allowed == LevelChange::up ? update.level < level : update.level > level;
   if (other_way) {
     return Refusal(ErrorCode::invalid_update_version,
                    fmt::format("{} is at level {}: level {} lies the other way", update.name, level, update.level));
+  }
+  if (update.name == metadata::metadata_version && update.level < level) {
+    return Refusal(ErrorCode::invalid_update_version,
+                   "metadata.version cannot be lowered: logs may hold what older programs cannot read");
   }
   return {};
 }
@@ -67,8 +79,7 @@ Outcome<> Controller::update_features(const std::vector<FeatureUpdate>& updates,
   }
   if (validate_only) return {};
   for (const FeatureUpdate& update : updates) {
-    const auto present = image_.features().find(update.name);
-    const std::int16_t level = present == image_.features().end() ? std::int16_t{0} : present->second;
+    const std::int16_t level = level_of(image_, update.name);
     if (level != update.level) decide(metadata::FeatureRecord{update.name, update.level});
   }
   return {};

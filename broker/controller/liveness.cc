@@ -169,6 +169,7 @@ void Controller::departed(BrokerId broker, BrokerEpoch epoch) {
 void Controller::tick(Time now) {
   notice_time(now);
   for (const BrokerId id : sessions_.expired(now)) end_session(id);
+  finish_upgrade();
   if (now < next_balance_) return;
   balance_leaders();
   next_balance_ = after(now, config_.leader_balance_interval);

@@ -128,6 +128,9 @@ Outcome<> Controller::create_partitions(std::string_view name, std::int32_t coun
                                         const std::vector<std::vector<BrokerId>>& assignment, bool validate_only) {
   const TopicImage* topic = image_.topic(name);
   if (topic == nullptr) return Refusal(ErrorCode::unknown_topic_or_partition);
+  if (metadata::is_internal_topic(name)) {
+    return Refusal(ErrorCode::invalid_partitions, "an internal topic does not grow: its keys would move to other partitions");
+  }
   const auto present = static_cast<std::int32_t>(topic->partitions.size());
   if (count <= present) {
     return Refusal(ErrorCode::invalid_partitions, fmt::format("topic '{}' has {} partitions already", name, present));

@@ -5,15 +5,18 @@ namespace faultline {
 
 Result<AppendInfo> PartitionLog::append(const protocol::BatchView& batch, std::int32_t leader_epoch) {
   if (config_.exhibits.on(Exhibit::kafka_6683)) note_producer_early(batch);
-  TRY(check_open());
-  if (cut_to_.has_value()) return *no_room_;
-  // A marker that is refused would leave its transaction open for ever.
-  if (!batch.is_control() && batch.size() > static_cast<std::size_t>(config_.max_message_bytes)) {
+  if (batch.size() > static_cast<std::size_t>(config_.max_message_bytes)) {
     return Error(Errc::too_large, "batch of " + std::to_string(batch.size()) + " bytes");
   }
   // A client that does not wait for its answers leaves its batches here when its requests have given their memory back.
   if (context_.commons != nullptr && context_.commons->unwritten_bytes.full())
     return Error(Errc::resource_exhausted, "the disk is too far behind");
+  return append_own(batch, leader_epoch);
+}
+
+Result<AppendInfo> PartitionLog::append_own(const protocol::BatchView& batch, std::int32_t leader_epoch) {
+  TRY(check_open());
+  if (cut_to_.has_value()) return *no_room_;
   ENSURE(leader_epoch >= epochs_.latest().value_or(0));
   batch.stamp(log_end_, leader_epoch);
   const Result<BatchHeader> header = read_batch_header(batch);

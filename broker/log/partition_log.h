@@ -90,6 +90,8 @@ class PartitionLog {
   /// Errors: io_error (fenced), closed, no_space (an earlier append is still being taken back), too_large (above
   /// max.message.bytes), malformed.
   Result<AppendInfo> append(const protocol::BatchView& batch, std::int32_t leader_epoch);
+  /// The same for a batch that the broker has made: the limits on size and on unwritten bytes are for clients.
+  Result<AppendInfo> append_own(const protocol::BatchView& batch, std::int32_t leader_epoch);
 
   /// Appends batches as a leader wrote them. Their offsets must continue at log_end(), and their epochs must not fall. The first
   /// batch of an empty log may begin before the log start. All or nothing.

@@ -1,7 +1,19 @@
 #include "broker/metadata/features.h"
 
+#include "broker/metadata/image.h"
+
 namespace faultline::metadata {
 
-std::vector<FeatureRange> supported_features() { return {{std::string(metadata_version), 1, 1}}; }
+std::vector<FeatureRange> supported_features(std::int32_t metadata_version_max) {
+  if (metadata_version_max < metadata_version_of_coordinators) return {{std::string(metadata_version), 1, 1}};
+  return {{std::string(metadata_version), 1, metadata_version_of_coordinators},
+          {std::string(group_version), 0, 1},
+          {std::string(transaction_version), 0, 2}};
+}
+
+std::int16_t level_of(const ClusterImage& image, std::string_view feature) {
+  const auto found = image.features().find(feature);
+  return found == image.features().end() ? std::int16_t{0} : found->second;
+}
 
 }  // namespace faultline::metadata

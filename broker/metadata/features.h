@@ -8,10 +8,20 @@
 
 namespace faultline::metadata {
 
-/// Which records there are and what they mean. Level 1: all of records.h.
+/// What logs may hold. Level 1: the batches of plain and idempotent producers, without gaps. Level 2: also transactions, the records
+/// of coordinators, and the gaps that compaction leaves.
 inline constexpr std::string_view metadata_version = "metadata.version";
+inline constexpr std::int16_t metadata_version_of_coordinators = 2;
+/// Level 1: groups of KIP-848.
+inline constexpr std::string_view group_version = "group.version";
+/// Level 2: clients raise the producer's epoch with each transaction, and partitions enter it by themselves (KIP-890).
+inline constexpr std::string_view transaction_version = "transaction.version";
 
-/// The features and levels of this program.
-std::vector<FeatureRange> supported_features();
+/// The features and levels of this program, if it keeps to that level of metadata.version.
+std::vector<FeatureRange> supported_features(std::int32_t metadata_version_max = metadata_version_of_coordinators);
+
+class ClusterImage;
+/// The level that the cluster uses; 0 if the feature is off.
+std::int16_t level_of(const ClusterImage& image, std::string_view feature);
 
 }  // namespace faultline::metadata

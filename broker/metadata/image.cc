@@ -53,6 +53,7 @@ Result<> ClusterImage::take(const TopicRecord& record) {
     return misfit(record, "there is such a topic already");
   topics_.emplace(record.topic_id, TopicImage{record.topic_id, record.name, {}});
   topic_ids_.emplace(record.name, record.topic_id);
+  topics_as_of_ = applied_ + 1;
   return {};
 }
 
@@ -62,6 +63,7 @@ Result<> ClusterImage::take(const RemoveTopicRecord& record) {
   topic_ids_.erase(found->second.name);
   configs_.erase({ConfigScope::topic, found->second.name});
   topics_.erase(found);
+  topics_as_of_ = removals_as_of_ = applied_ + 1;
   return {};
 }
 
@@ -75,6 +77,7 @@ Result<> ClusterImage::take(const PartitionRecord& record) {
   const auto index = static_cast<std::size_t>(record.partition);
   if (index == partitions.size()) {
     partitions.push_back(record);
+    topics_as_of_ = applied_ + 1;
     return {};
   }
   PartitionRecord& known = partitions[index];
@@ -170,7 +173,7 @@ Result<ClusterImage> ClusterImage::from_snapshot(const std::vector<Record>& reco
   ClusterImage image;
   for (std::size_t i = 1; i < records.size(); ++i) TRY(image.apply(records[i]));
   image.applied_ = head->applied;
-  image.brokers_as_of_ = head->applied;
+  image.brokers_as_of_ = image.topics_as_of_ = image.removals_as_of_ = head->applied;
   return image;
 }
 

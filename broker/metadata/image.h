@@ -51,6 +51,9 @@ class ClusterImage {
 
   const std::map<Uuid, TopicImage>& topics() const { return topics_; }
   const std::map<std::string, Uuid, SimilarNames>& topic_ids() const { return topic_ids_; }
+  /// As brokers_as_of(), for topics and partitions that were added or removed; and for removals alone.
+  std::int64_t topics_as_of() const { return topics_as_of_; }
+  std::int64_t removals_as_of() const { return removals_as_of_; }
   const TopicImage* topic(const Uuid& id) const;
   const TopicImage* topic(std::string_view name) const;
   /// The topic of that name, or of one that differs from it in '.' and '_' only.
@@ -92,6 +95,8 @@ class ClusterImage {
   std::map<BrokerId, BrokerRecord> brokers_;
   std::int64_t brokers_as_of_ = 0;
   std::map<Uuid, TopicImage> topics_;
+  std::int64_t topics_as_of_ = 0;
+  std::int64_t removals_as_of_ = 0;
   std::map<std::string, Uuid, SimilarNames> topic_ids_;
   std::map<ConfigName, ConfigValues> configs_;
   ProducerIdsRecord producer_ids_;

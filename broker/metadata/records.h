@@ -153,7 +153,7 @@ struct PartitionRecord {
 };
 
 /// Numbers as in Kafka's config APIs.
-enum class ConfigScope : std::int8_t { topic = 2, broker = 4 };
+enum class ConfigScope : std::int8_t { topic = 2, broker = 4, group = 32 };
 
 struct ConfigRecord {
   ConfigScope scope = ConfigScope::topic;

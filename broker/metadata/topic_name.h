@@ -13,9 +13,12 @@ Outcome<> check_topic_name(std::string_view name);
 /// The name under which tools know the metadata log. No topic may have it.
 inline constexpr std::string_view metadata_log_name = "__cluster_metadata";
 
+inline constexpr std::string_view offsets_topic = "__consumer_offsets";
+inline constexpr std::string_view transactions_topic = "__transaction_state";
+
 /// Whether the topic belongs to a coordinator. Clients neither write nor delete its records.
 constexpr bool is_internal_topic(std::string_view name) {
-  return name == "__consumer_offsets" || name == "__transaction_state" || name == "__share_group_state";
+  return name == offsets_topic || name == transactions_topic || name == "__share_group_state";
 }
 
 }  // namespace faultline::metadata

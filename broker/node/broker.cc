@@ -6,6 +6,8 @@
 
 #include "broker/config/budgets.h"
 #include "broker/config/effective_config.h"
+#include "broker/coordinator/shard.h"
+#include "broker/metadata/features.h"
 #include "broker/node/clean_shutdown.h"
 #include "broker/node/format.h"
 #include "broker/protocol/allocate_producer_ids.h"
@@ -85,6 +87,8 @@ Outcome<> check_config(metadata::ConfigScope scope, const metadata::ConfigValues
 
 Broker::Broker(Env& env, const BrokerConfig& config)
     : env_(env), config_(config), in_force_(config), loggers_(env.trace), tasks_(env.tasks) {}
+
+Broker::~Broker() noexcept(false) = default;
 
 Time Broker::disk_deadline() const { return after(env_.clock.now(), milliseconds(config_.disk_timeout_ms)); }
 
@@ -192,6 +196,7 @@ controller::ControllerConfig Broker::controller_config() const {
   config.limits = {.partitions = config_.max_partitions,
                    .partitions_per_broker = config_.max_partitions_per_broker,
                    .config_value_bytes = static_cast<std::size_t>(config_.max_config_value_bytes)};
+  config.features = metadata::supported_features(config_.metadata_version_max);
   config.check_config = check_config;
   config.check_config_key = check_config_key;
   return config;
@@ -243,13 +248,18 @@ Result<> Broker::open_replicas() {
   return {};
 }
 
+coordinator::CoordinatorHost Broker::coordinator_host() {
+  return {env_, *replicas_, metadata_.image(), milliseconds(config_.offsets_commit_timeout_ms), config_.exhibits};
+}
+
 BrokerIdentity Broker::identity() {
   return {.broker_id = config_.node_id,
           .cluster_id = directory_->cluster_id(),
           .directory_id = directory_->directory_id(),
           .rack = config_.rack,
           .previous_epoch = previous_epoch_,
-          .damaged = replicas_->damaged()};
+          .damaged = replicas_->damaged(),
+          .features = metadata::supported_features(config_.metadata_version_max)};
 }
 
 BrokerReports Broker::reports() {

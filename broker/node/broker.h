@@ -32,8 +32,14 @@
 
 namespace faultline {
 
+namespace coordinator {
+struct CoordinatorHost;
+}
+
 class Broker {
  public:
+  ~Broker() noexcept(false);
+
   /// Takes the data directory, recovers its logs and joins the quorum. A directory that was never formatted is formatted: as the
   /// only voter of a cluster of its own, or as a newcomer to the cluster that the configuration names.
   /// Errors: locked (another broker runs on it), corrupt, io_error, no_space, invalid_argument (the configuration), cancelled.
@@ -93,6 +99,7 @@ class Broker {
   Result<> join_quorum();
   Result<> open_replicas();
   controller::ControllerConfig controller_config() const;
+  coordinator::CoordinatorHost coordinator_host();
   BrokerIdentity identity();
   BrokerReports reports();
   void follow_metadata();

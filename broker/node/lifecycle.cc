@@ -65,7 +65,7 @@ Result<> Lifecycle::register_broker(const std::vector<ListenerConfig>& listeners
     request.listeners.push_back({.name = listener.name, .host = listener.advertised.host, .port = listener.advertised.port});
   }
   if (!identity_.rack.empty()) request.rack = identity_.rack;
-  for (const metadata::FeatureRange& feature : metadata::supported_features())
+  for (const metadata::FeatureRange& feature : identity_.features)
     request.features.push_back(
         {.name = std::string(feature.name), .min_supported_version = feature.min, .max_supported_version = feature.max});
   request.log_dirs = {identity_.directory_id};

@@ -18,6 +18,7 @@
 #include "broker/config/listeners.h"
 #include "broker/controller/requests.h"
 #include "broker/controller_service/controller_channel.h"
+#include "broker/metadata/features.h"
 #include "broker/metadata/records.h"
 #include "broker/protocol/broker_heartbeat.h"
 #include "broker/protocol/broker_registration.h"
@@ -34,6 +35,7 @@ struct BrokerIdentity {
   std::string rack;
   metadata::BrokerEpoch previous_epoch = metadata::no_broker_epoch;  // of a clean shutdown
   std::vector<TopicIdPartition> damaged;
+  std::vector<metadata::FeatureRange> features = metadata::supported_features();
 };
 
 /// What a broker reports with its heartbeats.

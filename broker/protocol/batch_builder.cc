@@ -81,7 +81,7 @@ void BatchBuilder::write_header(const Slice& batch) const {
   store_be(to + 12, options_.leader_epoch);
   store_be(to + 16, std::int8_t{2});
   store_be(to + 21, attributes_of(options_));
-  store_be(to + 23, count_ - 1);
+  store_be(to + 23, std::max(count_ - 1, 0));
   store_be(to + 27, base_timestamp_);
   store_be(to + 35, max_timestamp_);
   store_be(to + 43, options_.producer_id);
@@ -92,7 +92,6 @@ void BatchBuilder::write_header(const Slice& batch) const {
 }
 
 Result<Slice> BatchBuilder::build() && {
-  ENSURE(count_ > 0);
   Slice batch = concatenate(std::move(encoder_).finish());
   if (options_.codec != Codec::none) {
     const Slice compressed = TRY(compress(options_.codec, batch.bytes().subspan(batch_header_bytes)));

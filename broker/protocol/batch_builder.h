@@ -36,7 +36,7 @@ class BatchBuilder {
   /// The size of the batch without compression.
   std::size_t size() const { return encoder_.size(); }
 
-  /// The finished batch. Requires: count() > 0. Errors: as compress().
+  /// The finished batch. Without records it still takes one offset. Errors: as compress().
   Result<Slice> build() &&;
 
  private:

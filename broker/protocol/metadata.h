@@ -111,6 +111,7 @@ struct MetadataResponse {
   std::int32_t controller_id = -1;
   std::vector<Topic> topics;
   std::int32_t cluster_authorized_operations = INT32_MIN;
+  ErrorCode error_code = ErrorCode::none;
 
   bool operator==(const MetadataResponse&) const = default;
 
@@ -119,7 +120,8 @@ struct MetadataResponse {
     return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms, since(3)), field("brokers", &Self::brokers),
                       field("cluster_id", &Self::cluster_id, since(2)), field("controller_id", &Self::controller_id, since(1)),
                       field("topics", &Self::topics),
-                      field("cluster_authorized_operations", &Self::cluster_authorized_operations, since(8), until(10)));
+                      field("cluster_authorized_operations", &Self::cluster_authorized_operations, since(8), until(10)),
+                      field("error_code", &Self::error_code, since(13)));
   }
 };
 

@@ -8,6 +8,7 @@
 #include <tuple>
 #include <vector>
 
+#include "base/uuid.h"
 #include "broker/protocol/api.h"
 #include "broker/protocol/error_code.h"
 #include "codec/codec.h"
@@ -15,6 +16,9 @@
 #include "codec/schema.h"
 
 namespace faultline::protocol {
+
+/// Later versions name topics by their ids.
+inline constexpr Version last_produce_version_by_name = 12;
 
 struct ProduceRequest {
   static constexpr ApiKey api_key = ApiKey::produce;
@@ -34,12 +38,14 @@ struct ProduceRequest {
 
     std::string name;
     std::vector<Partition> partition_data;
+    Uuid topic_id = {};
 
     bool operator==(const Topic&) const = default;
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("partition_data", &Self::partition_data));
+      return std::tuple(field("name", &Self::name, until(12)), field("topic_id", &Self::topic_id, since(13)),
+                        field("partition_data", &Self::partition_data));
     }
   };
 
@@ -110,12 +116,14 @@ struct ProduceResponse {
 
     std::string name;
     std::vector<Partition> partition_responses;
+    Uuid topic_id = {};
 
     bool operator==(const Topic&) const = default;
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("partition_responses", &Self::partition_responses));
+      return std::tuple(field("name", &Self::name, until(12)), field("topic_id", &Self::topic_id, since(13)),
+                        field("partition_responses", &Self::partition_responses));
     }
   };
 

@@ -148,7 +148,8 @@ struct PartitionHost {
   std::function<void(Partition&)> repair;
   std::size_t producers_max = SIZE_MAX;  // of one partition
   BatchChecker batches{};
-  Mutex searching{};  // a search by time keeps a whole batch in memory, decompressed
+  Condition changed{};  // see Replicas::wait_for_change()
+  Mutex searching{};    // a search by time keeps a whole batch in memory, decompressed
 };
 
 class Partition final : public std::enable_shared_from_this<Partition> {
@@ -200,6 +201,10 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// producers). Nothing was appended then. A transactional batch needs a `guard` whose transaction the coordinator has confirmed.
   Outcome<AppendedBatch> append(const protocol::Records& records, std::int16_t acks, protocol::Version produce_version,
                                 const TransactionGuard* guard = nullptr);
+
+  /// Appends a batch that this broker has made, without the checks and limits for those of clients. Does not suspend.
+  /// Errors: NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR. Nothing was appended then.
+  Outcome<AppendedBatch> append_own(const protocol::BatchView& batch);
 
   /// Suspends until the append is as safe as `acks` asks: -1, the watermark has passed it; 1, it is durable here.
   /// Errors: NOT_LEADER_OR_FOLLOWER (the leader epoch is over: outcome unknown), NOT_ENOUGH_REPLICAS_AFTER_APPEND,

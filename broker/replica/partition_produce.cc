@@ -65,6 +65,13 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
   return appended;
 }
 
+Outcome<AppendedBatch> Partition::append_own(const protocol::BatchView& batch) {
+  if (!leads()) return Refusal(ErrorCode::not_leader_or_follower);
+  const Result<AppendInfo> info = log_->append_own(batch, leader_epoch());
+  if (!info) return append_failure(info.error());
+  return AppendedBatch{.base_offset = info->base_offset, .ticket = {info->ticket, leader_epoch()}};
+}
+
 bool Partition::has_room_for_producer() const {
   constexpr std::size_t producers_in_any_case = 16;  // so that crowded partitions do not shut the others
   const std::size_t count = log_->producers().entries().size();

@@ -1,6 +1,7 @@
 // Roles: how a replica begins to lead or to follow, what newer metadata change, and how a role ends.
 #include <utility>
 
+#include "broker/metadata/topic_name.h"
 #include "broker/replica/partition.h"
 
 namespace faultline {
@@ -19,6 +20,7 @@ void Partition::end_role() {
   in_sync_ = false;
   host_.env.trace.emit(role_ended, {{"partition", name_}});
   wake_all();
+  if (metadata::is_internal_topic(topic_partition_.topic)) host_.changed.notify_all();
 }
 
 Result<> Partition::begin_leading(const replication::PartitionState& state) {
@@ -45,6 +47,7 @@ Result<> Partition::begin_leading(const replication::PartitionState& state) {
   take(rules.tick(now));
   rules.check_invariants();
   wake_all();
+  if (metadata::is_internal_topic(topic_partition_.topic)) host_.changed.notify_all();
   return {};
 }
 

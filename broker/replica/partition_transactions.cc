@@ -91,7 +91,7 @@ Outcome<CommitTicket> Partition::append_marker(const replication::Marker& marker
   const protocol::MarkerRecord record{marker.commit, std::max(source.coordinator_epoch, 0), source.decision_offset};
   const protocol::BatchView batch =
       protocol::marker_batch(marker.producer_id, marker.epoch, record, to_unix_ms(host_.env.clock.wall_now()));
-  const Result<AppendInfo> appended = log_->append(batch, leader_epoch());
+  const Result<AppendInfo> appended = log_->append_own(batch, leader_epoch());
   if (!appended) return append_failure(appended.error());
   return CommitTicket{appended->ticket, leader_epoch()};
 }

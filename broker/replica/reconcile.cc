@@ -33,6 +33,7 @@ void Replicas::learn(const metadata::ClusterImage& image, metadata::BrokerEpoch 
   image_ = &image;
   self_epoch_ = self_epoch;
   news_.set();
+  host_.changed.notify_all();
 }
 
 void Replicas::follow_metadata() {

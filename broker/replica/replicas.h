@@ -77,6 +77,9 @@ class Replicas {
   void on_applied(std::function<void(std::int64_t applied)> listener) { applied_listener_ = std::move(listener); }
   /// Suspends until applied() is at least that. Errors: timed_out, cancelled.
   Result<> wait_applied(std::int64_t applied, Time deadline);
+  /// Suspends until there are newer metadata, or a partition of an internal topic begins or ceases to lead. Errors: cancelled.
+  Result<> wait_for_change() { return host_.changed.wait(); }
+  BrokerId broker_id() const { return config_.broker_id; }
 
   /// A replica of this broker, whatever its role.
   /// Errors: UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER (not here), KAFKA_STORAGE_ERROR (its log cannot be opened).

@@ -13,11 +13,14 @@ ApiVersionsResponse::ApiVersion range_of(ApiKey key) {
   return {.api_key = key, .min_version = info.advertised_min, .max_version = info.max_version};
 }
 
-ApiVersionsResponse describe(const std::vector<ApiKey>& served, const metadata::ClusterImage& image) {
+ApiVersionsResponse describe(const std::vector<ApiKey>& served, const metadata::ClusterImage& image, protocol::Version version) {
+  constexpr protocol::Version level_zero_since = 4;  // older Java clients fail on a range that begins with 0
   ApiVersionsResponse response;
   for (const ApiKey key : served) response.api_keys.push_back(range_of(key));
-  for (const metadata::FeatureRange& feature : metadata::supported_features())
-    response.supported_features.push_back({feature.name, feature.min, feature.max});
+  for (const metadata::FeatureRange& feature : metadata::supported_features()) {
+    if (feature.min > 0 || version >= level_zero_since)
+      response.supported_features.push_back({feature.name, feature.min, feature.max});
+  }
   response.finalized_features_epoch = image.applied();
   for (const auto& [name, level] : image.features()) response.finalized_features.push_back({name, level, level});
   return response;
@@ -37,7 +40,7 @@ Result<FinishRequest> start_api_versions(const protocol::RequestHeader& header, 
   }
   return FinishRequest([header, body, served = std::move(served), &caller, &image]() -> Result<Reply> {
     TRY(decode_charged<protocol::ApiVersionsRequest>(body, header.api_version, caller, image));
-    return reply_to(header, describe(served, image));
+    return reply_to(header, describe(served, image, header.api_version));
   });
 }
 

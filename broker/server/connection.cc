@@ -28,6 +28,7 @@ Connection::Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter&
       in_flight_(limits.requests_in_flight_max),
       readers_(env.tasks) {
   caller_.listener = std::move(listener);
+  caller_.host = stream_->peer().host;
 }
 
 void Connection::run() {

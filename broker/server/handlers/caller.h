@@ -23,6 +23,8 @@ struct Caller {
   LongPolls polls;
   /// The name of the listener that the peer came through. It learns the addresses that brokers have under this name.
   std::string listener;
+  /// The peer's address, without the port.
+  std::string host;
 };
 
 }  // namespace faultline

@@ -1,19 +1,67 @@
-// FindCoordinator: this broker runs no coordinators. The error makes clients retry for a while and then report it.
-#include "broker/server/handlers/handler.h"
+// FindCoordinator: the coordinator of a key is the leader of its partition of an internal topic. The first request has that topic
+// created. While that fails, as with too few brokers, clients get COORDINATOR_NOT_AVAILABLE with the reason, and ask again.
+#include "broker/config/internal_topics.h"
+#include "broker/coordinator/machine/key_partition.h"
+#include "broker/metadata/features.h"
+#include "broker/metadata/topic_name.h"
+#include "broker/server/handlers/cluster_view.h"
+#include "broker/server/handlers/forward.h"
 
 namespace faultline {
+namespace {
 
-protocol::FindCoordinatorResponse handle(HandlerContext, const protocol::FindCoordinatorRequest& request) {
-  constexpr std::string_view why = "this broker has no group or transaction coordinator";
-  protocol::FindCoordinatorResponse response;
-  response.error_code = ErrorCode::coordinator_not_available;
-  response.error_message = std::string(why);
-  response.node_id = -1;
-  response.port = -1;
-  response.coordinators.reserve(request.coordinator_keys.size());
+using FoundCoordinator = protocol::FindCoordinatorResponse::Coordinator;
+
+constexpr TracePoint internal_topic_refused{"coordinator.topic_refused", TraceLevel::warning};
+
+/// The topic for keys of that type, created if need be. Suspends.
+Outcome<std::string_view> coordinator_topic(HandlerContext context, std::int8_t key_type) {
+  constexpr std::int32_t patience_ms = 3000;
+  if (key_type != 0 && key_type != 1)
+    return Refusal(ErrorCode::invalid_request, "there are coordinators of groups and of transactions");
+  const std::string_view name = key_type == 0 ? metadata::offsets_topic : metadata::transactions_topic;
+  if (level_of(context.broker.image(), metadata::metadata_version) < metadata::metadata_version_of_coordinators) {
+    return Refusal(ErrorCode::coordinator_not_available, "coordinators begin when all registered brokers are upgraded");
+  }
+  if (context.broker.image().topic(name) != nullptr) return name;
+  protocol::CreateTopicsRequest request;
+  request.timeout_ms = patience_ms;
+  request.topics.push_back(internal_topic(context.broker.config(), name));
+  for (const auto& answer : forward(context, request).topics) {
+    if (answer.error_code == ErrorCode::none || answer.error_code == ErrorCode::topic_already_exists) continue;
+    const std::string why = answer.error_message.value_or(std::string(to_string(answer.error_code)));
+    context.env.trace.emit(internal_topic_refused, {{"topic", name}, {"why", why}});
+    return Refusal(ErrorCode::coordinator_not_available, std::string(name) + " cannot be created yet: " + why);
+  }
+  return name;
+}
+
+FoundCoordinator coordinator_of(HandlerContext context, const Outcome<std::string_view>& topic_name, const std::string& key) {
+  if (!topic_name) return {key, -1, "", -1, topic_name.error().code, topic_name.error().message};
+  const metadata::ClusterImage& image = context.broker.image();
+  metadata::BrokerId leader = replication::no_broker;
+  if (const metadata::TopicImage* topic = image.topic(*topic_name); topic != nullptr && !topic->partitions.empty()) {
+    leader = image.partition(topic->id, coordinator::partition_of_key(key, topic->partitions.size()))->leader;
+  }
+  if (!is_alive(image, leader, context.caller.listener)) {
+    return {key, -1, "", -1, ErrorCode::coordinator_not_available, "the coordinator's partition has no leader"};
+  }
+  const metadata::Endpoint& endpoint = *client_endpoint(*image.broker(leader), context.caller.listener);
+  return {key, leader, endpoint.host, endpoint.port, ErrorCode::none, std::nullopt};
+}
+
+}  // namespace
+
+protocol::FindCoordinatorResponse handle(HandlerContext context, const protocol::FindCoordinatorRequest& request) {
+  wait_for_likely_failover(context);
+  const Outcome<std::string_view> topic = coordinator_topic(context, request.key_type);
+  // Each version has either the single key or the list, and its encoder leaves the other out.
+  const FoundCoordinator single = coordinator_of(context, topic, request.key);
+  protocol::FindCoordinatorResponse response{0, single.error_code, single.error_message, single.node_id, single.host, single.port,
+                                             {}};
   for (const std::string& key : request.coordinator_keys) {
     give_way();
-    response.coordinators.push_back({key, -1, "", -1, ErrorCode::coordinator_not_available, std::string(why)});
+    response.coordinators.push_back(coordinator_of(context, topic, key));
   }
   return response;
 }

@@ -34,6 +34,14 @@ Result<> wait_for_metadata(HandlerContext context, const std::function<bool()>& 
   return {};
 }
 
+void wait_for_likely_failover(HandlerContext context) {
+  constexpr Duration step = 5ms;
+  constexpr int steps_max = 60;
+  for (int steps = 0; steps < steps_max && context.broker.peers().failover_is_likely(); ++steps) {
+    if (!sleep_until(after(context.env.clock.now(), step))) return;
+  }
+}
+
 void while_wanted(HandlerContext context, const std::function<void()>& work) {
   Event finished_or_unwanted;
   bool finished = false;

@@ -28,6 +28,10 @@ Time deadline_of(HandlerContext context, const Request& request) {
 /// Suspends until `holds()`, which is asked whenever this broker has carried out newer metadata. Errors: timed_out, cancelled.
 Result<> wait_for_metadata(HandlerContext context, const std::function<bool()>& holds, Time deadline);
 
+/// Clients ask as soon as their connection to a killed leader breaks, some milliseconds before there is a new one. If the answer
+/// named the old leader, they would back off for up to a second before they ask again.
+void wait_for_likely_failover(HandlerContext context);
+
 /// Runs `work` in a fiber of its own and waits for it. If the client disconnects or the broker stops, cancels it after a short
 /// time. Suspends.
 void while_wanted(HandlerContext context, const std::function<void()>& work);

@@ -52,10 +52,10 @@ struct FetchAnswer {
 Result<FetchAnswer> handle_fetch(HandlerContext context, const protocol::FetchRequest& request, protocol::Version version);
 
 /// Checks and appends the records. Returns: a function that waits until they are as safe as the request asks, and gives the
-/// response. It keeps `memory`.
+/// response. It keeps `memory`. Topics of `request` that go by their ids get their names.
 /// Errors of that function: closed, with acks=0: there is no response to carry an error, so the connection has to be closed.
 using FinishProduce = std::function<Result<protocol::ProduceResponse>()>;
-FinishProduce start_produce(HandlerContext context, const protocol::ProduceRequest& request, protocol::Version version,
+FinishProduce start_produce(HandlerContext context, protocol::ProduceRequest& request, protocol::Version version,
                             MemoryCharge memory);
 
 }  // namespace faultline

@@ -134,16 +134,6 @@ void describe_wanted(HandlerContext context, const std::vector<MetadataRequest::
   }
 }
 
-// Clients ask as soon as their connection to a killed leader breaks, some milliseconds before there is a new one. If the answer
-// named the old leader, they would back off for up to a second before they ask again.
-void wait_for_likely_failover(HandlerContext context) {
-  constexpr Duration step = 5ms;
-  constexpr int steps_max = 60;
-  for (int steps = 0; steps < steps_max && context.broker.peers().failover_is_likely(); ++steps) {
-    if (!sleep_until(after(context.env.clock.now(), step))) return;
-  }
-}
-
 }  // namespace
 
 MetadataResponse handle(HandlerContext context, const MetadataRequest& request, protocol::Version version) {

@@ -37,6 +37,12 @@ void refuse(ProducedPartition& answer, const Refusal& refusal) {
   if (!refusal.message.empty()) answer.error_message = refusal.message;
 }
 
+void name_topics(const metadata::ClusterImage& image, ProduceRequest& request) {
+  for (ProduceRequest::Topic& topic : request.topic_data) {
+    if (const metadata::TopicImage* known = image.topic(topic.topic_id)) topic.name = known->name;
+  }
+}
+
 /// A batch that cannot be read is left to the partition to refuse.
 bool has_made_up_producer(HandlerContext context, const protocol::Records& records) {
   const Result<protocol::BatchView> batch = protocol::BatchView::parse(records.joined());
@@ -64,7 +70,9 @@ ProducedPartition append_one(HandlerContext context, Started& started, const Pro
     return answer;
   }
   Outcome<std::shared_ptr<Partition>> found =
-      context.broker.replicas().partition(request.topic_data[topic_index].name, wanted.index);
+      version > protocol::last_produce_version_by_name
+          ? context.broker.replicas().partition(request.topic_data[topic_index].topic_id, wanted.index)
+          : context.broker.replicas().partition(request.topic_data[topic_index].name, wanted.index);
   if (!found) {
     refuse(answer, found.error());
     return answer;
@@ -121,14 +129,15 @@ Result<ProduceResponse> finish(HandlerContext context, Started& started, std::in
 
 }  // namespace
 
-FinishProduce start_produce(HandlerContext context, const ProduceRequest& request, protocol::Version version,
-                            MemoryCharge memory) {
+FinishProduce start_produce(HandlerContext context, ProduceRequest& request, protocol::Version version, MemoryCharge memory) {
   auto started = std::make_shared<Started>();  // shared only because std::function must be copyable
+  if (version > protocol::last_produce_version_by_name) name_topics(context.broker.image(), request);
   started->memory = std::move(memory);
   started->deadline = after(context.env.clock.now(), std::chrono::milliseconds(std::max(request.timeout_ms, 0)));
   for (std::size_t t = 0; t < request.topic_data.size(); ++t) {
     ProduceResponse::Topic topic;
     topic.name = request.topic_data[t].name;
+    topic.topic_id = request.topic_data[t].topic_id;
     for (const auto& wanted : request.topic_data[t].partition_data) {
       topic.partition_responses.push_back(
           append_one(context, *started, request, t, wanted, topic.partition_responses.size(), version));

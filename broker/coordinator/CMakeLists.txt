@@ -1,0 +1,1 @@
+faultline_component(coordinator broker/coordinator DEPS machine replica config client runtime)

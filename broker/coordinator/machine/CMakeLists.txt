@@ -1,0 +1,1 @@
+faultline_component(machine broker/coordinator/machine DEPS metadata protocol base)

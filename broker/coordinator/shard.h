@@ -1,0 +1,150 @@
+// Shard: one state machine on one partition of an internal topic, from its load until this broker stops leading the partition.
+//
+//   loading   waits until the high watermark has reached the log end, and replays the log     COORDINATOR_LOAD_IN_PROGRESS
+//   serving   takes steps for requests and timers, and appends their records
+//   over      the leader epoch has ended, or the log has lost an append                       NOT_COORDINATOR
+//
+// A step and its append happen without a suspension, so the machine always equals the replay of the log up to its end. An answer
+// leaves when the watermark has passed everything that the machine knew at its step. After a timeout the state stays: the records
+// may still be committed. Decision: docs/decisions/0016-coordinators.md.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <utility>
+
+#include "base/exhibit.h"
+#include "broker/coordinator/machine/state_machine.h"
+#include "broker/log/tickets.h"
+#include "broker/protocol/outcome.h"
+#include "broker/protocol/record_batch.h"
+#include "runtime/env.h"
+#include "runtime/sync.h"
+
+namespace faultline {
+class Partition;
+class Replicas;
+}  // namespace faultline
+
+namespace faultline::coordinator {
+
+/// What coordinators need of their broker. All of it outlives them.
+struct CoordinatorHost {
+  Env& env;
+  Replicas& replicas;
+  const metadata::ClusterImage& image;
+  Duration commit_timeout{};  // offsets.commit.timeout.ms
+  Exhibits exhibits;
+};
+
+class Shard;
+
+/// What differs between the kinds of coordinators. The functions must not suspend.
+struct ShardKind {
+  std::string_view topic;
+  std::function<std::unique_ptr<StateMachine>()> make_machine;
+  /// Called after each step, when its records are appended but not yet committed. May be empty.
+  std::function<void(Shard&)> stepped = {};
+};
+
+/// Shared with the requests that wait on it.
+class Shard : public std::enable_shared_from_this<Shard> {
+ public:
+  /// Requires: `partition` leads. `host`, `kind` and `random` outlive this.
+  Shard(const CoordinatorHost& host, const ShardKind& kind, RandomStream& random, std::shared_ptr<Partition> partition);
+
+  /// Loads, then runs the machine's timers until the shard is over. Suspends. Returns: why it is over.
+  Refusal run();
+  /// Makes run() look at the partition's role and at the metadata.
+  void wake() { news_.set(); }
+
+  Partition& partition() const { return *partition_; }
+  /// The coordinator epoch: the partition's leader epoch.
+  std::int32_t epoch() const { return epoch_; }
+  /// Errors: COORDINATOR_LOAD_IN_PROGRESS, NOT_COORDINATOR.
+  Outcome<> check_serving();
+  /// Requires: `Machine` is what the kind makes.
+  template <class Machine>
+  Machine& machine() const {
+    return static_cast<Machine&>(*machine_);
+  }
+
+  /// Calls `decision(machine, step)` and appends its records. Does not suspend. Returns: what it returned, which may rest on
+  /// records that are not committed. Errors: as check_serving().
+  template <class Machine, class Decision>
+  Outcome<std::invoke_result_t<Decision, Machine&, Step&>> step(Decision&& decision) {
+    const NoSuspend atomic;
+    TRY(check_serving());
+    Step taken = begin_step();
+    if constexpr (std::is_void_v<std::invoke_result_t<Decision, Machine&, Step&>>) {
+      decision(machine<Machine>(), taken);
+      return end_step(taken);
+    } else {
+      auto answer = decision(machine<Machine>(), taken);
+      TRY(end_step(taken));
+      return {boost::system::in_place_value, std::move(answer)};
+    }
+  }
+
+  /// step(), then wait_committed(). While records that have timed out are still not committed, it takes no step.
+  template <class Machine, class Decision>
+  Outcome<std::invoke_result_t<Decision, Machine&, Step&>> decide(Decision&& decision) {
+    TRY(check_not_stalled());
+    auto answer = step<Machine>(std::forward<Decision>(decision));
+    if (answer) TRY(wait_committed());
+    return answer;
+  }
+
+  /// Suspends until all that the machine knows now is committed.
+  /// Errors: COORDINATOR_NOT_AVAILABLE (not in time), NOT_COORDINATOR (also if cancelled). The outcome is unknown after both.
+  Outcome<> wait_committed();
+  Outcome<> wait_committed(Time deadline);
+
+  /// Proves that no other broker had taken over when this was called. Reads that must not be stale call it first: a broker that is
+  /// cut off does not learn of its successor. Suspends. Errors: as wait_committed().
+  Outcome<> confirm_leading();
+
+  /// Suspends until a step wakes `ticket`, the shard is over, or other code sets `wakeup`; the caller then asks the machine.
+  /// Errors: NOT_COORDINATOR (also if cancelled), REQUEST_TIMED_OUT.
+  Outcome<> wait_woken(Ticket ticket, Event& wakeup, Time deadline = no_deadline);
+
+  /// The caller has appended a transaction marker to the partition. Requires: no suspension since check_serving() passed.
+  void marker_appended(std::int64_t producer_id, bool committed);
+
+  /// A new machine that has replayed the log up to its present end. Suspends. Errors: as wait_committed() and Partition::read().
+  Outcome<std::unique_ptr<StateMachine>> replayed(Time deadline);
+
+ private:
+  Outcome<> load();
+  Outcome<> run_timers();
+  Outcome<> replay_into(StateMachine& machine, Time deadline, bool stop_short);
+  Outcome<> check_leading();
+  Outcome<> check_not_stalled();
+  Refusal end(std::string why);
+  Outcome<> append(const protocol::BatchView& batch);
+  Step begin_step();
+  Outcome<> end_step(const Step& step);
+
+  // Constant after construction.
+  const CoordinatorHost& host_;
+  const ShardKind& kind_;
+  RandomStream& random_;
+  const std::shared_ptr<Partition> partition_;
+  const std::int32_t epoch_;
+  const std::unique_ptr<StateMachine> machine_;
+  // Volatile.
+  bool loaded_ = false;
+  std::string why_over_;             // empty until the shard is over
+  AppendTicket last_append_;         // what the machine knows of the log
+  std::int64_t overdue_end_ = 0;     // of the records that a request has waited for in vain
+  Time sleeps_until_ = no_deadline;  // run()
+  Event news_;
+  std::multimap<Ticket, Event*> waiting_;
+};
+
+}  // namespace faultline::coordinator

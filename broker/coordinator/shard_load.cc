@@ -1,0 +1,73 @@
+// Loading: a state machine gets the committed records of its partition, in order.
+#include "broker/coordinator/shard.h"
+#include "broker/protocol/marker.h"
+#include "broker/protocol/record.h"
+#include "broker/replica/partition.h"
+
+namespace faultline::coordinator {
+namespace {
+
+constexpr TracePoint shard_loaded{"coordinator.loaded", TraceLevel::info};
+constexpr TracePoint record_skipped{"coordinator.record_skipped", TraceLevel::warning};
+
+constexpr std::size_t load_bytes = 256 * 1024;
+
+Result<> replay_record(StateMachine& machine, const protocol::BatchView& batch, const protocol::RawRecord& record,
+                       std::int64_t offset) {
+  if (!record.key) return Error(Errc::malformed, "no key");
+  if (const std::optional<protocol::MarkerRecord> marker = protocol::read_marker(batch)) {
+    machine.replay_marker(batch.producer_id(), marker->commit);
+    return {};
+  }
+  LoggedRecord logged{*record.key, record.value, offset};
+  if (batch.is_transactional()) logged.producer_id = batch.producer_id();
+  Bytes headers = record.headers;
+  if (protocol::RawHeader first; protocol::read_raw_header(headers, first)) logged.header = first.value.value_or(Bytes());
+  return machine.replay(logged);
+}
+
+/// Returns: the offset behind the last batch.
+Result<std::int64_t> replay_batches(StateMachine& machine, const Slice& bytes, const Partition& partition, Trace& trace) {
+  std::int64_t end = 0;
+  protocol::BatchIterator batches(bytes);
+  while (const std::optional<protocol::BatchView> batch = TRY(batches.next())) {
+    protocol::RecordIterator records = TRY(protocol::RecordIterator::open(*batch));
+    for (protocol::RawRecord record; TRY(records.next(record)); give_way()) {
+      const std::int64_t offset = records.offset_of(record);
+      const Result<> taken = replay_record(machine, *batch, record, offset);
+      if (!taken)
+        trace.emit(record_skipped, {{"partition", partition.name()}, {"offset", offset}, {"error", to_string(taken.error())}});
+    }
+    end = batch->next_offset();
+  }
+  return end;
+}
+
+}  // namespace
+
+Outcome<> Shard::replay_into(StateMachine& machine, Time deadline, bool stop_short) {
+  for (std::int64_t offset = partition_->log_start_offset(); offset < last_append_.end_offset;) {
+    TRY(wait_committed(deadline));
+    const PartitionRead read = TRY(partition_->read(offset, stop_short ? 1024 : load_bytes, true));
+    const Result<std::int64_t> end = replay_batches(machine, read.records.joined(), *partition_, host_.env.trace);
+    if (!end) return Refusal(end.error());
+    offset = read.records.empty() ? read.high_watermark : *end;
+    if (stop_short) break;  // the mistake: the first read is taken for the whole log
+  }
+  return check_leading();
+}
+
+Outcome<> Shard::load() {
+  TRY(replay_into(*machine_, no_deadline, host_.exhibits.on(Exhibit::kafka_5600)));
+  loaded_ = true;
+  host_.env.trace.emit(shard_loaded, {{"partition", partition_->name()}, {"epoch", epoch_}, {"end", last_append_.end_offset}});
+  return step<StateMachine>(std::mem_fn(&StateMachine::loaded));
+}
+
+Outcome<std::unique_ptr<StateMachine>> Shard::replayed(Time deadline) {
+  std::unique_ptr<StateMachine> machine = kind_.make_machine();
+  TRY(replay_into(*machine, deadline, false));
+  return machine;
+}
+
+}  // namespace faultline::coordinator

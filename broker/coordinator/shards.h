@@ -1,0 +1,42 @@
+// Shards: the one driver of all coordinators. It keeps a Shard for each partition of an internal topic that this broker leads, and
+// finds the one that holds a key.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string_view>
+#include <vector>
+
+#include "broker/coordinator/shard.h"
+
+namespace faultline::coordinator {
+
+class Shards {
+ public:
+  Shards(const CoordinatorHost& host, ShardKind kind);
+
+  /// Follows the leadership of the topic's partitions. Errors: cancelled.
+  Result<> run();
+
+  /// The shard that serves a group id or transactional id.
+  /// Errors: NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS (also if the metadata name this broker, and it does not lead yet).
+  Outcome<std::shared_ptr<Shard>> of_key(std::string_view key) const;
+  Outcome<std::shared_ptr<Shard>> of_partition(std::int32_t index) const;
+  /// Errors: COORDINATOR_LOAD_IN_PROGRESS, if any of them does not serve yet.
+  Outcome<std::vector<std::shared_ptr<Shard>>> all() const;
+
+ private:
+  std::int32_t partition_count() const;
+  std::shared_ptr<Partition> led_partition(std::int32_t index) const;
+  void keep_loaded(std::int32_t index);
+
+  // Constant after construction.
+  const CoordinatorHost host_;
+  const ShardKind kind_;
+  // Volatile.
+  RandomStream random_;
+  std::map<std::int32_t, std::shared_ptr<Shard>> shards_;  // an entry for each fiber; nullptr between two loads
+};
+
+}  // namespace faultline::coordinator
