@@ -153,6 +153,12 @@ inline constexpr std::array exhibit_cards{
                 "a record of an aborted transaction supersedes older ones", "compaction ignores it"},
 };
 
+/// Listed in base/mutant.h.
+enum class Mutant : std::uint8_t;
+
+/// The mutant that a whole test program runs with. Only the main() of the unit tests sets it, before the first test.
+inline constinit std::optional<Mutant> mutant_under_test;
+
 /// Which exhibits are on. None, unless a test or a simulated run says so.
 class Exhibits {
  public:
@@ -163,8 +169,11 @@ class Exhibits {
 
   /// Whether the mistake is to be made. Only the code that makes it asks; for kafka-14154 also the code that would avoid it.
   constexpr bool on(Exhibit exhibit) const { return (bits_ & bit(exhibit)) != 0; }
-  constexpr bool none() const { return bits_ == 0; }
+  constexpr bool none() const { return bits_ == 0 && !mutant_; }
   constexpr void insert(Exhibit exhibit) { bits_ |= bit(exhibit); }
+  bool on(Mutant mutant) const { return mutant_ == mutant || mutant_under_test == mutant; }
+  /// There is one mutant at a time: it replaces the one before.
+  constexpr void insert(Mutant mutant) { mutant_ = mutant; }
 
   constexpr bool operator==(const Exhibits&) const = default;
 
@@ -172,6 +181,7 @@ class Exhibits {
   static constexpr std::uint64_t bit(Exhibit exhibit) { return std::uint64_t{1} << static_cast<unsigned>(exhibit); }
 
   std::uint64_t bits_ = 0;
+  std::optional<Mutant> mutant_;
 };
 
 constexpr const ExhibitCard& card_of(Exhibit exhibit) { return exhibit_cards[static_cast<std::size_t>(exhibit)]; }

@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/mutant.h"
+#include "base/reachable.h"
 #include "broker/controller/controller.h"
 #include "broker/controller/reassignment.h"
 
@@ -28,6 +30,7 @@ Outcome<std::vector<BrokerId>> Controller::eligible_isr(const AlterPartition& re
   for (const IsrMember& member : request.isr) {
     const BrokerRecord* broker = image_.broker(member.broker_id);
     const bool there = broker != nullptr && (broker->active() || config_.exhibits.on(Exhibit::kafka_13916));
+    if (there && broker->broker_epoch != member.broker_epoch) reachable(Mark::old_incarnation_proposed);
     const bool same_incarnation = there && (broker->broker_epoch == member.broker_epoch || config_.exhibits.on(Exhibit::kip_903));
     if (!same_incarnation) {
       return Refusal(ErrorCode::ineligible_replica,
@@ -43,13 +46,15 @@ Outcome<PartitionRecord> Controller::alter_partition(const AlterPartition& reque
   if (found == nullptr) return Refusal(ErrorCode::unknown_topic_id);
   const PartitionRecord partition = *found;
   if (request.leader_epoch > partition.leader_epoch || request.partition_epoch > partition.partition_epoch) {
+    reachable(Mark::controller_behind_leader);
     // The mistake: a controller that is behind takes a newer epoch for an old one.
     if (config_.exhibits.on(Exhibit::kafka_14154)) return Refusal(ErrorCode::fenced_leader_epoch);
     return Refusal(ErrorCode::not_controller, "the leader knows of a later epoch: this controller is not the active one");
   }
   if (request.leader_epoch < partition.leader_epoch) return Refusal(ErrorCode::fenced_leader_epoch);
   if (partition.leader != request.leader) return Refusal(ErrorCode::invalid_request, "another broker leads the partition");
-  if (request.partition_epoch != partition.partition_epoch) return Refusal(ErrorCode::invalid_update_version);
+  if (request.partition_epoch != partition.partition_epoch && !config_.exhibits.on(Mutant::controller_ignores_partition_epoch))
+    return Refusal(ErrorCode::invalid_update_version);
 
   PartitionChange wanted;
   wanted.isr = TRY(eligible_isr(request, partition));

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <utility>
+#include "base/mutant.h"
+#include "base/reachable.h"
 
 namespace faultline::controller {
 
@@ -60,8 +62,9 @@ class Settlement {
   void find_eligible() {
     next_.elr.clear();
     next_.last_known_elr.clear();
-    if (isr_is_large_enough()) return;
-    const std::vector<BrokerId> had_all = change_.forget_elr ? before_.isr : united(before_.isr, before_.elr);
+    if (isr_is_large_enough() && !rules_.exhibits.on(Mutant::controller_keeps_elr)) return;
+    const std::vector<BrokerId> had_all =
+        change_.forget_elr || rules_.exhibits.on(Mutant::controller_forgets_elr) ? before_.isr : united(before_.isr, before_.elr);
     const auto still_has_all = [&](BrokerId id) { return contains(next_.replicas, id) && !contains(next_.isr, id) && !lost(id); };
     next_.elr = filtered(had_all, still_has_all);
     if (rules_.exhibits.on(Exhibit::kip_966)) trust_the_last();
@@ -85,8 +88,9 @@ class Settlement {
 
   BrokerId clean_candidate() const {
     const std::vector<BrokerId>& candidates = next_.isr.empty() ? next_.elr : next_.isr;
+    const bool any = rules_.exhibits.on(Mutant::controller_elects_any_replica);
     const auto first = std::find_if(next_.replicas.begin(), next_.replicas.end(),
-                                    [&](BrokerId id) { return contains(candidates, id) && present(id); });
+                                    [&](BrokerId id) { return (any || contains(candidates, id)) && present(id); });
     return first == next_.replicas.end() ? no_broker : *first;
   }
 
@@ -109,7 +113,8 @@ class Settlement {
 
   void elect() {
     const bool may_stay = contains(next_.isr, next_.leader);
-    const bool preferred = change_.election == Election::preferred && contains(next_.isr, next_.replicas.front());
+    const bool preferred = change_.election == Election::preferred && (contains(next_.isr, next_.replicas.front()) ||
+                                                                       rules_.exhibits.on(Mutant::controller_prefers_lagging));
     if (preferred) {
       next_.leader = next_.replicas.front();
     } else if (!may_stay) {
@@ -119,6 +124,7 @@ class Settlement {
     if (next_.leader == no_broker) return ask_all_replicas();
     if (contains(next_.isr, next_.leader)) return;
     next_.isr = {next_.leader};
+    reachable(Mark::elected_from_elr, next_.leader);
     std::erase(next_.elr, next_.leader);
     if (!isr_is_large_enough()) return;
     next_.elr.clear();
@@ -137,10 +143,12 @@ class Settlement {
     next_.isr = {next_.leader};
     next_.elr.clear();
     next_.last_known_elr.clear();
+    reachable(Mark::elected_uncleanly);
     next_.recovering = true;
   }
 
   void number() {
+    if (rules_.exhibits.on(Mutant::controller_reuses_leader_epoch) && before_.leader == no_broker) return;
     const bool replica_removed =
         std::any_of(before_.replicas.begin(), before_.replicas.end(), [&](BrokerId id) { return !contains(next_.replicas, id); });
     if (next_.leader != before_.leader || replica_removed) ++next_.leader_epoch;

@@ -1,4 +1,6 @@
 // Appending: a decision that does not wait. The batch gets its offsets and goes into the tail cache and the queue of the writer.
+#include "base/mutant.h"
+#include "base/reachable.h"
 #include "broker/log/partition_log.h"
 
 namespace faultline {
@@ -40,7 +42,7 @@ Result<AppendInfo> PartitionLog::append_as_follower(const Slice& batches) {
   std::int64_t expected = first_offset_of(batches);
   // This log may have entered an epoch as a leader and written nothing in it. The log that it follows now does not have that
   // epoch.
-  epochs_.truncate_from(log_end_);
+  if (!config_.exhibits.on(Mutant::log_keeps_unused_epoch)) epochs_.truncate_from(log_end_);
   std::int32_t epoch = epochs_.latest().value_or(0);
   for (std::size_t at = 0; at < batches.size();) {
     const Result<BatchHeader> header = read_batch_header(batches.bytes().subspan(at));
@@ -85,6 +87,7 @@ void PartitionLog::enqueue(const BatchHeader& header, Slice batch) {
   const SegmentPtr& segment = segments_.active();
   segment->last_append = context_.clock.now();
   if (segment->assigned_bytes == 0) segment->first_append = segment->last_append;
+  if (segment->assigned_bytes == 0) reachable(Mark::segment_begins);
   segment->assigned_bytes += header.bytes;
   epochs_.assign(header.leader_epoch, header.base_offset);
   batch = tail_.add(header.base_offset, header.next_offset(), std::move(batch));

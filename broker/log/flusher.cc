@@ -5,6 +5,8 @@
 // after its data, and the durable end only moves when all of that has succeeded.
 #include <algorithm>
 
+#include "base/mutant.h"
+#include "base/reachable.h"
 #include "broker/log/own_fiber.h"
 #include "broker/log/partition_log.h"
 #include "broker/log/trace_points.h"
@@ -46,6 +48,7 @@ Result<> PartitionLog::flush_here() {
   const std::int64_t target = written_end_;
   if (target == durable_end_) return {};
   for (const SegmentPtr& segment : segments_.unsynced()) {
+    if (config_.exhibits.on(Mutant::log_syncs_active_only) && segment != segments_.active()) continue;
     if (const Result<> synced = segments_.sync(*segment); !synced) {
       sync_failed(synced.error());
       return synced;
@@ -65,6 +68,8 @@ Result<> PartitionLog::flush_here() {
 // written it. Those bytes are never trusted again: they are cut off if that is possible, else the log is fenced.
 void PartitionLog::sync_failed(const Error& cause) {
   if (cause == Errc::cancelled) return;
+  reachable(Mark::sync_failed);
+  if (config_.exhibits.on(Mutant::log_takes_back_shared)) shared_end_ = 0;
   if (cause == Errc::no_space && config_.group_commit() && std::max(shared_end_, acknowledged_end_) <= durable_end_) {
     take_back(durable_end_, cause);
   } else if (config_.exhibits.on(Exhibit::kafka_10778)) {

@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "base/check.h"
+#include "base/mutant.h"
 #include "broker/log/trace_points.h"
 
 namespace faultline {
@@ -106,7 +107,7 @@ Result<> LogSegments::sync(Segment& segment) {
   if (!synced && config_.exhibits.on(Exhibit::fsync_trap)) synced = file->sync(patience().deadline());
   TRY(synced);
   if (covered > segment.synced_bytes) TRY(file->check_in_place());
-  if (!segment.name_durable) {
+  if (!segment.name_durable && !config_.exhibits.on(Mutant::log_name_not_synced)) {
     TRY(context_.disk.sync_dir(directory_, patience().deadline()));
     segment.name_durable = true;
   }

@@ -1,6 +1,7 @@
 #include "broker/replica/isr_updates.h"
 
 #include <utility>
+#include "broker/replica/trace_points.h"
 
 #include "broker/replica/trace_points.h"
 
@@ -44,6 +45,9 @@ const Response::Topic::Partition* find(const Response& response, const TopicIdPa
 }  // namespace
 
 void IsrUpdates::submit(Partition& partition, const replication::IsrProposal& proposal) {
+  for (const replication::IsrMember& member : proposal.isr) {
+    emit_event(env_.trace, MemberProposed{partition.name(), proposal.partition_epoch, member.broker_epoch});
+  }
   pending_[partition.id()] = {partition.weak_from_this(), proposal};
   news_.set();
 }

@@ -1,6 +1,8 @@
 // Producing: a leader appends the batches of clients, and lets their requests wait until the records are safe.
 #include <algorithm>
 
+#include "base/mutant.h"
+#include "base/reachable.h"
 #include "broker/protocol/produced_batch.h"
 #include "broker/replica/partition.h"
 #include "broker/replica/produce_rules.h"
@@ -99,11 +101,12 @@ Outcome<std::optional<AppendedBatch>> Partition::judge_producer(const protocol::
     return producer_refusal(claimed, *refusal);
   }
   const auto* duplicate = std::get_if<replication::DuplicateBatch>(&verdict);
-  if (duplicate == nullptr) return std::optional<AppendedBatch>();
+  if (duplicate == nullptr || host_.exhibits.on(Mutant::replication_appends_duplicate)) return std::optional<AppendedBatch>();
   AppendedBatch appended;
   appended.base_offset = duplicate->original.base_offset;
   appended.log_append_time_ms = duplicate->original.timestamp_ms;
   emit_event(host_.env.trace, BatchRepeated{name_, duplicate->original.last_offset, high_watermark()});
+  reachable(Mark::duplicate_recognised);
   // The original may not be safe yet: the retry waits for it, too.
   const bool early = host_.exhibits.on(Exhibit::duplicate_acknowledged_early);
   appended.ticket = {log_->ticket_up_to(early ? log_->log_start() : duplicate->original.last_offset + 1), leader_epoch()};

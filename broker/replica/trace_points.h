@@ -71,4 +71,16 @@ struct WatermarkMoved {
                                      EventField("watermark", &WatermarkMoved::watermark)};
 };
 
+/// A leader asks the controller for an ISR with the broker that has this epoch.
+struct MemberProposed {
+  std::string_view directory;
+  std::int32_t partition_epoch = 0;
+  std::int64_t broker_epoch = 0;
+
+  static constexpr TracePoint point{"isr.member_proposed", TraceLevel::debug};
+  static constexpr std::tuple fields{EventField("log", &MemberProposed::directory),
+                                     EventField("partition_epoch", &MemberProposed::partition_epoch),
+                                     EventField("broker_epoch", &MemberProposed::broker_epoch)};
+};
+
 }  // namespace faultline

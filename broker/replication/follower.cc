@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "base/mutant.h"
+#include "base/reachable.h"
 #include "broker/replication/fetch_check.h"
 #include "broker/replication/leader.h"
 
@@ -36,11 +38,12 @@ FollowerStep Follower::first_step(const FollowerLog& log) const {
 
 FetchPosition Follower::position(const FollowerLog& log) const {
   const std::int32_t last = log.epochs.last_written(log.start, log.end).value_or(-1);
-  return {leader_epoch_, log.end, settled_ ? -1 : last};
+  return {leader_epoch_, log.end, settled_ || exhibits_.on(Mutant::replication_fetches_without_epoch) ? -1 : last};
 }
 
 FollowerStep Follower::judge(const FetchPosition& asked, const FetchAnswer& answer, const FollowerLog& log) {
   const bool late = asked.leader_epoch != leader_epoch_ || asked.fetch_offset != log.end;
+  if (late) reachable(Mark::fetch_answer_late);
   if (late && !exhibits_.on(Exhibit::kafka_7786)) return IgnoreAnswer{};
   const bool tells_start = answer.kind == FetchAnswer::Kind::records || answer.kind == FetchAnswer::Kind::out_of_range;
   if (tells_start && cannot_be_compared(log, exhibits_)) return StartOver{answer.log_start};
@@ -61,7 +64,7 @@ FollowerStep Follower::judge(const FetchPosition& asked, const FetchAnswer& answ
       return TruncateLog{point};
     }
     case FetchAnswer::Kind::out_of_range:
-      if (answer.log_start > log.end) return StartOver{answer.log_start};
+      if (answer.log_start > log.end && !exhibits_.on(Mutant::replication_never_starts_over)) return StartOver{answer.log_start};
       return FetchAgain{};
     case FetchAnswer::Kind::fenced_leader_epoch: awaits_metadata_ = true; return AwaitMetadata{};
     case FetchAnswer::Kind::other_error: return FetchAgain{};
@@ -71,6 +74,7 @@ FollowerStep Follower::judge(const FetchPosition& asked, const FetchAnswer& answ
 
 void Follower::appended(std::int64_t log_end, std::int64_t leader_watermark) {
   high_watermark_ = std::max(high_watermark_, std::min(leader_watermark, log_end));
+  if (exhibits_.on(Mutant::replication_follower_commits_all)) high_watermark_ = log_end;
   ENSURE(high_watermark_ <= log_end);
 }
 
@@ -92,7 +96,10 @@ std::int64_t truncation_point(const EpochEnd& leaders, const FollowerLog& log) {
   const EpochEnd own = log.epochs.end_offset_for(leaders.epoch, log.end);
   // Undefined: the leader's epoch is above all epochs of this log, so that the leader may have all of its records.
   const std::int64_t own_end = own == EpochEnd() ? log.end : own.end_offset;
-  if (own.epoch != leaders.epoch && own != EpochEnd()) return std::min(own_end, log.end);
+  if (own.epoch != leaders.epoch && own != EpochEnd()) {
+    reachable(Mark::epoch_unknown_to_follower);
+    return std::min(own_end, log.end);
+  }
   return std::min({leaders.end_offset, own_end, log.end});
 }
 

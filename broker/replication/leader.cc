@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/mutant.h"
+#include "base/reachable.h"
 
 namespace faultline::replication {
 
@@ -27,13 +29,14 @@ bool Leader::knows(const FollowerFetch& fetch) const {
   if (!followers_.contains(fetch.replica)) return false;
   const auto broker = brokers_.find(fetch.replica);
   if (fetch.broker_epoch == unknown_broker_epoch || broker == brokers_.end()) return true;
-  return fetch.broker_epoch >= broker->second.epoch;
+  return fetch.broker_epoch >= broker->second.epoch || config_.exhibits.on(Mutant::replication_serves_old_incarnation);
 }
 
 LeaderEffects Leader::fetched(const FollowerFetch& fetch, ReadOutcome read, const LeaderLog& log, Time now) {
   ENSURE(knows(fetch));
   log_ = log;
   FollowerProgress& follower = followers_.at(fetch.replica);
+  if (read == ReadOutcome::failed) reachable(Mark::follower_read_failed);
   if (read == ReadOutcome::done) {
     follower.fetched(fetch, log.end, now);
   } else if (config_.exhibits.on(Exhibit::kafka_8400)) {
@@ -69,7 +72,8 @@ LeaderEffects Leader::answered(const IsrAnswer& answer, Time now) {
   LeaderEffects effects;
   // Replicas that have left the ISR while it was below this minimum stay eligible: nothing may be committed without them.
   const bool news = answer.kind == IsrAnswer::Kind::accepted && answer.partition_epoch > learned_epoch_;
-  if (news) told_ = {answer.min_insync_replicas, answer.partition_epoch};
+  if (news && !config_.exhibits.on(Mutant::replication_ignores_told_minimum))
+    told_ = {answer.min_insync_replicas, answer.partition_epoch};
   effects.propose = isr_.answered(answer);
   effects.watermark_moved = advance_watermark(now);
   effects.isr_changed = isr_.committed().partition_epoch != before;
@@ -85,7 +89,7 @@ LeaderEffects Leader::learned(const PartitionState& state, std::int32_t min_insy
     if (id != config_.self) followers_.try_emplace(id);
   }
   std::erase_if(followers_, [&](const auto& entry) { return !contains(isr_.committed().replicas, entry.first); });
-  forget_old_incarnations(now);
+  if (!config_.exhibits.on(Mutant::replication_keeps_old_position)) forget_old_incarnations(now);
   LeaderEffects effects = settle(now);
   effects.isr_changed = newer || other_minimum;
   return effects;
@@ -126,9 +130,12 @@ bool Leader::enough_replicas() const {
 }
 
 bool Leader::advance_watermark(Time now) {
-  if (!enough_replicas()) return false;
-  std::int64_t least = log_.durable_end;
+  if (!enough_replicas() && !config_.exhibits.on(Mutant::replication_commits_below_minimum)) return false;
+  std::int64_t least = config_.exhibits.on(Mutant::replication_commits_unsynced) ? log_.end : log_.durable_end;
   for (const auto& [id, follower] : followers_) {
+    if (config_.exhibits.on(Mutant::replication_shrinks_alone) && lags(id, now)) continue;
+    if (config_.exhibits.on(Mutant::replication_ignores_joining) && !contains(isr_.committed().isr, id)) continue;
+    if (config_.exhibits.on(Mutant::replication_ignores_silent) && !follower.log_end()) continue;
     const bool waited_for =
         isr_.in_maximal(id) || (follower.caught_up(log_.end, now, config_.lag_time_max) && may_join(id, follower));
     if (waited_for) least = std::min(least, follower.log_end().value_or(-1));
@@ -147,11 +154,13 @@ bool Leader::may_join(BrokerId id, const FollowerProgress& progress) const {
 }
 
 // Otherwise records that a client has deleted could be read again when that follower leads.
-bool Leader::has_log_start(const FollowerProgress& progress) const { return progress.log_start().value_or(-1) >= log_.start; }
+bool Leader::has_log_start(const FollowerProgress& progress) const {
+  return progress.log_start().value_or(-1) >= log_.start || config_.exhibits.on(Mutant::replication_joins_with_deleted);
+}
 
 // While the ISR is below the minimum, replicas that have left it may still be eligible, and lead when they are back.
 std::optional<std::int64_t> Leader::low_watermark() const {
-  const bool others_eligible = !enough_replicas();
+  const bool others_eligible = !enough_replicas() && !config_.exhibits.on(Mutant::replication_deletes_without_elr);
   std::int64_t least = log_.start;
   for (const auto& [id, follower] : followers_) {
     const auto broker = brokers_.find(id);
@@ -174,7 +183,9 @@ bool Leader::belongs(BrokerId id, Time now) const {
   if (contains(isr_.committed().isr, id)) return true;
   const FollowerProgress& follower = followers_.at(id);
   const std::int64_t end = follower.log_end().value_or(-1);
-  return end >= high_watermark_ && end >= epoch_start_ && has_log_start(follower) && may_join(id, follower);
+  const bool has_committed = end >= high_watermark_ || config_.exhibits.on(Mutant::replication_joins_below_watermark);
+  const bool in_epoch = end >= epoch_start_ || config_.exhibits.on(Mutant::replication_joins_before_epoch);
+  return has_committed && in_epoch && has_log_start(follower) && may_join(id, follower);
 }
 
 // A follower that has not fetched from this leader yet has the broker epoch of the metadata.
@@ -192,6 +203,8 @@ std::optional<IsrProposal> Leader::propose_change(Time now) {
   if (std::ranges::all_of(committed.replicas, stays_as_it_is) && !isr_.must_propose()) return std::nullopt;
   std::vector<IsrMember> wanted;
   for (const BrokerId id : committed.replicas) {
+    if (!stays_as_it_is(id) && belongs(id, now)) reachable(Mark::isr_grows, id);
+    if (!stays_as_it_is(id) && !belongs(id, now)) reachable(Mark::isr_shrinks, id);
     if (belongs(id, now)) wanted.push_back(member(id));
   }
   return isr_.propose(std::move(wanted));
@@ -199,6 +212,7 @@ std::optional<IsrProposal> Leader::propose_change(Time now) {
 
 Completion Leader::completion_of(std::int32_t leader_epoch, std::int64_t end_offset) const {
   if (leader_epoch != this->leader_epoch()) return Completion::not_leader_or_follower;
+  if (config_.exhibits.on(Mutant::replication_acknowledges_one_early)) --end_offset;
   if (high_watermark_ < end_offset) return Completion::waiting;
   return enough_replicas() ? Completion::done : Completion::not_enough_replicas_after_append;
 }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/mutant.h"
 #include "base/sequence.h"
 
 namespace faultline::replication {
@@ -26,7 +27,8 @@ ProducerVerdict ProducerStates::judge(const ProducerBatch& batch, const Exhibits
   const auto found = entries_.find(batch.producer_id);
   if (found == entries_.end()) return AcceptBatch{};
   const ProducerEntry& entry = found->second;
-  if (batch.epoch < entry.epoch) return ProducerRefusal::invalid_producer_epoch;
+  if (batch.epoch < entry.epoch && !exhibits.on(Mutant::replication_accepts_old_producer))
+    return ProducerRefusal::invalid_producer_epoch;
   const bool same_epoch = batch.epoch == entry.epoch;
   // The mistake: without the remembered batches, a repeated batch looks out of order.
   if (same_epoch && !exhibits.on(Exhibit::redpanda_3039)) {
@@ -38,7 +40,8 @@ ProducerVerdict ProducerStates::judge(const ProducerBatch& batch, const Exhibits
   if (entry.transaction_start && !batch.transactional) return ProducerRefusal::transaction_open;
   const bool starts = !same_epoch || entry.batches().empty();
   const std::int32_t expected = starts ? 0 : sequence_after(entry.batches().back().last_sequence, 1);
-  if (batch.first_sequence != expected) return ProducerRefusal::out_of_order_sequence;
+  if (batch.first_sequence != expected && !exhibits.on(Mutant::replication_accepts_sequence_gap))
+    return ProducerRefusal::out_of_order_sequence;
   return AcceptBatch{};
 }
 

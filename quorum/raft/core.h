@@ -98,6 +98,8 @@ class Core {
   Index commit_index() const { return commit_; }
   /// Everything up to here is durable on this node.
   Index durable_index() const { return durability_.log_end(); }
+  /// Whether term and vote are durable on this node.
+  bool vote_is_durable() const { return durability_.hard_state_durable(); }
   const VoterSet& voters() const { return voters_.current(); }
   const VoterSet& voters_at_commit() const { return voters_.at(commit_); }
   bool is_voter() const { return voters().contains(self_); }

@@ -8,6 +8,8 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "base/mutant.h"
+#include "base/reachable.h"
 #include "quorum/raft/core.h"
 
 namespace faultline::raft {
@@ -34,6 +36,8 @@ void Core::on(const ReplicaKey& from, AppendRequest& request) {
   Follower* follower = follow(from, request.read_round);
   if (follower == nullptr) return;
   if (!skip_discarded(request)) return;
+  if (config_.exhibits.on(Mutant::raft_previous_term_ignored))
+    request.previous.term = log_.term_at(request.previous.index).value_or(Term());
   if (!log_.has(request.previous)) {
     const Position hint = log_.last_not_after(request.previous);
     send(from, AppendRejected{.previous = request.previous.index, .hint = hint, .read_round = follower->read_round});
@@ -42,7 +46,7 @@ void Core::on(const ReplicaKey& from, AppendRequest& request) {
   const Index end = request.previous.index + static_cast<std::int64_t>(request.entries.size());
   if (!accept_entries(request.entries, end)) return;
   follower->received = std::max(follower->received, end);
-  commit_to(std::min(request.commit, end));
+  commit_to(std::min(request.commit, config_.exhibits.on(Mutant::raft_commits_unmatched) ? log_.last().index : end));
   answer_leader();
 }
 
@@ -57,6 +61,7 @@ bool Core::skip_discarded(AppendRequest& request) const {
 }
 
 bool Core::accept_entries(std::vector<Entry>& entries, Index end) {
+  if (!entries.empty() && end < log_.last().index) reachable(Mark::append_overtaken);
   // Exhibit redpanda-17731: the end of a delayed append is taken for the end of the log.
   const bool cut = config_.exhibits.on(Exhibit::redpanda_17731) && !entries.empty() && end < log_.last().index;
   if (cut && !truncate_behind(end)) return false;
@@ -73,10 +78,12 @@ bool Core::truncate_behind(Index index) {
     fail(fmt::format("asked to truncate to {}, but {} is committed", index.value(), commit_.value()));
     return false;
   }
+  reachable(Mark::entries_truncated);
+  if (voters_.changed_at() > index) reachable(Mark::voter_change_truncated);
   write_sequence();
   effects_.writes.truncate_to = index;
   log_.truncate_to(index);
-  voters_.truncate_to(index);
+  if (!config_.exhibits.on(Mutant::raft_keeps_cut_voters)) voters_.truncate_to(index);
   durability_.truncated_to(index);
   auto& follower = std::get<Follower>(role_);
   follower.received = std::min(follower.received, index);
@@ -87,9 +94,10 @@ bool Core::truncate_behind(Index index) {
 /// durable.
 void Core::answer_leader() {
   auto& follower = std::get<Follower>(role_);
-  follower.owes_answer = !durability_.hard_state_durable();
+  follower.owes_answer = !durability_.hard_state_durable() && !config_.exhibits.on(Mutant::raft_answers_in_unsynced_term);
   if (follower.owes_answer) return;
   follower.acknowledged = std::min(follower.received, durability_.log_end());
+  if (config_.exhibits.on(Mutant::raft_acknowledges_unsynced)) follower.acknowledged = follower.received;
   send(*follower.leader, AppendAccepted{.received = follower.received,
                                         .durable = follower.acknowledged,
                                         .read_round = follower.read_round,

@@ -6,6 +6,8 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "base/mutant.h"
+#include "base/reachable.h"
 #include "quorum/raft/core.h"
 
 namespace faultline::raft {
@@ -14,7 +16,7 @@ Refusal Core::may_change_voters() const {
   const auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr) return Refusal::not_leader;
   if (leader->transfer) return Refusal::transferring;
-  if (voters_.changed_at() > commit_) return Refusal::change_in_progress;
+  if (voters_.changed_at() > commit_ && !config_.exhibits.on(Mutant::raft_two_voter_changes)) return Refusal::change_in_progress;
   // Exhibit raft-single-server-change.
   const bool committed_in_term = commit_ >= leader->first;
   if (!committed_in_term && !config_.exhibits.on(Exhibit::raft_single_server_change)) return Refusal::term_not_committed;
@@ -23,6 +25,7 @@ Refusal Core::may_change_voters() const {
 
 void Core::change_voters(VoterSet voters) {
   const Index first = next_after(log_.last().index);
+  reachable(Mark::voters_change);
   append(VotersChanged{std::move(voters)});
   track_voters();
   appended_since(first);
@@ -36,7 +39,8 @@ void Core::on(const AddVoter& add) {
   const auto peer = peers.find(add.voter.key);
   if (peer != peers.end() && peer->second.votes_only) return outcome(Refusal::votes_only);
   // A voter that has to catch up first would stop commits until it has (thesis 4.2.1).
-  const bool caught_up = peer != peers.end() && peer->second.match >= commit_;
+  const bool caught_up =
+      peer != peers.end() && (peer->second.match >= commit_ || config_.exhibits.on(Mutant::raft_adds_lagging_voter));
   if (!caught_up || !has_answered_since_asked(peer->first, peer->second)) return outcome(Refusal::not_caught_up);
   change_voters(voters().with(add.voter));
 }
@@ -68,7 +72,8 @@ void Core::on(const RemoveVoter& remove) {
   // The remaining voters are in force at once. If a majority of them does not answer, there can be no leader any more to correct
   // the mistake.
   const VoterSet left = voters().without(remove.voter);
-  if (!majority_answers(left)) return outcome(Refusal::majority_silent);
+  if (!majority_answers(left) && !config_.exhibits.on(Mutant::raft_removes_needed_voter))
+    return outcome(Refusal::majority_silent);
   if (!any_may_lead(left)) return outcome(Refusal::none_would_lead);
   change_voters(left);
 }
