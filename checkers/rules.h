@@ -19,6 +19,8 @@ namespace anomaly {
 inline constexpr std::string_view two_votes_in_term = "two-votes-in-term";
 inline constexpr std::string_view vote_for_older_log = "vote-for-older-log";
 inline constexpr std::string_view committed_by_minority = "committed-by-minority";
+inline constexpr std::string_view vote_not_durable = "vote-not-durable";
+inline constexpr std::string_view voters_changed_too_early = "voters-changed-too-early";
 inline constexpr std::string_view committed_of_older_term = "committed-of-older-term";
 inline constexpr std::string_view two_leaders_in_term = "two-leaders-in-term";
 inline constexpr std::string_view term_went_back = "term-went-back";

@@ -127,6 +127,7 @@ NodeId World::add_node(std::string name, std::vector<std::string> hosts, Program
 std::size_t World::node_count() const { return state_->nodes.size(); }
 const std::string& World::name_of(NodeId node) const { return state_->node(node).name(); }
 bool World::is_running(NodeId node) const { return state_->node(node).running(); }
+NodeId World::current_node() const { return state_->running == nullptr ? no_node : state_->running->id(); }
 Env& World::env(NodeId node) { return state_->node(node).env(); }
 Time World::now() const { return state_->kernel.now; }
 const Options& World::options() const { return state_->kernel.options; }

@@ -57,6 +57,8 @@ class World {
   std::size_t node_count() const;
   const std::string& name_of(NodeId node) const;
   bool is_running(NodeId node) const;
+  /// The node whose turn it is; no_node between turns.
+  NodeId current_node() const;
   /// The node's view of the world, for tests and probes. Requires: it has been started.
   Env& env(NodeId node);
 

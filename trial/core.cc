@@ -38,14 +38,19 @@ Core any_core(const Scenario& scenario, RandomStream random) {
   return core;
 }
 
-bool owes_progress(const TrialState& state, const Core& core, const std::string& topic, const metadata::PartitionRecord& record) {
+/// Why the partition owes the core no progress; empty if it does.
+std::string excuse_of(const TrialState& state, const Core& core, const std::string& topic,
+                      const metadata::PartitionRecord& record) {
   const auto in_core = [&](std::int32_t id) { return core.has_broker(id); };
   const auto any_in_core = [&](const std::vector<std::int32_t>& ids) { return std::any_of(ids.begin(), ids.end(), in_core); };
   const bool unclean = state.allows_unclean_election(topic);
   if (!any_in_core(record.isr) && !any_in_core(record.elr) && !(unclean && any_in_core(controller::replicas_before_move(record))))
-    return false;
+    return "all replicas that certainly have every committed record (ISR, ELR) are frozen";
   const auto there = static_cast<std::size_t>(std::count_if(record.replicas.begin(), record.replicas.end(), in_core));
-  return there >= replication::effective_min_isr(state.min_insync_replicas(topic), record.replicas.size());
+  const std::size_t needed = replication::effective_min_isr(state.min_insync_replicas(topic), record.replicas.size());
+  if (there >= needed) return {};
+  return "the majority has " + std::to_string(there) + " of its replicas, and min.insync.replicas asks for " +
+         std::to_string(needed);
 }
 
 }  // namespace
@@ -85,9 +90,21 @@ std::vector<TopicPartition> demanded(const TrialState& state, const Core& core, 
     const metadata::TopicImage* topic = image.topic(partition.topic);
     if (topic == nullptr) continue;
     const metadata::PartitionRecord& record = topic->partitions.at(static_cast<std::size_t>(partition.partition));
-    if (owes_progress(state, core, partition.topic, record)) partitions.push_back(partition);
+    if (excuse_of(state, core, partition.topic, record).empty()) partitions.push_back(partition);
   }
   return partitions;
+}
+
+std::vector<std::string> excuses(const TrialState& state, const Core& core, const metadata::ClusterImage& image) {
+  std::vector<std::string> sentences;
+  for (const TopicPartition& partition : state.partitions_of({})) {
+    const metadata::TopicImage* topic = image.topic(partition.topic);
+    const std::string excuse = topic == nullptr ? "its topic does not exist"
+                                                : excuse_of(state, core, partition.topic,
+                                                            topic->partitions.at(static_cast<std::size_t>(partition.partition)));
+    if (!excuse.empty()) sentences.push_back(to_string(partition) + ": " + excuse);
+  }
+  return sentences;
 }
 
 std::string not_settled(const Core& core, const metadata::ClusterImage& image) {

@@ -48,6 +48,7 @@ std::string CoreProof::missing_at(Time deadline) {
   };
   if (!state_.wait_until([&] { return nothing_missing(not_settled()); }, deadline)) return missing;
   demanded_ = demanded(state_, core_, *newest_image(core_servers()));
+  excused_ = excuses(state_, core_, *newest_image(core_servers()));
   state_.world.restart(admin_, Duration{});
   state_.world.restart(reader_, Duration{});
   if (!state_.wait_until([this] { return metadata_changed_; }, deadline)) return "no topic could be created and deleted";
@@ -106,7 +107,10 @@ void CoreProof::thaw() {
 }
 
 CoreReport CoreProof::report() const {
-  return {.frozen = core_.rest.size(), .partitions = state_.partitions_of({}).size(), .demanded = demanded_.size()};
+  return {.frozen = core_.rest.size(),
+          .partitions = state_.partitions_of({}).size(),
+          .demanded = demanded_.size(),
+          .excused = excused_};
 }
 
 }  // namespace faultline::trial

@@ -57,6 +57,7 @@ class CoreProof {
   Core core_;
   std::vector<sim::NetworkPartition> cuts_;
   std::vector<TopicPartition> demanded_;
+  std::vector<std::string> excused_;
   FinalReads reads_;
   bool metadata_changed_ = false;
   std::string failure_;

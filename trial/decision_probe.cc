@@ -120,6 +120,10 @@ void DecisionProbe::judge(const metadata::PartitionRecord& record) {
     const auto taken = state_.taken_away.find({to.partition, node});
     if (taken != state_.taken_away.end()) taken->second = true;
   }
+  const auto vouched_for = [&](std::int64_t broker_epoch) {
+    return state_.vouched_for.contains({{topic->name, record.partition}, from.partition_epoch, broker_epoch});
+  };
+  add(checkers::DecisionWatch::admitted(from, to, brokers_, vouched_for));
   if (to.recovering) elected_uncleanly_.insert(to.partition);
   from.partition = to.partition = subject_with_id({topic->name, record.partition}, record.topic_id);
   add(watch_.decided(from, to, brokers_, state_.allows_unclean_election(topic->name)));

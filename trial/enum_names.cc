@@ -2,6 +2,8 @@
 
 #include <array>
 #include <vector>
+#include "base/mutant.h"
+#include "base/reachable.h"
 
 namespace faultline::trial {
 namespace {
@@ -40,6 +42,13 @@ std::vector<Name<Exhibit>> exhibit_names() {
   return names;
 }
 
+template <class Enum, class Cards>
+std::vector<Name<Enum>> names_on(const Cards& cards) {
+  std::vector<Name<Enum>> names;
+  for (const auto& [value, name, text] : cards) names.emplace_back(value, name);
+  return names;
+}
+
 }  // namespace
 
 EnumNames<Acks> names_of(Acks) { return acks; }
@@ -54,6 +63,14 @@ EnumNames<FaultKind> names_of(FaultKind) {
 }
 EnumNames<Exhibit> names_of(Exhibit) {
   static const std::vector<Name<Exhibit>> names = exhibit_names();
+  return names;
+}
+EnumNames<Mutant> names_of(Mutant) {
+  static const std::vector<Name<Mutant>> names = names_on<Mutant>(mutant_cards);
+  return names;
+}
+EnumNames<Mark> names_of(Mark) {
+  static const std::vector<Name<Mark>> names = names_on<Mark>(mark_cards);
   return names;
 }
 

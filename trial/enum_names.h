@@ -19,6 +19,8 @@ EnumNames<AdminAction> names_of(AdminAction);
 EnumNames<SwarmGroup> names_of(SwarmGroup);
 EnumNames<FaultKind> names_of(FaultKind);
 EnumNames<Exhibit> names_of(Exhibit);
+EnumNames<Mutant> names_of(Mutant);
+EnumNames<Mark> names_of(Mark);
 EnumNames<CoreKind> names_of(CoreKind);
 
 template <class Enum>

@@ -105,6 +105,8 @@ FaultReach::Names FaultReach::nodes_of(const std::string& word) const {
     case Target::Kind::next_controller:
     case Target::Kind::all_voters:
     case Target::Kind::majority_of_voters: return voters_;
+    case Target::Kind::actor:
+    case Target::Kind::subject:
     case Target::Kind::all_servers: return Names(nodes_).first(servers_);
     default: return brokers_;
   }

@@ -108,6 +108,7 @@ template <class V>
 void describe_parameters(V& v) {
   v("node", &FaultParameters::node);
   v("peer", &FaultParameters::peer);
+  v("when", &FaultParameters::when);
   v("delay", &FaultParameters::delay);
   v("for", &FaultParameters::lasts);
   v("restart_after", &FaultParameters::restart_after);
@@ -199,6 +200,7 @@ void describe(V& v, std::type_identity<Scenario>) {
   v("name", &Scenario::name);
   v("duration", &Scenario::duration, Limits{.min = 1'000'000});
   v("exhibit", &Scenario::exhibits);
+  v("mutant", &Scenario::mutant);
   v("swarm", &Scenario::swarm);
   v("buggify", &Scenario::buggify);
   v("random_schedule", &Scenario::random_schedule);

@@ -76,6 +76,7 @@ void Nemesis::schedule(Time start) {
 void Nemesis::begin(std::size_t index) {
   if (ceased_) return;
   const FaultSpec& fault = scenario_.faults[index];
+  if (fault.when) return waiting_.push_back(index);
   const std::vector<std::string> names = targets_of(fault);
   if (!waits_for_target(fault)) return strike(index, names);
   if (names.empty()) {
@@ -83,6 +84,20 @@ void Nemesis::begin(std::size_t index) {
   } else {
     world_.schedule(after(world_.now(), fault.delay->low), [this, index, names] { strike(index, names); });
   }
+}
+
+void Nemesis::reached(Mark mark, const std::string& actor, const std::string& subject) {
+  const auto is_due = [&](std::size_t index) { return scenario_.faults[index].when == mark; };
+  for (const std::size_t index : waiting_) {
+    if (!is_due(index)) continue;
+    world_.schedule(after(world_.now(), scenario_.faults[index].delay->low), [this, index, actor, subject] {
+      const FaultSpec& fault = scenario_.faults[index];
+      if (fault.node != "actor" && fault.node != "subject") return strike(index, targets_of(fault));
+      const std::string& name = fault.node == "actor" ? actor : subject;
+      if (!name.empty()) strike(index, {name});
+    });
+  }
+  std::erase_if(waiting_, is_due);
 }
 
 void Nemesis::strike(std::size_t index, const std::vector<std::string>& names) {
@@ -314,6 +329,15 @@ std::vector<sim::NodeId> Nemesis::peers_of(const FaultSpec& fault, const std::st
     if (other != name && is_peer(fault, other)) peers.push_back(id);
   }
   return peers;
+}
+
+std::vector<Glance::Fault> Nemesis::in_force() const {
+  std::vector<Glance::Fault> faults;
+  for_each_in_force([&](const FaultSpec& fault, const Active& active) {
+    for (const std::string& node : active.nodes)
+      faults.push_back({fault.kind, info_of(fault.kind).takes_node ? node : "all nodes", fault.peer});
+  });
+  return faults;
 }
 
 void Nemesis::heal() {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "sim/world.h"
+#include "trial/glance.h"
 #include "trial/scenario.h"
 #include "trial/targets.h"
 
@@ -39,9 +40,13 @@ class Nemesis {
   void schedule(Time start);
   /// Lets no further fault begin.
   void cease() { ceased_ = true; }
+  /// The server `actor` has reached a mark; `subject` may be empty. Faults that wait for it strike after the server's turn.
+  void reached(Mark mark, const std::string& actor, const std::string& subject);
   /// Ends every fault, starts every node that is down, and lets no further fault begin.
   void heal();
 
+  /// The lasting faults that have begun and not ended, once for each node that they struck.
+  std::vector<Glance::Fault> in_force() const;
   /// How many faults of each kind began. Those that found nothing to happen to do not count.
   const std::map<FaultKind, std::uint64_t>& begun() const { return begun_; }
 
@@ -111,6 +116,7 @@ class Nemesis {
   std::function<void(const std::string& node)> before_end_;
   std::vector<Active> active_;         // by index of the fault
   std::vector<std::size_t> in_force_;  // indices, in the order in which they began
+  std::vector<std::size_t> waiting_;   // for their marks
   std::map<std::string, Applied> applied_;
   std::map<FaultKind, std::uint64_t> begun_;
   std::vector<Interval> unlisted_;

@@ -18,6 +18,10 @@
 #include "checkers/verdict.h"
 #include "trial/fault_kind.h"
 
+namespace faultline {
+enum class Mark : std::uint8_t;  // base/reachable.h
+}
+
 namespace faultline::trial {
 
 /// A value of the broker's configuration, as text, whatever its type in the file.
@@ -136,7 +140,8 @@ struct Admin {
 struct FaultParameters {
   std::string node;  // "broker-0", "reader-1", one of "brokers", "controllers", "clients", or a target; empty: one of the brokers
   std::string peer;  // the other end of a link, or all other "servers", "all brokers", "all voters"; empty: all other nodes
-  std::optional<Range<Duration>> delay;  // from the moment when the awaited target is there to the fault
+  std::optional<Mark> when;              // the fault waits until a server reaches it
+  std::optional<Range<Duration>> delay;  // from the moment when the awaited mark or target is there to the fault
   std::optional<Range<Duration>> lasts;
   std::optional<Range<Duration>> restart_after;
   std::optional<Range<Duration>> latency;
@@ -273,6 +278,7 @@ struct Scenario {
   Duration duration = 30s;  // of the trial; healing and final reads come after it
   /// Mistakes that every broker of the run makes.
   std::vector<Exhibit> exhibits;
+  std::optional<Mutant> mutant;
   /// Servers now and then do something rare that they are free to do at any time (Buggify in runtime/env.h).
   bool buggify = false;
   /// Of several fibers of a process that are ready, any may be the next; else the one that has waited longest.

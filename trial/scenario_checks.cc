@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/reachable.h"
 #include "broker/config/broker_config.h"
 #include "broker/config/topic_config.h"
 #include "trial/document.h"
@@ -183,6 +184,7 @@ class Checker {
     if (!nodes_are_known_) return;
     if (const std::optional<Target> target = parse_target(fault.node)) {
       check_target(path + ".node", *target);
+      check_mark(path + ".node", *target, fault.when);
     } else {
       check_node(path + ".node", fault.node, {"brokers", "controllers", "clients"}, target_words());
     }
@@ -216,6 +218,15 @@ class Checker {
     for (const std::string_view key : refused) {
       complain(path + "." + std::string(key), "'" + std::string(info.name) + "' does not take it; it takes " + taken);
     }
+  }
+
+  void check_mark(const std::string& path, const Target& target, std::optional<Mark> when) {
+    if (when && target.kind == Target::Kind::next_controller) complain(path, "a fault waits for it or for 'when', not for both");
+    if (target.kind != Target::Kind::actor && target.kind != Target::Kind::subject) return;
+    if (!when) return complain(path, "it is a server of a mark: say which mark with when = ...");
+    const MarkCard& card = mark_cards[static_cast<std::size_t>(*when)];
+    if (target.kind == Target::Kind::subject && !card.has_subject())
+      complain(path, "'" + std::string(card.name) + "' has no subject");
   }
 
   void check_target(const std::string& path, const Target& target) {

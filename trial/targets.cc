@@ -8,7 +8,9 @@ namespace {
 
 using Kind = Target::Kind;
 
-constexpr std::array<std::pair<std::string_view, Kind>, 7> words{{{"active controller", Kind::active_controller},
+constexpr std::array<std::pair<std::string_view, Kind>, 9> words{{{"actor", Kind::actor},
+                                                                  {"subject", Kind::subject},
+                                                                  {"active controller", Kind::active_controller},
                                                                   {"next controller", Kind::next_controller},
                                                                   {"replaceable broker", Kind::replaceable_broker},
                                                                   {"all brokers", Kind::all_brokers},
@@ -32,7 +34,7 @@ std::optional<Target> parse_target(std::string_view text) {
 
 bool waits_for_target(const FaultParameters& fault) {
   const std::optional<Target> target = parse_target(fault.node);
-  return target && target->kind == Kind::next_controller;
+  return fault.when || (target && target->kind == Kind::next_controller);
 }
 
 bool endangers_data(FaultKind kind, const FaultParameters& fault) {

@@ -21,6 +21,8 @@ struct Target {
     leader,              // "leader of orders-0"
     follower,            // "follower of orders-0": the first that does not lead
     replaceable_broker,  // "replaceable broker": one whose disk holds no last copy; without one, the strike is left out
+    actor,               // "actor": the server that has reached the mark for which the fault waited
+    subject,             // "subject": the other server that this mark is about
     all_brokers,         // "all brokers"
     all_servers,         // "all servers": controllers of their own included
     all_voters,          // "all voters"

@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "base/reachable.h"
 #include "broker/log/trace_points.h"
 #include "broker/replica/trace_points.h"
 #include "quorum/node/trace_points.h"
@@ -18,6 +19,7 @@
 #include "trial/consumer_load.h"
 #include "trial/core_proof.h"
 #include "trial/draw.h"
+#include "trial/glance.h"
 #include "trial/judge.h"
 #include "trial/log_probe.h"
 #include "trial/nemesis.h"
@@ -88,9 +90,12 @@ class Trial {
       if (news.point != nullptr) look_at_retention(news);
     });
     if (drawn_.scenario.checks.invariants) {
-      world_.on_points({&WatermarkMoved::point, &LogCheckpointed::point}, [this](const sim::News& news) {
+      world_.on_points({&WatermarkMoved::point, &LogCheckpointed::point, &MemberProposed::point}, [this](const sim::News& news) {
         if (const auto moved = event_in<WatermarkMoved>(news)) look_soon(moved->directory);
         if (const auto saved = event_in<LogCheckpointed>(news)) look_soon(saved->directory);
+        if (const auto member = event_in<MemberProposed>(news)) {
+          state_.vouched_for.emplace(partition_in(member->directory), member->partition_epoch, member->broker_epoch);
+        }
       });
     }
     add_servers();
@@ -127,6 +132,7 @@ class Trial {
   Trial& operator=(const Trial&) = delete;
 
   RunResult run() {
+    const MarkListener marks([this](Mark mark, std::int32_t subject) { reached(mark, subject); });
     if (options_.on_built) options_.on_built(world_, [this](sim::NodeId node) { return broker_on(node); });
     const Duration bound = drawn_.scenario.liveness.bound;
     // Topics are spread over the brokers that there are: all of them first.
@@ -238,7 +244,16 @@ class Trial {
     if (!at_work_) return;
     for (const auto& host : hosts_) host->tick();
     if (drawn_.scenario.checks.invariants) cluster_probe_.look(running_servers(hosts_));
+    if (options_.on_glance) options_.on_glance(glance_at(state_, running_servers(hosts_), nemesis_->in_force()));
     world_.schedule(after(world_.now(), tick_interval), [this] { tick(); });
+  }
+
+  void reached(Mark mark, std::int32_t subject) {
+    if (!at_work_ || world_.current_node() == sim::no_node) return;
+    const std::string& actor = world_.name_of(world_.current_node());
+    const auto other = std::ranges::find_if(hosts_, [&](const auto& host) { return host->node_id() == subject; });
+    nemesis_->reached(mark, actor, other == hosts_.end() ? std::string() : (*other)->name());
+    if (options_.on_mark) options_.on_mark(world_.now() - state_.began, mark, actor);
   }
 
   void look_at_refusal(sim::NodeId node, const BatchOutOfOrder& batch) {

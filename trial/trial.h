@@ -34,6 +34,8 @@ namespace faultline::trial {
 /// The process on a node; nullptr if the node is a client, or its process is not there to be looked at.
 using BrokerOn = std::function<Broker*(sim::NodeId node)>;
 
+struct Glance;
+
 struct FaultCount {
   std::string kind;
   std::uint64_t count = 0;
@@ -41,9 +43,10 @@ struct FaultCount {
 
 /// How much a core that was cut to a majority had to prove.
 struct CoreReport {
-  std::uint64_t frozen = 0;      // servers it had to manage without
-  std::uint64_t partitions = 0;  // of the scenario
-  std::uint64_t demanded = 0;    // of them those that owed it progress
+  std::uint64_t frozen = 0;            // servers it had to manage without
+  std::uint64_t partitions = 0;        // of the scenario
+  std::uint64_t demanded = 0;          // of them those that owed it progress
+  std::vector<std::string> excused{};  // why each of the others did not, in a sentence
 };
 
 struct TrialOptions {
@@ -58,6 +61,10 @@ struct TrialOptions {
   std::function<void(Duration set_up_time)> on_begin{};
   /// A fault of the drawn scenario has struck `node`.
   std::function<void(const FaultSpec& fault, const std::string& node)> on_strike{};
+  /// Told of each mark that a server reaches from the start of the trial to the audit; `at` counts from the former.
+  std::function<void(Duration at, Mark mark, const std::string& server)> on_mark{};
+  /// Shown the cluster ten times a second, in the same span (trial/glance.h).
+  std::function<void(const Glance&)> on_glance{};
   /// At each of these instants of the trial, `on_branch_point` is asked with its place in the list whether the run takes that
   /// branch. RunResult::drawn has those that were taken. campaign/branching.h forks there.
   std::vector<Branch> branch_points{};

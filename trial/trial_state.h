@@ -11,6 +11,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -131,6 +132,8 @@ struct TrialState {
   /// until then, and until that broker's logs are read in full: it may come back with the log that it had, and drop it only
   /// after.
   std::map<std::pair<checkers::Subject, std::int32_t>, bool> taken_away;
+  /// What leaders have proposed for an ISR: the partition, its partition epoch, and the broker epoch of the member.
+  std::set<std::tuple<TopicPartition, std::int64_t, std::int64_t>> vouched_for;
   /// Processes of the history that send with idempotence.
   std::vector<std::int32_t> idempotent_processes;
   std::int32_t next_process = 0;

@@ -17,6 +17,7 @@ checkers::LogPosition position(const raft::Position& at) { return {.term = at.te
 
 void VoteProbe::stepped(const raft::Core& core, const raft::Effects& effects) {
   look_at_votes(core, effects);
+  look_at_voters(core, effects);
   look_at_log(core);
 }
 
@@ -37,10 +38,23 @@ void VoteProbe::look_at_votes(const raft::Core& core, const raft::Effects& effec
   for (const raft::Message& message : effects.send) {
     const auto* reply = std::get_if<raft::VoteReply>(&message.body);
     const auto* request = std::get_if<raft::VoteRequest>(&message.body);
-    if (reply != nullptr && reply->kind == raft::VoteKind::real && reply->granted)
-      report_(watch_.promises(self, message.term.value(), elector(message.to)));
-    if (request != nullptr && request->kind == raft::VoteKind::real) report_(watch_.promises(self, message.term.value(), self));
+    const bool grants = reply != nullptr && reply->kind == raft::VoteKind::real && reply->granted;
+    const bool stands = request != nullptr && request->kind == raft::VoteKind::real;
+    if (!grants && !stands) continue;
+    report_(watch_.promises(self, message.term.value(), grants ? elector(message.to) : self));
+    if (message.term == core.term()) report_(checkers::check_vote_told(self, message.term.value(), core.vote_is_durable()));
   }
+}
+
+void VoteProbe::look_at_voters(const raft::Core& core, const raft::Effects& effects) {
+  const auto changes_voters = [](const raft::Entry& entry) { return std::holds_alternative<raft::VotersChanged>(entry.body); };
+  if (!core.leads() || effects.writes.append.empty() || !changes_voters(effects.writes.append.back())) return;
+  const raft::Index commit = core.commit_index();
+  std::int64_t open_changes = 0;
+  for (raft::Index at = raft::next_after(commit); at < core.log().last().index; ++at)
+    open_changes += changes_voters(core.log().at(at)) ? 1 : 0;
+  report_(checkers::check_voter_change(elector(core.self()), core.term().value(), position({*core.log().term_at(commit), commit}),
+                                       open_changes));
 }
 
 void VoteProbe::look_at_log(const raft::Core& core) {

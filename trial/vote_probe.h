@@ -26,6 +26,7 @@ class VoteProbe {
     raft::Index commit;
   };
   void look_at_votes(const raft::Core& core, const raft::Effects& effects);
+  void look_at_voters(const raft::Core& core, const raft::Effects& effects);
   void look_at_log(const raft::Core& core);
 
   const std::function<void(std::vector<checkers::Finding>)> report_;

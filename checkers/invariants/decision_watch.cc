@@ -79,6 +79,18 @@ std::vector<Finding> DecisionWatch::decided(const PartitionView& before, const P
   return findings;
 }
 
+std::vector<Finding> DecisionWatch::admitted(const PartitionView& before, const PartitionView& after, const Brokers& brokers,
+                                             const std::function<bool(std::int64_t broker_epoch)>& vouched_for) {
+  std::vector<Finding> findings;
+  for (const auto& [node, broker] : brokers) {
+    if (node == after.leader || !contains(after.isr, node) || contains(before.isr, node) || vouched_for(broker.epoch)) continue;
+    add(findings, anomaly::admitted_unheard, after.partition,
+        "{} is new in the ISR with broker epoch {}, an incarnation that the leader has not proposed", part::Node{node},
+        broker.epoch);
+  }
+  return findings;
+}
+
 std::vector<Finding> DecisionWatch::registered(const BrokerView* before, const BrokerView& after,
                                                std::span<const PartitionView> partitions) {
   std::vector<Finding> findings;

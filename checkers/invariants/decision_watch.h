@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <span>
 #include <string>
@@ -54,6 +55,9 @@ class DecisionWatch {
 
   /// Producer ids below `next` are given away: the next block begins behind the one before.
   std::vector<Finding> gave_producer_ids(std::int64_t next);
+  /// A follower that is new in the ISR is the incarnation that its leader has proposed in the partition epoch before (KIP-903).
+  static std::vector<Finding> admitted(const PartitionView& before, const PartitionView& after, const Brokers& brokers,
+                                       const std::function<bool(std::int64_t broker_epoch)>& vouched_for);
 
  private:
   // Of each partition, the last few decisions, oldest first: leaders have learned of newer ones by then.

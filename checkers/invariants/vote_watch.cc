@@ -15,6 +15,20 @@ std::string words_for(const LogPosition& at) { return fmt::format("{}.{}", at.te
 
 }  // namespace
 
+std::vector<Finding> check_vote_told(const Elector& voter, std::int64_t term, bool durable) {
+  if (durable) return {};
+  return {finding_about(anomaly::vote_not_durable, {}, "{} tells of its vote in term {}, which is not on its disk yet",
+                        part::Node{voter.node}, term)};
+}
+
+std::vector<Finding> check_voter_change(const Elector& leader, std::int64_t term, const LogPosition& committed,
+                                        std::int64_t open_changes) {
+  if (committed.term == term && open_changes == 0) return {};
+  return {finding_about(anomaly::voters_changed_too_early, {}, "{}, leader of term {}, changes the voters before {} is committed",
+                        part::Node{leader.node}, term,
+                        std::string(open_changes > 0 ? "the last change" : "an entry of its term"))};
+}
+
 std::vector<Finding> VoteWatch::decides(const Elector& voter, std::int64_t term, const Elector& candidate,
                                         const LogPosition& last) const {
   const auto stood = stood_.find({term, candidate});

@@ -32,6 +32,12 @@ struct LogPosition {
   auto operator<=>(const LogPosition&) const = default;
 };
 
+/// `voter` tells another node of its vote in `term`.
+std::vector<Finding> check_vote_told(const Elector& voter, std::int64_t term, bool durable);
+/// `leader` appends a change of voters in `term`, while its log is committed up to `committed` and has `open_changes` other changes behind that.
+std::vector<Finding> check_voter_change(const Elector& leader, std::int64_t term, const LogPosition& committed,
+                                        std::int64_t open_changes);
+
 /// Over a whole run.
 class VoteWatch {
  public:
