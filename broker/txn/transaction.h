@@ -1,0 +1,74 @@
+// Transaction: what a coordinator knows of one transactional id, and the record of __transaction_state that holds it. The record
+// is Kafka's, so that its tools can read the topic: docs/formats/transaction_state.md.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/bytes.h"
+#include "base/result.h"
+#include "base/topic_partition.h"
+
+namespace faultline::txn {
+
+/// With their numbers in the log.
+enum class State : std::int8_t { empty, ongoing, prepare_commit, prepare_abort, complete_commit, complete_abort };
+
+/// Kafka's name: "PrepareCommit".
+std::string_view name_of(State state);
+/// Also for the two states that only Kafka's coordinator has.
+bool is_state_name(std::string_view name);
+
+/// One holder of a transactional id.
+struct Producer {
+  std::int64_t id = -1;
+  std::int16_t epoch = -1;
+
+  bool operator==(const Producer&) const = default;
+};
+
+/// No client gets this epoch: it is kept for the markers that fence the one before it.
+inline constexpr std::int16_t exhausted_epoch = INT16_MAX;
+inline constexpr std::size_t transactional_id_bytes_max = INT16_MAX;
+
+struct Transaction {
+  Producer producer;  // in Prepare*, as the markers have it
+  Producer previous;  // may repeat the request that raised the epoch, or recover from a timeout (KIP-360, KIP-588)
+  std::int64_t next_producer_id = -1;  // in Prepare*: takes over from an id whose epochs are exhausted
+  std::int32_t timeout_ms = 0;
+  State state = State::empty;
+  bool bumped = false;                     // whether the last ending has raised the epoch
+  std::vector<TopicPartition> partitions;  // sorted
+  std::int64_t updated_ms = 0;
+  std::int64_t started_ms = -1;
+
+  bool is_prepared() const { return state == State::prepare_commit || state == State::prepare_abort; }
+  bool commits() const { return state == State::prepare_commit || state == State::complete_commit; }
+  /// What the client has to name in its requests.
+  Producer holder() const { return next_producer_id < 0 ? producer : Producer{next_producer_id, 0}; }
+
+  bool operator==(const Transaction&) const = default;
+};
+
+/// Requires: at most transactional_id_bytes_max.
+Blob encode_key(const std::string& transactional_id);
+Blob encode_value(const Transaction& transaction);
+/// Errors: truncated, malformed, too_large, unsupported (a later type or version).
+Result<std::string> decode_key(Bytes key);
+Result<Transaction> decode_value(Bytes value);
+
+/// `partitions` as messages have them, in the same order. `Topic` has two members: a name, and a vector of indexes.
+template <class Topic>
+std::vector<Topic> by_topic(const std::vector<TopicPartition>& partitions) {
+  std::vector<Topic> topics;
+  for (std::size_t i = 0; i < partitions.size(); ++i) {
+    if (i == 0 || partitions[i].topic != partitions[i - 1].topic) topics.push_back({partitions[i].topic, {}});
+    auto& [name, indexes] = topics.back();
+    indexes.push_back(partitions[i].partition);
+  }
+  return topics;
+}
+
+}  // namespace faultline::txn
