@@ -50,6 +50,7 @@ foreach(folder
     broker/client
     broker/controller_service
     broker/coordinator/machine
+    broker/txn
     broker/coordinator
     broker/node
     broker/server/handlers

@@ -34,7 +34,7 @@ checkers::NumberedBatch numbered(const protocol::BatchView& batch) {
   return {.producer_id = batch.producer_id(),
           .epoch = batch.producer_epoch(),
           .first_sequence = batch.base_sequence(),
-          .last_sequence = batch.last_sequence(),
+          .last_sequence = batch.base_sequence() < 0 ? -1 : batch.last_sequence(),
           .base_offset = batch.base_offset(),
           .last_offset = batch.last_offset()};
 }
@@ -57,6 +57,7 @@ void for_each_partition(Broker& broker, Use&& use) {
 
 // The numbers of a batch's records. Returns: false if it cannot be read.
 bool add_records(const protocol::BatchView& batch, std::vector<checkers::RecordAt>& records) {
+  if (batch.is_control()) return true;
   Result<protocol::RecordIterator> iterator = protocol::RecordIterator::open(batch);
   if (!iterator) return false;
   for (protocol::RawRecord record;;) {
@@ -183,7 +184,7 @@ LogProbe::Contents LogProbe::read(Partition& partition) {
         if (!*batch) break;
         contents.batches.push_back(
             {(*batch)->base_offset(), (*batch)->last_offset(), (*batch)->partition_leader_epoch(), (*batch)->crc()});
-        if ((*batch)->has_producer_id() && !(*batch)->is_control()) contents.numbered.push_back(numbered(**batch));
+        if ((*batch)->has_producer_id()) contents.numbered.push_back(numbered(**batch));
         if (!add_records(**batch, contents.records)) return contents;
       }
     }

@@ -384,7 +384,8 @@ Result<RecoveredLog> Recovery::run() {
   log_.epochs.drop_before(log_.checkpoint.log_start);
   const ProducerStates& producers = file_fits ? producers_since_save_ : producers_;
   log_.producers = producers.entries();
-  log_.ended_transactions = producers.transactions().ended_below(end_);
+  // The mistake: the records of aborted transactions pass for committed ones.
+  if (!config_.exhibits.on(Exhibit::aborts_forgotten)) log_.ended_transactions = producers.transactions().ended_below(end_);
   if (log_.segments.empty()) {
     log_.segments.push_back(make_segment(end_));
   }

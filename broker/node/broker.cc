@@ -7,6 +7,7 @@
 #include "broker/config/budgets.h"
 #include "broker/config/effective_config.h"
 #include "broker/coordinator/shard.h"
+#include "broker/coordinator/transaction_coordinator.h"
 #include "broker/metadata/features.h"
 #include "broker/node/clean_shutdown.h"
 #include "broker/node/format.h"
@@ -242,6 +243,7 @@ Result<> Broker::open_replicas() {
     if (answer->error_code != ErrorCode::none) return Refusal(ErrorCode::coordinator_load_in_progress);
     return ProducerIds::Block{answer->producer_id_start, answer->producer_id_len};
   });
+  open_transactions();
   lifecycle_ = std::make_unique<Lifecycle>(env_, *channel_, identity(), reports(), heartbeat_times(config_));
   replicas_->on_applied([this](std::int64_t applied) { lifecycle_->carried_out(applied); });
   replicas_->on_disk_failure([this] { lifecycle_->disk_failed(); });
@@ -250,6 +252,24 @@ Result<> Broker::open_replicas() {
 
 coordinator::CoordinatorHost Broker::coordinator_host() {
   return {env_, *replicas_, metadata_.image(), milliseconds(config_.offsets_commit_timeout_ms), config_.exhibits};
+}
+
+void Broker::open_transactions() {
+  coordinator::TransactionHost host{
+      coordinator_host(),
+      [this](coordinator::Route route, Time deadline) { return peers_->lane(route.broker, route.lane, deadline); },
+      [this] { return new_producer_id(); }, [](std::int32_t) { return Refusal(ErrorCode::not_coordinator); }};
+  transactions_ = std::make_unique<coordinator::TransactionCoordinator>(std::move(host), config_);
+}
+
+Outcome<std::int64_t> Broker::new_producer_id() {
+  constexpr Duration patience_with_controller = 5s;  // after the error, clients try again
+  const Time deadline = after(env_.clock.now(), patience_with_controller);
+  const std::int64_t number = TRY(producer_ids_->next(deadline));
+  // Metadata that have the number's block say whether the cluster had a secret by then.
+  if (!metadata_.wait_until([&] { return number < image().next_producer_id(); }, deadline))
+    return Refusal(ErrorCode::coordinator_load_in_progress);
+  return producer_id_of(image().producer_ids(), number);
 }
 
 BrokerIdentity Broker::identity() {
@@ -289,6 +309,7 @@ Result<> Broker::run() {
     metadata_.on_change([this] { lifecycle_->follow_term(quorum_->core().term()); });
     parts.start("lifecycle",
                 [this] { return lifecycle_->run(listeners_, [this](metadata::BrokerEpoch) { follow_metadata(); }); });
+    parts.start("transactions", [this] { return transactions_->run(); });
     parts.start("maintenance", [this] { return maintain(); });
   }
   TRY(parts.wait());

@@ -34,7 +34,8 @@ namespace faultline {
 
 namespace coordinator {
 struct CoordinatorHost;
-}
+class TransactionCoordinator;
+}  // namespace coordinator
 
 class Broker {
  public:
@@ -87,7 +88,9 @@ class Broker {
   control::ControllerService* controller_service() { return service_.get(); }
   Replicas& replicas() { return *replicas_; }
   const PeerConnections& peers() const { return *peers_; }
-  ProducerIds& producer_ids() { return *producer_ids_; }
+  /// An id that no producer has. Suspends now and then. Errors: COORDINATOR_LOAD_IN_PROGRESS (the controller has not answered).
+  Outcome<std::int64_t> new_producer_id();
+  coordinator::TransactionCoordinator& transactions() { return *transactions_; }
   const Lifecycle& lifecycle() const { return *lifecycle_; }
   const Uuid& directory_id() const { return directory_->directory_id(); }
 
@@ -98,6 +101,7 @@ class Broker {
   Result<> check_cluster_key() const;
   Result<> join_quorum();
   Result<> open_replicas();
+  void open_transactions();
   controller::ControllerConfig controller_config() const;
   coordinator::CoordinatorHost coordinator_host();
   BrokerIdentity identity();
@@ -127,6 +131,7 @@ class Broker {
   std::unique_ptr<Lifecycle> lifecycle_;  // before the members that call it
   std::unique_ptr<Replicas> replicas_;
   std::unique_ptr<ProducerIds> producer_ids_;
+  std::unique_ptr<coordinator::TransactionCoordinator> transactions_;
   TaskGroup tasks_;
 };
 

@@ -43,12 +43,16 @@ client::ClientResult<Endpoint> PeerConnections::endpoint_of(metadata::BrokerId b
   return Endpoint{endpoint.host, endpoint.port};
 }
 
+client::ClientResult<std::shared_ptr<client::Connection>> PeerConnections::connect(Connections& connections,
+                                                                                   metadata::BrokerId broker, Time deadline) {
+  const auto as_member = [&](const Endpoint& at, Time until) { return authenticator_.connect(broker, at, until); };
+  return connections[broker].get({env_, tasks_, config_, reconnect_, as_member}, [&] { return endpoint_of(broker); }, deadline);
+}
+
 Result<protocol::FetchResponse> PeerConnections::call(Connections& connections, metadata::BrokerId broker,
                                                       const protocol::FetchRequest& request, Time deadline) {
-  const auto as_member = [&](const Endpoint& at, Time until) { return authenticator_.connect(broker, at, until); };
   const auto attempt = [&]() -> client::ClientResult<protocol::FetchResponse> {
-    const std::shared_ptr<client::Connection> connection = TRY(
-        connections[broker].get({env_, tasks_, config_, reconnect_, as_member}, [&] { return endpoint_of(broker); }, deadline));
+    const std::shared_ptr<client::Connection> connection = TRY(connect(connections, broker, deadline));
     broken_at_.erase(broker);
     return connection->call(request, {.deadline = deadline, .broker_may_wait = std::chrono::milliseconds(request.max_wait_ms)});
   };

@@ -1,5 +1,5 @@
 // PeerConnections: a connection to each broker that this one replicates from, at the endpoint in the metadata. A second one is
-// for repairs, because a fetch that waits for records blocks the first one.
+// for repairs, because a fetch that waits for records blocks the first one. Transactions have further ones, the lanes.
 #pragma once
 
 #include <map>
@@ -25,6 +25,10 @@ class PeerConnections {
   Result<protocol::FetchResponse> read(metadata::BrokerId broker, const protocol::FetchRequest& request, Time deadline) {
     return call(repairs_, broker, request, deadline);
   }
+  /// Suspends, unless it is open. Errors: not_found (no such broker); as KeptConnection::get.
+  client::ClientResult<std::shared_ptr<client::Connection>> lane(metadata::BrokerId broker, int number, Time deadline) {
+    return connect(lanes_[number], broker, deadline);
+  }
   /// Asks the broker to answer the present fetch() without waiting for records. Does not suspend.
   void interrupt_fetch(metadata::BrokerId broker);
   /// Whether a connection to an unfenced broker has broken a moment ago, and there is no new one: its process may have ended.
@@ -35,6 +39,8 @@ class PeerConnections {
 
   Result<protocol::FetchResponse> call(Connections& connections, metadata::BrokerId broker, const protocol::FetchRequest& request,
                                        Time deadline);
+  client::ClientResult<std::shared_ptr<client::Connection>> connect(Connections& connections, metadata::BrokerId broker,
+                                                                    Time deadline);
   client::ClientResult<Endpoint> endpoint_of(metadata::BrokerId broker) const;
 
   // Constant after construction.
@@ -46,6 +52,7 @@ class PeerConnections {
   Backoff reconnect_;
   Connections replication_;
   Connections repairs_;
+  std::map<int, Connections> lanes_;
   std::map<metadata::BrokerId, Time> broken_at_;  // until there is a new connection
   TaskGroup tasks_;
 };

@@ -39,6 +39,7 @@ auto aborted_in(const std::vector<Slice>& batches, const replication::Transactio
 
 std::int64_t Partition::end_for(Reader reader) const {
   if (reader == Reader::follower) return log_->written_end();
+  if (host_.exhibits.on(Exhibit::read_past_last_stable)) return high_watermark();  // the mistake: open transactions are read
   return reader == Reader::consumer ? high_watermark() : last_stable_offset();
 }
 

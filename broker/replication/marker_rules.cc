@@ -10,7 +10,7 @@ MarkerVerdict judge_marker(const Marker& marker, const ProducerEntry* entry, con
   if (marker.epoch > entry->epoch) return marker.by_operator ? MarkerVerdict::invalid_producer_epoch : MarkerVerdict::append;
   const bool open = entry->transaction_start.has_value();
   if (marker.by_operator) return open ? MarkerVerdict::append : MarkerVerdict::needless;
-  (void)exhibits;
+  if (exhibits.on(Exhibit::late_marker)) return MarkerVerdict::append;  // the mistake: an equal epoch is enough
   if (marker.bumps_epoch) return open ? MarkerVerdict::invalid_producer_epoch : MarkerVerdict::needless;
   const bool copy = marker.source.coordinator_epoch == last.coordinator_epoch && marker.source.decision_offset >= 0 &&
                     marker.source.decision_offset <= last.decision_offset;

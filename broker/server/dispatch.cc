@@ -4,6 +4,7 @@
 
 #include "broker/server/dispatch_table.h"
 #include "broker/server/handlers/forward.h"
+#include "broker/server/handlers/transaction_handlers.h"
 
 namespace faultline {
 namespace {
@@ -27,6 +28,20 @@ template <class Request>
 Result<FinishRequest> start_forwarded(BrokerCall call) {
   return start_with<Request>(std::move(call),
                              [](const BrokerCall& taken, const Request& request) { return forward(taken.context, request); });
+}
+
+/// For answers whose size only the handler can tell. They are charged like the records of a fetch.
+template <class Request>
+Result<FinishRequest> start_view(BrokerCall call) {
+  return FinishRequest([call = std::move(call)]() -> Result<Reply> {
+    auto [request, memory] = TRY(decode_call<Request>(call));
+    MemoryCharge described(call.context.caller.memory.records);
+    const auto response = TRY(view(call.context, request, described));
+    Reply reply = reply_to(call.header, response, std::move(memory));
+    described.correct_to(reply.frame.front().held_bytes());
+    reply.records = std::move(described);
+    return reply;
+  });
 }
 
 Result<FinishRequest> start_fetch(BrokerCall call) {
@@ -64,6 +79,10 @@ constexpr std::array broker_rows{
     ServedApi<HandlerContext>{ApiKey::delete_records, start_handled<protocol::DeleteRecordsRequest>},
     ServedApi<HandlerContext>{ApiKey::init_producer_id, start_handled<protocol::InitProducerIdRequest>},
     ServedApi<HandlerContext>{ApiKey::offset_for_leader_epoch, start_handled<protocol::OffsetForLeaderEpochRequest>},
+    ServedApi<HandlerContext>{ApiKey::add_partitions_to_txn, start_handled<protocol::AddPartitionsToTxnRequest>},
+    ServedApi<HandlerContext>{ApiKey::add_offsets_to_txn, start_handled<protocol::AddOffsetsToTxnRequest>},
+    ServedApi<HandlerContext>{ApiKey::end_txn, start_handled<protocol::EndTxnRequest>},
+    ServedApi<HandlerContext>{ApiKey::write_txn_markers, start_handled<protocol::WriteTxnMarkersRequest>},
     ServedApi<HandlerContext>{ApiKey::describe_configs, start_handled<protocol::DescribeConfigsRequest>},
     ServedApi<HandlerContext>{ApiKey::alter_configs, start_forwarded<protocol::AlterConfigsRequest>},
     ServedApi<HandlerContext>{ApiKey::alter_replica_log_dirs, start_handled<protocol::AlterReplicaLogDirsRequest>},
@@ -77,7 +96,10 @@ constexpr std::array broker_rows{
     ServedApi<HandlerContext>{ApiKey::describe_quorum, start_forwarded<protocol::DescribeQuorumRequest>},
     ServedApi<HandlerContext>{ApiKey::update_features, start_handled<protocol::UpdateFeaturesRequest>},
     ServedApi<HandlerContext>{ApiKey::describe_cluster, start_handled<protocol::DescribeClusterRequest>},
+    ServedApi<HandlerContext>{ApiKey::describe_producers, start_view<protocol::DescribeProducersRequest>},
     ServedApi<HandlerContext>{ApiKey::unregister_broker, start_forwarded<protocol::UnregisterBrokerRequest>},
+    ServedApi<HandlerContext>{ApiKey::describe_transactions, start_view<protocol::DescribeTransactionsRequest>},
+    ServedApi<HandlerContext>{ApiKey::list_transactions, start_view<protocol::ListTransactionsRequest>},
     ServedApi<HandlerContext>{ApiKey::describe_topic_partitions, start_handled<protocol::DescribeTopicPartitionsRequest>},
     ServedApi<HandlerContext>{ApiKey::add_raft_voter, start_forwarded<protocol::AddRaftVoterRequest>},
     ServedApi<HandlerContext>{ApiKey::remove_raft_voter, start_forwarded<protocol::RemoveRaftVoterRequest>},

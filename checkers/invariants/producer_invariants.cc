@@ -25,6 +25,7 @@ std::vector<NumberedBatch> to_know_again(std::span<const NumberedBatch> logged) 
   for (const NumberedBatch& batch : logged) {
     std::vector<NumberedBatch>& known = last[batch.producer_id];
     if (!known.empty() && known.back().epoch != batch.epoch) known.clear();
+    if (batch.first_sequence < 0) continue;  // a marker, or a coordinator's batch: only its epoch counts
     if (known.size() == batches_to_know_again) known.erase(known.begin());
     known.push_back(batch);
   }

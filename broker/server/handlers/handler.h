@@ -36,7 +36,8 @@ protocol::DescribeLogDirsResponse handle(HandlerContext context, const protocol:
 protocol::DescribeTopicPartitionsResponse handle(HandlerContext context, const protocol::DescribeTopicPartitionsRequest& request);
 protocol::FindCoordinatorResponse handle(HandlerContext context, const protocol::FindCoordinatorRequest& request);
 protocol::IncrementalAlterConfigsResponse handle(HandlerContext context, const protocol::IncrementalAlterConfigsRequest& request);
-protocol::InitProducerIdResponse handle(HandlerContext context, const protocol::InitProducerIdRequest& request);
+protocol::InitProducerIdResponse handle(HandlerContext context, const protocol::InitProducerIdRequest& request,
+                                        protocol::Version version);
 protocol::MetadataResponse handle(HandlerContext context, const protocol::MetadataRequest& request, protocol::Version version);
 protocol::ListOffsetsResponse handle(HandlerContext context, const protocol::ListOffsetsRequest& request,
                                      protocol::Version version);

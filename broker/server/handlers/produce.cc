@@ -5,6 +5,7 @@
 #include "broker/protocol/record_batch.h"
 #include "broker/server/handlers/cluster_view.h"
 #include "broker/server/handlers/handler.h"
+#include "broker/server/handlers/produce_transaction.h"
 
 namespace faultline {
 namespace {
@@ -53,16 +54,12 @@ bool has_made_up_producer(HandlerContext context, const protocol::Records& recor
 }
 
 ProducedPartition append_one(HandlerContext context, Started& started, const ProduceRequest& request, std::size_t topic_index,
-                             const ProduceRequest::Topic::Partition& wanted, std::size_t answer_index,
-                             protocol::Version version) {
+                             const ProduceRequest::Topic::Partition& wanted, std::size_t answer_index, protocol::Version version,
+                             const ProduceTransaction& transaction) {
   ProducedPartition answer;
   answer.index = wanted.index;
   if (!known_acks(request.acks)) {
     refuse(answer, Refusal(ErrorCode::invalid_required_acks, "acks must be 0, 1 or -1"));
-    return answer;
-  }
-  if (request.transactional_id) {
-    refuse(answer, Refusal(ErrorCode::transactional_id_authorization_failed, "this broker has no transactions"));
     return answer;
   }
   if (metadata::is_internal_topic(request.topic_data[topic_index].name)) {
@@ -82,7 +79,7 @@ ProducedPartition append_one(HandlerContext context, Started& started, const Pro
     return answer;
   }
   const std::shared_ptr<Partition> partition = std::move(*found);
-  const Outcome<AppendedBatch> appended = partition->append(wanted.records, request.acks, version);
+  const Outcome<AppendedBatch> appended = transaction.append(*partition, wanted.records, request.acks);
   answer.log_start_offset = partition->log_start_offset();
   if (!appended) {
     refuse(answer, appended.error());
@@ -134,13 +131,14 @@ FinishProduce start_produce(HandlerContext context, ProduceRequest& request, pro
   if (version > protocol::last_produce_version_by_name) name_topics(context.broker.image(), request);
   started->memory = std::move(memory);
   started->deadline = after(context.env.clock.now(), std::chrono::milliseconds(std::max(request.timeout_ms, 0)));
+  const ProduceTransaction transaction(context.broker, request, version);
   for (std::size_t t = 0; t < request.topic_data.size(); ++t) {
     ProduceResponse::Topic topic;
     topic.name = request.topic_data[t].name;
     topic.topic_id = request.topic_data[t].topic_id;
     for (const auto& wanted : request.topic_data[t].partition_data) {
       topic.partition_responses.push_back(
-          append_one(context, *started, request, t, wanted, topic.partition_responses.size(), version));
+          append_one(context, *started, request, t, wanted, topic.partition_responses.size(), version, transaction));
       started->failed |= topic.partition_responses.back().error_code != ErrorCode::none;
       give_way();
     }

@@ -1,0 +1,103 @@
+// AddPartitionsToTxn in the coordinator. A request of another broker has the transactions of many clients. So all records are
+// appended before the first commit is waited for, and a transaction that is in trouble delays the others only briefly.
+#include <algorithm>
+#include <utility>
+
+#include "broker/coordinator/transaction_coordinator.h"
+
+namespace faultline::coordinator {
+namespace {
+
+constexpr Duration shared_patience_with_markers = 100ms;
+constexpr Duration shared_patience_with_commits = 1s;
+
+template <class Judge>
+AdditionResult result_of(const Addition& addition, const Judge& judge) {
+  AdditionResult result{addition.transactional_id, {}};
+  for (const auto& topic : addition.topics) {
+    result.topic_results.push_back({topic.name, {}});
+    for (const std::int32_t index : topic.partitions) {
+      const Outcome<> judged = judge(topic.name, index);
+      result.topic_results.back().results_by_partition.push_back({index, judged ? ErrorCode::none : judged.error().code});
+    }
+  }
+  return result;
+}
+
+AdditionResult same_for_all(const Addition& addition, const Outcome<>& outcome) {
+  return result_of(addition, [&](const std::string&, std::int32_t) { return outcome; });
+}
+
+bool has_code(const AdditionResult& result, ErrorCode code) {
+  return std::ranges::any_of(result.topic_results, [&](const auto& topic) {
+    return std::ranges::any_of(topic.results_by_partition, [&](const auto& one) { return one.partition_error_code == code; });
+  });
+}
+
+Outcome<std::vector<TopicPartition>> checked_partitions(const Addition& addition, const metadata::ClusterImage& image) {
+  std::vector<TopicPartition> partitions;
+  for (const auto& topic : addition.topics) {
+    for (const std::int32_t index : topic.partitions) {
+      TRY(txn::check_partition(image, topic.name, index));
+      partitions.push_back({topic.name, index});
+    }
+  }
+  return partitions;
+}
+
+AdditionResult decide_addition(txn::Transactions& machine, Step& step, const Addition& addition) {
+  const txn::Producer producer{addition.producer_id, addition.producer_epoch};
+  Outcome<std::vector<TopicPartition>> partitions = checked_partitions(addition, step.image);
+  if (partitions && !addition.verify_only) {
+    return same_for_all(addition, machine.add(step, addition.transactional_id, producer, *std::move(partitions)));
+  }
+  return result_of(addition, [&](const std::string& topic, std::int32_t index) -> Outcome<> {
+    if (partitions) return machine.verify(addition.transactional_id, producer, {topic, index});
+    TRY(txn::check_partition(step.image, topic, index));
+    return Refusal(ErrorCode::operation_not_attempted);
+  });
+}
+
+AdditionResult take_addition(Shard& shard, const Addition& addition) {
+  Outcome<AdditionResult> result = shard.step<txn::Transactions>([&](txn::Transactions& machine, Step& step) { return decide_addition(machine, step, addition); });
+  return result ? *std::move(result) : same_for_all(addition, result.error());
+}
+
+Outcome<> wait_until_certain(Shard& shard, const AdditionResult& result, Time deadline) {
+  if (has_code(result, ErrorCode::none)) {
+    const txn::Transactions::Entry* entry = shard.machine<txn::Transactions>().find(result.transactional_id);
+    // Later records are of other ids, and need not be waited for.
+    if (entry != nullptr && entry->offset < shard.partition().high_watermark()) return shard.check_serving();
+    return shard.wait_committed(deadline);
+  }
+  // These end a client, or its transaction: a coordinator that has been replaced must not say them.
+  const bool grave = has_code(result, ErrorCode::producer_fenced) || has_code(result, ErrorCode::invalid_producer_id_mapping) ||
+                     has_code(result, ErrorCode::transaction_abortable);
+  return grave ? shard.confirm_leading() : Outcome<>();
+}
+
+}  // namespace
+
+std::vector<AdditionResult> TransactionCoordinator::add(std::span<const Addition> additions) {
+  std::vector<AdditionResult> results;
+  std::vector<std::shared_ptr<Shard>> shards;
+  for (const Addition& addition : additions) {
+    const Outcome<std::shared_ptr<Shard>> shard = shard_of(addition.transactional_id);
+    shards.push_back(shard ? *shard : nullptr);
+    results.push_back(shard ? take_addition(**shard, addition) : same_for_all(addition, shard.error()));
+  }
+  for (std::size_t i = 0; i < additions.size(); ++i) {
+    if (additions[i].verify_only || !has_code(results[i], ErrorCode::concurrent_transactions)) continue;
+    if (wait_for_markers(*shards[i], additions[i].transactional_id, shared_patience_with_markers)) {
+      results[i] = take_addition(*shards[i], additions[i]);
+    }
+  }
+  const Time deadline = after(host_.env.clock.now(), additions.size() > 1 ? shared_patience_with_commits : host_.commit_timeout);
+  for (std::size_t i = 0; i < additions.size(); ++i) {
+    if (shards[i] == nullptr) continue;
+    if (const Outcome<> certain = wait_until_certain(*shards[i], results[i], deadline); !certain) results[i] = same_for_all(additions[i], certain);
+  }
+  return results;
+}
+
+}  // namespace faultline::coordinator

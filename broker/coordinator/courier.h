@@ -1,0 +1,84 @@
+// Courier: takes small items to other brokers in batches, without a timer. An item leaves at once if a lane to its broker is
+// free; else it leaves with all others that have gathered when one becomes free. A broker answers the requests of a connection in
+// order, so each lane has a connection of its own, and a slow batch holds up only itself.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "broker/client/error.h"
+#include "runtime/sync.h"
+#include "runtime/tasks.h"
+
+namespace faultline::client {
+class Connection;
+}
+
+namespace faultline::coordinator {
+
+struct Route {
+  std::int32_t broker = -1;
+  int lane = 0;
+};
+
+/// The connection of a route, as a member of the cluster. Suspends, unless it is open.
+using Connect = std::function<client::ClientResult<std::shared_ptr<client::Connection>>(Route, Time deadline)>;
+
+struct Lanes {
+  int first;
+  int count;
+};
+inline constexpr Lanes enlisting_lanes{0, 3};
+inline constexpr Lanes marker_lanes{3, 3};
+inline constexpr Lanes marker_retry_lanes{6, 1};
+
+template <class Item>
+class Courier {
+ public:
+  using Carry = std::function<void(Route, const std::vector<Item>&)>;
+
+  /// `carry` runs on fibers of `tasks`, which must end before this does.
+  Courier(TaskGroup& tasks, Lanes lanes, Carry carry) : tasks_(tasks), lanes_(lanes), carry_(std::move(carry)) {}
+
+  /// Does not suspend.
+  void post(std::int32_t broker, Item item) {
+    Destination& to = destinations_[broker];
+    to.queue.push_back(std::move(item));
+    if (to.queue.size() > 1 || std::ssize(to.busy) == lanes_.count) return;
+    int lane = lanes_.first;
+    while (!to.busy.insert(lane).second) ++lane;
+    tasks_.spawn("courier", [this, &to, route = Route{broker, lane}] { drive(to, route); });
+  }
+
+ private:
+  static constexpr std::size_t batch_items_max = 500;
+
+  struct Destination {
+    std::deque<Item> queue;
+    std::set<int> busy;
+  };
+
+  void drive(Destination& to, Route route) {
+    while (!to.queue.empty()) {
+      std::vector<Item> batch;
+      for (; !to.queue.empty() && batch.size() < batch_items_max; to.queue.pop_front()) batch.push_back(std::move(to.queue.front()));
+      carry_(route, batch);
+      if (batch.size() == batch_items_max) give_way();
+    }
+    to.busy.erase(route.lane);
+  }
+
+  TaskGroup& tasks_;
+  const Lanes lanes_;
+  const Carry carry_;
+  std::map<std::int32_t, Destination> destinations_;
+};
+
+}  // namespace faultline::coordinator

@@ -1,0 +1,146 @@
+#include "broker/coordinator/marker_sender.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/client/connection.h"
+#include "broker/coordinator/marker_writer.h"
+#include "broker/replica/replicas.h"
+
+namespace faultline::coordinator {
+namespace {
+
+using protocol::WriteTxnMarkersRequest;
+using protocol::WriteTxnMarkersResponse;
+
+constexpr TracePoint transaction_decided{"txn.decided", TraceLevel::debug};
+constexpr TracePoint transaction_completed{"txn.completed", TraceLevel::debug};
+
+constexpr Duration marker_request_timeout = 2s;
+constexpr Duration marker_retry_pause = 50ms;
+
+WriteTxnMarkersRequest::Marker marker_for(const txn::Decision& decision, std::int32_t coordinator_epoch) {
+  const txn::Transaction& transaction = decision.transaction;
+  return {.producer_id = transaction.producer.id,
+          .producer_epoch = transaction.producer.epoch,
+          .transaction_result = transaction.commits(),
+          .topics = {},
+          .coordinator_epoch = coordinator_epoch,
+          .transaction_version = static_cast<std::int8_t>(transaction.bumped ? 2 : 0),
+          .decision_offset = transaction.bumped ? -1 : decision.offset};
+}
+
+client::ClientResult<WriteTxnMarkersResponse> ask_leader(const TransactionHost& host, Route route, const WriteTxnMarkersRequest& request) {
+  if (route.broker == host.replicas.broker_id()) return write_markers(host, request, MarkersFrom::coordinator);
+  const Time deadline = after(host.env.clock.now(), marker_request_timeout);
+  const std::shared_ptr<client::Connection> connection = TRY(host.connect(route, deadline));
+  return connection->call(request, {.deadline = deadline});
+}
+
+std::vector<ErrorCode> codes_of(const WriteTxnMarkersResponse& response) {
+  std::vector<ErrorCode> codes;
+  for (const auto& marker : response.markers) {
+    for (const auto& topic : marker.topics) {
+      for (const auto& partition : topic.partitions) codes.push_back(partition.error_code);
+    }
+  }
+  return codes;
+}
+
+}  // namespace
+
+MarkerSender::MarkerSender(const TransactionHost& host, TaskGroup& tasks)
+    : host_(host),
+      tasks_(tasks),
+      first_attempts_(tasks, marker_lanes, std::bind_front(&MarkerSender::carry, this)),
+      retries_(tasks, marker_retry_lanes, std::bind_front(&MarkerSender::carry, this)) {}
+
+void MarkerSender::collect(Shard& shard) {
+  if (!shard.machine<txn::Transactions>().has_decisions() || std::ranges::count(collecting_, &shard) > 0) return;
+  collecting_.push_back(&shard);
+  tasks_.spawn("markers", [this, kept = shard.shared_from_this()] {
+    send_decided(kept);
+    std::erase(collecting_, kept.get());
+  });
+}
+
+void MarkerSender::send_decided(const std::shared_ptr<Shard>& shard) {
+  auto& machine = shard->machine<txn::Transactions>();
+  while (machine.has_decisions()) {
+    std::vector<txn::Decision> decisions = machine.take_decisions();
+    if (!shard->wait_committed(no_deadline)) return;
+    for (txn::Decision& decision : decisions) {
+      host_.env.trace.emit(transaction_decided, {{"id", decision.transactional_id},
+                                                 {"state", name_of(decision.transaction.state)},
+                                                 {"producer", decision.transaction.producer.id},
+                                                 {"epoch", decision.transaction.producer.epoch}});
+      const std::size_t count = decision.transaction.partitions.size();
+      const auto delivery = std::make_shared<Delivery>(Delivery{shard, shard->epoch(), std::move(decision), count});
+      pending_[delivery->decision.transactional_id] = delivery;
+      for (const TopicPartition& partition : delivery->decision.transaction.partitions) route({delivery, &partition}, first_attempts_);
+    }
+  }
+}
+
+bool MarkerSender::is_wanted(const Parcel& parcel) {
+  const auto pending = pending_.find(parcel.delivery->decision.transactional_id);
+  if (pending == pending_.end()) return false;
+  const std::shared_ptr<Shard> shard = parcel.delivery->shard.lock();
+  if (shard != nullptr && shard->check_serving()) return true;
+  // The mistake: the delivery of an earlier coordinator epoch takes that of the present one with it.
+  if (pending->second == parcel.delivery || host_.exhibits.on(Exhibit::kafka_16352)) pending_.erase(pending);
+  return false;
+}
+
+void MarkerSender::route(const Parcel& parcel, Courier<Parcel>& courier) {
+  if (!is_wanted(parcel)) return;
+  const metadata::TopicImage* topic = host_.image.topic(parcel.partition->topic);
+  const metadata::PartitionRecord* record = topic == nullptr ? nullptr : host_.image.partition(topic->id, parcel.partition->partition);
+  // The topic was deleted: a coordinator's metadata are newer than those with which its predecessors added the partition.
+  if (record == nullptr) return delivered(parcel);
+  if (record->leader == replication::no_broker) return retry_later(parcel);
+  courier.post(record->leader, parcel);
+}
+
+void MarkerSender::carry(Route route, const std::vector<Parcel>& parcels) {
+  WriteTxnMarkersRequest request;
+  const Delivery* last = nullptr;
+  for (const auto& [delivery, partition] : parcels) {
+    if (std::exchange(last, delivery.get()) != delivery.get()) request.markers.push_back(marker_for(last->decision, last->coordinator_epoch));
+    auto& topics = request.markers.back().topics;
+    if (topics.empty() || topics.back().name != partition->topic) topics.push_back({partition->topic, {}});
+    topics.back().partition_indexes.push_back(partition->partition);
+  }
+  const client::ClientResult<WriteTxnMarkersResponse> response = ask_leader(host_, route, request);
+  const std::vector<ErrorCode> codes = response ? codes_of(*response) : std::vector<ErrorCode>();
+  for (std::size_t i = 0; i < parcels.size(); ++i) {
+    // A partition with a later epoch of the producer is past this transaction.
+    if (codes.size() == parcels.size() && (codes[i] == ErrorCode::none || codes[i] == ErrorCode::invalid_producer_epoch)) {
+      delivered(parcels[i]);
+    } else {
+      retry_later(parcels[i]);
+    }
+  }
+}
+
+void MarkerSender::delivered(const Parcel& parcel) {
+  if (!is_wanted(parcel) || --parcel.delivery->left > 0) return;
+  const std::string& id = parcel.delivery->decision.transactional_id;
+  pending_.erase(id);
+  const auto complete = [&](txn::Transactions& machine, Step& step) { machine.complete(step, id); };
+  if (parcel.delivery->shard.lock()->step<txn::Transactions>(complete)) host_.env.trace.emit(transaction_completed, {{"id", id}});
+}
+
+void MarkerSender::retry_later(const Parcel& parcel) {
+  failed_.push_back(parcel);
+  if (failed_.size() > 1) return;
+  tasks_.spawn("marker retries", [this] {
+    if (!sleep_until(after(host_.env.clock.now(), marker_retry_pause))) return;
+    for (const Parcel& failed : std::exchange(failed_, {})) {
+      route(failed, retries_);
+      give_way();
+    }
+  });
+}
+
+}  // namespace faultline::coordinator

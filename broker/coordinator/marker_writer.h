@@ -1,0 +1,20 @@
+// The receiving end of WriteTxnMarkers: appends all markers of a request, and then waits for their commits together.
+#pragma once
+
+#include <cstdint>
+
+#include "broker/coordinator/transaction_host.h"
+#include "broker/protocol/write_txn_markers.h"
+
+namespace faultline::coordinator {
+
+enum class MarkersFrom : std::uint8_t {
+  coordinator,
+  operator_tool,  // may only abort a transaction that is open (KIP-664)
+};
+
+/// The response has the request's order. Suspends.
+protocol::WriteTxnMarkersResponse write_markers(const TransactionHost& host, const protocol::WriteTxnMarkersRequest& request,
+                                                MarkersFrom from);
+
+}  // namespace faultline::coordinator

@@ -1,0 +1,61 @@
+// TransactionCoordinator: this broker's part in transactions. docs/EXACTLY_ONCE.md has the whole journey of one.
+//
+//   Shards of txn::Transactions   decide, for the partitions of __transaction_state that this broker leads
+//   MarkerSender                  carries out their decisions
+//   Enlister, write_markers()     the two ends of that in the leaders of all other partitions
+//
+// A client is answered when the decision is committed, and begins its next transaction while the markers are on their way. Its
+// request waits for them here: CONCURRENT_TRANSACTIONS would make it pause for many times as long as they take.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "broker/config/broker_config.h"
+#include "broker/coordinator/enlister.h"
+#include "broker/coordinator/marker_sender.h"
+#include "broker/coordinator/shards.h"
+#include "broker/txn/transactions.h"
+
+namespace faultline::coordinator {
+
+class TransactionCoordinator {
+ public:
+  TransactionCoordinator(TransactionHost host, const BrokerConfig& config);
+  ~TransactionCoordinator() noexcept(false);
+
+  /// Errors: cancelled.
+  Result<> run();
+
+  const TransactionHost& host() const { return host_; }
+  Shards& shards() { return shards_; }
+  Enlister& enlister() { return enlister_; }
+
+  // These suspend. Errors: INVALID_REQUEST (the id is empty or too long); as Shards::of_key(), Shard::decide(), txn::Transactions.
+  Outcome<txn::Producer> init(const std::string& id, std::int32_t timeout_ms, txn::Producer expected);
+  Outcome<txn::Producer> end(const std::string& id, const txn::Ending& ending);
+  /// Adds or verifies the partitions of several transactions side by side (additions.cc).
+  std::vector<AdditionResult> add(std::span<const Addition> additions);
+
+  /// Enlister::enlist() for a partition of __consumer_offsets, with errors that fit TxnOffsetCommit.
+  Outcome<TransactionGuard> enlist(const TransactionClaim& claim, Partition& offsets);
+
+ private:
+  using Decide = std::function<Outcome<txn::Producer>(txn::Transactions&, Step&, txn::FreshId)>;
+
+  void stop();
+  Outcome<std::shared_ptr<Shard>> shard_of(const std::string& id) const;
+  Outcome<txn::Producer> decide(const std::string& id, const Decide& decision);
+  bool wait_for_markers(Shard& shard, const std::string& id, Duration patience);
+
+  const TransactionHost host_;
+  txn::Commons commons_;
+  Shards shards_;
+  TaskGroup tasks_;  // of the two below; stop() ends it before them
+  MarkerSender markers_;
+  Enlister enlister_;
+};
+
+}  // namespace faultline::coordinator

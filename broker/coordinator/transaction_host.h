@@ -1,0 +1,21 @@
+// TransactionHost: what the parts of the transaction coordinator need of their broker. All of it outlives them.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+
+#include "broker/coordinator/courier.h"
+#include "broker/coordinator/shard.h"
+
+namespace faultline::coordinator {
+
+struct TransactionHost : CoordinatorHost {
+  Connect connect;
+  /// Suspends now and then. Errors: COORDINATOR_LOAD_IN_PROGRESS.
+  std::function<Outcome<std::int64_t>()> new_producer_id;
+  /// The group coordinator's shard of a partition of __consumer_offsets.
+  std::function<Outcome<std::shared_ptr<Shard>>(std::int32_t index)> offsets_shard;
+};
+
+}  // namespace faultline::coordinator

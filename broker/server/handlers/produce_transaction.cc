@@ -1,0 +1,84 @@
+#include "broker/server/handlers/produce_transaction.h"
+
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "broker/coordinator/transaction_coordinator.h"
+#include "broker/metadata/topic_name.h"
+
+namespace faultline {
+namespace {
+
+std::optional<protocol::BatchView> transactional_batch(const protocol::Records& records) {
+  Result<protocol::BatchView> batch = protocol::BatchView::parse(records.joined());
+  if (!batch || !batch->is_transactional() || !batch->has_producer_id()) return std::nullopt;
+  return *std::move(batch);
+}
+
+// Producers do not expect a coordinator's errors from a partition. All of them try again after NOT_ENOUGH_REPLICAS.
+Refusal as_produce_error(const Refusal& refusal, protocol::Version version) {
+  constexpr protocol::Version abortable_since = 11;
+  switch (refusal.code) {
+    case ErrorCode::transaction_abortable:
+      return Refusal(version >= abortable_since ? refusal.code : ErrorCode::invalid_txn_state,
+                     "the partition is not in an ongoing transaction");
+    case ErrorCode::concurrent_transactions:
+      return Refusal(version >= produce_enlists_since ? refusal.code : ErrorCode::not_enough_replicas,
+                     "the producer's last transaction is still being ended");
+    case ErrorCode::coordinator_load_in_progress:
+      return Refusal(ErrorCode::not_enough_replicas, "the transaction coordinator is not available");
+    default: return refusal;
+  }
+}
+
+bool is_sent_again_after(ErrorCode code) {
+  return code == ErrorCode::not_enough_replicas || code == ErrorCode::concurrent_transactions ||
+         code == ErrorCode::not_leader_or_follower || code == ErrorCode::kafka_storage_error ||
+         code == ErrorCode::throttling_quota_exceeded;
+}
+
+}  // namespace
+
+ProduceTransaction::ProduceTransaction(Broker& broker, const protocol::ProduceRequest& request, protocol::Version version)
+    : version_(version), has_id_(request.transactional_id.has_value()) {
+  if (!has_id_) return;
+  coordinator::TransactionClaim claim{.transactional_id = *request.transactional_id, .adds = version >= produce_enlists_since};
+  std::vector<std::shared_ptr<Partition>> kept;
+  std::vector<Partition*> partitions;
+  for (const auto& topic : request.topic_data) {
+    if (metadata::is_internal_topic(topic.name)) continue;
+    for (const auto& wanted : topic.partition_data) {
+      give_way();
+      const std::optional<protocol::BatchView> batch = transactional_batch(wanted.records);
+      const Outcome<std::shared_ptr<Partition>> found = broker.replicas().partition(topic.name, wanted.index);
+      if (!batch || !found || !guards_.try_emplace((*found)->id()).second) continue;
+      claim.producer_id = batch->producer_id();
+      claim.producer_epoch = batch->producer_epoch();
+      partitions.push_back(kept.emplace_back(*found).get());
+    }
+  }
+  std::vector<Outcome<TransactionGuard>> guards = broker.transactions().enlister().enlist(claim, partitions);
+  for (std::size_t i = 0; i < partitions.size(); ++i) guards_[partitions[i]->id()] = std::move(guards[i]);
+}
+
+Outcome<TransactionGuard> ProduceTransaction::guard_for(const Partition& partition, const protocol::BatchView& batch) const {
+  const auto found = guards_.find(partition.id());
+  if (found == guards_.end()) return Refusal(ErrorCode::not_leader_or_follower);  // it has come to this broker only since
+  const Outcome<TransactionGuard>& guard = found->second;
+  if (!guard) return as_produce_error(guard.error(), version_);
+  if (guard->producer_id == batch.producer_id() && guard->producer_epoch == batch.producer_epoch()) return guard;
+  return Refusal(ErrorCode::invalid_record, "the transactional batches of a request differ in producer id or epoch");
+}
+
+Outcome<AppendedBatch> ProduceTransaction::append(Partition& partition, const protocol::Records& records,
+                                                  std::int16_t acks) const {
+  const std::optional<protocol::BatchView> batch = has_id_ ? transactional_batch(records) : std::nullopt;
+  if (!batch) return partition.append(records, acks, version_);
+  const Outcome<TransactionGuard> guard = guard_for(partition, *batch);
+  Outcome<AppendedBatch> appended = guard ? partition.append(records, acks, version_, &*guard) : guard.error();
+  if (!appended && is_sent_again_after(appended.error().code)) partition.expect_again(*batch);
+  return appended;
+}
+
+}  // namespace faultline
