@@ -45,6 +45,7 @@ foreach(folder
     broker/metadata
     broker/controller
     broker/config
+    broker/compaction
     broker/log
     broker/replica
     broker/client

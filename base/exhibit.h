@@ -60,6 +60,8 @@ enum class Exhibit : std::uint8_t {
   tombstone_dropped_early,
   compaction_past_last_stable,
   aborted_record_supersedes,
+  follower_misses_tombstone,
+  compaction_forgets_producer,
 };
 
 /// What is known about an exhibit: its name on the command line, and the rule that is broken while it is on.
@@ -151,6 +153,10 @@ inline constexpr std::array exhibit_cards{
                 "a record that is not committed supersedes older ones", "compaction stops at the last stable offset"},
     ExhibitCard{Exhibit::aborted_record_supersedes, "aborted-record-supersedes",
                 "a record of an aborted transaction supersedes older ones", "compaction ignores it"},
+    ExhibitCard{Exhibit::follower_misses_tombstone, "follower-misses-tombstone",
+                "a follower that was away goes on behind purged tombstones", "it copies the log anew"},
+    ExhibitCard{Exhibit::compaction_forgets_producer, "compaction-forgets-producer",
+                "compaction removes the last batches of a producer", "their headers stay"},
 };
 
 /// Listed in base/mutant.h.

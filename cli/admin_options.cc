@@ -44,6 +44,7 @@ void add_topic(CLI::App& app, TopicOptions& options, Command& command) {
   create->add_option("--config", options.configs, "retention.ms=60000")->type_name("NAME=VALUE")->allow_extra_args(false);
   add_json(*add("list", "Print the name and the number of partitions of each topic", Action::list), options.json);
   add_json(*add("describe", "Print leaders, offsets and configuration of a topic", Action::describe), options.json);
+  add_json(*add("compaction", "Print how far each replica of a topic is compacted", Action::compaction), options.json);
   add("delete", "Delete a topic", Action::remove);
   CLI::App* alter = add("alter", "Change the configuration of a topic, or add partitions", Action::alter);
   alter->add_option("--partitions", options.partitions, "How many there are to be");

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/admin_command.h"
+#include "cli/topic_compaction.h"
 
 namespace faultline::cli {
 namespace {
@@ -26,6 +27,7 @@ class TopicCommand {
       case TopicOptions::Action::remove: return remove();
       case TopicOptions::Action::alter: return alter();
       case TopicOptions::Action::grow: return grow();
+      case TopicOptions::Action::compaction: return print_compaction(cluster_, options_.topic, options_.json);
     }
     return {};
   }

@@ -1,4 +1,4 @@
-// `faultline topic create | list | describe | delete | alter | grow`
+// `faultline topic create | list | describe | delete | alter | grow | compaction`
 #pragma once
 
 #include <cstdint>
@@ -10,7 +10,7 @@
 namespace faultline::cli {
 
 struct TopicOptions {
-  enum class Action : std::uint8_t { create, list, describe, remove, alter, grow };
+  enum class Action : std::uint8_t { create, list, describe, remove, alter, grow, compaction };
 
   ClientOptions client;
   Action action = Action::list;
@@ -19,7 +19,7 @@ struct TopicOptions {
   std::int16_t replication_factor = -1;  // create
   std::vector<std::string> configs;      // NAME=VALUE
   std::vector<std::string> removed;      // alter: NAME goes back to the default
-  bool json = false;                     // list, describe
+  bool json = false;                     // list, describe, compaction
 };
 
 ExitCode topic(const TopicOptions& options);

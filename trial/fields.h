@@ -73,6 +73,7 @@ void describe(V& v, std::type_identity<Producer>) {
   v("every", &Producer::every);
   v("batch", &Producer::batch, Limits{.min = 1, .max = 10'000});
   v("keys", &Producer::keys);
+  v("tombstones", &Producer::tombstones);
   v("value_bytes", &Producer::value_bytes, Limits{.min = 8, .max = 16 << 20});  // the value's number takes 8
   v("acks", &Producer::acks);
   v("idempotent", &Producer::idempotent);
@@ -177,6 +178,7 @@ void describe(V& v, std::type_identity<Checks>) {
   v("min_deletions", &Checks::min_deletions);
   v("min_started_over", &Checks::min_started_over);
   v("min_recreated", &Checks::min_recreated);
+  v("min_compactions", &Checks::min_compactions);
   v("require", &Checks::require);
 }
 

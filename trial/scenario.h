@@ -82,7 +82,8 @@ struct Producer {
   std::vector<std::string> topics;  // empty: all
   Range<Duration> every{10ms, 50ms};
   Range<std::int64_t> batch{1, 5};
-  std::int64_t keys = 0;  // distinct keys; 0: records without a key
+  std::int64_t keys = 0;   // distinct keys; 0: records without a key
+  Ratio tombstones{0, 1};  // the share of records without a value
   Range<std::int64_t> value_bytes{16, 200};
   Acks acks = Acks::all;
   bool idempotent = true;                  // where acks is all
@@ -212,6 +213,7 @@ struct Checks {
   std::int64_t min_deletions = 0;         // so often retention has shortened a log, or the run is vacuous
   std::int64_t min_started_over = 0;      // and so often a follower came back behind the start of its leader's log
   std::int64_t min_recreated = 0;         // and so often a topic of the scenario was made again
+  std::int64_t min_compactions = 0;       // and so often a replica was compacted
   checkers::Requirements require;
 
   bool operator==(const Checks&) const = default;

@@ -15,6 +15,7 @@
 
 #include "broker/client/cluster.h"
 #include "broker/client/offsets.h"
+#include "broker/protocol/describe_log_dirs.h"
 #include "broker/protocol/elect_leaders.h"
 #include "broker/protocol/update_features.h"
 
@@ -68,6 +69,7 @@ struct ReplicaSize {
   TopicPartition partition;
   std::int64_t bytes = 0;
   std::int64_t offset_lag = 0;
+  protocol::ReplicaCompaction compaction{};
 };
 
 struct LogDirDescription {

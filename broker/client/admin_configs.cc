@@ -82,7 +82,8 @@ ClientResult<std::vector<LogDirDescription>> Admin::describe_log_dirs(std::int32
     directory.usable_bytes = said.usable_bytes;
     for (const auto& topic : said.topics) {
       for (const auto& partition : topic.partitions) {
-        directory.replicas.push_back({{topic.name, partition.partition_index}, partition.partition_size, partition.offset_lag});
+        directory.replicas.push_back(
+            {{topic.name, partition.partition_index}, partition.partition_size, partition.offset_lag, partition.compaction});
       }
     }
   }

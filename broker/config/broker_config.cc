@@ -19,10 +19,13 @@ constexpr std::int64_t ms_max = 1'000'000'000'000;
 // Amounts of memory are added up.
 constexpr std::int64_t memory_bytes_max = std::int64_t{1} << 50;
 
-constexpr ValueForm decimal_form{ConfigType::decimal, "a number",
-                                 [](std::string_view text) { return decimal_value(text).has_value(); }};
+constexpr ValueForm rate_form{ConfigType::decimal, "a number above 0",
+                              [](std::string_view text) { return decimal_value(text).value_or(0) > 0; }};
+constexpr ValueForm load_form{ConfigType::decimal, "a number above 0 and below 1", [](std::string_view text) {
+                                const double value = decimal_value(text).value_or(0);
+                                return value > 0 && value < 1;
+                              }};
 constexpr std::string_view no_pools = "One thread serves all requests and replicas.";
-constexpr std::string_view no_cleaner = "There is no log cleaner.";
 
 constexpr std::array<std::string_view, 4> roles{"broker,controller", "controller,broker", "broker", "controller"};
 constexpr std::array<std::string_view, 4> assignor_lists{"uniform,range", "range,uniform", "uniform", "range"};
@@ -183,6 +186,28 @@ constexpr std::array broker_keys{
     BrokerKey{"transaction.partition.verification.enable", &BrokerConfig::transaction_partition_verification_enable,
               "Whether leaders ask the coordinator before they open a transaction of an older client."}
         .dynamic(),
+    BrokerKey{"log.cleaner.enable", &BrokerConfig::log_cleaner_enable,
+              "Whether logs are compacted, those of the internal topics too."},
+    BrokerKey{"log.cleaner.backoff.ms", &BrokerConfig::log_cleaner_backoff_ms,
+              "How often an idle cleaner looks for logs to compact.", 0, ms_max}
+        .dynamic(),
+    BrokerKey{"log.cleaner.dedupe.buffer.size", &BrokerConfig::log_cleaner_dedupe_buffer_size,
+              "The most memory for the keys of all passes of compaction, at 24 bytes a key.", 1, memory_bytes_max}
+        .dynamic(),
+    BrokerKey{"log.cleaner.io.buffer.load.factor", &BrokerConfig::log_cleaner_io_buffer_load_factor,
+              "How full that memory may get."}
+        .in_form(load_form)
+        .dynamic(),
+    BrokerKey{"log.cleaner.io.buffer.size", &BrokerConfig::log_cleaner_io_buffer_size,
+              "The most memory for the reads and writes of compaction, unless a batch is larger.", 0}
+        .dynamic(),
+    BrokerKey{"log.cleaner.io.max.bytes.per.second", &BrokerConfig::log_cleaner_io_max_bytes_per_second,
+              "How fast compaction may read and write, taken together."}
+        .in_form(rate_form)
+        .dynamic(),
+    BrokerKey{"log.cleaner.threads", &BrokerConfig::log_cleaner_threads,
+              "How many logs are compacted at once. They share the broker's thread.", 0}
+        .dynamic(),
     BrokerKey{"background.threads", &BrokerConfig::background_threads, no_pools, 1}.without_effect().dynamic(),
     BrokerKey{"num.io.threads", &BrokerConfig::num_io_threads, no_pools, 1}.without_effect().dynamic(),
     BrokerKey{"num.network.threads", &BrokerConfig::num_network_threads, no_pools, 1}.without_effect().dynamic(),
@@ -190,20 +215,6 @@ constexpr std::array broker_keys{
         .without_effect()
         .dynamic(),
     BrokerKey{"num.replica.fetchers", &BrokerConfig::num_replica_fetchers, no_pools, 1}.without_effect().dynamic(),
-    BrokerKey{"log.cleaner.backoff.ms", &BrokerConfig::log_cleaner_backoff_ms, no_cleaner, 0, ms_max}.without_effect().dynamic(),
-    BrokerKey{"log.cleaner.dedupe.buffer.size", &BrokerConfig::log_cleaner_dedupe_buffer_size, no_cleaner}
-        .without_effect()
-        .dynamic(),
-    BrokerKey{"log.cleaner.io.buffer.load.factor", &BrokerConfig::log_cleaner_io_buffer_load_factor, no_cleaner}
-        .in_form(decimal_form)
-        .without_effect()
-        .dynamic(),
-    BrokerKey{"log.cleaner.io.buffer.size", &BrokerConfig::log_cleaner_io_buffer_size, no_cleaner, 0}.without_effect().dynamic(),
-    BrokerKey{"log.cleaner.io.max.bytes.per.second", &BrokerConfig::log_cleaner_io_max_bytes_per_second, no_cleaner}
-        .in_form(decimal_form)
-        .without_effect()
-        .dynamic(),
-    BrokerKey{"log.cleaner.threads", &BrokerConfig::log_cleaner_threads, no_cleaner, 0}.without_effect().dynamic(),
     BrokerKey{"replica.alter.log.dirs.io.max.bytes.per.second", &BrokerConfig::replica_alter_log_dirs_io_max_bytes_per_second,
               "A broker has one data directory.", 0}
         .without_effect()

@@ -102,8 +102,15 @@ struct BrokerConfig {
   bool transaction_partition_verification_enable = true;
   TopicConfig topic_defaults;
   std::optional<ClusterKey> cluster_key;  // is no setting, so that no client can ask for it: the program reads it from its file
-  Exhibits exhibits;                      // has no key: only a simulated run or a test sets it
-  std::string host_name = "localhost";    // has no key: the machine's, advertised for a listener without a host
+  bool log_cleaner_enable = true;
+  std::int64_t log_cleaner_backoff_ms = 15'000;
+  std::int64_t log_cleaner_dedupe_buffer_size = 134'217'728;
+  std::string log_cleaner_io_buffer_load_factor = "0.9";
+  std::int32_t log_cleaner_io_buffer_size = 524'288;
+  std::string log_cleaner_io_max_bytes_per_second = "Infinity";
+  std::int32_t log_cleaner_threads = 1;
+  Exhibits exhibits;                          // has no key: only a simulated run or a test sets it
+  std::string host_name = "localhost";        // has no key: the machine's, advertised for a listener without a host
   std::set<std::string> keys_without_effect;  // that set_property() has met
   // Without effect: only checked and kept, as Kafka's administrators change them on running brokers.
   std::int32_t background_threads = 10;
@@ -111,12 +118,6 @@ struct BrokerConfig {
   std::int32_t num_network_threads = 3;
   std::int32_t num_recovery_threads_per_data_dir = 2;
   std::int32_t num_replica_fetchers = 1;
-  std::int64_t log_cleaner_backoff_ms = 15'000;
-  std::int64_t log_cleaner_dedupe_buffer_size = 134'217'728;
-  std::string log_cleaner_io_buffer_load_factor = "0.9";
-  std::int32_t log_cleaner_io_buffer_size = 524'288;
-  std::string log_cleaner_io_max_bytes_per_second = "Infinity";
-  std::int32_t log_cleaner_threads = 1;
   std::int64_t replica_alter_log_dirs_io_max_bytes_per_second = INT64_MAX;
 
   /// Checks values against each other. Errors: invalid_argument.

@@ -29,9 +29,11 @@ MemoryBudget memory_budget(const BrokerConfig& config) {
   constexpr std::int64_t program_and_metadata = 128 * mebibyte;
   constexpr std::int64_t connection = 128 * kibibyte;  // two stacks, and its own bytes of each pool
   constexpr std::int64_t partition = 48 * kibibyte;
+  // A pass may hold a decompressed batch, and what stays of it.
+  const std::int64_t cleaner = config.log_cleaner_dedupe_buffer_size + config.log_cleaner_threads * (192 * mebibyte);
   const std::int64_t members = config.is_alone() ? 0 : sum_of(member_pool_sizes);
-  return {.traffic =
-              sum_of(client_pool_sizes(config)) + members + unwritten_bytes_max(config) + config.log_cache_bytes + decompression,
+  return {.traffic = sum_of(client_pool_sizes(config)) + members + unwritten_bytes_max(config) + config.log_cache_bytes +
+                     decompression + cleaner,
           .state = program_and_metadata + connection * config.max_connections + partition * config.max_partitions_per_broker +
                    kibibyte * config.max_segments_per_broker + kibibyte * config.max_producers_per_broker};
 }

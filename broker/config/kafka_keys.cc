@@ -36,7 +36,7 @@ constexpr std::string_view kafka_key_list =
     "group.streams.min.heartbeat.interval.ms, group.streams.min.session.timeout.ms, group.streams.num.standby.replicas,"
     "group.streams.rack.aware.assignment.tags, group.streams.session.timeout.ms,"
     "group.streams.topology.description.plugin.class, initial.broker.registration.timeout.ms,"
-    "kafka.metrics.polling.interval.secs, kafka.metrics.reporters, log.cleaner.enable, log.dir.failure.timeout.ms,"
+    "kafka.metrics.polling.interval.secs, kafka.metrics.reporters, log.dir.failure.timeout.ms,"
     "log.flush.offset.checkpoint.interval.ms, log.flush.scheduler.interval.ms, log.flush.start.offset.checkpoint.interval.ms,"
     "max.connection.creation.rate, max.connections.per.ip.overrides, max.incremental.fetch.session.cache.slots,"
     "max.request.partition.size.limit, metadata.log.dir, metadata.log.max.snapshot.interval.ms, metadata.log.segment.bytes,"

@@ -21,7 +21,6 @@ constexpr ValueForm ratio_form{ConfigType::decimal, "a number from 0 to 1", [](s
                                  return value >= 0 && value <= 1;
                                }};
 
-constexpr std::string_view no_compaction = "Logs are not compacted.";
 constexpr std::string_view no_levels = "The broker compresses at the default level of each codec, which bounds the cost.";
 constexpr std::string_view no_tiers = "There is no tiered storage.";
 
@@ -32,8 +31,9 @@ constexpr std::int64_t segment_bytes_min = 256;
 
 using TopicKey = ConfigKey<TopicConfig>;
 constexpr std::array topic_keys{
-    TopicKey{"cleanup.policy", &TopicConfig::cleanup_policy, "What becomes of old segments: they are deleted."}.in_form(
-        cleanup_policies),
+    TopicKey{"cleanup.policy", &TopicConfig::cleanup_policy,
+             "What becomes of old records: retention deletes them, compaction keeps the last of each key, or both."}
+        .in_form(cleanup_policies),
     TopicKey{"compression.type", &TopicConfig::compression_type, "The codec of stored batches; 'producer': as they come.", 0, 0,
              compression_types},
     TopicKey{"file.delete.delay.ms", &TopicConfig::file_delete_delay_ms,
@@ -72,22 +72,24 @@ constexpr std::array topic_keys{
              "With CreateTime: how far a record's time may be ahead of the broker's clock.", 0},
     TopicKey{"message.timestamp.before.max.ms", &TopicConfig::message_timestamp_before_max_ms,
              "With CreateTime: how far a record's time may be behind the broker's clock.", 0},
+    TopicKey{"delete.retention.ms", &TopicConfig::delete_retention_ms,
+             "How long a tombstone stays after compaction has removed the older records of its key.", 0},
+    TopicKey{"max.compaction.lag.ms", &TopicConfig::max_compaction_lag_ms,
+             "A record of this age makes compaction due, however little of the log is dirty.", 1},
+    TopicKey{"min.cleanable.dirty.ratio", &TopicConfig::min_cleanable_dirty_ratio,
+             "Compaction is due when this share of the closed segments is not compacted yet."}
+        .in_form(ratio_form),
+    TopicKey{"min.compaction.lag.ms", &TopicConfig::min_compaction_lag_ms, "Younger records are not compacted.", 0},
     TopicKey{"compression.gzip.level", &TopicConfig::compression_gzip_level, no_levels, -1, 9}
         .in_form(gzip_level)
         .without_effect(),
     TopicKey{"compression.lz4.level", &TopicConfig::compression_lz4_level, no_levels, 1, 17}.without_effect(),
     TopicKey{"compression.zstd.level", &TopicConfig::compression_zstd_level, no_levels, -131'072, 22}.without_effect(),
-    TopicKey{"delete.retention.ms", &TopicConfig::delete_retention_ms, no_compaction, 0}.without_effect(),
     TopicKey{"errors.deadletterqueue.group.enable", &TopicConfig::errors_deadletterqueue_group_enable,
              "There are no share groups."}
         .without_effect(),
     TopicKey{"local.retention.bytes", &TopicConfig::local_retention_bytes, no_tiers, -2}.without_effect(),
     TopicKey{"local.retention.ms", &TopicConfig::local_retention_ms, no_tiers, -2}.without_effect(),
-    TopicKey{"max.compaction.lag.ms", &TopicConfig::max_compaction_lag_ms, no_compaction, 1}.without_effect(),
-    TopicKey{"min.cleanable.dirty.ratio", &TopicConfig::min_cleanable_dirty_ratio, no_compaction}
-        .in_form(ratio_form)
-        .without_effect(),
-    TopicKey{"min.compaction.lag.ms", &TopicConfig::min_compaction_lag_ms, no_compaction, 0}.without_effect(),
     TopicKey{"preallocate", &TopicConfig::preallocate, "A segment grows as it is written."}.without_effect(),
     TopicKey{"remote.copy.lag.bytes", &TopicConfig::remote_copy_lag_bytes, no_tiers, -1}.without_effect(),
     TopicKey{"remote.copy.lag.ms", &TopicConfig::remote_copy_lag_ms, no_tiers, -1}.without_effect(),

@@ -1,6 +1,6 @@
 // The settings of a topic, with Kafka's names and defaults. Only flush.messages is 1 here, so that an acknowledged write is on
 // the disk. Every setting of Kafka 4 is known, because tools send them all. Values that ask for a feature that this broker does
-// not have (compaction, tiered storage) are refused.
+// not have (tiered storage) are refused.
 #pragma once
 
 #include <cstdint>
@@ -30,17 +30,17 @@ struct TopicConfig {
   std::int32_t max_decompressed_message_bytes = 2'147'483'639;
   std::int64_t message_timestamp_after_max_ms = 3'600'000;
   std::int64_t message_timestamp_before_max_ms = INT64_MAX;
+  std::int64_t delete_retention_ms = 86'400'000;
+  std::int64_t max_compaction_lag_ms = INT64_MAX;
+  std::string min_cleanable_dirty_ratio = "0.5";
+  std::int64_t min_compaction_lag_ms = 0;
   // Without effect: only checked and kept.
   std::int32_t compression_gzip_level = -1;
   std::int32_t compression_lz4_level = 9;
   std::int32_t compression_zstd_level = 3;
-  std::int64_t delete_retention_ms = 86'400'000;
   bool errors_deadletterqueue_group_enable = false;
   std::int64_t local_retention_bytes = -2;
   std::int64_t local_retention_ms = -2;
-  std::int64_t max_compaction_lag_ms = INT64_MAX;
-  std::string min_cleanable_dirty_ratio = "0.5";
-  std::int64_t min_compaction_lag_ms = 0;
   bool preallocate = false;
   std::int64_t remote_copy_lag_bytes = -1;
   std::int64_t remote_copy_lag_ms = 0;
@@ -49,6 +49,10 @@ struct TopicConfig {
   bool remote_storage_enable = false;
   std::int32_t segment_index_bytes = 10'485'760;
   std::int64_t segment_jitter_ms = 0;
+
+  /// What cleanup.policy lists.
+  bool compacts() const { return cleanup_policy.find("compact") != std::string::npos; }
+  bool deletes() const { return cleanup_policy.find("delete") != std::string::npos; }
 
   bool operator==(const TopicConfig&) const = default;
 };

@@ -1,9 +1,20 @@
 // Appending: a decision that does not wait. The batch gets its offsets and goes into the tail cache and the queue of the writer.
 #include "base/mutant.h"
 #include "base/reachable.h"
+#include "broker/compaction/thinned_batch.h"
 #include "broker/log/partition_log.h"
 
 namespace faultline {
+namespace {
+
+// The leader may have put one filler in the place of batches of which this log has the first ones.
+Slice from_offset_on(const Slice& batches, std::int64_t offset) {
+  const Result<protocol::BatchView> first = protocol::BatchView::parse(batches);
+  if (!first || first->base_offset() >= offset || !compaction::is_filler(*first) || !first->crc_matches()) return batches;
+  return concatenate(std::vector{compaction::clipped(*first, offset, INT64_MAX).bytes(), batches.from(first->size())});
+}
+
+}  // namespace
 
 Result<AppendInfo> PartitionLog::append(const protocol::BatchView& batch, std::int32_t leader_epoch) {
   if (config_.exhibits.on(Exhibit::kafka_6683)) note_producer_early(batch);
@@ -35,9 +46,10 @@ void PartitionLog::note_producer_early(const protocol::BatchView& batch) {
   if (header.has_value() && header->has_producer()) producers_.appended(header->producer(), context_.clock.now());
 }
 
-Result<AppendInfo> PartitionLog::append_as_follower(const Slice& batches) {
+Result<AppendInfo> PartitionLog::append_as_follower(const Slice& fetched) {
   TRY(check_open());
   if (cut_to_.has_value()) return *no_room_;
+  const Slice batches = from_offset_on(fetched, log_end_);
   std::vector<std::pair<BatchHeader, Slice>> parts;
   std::int64_t expected = first_offset_of(batches);
   // This log may have entered an epoch as a leader and written nothing in it. The log that it follows now does not have that
@@ -78,6 +90,10 @@ std::int64_t PartitionLog::first_offset_of(const Slice& batches) const {
 void PartitionLog::begin_segment(std::int64_t base_offset) {
   tail_.clear();
   segments_.begin_at(base_offset);
+}
+
+void PartitionLog::close_active_segment() {
+  if (check_open() && !cut_to_.has_value() && segments_.active()->written_bytes != 0) segments_.roll(log_end_);
 }
 
 void PartitionLog::enqueue(const BatchHeader& header, Slice batch) {

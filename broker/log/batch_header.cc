@@ -22,6 +22,7 @@ constexpr std::size_t at_max_timestamp = 35;
 constexpr std::size_t at_producer_id = 43;
 constexpr std::size_t at_producer_epoch = 51;
 constexpr std::size_t at_base_sequence = 53;
+constexpr std::size_t at_count = 57;
 constexpr std::uint16_t transactional_bit = 16;
 constexpr std::uint16_t control_bit = 32;
 constexpr std::uint8_t magic = 2;
@@ -43,6 +44,10 @@ Result<BatchHeader> read_batch_header(Bytes bytes) {
   const auto attributes = load_be<std::uint16_t>(at + at_attributes);
   header.transactional = (attributes & transactional_bit) != 0;
   header.control = (attributes & control_bit) != 0;
+  const std::int64_t count = load_be<std::int32_t>(at + at_count);
+  header.empty = count == 0;
+  header.thinned = count - 1 != header.last_offset_delta || (attributes & protocol::delete_horizon_bit) != 0;
+  header.purged = (attributes & protocol::purged_bit) != 0;
   if (at[at_magic] != magic) return Error(Errc::corrupt, "no batch of magic 2");
   if (length < static_cast<std::int32_t>(batch_header_bytes - batch_prefix_bytes)) return Error(Errc::corrupt, "batch length");
   if (header.base_offset < 0) return Error(Errc::corrupt, "negative base offset");

@@ -33,11 +33,15 @@ struct BatchHeader {
   std::int16_t producer_epoch = -1;
   bool transactional = false;
   bool control = false;
+  bool empty = false;           // it has no records
+  bool thinned = false;         // compaction has changed it: other replicas may have other bytes
+  bool purged = false;          // BatchView::is_purged()
   bool damaged_marker = false;  // a marker whose checksum is wrong: how its transaction ended is not known
   std::optional<protocol::MarkerRecord> marker{};
 
   std::int64_t last_offset() const { return base_offset + last_offset_delta; }
   std::int64_t next_offset() const { return base_offset + last_offset_delta + 1; }
+  std::int64_t newest_record_ms() const { return empty ? protocol::no_timestamp : max_timestamp; }
   bool has_producer() const { return producer_id >= 0; }
   bool is_marker() const { return control && transactional; }
   /// Requires: has_producer().

@@ -3,6 +3,7 @@
 //   log-checkpoint            where the log starts and how far it is durable (log_checkpoint.h)
 //   leader-epoch-checkpoint   which leader epoch starts at which offset
 //   producer-state            the producers as of an offset (producer_checkpoint.h)
+//   compaction-checkpoint     how far the log is compacted (compaction_checkpoint.h)
 //   damaged                   empty; there while the log may lack acknowledged records and the cluster may not know it
 //
 // A file is replaced as a whole: its new content is written and synced beside it, and renamed over it. If that fails at the
@@ -19,6 +20,7 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/log/compaction_checkpoint.h"
 #include "broker/log/config.h"
 #include "broker/log/context.h"
 #include "broker/log/epoch_checkpoint.h"
@@ -51,6 +53,11 @@ class CheckpointFiles {
   /// Removes the producer state, which then counts as that of an empty log. The batches name the producers that have written
   /// lately.
   Result<> remove_producers();
+
+  /// Requires: LogSegments::lock() is held. Suspends. Errors: as the disk.
+  Result<> save(const CompactionCheckpoint& compaction) {
+    return replace(compaction_file, compaction.encode(), [] {});
+  }
 
   /// Creates the file `damaged`, durably. Returns: whether it was not there before. Suspends. Errors: as the disk.
   Result<bool> mark_damaged();

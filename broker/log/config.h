@@ -5,10 +5,12 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 #include "base/exhibit.h"
 #include "base/result.h"
 #include "base/time.h"
+#include "broker/compaction/policy.h"
 
 namespace faultline {
 
@@ -25,6 +27,8 @@ struct LogConfig {
   std::int64_t flush_messages = 1;  // 1: sync before acknowledging (group commit); more: sync after so many records
   std::int64_t max_message_bytes = 1048588;
   std::int64_t file_delete_delay_ms = 60000;
+  bool deletes = true;                             // cleanup.policy has "delete": retention applies
+  std::optional<compaction::Policy> compaction{};  // it has "compact"
 
   // Ours.
   std::int64_t tail_cache_bytes = 1 << 20;   // newest batches kept in memory for consumers at the tail

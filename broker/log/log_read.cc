@@ -1,5 +1,6 @@
 // Reading: from the tail cache if the batches are still there, else from the segment, verified.
 #include <algorithm>
+#include <utility>
 
 #include "broker/log/partition_log.h"
 #include "broker/log/trace_points.h"
@@ -10,12 +11,15 @@ namespace {
 /// The result of a search in the files. A search can fail only because files are cut or removed meanwhile. So after a failure it
 /// waits for the end of that, and searches once more.
 template <class Search>
-auto undisturbed(Mutex& cutting, const Search& search) -> decltype(search()) {
-  if (auto found = search(); found || found.error() == Errc::cancelled) return found;
-  {
+auto undisturbed(Mutex& cutting, const LogSegments& segments, const Search& search) -> decltype(search()) {
+  for (bool waited = false;;) {
+    const std::uint64_t times_replaced = segments.times_replaced();
+    auto found = search();
+    if (found || found.error() == Errc::cancelled) return found;
+    if (times_replaced != segments.times_replaced()) continue;
+    if (std::exchange(waited, true)) return found;
     const Mutex::Guard cut_is_over = TRY(cutting.lock());
   }
-  return search();
 }
 
 }  // namespace
@@ -36,9 +40,11 @@ Result<ReadResult> PartitionLog::read(std::int64_t offset, const ReadLimits& ask
     const SegmentPtr segment = segments_.holding(offset);
     const std::uint64_t generation = taken_back_.generation();
     const std::uint64_t cuts = segment->cuts();
+    const std::uint64_t times_replaced = segments_.times_replaced();
     Result<ReadResult> result = segment->read(context_.disk, patience(), offset, limits);
     // During the read the end may have been cut and its offsets given to other batches, or the segment removed.
     if (generation != taken_back_.generation() || offset < log_start_) continue;
+    if (times_replaced != segments_.times_replaced() && segments_.holding(offset) != segment) continue;
     // Or the file is being cut, after appends were taken back earlier: it is shorter then than the segment knows.
     const bool was_cut = cuts != segment->cuts() || cuts % 2 != 0;
     if (!result && result.error() == Errc::corrupt && was_cut) {
@@ -54,6 +60,18 @@ Result<ReadResult> PartitionLog::read(std::int64_t offset, const ReadLimits& ask
     }
     return result;
   }
+}
+
+Result<ReadResult> PartitionLog::read_records(std::int64_t offset, const ReadLimits& limits) {
+  constexpr int reads_max = 64;
+  const auto is_empty = [](const Slice& batch) { return batch.size() == batch_header_bytes; };
+  Result<ReadResult> found = read(offset, limits);
+  for (int reads = 1; reads < reads_max && found && found->bytes != 0 && std::ranges::all_of(found->batches, is_empty); ++reads) {
+    Result<ReadResult> next = read(found->next_offset, limits);
+    if (!next || (next->batches.empty() && found->next_offset >= limits.upper_bound)) break;
+    found = std::move(next);
+  }
+  return found;
 }
 
 // The leader epoch of a batch lies outside its checksum. Only this check finds damage in it.
@@ -95,7 +113,7 @@ Result<std::optional<TimestampPlace>> PartitionLog::find_timestamp(std::int64_t 
     }
     return upper_bound;
   };
-  const std::int64_t offset = TRY(undisturbed(write_lock_, search));
+  const std::int64_t offset = TRY(undisturbed(write_lock_, segments_, search));
   return offset < upper_bound ? batch_below(offset, upper_bound) : std::optional<TimestampPlace>();
 }
 
@@ -112,7 +130,7 @@ Result<std::optional<TimestampPlace>> PartitionLog::find_max_timestamp(std::int6
     }
     return newest;
   };
-  const Segment::Newest newest = TRY(undisturbed(write_lock_, search));
+  const Segment::Newest newest = TRY(undisturbed(write_lock_, segments_, search));
   if (newest.timestamp == SparseIndex::no_timestamp) return std::optional<TimestampPlace>();
   return batch_below(newest.batch_offset, upper_bound);
 }

@@ -15,7 +15,10 @@ LogSegments::LogSegments(const LogContext& context, const std::string& directory
                          std::vector<SegmentPtr> segments)
     : context_(context), directory_(directory), config_(config), segments_(std::move(segments)) {
   ENSURE(!segments_.empty());
-  for (const SegmentPtr& segment : segments_) segment->count_in(context_.commons);
+  for (const SegmentPtr& segment : segments_) {
+    segment->count_in(context_.commons);
+    generation_ = std::max(generation_, segment->generation);
+  }
 }
 
 SegmentPtr LogSegments::make(std::int64_t base_offset) const {

@@ -4,8 +4,8 @@
 // synced. A closed segment can be read at any time, repaired in place, and removed from the front or, when the log is cut, from
 // the end.
 //
-// lock() is held by code that removes segments or changes closed ones: retention, deletion of records, truncation, repair. Reads
-// take no lock: they share the segment, whose open file outlives its removal.
+// lock() is held by code that removes segments or changes closed ones: retention, deletion of records, truncation, repair,
+// rewrites. Reads take no lock: they share the segment, whose open file outlives its removal.
 #pragma once
 
 #include <cstdint>
@@ -86,6 +86,20 @@ class LogSegments {
   /// Closes the file of a segment that will not be written to soon: there can be thousands of closed segments.
   void close_file(const SegmentPtr& segment);
 
+  // --- rewriting (replace_segments.cc); those with a Result suspend, and require that lock() is held ---
+
+  /// An empty segment of a new generation, with the path of its temporary file. It is not part of the log.
+  SegmentPtr make_draft(std::int64_t base_offset);
+  /// Gives the synced file of `draft` its name, durably, and puts it in the place of the closed segments that it covers.
+  /// Returns: those, whose files are still there.
+  Result<std::vector<SegmentPtr>> install(const SegmentPtr& draft, std::int64_t log_start);
+  /// How often that has happened. What was read from a replaced segment is read again.
+  std::uint64_t times_replaced() const { return times_replaced_; }
+  /// A file that is not there is no error.
+  Result<> remove_file(const std::string& path);
+  /// Removes, durably, the files that rewrites up to `end` have made or replaced and that are not part of the log.
+  Result<> remove_stray_files(std::int64_t end);
+
   // --- damage ---
 
   /// The next damage that was not taken yet, above `log_start`. A read that meets the same damage again reports it again.
@@ -105,6 +119,9 @@ class LogSegments {
   const LogConfig& config_;
   // Durable, but for the end of the active one.
   std::vector<SegmentPtr> segments_;  // by base offset; at least one
+  // Volatile.
+  std::int64_t generation_ = 0;  // the newest
+  std::uint64_t times_replaced_ = 0;
   Mutex lock_;
 };
 

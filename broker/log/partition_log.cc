@@ -23,6 +23,7 @@ PartitionLog::PartitionLog(const LogContext& context, std::string directory, con
       config_(config),
       segments_(context, directory_, config_, std::move(recovered.segments)),
       checkpoints_(context, directory_, config_, take_contents(recovered)),
+      compaction_(recovered.compaction),
       page_cache_(recovered.checkpoint.page_cache || !config.group_commit()),
       epochs_(std::move(recovered.epochs)),
       log_start_(recovered.checkpoint.log_start),

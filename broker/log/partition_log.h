@@ -24,8 +24,8 @@
 //   Retention        which segments are too old or too many                               (retention.h)
 //   DeletedFiles     removes the files of segments that are gone                          (deleted_files.h)
 //
-// and this class decides where the log ends, and when, and carries it out with them. A task that works on closed segments alone
-// needs a LogSegments, and DeletedFiles for the files that it replaces.
+// and this class decides where the log ends, and when, and carries it out with them. Compaction is a class of its own (compactor.h),
+// which replaces closed segments through a LogRewrite.
 //
 // Formats: docs/formats/segment.md, docs/formats/checkpoint.md. Decision: docs/decisions/ on the durable end.
 #pragma once
@@ -94,9 +94,9 @@ class PartitionLog {
   Result<AppendInfo> append_own(const protocol::BatchView& batch, std::int32_t leader_epoch);
 
   /// Appends batches as a leader wrote them. Their offsets must continue at log_end(), and their epochs must not fall. The first
-  /// batch of an empty log may begin before the log start. All or nothing.
+  /// batch of an empty log may begin before the log start, and a filler before the log end. All or nothing.
   /// Errors: io_error (fenced), closed, no_space, malformed, corrupt (a checksum).
-  Result<AppendInfo> append_as_follower(const Slice& batches);
+  Result<AppendInfo> append_as_follower(const Slice& fetched);
 
   /// A ticket for what is in the log below `end_offset` now. Requires: end_offset <= log_end().
   AppendTicket ticket_up_to(std::int64_t end_offset) const { return {end_offset, taken_back_.generation()}; }
@@ -125,6 +125,10 @@ class PartitionLog {
   /// Returns: nothing when offset >= upper_bound. Errors: invalid_argument (offset outside [log_start, log_end]); corrupt (the
   /// disk does not hold what was written: no bytes of it are returned); else as File::read_at.
   Result<ReadResult> read(std::int64_t offset, const ReadLimits& limits);
+
+  /// The same, but goes on behind batches that compaction has emptied, if it finds no others: some clients fail on an answer
+  /// without any record.
+  Result<ReadResult> read_records(std::int64_t offset, const ReadLimits& limits);
 
   /// A follower has been sent the records below `end`, durable here or not. From then on they cannot be taken back: their offsets
   /// must not be given to other batches of the same leader epoch. If the disk turns out to be full, the log is fenced instead.
@@ -188,7 +192,7 @@ class PartitionLog {
 
   /// Cuts the log at the start of the batch that holds `offset`, durably. Appends behind the cut fail with `closed`, and epochs
   /// that began there are forgotten.
-  /// Suspends. Requires: log_start() <= offset.
+  /// Suspends. Requires: offset is below neither log_start() nor compaction().reach.
   /// Errors: invalid_argument, no_space (the log is as it was); else fence_reason(): the log is fenced.
   Result<> truncate_to(std::int64_t offset);
   /// Drops everything; the log is empty and starts at `offset`, durably. Appends fail with `closed`.
@@ -200,6 +204,19 @@ class PartitionLog {
   /// Removes segments that are too old or too many, and none that reaches beyond `high_watermark`. Suspends.
   /// Returns: how many were removed. Errors: as the disk.
   Result<std::uint32_t> apply_retention(std::int64_t high_watermark);
+
+  // --- for compaction ---
+
+  const LogSegments& segments() const { return segments_; }
+  const CompactionCheckpoint& compaction() const { return compaction_; }
+  /// Grows whenever tombstones or markers have left the log.
+  std::uint64_t times_purged() const { return times_purged_; }
+  std::uint64_t times_started_over() const { return times_started_over_; }
+  /// Begins a new segment, if the active one has batches and the log takes appends. Requires: the log is not being cut.
+  void close_active_segment();
+  /// Retention::wall_ms().
+  std::int64_t wall_ms() { return retention_.wall_ms(); }
+  const LogContext& context() const { return context_; }
 
   // --- damage, which the caller repairs from another replica ---
 
@@ -267,6 +284,8 @@ class PartitionLog {
   std::optional<std::string> check_invariants() const;
 
  private:
+  friend class LogRewrite;
+
   struct Queued {
     SegmentPtr segment;
     BatchHeader header;
@@ -328,6 +347,8 @@ class PartitionLog {
   Result<> drop_saved_producers();
   Result<> start_over(std::int64_t offset);
   Result<> drop_everything();
+  Result<> remove_stray_files();
+  Result<> forget_compaction();
   Result<> move_empty_log(std::int64_t offset);
   Result<> read_back_producers(const std::vector<replication::ProducerId>& lost, std::int64_t end);
 
@@ -356,6 +377,7 @@ class PartitionLog {
   // Durable.
   LogSegments segments_;
   CheckpointFiles checkpoints_;
+  CompactionCheckpoint compaction_;
   bool page_cache_;  // whether records may have been acknowledged before their sync since the log was last synced whole
 
   // Volatile. Invariant: log_start_ <= durable_end_ <= written_end_ <= log_end_.
@@ -370,6 +392,8 @@ class PartitionLog {
   std::int64_t shared_end_ = 0;        // see shared_up_to()
   std::int64_t acknowledged_end_ = 0;  // the acknowledgeable end when flush.messages went down to 1
   std::uint64_t bytes_since_checkpoint_ = 0;
+  std::uint64_t times_purged_ = 0;
+  std::uint64_t times_started_over_ = 0;
   std::deque<Queued> queue_;
   TailCache tail_;
   Counted producer_count_;
@@ -393,8 +417,9 @@ class PartitionLog {
   DeletedFiles deleted_;
 
   // Held across suspensions; always taken in this order: segments_.lock(), write_lock_, sync_lock_, checkpoints_.lock().
-  Mutex write_lock_;  // to write to the last file, or cut it
-  Mutex sync_lock_;   // to sync segments, or cut them
+  Mutex rewrite_lock_;  // for a whole LogRewrite; before all others
+  Mutex write_lock_;    // to write to the last file, or cut it
+  Mutex sync_lock_;     // to sync segments, or cut them
 
   TaskGroup tasks_;  // last: its fibers use all of the above
 };

@@ -23,14 +23,16 @@ class Recovery {
   Result<RecoveredLog> run();
 
  private:
-  struct Found {
-    std::int64_t base_offset;
+  struct Found : SegmentName {
     std::uint64_t bytes;
   };
 
   Result<> read_checkpoints();
   Result<> read_producers();
+  Result<> read_compaction();
   Result<> list_directory();
+  Result<> find_segments(std::vector<SegmentName> names);
+  Result<> drop_half_dropped();
   Result<> walk_all();
   Result<> close_walked(Segment& segment);
   Result<bool> walk_segment(Segment& segment, std::uint64_t file_bytes, std::int64_t must_end_at);
@@ -129,17 +131,36 @@ void Recovery::note_producer(const BatchHeader& header) {
 
 Result<> Recovery::list_directory() {
   const std::vector<DirectoryEntry> entries = TRY(context_.disk.list(directory_, patience_.deadline()));
+  std::vector<SegmentName> names;
   for (const DirectoryEntry& entry : entries) {
     if (entry.is_directory) continue;
-    const std::int64_t base = parse_segment_file_name(entry.name);
-    if (base >= 0) {
-      const auto file = TRY(context_.disk.open(path_of(entry.name), OpenMode::read, patience_.deadline()));
-      found_.push_back({ base, TRY(file->size()) });
+    if (const std::optional<SegmentName> name = SegmentName::parse(entry.name)) {
+      names.push_back(*name);
+    } else if (entry.name == compaction_file) {
+      TRY(read_compaction());
     } else if (entry.name == damage_file) {
       report_.damaged = true;
     } else if (entry.name.ends_with(".tmp") || entry.name.ends_with(deleted_suffix)) {
       leftovers_.push_back(entry.name);
     }
+  }
+  return find_segments(std::move(names));
+}
+
+Result<> Recovery::read_compaction() {
+  const Result<Slice> bytes = read_whole(context_.disk, path_of(compaction_file), checkpoint_bytes_max, patience_.deadline());
+  if (!bytes) return can_do_without(bytes.error()) ? Result<>() : Result<>(bytes.error());
+  if (const Result<CompactionCheckpoint> compaction = CompactionCheckpoint::decode(*bytes)) log_.compaction = *compaction;
+  return {};
+}
+
+Result<> Recovery::find_segments(std::vector<SegmentName> names) {
+  for (const SegmentName& replaced : take_replaced(names)) leftovers_.push_back(replaced.text());
+  for (const SegmentName& name : names) {
+    const auto file = TRY(context_.disk.open(path_of(name.text()), OpenMode::read, patience_.deadline()));
+    const std::uint64_t bytes = TRY(file->size());
+    found_.push_back({name, bytes});
+    log_.compaction.reach = std::max(log_.compaction.reach, name.next_offset);
   }
   // An empty segment in the middle is a leftover, or has lost its content. The offsets of the next segment show which.
   for (std::size_t i = 0; i + 1 < found_.size();) {
@@ -147,7 +168,7 @@ Result<> Recovery::list_directory() {
       ++i;
       continue;
     }
-    leftovers_.push_back(segment_file_name(found_[i].base_offset));
+    leftovers_.push_back(found_[i].text());
     found_.erase(found_.begin() + static_cast<std::ptrdiff_t>(i));
   }
   // Segments below the log start: their removal was undone by the crash, or was still to come.
@@ -155,7 +176,7 @@ Result<> Recovery::list_directory() {
     return i + 1 < found_.size() && found_[i + 1].base_offset <= log_.checkpoint.log_start;
   };
   std::size_t dead = 0;
-  while (below_start(dead)) leftovers_.push_back(segment_file_name(found_[dead++].base_offset));
+  while (below_start(dead)) leftovers_.push_back(found_[dead++].text());
   report_.segments_removed += static_cast<std::uint32_t>(dead);
   found_.erase(found_.begin(), found_.begin() + static_cast<std::ptrdiff_t>(dead));
   return {};
@@ -279,6 +300,8 @@ Result<> Recovery::walk_all() {
     }
     if (!log_.segments.empty()) TRY(close_walked(*log_.segments.back()));
     auto segment = make_segment(found.base_offset);
+    segment->path = path_of(found.text());
+    segment->generation = found.generation;
     const bool last = index + 1 == found_.size();
     const std::int64_t limit = last ? INT64_MAX : found_[index + 1].base_offset;
     goes_on = TRY(walk_segment(*segment, found.bytes, std::min(checkpoint.recovery_point, limit)));
@@ -288,10 +311,23 @@ Result<> Recovery::walk_all() {
     return corrupt(fmt::format("the log ends at {}, before its recovery point", end_));
   }
   TRY(cut(index));
+  if (end_ < log_.compaction.reach) TRY(drop_half_dropped());
   return end_ < checkpoint.log_start ? drop_all() : Result<>();
 }
 
-// Drops all segments, which lie below the log start.
+// The crash came while the log started over. What is left may lack records in favour of others that are gone.
+Result<> Recovery::drop_half_dropped() {
+  if (promises()) return corrupt(fmt::format("the log ends at {}, and was compacted up to {}", end_, log_.compaction.reach));
+  if (end_ > log_.checkpoint.log_start) TRY(note_damage());
+  leftovers_.emplace_back(compaction_file);
+  leftovers_.emplace_back(producer_file);
+  log_.compaction = {};
+  log_.saved_producers = {};
+  producers_ = producers_since_save_ = ProducerStates();
+  return drop_all();
+}
+
+// Leaves an empty log at the log start.
 Result<> Recovery::drop_all() {
   for (const auto& segment : log_.segments) {
     report_.cut_bytes += segment->written_bytes;
@@ -313,7 +349,7 @@ Result<> Recovery::cut(std::size_t first_removed) {
       TRY(note_damage());
     }
     ++report_.segments_removed;
-    TRY(context_.disk.remove(path_of(segment_file_name(found_[i - 1].base_offset)), patience_.deadline()));
+    TRY(context_.disk.remove(path_of(found_[i - 1].text()), patience_.deadline()));
   }
   if (log_.segments.empty()) return {};
   Segment& last = *log_.segments.back();
@@ -324,6 +360,8 @@ Result<> Recovery::cut(std::size_t first_removed) {
 }
 
 Result<> Recovery::make_durable() {
+  // A process may have been killed between the rename of a rewritten segment and the sync of its name.
+  if (log_.compaction.reach != 0 && !leftovers_.empty()) TRY(context_.disk.sync_dir(directory_, patience_.deadline()));
   for (const std::string& name : leftovers_) {
     // Not found: an operation of a killed process may have removed the file meanwhile.
     const Result<> removed = context_.disk.remove(path_of(name), patience_.deadline());
@@ -386,9 +424,11 @@ Result<RecoveredLog> Recovery::run() {
   log_.producers = producers.entries();
   // The mistake: the records of aborted transactions pass for committed ones.
   if (!config_.exhibits.on(Exhibit::aborts_forgotten)) log_.ended_transactions = producers.transactions().ended_below(end_);
-  if (log_.segments.empty()) {
-    log_.segments.push_back(make_segment(end_));
-  }
+  // A segment that compaction has reached does not grow again. The one behind it has no file until something is written.
+  const bool all_closed =
+      !log_.segments.empty() && log_.segments.back()->base_offset < log_.compaction.reach && end_ == log_.compaction.reach;
+  if (all_closed) log_.segments.back()->seal();
+  if (all_closed || log_.segments.empty()) log_.segments.push_back(make_segment(end_));
   return std::move(log_);
 }
 

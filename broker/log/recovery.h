@@ -20,6 +20,7 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/log/compaction_checkpoint.h"
 #include "broker/log/config.h"
 #include "broker/log/context.h"
 #include "broker/log/epoch_checkpoint.h"
@@ -62,6 +63,7 @@ struct RecoveredLog {
   EpochCache epochs;
   LogCheckpoint checkpoint;  // as it is on the disk
   bool has_checkpoint = false;
+  CompactionCheckpoint compaction;
   std::vector<EpochStart> saved_epochs;  // as they are on the disk
   ProducerEntries producers;
   std::vector<replication::EndedTransaction> ended_transactions;

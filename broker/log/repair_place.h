@@ -8,6 +8,8 @@
 // Only the batch that was written here is accepted. (leader epoch, offset) identifies it, the epochs in memory say which epoch it
 // must have, and its checksum covers the rest. So old and new bytes differ only where the old ones are damaged, and if a power
 // cut or a failed write leaves a mixture of both, that is no worse than before.
+//
+// None of this holds for batches that compaction has changed. They are refused, and repaired by broker/replica/recopy.h.
 #pragma once
 
 #include <cstdint>

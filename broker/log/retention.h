@@ -19,6 +19,8 @@ class Retention {
   Retention(const LogContext& context, const LogConfig& config)
       : context_(context), config_(config), wall_(context.clock.now(), context.clock.wall_now()) {}
 
+  /// The time by which records may be removed, in milliseconds since 1970.
+  std::int64_t wall_ms() { return to_unix_ms(wall_.at(context_.clock.now(), context_.clock.wall_now())); }
   bool too_old(const Segment& segment);
   /// Where the log starts once every segment is removed that may go. Segments that reach beyond `removable_end` stay.
   std::int64_t new_log_start(const LogSegments& segments, std::int64_t log_start, std::int64_t removable_end);

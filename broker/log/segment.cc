@@ -3,27 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 namespace faultline {
 
 namespace {
-constexpr std::size_t name_digits = 20;
-constexpr std::string_view log_suffix = ".log";
 // Closed segments are read in long runs: one index entry for so many bytes is enough.
 constexpr std::uint64_t sealed_index_interval_bytes = 64 << 10;
 }  // namespace
-
-std::string segment_file_name(std::int64_t base_offset) { return fmt::format("{:020}{}", base_offset, log_suffix); }
-
-std::int64_t parse_segment_file_name(std::string_view name) {
-  if (name.size() != name_digits + log_suffix.size() || !name.ends_with(log_suffix)) return -1;
-  std::int64_t offset = 0;
-  const std::string_view digits = name.substr(0, name_digits);
-  const auto [stopped, error] = std::from_chars(digits.data(), digits.data() + digits.size(), offset);
-  return error == std::errc{} && stopped == digits.data() + digits.size() ? offset : -1;
-}
 
 Segment::Segment(std::string_view directory, std::int64_t base, std::uint64_t index_interval_bytes, Time now)
     : base_offset(base),
@@ -44,8 +31,10 @@ void Segment::count_in(LogCommons* commons) {
 
 void Segment::add(const BatchHeader& header) {
   ENSURE(header.base_offset == next_offset);
-  index.add(header.base_offset, written_bytes, header.max_timestamp);
+  index.add(header.base_offset, written_bytes, header.newest_record_ms());
   written_bytes += header.bytes;
+  thinned = thinned || header.thinned;
+  purged = purged || header.purged;
   largest_batch_bytes = std::max<std::size_t>(largest_batch_bytes, header.bytes);
   next_offset = header.next_offset();
 }
@@ -204,7 +193,7 @@ Result<std::int64_t> Segment::batch_at_timestamp(Disk& disk, DiskPatience patien
   std::int64_t found = next_offset;
   TRY(walk(disk, patience, entry == nullptr ? 0 : entry->position, entry == nullptr ? base_offset : entry->offset,
            [&](std::uint64_t, const BatchHeader& header) {
-             const bool here = header.next_offset() > from && header.max_timestamp >= timestamp;
+             const bool here = header.next_offset() > from && header.newest_record_ms() >= timestamp;
              if (here) found = header.base_offset;
              return !here;
            }));
@@ -218,8 +207,8 @@ Result<Segment::Newest> Segment::newest_batch(Disk& disk, DiskPatience patience,
   Newest newest;
   TRY(walk(disk, patience, 0, base_offset, [&](std::uint64_t, const BatchHeader& header) {
     if (header.next_offset() > to) return false;
-    if (header.next_offset() > from && header.max_timestamp > newest.timestamp)
-      newest = {header.max_timestamp, header.base_offset};
+    if (header.next_offset() > from && header.newest_record_ms() > newest.timestamp)
+      newest = {header.newest_record_ms(), header.base_offset};
     return true;
   }));
   return newest;
@@ -244,7 +233,7 @@ Result<> Segment::index_again(Disk& disk, DiskPatience patience) {
   SparseIndex fresh = index;
   fresh.clear();
   TRY(walk(disk, patience, 0, base_offset, [&](std::uint64_t position, const BatchHeader& header) {
-    fresh.add(header.base_offset, position, header.max_timestamp);
+    fresh.add(header.base_offset, position, header.newest_record_ms());
     return true;
   }));
   index = std::move(fresh);

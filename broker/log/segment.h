@@ -13,16 +13,12 @@
 
 #include "broker/log/batch_walker.h"
 #include "broker/log/log_commons.h"
+#include "broker/log/segment_name.h"
 #include "broker/log/sparse_index.h"
 #include "broker/log/tail_cache.h"
 #include "runtime/disk.h"
 
 namespace faultline {
-
-/// "00000000000000000042.log": twenty digits, so that names sort as numbers.
-std::string segment_file_name(std::int64_t base_offset);
-/// The base offset in such a name, or -1.
-std::int64_t parse_segment_file_name(std::string_view name);
 
 /// The end of a removed segment's file name, until the file is removed.
 inline constexpr std::string_view deleted_suffix = ".deleted";
@@ -41,7 +37,10 @@ class Segment {
 
   // Constant after construction.
   const std::int64_t base_offset;
-  const std::string path;
+
+  // Constant once the segment is in a log.
+  std::string path;
+  std::int64_t generation = 0;  // SegmentName
 
   // Volatile.
   std::int64_t next_offset;          // of what is written
@@ -50,7 +49,9 @@ class Segment {
   std::uint64_t assigned_bytes = 0;  // written, being written, or queued
   std::size_t largest_batch_bytes = 0;
   bool name_durable = false;
-  Time first_append;  // by the monotonic clock; after a restart, by the timestamp of the first batch
+  bool thinned = false;  // one of its batches is
+  bool purged = false;   // the same
+  Time first_append;     // by the monotonic clock; after a restart, by the timestamp of the first batch
   Time last_append;
   SparseIndex index;
   std::set<std::int64_t> suspects;  // offsets at or near which a read has found other bytes than were written

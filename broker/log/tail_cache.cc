@@ -56,6 +56,10 @@ void TailCache::truncate_from(std::int64_t end_offset) {
   }
 }
 
+void TailCache::drop_below(std::int64_t offset) {
+  while (!entries_.empty() && entries_.front().base_offset < offset) drop_oldest();
+}
+
 void TailCache::clear() {
   if (place_) commons_->caches.erase(*place_);
   place_.reset();

@@ -44,6 +44,8 @@ class TailCache {
   Slice add(std::int64_t base_offset, std::int64_t next_offset, Slice batch);
   /// Forgets batches that end after `end_offset`.
   void truncate_from(std::int64_t end_offset);
+  /// Forgets batches that begin below `offset`.
+  void drop_below(std::int64_t offset);
   void clear();
 
   /// Whether the batch that holds `offset` is here.

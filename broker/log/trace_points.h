@@ -19,6 +19,9 @@ inline constexpr TracePoint trace_log_corrupt_read{"log.corrupt_read", TraceLeve
 inline constexpr TracePoint trace_log_mended{"log.mended", TraceLevel::warning};
 inline constexpr TracePoint trace_log_truncated{"log.truncated", TraceLevel::info};
 inline constexpr TracePoint trace_log_remove_failed{"log.remove_failed", TraceLevel::warning};
+inline constexpr TracePoint trace_log_cleaning{"log.cleaning", TraceLevel::info};
+inline constexpr TracePoint trace_log_cleaned{"log.cleaned", TraceLevel::info};
+inline constexpr TracePoint trace_log_cleaning_failed{"log.cleaning_failed", TraceLevel::warning};
 
 /// A log has written its checkpoint file.
 struct LogCheckpointed {

@@ -3,6 +3,7 @@
 // The order is that of take_back.cc, with one thing before it: the checkpoints are lowered first, so that none claims more than
 // the log still has.
 #include <algorithm>
+#include <utility>
 
 #include "base/check.h"
 #include "base/mutant.h"
@@ -26,6 +27,7 @@ Result<> PartitionLog::truncate(std::int64_t offset) {
   TRY(check_open());
   // Only now: while this waited for the locks, the log start may have risen.
   if (offset < log_start_) return Error(Errc::invalid_argument, "below the log start");
+  if (offset < compaction_.reach) return Error(Errc::invalid_argument, "the log is compacted beyond it");
   if (offset >= log_end_) {
     epochs_.truncate_from(log_end_);  // epochs that this log entered as a leader and wrote nothing in
     return {};
@@ -110,6 +112,8 @@ Result<> PartitionLog::start_over(std::int64_t offset) {
   Files files = Files::whole;
   bool marked = false;
   const auto begin_anew = [&]() -> Result<> {
+    ++times_started_over_;
+    TRY(remove_stray_files());
     if (log_end_ > log_start_) marked = TRY(checkpoints_.mark_damaged());  // an empty log has nothing to lose
     TRY(promise_up_to(log_start_));
     files = Files::half_dropped;
@@ -146,7 +150,18 @@ Result<> PartitionLog::drop_everything() {
   if (!saved || !saved->entries.empty() || !saved->ended.empty()) TRY(drop_saved_producers());
   TRY(drop_segments());
   cut_to_.reset();
-  return {};
+  return forget_compaction();
+}
+
+// Recovery would prefer such a file to the segments that the log gets after it has started over.
+Result<> PartitionLog::remove_stray_files() {
+  return compaction_.reach == 0 ? Result<>() : segments_.remove_stray_files(compaction_.reach);
+}
+
+Result<> PartitionLog::forget_compaction() {
+  if (std::exchange(compaction_, {}).reach == 0) return {};
+  TRY(segments_.remove_file(directory_ + "/" + std::string(compaction_file)));
+  return context_.disk.sync_dir(directory_, patience().deadline());
 }
 
 Result<> PartitionLog::move_empty_log(std::int64_t offset) {

@@ -13,6 +13,7 @@
 #include "broker/node/format.h"
 #include "broker/protocol/allocate_producer_ids.h"
 #include "broker/protocol/alter_partition.h"
+#include "broker/replica/cleaner.h"
 #include "runtime/companions.h"
 
 namespace faultline {
@@ -311,6 +312,7 @@ Result<> Broker::run() {
                 [this] { return lifecycle_->run(listeners_, [this](metadata::BrokerEpoch) { follow_metadata(); }); });
     parts.start("transactions", [this] { return transactions_->run(); });
     parts.start("maintenance", [this] { return maintain(); });
+    parts.start("cleaner", [this] { return Cleaner(env_, in_force_, [this] { return replicas_->partitions(); }).run(); });
   }
   TRY(parts.wait());
   return parts.end();

@@ -39,6 +39,25 @@ struct DescribeLogDirsRequest {
   }
 };
 
+/// This program's own: how far a replica is compacted.
+struct ReplicaCompaction {
+  std::int64_t clean_end = -1;  // -1: the topic is not compacted
+  std::int64_t log_end = -1;
+  std::int64_t dirty_bytes = 0;  // that a pass could clean now
+  std::int64_t passes = 0;       // since the broker started
+  std::int8_t percent = -1;      // of the pass that is under way; -1: none is
+  std::string failure;           // of the last pass
+
+  bool operator==(const ReplicaCompaction&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    return std::tuple(field("clean_end", &Self::clean_end), field("log_end", &Self::log_end),
+                      field("dirty_bytes", &Self::dirty_bytes), field("passes", &Self::passes), field("percent", &Self::percent),
+                      field("failure", &Self::failure));
+  }
+};
+
 struct DescribeLogDirsResponse {
   static constexpr ApiKey api_key = ApiKey::describe_log_dirs;
 
@@ -49,13 +68,15 @@ struct DescribeLogDirsResponse {
         std::int64_t partition_size = 0;
         std::int64_t offset_lag = 0;
         bool is_future_key = false;
+        ReplicaCompaction compaction{};
 
         bool operator==(const Partition&) const = default;
 
         template <class Self>
         static constexpr auto fields() {
           return std::tuple(field("partition_index", &Self::partition_index), field("partition_size", &Self::partition_size),
-                            field("offset_lag", &Self::offset_lag), field("is_future_key", &Self::is_future_key));
+                            field("offset_lag", &Self::offset_lag), field("is_future_key", &Self::is_future_key),
+                            field("compaction", &Self::compaction, tagged(own_tags, 2)));
         }
       };
 

@@ -18,6 +18,7 @@ Result<> check_header(const BatchView& batch, const ProduceRules& rules) {
   if (batch.codec() == Codec::zstd && !rules.zstd_allowed) return Error(Errc::unsupported, "zstd needs Produce version 7");
   if (batch.is_control()) return invalid("clients do not write control batches");
   if (batch.has_delete_horizon()) return invalid("clients do not set a delete horizon");
+  if (batch.is_purged()) return invalid("clients do not set bit 14 of the attributes");
   if (batch.is_transactional() && !batch.has_producer_id()) return invalid("transactional batch without a producer id");
   if (batch.producer_id() < no_producer_id) return invalid("producer id " + std::to_string(batch.producer_id()));
   if (batch.has_producer_id() && batch.producer_epoch() < 0) return invalid("producer id without an epoch");

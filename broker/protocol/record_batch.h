@@ -25,6 +25,10 @@ inline constexpr std::size_t batch_header_bytes = 61;
 inline constexpr std::int64_t no_timestamp = -1;
 inline constexpr std::int64_t no_producer_id = -1;
 
+// Attributes that only compaction sets. The second is this program's own; Kafka's clients ignore it.
+inline constexpr unsigned delete_horizon_bit = 1 << 6;
+inline constexpr unsigned purged_bit = 1 << 14;
+
 /// `a` + `b`, wrapping: offsets and timestamps come from outside, and a nonsensical one must not be undefined behaviour.
 constexpr std::int64_t wrapping_sum(std::int64_t a, std::int64_t b) {
   return static_cast<std::int64_t>(static_cast<std::uint64_t>(a) + static_cast<std::uint64_t>(b));
@@ -71,7 +75,9 @@ class BatchView {
   }
   bool is_transactional() const { return (attributes() & 16) != 0; }
   bool is_control() const { return (attributes() & 32) != 0; }
-  bool has_delete_horizon() const { return (attributes() & 64) != 0; }
+  bool has_delete_horizon() const { return (attributes() & delete_horizon_bit) != 0; }
+  /// Whether compaction has removed a tombstone or a marker from the batch's offsets.
+  bool is_purged() const { return (attributes() & purged_bit) != 0; }
   bool has_producer_id() const { return producer_id() != no_producer_id; }
 
   /// Whether the checksum over everything from the attributes on is right.

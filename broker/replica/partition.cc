@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/config/value_text.h"
 #include "broker/replica/trace_points.h"
 
 namespace faultline {
@@ -19,6 +20,14 @@ LogConfig log_config_of(const TopicConfig& config, Duration disk_timeout, Exhibi
   log.flush_messages = config.flush_messages;
   log.max_message_bytes = config.max_message_bytes;
   log.file_delete_delay_ms = time(config.file_delete_delay_ms);
+  log.deletes = config.deletes();
+  if (config.compacts()) {
+    log.compaction = compaction::Policy{
+        .delete_retention_ms = time(config.delete_retention_ms),
+        .lag_ms_min = time(config.min_compaction_lag_ms),
+        .lag_ms_max = config.max_compaction_lag_ms,
+        .dirty_ppm_min = static_cast<std::int64_t>(decimal_value(config.min_cleanable_dirty_ratio).value() * 1e6)};
+  }
   log.exhibits = exhibits;
   log.io_timeout_ms = std::chrono::ceil<std::chrono::milliseconds>(disk_timeout).count();
   return log;

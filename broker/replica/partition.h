@@ -29,6 +29,7 @@
 #include "base/time.h"
 #include "base/topic_partition.h"
 #include "broker/config/topic_config.h"
+#include "broker/log/compaction_progress.h"
 #include "broker/log/partition_log.h"
 #include "broker/metadata/records.h"
 #include "broker/protocol/fetch.h"
@@ -51,6 +52,8 @@ namespace faultline {
 
 using replication::BrokerId;
 
+class Compactor;
+struct CompactorBudget;
 class Partition;
 
 /// Names a leader's append, for wait_committed().
@@ -273,7 +276,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   // --- trimming (partition_trim.cc) and settings (partition.cc) ---
 
   /// Makes everything below `offset` unreadable here, durably; -1 means the watermark. Suspends.
-  /// Errors: NOT_LEADER_OR_FOLLOWER, OFFSET_OUT_OF_RANGE (beyond the watermark), KAFKA_STORAGE_ERROR.
+  /// Errors: NOT_LEADER_OR_FOLLOWER, OFFSET_OUT_OF_RANGE (beyond the watermark), KAFKA_STORAGE_ERROR, POLICY_VIOLATION (the topic is only compacted).
   Outcome<Deletion> delete_records_before(std::int64_t offset);
   /// Waits until all replicas that may lead next have deleted it too. Suspends. Returns: the low watermark.
   /// Errors: NOT_LEADER_OR_FOLLOWER (the role has ended: unknown), REQUEST_TIMED_OUT (still to come).
@@ -287,6 +290,15 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// Changes the settings. Suspends if flush.messages goes down to 1: records that were acknowledged before their sync are synced
   /// first.
   Result<> configure(const TopicConfig& config);
+
+  // --- compaction (partition_compact.cc) ---
+
+  /// Whether the topic is compacted, and the log is in a state for it.
+  bool may_compact() const;
+  Compactor compactor();
+  /// Compactor::run(). Damage that it meets is repaired in the background. Suspends.
+  Result<> compact(const CompactorBudget& budget);
+  const CompactionProgress& compaction_progress() const { return compaction_progress_; }
 
   // --- roles (partition_roles.cc); at most one of begin_*() and retire() is under way ---
 
@@ -339,7 +351,8 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   };
   struct LeaderRole {
     replication::Leader rules;
-    std::map<BrokerId, Bounds> sent;  // in the last answer to each follower
+    std::map<BrokerId, Bounds> sent;                     // in the last answer to each follower
+    std::map<BrokerId, std::uint64_t> empty_at_purge{};  // times_purged() when the follower last had an empty log
   };
 
   // partition.cc
@@ -363,12 +376,19 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   // partition_read.cc
   template <class Read>
   std::invoke_result_t<Read> read_repaired(Read&& read);
-  Outcome<PartitionRead> read_once(std::int64_t offset, std::size_t max_bytes, bool at_least_one, ReadFrom from, Reader reader);
+  Outcome<PartitionRead> read_once(std::int64_t offset, std::size_t max_bytes, bool at_least_one, ReadFrom from,
+                                   OnDamage on_damage, Reader reader);
   std::int64_t end_for(Reader reader) const;
   Outcome<OffsetAndTimestamp> find_offset_once(std::int64_t timestamp, ReadFrom from, Reader reader);
   ErrorCode check_replica(const ReplicaFetch& fetch) const;
   void note_fetch(const ReplicaFetch& fetch, replication::ReadOutcome outcome);
   std::int32_t epoch_at(std::int64_t offset) const;
+
+  // partition_compact.cc
+  bool is_being_copied() const;
+  bool must_start_over(const replication::FollowerFetch& fetch, const std::vector<Slice>& batches);
+  replication::FollowerStep mind_compaction(const replication::FollowerStep& step, std::int64_t leader_start,
+                                            std::int64_t leader_watermark) const;
 
   // partition_follow.cc
   void store(FollowerRole& role, const protocol::FetchResponse::Topic::Partition& answer);
@@ -400,6 +420,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   bool trims_ = false;  // follow_log_start() is at work
   bool being_cut_ = false;
   std::vector<Expected> expected_;  // see expect_again(); oldest first
+  CompactionProgress compaction_progress_;
   Watchers watchers_;
   // Notified when the acknowledgeable end, the high watermark or a follower's log start has moved, the ISR has changed, or a role
   // or a repair has ended.

@@ -91,7 +91,7 @@ Result<> PartitionDirectories::remove_leftover(const std::string& directory) {
 // removed. If there are other files, the directory is not a partition's and only has such a name.
 Result<> PartitionDirectories::remove_half_made(const std::string& directory) {
   for (const DirectoryEntry& entry : TRY(env_.disk.list(directory, deadline()))) {
-    if (entry.name == checkpoint_file || parse_segment_file_name(entry.name) >= 0) {
+    if (entry.name == checkpoint_file || SegmentName::parse(entry.name)) {
       return Error(Errc::corrupt, directory + " holds a log, but no " + std::string(partition_file));
     }
     if (!entry.name.starts_with(partition_file)) {
@@ -107,7 +107,7 @@ Result<> PartitionDirectories::remove_half_made(const std::string& directory) {
 Result<bool> PartitionDirectories::was_never_finished(const std::string& directory) {
   for (const DirectoryEntry& entry : TRY(env_.disk.list(directory, deadline()))) {
     if (entry.name == checkpoint_file) return false;
-    if (parse_segment_file_name(entry.name) < 0) continue;
+    if (!SegmentName::parse(entry.name)) continue;
     const std::unique_ptr<File> segment = TRY(env_.disk.open(directory + "/" + entry.name, OpenMode::read, deadline()));
     if (TRY(segment->size()) > 0) return false;
   }

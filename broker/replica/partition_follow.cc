@@ -71,7 +71,8 @@ void Partition::fetched(const replication::FetchPosition& asked, const Partition
   // An answer that comes while records are stored, or the log is cut, was asked for in an earlier role, of the same leader or
   // another.
   if (role == nullptr || !role->fetching()) return;
-  const replication::FollowerStep step = role->rules().judge(asked, as_rules_see_it(answer), follower_log());
+  const replication::FollowerStep step = mind_compaction(role->rules().judge(asked, as_rules_see_it(answer), follower_log()),
+                                                         answer.log_start_offset, answer.high_watermark);
   if (std::holds_alternative<replication::AppendRecords>(step)) {
     store(*role, answer);
   } else if (const auto* truncate = std::get_if<replication::TruncateLog>(&step)) {

@@ -67,12 +67,12 @@ std::invoke_result_t<Read> Partition::read_repaired(Read&& read) {
 
 Outcome<PartitionRead> Partition::read(std::int64_t offset, std::size_t max_bytes, bool at_least_one, ReadFrom from,
                                        OnDamage on_damage, Reader reader) {
-  const auto read = [&] { return read_once(offset, max_bytes, at_least_one, from, reader); };
+  const auto read = [&] { return read_once(offset, max_bytes, at_least_one, from, on_damage, reader); };
   return on_damage == OnDamage::repair ? read_repaired(read) : read();
 }
 
 Outcome<PartitionRead> Partition::read_once(std::int64_t offset, std::size_t max_bytes, bool at_least_one, ReadFrom from,
-                                            Reader reader) {
+                                            OnDamage on_damage, Reader reader) {
   TRY(check_leader_epoch(replication::no_epoch, from));
   PartitionRead read;
   read.high_watermark = high_watermark();
@@ -86,7 +86,9 @@ Outcome<PartitionRead> Partition::read_once(std::int64_t offset, std::size_t max
   }
   const std::int64_t end = end_for(reader);
   if (offset >= end) return read;
-  Result<ReadResult> found = log_->read(offset, {.upper_bound = end, .max_bytes = max_bytes, .min_one_batch = at_least_one});
+  const ReadLimits limits{.upper_bound = end, .max_bytes = max_bytes, .min_one_batch = at_least_one};
+  // A broker that repairs its log needs the empty batches too.
+  Result<ReadResult> found = on_damage == OnDamage::refuse ? log_->read(offset, limits) : log_->read_records(offset, limits);
   if (!found) return read_refusal(found.error());
   if (reader == Reader::committed_consumer) read.aborted = aborted_in(found->batches, log_->producers().transactions());
   for (Slice& batch : found->batches) read.records.append(std::move(batch));
@@ -139,6 +141,11 @@ ReplicaRead Partition::read_for_replica(const ReplicaFetch& fetch) {
   // The read may have taken long: the role can have changed.
   answer.error_code = check_replica(fetch);
   if (answer.error_code != ErrorCode::none) return answer;
+  if (found && must_start_over(fetch.follower, found->batches)) {
+    put_bounds();
+    answer.diverging = EpochEnd{fetch.last_fetched_epoch, std::max(log_start_offset(), fetch.follower.log_start)};
+    return answer;
+  }
   note_fetch(fetch, found ? replication::ReadOutcome::done : replication::ReadOutcome::failed);
   put_bounds();
   if (!found) {

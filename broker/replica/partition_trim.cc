@@ -14,6 +14,8 @@ Outcome<Deletion> Partition::delete_records_before(std::int64_t offset) {
   const Result<Mutex::Guard> guard = trimming_.lock();
   if (!guard) return Refusal(guard.error());
   if (!leads()) return Refusal(ErrorCode::not_leader_or_follower);
+  if (config_.compacts() && !config_.deletes())
+    return Refusal(ErrorCode::policy_violation, "cleanup.policy does not have 'delete'");
   const std::int32_t epoch = leader_epoch();
   const std::int64_t watermark = high_watermark();
   const std::int64_t target = offset == up_to_watermark ? watermark : offset;

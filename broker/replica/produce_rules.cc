@@ -36,6 +36,7 @@ protocol::ProduceRules produce_rules_of(const TopicConfig& config, codec::Versio
   return {.batch_bytes_max = static_cast<std::size_t>(config.max_message_bytes),
           .stored_as = codec_of(config.compression_type),
           .compressed_record_bytes_max = static_cast<std::size_t>(config.max_decompressed_message_bytes),
+          .keys_required = config.compacts(),
           .zstd_allowed = produce_version >= zstd_since};
 }
 

@@ -12,8 +12,9 @@ template <class Visit>
 Result<> visit_records(const PartitionLog& log, const protocol::BatchView& batch, Visit&& visit) {
   protocol::RecordIterator records =
       TRY(protocol::RecordIterator::open(batch, protocol::decompressed_bytes_max_default, give_way));
+  std::int32_t count = 0;
   for (protocol::RawRecord record; TRY(records.next(record));) {
-    if ((record.offset_delta + 1) % protocol::records_per_slice == 0) give_way();
+    if (++count % protocol::records_per_slice == 0) give_way();
     if (records.offset_of(record) < log.log_start()) continue;
     if (!visit(OffsetAndTimestamp{records.offset_of(record), records.timestamp_of(record), batch.partition_leader_epoch()}))
       return {};
@@ -48,7 +49,8 @@ Result<std::optional<OffsetAndTimestamp>> newest_record(PartitionLog& log, std::
       if (!newest || record.timestamp_ms > newest->timestamp_ms) newest = record;
       return true;
     }));
-    if (batch.base_offset() >= log.log_start()) return newest;
+    // Compaction may have emptied the batch since the search.
+    if (batch.base_offset() >= log.log_start() && batch.count() > 0) return newest;
     from = batch.next_offset();  // the rest of this batch need not have the newest record
   }
 }

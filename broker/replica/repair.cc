@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "broker/log/batch_header.h"
+#include "broker/replica/recopy.h"
 
 namespace faultline {
 namespace {
@@ -23,12 +24,14 @@ struct PeerRead {
   std::int32_t leader_epoch = replication::no_epoch;  // in which it has to be a replica; none: any will do
   std::int64_t offset = 0;
   std::int32_t bytes_max = 0;
+  bool committed = false;  // read_committed
 };
 
 Result<ReadAnswer> ask(const Peers& peers, BrokerId replica, const PeerRead& read, Time deadline) {
   protocol::FetchRequest request;
   request.replica_state = {replication::no_broker, read.self_epoch};
   request.max_bytes = read.bytes_max;
+  request.isolation_level = read.committed ? 1 : 0;
   auto& topic = request.topics.emplace_back();
   topic.topic_id = read.partition.topic_id;
   auto& wanted = topic.partitions.emplace_back();
@@ -39,6 +42,11 @@ Result<ReadAnswer> ask(const Peers& peers, BrokerId replica, const PeerRead& rea
   protocol::FetchResponse response = TRY(peers.read(replica, request, deadline));
   if (response.responses.empty() || response.responses.front().partitions.empty()) return Error(Errc::malformed, "no answer");
   return std::move(response.responses.front().partitions.front());
+}
+
+// The topic may have been compacted under an earlier policy.
+bool may_be_compacted(const PartitionLog& log) {
+  return log.config().compaction || log.compaction().reach != 0 || std::ranges::any_of(log.segments().all(), &Segment::thinned);
 }
 
 }  // namespace
@@ -80,6 +88,7 @@ void Repair::run() {
 /// Returns: who had a good copy. Errors: those of the last that was asked.
 Result<BrokerId> Repair::repair(const LogDamage& damage) {
   Error last(Errc::not_found, "there is no other replica to ask");
+  bool does_not_fit = false;
   for (const BrokerId other : config_.others) {
     const Time deadline = after(env_.clock.now(), config_.patience);
     // Either will do if it is whole. But one may be damaged too, in front of this place, or not know yet that all behind it is
@@ -90,9 +99,29 @@ Result<BrokerId> Repair::repair(const LogDamage& damage) {
       if (repaired && *repaired) return other;
       last = repaired ? Error(Errc::not_found, "others hold the same") : repaired.error();
       if (last == Errc::cancelled) return last;
+      does_not_fit = does_not_fit || last == Errc::invalid_argument;
     }
   }
-  return last;
+  return does_not_fit && may_be_compacted(partition_.log()) ? copy_segments(damage) : last;
+}
+
+Result<BrokerId> Repair::copy_segments(const LogDamage& damage) {
+  constexpr std::int32_t read_bytes = 1 << 20;
+  Result<> copied;
+  for (const BrokerId other : config_.others) {
+    copied = recopy(partition_, damage.met_at, [&](std::int64_t offset) -> Result<ReadAnswer> {
+      const PeerRead wanted{.partition = partition_.id(),
+                            .self_epoch = config_.self_epoch,
+                            .offset = offset,
+                            .bytes_max = read_bytes,
+                            .committed = true};
+      ReadAnswer answer = TRY(ask(peers_, other, wanted, after(env_.clock.now(), config_.patience)));
+      if (answer.error_code != ErrorCode::none) return Error(Errc::not_found, std::string(to_string(answer.error_code)));
+      return answer;
+    });
+    if (copied) return other;
+  }
+  return copied.error();
 }
 
 /// What `other` holds from `begin` to the end of the stretch, as far as it can be read and is known there to be committed.

@@ -37,6 +37,8 @@ class Repair {
 
  private:
   Result<BrokerId> repair(const LogDamage& damage);
+  /// Requires: there are others.
+  Result<BrokerId> copy_segments(const LogDamage& damage);
   Result<Slice> copy_from(BrokerId other, std::int64_t begin, const LogDamage& damage, Time deadline);
   Result<protocol::Records> read(BrokerId other, std::int64_t offset, std::size_t bytes, Time deadline);
 

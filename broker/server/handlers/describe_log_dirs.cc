@@ -1,12 +1,27 @@
 // DescribeLogDirs: the size of each replica in this broker's data directory, and how far its log end is behind the high
-// watermark; the directory's path, and the room on its volume (KIP-827).
+// watermark; the directory's path, and the room on its volume (KIP-827). A tagged field tells the progress of compaction.
 #include <algorithm>
 #include <map>
 #include <vector>
 
+#include "broker/log/compactor.h"
 #include "broker/server/handlers/handler.h"
 
 namespace faultline {
+namespace {
+
+protocol::ReplicaCompaction compaction_of(Partition& partition) {
+  if (!partition.log().config().compaction) return {};
+  const CompactionProgress& progress = partition.compaction_progress();
+  return {.clean_end = std::max(partition.log().compaction().clean_end, partition.log_start_offset()),
+          .log_end = partition.log_end_offset(),
+          .dirty_bytes = partition.compactor().plan().dirty_bytes,
+          .passes = progress.passes,
+          .percent = progress.percent,
+          .failure = progress.failure ? std::string(to_string(progress.failure->code)) : std::string()};
+}
+
+}  // namespace
 
 protocol::DescribeLogDirsResponse handle(HandlerContext context, const protocol::DescribeLogDirsRequest& request) {
   const Duration timeout = std::chrono::milliseconds(context.broker.config().disk_timeout_ms);
@@ -36,11 +51,13 @@ protocol::DescribeLogDirsResponse handle(HandlerContext context, const protocol:
     for (const std::int32_t index : indexes) {
       const auto found = here.find({name, index});
       if (found == here.end()) continue;  // as Kafka: the answer leaves out partitions that are not in the directory
-      const Partition& partition = *found->second;
+      Partition& partition = *found->second;
       auto& answer = topic.partitions.emplace_back();
       answer.partition_index = index;
       answer.partition_size = static_cast<std::int64_t>(partition.log().size_bytes());
       answer.offset_lag = std::max<std::int64_t>(partition.high_watermark() - partition.log_end_offset(), 0);
+      answer.compaction = compaction_of(partition);
+      here.erase(found);  // a partition that is named again costs nothing
     }
     if (!topic.partitions.empty()) directory.topics.push_back(std::move(topic));
   }

@@ -1,0 +1,67 @@
+// KeyMap: the newest offset of each key that a pass of compaction has read, in bounded memory.
+//
+// A key is known by 128 bits of AES-CMAC (RFC 4493) under a secret of this map, so that every key costs the same 24 bytes. Two
+// keys with one digest would delete each other's records. Kafka uses MD5, of which such pairs are published; a producer that does
+// not know the secret can neither construct a pair nor crowd one part of the table.
+//
+// The map is many small open-addressed tables that each grow by need. So growing never takes long, and never needs much memory
+// twice.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <vector>
+
+#include "base/bytes.h"
+
+struct cmac_aes128_ctx;
+
+namespace faultline::compaction {
+
+struct KeyMapConfig {
+  std::size_t bytes_max = 128 << 20;  // log.cleaner.dedupe.buffer.size; there is room for one key in any case
+  std::size_t load_percent = 90;      // log.cleaner.io.buffer.load.factor
+  std::array<std::uint64_t, 2> secret{};
+};
+
+class KeyMap {
+ public:
+  explicit KeyMap(const KeyMapConfig& config);
+  ~KeyMap();
+
+  /// Returns: false if the key is new and there is no room for it. Requires: offset >= 0.
+  bool put(Bytes key, std::int64_t offset);
+  /// The offset that was put last; -1 for an unknown key.
+  std::int64_t newest(Bytes key);
+
+  std::size_t key_count() const;
+  /// Of all tables.
+  std::size_t bytes() const;
+
+ private:
+  using Digest = std::array<std::uint64_t, 2>;
+  struct Slot {
+    Digest digest{};
+    std::int64_t offset = -1;  // -1: free
+  };
+  struct Table {
+    std::vector<Slot> slots;  // none, or at least one of them is free
+    std::size_t used = 0;
+
+    /// The slot that has the digest, or the free one where it belongs. Requires: there are slots.
+    Slot& place_of(const Digest& digest);
+    void grow_to(std::size_t slot_count);
+  };
+
+  Digest digest_of(Bytes key);
+  Table& table_of(const Digest& digest) { return tables_[digest[0] % tables_.size()]; }
+
+  std::unique_ptr<cmac_aes128_ctx> hash_;
+  std::vector<Table> tables_;
+  const std::size_t slots_max_;  // of each table
+  const std::size_t keys_max_;   // of each table
+};
+
+}  // namespace faultline::compaction

@@ -1,0 +1,43 @@
+// The batches that compaction writes. Layout: docs/formats/record_batch.md.
+//
+// A *thinned* batch has lost records, and keeps its offsets, leader epoch, producer and sequences. A *filler* is an empty batch
+// without a producer that takes the place of a run of removed batches, so that the batches of a log always follow each other
+// without a gap. Either is marked as *purged* once a tombstone or a marker was removed from its offsets.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "base/pause.h"
+#include "base/result.h"
+#include "broker/protocol/record.h"
+#include "broker/protocol/record_batch.h"
+
+namespace faultline::compaction {
+
+using protocol::BatchView;
+
+inline bool is_filler(const BatchView& batch) { return batch.count() == 0 && !batch.has_producer_id(); }
+/// From when on the batch's tombstones, or its marker, may be removed (KIP-534).
+std::optional<std::int64_t> delete_horizon_of(const BatchView& batch);
+
+/// Requires: 0 < next_offset - base_offset <= INT32_MAX.
+BatchView filler(std::int64_t base_offset, std::int64_t next_offset, std::int32_t leader_epoch, bool purged);
+/// The part of a filler from `begin` to `end`. Other batches, and fillers without such a part, stay as they are.
+BatchView clipped(const BatchView& batch, std::int64_t begin, std::int64_t end);
+/// One filler for both, if they are fillers that may become one. Requires: `second` follows `first`.
+std::optional<BatchView> joined(const BatchView& first, const BatchView& second);
+/// The header of the batch alone.
+BatchView emptied(const BatchView& batch, bool purged);
+
+struct Thinning {
+  std::vector<bool> keeps;  // for each record
+  std::optional<std::int64_t> delete_horizon_ms;
+  bool purged = false;
+};
+
+/// The batch with only some of its `records`, compressed as before. Requires: one is kept. Errors: as compress(); malformed.
+Result<BatchView> thinned(const BatchView& batch, protocol::RecordIterator records, const Thinning& thinning, Pause pause);
+
+}  // namespace faultline::compaction

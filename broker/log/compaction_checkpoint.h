@@ -1,0 +1,28 @@
+// How far a log is compacted. Only a log that was ever rewritten has this file. If it is damaged, the whole log counts as dirty.
+// Format: docs/formats/checkpoint.md.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "base/result.h"
+#include "base/slice.h"
+
+namespace faultline {
+
+struct CompactionCheckpoint {
+  std::int64_t clean_end = 0;  // below it, no key has two records
+  /// Records may have been removed because of others below it. So the log cannot be truncated below it: it has to start over.
+  std::int64_t reach = 0;
+  std::int64_t last_horizon_ms = -1;  // the latest delete horizon below the clean end; -1: none
+
+  bool operator==(const CompactionCheckpoint&) const = default;
+
+  Slice encode() const;
+  /// Errors: corrupt.
+  static Result<CompactionCheckpoint> decode(Bytes bytes);
+};
+
+inline constexpr std::string_view compaction_file = "compaction-checkpoint";
+
+}  // namespace faultline

@@ -1,0 +1,43 @@
+// Pacer: keeps background work out of the way of requests that share its thread and its disk.
+//
+// give_way() alone lets work run for a millisecond, which is many times what a produce request takes. So the work lets other
+// fibers run after every few microseconds. When those keep the thread for long, the next turn is longer in proportion: a busy
+// broker writes the most, and must not stop compacting.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+
+#include "runtime/clock.h"
+#include "runtime/sync.h"
+
+namespace faultline {
+
+class Pacer {
+ public:
+  /// Requires: bytes_per_second > 0.
+  Pacer(Clock& clock, std::int64_t bytes_per_second)
+      : clock_(clock), bytes_per_second_(bytes_per_second), paid_until_(clock.now()) {}
+
+  /// Call it after each small step, which has read or written so many bytes. May suspend. Errors: cancelled.
+  Result<> step(std::size_t bytes) {
+    const Time now = clock_.now();
+    paid_until_ = std::max(paid_until_, now - burst) + Duration(1s) * static_cast<std::int64_t>(bytes) / bytes_per_second_;
+    if (paid_until_ > now + burst) return sleep_until(paid_until_);
+    if (now < turn_ends_) return {};
+    TRY(yield());
+    const Time back = clock_.now();
+    turn_ends_ = back + std::clamp<Duration>((back - now) / 4, 2us, 1ms);
+    return {};
+  }
+
+ private:
+  static constexpr Duration burst = 10ms;
+
+  Clock& clock_;
+  const std::int64_t bytes_per_second_;
+  Time paid_until_;
+  Time turn_ends_{};
+};
+
+}  // namespace faultline

@@ -1,0 +1,70 @@
+// Compaction, as far as it concerns replication.
+//
+// A follower that was away may hold a record whose tombstone the leader has purged since, or batches of a transaction whose
+// marker it has purged. If that follower went on at its log end, it would keep the deleted key, or the open transaction, for
+// ever. So a leader gives purged batches only to a follower that has copied its whole log from this leader since the last purge.
+// Any other follower that needs them is told to start over. It lacks committed records, so it is neither in sync nor eligible.
+#include <algorithm>
+
+#include "broker/log/compactor.h"
+#include "broker/replica/partition.h"
+
+namespace faultline {
+
+bool Partition::may_compact() const {
+  return log_->config().compaction && configured_ && !retired_ && !being_cut_ && !log_->fenced();
+}
+
+Compactor Partition::compactor() {
+  const auto stable_end = [this]() -> std::int64_t {
+    if (!may_compact()) return 0;
+    // The mistake: records of open transactions supersede others, and may be aborted later.
+    if (host_.exhibits.on(Exhibit::compaction_past_last_stable)) return high_watermark();
+    return log_->last_stable_offset(high_watermark());
+  };
+  return Compactor(*log_, {.stable_end = stable_end, .may_purge = [this] { return !is_being_copied(); }});
+}
+
+Result<> Partition::compact(const CompactorBudget& budget) {
+  Result<> done = compactor().run(budget, compaction_progress_);
+  if (!done && done.error() == Errc::corrupt) repairs_.start();
+  return done;
+}
+
+// Each purge would make such a follower start over. A broker that is down holds nothing up.
+bool Partition::is_being_copied() const {
+  const replication::Leader* rules = leading();
+  return rules != nullptr && std::ranges::any_of(rules->followers(), [&](const auto& follower) {
+           const auto broker = host_.brokers.find(follower.first);
+           return broker != host_.brokers.end() && !broker->second.fenced && !rules->isr().in_maximal(follower.first);
+         });
+}
+
+// Requires: this replica leads, and has not suspended since it read `batches` for the follower.
+bool Partition::must_start_over(const replication::FollowerFetch& fetch, const std::vector<Slice>& batches) {
+  if (host_.exhibits.on(Exhibit::follower_misses_tombstone)) return false;  // the mistake
+  auto& role = std::get<LeaderRole>(role_);
+  if (fetch.fetch_offset == fetch.log_start) role.empty_at_purge[fetch.replica] = log_->times_purged();
+  // A member of the ISR has all that was purged: such a fetch of its own is an old one.
+  if (role.rules.isr().in_maximal(fetch.replica)) return false;
+  const auto empty = role.empty_at_purge.find(fetch.replica);
+  if (empty != role.empty_at_purge.end() && empty->second == log_->times_purged()) return false;
+  return std::ranges::any_of(batches, [](const Slice& batch) { return protocol::BatchView::parse(batch)->is_purged(); });
+}
+
+// What a follower does in the place of `step`, because logs are compacted.
+replication::FollowerStep Partition::mind_compaction(const replication::FollowerStep& step, std::int64_t leader_start,
+                                                     std::int64_t leader_watermark) const {
+  const replication::StartOver anew{std::max(leader_start, log_->log_start())};
+  if (const auto* truncate = std::get_if<replication::TruncateLog>(&step)) {
+    const bool drops_all = log_->config().compaction && truncate->offset == log_->log_start();
+    if (drops_all || truncate->offset < log_->compaction().reach) return anew;
+  }
+  // The leader trusts an empty log. But that may remember an open transaction, whose batches were deleted.
+  const bool begins_copy = std::holds_alternative<replication::AppendRecords>(step) && log_->config().compaction &&
+                           log_->log_start() == log_->log_end() && log_->log_end() < leader_watermark;
+  if (begins_copy && !log_->producers().transactions().unstable_producers().empty()) return anew;
+  return step;
+}
+
+}  // namespace faultline
