@@ -7,6 +7,7 @@
 #include "checkers/invariants/partition_finding.h"
 #include "sim/hash.h"
 #include "trial/cluster_plan.h"
+#include "trial/compacted_topics.h"
 #include "trial/replaceable.h"
 
 namespace faultline::trial {
@@ -270,6 +271,7 @@ void ClusterProbe::judge_partition(const TopicIdPartition& key, const LogProbe::
   }
   checkers::ReplicationRules rules;
   rules.unclean_election = state_.allows_unclean_election(name);
+  judge_compacted(key, logs->second, replicas);
   state_.report(checkers::check_replication(view->second, replicas, rules));
   const auto acknowledged = acknowledged_.find(key);
   if (acknowledged == acknowledged_.end()) return;
@@ -278,6 +280,27 @@ void ClusterProbe::judge_partition(const TopicIdPartition& key, const LogProbe::
   for (const auto& [node, watermark] : watermarks_.at(key)) highest = std::max(highest, watermark);
   std::erase_if(replicas, [&](const checkers::ReplicaSnapshot& replica) { return forgetful_.contains(replica.node); });
   state_.report(checkers::check_acknowledged_committed(view->second, highest, replicas, acknowledged->second));
+}
+
+// Compares the replicas of a compacted partition by keys, and leaves only the offsets to the other rules that none has removed.
+void ClusterProbe::judge_compacted(const TopicIdPartition& key, const std::map<std::int32_t, LogProbe::Recovered>& logs,
+                                   std::vector<checkers::ReplicaSnapshot>& replicas) {
+  const checkers::PartitionView& view = decided_.partitions.at(key);
+  std::vector<checkers::CompactedReplica> in_sync;
+  std::int64_t committed_end = 0;
+  for (const checkers::ReplicaSnapshot& replica : replicas) {
+    const std::optional<checkers::CompactedReplica>& compacted = logs.at(replica.node).compacted;
+    if (!compacted) return;
+    committed_end = std::max(committed_end, replica.high_watermark);
+    if (checkers::contains(view.isr, replica.node)) in_sync.push_back(*compacted);
+    if (acknowledged_.contains(key)) leave_out_removed(acknowledged_.at(key), *compacted);
+    for (checkers::ReplicaSnapshot& any : replicas) {
+      leave_out_removed(any.records, *compacted);
+      leave_out_removed(any.durable, *compacted);
+    }
+  }
+  if (state_.allows_unclean_election(view.partition.partition->topic)) return;
+  state_.report(checkers::check_compacted(view.partition, in_sync, committed_end));
 }
 
 const metadata::ClusterImage* newest_image(std::span<const RunningServer> servers) {

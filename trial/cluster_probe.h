@@ -62,6 +62,8 @@ class ClusterProbe {
   void look_at_roles(Broker& broker);
   bool knows_what_is_committed(const TopicIdPartition& key, std::int32_t node, const Partition& partition) const;
   void look_at_quorum(std::span<const RunningServer> servers);
+  void judge_compacted(const TopicIdPartition& key, const std::map<std::int32_t, LogProbe::Recovered>& logs,
+                       std::vector<checkers::ReplicaSnapshot>& replicas);
   void judge_partition(const TopicIdPartition& key, const LogProbe::RecoveredLogs& recovered);
 
   TrialState& state_;

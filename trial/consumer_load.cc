@@ -5,6 +5,7 @@
 
 #include "runtime/sync.h"
 #include "trial/payload.h"
+#include "trial/topic_settings.h"
 
 namespace faultline::trial {
 namespace {
@@ -140,7 +141,7 @@ class ConsumerLoad {
     if (!position) return;
     const auto offset = static_cast<std::int64_t>(draw % (static_cast<std::uint64_t>(*position) + 1));
     seek(partition, client::Place::offset(offset), offset);
-    resumes_at_[partition] = offset;
+    if (!compacts(state_.scenario, partition.topic)) resumes_at_[partition] = offset;
   }
 
   // Constant after construction.
@@ -162,7 +163,7 @@ class ConsumerLoad {
 
 void HistoryRecords::add(TrialState& state, const std::vector<client::ConsumerRecord>& polled) {
   for (const client::ConsumerRecord& record : polled) {
-    const Bytes payload = record.value ? record.value->bytes() : Bytes();
+    const Bytes payload = payload_of(record);
     const std::optional<std::int64_t> number = is_as_labelled(record) ? read_payload(payload) : std::nullopt;
     const checkers::PartitionIndex partition = state.history_partition(record.partition, record.topic_id);
     if (number) state.note_read(partition, *number);

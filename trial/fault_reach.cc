@@ -4,6 +4,7 @@
 #include <array>
 
 #include "base/topic_partition.h"
+#include "broker/log/compaction_checkpoint.h"
 #include "broker/log/log_checkpoint.h"
 #include "broker/log/producer_checkpoint.h"
 #include "broker/log/segment.h"
@@ -159,8 +160,11 @@ std::optional<Miss> FaultReach::miss_of_path(const std::string& path) const {
   std::vector<std::string> directories;
   for (const Topic& topic : scenario_.topics) directories.push_back(to_string(TopicPartition{topic.name, 0}));
   for (const Admin& admin : scenario_.admins) directories.push_back(admin.name + "-0-scratch-0-0");
-  const std::array<std::string, 6> of_partitions{segment_file_name(0),    "partition.metadata",     std::string(checkpoint_file),
-                                                 std::string(epoch_file), std::string(damage_file), std::string(producer_file)};
+  const std::array<std::string, 8> of_partitions{
+      segment_file_name(0),         "partition.metadata",
+      std::string(checkpoint_file), std::string(epoch_file),
+      std::string(damage_file),     std::string(producer_file),
+      std::string(compaction_file), SegmentName{0, 1, 1}.text() + std::string(draft_suffix)};
   std::vector<std::string> files{"quorum/vote", "quorum/log", "quorum/snapshot-0-0", std::string(meta_file)};
   for (const std::string& directory : directories) {
     for (const std::string& file : of_partitions) files.push_back(directory + "/" + file);

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "checkers/log/judge.h"
+#include "trial/compacted_topics.h"
 #include "trial/text_values.h"
 
 namespace faultline::trial {
@@ -41,6 +42,7 @@ checkers::LogPromises promises_of(TrialState& state) {
   };
   for (const auto& [partition, offset] : state.deleted_below) retains_from(state.history_partition(partition), offset);
   for (const auto& [partition, offset] : state.entered_at) retains_from(partition, offset);
+  promise_compaction(state, promises);
   promises.produce_p99 = scenario.checks.produce_p99;
   // A producer sends a partition's batches one after the other, so that records of a key keep their order whatever happens.
   promises.key_order = std::ranges::any_of(scenario.producers, [](const Producer& producer) { return producer.keys > 0; });
@@ -159,6 +161,7 @@ void judge(RunResult& result, TrialState& state, const Evidence& evidence) {
   }
   require_often(evidence.retention.deletions(), scenario.checks.min_deletions, "retention has deleted");
   require_often(evidence.retention.started_over(), scenario.checks.min_started_over, "followers have started over");
+  require_often(evidence.retention.compactions(), scenario.checks.min_compactions, "logs were compacted");
   require_often(state.remade.count(), scenario.checks.min_recreated, "topics were made again");
   std::move(judgement).into(result);
   result.outcome = outcome_of(result.findings);

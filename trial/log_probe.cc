@@ -3,7 +3,9 @@
 #include "broker/protocol/record.h"
 #include "broker/protocol/record_batch.h"
 #include "trial/cluster_plan.h"
+#include "trial/compacted_topics.h"
 #include "trial/payload.h"
+#include "trial/topic_settings.h"
 
 namespace faultline::trial {
 namespace {
@@ -63,7 +65,7 @@ bool add_records(const protocol::BatchView& batch, std::vector<checkers::RecordA
   for (protocol::RawRecord record;;) {
     const Result<bool> found = iterator->next(record);
     if (!found || !*found) return found.has_value();
-    const Bytes payload = record.value.value_or(Bytes());
+    const Bytes payload = record.value ? *record.value : record.headers.last(std::min(record.headers.size(), payload_bytes_min));
     const std::optional<std::int64_t> number = peek_payload(payload);  // the checksum of its batch was right
     records.push_back(
         {protocol::wrapping_sum(batch.base_offset(), record.offset_delta), number ? *number : number_of_garbage(payload)});
@@ -82,8 +84,11 @@ void LogProbe::look_at(std::int32_t node, std::uint64_t incarnation, const std::
   state_.report(checkers::check_snapshot(now));
   if (const std::optional<std::string> broken = partition->log().check_invariants()) state_.report({at_odds(now, *broken)});
   Marks& before = last_marks_[{node, now.partition}];
-  if (before.replica.lock() == partition) state_.report(checkers::check_progress(before.snapshot, now));
-  before = {partition, std::move(now)};
+  // A follower of a compacted log may have to give up committed records, and copy them anew.
+  const std::uint64_t times_started_over = partition->log().times_started_over();
+  const bool copies_anew = partition->log().config().compaction && before.times_started_over != times_started_over;
+  if (before.replica.lock() == partition && !copies_anew) state_.report(checkers::check_progress(before.snapshot, now));
+  before = {partition, std::move(now), times_started_over};
   ++looks_;
 }
 
@@ -102,10 +107,13 @@ void LogProbe::look_at_all(std::uint64_t incarnation, Broker& broker) {
     now.partition = state_.remade.subject(partition.topic_partition(), partition.topic_id());
     now.batches = std::move(contents.batches);
     state_.report(checkers::check_snapshot(now));
-    judge_acknowledged(partition, now, contents.records);
+    // Only now: the batches of a compacted log follow each other like any others.
+    now.compacted = compacts(state_.scenario, partition.topic_partition().topic);
+    Recovered& log = recovered_[partition.topic_id()][partition.id().partition][node];
+    log = {.log_start = now.log_start, .records = std::move(contents.records)};
+    if (now.compacted) log.compacted = compacted_replica(node, partition.log(), contents.views);
+    judge_acknowledged(partition, now, log);
     compare_producers(node, partition, contents);
-    recovered_[partition.topic_id()][partition.id().partition][node] = {.log_start = now.log_start,
-                                                                        .records = std::move(contents.records)};
     if (!state_.taken_away.contains({now.partition, node})) compare(std::move(now));
     ++looks_;
   });
@@ -153,13 +161,13 @@ void LogProbe::forget_taken_away(std::int32_t node) {
 }
 
 // One copy has everything that was acknowledged. Where there are several, it takes the knowledge of who counts: ClusterProbe.
-void LogProbe::judge_acknowledged(const Partition& partition, const checkers::PartitionSnapshot& now,
-                                  const std::vector<checkers::RecordAt>& records) {
+void LogProbe::judge_acknowledged(const Partition& partition, const checkers::PartitionSnapshot& now, const Recovered& log) {
   if (is_cluster(state_.scenario) || !state_.syncs(partition.topic_partition().topic)) return;
   if (!state_.remade.is_newest(partition.topic_partition().topic, partition.topic_id())) return;  // on its way out
-  const std::vector<checkers::RecordAt> acknowledged = state_.acknowledged_in(partition.topic_partition());
+  std::vector<checkers::RecordAt> acknowledged = state_.acknowledged_in(partition.topic_partition());
+  if (log.compacted) leave_out_removed(acknowledged, *log.compacted);
   records_looked_up_ += acknowledged.size();
-  state_.report(checkers::check_acknowledged(now, acknowledged, records));
+  state_.report(checkers::check_acknowledged(now, acknowledged, log.records));
 }
 
 void LogProbe::compare(checkers::PartitionSnapshot now) {
@@ -182,6 +190,7 @@ LogProbe::Contents LogProbe::read(Partition& partition) {
         const Result<std::optional<protocol::BatchView>> batch = batches.next();
         if (!batch) return contents;
         if (!*batch) break;
+        contents.views.push_back(**batch);
         contents.batches.push_back(
             {(*batch)->base_offset(), (*batch)->last_offset(), (*batch)->partition_leader_epoch(), (*batch)->crc()});
         if ((*batch)->has_producer_id()) contents.numbered.push_back(numbered(**batch));

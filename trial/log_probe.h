@@ -8,12 +8,14 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "broker/node/broker.h"
 #include "broker/replica/trace_points.h"
+#include "checkers/invariants/compaction_invariants.h"
 #include "checkers/invariants/log_invariants.h"
 #include "checkers/invariants/producer_invariants.h"
 #include "trial/restart_probe.h"
@@ -52,6 +54,7 @@ class LogProbe {
   struct Recovered {
     std::int64_t log_start = 0;
     std::vector<checkers::RecordAt> records;
+    std::optional<checkers::CompactedReplica> compacted{};
   };
   using RecoveredLogs = std::map<Uuid, std::map<std::int32_t, std::map<std::int32_t, Recovered>>>;
   const RecoveredLogs& recovered() const { return recovered_; }
@@ -64,6 +67,7 @@ class LogProbe {
     std::vector<checkers::BatchSnapshot> batches;
     std::vector<checkers::RecordAt> records;
     std::vector<checkers::NumberedBatch> numbered;
+    std::vector<protocol::BatchView> views;
     bool whole = false;  // nothing stood in the way of reading
   };
 
@@ -71,13 +75,13 @@ class LogProbe {
   void compare(checkers::PartitionSnapshot snapshot);
   static Contents read(Partition& partition);
   void compare_producers(std::int32_t node, const Partition& partition, Contents& contents);
-  void judge_acknowledged(const Partition& partition, const checkers::PartitionSnapshot& now,
-                          const std::vector<checkers::RecordAt>& records);
+  void judge_acknowledged(const Partition& partition, const checkers::PartitionSnapshot& now, const Recovered& log);
 
   TrialState& state_;
   struct Marks {
     std::weak_ptr<Partition> replica;  // a replica that is taken away and put back is another one
     checkers::PartitionSnapshot snapshot;
+    std::uint64_t times_started_over = 0;
   };
   using Replica = std::pair<std::int32_t, checkers::Subject>;  // node and partition
   std::map<Replica, Marks> last_marks_;

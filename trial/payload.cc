@@ -80,8 +80,18 @@ void label(client::ProducerRecord& record, WallTime now) {
   record.headers.push_back({std::string(label_key), label_of(*record.timestamp_ms, record.key)});
 }
 
+void make_tombstone(client::ProducerRecord& record, std::int64_t number) {
+  record.value.reset();
+  record.headers.push_back({"n", make_payload(number, payload_bytes_min)});
+}
+
+Bytes payload_of(const client::ConsumerRecord& record) {
+  const std::optional<Slice>& payload = record.value || record.headers.empty() ? record.value : record.headers.back().value;
+  return payload ? payload->bytes() : Bytes();
+}
+
 bool is_as_labelled(const client::ConsumerRecord& record) {
-  return record.headers.size() == 1 && record.headers[0].key == label_key &&
+  return record.headers.size() == (record.value ? 1u : 2u) && record.headers[0].key == label_key &&
          is_label_of(record.timestamp_ms, record.key, client::text_of(record.headers[0].value));
 }
 

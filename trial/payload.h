@@ -30,6 +30,11 @@ std::optional<std::int64_t> read_payload(Bytes payload);
 /// changed.
 void label(client::ProducerRecord& record, WallTime now);
 
+/// Makes a labelled record a tombstone. Its number goes into a second header, and so into the last bytes of the record.
+void make_tombstone(client::ProducerRecord& record, std::int64_t number);
+/// The value of a record, or what a tombstone has in its place.
+Bytes payload_of(const client::ConsumerRecord& record);
+
 /// Whether a record still is what its label says.
 bool is_as_labelled(const client::ConsumerRecord& record);
 

@@ -10,6 +10,7 @@
 #include "trial/enum_names.h"
 #include "trial/payload.h"
 #include "trial/record_number.h"
+#include "trial/topic_settings.h"
 
 namespace faultline::trial {
 namespace {
@@ -39,6 +40,7 @@ class ProducerLoad {
         sent_(sent),
         process_(state.new_process(node)),
         partitions_(state.partitions_of(spec.topics)),
+        compacted_(std::ranges::any_of(partitions_, [&](const auto& one) { return compacts(state.scenario, one.topic); })),
         pauses_(stream("pause")),
         batches_(stream("batch")),
         targets_(stream("target")),
@@ -138,6 +140,10 @@ class ProducerLoad {
     client::Producer& producer = *producers_[key ? static_cast<std::uint64_t>(key_number) % producers_.size() : draw];
     std::vector<checkers::RecordAttributes> attributes;
     if (spec_.keys > 0) attributes.assign(records.size(), {.key = key_number});
+    for (checkers::RecordAttributes& known : attributes) {
+      known.tombstone = spec_.tombstones.numerator != 0 && sizes_.chance(spec_.tombstones);
+      if (compacted_) known.timestamp = state_.since_begin(state_.now());
+    }
     const OperationId operation = state_.recorder.invoke_send(process_, state_.now(), records, attributes);
     std::vector<client::ClientResult<client::Delivery>> deliveries;
     for (const LogRecord& record : records) {
@@ -150,6 +156,7 @@ class ProducerLoad {
                                       .headers = {},
                                       .timestamp_ms = {}};
       label(labelled, env_.clock.wall_now());
+      if (key && attributes[deliveries.size()].tombstone) make_tombstone(labelled, record.value);
       deliveries.push_back(producer.send(std::move(labelled)));
     }
     if (state_.remade.any()) {
@@ -194,6 +201,7 @@ class ProducerLoad {
   std::uint64_t& sent_;
   const std::int32_t process_;
   const std::vector<TopicPartition> partitions_;
+  const bool compacted_;  // one of them is
   // Volatile.
   RandomStream pauses_;
   RandomStream batches_;

@@ -19,6 +19,7 @@ std::shared_ptr<Partition> find(Broker* broker, const std::string& directory) {
 }  // namespace
 
 void RetentionProbe::take_note(std::int32_t node, Broker* broker, const sim::News& news) {
+  if (news.point == &trace_log_cleaned) ++compactions_;
   if (const auto decided = event_in<RetentionDecided>(news)) judge(LogName(node, decided->directory), broker, *decided);
   if (const auto raised = event_in<LogStartRaised>(news)) {
     const LogName log(node, raised->directory);

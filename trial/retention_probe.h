@@ -29,6 +29,8 @@ class RetentionProbe {
   std::uint64_t deletions() const { return deletions_; }
   /// How often a follower dropped its log to begin again where its leader's starts.
   std::uint64_t started_over() const { return started_over_; }
+  /// How many passes of compaction were completed.
+  std::uint64_t compactions() const { return compactions_; }
 
  private:
   using LogName = std::pair<std::int32_t, std::string>;  // node and directory
@@ -40,6 +42,7 @@ class RetentionProbe {
   std::map<LogName, std::int64_t> announced_;  // where retention wants a log to start
   std::uint64_t deletions_ = 0;
   std::uint64_t started_over_ = 0;
+  std::uint64_t compactions_ = 0;
 };
 
 }  // namespace faultline::trial

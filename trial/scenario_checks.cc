@@ -12,6 +12,7 @@
 #include "trial/scenario_file.h"
 #include "trial/targets.h"
 #include "trial/text_values.h"
+#include "trial/topic_settings.h"
 
 namespace faultline::trial {
 namespace {
@@ -46,6 +47,7 @@ class Checker {
     check_expectation();
     check_liveness();
     check_recreation();
+    check_compaction();
     return std::move(problems_);
   }
 
@@ -87,6 +89,21 @@ class Checker {
     check("producer", scenario_.producers);
     check("consumer", scenario_.consumers);
     check("admin", scenario_.admins);
+  }
+
+  // Which record of a key is the last can be told only if none is appended twice or lost.
+  void check_compaction() {
+    for (std::size_t i = 0; i < scenario_.producers.size(); ++i) {
+      const Producer& producer = scenario_.producers[i];
+      const std::string path = "producer[" + std::to_string(i) + "]";
+      if (producer.tombstones.numerator != 0 && producer.keys == 0) complain(path + ".tombstones", "tombstones need keys");
+      if (producer.keys > 0 && producer.idempotent && producer.acks == Acks::all) continue;
+      for (const Topic& topic : scenario_.topics) {
+        const bool writes = producer.topics.empty() || std::ranges::count(producer.topics, topic.name) > 0;
+        if (writes && compacts(scenario_, topic.name))
+          complain(path, topic.name + " is compacted: its producers need keys, idempotence and acks = \"all\"");
+      }
+    }
   }
 
   void check_cluster() {

@@ -14,6 +14,7 @@
 #include "trial/payload.h"
 #include "trial/record_number.h"
 #include "trial/survey.h"
+#include "trial/topic_settings.h"
 #include "trial/trial.h"
 
 namespace faultline::trial {
@@ -93,13 +94,17 @@ class FinalReader {
   bool write(const TopicPartition& partition) {
     const std::int64_t value = record_number(number_, sent_++);
     const std::vector<LogRecord> records{{state_.history_partition(partition), checkers::no_offset, value}};
-    const OperationId operation = state_.recorder.invoke_send(process_, state_.now(), records);
+    // In a compacted topic it has a key that no other record has.
+    std::vector<checkers::RecordAttributes> attributes;
+    if (compacts(state_.scenario, partition.topic)) attributes.push_back({.key = -1 - value});
+    const OperationId operation = state_.recorder.invoke_send(process_, state_.now(), records, attributes);
     client::ProducerRecord record{.topic = partition.topic,
                                   .partition = partition.partition,
                                   .key = {},
                                   .value = make_payload(value, probe_bytes),
                                   .headers = {},
                                   .timestamp_ms = {}};
+    if (!attributes.empty()) record.key = Slice::copy_of("final-" + std::to_string(value));
     label(record, env_.clock.wall_now());
     const client::ClientResult<client::Acknowledgement> sent = producer_.send_and_wait(std::move(record));
     if (!sent) {

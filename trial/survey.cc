@@ -7,6 +7,7 @@
 #include "broker/protocol/fetch.h"
 #include "broker/protocol/offset_for_leader_epoch.h"
 #include "trial/setup_load.h"
+#include "trial/topic_settings.h"
 #include "trial/trial.h"
 
 namespace faultline::trial {
@@ -48,7 +49,7 @@ ClientResult<> Survey::ask(const TopicPartition& partition, const Records& recor
   }
   const auto asked = state_.deleted_below.find(partition);
   const std::int64_t deleted_below = asked == state_.deleted_below.end() ? 0 : asked->second;
-  if (records.front().offset > deleted_below) {
+  if (records.front().offset > deleted_below && !compacts(state_.scenario, partition.topic)) {
     add(checkers::anomaly::deleted_unasked, partition,
         say("the first record is at offset {}, and only what is below {} was to be deleted", Offset{records.front().offset},
             Offset{deleted_below}));
@@ -106,7 +107,10 @@ ClientResult<> Survey::ask_for_epochs(const TopicPartition& partition, const Rec
     // Something of which no client knows the outcome may still have come after the newest record.
     const bool is_newest = epoch == records.back().leader_epoch;
     const bool is_end = answer.end_offset == end || (is_newest && answer.end_offset > end);
-    if (answer.leader_epoch == epoch && is_end) continue;
+    // Compaction may have removed the last records of the epoch.
+    const auto next = std::ranges::lower_bound(records, end, {}, &ConsumerRecord::offset);
+    const bool in_hole = next != records.end() && answer.end_offset > end && answer.end_offset <= next->offset;
+    if (answer.leader_epoch == epoch && (is_end || (in_hole && compacts(state_.scenario, partition.topic)))) continue;
     TRY(doubt(checkers::anomaly::wrong_epoch_end, partition,
               say("leader epoch {} ends at {}, and OffsetForLeaderEpoch answers epoch {}, {}", epoch, Offset{end},
                   answer.leader_epoch, Offset{answer.end_offset})));
@@ -142,6 +146,7 @@ void Survey::read_from_followers(const TopicPartition& partition, const Records&
       if (record.offset > records.back().offset) break;
       const auto same = std::ranges::lower_bound(records, record.offset, {}, &ConsumerRecord::offset);
       if (same != records.end() && same->offset == record.offset && is_same(*same, record)) continue;
+      if (same->offset != record.offset && compacts(state_.scenario, partition.topic)) continue;  // the leader has removed it
       add(checkers::anomaly::wrong_follower_read, partition,
           say("{}, which is in sync, returns another record at offset {} than the leader", checkers::part::Node{broker},
               Offset{record.offset}));

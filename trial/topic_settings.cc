@@ -1,4 +1,5 @@
 #include "trial/topic_settings.h"
+#include "broker/metadata/topic_name.h"
 
 #include <string>
 
@@ -20,6 +21,12 @@ bool syncs(const Scenario& scenario, std::string_view topic) {
 
 std::int32_t min_insync_replicas(const Scenario& scenario, std::string_view topic) {
   return std::stoi(std::string(topic_setting(scenario, topic, "min.insync.replicas", "min.insync.replicas", "1")));
+}
+
+bool compacts(const Scenario& scenario, std::string_view topic) {
+  if (topic == metadata::offsets_topic || topic == metadata::transactions_topic) return true;
+  return topic_setting(scenario, topic, "cleanup.policy", "log.cleanup.policy", "delete").find("compact") !=
+         std::string_view::npos;
 }
 
 }  // namespace faultline::trial

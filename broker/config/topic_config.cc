@@ -1,5 +1,6 @@
 #include "broker/config/topic_config.h"
 
+#include <algorithm>
 #include <array>
 
 #include "broker/config/throttled_replicas.h"
@@ -8,8 +9,12 @@
 namespace faultline {
 namespace {
 
-constexpr ValueForm cleanup_policies{ConfigType::list, "'delete' or 'compact'",
-                                     [](std::string_view text) { return text == "delete" || text == "compact"; }};
+constexpr std::size_t policies_bytes_max = 64;  // each partition has a copy of the text
+constexpr ValueForm cleanup_policies{
+    ConfigType::list, "'delete' or 'compact'", [](std::string_view text) {
+      const auto is_policy = [](std::string_view item) { return item == "delete" || item == "compact"; };
+      return text.size() <= policies_bytes_max && std::ranges::all_of(list_items(text), is_policy);
+    }};
 constexpr ValueForm replica_list{ConfigType::list, "PARTITION:BROKER,... or *",
                                  [](std::string_view text) { return ThrottledReplicas::parse(text).has_value(); }};
 constexpr ValueForm gzip_level{ConfigType::int32, "a value from 1 to 9, or -1",

@@ -50,7 +50,8 @@ TEST_CASE("config: what is wrong is told with file, line, key and remedy") {
   CHECK(complaint("log.retention.ms=week") == "server.properties:1: log.retention.ms: expected an integer, got 'week'");
   CHECK(complaint("auto.create.topics.enable=yes") ==
         "server.properties:1: auto.create.topics.enable: expected true or false, got 'yes'");
-  CHECK(complaint("log.cleanup.policy=compact") == "server.properties:1: log.cleanup.policy: expected 'delete', got 'compact'");
+  CHECK(complaint("log.cleanup.policy=keep") ==
+        "server.properties:1: log.cleanup.policy: expected 'delete' or 'compact', got 'keep'");
   CHECK(complaint("broker") == "server.properties:1: expected key=value, got 'broker'");
   CHECK(complaint("zookeeper.connect=localhost:2181") == "server.properties:1: unknown configuration key 'zookeeper.connect'");
 }
