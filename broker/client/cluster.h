@@ -50,6 +50,8 @@ class Cluster {
   ClientResult<std::int32_t> partition_count(const std::string& topic, Time deadline);
   /// A broker contradicted what is known about `topic`.
   void mark_stale(std::string_view topic);
+  /// An answer other than Metadata has told where a broker is.
+  void add_broker(std::int32_t id, Endpoint endpoint) { metadata_.brokers[id] = std::move(endpoint); }
 
   /// Fresh metadata of `topics`, of all of them if absent. Topics are not created. Suspends.
   ClientResult<Metadata> describe(std::optional<std::vector<std::string>> topics, Time deadline);

@@ -1,0 +1,45 @@
+#include "broker/client/coordinator.h"
+
+#include <fmt/format.h>
+
+#include "broker/protocol/find_coordinator.h"
+
+namespace faultline::client {
+
+using protocol::ErrorCode;
+
+ClientResult<std::int32_t> Coordinator::find(Time deadline) {
+  if (broker_.has_value()) return *broker_;
+  protocol::FindCoordinatorRequest request;
+  request.key = key_;
+  request.key_type = static_cast<decltype(request.key_type)>(kind_);
+  request.coordinator_keys = {key_};
+  // Asks the brokers in turn: one that is cut off from its cluster names the old coordinator for ever.
+  ClientResult<protocol::FindCoordinatorResponse> answer = cluster_.call_next(informant_, request, {.deadline = deadline});
+  if (!answer) {
+    ClientError error = std::move(answer).error();
+    error.definite = true;
+    return error;
+  }
+  const auto take = [this](const auto& found) -> ClientResult<std::int32_t> {
+    if (found.error_code != ErrorCode::none) return ClientError(found.error_code, "FindCoordinator for " + key_);
+    if (found.node_id < 0 || found.port <= 0 || found.port > UINT16_MAX) {
+      return Error(Errc::malformed, "FindCoordinator names no broker");
+    }
+    cluster_.add_broker(found.node_id, {found.host, static_cast<std::uint16_t>(found.port)});
+    broker_ = found.node_id;
+    return found.node_id;
+  };
+  return answer->coordinators.empty() ? take(*answer) : take(answer->coordinators.front());
+}
+
+ClientError Coordinator::refused(protocol::ApiKey api, ErrorCode code) {
+  // A coordinator also answers so after it has appended records that it could not commit. Its successor may have them.
+  const bool moved =
+      code == ErrorCode::not_coordinator || code == ErrorCode::coordinator_not_available || code == ErrorCode::request_timed_out;
+  if (moved) broker_.reset();
+  return ClientError(code, fmt::format("{} for {}", protocol::to_string(api), key_))
+      .indefinite_if(moved || code == ErrorCode::unknown_server_error);
+}
+
+}  // namespace faultline::client

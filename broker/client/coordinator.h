@@ -1,0 +1,84 @@
+// Coordinator: the broker that keeps one consumer group or one transactional id, as a client sees it.
+//
+// The coordinator is the leader of a partition of an internal topic, and moves when that leadership does. This class finds it
+// (FindCoordinator), remembers it, and forgets it when it cannot be reached or says that it is not the coordinator any more.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "broker/client/cluster.h"
+
+namespace faultline::client {
+
+/// By their numbers on the wire.
+enum class CoordinatorKind : std::int8_t { group = 0, transaction = 1 };
+
+/// Finds the error of an answer that has one for the whole request.
+struct TopLevelError {
+  template <class Response>
+  protocol::ErrorCode operator()(const Response& answer) const {
+    return answer.error_code;
+  }
+};
+
+/// Finds the first error of an answer that has one for each partition of its `topics`.
+struct FirstPartitionError {
+  template <class Response>
+  protocol::ErrorCode operator()(const Response& answer) const {
+    for (const auto& topic : answer.topics) {
+      for (const auto& partition : topic.partitions) {
+        if (partition.error_code != protocol::ErrorCode::none) return partition.error_code;
+      }
+    }
+    return protocol::ErrorCode::none;
+  }
+};
+
+class Coordinator {
+ public:
+  /// `key` is the group id or the transactional id. Requires: `cluster` outlives this.
+  Coordinator(Cluster& cluster, CoordinatorKind kind, std::string key, Lane lane = Lane::normal)
+      : cluster_(cluster), kind_(kind), key_(std::move(key)), lane_(lane) {}
+
+  const std::string& key() const { return key_; }
+  /// The broker's id. If it is not known, asks one broker once, and suspends. Errors: all definite.
+  ClientResult<std::int32_t> find(Time deadline);
+
+  /// One attempt. `error_of(answer)` says which error the answer holds; any but NONE becomes the error of the call. Suspends.
+  /// Errors: indefinite if the coordinator may have written the request's records before it failed.
+  template <class Request, class ErrorOf = TopLevelError>
+  ClientResult<Answer<Request>> call(const Request& request, const CallOptions& options, ErrorOf error_of = {}) {
+    const std::int32_t broker = TRY(find(options.deadline));
+    ClientResult<Answer<Request>> answer = cluster_.call(broker, request, options, lane_);
+    if (!answer) {
+      broker_.reset();
+      return answer;
+    }
+    const protocol::ErrorCode code = error_of(*answer);
+    if (code != protocol::ErrorCode::none) return refused(Request::api_key, code);
+    return answer;
+  }
+
+  /// call(), again after errors that pass, until the deadline of `options`.
+  template <class Request, class ErrorOf = TopLevelError>
+  ClientResult<Answer<Request>> ask(const Request& request, const CallOptions& options, ErrorOf error_of = {}) {
+    return cluster_.retrying(options.deadline, [&] { return call(request, options, error_of); });
+  }
+
+ private:
+  ClientError refused(protocol::ApiKey api, protocol::ErrorCode code);
+
+  // Constant after construction.
+  Cluster& cluster_;
+  const CoordinatorKind kind_;
+  const std::string key_;
+  const Lane lane_;
+  // Volatile.
+  std::optional<std::int32_t> broker_;
+  std::optional<std::int32_t> informant_;  // the broker that was last asked for the coordinator
+};
+
+}  // namespace faultline::client
