@@ -44,6 +44,18 @@
   X(log_start_raised, "a log has saved a new start, and has not yet removed the segments below it") \
   X(write_taken_back, "a log takes back batches for which the disk has no room") \
   X(segment_begins, "a batch is the first of its segment") \
+  X(member_joins, "a client sends JoinGroup to a coordinator, its subject") \
+  X(member_syncs, "a client sends SyncGroup to a coordinator, its subject") \
+  X(member_heartbeats, "a client sends a heartbeat to a coordinator, its subject") \
+  X(member_leaves, "a client sends LeaveGroup to a coordinator, its subject") \
+  X(member_commits, "a client sends OffsetCommit to a coordinator, its subject") \
+  X(member_fetches_offsets, "a client sends OffsetFetch to a coordinator, its subject") \
+  X(producer_inits, "a client sends InitProducerId to a coordinator, its subject") \
+  X(producer_adds, "a client sends AddPartitionsToTxn or AddOffsetsToTxn to a coordinator, its subject") \
+  X(producer_sends_offsets, "a client sends TxnOffsetCommit to a coordinator, its subject") \
+  X(producer_ends, "a client sends EndTxn to a coordinator, its subject") \
+  X(transaction_ended, "a client hears that its transaction is decided, while the markers are on their way") \
+  X(coordinator_loads, "a broker begins to load a partition of an internal topic") \
   X(controller_behind_leader, "a controller is asked about an epoch that it does not know yet") \
   X(old_incarnation_proposed, "a proposed ISR names an incarnation that has been succeeded") \
   X(elected_from_elr, "the controller elects a replica, its subject, from the ELR") \
@@ -66,6 +78,7 @@ struct MarkCard {
   std::string_view name;
   std::string_view meaning;
 
+  bool is_of_client() const { return meaning.starts_with("a client "); }
   bool has_subject() const { return meaning.find("its subject") != std::string_view::npos; }
 };
 

@@ -40,13 +40,15 @@ std::size_t estimated_bytes(const ProducerRecord& record) {
   return bytes;
 }
 
-Result<Slice> encode_batch(std::span<const ProducerRecord> records, protocol::Codec codec, const BatchNumber& number) {
+Result<Slice> encode_batch(std::span<const ProducerRecord> records, protocol::Codec codec, const BatchNumber& number,
+                           bool transactional) {
   ENSURE(!records.empty());
   protocol::BatchOptions options;
   options.codec = codec;
   options.producer_id = number.producer_id;
   options.producer_epoch = number.producer_epoch;
   options.base_sequence = number.base_sequence;
+  options.transactional = transactional;
   protocol::BatchBuilder builder(options);
   for (const ProducerRecord& record : records) {
     ENSURE(record.timestamp_ms.has_value());

@@ -28,7 +28,8 @@ struct BatchNumber {
 
 /// One batch with all of `records`, in order. Requires: there is at least one, and each has a timestamp.
 /// Errors: as protocol::compress.
-Result<Slice> encode_batch(std::span<const ProducerRecord> records, protocol::Codec codec, const BatchNumber& number = {});
+Result<Slice> encode_batch(std::span<const ProducerRecord> records, protocol::Codec codec, const BatchNumber& number = {},
+                           bool transactional = false);
 
 /// The records of `batch` from `from_offset` on. They share memory with the batch, or with what it was decompressed into.
 ///

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "broker/client/connection_core.h"
+#include "broker/client/software.h"
 #include "broker/protocol/api_versions.h"
 
 namespace faultline::client {
@@ -15,10 +16,6 @@ using protocol::ErrorCode;
 using protocol::Version;
 
 constexpr TracePoint connected_point{"client.connected", TraceLevel::info};
-
-// Brokers accept letters, digits, dots and dashes here (KIP-511).
-constexpr const char* software_name = "faultline";
-constexpr const char* software_version = "0.1";
 
 /// Removes a call whose fiber gives up or is dropped, unless it was disarmed.
 template <class Core, class Call>

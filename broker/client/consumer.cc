@@ -84,15 +84,15 @@ Consumer::Partition* Consumer::still_asked(const TopicPartition& name, std::uint
 
 ClientResult<Polled> Consumer::poll(Duration wait_max, std::size_t records_max) {
   ENSURE(records_max > 0);
-  const Time deadline = after(clock_.now(), wait_max);
+  poll_ends_ = after(clock_.now(), wait_max);
   for (;;) {
     Polled polled = take(records_max);
     const Time next = start_fetches();
-    if (!polled.records.empty() || !polled.errors.empty() || clock_.now() >= deadline) {
+    if (!polled.records.empty() || !polled.errors.empty() || clock_.now() >= poll_ends_) {
       polled.retrying = std::exchange(retrying_, std::nullopt);
       return polled;
     }
-    const Result<> woken = arrived_.wait(std::min(deadline, next));
+    const Result<> woken = arrived_.wait(std::min(poll_ends_, next));
     if (!woken && !(woken.error() == Errc::timed_out)) return woken.error();
   }
 }

@@ -4,7 +4,7 @@
 // next one starts when all that came from that broker has been handed out. They go to the leader, or to a replica near by that
 // the leader names (client.rack). Each fetch names the leader epoch of the last record, so that the broker can notice when its
 // log has lost records that were read (KIP-320). Then the position goes back to where the logs diverge or, without an
-// offset_reset, the user gets an error. Group membership is not part of this class.
+// offset_reset, the user gets an error. GroupConsumer adds the membership in a group.
 //
 //   retried here      errors that pass: broken connections, new leaders; Polled::retrying names the last one
 //   given to the user errors of one partition that do not pass: Polled::errors. A batch that fails its checksum is
@@ -68,6 +68,11 @@ class Consumer {
   /// Records, as soon as there are any. Suspends until then, `wait_max` at most. Returns: nothing after that time.
   /// Errors: cancelled.
   ClientResult<Polled> poll(Duration wait_max, std::size_t records_max = 500);
+  /// Lets a poll() that is waiting return now.
+  void wake() {
+    poll_ends_ = {};
+    arrived_.notify_all();
+  }
 
   /// The next offset that poll() will hand out; nothing while a place is not an offset yet. Requires: the partition is assigned.
   std::optional<std::int64_t> position(const TopicPartition& partition) const;
@@ -145,6 +150,7 @@ class Consumer {
   std::set<std::int32_t> fetching_;  // brokers
   std::uint64_t last_assignment_ = 0;
   std::optional<ClientError> retrying_;
+  Time poll_ends_{};
   Condition arrived_;
   TaskGroup tasks_;
 };

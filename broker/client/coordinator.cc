@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/reachable.h"
 #include "broker/protocol/find_coordinator.h"
 
 namespace faultline::client {
@@ -12,7 +13,7 @@ ClientResult<std::int32_t> Coordinator::find(Time deadline) {
   if (broker_.has_value()) return *broker_;
   protocol::FindCoordinatorRequest request;
   request.key = key_;
-  request.key_type = static_cast<decltype(request.key_type)>(kind_);
+  request.key_type = static_cast<std::int8_t>(kind_);
   request.coordinator_keys = {key_};
   // Asks the brokers in turn: one that is cut off from its cluster names the old coordinator for ever.
   ClientResult<protocol::FindCoordinatorResponse> answer = cluster_.call_next(informant_, request, {.deadline = deadline});
@@ -31,6 +32,26 @@ ClientResult<std::int32_t> Coordinator::find(Time deadline) {
     return found.node_id;
   };
   return answer->coordinators.empty() ? take(*answer) : take(answer->coordinators.front());
+}
+
+// Faults of a trial can wait for these moments.
+void Coordinator::mark_call(protocol::ApiKey api, std::int32_t broker) {
+  using protocol::ApiKey;
+  switch (api) {
+    case ApiKey::join_group: return reachable(Mark::member_joins, broker);
+    case ApiKey::sync_group: return reachable(Mark::member_syncs, broker);
+    case ApiKey::heartbeat:
+    case ApiKey::consumer_group_heartbeat: return reachable(Mark::member_heartbeats, broker);
+    case ApiKey::leave_group: return reachable(Mark::member_leaves, broker);
+    case ApiKey::offset_commit: return reachable(Mark::member_commits, broker);
+    case ApiKey::offset_fetch: return reachable(Mark::member_fetches_offsets, broker);
+    case ApiKey::init_producer_id: return reachable(Mark::producer_inits, broker);
+    case ApiKey::add_partitions_to_txn:
+    case ApiKey::add_offsets_to_txn: return reachable(Mark::producer_adds, broker);
+    case ApiKey::txn_offset_commit: return reachable(Mark::producer_sends_offsets, broker);
+    case ApiKey::end_txn: return reachable(Mark::producer_ends, broker);
+    default: return;
+  }
 }
 
 ClientError Coordinator::refused(protocol::ApiKey api, ErrorCode code) {

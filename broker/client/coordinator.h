@@ -4,6 +4,7 @@
 // (FindCoordinator), remembers it, and forgets it when it cannot be reached or says that it is not the coordinator any more.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -15,6 +16,11 @@ namespace faultline::client {
 
 /// By their numbers on the wire.
 enum class CoordinatorKind : std::int8_t { group = 0, transaction = 1 };
+
+/// A timeout as requests state it.
+inline std::int32_t wire_milliseconds(Duration time) {
+  return static_cast<std::int32_t>(std::min<std::int64_t>(std::chrono::ceil<std::chrono::milliseconds>(time).count(), INT32_MAX));
+}
 
 /// Finds the error of an answer that has one for the whole request.
 struct TopLevelError {
@@ -40,8 +46,7 @@ struct FirstPartitionError {
 class Coordinator {
  public:
   /// `key` is the group id or the transactional id. Requires: `cluster` outlives this.
-  Coordinator(Cluster& cluster, CoordinatorKind kind, std::string key, Lane lane = Lane::normal)
-      : cluster_(cluster), kind_(kind), key_(std::move(key)), lane_(lane) {}
+  Coordinator(Cluster& cluster, CoordinatorKind kind, std::string key) : cluster_(cluster), kind_(kind), key_(std::move(key)) {}
 
   const std::string& key() const { return key_; }
   /// The broker's id. If it is not known, asks one broker once, and suspends. Errors: all definite.
@@ -52,7 +57,10 @@ class Coordinator {
   template <class Request, class ErrorOf = TopLevelError>
   ClientResult<Answer<Request>> call(const Request& request, const CallOptions& options, ErrorOf error_of = {}) {
     const std::int32_t broker = TRY(find(options.deadline));
-    ClientResult<Answer<Request>> answer = cluster_.call(broker, request, options, lane_);
+    mark_call(Request::api_key, broker);
+    // An answer that the coordinator holds back, as it does that of JoinGroup, must not delay others.
+    const Lane lane = options.broker_may_wait > Duration{} ? Lane::fetch : Lane::normal;
+    ClientResult<Answer<Request>> answer = cluster_.call(broker, request, options, lane);
     if (!answer) {
       broker_.reset();
       return answer;
@@ -69,13 +77,13 @@ class Coordinator {
   }
 
  private:
+  static void mark_call(protocol::ApiKey api, std::int32_t broker);
   ClientError refused(protocol::ApiKey api, protocol::ErrorCode code);
 
   // Constant after construction.
   Cluster& cluster_;
   const CoordinatorKind kind_;
   const std::string key_;
-  const Lane lane_;
   // Volatile.
   std::optional<std::int32_t> broker_;
   std::optional<std::int32_t> informant_;  // the broker that was last asked for the coordinator

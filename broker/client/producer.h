@@ -58,6 +58,20 @@ class Producer {
   ClientResult<> close(Time deadline);
 
  private:
+  friend class TransactionalProducer;
+
+  /// Of a transactional producer. Its coordinator gives out the epochs, one for all partitions.
+  struct Transaction {
+    std::string id;
+    BatchNumber epoch;
+    protocol::Version produce_version_max;
+    std::optional<ClientError> failure;  // the first one of the open transaction
+
+    /// The transaction cannot commit any more, so that the error is definite.
+    void fail(const ClientError& error) {
+      if (!failure.has_value()) failure.emplace(error).definite = true;
+    }
+  };
   struct Batch {
     std::shared_ptr<BatchOutcome> outcome = std::make_shared<BatchOutcome>();
     std::vector<ProducerRecord> records;
@@ -123,6 +137,7 @@ class Producer {
   bool goes_again(Queue& queue, Batch& batch, const ClientError& error);
   void numbers_left_over(Queue& queue, const Batch& batch, const ClientError& error);
   void begin_epoch(Queue& queue);
+  void use_epoch(const BatchNumber& epoch);
 
   // Constant after construction.
   Clock& clock_;
@@ -136,6 +151,7 @@ class Producer {
   std::map<std::int32_t, std::uint32_t> in_flight_;  // requests by broker
   std::uint64_t batches_sent_ = 0;
   std::optional<std::int64_t> producer_id_;
+  std::optional<Transaction> transaction_;
   bool asking_producer_id_ = false;
   Condition changed_;  // notified when the sender has something to do
   std::uint32_t flushing_ = 0;

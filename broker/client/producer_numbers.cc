@@ -10,6 +10,7 @@ using protocol::ErrorCode;
 
 /// Whether the queue's next batch can be numbered; if not, a producer id is asked for.
 bool Producer::can_number(Queue& queue) {
+  if (!queue.numbering.has_value() && transaction_.has_value()) queue.numbering = transaction_->epoch;
   if (queue.numbering.has_value()) return true;
   if (producer_id_.has_value()) {
     queue.numbering = BatchNumber{*producer_id_, 0, 0};
@@ -82,6 +83,7 @@ bool Producer::goes_again(Queue& queue, Batch& batch, const ClientError& error) 
     if (!batch.gap_patience) batch.gap_patience = after(clock_.now(), config_.cluster.connection.request_timeout);
     return clock_.now() < *batch.gap_patience;
   }
+  if (transaction_.has_value()) return false;
   begin_epoch(queue);
   return true;
 }
@@ -89,6 +91,7 @@ bool Producer::goes_again(Queue& queue, Batch& batch, const ClientError& error) 
 /// A batch has failed for good. If it is certainly not there, and none behind it was numbered, its numbers are the next batch's;
 /// else the row is broken.
 void Producer::numbers_left_over(Queue& queue, const Batch& batch, const ClientError& error) {
+  if (transaction_.has_value()) return transaction_->fail(error);
   if (!batch.number.has_value() || !queue.numbering.has_value() || !batch.number->same_epoch(*queue.numbering)) return;
   const bool fenced = error.code == ErrorCode::invalid_producer_epoch;
   const bool was_last = batch.place + 1 == queue.numbered;
@@ -109,6 +112,16 @@ void Producer::begin_epoch(Queue& queue) {
   }
   ++numbering.producer_epoch;
   numbering.base_sequence = 0;
+}
+
+/// Requires: the producer is transactional, and all its batches are settled.
+void Producer::use_epoch(const BatchNumber& epoch) {
+  transaction_->epoch = epoch;
+  for (auto& [partition, queue] : queues_) {
+    ENSURE(queue.batches.empty());
+    queue.numbering.reset();
+    queue.known_by.reset();
+  }
 }
 
 }  // namespace faultline::client

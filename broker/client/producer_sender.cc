@@ -151,6 +151,7 @@ void Producer::launch(Request request) {
 
 protocol::ProduceRequest Producer::encode(const Request& request) {
   protocol::ProduceRequest message;
+  if (transaction_.has_value()) message.transactional_id = transaction_->id;
   message.acks = config_.acks;
   message.timeout_ms = static_cast<std::int32_t>(std::min<std::int64_t>(
       std::chrono::ceil<std::chrono::milliseconds>(config_.cluster.connection.request_timeout).count(), INT32_MAX));
@@ -158,7 +159,8 @@ protocol::ProduceRequest Producer::encode(const Request& request) {
   for (const auto& [queue, batch] : request.batches) {
     if (!batch->in_flight) continue;  // it has failed before this fiber ran
     if (!batch->encoded.has_value()) {
-      Result<Slice> encoded = encode_batch(batch->records, config_.compression, batch->number.value_or(BatchNumber()));
+      Result<Slice> encoded =
+          encode_batch(batch->records, config_.compression, batch->number.value_or(BatchNumber()), transaction_.has_value());
       if (!encoded) {
         settle(*queue, *batch, std::move(encoded).error());
         continue;
@@ -189,8 +191,8 @@ void Producer::send_request(const Request& request) {
     ClientResult<> sent = cluster_.send_only(request.broker, message, {deadline, protocol::last_produce_version_by_name});
     if (!sent) error = std::move(sent).error();
   } else {
-    ClientResult<protocol::ProduceResponse> answered =
-        cluster_.call(request.broker, message, {deadline, protocol::last_produce_version_by_name});
+    const protocol::Version version = transaction_ ? transaction_->produce_version_max : protocol::last_produce_version_by_name;
+    ClientResult<protocol::ProduceResponse> answered = cluster_.call(request.broker, message, {deadline, version});
     if (answered) {
       answer = *std::move(answered);
     } else {

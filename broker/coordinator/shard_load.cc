@@ -1,4 +1,5 @@
 // Loading: a state machine gets the committed records of its partition, in order.
+#include "base/reachable.h"
 #include "broker/coordinator/shard.h"
 #include "broker/protocol/marker.h"
 #include "broker/protocol/record.h"
@@ -58,6 +59,7 @@ Outcome<> Shard::replay_into(StateMachine& machine, Time deadline, bool stop_sho
 }
 
 Outcome<> Shard::load() {
+  reachable(Mark::coordinator_loads);
   TRY(replay_into(*machine_, no_deadline, host_.exhibits.on(Exhibit::kafka_5600)));
   loaded_ = true;
   host_.env.trace.emit(shard_loaded, {{"partition", partition_->name()}, {"epoch", epoch_}, {"end", last_append_.end_offset}});

@@ -1,0 +1,77 @@
+// The settings of a member of a consumer group, and the values in which its parts speak to each other.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "base/time.h"
+#include "base/topic_partition.h"
+
+namespace faultline::client {
+
+enum class GroupProtocol : std::uint8_t {
+  classic,      // at each rebalance all members give up all partitions; the group's leader assigns them
+  cooperative,  // the same requests, but members give up only the partitions that move (KIP-429)
+  consumer,     // the coordinator assigns, member by member (KIP-848)
+};
+
+struct GroupConfig {
+  std::string group_id;                             // group.id
+  std::optional<std::string> instance_id;           // group.instance.id: keeps its partitions over a restart (KIP-345)
+  GroupProtocol protocol = GroupProtocol::classic;  // group.protocol, partition.assignment.strategy
+  std::vector<std::string> topics;
+  Duration rebalance_timeout{5min};  // max.poll.interval.ms: how long the group waits for this member to give up partitions
+  // Classic and cooperative members only. The coordinator decides both for the others.
+  Duration session_timeout{45s};    // session.timeout.ms
+  Duration heartbeat_interval{3s};  // heartbeat.interval.ms
+  // The consumer protocol only.
+  std::optional<std::string> pattern;   // further topics, as a regular expression of RE2
+  std::optional<std::string> assignor;  // group.remote.assignor
+
+  /// Errors: invalid_argument; the detail names the setting.
+  Result<> validate() const;
+};
+
+using PartitionSet = std::set<TopicPartition>;
+/// For each partition the offset of the next record to read.
+using Offsets = std::map<TopicPartition, std::int64_t>;
+
+/// What a coordinator knows a member by. It refuses the offsets of a member that the group has moved on without.
+struct MemberIdentity {
+  std::string group_id;
+  std::string member_id;
+  std::optional<std::string> instance_id;
+  std::int32_t generation = -1;  // under the consumer protocol: the member epoch
+};
+
+/// An OffsetCommitRequest or a TxnOffsetCommitRequest.
+template <class Request>
+Request commit_request(const MemberIdentity& member, const Offsets& offsets) {
+  Request request;
+  request.group_id = member.group_id;
+  request.member_id = member.member_id;
+  request.group_instance_id = member.instance_id;
+  request.generation_id_or_member_epoch = member.generation;
+  for (const auto& [partition, offset] : offsets) {
+    if (request.topics.empty() || request.topics.back().name != partition.topic) request.topics.push_back({partition.topic, {}});
+    request.topics.back().partitions.push_back({partition.partition, offset, -1, ""});
+  }
+  return request;
+}
+
+/// The partitions as messages list them. `Topic` has two members: a name, and numbers.
+template <class Topic>
+std::vector<Topic> by_topic(const PartitionSet& partitions) {
+  std::map<std::string, std::vector<std::int32_t>> numbers;
+  for (const TopicPartition& partition : partitions) numbers[partition.topic].push_back(partition.partition);
+  std::vector<Topic> topics;
+  for (auto& [name, of_topic] : numbers) topics.push_back({name, std::move(of_topic)});
+  return topics;
+}
+
+}  // namespace faultline::client
