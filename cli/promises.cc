@@ -114,12 +114,15 @@ Result<> add_promise(std::string_view text, GivenPromises& promises) {
   } else if (name == "exactly-once") {
     if (value.empty()) return expected("the name of a group");
     promises.of_all.exactly_once_groups.emplace_back(value);
+  } else if (name == "member-epochs") {
+    if (value.empty()) return expected("the name of a group");
+    promises.of_all.member_epoch_groups.emplace_back(value);
   } else if (name == "retention") {
     TRY(add_retention(value, promises));
   } else {
     return expected(
         "key-order, linearizable, recency=TIME, writes=TIME, produce-p99=TIME, ownership=TIME, exactly-once=GROUP, "
-        "rewind-on-abort or retention=PARTITION,SETTING,...");
+        "member-epochs=GROUP, rewind-on-abort or retention=PARTITION,SETTING,...");
   }
   promises.texts.emplace_back(text);
   return {};
@@ -132,10 +135,12 @@ Result<checkers::LogPromises> promises_for(const checkers::LogHistory& history, 
   if (!has_times && needs_times(promises))
     return Error(Errc::invalid_argument, "with a time cannot be judged: the history has no times");
   checkers::LogPromises result = promises.of_all;
-  for (const std::string& group : result.exactly_once_groups) {
-    if (std::find(history.groups.begin() + 1, history.groups.end(), group) == history.groups.end())
-      return Error(Errc::invalid_argument, fmt::format("exactly-once={}: the history has no group of that name", group));
-  }
+  const auto find_group = [&](std::string_view promise, const std::string& group) -> Result<> {
+    if (std::find(history.groups.begin() + 1, history.groups.end(), group) != history.groups.end()) return {};
+    return Error(Errc::invalid_argument, fmt::format("{}={}: the history has no group of that name", promise, group));
+  };
+  for (const std::string& group : result.exactly_once_groups) TRY(find_group("exactly-once", group));
+  for (const std::string& group : result.member_epoch_groups) TRY(find_group("member-epochs", group));
   for (const auto& [name, policy] : promises.retention) {
     const auto partition = history.find_partition(name);
     if (!partition)

@@ -59,8 +59,7 @@ class Commits {
       } else if (operation.kind == OperationKind::offset_fetch && operation.outcome == Outcome::ok && !event.completion) {
         judge_fetch(event.operation, operation, details.group);
       } else if (operation.outcome == Outcome::ok && event.completion && operation.kind == OperationKind::rebalance) {
-        Commit& newest = newest_.try_emplace(details.group, Commit{-1, 0}).first->second;
-        if (details.generation > newest.offset) newest = {details.generation, event.operation};
+        end_rebalance(event.operation, operation, details);
       }
     }
   }
@@ -89,6 +88,33 @@ class Commits {
     }
   }
 
+  void end_rebalance(std::uint32_t index, const LogOperation& operation, const OperationDetails& details) {
+    const auto raise = [&](Commit& newest) {
+      if (details.generation > newest.offset) newest = {details.generation, index};
+    };
+    if (!check_.promises.has_member_epochs(history_.groups[details.group])) return raise(newest_[details.group]);
+    for (const LogRecord& record : history_.records_of(operation)) raise(given_[{details.group, record.partition.value()}]);
+  }
+
+  // Under member epochs. A coordinator that accepts such a commit holds two members for owners, or does not fence.
+  void judge_owner(std::uint32_t index, const LogRecord& record, const OperationDetails& details) {
+    const auto given = given_.find({details.group, record.partition.value()});
+    if (given == given_.end() || given->second.offset <= details.generation) return;
+    const std::int32_t process = history_.operations[index].process;
+    const std::int32_t owner = history_.operations[given->second.operation].process;
+    if (owner == process) return;
+    check_.found.add(anomaly::zombie_commit, [&] {
+      return Finding{
+          .subject = history_.subject(record.partition),
+          .witness = {given->second.operation, index},
+          .sentence =
+              say("{} committed {} for group {} with member epoch {} in {}, although {} had been given it with epoch {} in {}",
+                  part::Process{process}, history_.partition_name(record.partition), history_.groups[details.group],
+                  details.generation, part::Operation{index}, part::Process{owner}, given->second.offset,
+                  part::Operation{given->second.operation})};
+    });
+  }
+
   // A commit without a generation is not one of a member, but of an operator, while the group is empty.
   static bool is_member(const OperationDetails& details) { return details.generation >= 0; }
 
@@ -108,6 +134,7 @@ class Commits {
 
   void judge_commit(std::uint32_t index, const LogRecord& record, const OperationDetails& details) {
     if (!is_member(details)) return;
+    judge_owner(index, record, details);
     const auto before = highest_.find({record.partition.value(), details.group, details.generation});
     if (before == highest_.end() || before->second.offset <= record.offset) return;
     check_.found.add(anomaly::commit_went_back, [&] {
@@ -183,6 +210,7 @@ class Commits {
   const LogHistory& history_;
   std::map<std::tuple<std::uint32_t, std::uint32_t, std::int32_t>, Commit> highest_;  // partition, group, generation
   std::map<std::uint32_t, Commit> newest_;                                            // group: generation and its rebalance
+  std::map<std::pair<std::uint32_t, std::uint32_t>, Commit> given_;                   // the same by group and partition
   std::map<std::pair<std::uint32_t, std::uint32_t>, Committed> committed_;            // group, partition
 };
 

@@ -31,6 +31,8 @@ LogPromises LogPromises::idempotent() {
   return promises;
 }
 
+bool LogPromises::has_member_epochs(const std::string& group) const { return std::ranges::count(member_epoch_groups, group) > 0; }
+
 std::vector<std::int64_t> owed_offsets(const LogHistory& history, const LogPromises& promises) {
   std::vector<std::int64_t> bounds(history.partitions.size(), 0);
   for (const RetentionPolicy& policy : promises.retention) {

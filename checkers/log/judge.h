@@ -98,11 +98,16 @@ struct LogPromises {
   std::optional<Duration> produce_p99{};      // 99 of 100 sends are acknowledged within this
   std::optional<Duration> ownership_bound{};  // every partition of a group is owned this long after the last change
   std::vector<std::string> exactly_once_groups{};  // their transactions process each record once
+  /// Groups whose members each have an epoch of their own in place of a common generation (KIP-848). A member keeps its
+  /// partitions, and may commit them, while others have higher epochs.
+  std::vector<std::string> member_epoch_groups{};
   Dependencies dependencies = Dependencies::none;
   std::optional<LinearizabilityRules> linearizable{};  // each partition is
 
   /// How many findings of each anomaly are spelled out; the rest is only counted.
   std::uint32_t findings_per_anomaly = 8;
+
+  bool has_member_epochs(const std::string& group) const;
 
   /// The promises of idempotent producers: a duplicate is a failure.
   static LogPromises idempotent();

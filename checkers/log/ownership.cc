@@ -65,8 +65,11 @@ namespace {
 // What holds of one group, as its members' operations end.
 class GroupState {
  public:
-  explicit GroupState(const LogCheck& check)
-      : check_(check), wanted_(check.history.partitions.size(), 0), owned_(check.history.partitions.size(), 0) {}
+  GroupState(const LogCheck& check, bool has_member_epochs)
+      : check_(check),
+        has_member_epochs_(has_member_epochs),
+        wanted_(check.history.partitions.size(), 0),
+        owned_(check.history.partitions.size(), 0) {}
 
   // An ok subscribe or rebalance of the group has ended. Of a member's operations the last to begin counts, whichever ends last.
   void end(std::uint32_t index) {
@@ -98,7 +101,7 @@ class GroupState {
   };
 
   void begin_generation(std::int32_t generation) {
-    if (generation <= newest_) return;
+    if (has_member_epochs_ || generation <= newest_) return;
     newest_ = generation;
     for (Member* owner : owners_) disown(*owner);
     owners_.clear();
@@ -107,7 +110,8 @@ class GroupState {
   void own(Member& member) {
     if (member.owns || member.brought == no_row) return;
     const bool left = member.subscribed != no_row && check_.history.operations[member.subscribed].record_count == 0;
-    if (left || check_.history.details_of(check_.history.operations[member.brought]).generation != newest_) return;
+    const std::int32_t generation = check_.history.details_of(check_.history.operations[member.brought]).generation;
+    if (left || (!has_member_epochs_ && generation != newest_)) return;
     member.owns = true;
     owners_.push_back(&member);
     change(owned_, member.brought, 1);
@@ -133,6 +137,7 @@ class GroupState {
   }
 
   const LogCheck& check_;
+  const bool has_member_epochs_;
   std::map<std::int32_t, Member> members_;  // by process
   std::vector<Member*> owners_;             // of the newest generation; some may have left
   std::int32_t newest_ = -1;
@@ -188,7 +193,7 @@ void judge_group(const LogCheck& check, std::uint32_t group, std::vector<std::ui
   std::sort(members_did.begin(), members_did.end(), [&](std::uint32_t a, std::uint32_t b) {
     return history.operations[a].completion_index < history.operations[b].completion_index;
   });
-  GroupState state(check);
+  GroupState state(check, check.promises.has_member_epochs(history.groups[group]));
   auto ended = members_did.begin();
   auto fault = faults.begin();
   Time faulty_until = Time::min();  // of those that have begun

@@ -1,7 +1,7 @@
 // Exactly once: of the records that a group's committed transactions read, none is read by two, and none is left out.
 //
 // A transaction that polls on behalf of a group processes what it polled, and commits it as processed, or neither. An indefinite
-// one may have done either. Left out is a record between the first that the group read and the last that it has committed as
+// one may have done either, unless readers have shown which. Left out is a record between the first that the group read and the last that it has committed as
 // processed.
 #include <algorithm>
 #include <tuple>
@@ -22,7 +22,7 @@ class Processing {
     for (std::uint32_t i = 0; i < history_.operations.size(); ++i) {
       const LogOperation& operation = history_.operations[i];
       if (operation.kind != OperationKind::txn || operation.outcome == Outcome::fail) continue;
-      if (history_.details_of(operation).group == group_) add(i, operation, reach);
+      if (history_.details_of(operation).group == group_ && !was_passed_over(i)) add(i, operation, reach);
     }
     for (const By& by : by_) {
       if (by.twice != no_row) report_twice(by);
@@ -44,6 +44,16 @@ class Processing {
     std::uint32_t last_operation = no_row;
   };
 
+  // Whether a final read of what is committed went past a record of the transaction, of which nothing was ever read.
+  bool was_passed_over(std::uint32_t index) const {
+    if (check_.model.committed[index]) return false;
+    return std::ranges::any_of(history_.sent_by(history_.operations[index]), [this](const LogRecord& record) {
+      const std::uint32_t read = check_.model.survey.partitions[record.partition.value()].final_read;
+      if (read == no_row || record.offset < check_.owed_from[record.partition.value()]) return false;
+      return history_.operations[read].read_committed && record.offset < history_.operations[read].end_offset;
+    });
+  }
+
   void add(std::uint32_t index, const LogOperation& operation, std::vector<Reach>& reach) {
     const RecordRange polled = history_.polled_range(operation);
     for (std::uint32_t r = polled.begin; r < polled.end; ++r) {
@@ -51,7 +61,7 @@ class Processing {
       const std::uint32_t at = check_.model.index_of(r);
       Reach& partition = reach[history_.records[r].partition.value()];
       if (at != no_row) partition.first = std::min(partition.first, at);
-      if (operation.outcome != Outcome::ok) {
+      if (!check_.model.committed[index]) {
         by.perhaps = true;
         continue;
       }
@@ -66,6 +76,7 @@ class Processing {
 
   void report_twice(const By& by) {
     const LogModel::Value& value = check_.model.values[static_cast<std::size_t>(&by - by_.data())];
+    if (value.first_index != value.last_index) return;  // a duplicate: each copy is to be processed
     check_.found.add(anomaly::processed_twice, [&] {
       return Finding{.subject = history_.subject(value.partition),
                      .witness = {by.once, by.twice},

@@ -335,6 +335,16 @@ class NaiveRules {
     }
   }
 
+  bool passed_over(const LogOperation& transaction) const {
+    if (committed(transaction)) return false;
+    for (const LogRecord& record : history_.sent_by(transaction)) {
+      const Op last = final_read(record.partition.value());
+      if (last == nullptr || !last->read_committed || record.offset == no_offset) continue;
+      if (owed(record.partition.value(), record.offset) && record.offset < last->end_offset) return true;
+    }
+    return false;
+  }
+
   void judge_processing(const std::string& group) {
     std::map<Key, std::set<Op>> processed;  // by committed transactions
     std::set<Key> perhaps;
@@ -342,12 +352,12 @@ class NaiveRules {
     std::map<std::uint32_t, std::int64_t> last;
     for (const LogOperation& operation : history_.operations) {
       if (operation.kind != OperationKind::txn || history_.groups[details(operation).group] != group) continue;
-      if (operation.outcome == Outcome::fail) continue;
+      if (operation.outcome == Outcome::fail || passed_over(operation)) continue;
       for (const LogRecord& record : history_.polled_by(operation)) {
         const Key value = key_of(record);
         const std::int64_t at = record.offset != no_offset ? rank(value.first, record.offset) : first_rank(value);
         if (at >= 0) first[value.first] = first.contains(value.first) ? std::min(first[value.first], at) : at;
-        if (!ok(operation)) {
+        if (!committed(operation)) {
           perhaps.insert(value);
           continue;
         }
@@ -355,7 +365,8 @@ class NaiveRules {
         if (at >= 0) last[value.first] = last.contains(value.first) ? std::max(last[value.first], at) : at;
       }
     }
-    for (const auto& [value, by] : processed) count(anomaly::processed_twice, by.size() > 1);
+    for (const auto& [value, by] : processed)
+      count(anomaly::processed_twice, by.size() > 1 && !(places_.contains(value) && places_.at(value).size() > 1));
     for (const auto& [value, places] : places_) {
       const auto writer = writer_.find(value);
       if (writer == writer_.end() || !committed(*writer->second) || processed.contains(value) || perhaps.contains(value))
