@@ -4,10 +4,11 @@
 
 #include <charconv>
 #include <cstdio>
-#include <map>
 #include <optional>
+#include <utility>
 
-#include "broker/client/consumer.h"
+#include "cli/interruptible.h"
+#include "cli/record_source.h"
 
 namespace faultline::cli {
 namespace {
@@ -95,104 +96,77 @@ class Printer {
   std::vector<Part> parts_;
 };
 
-class Consumption {
- public:
-  Consumption(ClientSession& session, Env& env, const ConsumeOptions& options, const ConsumerConfig& config, Printer printer)
-      : session_(session), env_(env), options_(options), printer_(std::move(printer)), consumer_(env, config) {}
+/// Says once what is being retried, and again when it is something else.
+void tell_retry(ClientSession& session, const ClientError& error, std::string& told) {
+  const std::string text = to_string(error);
+  if (text != std::exchange(told, text)) static_cast<void>(session.fail(text + "; trying again"));
+}
 
-  ExitCode run(Place from) {
-    if (const ClientResult<> begun = begin(from); !begun) return session_.fail(begun.error());
-    std::int64_t left = options_.count;
-    while (left != 0 && !at_end()) {
-      const ClientResult<Polled> polled =
-          consumer_.poll(100ms, left < 0 ? 500 : static_cast<std::size_t>(std::min<std::int64_t>(left, 500)));
-      if (!polled) return polled.error().is_cancelled() ? ExitCode::ok : session_.fail(polled.error());
-      for (const ConsumerRecord& record : polled->records) {
-        if (is_past_the_end(record)) continue;
-        printer_.print(record);
-        if (left > 0) --left;
-      }
-      std::fflush(stdout);
-      if (std::ferror(stdout) != 0) return session_.fail("cannot write to stdout");
-      if (!polled->errors.empty()) return session_.fail(polled->errors.front().error);
-      tell(polled->retrying);
+ExitCode print_records(ClientSession& session, RecordSource& source, const Printer& printer, std::int64_t left) {
+  const auto give_up = [&](const ClientError& error) { return error.is_cancelled() ? ExitCode::ok : session.fail(error); };
+  if (const ClientResult<> begun = source.begin(); !begun) return give_up(begun.error());
+  std::string told;
+  while (left != 0 && !source.at_end()) {
+    const ClientResult<Polled> polled = source.poll(left < 0 ? 500 : static_cast<std::size_t>(std::min<std::int64_t>(left, 500)));
+    if (!polled) return give_up(polled.error());
+    for (const ConsumerRecord& record : polled->records) printer.print(record);
+    if (left > 0) left -= std::ssize(polled->records);
+    std::fflush(stdout);
+    if (std::ferror(stdout) != 0) {
+      source.take_back();
+      return session.fail("cannot write to stdout");
     }
-    return ExitCode::ok;
+    if (!polled->errors.empty()) return session.fail(polled->errors.front().error);
+    if (polled->retrying.has_value()) tell_retry(session, *polled->retrying, told);
   }
+  return ExitCode::ok;
+}
 
- private:
-  ClientResult<> begin(Place from) {
-    std::vector<TopicPartition> partitions = TRY(consumer_.partitions_of(options_.topic, session_.deadline(env_)));
-    if (!options_.partitions.empty()) {
-      const std::size_t count = partitions.size();
-      partitions.clear();
-      for (const std::int32_t index : options_.partitions) {
-        if (index < 0 || static_cast<std::size_t>(index) >= count) {
-          return ClientError(protocol::ErrorCode::unknown_topic_or_partition, to_string(TopicPartition{options_.topic, index}));
-        }
-        partitions.push_back({options_.topic, index});
-      }
-    }
-    consumer_.assign(partitions);
-    for (const TopicPartition& partition : partitions) consumer_.seek(partition, from);
-    TRY(consumer_.resolve_positions(session_.deadline(env_)));
-    if (options_.exit_at_end) ends_ = TRY(consumer_.end_offsets(partitions, session_.deadline(env_)));
-    return {};
-  }
+Result<Isolation> parse_isolation(const std::string& text) {
+  if (text == "read_committed") return Isolation::read_committed;
+  if (text == "read_uncommitted") return Isolation::read_uncommitted;
+  return Error(Errc::invalid_argument, "--isolation-level: expected read_committed or read_uncommitted, got '" + text + "'");
+}
 
-  bool at_end() const {
-    if (!options_.exit_at_end) return false;
-    for (const auto& [partition, end] : ends_) {
-      const std::optional<std::int64_t> position = consumer_.position(partition);
-      if (!position.has_value() || *position < end) return false;
-    }
-    return true;
-  }
+Result<GroupProtocol> parse_group_protocol(const std::string& text) {
+  if (text == "classic") return GroupProtocol::classic;
+  if (text == "cooperative") return GroupProtocol::cooperative;
+  if (text == "consumer") return GroupProtocol::consumer;
+  return Error(Errc::invalid_argument, "--group-protocol: expected classic, cooperative or consumer, got '" + text + "'");
+}
 
-  bool is_past_the_end(const ConsumerRecord& record) const {
-    return options_.exit_at_end && record.offset >= ends_.at(record.partition);
-  }
-
-  /// Says once what is being retried, and again when it is something else.
-  void tell(const std::optional<ClientError>& retrying) {
-    if (!retrying.has_value()) return;
-    const std::string text = to_string(*retrying);
-    if (text != told_) static_cast<void>(session_.fail(text + "; trying again"));
-    told_ = text;
-  }
-
-  ClientSession& session_;
-  Env& env_;
-  const ConsumeOptions& options_;
-  const Printer printer_;
-  Consumer consumer_;
-  std::map<TopicPartition, std::int64_t> ends_;
-  std::string told_;
-};
+Result<RecordSource::Config> configure_source(const ConsumeOptions& options, const ClusterConfig& cluster) {
+  RecordSource::Config config;
+  config.from = TRY(parse_place(options.from));
+  config.consumer.cluster = cluster;
+  config.consumer.cluster.auto_create_topics_allowed = false;
+  config.consumer.isolation = TRY(parse_isolation(options.isolation_level));
+  config.consumer.offset_reset = config.from.kind == Place::Kind::earliest ? OffsetReset::earliest : OffsetReset::none;
+  if (!options.group.has_value()) return config;
+  GroupConfig& group = config.group.emplace();
+  group.group_id = *options.group;
+  group.instance_id = options.instance_id;
+  group.protocol = TRY(parse_group_protocol(options.group_protocol));
+  group.topics = {options.topic};
+  TRY(group.validate());
+  return config;
+}
 
 }  // namespace
 
 ExitCode consume(const ConsumeOptions& options) {
   ClientSession session("consume", options.client);
   return session.run([&](Env& env) {
-    const Result<Place> from = parse_place(options.from);
-    if (!from) return session.usage(from.error().detail);
-    Result<Printer> printer = Printer::of(options.format);
+    const Result<RecordSource::Config> config = configure_source(options, session.cluster());
+    if (!config) return session.usage(config.error().detail);
+    const Result<Printer> printer = Printer::of(options.format);
     if (!printer) return session.usage(printer.error().detail);
-    ConsumerConfig config;
-    config.cluster = session.cluster();
-    config.cluster.auto_create_topics_allowed = false;
-    config.offset_reset = from->kind == Place::Kind::earliest ? OffsetReset::earliest : OffsetReset::none;
-    ExitCode code = ExitCode::ok;
-    TaskGroup group(env.tasks);
-    // An interrupt ends the reading fiber, and so the command, as the end of the input would.
-    TaskGroup signals(env.tasks);
-    signals.spawn("consume.signals", [&] {
-      if (session.world().wait_signal()) group.cancel();
-    });
-    group.spawn("consume", [&] { code = Consumption(session, env, options, config, *std::move(printer)).run(*from); });
-    group.join();
-    return code;
+    RecordSource source(session, env, options, *config);
+    // An interrupt ends the command as the end of the input would.
+    const ExitCode code =
+        run_interruptibly(session, env, [&] { return print_records(session, source, *printer, options.count); });
+    const ClientResult<> finished = source.finish();
+    return finished ? code : session.fail(finished.error());
   });
 }
 

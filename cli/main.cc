@@ -118,7 +118,7 @@ void add_check(CLI::App& app, CheckOptions& options, Command& command) {
       ->type_name("ANOMALY");
   sub->add_option("--promise", options.promised,
                   "What a log promises beyond order: key-order, recency=TIME, writes=TIME, produce-p99=TIME,\n"
-                  "ownership=TIME, exactly-once=GROUP, linearizable,\n"
+                  "ownership=TIME, exactly-once=GROUP, member-epochs=GROUP, linearizable,\n"
                   "rewind-on-abort (Jepsen's rule on positions after an aborted transaction),\n"
                   "retention=PARTITION,log-start=N,retention.ms=N,... or retention=PARTITION,cleanup.policy=compact,...")
       ->allow_extra_args(false)
@@ -245,6 +245,13 @@ void add_produce(CLI::App& app, ProduceOptions& options, Command& command) {
   sub->add_option("-z,--compression", options.compression, "none, gzip, snappy, lz4 or zstd")->capture_default_str();
   sub->add_option("--acks", options.acks, "0, 1 or all")->capture_default_str();
   sub->add_option("--linger", options.linger_ms, "Milliseconds to wait for a batch to fill")->capture_default_str();
+  CLI::Option* id =
+      sub->add_option("--transactional-id", options.transactional_id,
+                      "Write all lines in one transaction: committed at the end of stdin, aborted by an error or an interrupt");
+  sub->add_option("--transaction-timeout", options.transaction_timeout_ms, "Milliseconds after which the brokers abort it")
+      ->capture_default_str()
+      ->needs(id);
+  sub->add_flag("--abort", options.abort, "Abort the transaction at the end of stdin")->needs(id);
   sub->add_flag("-v,--verbose", options.verbose, "Print partition and offset of each record");
   sub->footer("Exit status: 0 all were acknowledged, 1 some were not or no broker was reached, 2 bad usage, 5 internal error.");
   sub->callback([&] { command = [&] { return produce(options); }; });
@@ -256,6 +263,15 @@ void add_consume(CLI::App& app, ConsumeOptions& options, Command& command) {
   sub->add_option("TOPIC", options.topic)->required();
   sub->add_option("--from", options.from, "earliest, latest, an offset, or time:MILLISECONDS since 1970")->capture_default_str();
   sub->add_option("-p,--partition", options.partitions, "Default: all")->allow_extra_args(false);
+  CLI::Option* group = sub->add_option("-g,-G,--group", options.group,
+                                       "Share the partitions with this group, go on at its offsets (else at --from), and commit")
+                           ->excludes("--partition");
+  sub->add_option("--group-protocol", options.group_protocol, "classic, cooperative or consumer (KIP-848)")
+      ->capture_default_str()
+      ->needs(group);
+  sub->add_option("--instance-id", options.instance_id, "Be a static member, whose partitions wait while it restarts")
+      ->needs(group);
+  sub->add_option("--isolation-level", options.isolation_level, "read_committed or read_uncommitted")->capture_default_str();
   sub->add_option("-c,--count", options.count, "Stop after so many records");
   sub->add_flag("-e,--exit-at-end", options.exit_at_end, "Stop at the offsets where the partitions ended when it began");
   sub->add_option("-f,--format", options.format,

@@ -5,6 +5,8 @@
 #include <deque>
 
 #include "broker/client/producer.h"
+#include "broker/client/transactional_producer.h"
+#include "cli/interruptible.h"
 #include "cli/line_input.h"
 
 namespace faultline::cli {
@@ -42,10 +44,12 @@ Result<ProducerConfig> configure(const ProduceOptions& options, const ClusterCon
   return config;
 }
 
+/// `AnyProducer` is a Producer or a TransactionalProducer.
+template <class AnyProducer>
 class Production {
  public:
-  Production(ClientSession& session, Env& env, const ProduceOptions& options, const ProducerConfig& config)
-      : session_(session), options_(options), lines_(env.clock), producer_(env, config) {}
+  Production(ClientSession& session, Env& env, const ProduceOptions& options, AnyProducer& producer)
+      : session_(session), options_(options), lines_(env.clock), producer_(producer) {}
 
   ExitCode run() {
     for (;;) {
@@ -101,12 +105,27 @@ class Production {
   ClientSession& session_;
   const ProduceOptions& options_;
   LineInput lines_;
-  Producer producer_;
+  AnyProducer& producer_;
   std::deque<Delivery> deliveries_;
   std::int64_t line_ = 0;
   std::int64_t settled_ = 0;
   std::int64_t failures_ = 0;
 };
+
+ExitCode produce_transaction(ClientSession& session, Env& env, const ProduceOptions& options, const ProducerConfig& config) {
+  const TransactionConfig transaction{*options.transactional_id, std::chrono::milliseconds(options.transaction_timeout_ms), {}};
+  if (const Result<> valid = transaction.validate(config); !valid) return session.usage(valid.error().detail);
+  TransactionalProducer producer(env, config, transaction);
+  ClientResult<> begun = producer.init(session.deadline(env));
+  if (begun) begun = producer.begin(session.deadline(env));
+  if (!begun) return session.fail(begun.error());
+  const ExitCode code = run_interruptibly(session, env, [&] { return Production(session, env, options, producer).run(); });
+  const bool commits = code == ExitCode::ok && !options.abort;
+  const ClientResult<> ended = commits ? producer.commit(session.deadline(env)) : producer.abort(session.deadline(env));
+  if (!ended)
+    return session.fail(fmt::format("cannot {} the transaction: {}", commits ? "commit" : "abort", to_string(ended.error())));
+  return code == ExitCode::ok ? code : session.fail("the transaction was aborted");
+}
 
 }  // namespace
 
@@ -115,7 +134,9 @@ ExitCode produce(const ProduceOptions& options) {
   return session.run([&](Env& env) {
     const Result<ProducerConfig> config = configure(options, session.cluster());
     if (!config) return session.usage(config.error().detail);
-    return Production(session, env, options, *config).run();
+    if (options.transactional_id.has_value()) return produce_transaction(session, env, options, *config);
+    Producer producer(env, *config);
+    return Production(session, env, options, producer).run();
   });
 }
 

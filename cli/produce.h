@@ -17,6 +17,9 @@ struct ProduceOptions {
   std::string compression = "none";  // none, gzip, snappy, lz4, zstd
   std::string acks = "all";          // 0, 1, all
   std::int64_t linger_ms = 5;
+  std::optional<std::string> transactional_id;  // all lines are one transaction
+  std::int32_t transaction_timeout_ms = 60'000;
+  bool abort = false;    // in place of the commit
   bool verbose = false;  // print partition and offset of each record
 };
 
