@@ -79,6 +79,8 @@ std::vector<std::string> needs_of(const trial::Scenario& scenario) {
   add_clients(needs, "producer", scenario.producers);
   add_clients(needs, "consumer", scenario.consumers);
   add_clients(needs, "admin", scenario.admins);
+  add_clients(needs, "group member", scenario.groups);
+  add_clients(needs, "pipeline member", scenario.pipelines);
   for (const trial::Topic& topic : scenario.topics) {
     if (topic.partitions.low > 1) {
       needs.push_back(fmt::format("{} partitions of {}", topic.partitions.low, topic.name));

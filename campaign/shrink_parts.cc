@@ -71,8 +71,8 @@ class SettingWalk {
     S& object;
 
     template <class Owner, class T>
-    void operator()(std::string_view key, T Owner::* member, const trial::Limits& = {}) {
-      if (std::ranges::find(not_settings, key) != not_settings.end()) return;
+    void operator()(std::string_view key, T Owner::* member, const trial::Limits& limits = {}) {
+      if (limits.required || std::ranges::find(not_settings, key) != not_settings.end()) return;
       if constexpr (std::is_same_v<S, trial::Cluster>) {
         if (key == "voters" && object.controllers_apart.high) return;  // they are servers
       }
@@ -180,6 +180,8 @@ Scenario without_clients(Scenario scenario, const std::vector<bool>& out) {
   reduce(scenario.producers);  // in the order of client_names()
   reduce(scenario.consumers);
   reduce(scenario.admins);
+  reduce(scenario.groups);
+  reduce(scenario.pipelines);
   numbers.rename_nodes(scenario);
   return scenario;
 }

@@ -50,6 +50,7 @@ class Plan {
     }
     // A clock that a fault has set back by days stays there, and its broker would refuse every record until the end.
     config.topic_defaults.message_timestamp_after_max_ms = INT64_MAX;
+    fit_coordinators(config);
     if (is_cluster(scenario_)) {
       for (const auto& [key, value] : quick) TRY(set_broker_config(config, key, value));
       join(server);
@@ -59,6 +60,18 @@ class Plan {
     if (scenario_.mutant) config.exhibits.insert(*scenario_.mutant);
     TRY(config.validate());
     return server;
+  }
+
+  // Each partition of an internal topic costs as much as one of the scenario, and sessions have to end within a trial.
+  void fit_coordinators(BrokerConfig& config) const {
+    const auto replicas = static_cast<std::int16_t>(replication_of(scenario_, Topic()));
+    config.offsets_topic_num_partitions = config.transaction_state_log_num_partitions = 2;
+    config.offsets_topic_replication_factor = config.transaction_state_log_replication_factor = replicas;
+    config.transaction_state_log_min_isr = std::min<std::int16_t>(replicas, 2);
+    config.group_initial_rebalance_delay_ms = 100;
+    config.group_min_session_timeout_ms = 1;
+    config.group_consumer_session_timeout_ms = 1500;
+    config.group_consumer_heartbeat_interval_ms = 300;
   }
 
   void join(Server& server) const {

@@ -4,6 +4,8 @@
 #include <variant>
 
 #include "base/random.h"
+#include "broker/coordinator/machine/key_partition.h"
+#include "broker/metadata/topic_name.h"
 #include "checkers/invariants/partition_finding.h"
 #include "sim/hash.h"
 #include "trial/cluster_plan.h"
@@ -58,6 +60,15 @@ const RunningServer* active_controller(std::span<const RunningServer> servers) {
 bool committed_nothing(const raft::Core& core) {
   const auto* leader = std::get_if<raft::Leader>(&core.role());
   return leader != nullptr && core.commit_index() < leader->first;
+}
+
+std::vector<std::int32_t> coordinator_of(const Target& target, const metadata::ClusterImage& image) {
+  const bool of_group = target.kind == Target::Kind::group_coordinator;
+  const metadata::TopicImage* topic = image.topic(of_group ? metadata::offsets_topic : metadata::transactions_topic);
+  if (topic == nullptr || topic->partitions.empty()) return {};
+  const std::int32_t index = coordinator::partition_of_key(target.key, topic->partitions.size());
+  const std::int32_t leader = topic->partitions[static_cast<std::size_t>(index)].leader;
+  return leader < 0 ? std::vector<std::int32_t>{} : std::vector{leader};
 }
 
 }  // namespace
@@ -321,6 +332,7 @@ std::vector<std::int32_t> ids_of(const Target& target, std::span<const RunningSe
   }
   const metadata::ClusterImage* image = newest_image(servers);
   if (image == nullptr) return {};
+  if (!target.key.empty()) return coordinator_of(target, *image);
   if (target.kind == Target::Kind::replaceable_broker) {
     const std::vector<std::int32_t> all = replaceable_brokers(*image, servers);
     // Not always the first.

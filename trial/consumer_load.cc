@@ -43,12 +43,15 @@ class ConsumerLoad {
   }
 
  private:
+  bool reads_committed() const { return !state_.scenario.pipelines.empty(); }
+
   client::ConsumerConfig config() const {
     client::ConsumerConfig config;
     config.cluster = state_.cluster_config(node_, 1s + spec_.max_wait);
     config.offset_reset = client::OffsetReset::none;  // a jump that the history lacks would look like lost records
     const std::int64_t racks = state_.scenario.cluster.racks.high;
     if (racks > 0) config.rack = "rack-" + std::to_string(process_ % racks);
+    if (reads_committed()) config.isolation = client::Isolation::read_committed;
     config.fetch_bytes_min = static_cast<std::size_t>(spec_.min_bytes);
     config.fetch_bytes_max = static_cast<std::size_t>(spec_.max_bytes);
     config.partition_bytes_max = static_cast<std::size_t>(spec_.max_bytes);
@@ -68,6 +71,7 @@ class ConsumerLoad {
 
   bool poll() {
     const OperationId operation = state_.recorder.invoke_poll(process_, state_.now());
+    if (reads_committed()) state_.recorder.set_read_committed(operation);
     const client::ClientResult<client::Polled> polled = consumer_.poll(spec_.max_wait);
     if (!polled) {
       state_.recorder.complete_poll(operation, state_.now(), Outcome::fail, {}, to_string(polled.error()));
@@ -141,7 +145,8 @@ class ConsumerLoad {
     if (!position) return;
     const auto offset = static_cast<std::int64_t>(draw % (static_cast<std::uint64_t>(*position) + 1));
     seek(partition, client::Place::offset(offset), offset);
-    if (!compacts(state_.scenario, partition.topic)) resumes_at_[partition] = offset;
+    const bool has_holes = compacts(state_.scenario, partition.topic) || has_transactions(state_.scenario, partition.topic);
+    if (!has_holes) resumes_at_[partition] = offset;
   }
 
   // Constant after construction.

@@ -87,6 +87,32 @@ class Drawing {
     std::erase_if(scenario.consumers,
                   [&](const Consumer& client) { return !stays(SwarmGroup::clients, "consumer " + client.name); });
     std::erase_if(scenario.admins, [&](const Admin& client) { return !stays(SwarmGroup::clients, "admin " + client.name); });
+    std::erase_if(scenario.groups, [&](const Group& client) { return !stays(SwarmGroup::clients, "group " + client.name); });
+    switch_pipelines();
+  }
+
+  // The topic of a pipeline's results goes with it, unless another part of the scenario names it.
+  void switch_pipelines() {
+    Scenario& scenario = drawn_.scenario;
+    const std::vector<Pipeline> all = scenario.pipelines;
+    std::erase_if(scenario.pipelines,
+                  [&](const Pipeline& client) { return !stays(SwarmGroup::clients, "pipeline " + client.name); });
+    for (const Pipeline& pipeline : all) {
+      if (!is_named(pipeline.to)) std::erase_if(scenario.topics, [&](const Topic& topic) { return topic.name == pipeline.to; });
+    }
+  }
+
+  bool is_named(const std::string& topic) const {
+    const Scenario& scenario = drawn_.scenario;
+    const auto used_by = [&](const auto& clients) {
+      return std::ranges::any_of(clients, [&](const auto& client) { return std::ranges::count(client.topics, topic) > 0; });
+    };
+    const auto aims_at = [&](const FaultParameters& fault) {
+      return parse_target(fault.node).value_or(Target()).partition.starts_with(topic + "-");
+    };
+    return has_transactions(scenario, topic) || used_by(scenario.producers) || used_by(scenario.consumers) ||
+           used_by(scenario.groups) || used_by(scenario.pipelines) || std::ranges::any_of(scenario.faults, aims_at) ||
+           std::ranges::any_of(scenario.chaos.families, [&](const auto& family) { return aims_at(family.second); });
   }
 
   void switch_code() {
@@ -210,7 +236,7 @@ class Drawing {
   // One of the nodes that `stated` speaks of, other than the node at the other end of the link.
   std::string fix_node(const RandomSource& source, std::string_view key, const std::string& stated,
                        const std::string& other_end) const {
-    std::vector<std::string> nodes;
+    std::vector<std::string> nodes = members_meant_by(drawn_.scenario, stated);
     if (stated == "brokers") nodes = brokers_;
     if (stated == "controllers") nodes = voters_;
     if (stated == "clients") nodes = clients_;

@@ -14,6 +14,9 @@ using Name = std::pair<Enum, std::string_view>;
 constexpr std::array<Name<Acks>, 3> acks{{{Acks::none, "0"}, {Acks::leader, "1"}, {Acks::all, "all"}}};
 constexpr std::array<Name<Codec>, 5> codecs{
     {{Codec::none, "none"}, {Codec::gzip, "gzip"}, {Codec::snappy, "snappy"}, {Codec::lz4, "lz4"}, {Codec::zstd, "zstd"}}};
+constexpr std::array<Name<GroupProtocol>, 3> group_protocols{
+    {{GroupProtocol::classic, "classic"}, {GroupProtocol::cooperative, "cooperative"}, {GroupProtocol::consumer, "consumer"}}};
+constexpr std::array<Name<Assignor>, 2> assignors{{{Assignor::uniform, "uniform"}, {Assignor::range, "range"}}};
 constexpr std::array<Name<StartAt>, 2> starts{{{StartAt::earliest, "earliest"}, {StartAt::latest, "latest"}}};
 constexpr std::array<Name<AdminAction>, 10> actions{{{AdminAction::create_topic, "create_topic"},
                                                      {AdminAction::delete_topic, "delete_topic"},
@@ -53,6 +56,8 @@ std::vector<Name<Enum>> names_on(const Cards& cards) {
 
 EnumNames<Acks> names_of(Acks) { return acks; }
 EnumNames<Codec> names_of(Codec) { return codecs; }
+EnumNames<GroupProtocol> names_of(GroupProtocol) { return group_protocols; }
+EnumNames<Assignor> names_of(Assignor) { return assignors; }
 EnumNames<StartAt> names_of(StartAt) { return starts; }
 EnumNames<AdminAction> names_of(AdminAction) { return actions; }
 EnumNames<SwarmGroup> names_of(SwarmGroup) { return groups; }

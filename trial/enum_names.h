@@ -14,6 +14,8 @@ using EnumNames = std::span<const std::pair<Enum, std::string_view>>;
 
 EnumNames<Acks> names_of(Acks);
 EnumNames<Codec> names_of(Codec);
+EnumNames<GroupProtocol> names_of(GroupProtocol);
+EnumNames<Assignor> names_of(Assignor);
 EnumNames<StartAt> names_of(StartAt);
 EnumNames<AdminAction> names_of(AdminAction);
 EnumNames<SwarmGroup> names_of(SwarmGroup);

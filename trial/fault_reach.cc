@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <array>
 
+#include "base/reachable.h"
 #include "base/topic_partition.h"
 #include "broker/log/compaction_checkpoint.h"
 #include "broker/log/log_checkpoint.h"
 #include "broker/log/producer_checkpoint.h"
 #include "broker/log/segment.h"
+#include "broker/metadata/topic_name.h"
 #include "broker/node/format.h"
 #include "trial/cluster_plan.h"
 #include "trial/field_reader.h"
@@ -55,6 +57,22 @@ bool all_brokers_vote(const Scenario& scenario) {
   return true;
 }
 
+std::optional<Miss> miss_of_coordinator(const Scenario& scenario, const Target& target) {
+  const bool of_group = target.kind == Target::Kind::group_coordinator;
+  if (!of_group && target.kind != Target::Kind::transaction_coordinator) return std::nullopt;
+  std::vector<std::string> keys;
+  if (of_group) {
+    for (const Members* group : groups_of(scenario)) keys.push_back(group->name);
+  } else {
+    for (const Pipeline& pipeline : scenario.pipelines) {
+      for (std::int64_t i = 0; i < pipeline.count; ++i) keys.push_back(transactional_id_of(pipeline, i));
+    }
+  }
+  if (keys.empty()) return Miss{"node", of_group ? "there is no [[group]] and no [[pipeline]]" : "there is no [[pipeline]]"};
+  if (std::ranges::count(keys, target.key) > 0) return std::nullopt;
+  return Miss{"node", unknown_word(of_group ? "group" : "transactional id", target.key, {keys.begin(), keys.end()})};
+}
+
 // Offsets, epochs and indices are in the names of files: any number may come up.
 std::string with_zeros_for_numbers(std::string_view path) {
   const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
@@ -86,7 +104,9 @@ std::optional<Miss> FaultReach::miss(FaultKind kind, const FaultParameters& faul
   const FaultInfo& info = info_of(kind);
   if (std::optional<Miss> found = miss_of_values(fault)) return found;
   if (!info.takes_node) return std::nullopt;
-  if (std::optional<Miss> found = miss_of_node(kind, fault.node)) return found;
+  const bool actor_is_client =
+      fault.node == "actor" && fault.when && mark_cards[static_cast<std::size_t>(*fault.when)].is_of_client();
+  if (std::optional<Miss> found = miss_of_node(kind, actor_is_client ? "clients" : fault.node)) return found;
   if (info.takes_peer) return miss_of_peer(fault);
   return info.takes_path ? miss_of_path(fault.path) : std::nullopt;
 }
@@ -98,6 +118,8 @@ FaultReach::Names FaultReach::nodes_of(const std::string& word) const {
   if (word == "servers") return Names(nodes_).first(servers_);
   const std::optional<Target> target = parse_target(word);
   if (!target) {
+    const std::vector<std::string> members = members_meant_by(scenario_, word);
+    if (!members.empty()) return Names(std::ranges::find(nodes_, members.front()), members.size());
     const auto found = std::ranges::find(nodes_, word);
     return found == nodes_.end() ? Names() : Names(found, 1);
   }
@@ -126,6 +148,7 @@ std::optional<Miss> FaultReach::miss_of_node(FaultKind kind, const std::string& 
     return Miss{"node",
                 "every broker votes on the metadata, and one that votes is not replaceable (cluster.voters says how many do)"};
   }
+  if (std::optional<Miss> found = miss_of_coordinator(scenario_, *target)) return found;
   if (target->kind != Target::Kind::follower) return std::nullopt;
   for (const Topic& topic : scenario_.topics) {
     if (replication_of(scenario_, topic) > 1) continue;
@@ -159,6 +182,8 @@ std::optional<Miss> FaultReach::miss_of_path(const std::string& path) const {
   if (path.empty()) return std::nullopt;
   std::vector<std::string> directories;
   for (const Topic& topic : scenario_.topics) directories.push_back(to_string(TopicPartition{topic.name, 0}));
+  if (!groups_of(scenario_).empty()) directories.push_back(std::string(metadata::offsets_topic) + "-0");
+  if (!scenario_.pipelines.empty()) directories.push_back(std::string(metadata::transactions_topic) + "-0");
   for (const Admin& admin : scenario_.admins) directories.push_back(admin.name + "-0-scratch-0-0");
   const std::array<std::string, 8> of_partitions{
       segment_file_name(0),         "partition.metadata",

@@ -106,6 +106,45 @@ void describe(V& v, std::type_identity<Admin>) {
 }
 
 template <class V>
+void describe_members(V& v) {
+  v("name", &Members::name, required);
+  v("count", &Members::count, node_count);
+  v("topics", &Members::topics);
+  v("subsets", &Members::subsets);
+  v("protocols", &Members::protocols);
+  v("static", &Members::is_static);
+  v("assignor", &Members::assignor);
+  v("regex", &Members::regex);
+  v("every", &Members::every, at_least_one);
+  v("work", &Members::work);
+  v("batch", &Members::batch, Limits{.min = 1, .max = 10'000});
+  v("stay", &Members::stay, at_least_one);
+  v("away", &Members::away, at_least_one);
+  v("session_timeout", &Members::session_timeout, at_least_one);
+  v("heartbeat", &Members::heartbeat, at_least_one);
+  v("rebalance_timeout", &Members::rebalance_timeout, at_least_one);
+  v("request_timeout", &Members::request_timeout, at_least_one);
+}
+
+template <class V>
+void describe(V& v, std::type_identity<Group>) {
+  describe_members(v);
+  v("commit_every", &Group::commit_every);
+}
+
+template <class V>
+void describe(V& v, std::type_identity<Pipeline>) {
+  describe_members(v);
+  v("to", &Pipeline::to, required);
+  v("keys", &Pipeline::keys);
+  v("versions", &Pipeline::versions, Limits{.min = 1, .max = 2});
+  v("transactional_ids", &Pipeline::transactional_ids);
+  v("abort", &Pipeline::abort);
+  v("transaction_timeout", &Pipeline::transaction_timeout, at_least_one);
+  v("delivery_timeout", &Pipeline::delivery_timeout, at_least_one);
+}
+
+template <class V>
 void describe_parameters(V& v) {
   v("node", &FaultParameters::node);
   v("peer", &FaultParameters::peer);
@@ -179,6 +218,9 @@ void describe(V& v, std::type_identity<Checks>) {
   v("min_started_over", &Checks::min_started_over);
   v("min_recreated", &Checks::min_recreated);
   v("min_compactions", &Checks::min_compactions);
+  v("min_assignments", &Checks::min_assignments);
+  v("min_commits", &Checks::min_commits);
+  v("min_transactions", &Checks::min_transactions);
   v("require", &Checks::require);
 }
 
@@ -193,6 +235,7 @@ template <class V>
 void describe(V& v, std::type_identity<Liveness>) {
   v("bound", &Liveness::bound, at_least_one);
   v("write_stall", &Liveness::write_stall, at_least_one);
+  v("ownership", &Liveness::ownership, at_least_one);
   v("core", &Liveness::core);
   v("min_demanded", &Liveness::min_demanded);
 }
@@ -213,6 +256,8 @@ void describe(V& v, std::type_identity<Scenario>) {
   v("producer", &Scenario::producers);
   v("consumer", &Scenario::consumers);
   v("admin", &Scenario::admins);
+  v("group", &Scenario::groups);
+  v("pipeline", &Scenario::pipelines);
   v("chaos", &Scenario::chaos);
   v("fault", &Scenario::faults);
   v("branch", &Scenario::branches);

@@ -47,6 +47,11 @@ checkers::LogPromises promises_of(TrialState& state) {
   // A producer sends a partition's batches one after the other, so that records of a key keep their order whatever happens.
   promises.key_order = std::ranges::any_of(scenario.producers, [](const Producer& producer) { return producer.keys > 0; });
   promises.write_bound = scenario.liveness.write_stall;
+  promises.ownership_bound = scenario.liveness.ownership;
+  for (const Pipeline& pipeline : scenario.pipelines) promises.exactly_once_groups.push_back(pipeline.name);
+  for (const Members* group : groups_of(scenario)) {
+    if (std::ranges::count(group->protocols, GroupProtocol::consumer) > 0) promises.member_epoch_groups.push_back(group->name);
+  }
   return promises;
 }
 
@@ -100,12 +105,13 @@ RunResult::Outcome outcome_of(const std::vector<Finding>& findings) {
 }
 
 /// Why the healed system is not where it should be; empty if it is.
-std::string missing_progress(const Scenario& scenario, const Evidence& evidence) {
+std::string missing_progress(const Scenario& scenario, const GroupLedger& ledger, const Evidence& evidence) {
   const std::string bound = format_duration(scenario.liveness.bound);
   const std::string healed = bound + " after everything had healed, ";
   if (!evidence.set_up)
     return "the brokers did not start, or the topics could not be created, within " + bound + ", before any fault";
   if (!evidence.core_failure.empty()) return bound + " after a majority had healed, the rest frozen, " + evidence.core_failure;
+  if (const std::string owed = ledger.missing_progress(); !owed.empty()) return healed + owed;
   if (!evidence.clients_finished) return "clients were still busy with one operation " + bound + " after everything had healed";
   if (!evidence.reads.done) {
     return healed + std::to_string(evidence.reads.written) + " partitions had taken a write and " +
@@ -129,13 +135,16 @@ checkers::Verdict seen_inside(TrialState& state) {
 void judge(RunResult& result, TrialState& state, const Evidence& evidence) {
   const Scenario& scenario = state.scenario;
   const checkers::LogPromises promises = promises_of(state);
+  for (const auto& [node, life] : state.groups.members) {
+    if (life.close_transaction) life.close_transaction();
+  }
   result.history = std::move(state.recorder).take();
   checkers::count_times_from(state.began, result.history);
   result.log = scenario.checks.log ? judge_log(result.history, promises) : judge_log(result.history, promises, {});
   Judgement judgement(scenario);
   judgement.add(result.log);
   judgement.add(seen_inside(state));
-  if (const std::string missing = missing_progress(scenario, evidence); !missing.empty()) {
+  if (const std::string missing = missing_progress(scenario, state.groups, evidence); !missing.empty()) {
     judgement.add(anomaly::no_progress, missing,
                   checkers::Sighting{state.since_begin(evidence.proof.from), state.since_begin(evidence.proof.at)});
   }
@@ -162,6 +171,9 @@ void judge(RunResult& result, TrialState& state, const Evidence& evidence) {
   require_often(evidence.retention.deletions(), scenario.checks.min_deletions, "retention has deleted");
   require_often(evidence.retention.started_over(), scenario.checks.min_started_over, "followers have started over");
   require_often(evidence.retention.compactions(), scenario.checks.min_compactions, "logs were compacted");
+  require_often(state.groups.assignments, scenario.checks.min_assignments, "members were given partitions");
+  require_often(state.groups.commits, scenario.checks.min_commits, "offsets were committed");
+  require_often(state.groups.transactions, scenario.checks.min_transactions, "transactions were committed");
   require_often(state.remade.count(), scenario.checks.min_recreated, "topics were made again");
   std::move(judgement).into(result);
   result.outcome = outcome_of(result.findings);

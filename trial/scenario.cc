@@ -53,6 +53,8 @@ std::vector<std::string> client_names(const Scenario& scenario) {
   add(scenario.producers);
   add(scenario.consumers);
   add(scenario.admins);
+  add(scenario.groups);
+  add(scenario.pipelines);
   return names;
 }
 

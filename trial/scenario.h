@@ -17,6 +17,7 @@
 #include "base/time.h"
 #include "checkers/verdict.h"
 #include "trial/fault_kind.h"
+#include "trial/group_spec.h"
 
 namespace faultline {
 enum class Mark : std::uint8_t;  // base/reachable.h
@@ -214,6 +215,9 @@ struct Checks {
   std::int64_t min_started_over = 0;      // and so often a follower came back behind the start of its leader's log
   std::int64_t min_recreated = 0;         // and so often a topic of the scenario was made again
   std::int64_t min_compactions = 0;       // and so often a replica was compacted
+  std::int64_t min_assignments = 0;       // and so often a member of a group was given partitions
+  std::int64_t min_commits = 0;           // and so often offsets were committed
+  std::int64_t min_transactions = 0;      // and so often a transaction
   checkers::Requirements require;
 
   bool operator==(const Checks&) const = default;
@@ -269,6 +273,7 @@ enum class CoreKind : std::uint8_t {
 struct Liveness {
   Duration bound = 30s;  // after everything healed, all reads must be done within it; of a majority as well, before that
   std::optional<Duration> write_stall{};  // how long a partition that is written to may take no write, faults or not
+  std::optional<Duration> ownership{};    // so long after the last fault or change of members, each partition has an owner
   CoreKind core = CoreKind::all;
   std::int64_t min_demanded = 0;  // partitions of which a majority must owe progress, or the run is vacuous
 
@@ -293,6 +298,8 @@ struct Scenario {
   std::vector<Producer> producers;
   std::vector<Consumer> consumers;
   std::vector<Admin> admins;
+  std::vector<Group> groups;
+  std::vector<Pipeline> pipelines;
   std::vector<FaultSpec> faults;
   Chaos chaos;
   std::vector<Branch> branches;

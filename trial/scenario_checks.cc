@@ -1,5 +1,6 @@
 // What is wrong with a scenario beyond the form of each value.
 #include <algorithm>
+#include <functional>
 #include <set>
 
 #include "base/reachable.h"
@@ -9,6 +10,7 @@
 #include "trial/enum_names.h"
 #include "trial/fault_reach.h"
 #include "trial/field_reader.h"
+#include "trial/group_checks.h"
 #include "trial/scenario_file.h"
 #include "trial/targets.h"
 #include "trial/text_values.h"
@@ -29,10 +31,11 @@ class Checker {
       : scenario_(scenario), unread_(unread), reach_(scenario), nodes_(server_names(scenario)) {
     const std::vector<std::string> clients = client_names(scenario);
     nodes_.insert(nodes_.end(), clients.begin(), clients.end());
+    for (const Members* group : groups_of(scenario)) nodes_.push_back("member of " + group->name);
     topics_are_known_ = each_was_read("topic", "name");
     shape_is_known_ = was_read("cluster.brokers") && was_read("cluster.voters") && was_read("cluster.controllers_apart");
     nodes_are_known_ = shape_is_known_;
-    for (const std::string_view kind : {"producer", "consumer", "admin"}) {
+    for (const std::string_view kind : {"producer", "consumer", "admin", "group", "pipeline"}) {
       nodes_are_known_ = nodes_are_known_ && each_was_read(kind, "name") && each_was_read(kind, "count");
     }
   }
@@ -43,6 +46,9 @@ class Checker {
     check_config();
     check_clients("producer", scenario_.producers);
     check_clients("consumer", scenario_.consumers);
+    check_clients("group", scenario_.groups);
+    check_clients("pipeline", scenario_.pipelines);
+    if (topics_are_known_) check_groups(scenario_, std::bind_front(&Checker::complain, this));
     check_faults();
     check_expectation();
     check_liveness();
@@ -89,6 +95,8 @@ class Checker {
     check("producer", scenario_.producers);
     check("consumer", scenario_.consumers);
     check("admin", scenario_.admins);
+    check("group", scenario_.groups);
+    check("pipeline", scenario_.pipelines);
   }
 
   // Which record of a key is the last can be told only if none is appended twice or lost.
@@ -304,6 +312,10 @@ class Checker {
       if (scenario_.checks.min_recreated > 0)
         complain("checks.min_recreated", "there is no [[admin]] that does 'recreate_topic'");
       return;
+    }
+    if (!groups_of(scenario_).empty()) {
+      complain("admin",
+               "'recreate_topic' does not go with groups and pipelines: a commit does not say which topic of a name it means");
     }
     if (any_does(AdminAction::alter_config)) {
       complain("admin", "'recreate_topic' does not go with 'alter_config', which changes min.insync.replicas");

@@ -27,6 +27,7 @@ using checkers::Outcome;
 
 constexpr Duration attempt_timeout = 3s;
 constexpr Duration between_attempts = 50ms;
+constexpr Duration final_poll_wait = 200ms;  // a poll that passes only markers waits in vain
 constexpr std::size_t probe_bytes = 16;
 
 class FinalReader {
@@ -75,6 +76,7 @@ class FinalReader {
     client::ConsumerConfig config;
     config.cluster = state.cluster_config("final-reader", own_request_timeout);
     config.offset_reset = client::OffsetReset::none;
+    if (!state.scenario.pipelines.empty()) config.isolation = client::Isolation::read_committed;
     return config;
   }
   static client::ProducerConfig producer_config(const TrialState& state) {
@@ -126,9 +128,18 @@ class FinalReader {
     for (;;) {
       const auto ends = TRY(consumer_.end_offsets({partition}, after(env_.clock.now(), attempt_timeout)));
       const std::int64_t end = ends.at(partition);
-      if (end > written_.at(partition) || env_.clock.now() >= patience) return end;
+      if (end > written_.at(partition)) return end;
+      if (has_transactions(state_.scenario, partition.topic)) return held_back_at(partition, end);
+      if (env_.clock.now() >= patience) return end;
       TRY(sleep_until(after(env_.clock.now(), between_attempts)));
     }
+  }
+
+  // While only a majority is well, the coordinator of an open transaction may be frozen. After the healing each one has to end.
+  client::ClientResult<std::int64_t> held_back_at(const TopicPartition& partition, std::int64_t last_stable) const {
+    if (!state_.stopping) return last_stable;
+    return Error(Errc::timed_out,
+                 "an open transaction holds " + to_string(partition) + " at offset " + std::to_string(last_stable));
   }
 
   // One poll of the history: everything from the beginning to the end that is fixed inside it.
@@ -139,6 +150,7 @@ class FinalReader {
     state_.recorder.complete(assign, state_.now(), Outcome::ok);
 
     const OperationId operation = state_.recorder.invoke_poll(process_, state_.now(), true);
+    if (has_transactions(state_.scenario, partition.topic)) state_.recorder.set_read_committed(operation);
     const auto give_up = [&](const client::ClientError& error) {
       state_.recorder.complete_poll(operation, state_.now(), Outcome::fail, {}, to_string(error));
       return failed(error);
@@ -152,7 +164,7 @@ class FinalReader {
     bool stepped_over = false;
     Time progress_by = after(env_.clock.now(), attempt_timeout);
     while (consumer_.position(partition).value_or(-1) < *end) {
-      client::ClientResult<client::Polled> polled = consumer_.poll(own_request_timeout);
+      client::ClientResult<client::Polled> polled = consumer_.poll(final_poll_wait);
       if (!polled) return give_up(polled.error());
       const bool of_older = std::ranges::any_of(polled->records, [&](const client::ConsumerRecord& record) {
         return !state_.remade.is_newest(partition.topic, record.topic_id);

@@ -47,6 +47,8 @@ ClientResult<> Survey::ask(const TopicPartition& partition, const Records& recor
         say("offset {} was read at the end, and everything below {} had been deleted", Offset{records.front().offset},
             Offset{gone->second}));
   }
+  // The other answers also count markers and aborted records, which were not read.
+  if (has_transactions(state_.scenario, partition.topic)) return {};
   const auto asked = state_.deleted_below.find(partition);
   const std::int64_t deleted_below = asked == state_.deleted_below.end() ? 0 : asked->second;
   if (records.front().offset > deleted_below && !compacts(state_.scenario, partition.topic)) {

@@ -19,6 +19,8 @@ constexpr std::array<std::pair<std::string_view, Kind>, 9> words{{{"actor", Kind
                                                                   {"majority of voters", Kind::majority_of_voters}}};
 constexpr std::array<std::pair<std::string_view, Kind>, 2> prefixes{
     {{"leader of ", Kind::leader}, {"follower of ", Kind::follower}}};
+constexpr std::array<std::pair<std::string_view, Kind>, 2> coordinator_prefixes{
+    {{"coordinator of ", Kind::group_coordinator}, {"transaction coordinator of ", Kind::transaction_coordinator}}};
 
 }  // namespace
 
@@ -28,6 +30,9 @@ std::optional<Target> parse_target(std::string_view text) {
   }
   for (const auto& [prefix, kind] : prefixes) {
     if (text.starts_with(prefix)) return Target{.kind = kind, .partition = std::string(text.substr(prefix.size()))};
+  }
+  for (const auto& [prefix, kind] : coordinator_prefixes) {
+    if (text.starts_with(prefix)) return Target{.kind = kind, .key = std::string(text.substr(prefix.size()))};
   }
   return std::nullopt;
 }
@@ -47,6 +52,7 @@ std::vector<std::string_view> target_words() {
   std::vector<std::string_view> all;
   for (const auto& [word, kind] : words) all.push_back(word);
   for (const auto& [prefix, kind] : prefixes) all.push_back(prefix);
+  for (const auto& [prefix, kind] : coordinator_prefixes) all.push_back(prefix);
   return all;
 }
 

@@ -16,20 +16,23 @@ namespace faultline::trial {
 
 struct Target {
   enum class Kind : std::uint8_t {
-    active_controller,   // "active controller"
-    next_controller,     // "next controller": the fault waits until there is one that was elected and has committed nothing yet
-    leader,              // "leader of orders-0"
-    follower,            // "follower of orders-0": the first that does not lead
-    replaceable_broker,  // "replaceable broker": one whose disk holds no last copy; without one, the strike is left out
-    actor,               // "actor": the server that has reached the mark for which the fault waited
-    subject,             // "subject": the other server that this mark is about
-    all_brokers,         // "all brokers"
-    all_servers,         // "all servers": controllers of their own included
-    all_voters,          // "all voters"
-    majority_of_voters,  // "majority of voters"
+    active_controller,  // "active controller"
+    next_controller,    // "next controller": the fault waits until there is one that was elected and has committed nothing yet
+    leader,             // "leader of orders-0"
+    follower,           // "follower of orders-0": the first that does not lead
+    group_coordinator,  // "coordinator of billing": of this group or pipeline
+    transaction_coordinator,  // "transaction coordinator of copier-0": of this transactional id
+    replaceable_broker,       // "replaceable broker": one whose disk holds no last copy; without one, the strike is left out
+    actor,                    // "actor": the node that has reached the mark for which the fault waited
+    subject,                  // "subject": the other server that this mark is about
+    all_brokers,              // "all brokers"
+    all_servers,              // "all servers": controllers of their own included
+    all_voters,               // "all voters"
+    majority_of_voters,       // "majority of voters"
   };
   Kind kind = Kind::all_brokers;
   std::string partition = {};  // of a leader or follower: "orders-0"
+  std::string key = {};        // of a coordinator: the group, or the transactional id
 
   /// Whether it is more than one node in a cluster of several.
   bool many() const { return kind >= Kind::all_brokers; }

@@ -20,10 +20,12 @@
 #include "trial/core_proof.h"
 #include "trial/draw.h"
 #include "trial/glance.h"
+#include "trial/group_load.h"
 #include "trial/judge.h"
 #include "trial/log_probe.h"
 #include "trial/nemesis.h"
 #include "trial/news.h"
+#include "trial/pipeline_load.h"
 #include "trial/producer_load.h"
 #include "trial/retention_probe.h"
 #include "trial/setup_load.h"
@@ -211,6 +213,8 @@ class Trial {
         return [this, &spec, &client](Env& env) { run_admin(env, state_, spec, client.name, client.count); };
       });
     }
+    for (const Group& spec : drawn_.scenario.groups) add_members(spec, number, run_group_member);
+    for (const Pipeline& spec : drawn_.scenario.pipelines) add_members(spec, number, run_pipeline_member);
     setup_ = state_.add_stopped("setup", [this](Env& env) { run_setup(env, state_, set_up_); });
     reader_ = state_.add_stopped("final-reader", [this, number](Env& env) {
       run_final_reads(env, state_, "final-reader", number, state_.partitions_of({}), reads_);
@@ -233,6 +237,18 @@ class Trial {
       client.node = state_.add_stopped(client.name, make_program(client));
       nodes_[client.name] = client.node;
     }
+  }
+
+  template <class Spec>
+  void add_members(const Spec& spec, std::uint32_t& number, void (*program)(Env&, TrialState&, const Spec&, MemberLife&)) {
+    std::int64_t index = 0;
+    add_group(spec.name, spec.count, [&](Client& client) {
+      MemberLife& life = state_.groups.members[client.name];
+      life.node = client.name;
+      life.index = index++;
+      life.sender = number++;
+      return [this, &spec, &life, program](Env& env) { program(env, state_, spec, life); };
+    });
   }
 
   // Servers are the first nodes of the world.
@@ -352,6 +368,7 @@ class Trial {
   void heal() {
     state_.note({}, "the trial is over: all faults end, all servers start");
     state_.stopping = true;
+    demand_progress_of_groups(state_);
     if (core_) core_->thaw();
     nemesis_->heal();
   }
