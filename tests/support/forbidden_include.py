@@ -30,6 +30,7 @@ MUST_NOT_SEE = {
     "checkers": ["runtime/asio", "sim", "codec", "quorum", "broker", "trial", "reports", "campaign", "cli", "bench"],
     "trial": ["runtime/asio", "reports", "campaign", "cli", "bench"],
     "reports": ["runtime/asio", "sim", "quorum", "broker", "trial", "campaign", "cli", "bench"],
+    "reports/capture": ["runtime/asio", "quorum", "broker", "trial", "campaign", "cli", "bench"],
     "campaign": ["runtime/asio", "cli", "bench"],
 }
 
@@ -37,7 +38,7 @@ MUST_NOT_SEE = {
 PURE = ["base", "codec", "quorum/raft", "quorum/wire", "broker/protocol", "broker/metadata", "broker/controller", "broker/replication",
         "broker/compaction",
         "broker/config", "checkers", "checkers/invariants", "checkers/linearizability", "checkers/transactions", "checkers/log",
-        "checkers/formats", "reports"]
+        "checkers/formats", "reports", "reports/page"]
 DRIVERS = ["runtime", "sim", "quorum/auth", "quorum/store", "quorum/node",
            "broker/log", "broker/replica", "broker/client", "broker/node", "broker/server"]
 

@@ -1,0 +1,1 @@
+faultline_component(capture reports/capture DEPS page sim base PRIVATE_LIBS fmt::fmt)

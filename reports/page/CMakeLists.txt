@@ -1,0 +1,11 @@
+faultline_component(page reports/page DEPS reports checkers base PRIVATE_LIBS nlohmann_json::nlohmann_json fmt::fmt)
+
+include(Embed)
+find_file(FAULTLINE_DYGRAPHS dygraph.min.js PATHS /usr/share/javascript/dygraphs REQUIRED
+  DOC "The charting library: Debian's libjs-dygraphs, or dist/dygraph.min.js of dygraphs 2")
+faultline_embed(faultline_page reports/page/assets.h faultline::reports::assets
+  report_html=web/report.html
+  index_html=web/index.html
+  styles=web/page.css
+  script=web/common.js
+  dygraphs=${FAULTLINE_DYGRAPHS})

@@ -1,0 +1,17 @@
+// The files of web/ and the charting library, which the build puts into the program (cmake/Embed.cmake): a page needs no network,
+// and the program no folder beside it.
+#pragma once
+
+#include <string_view>
+
+namespace faultline::reports::assets {
+
+extern const std::string_view report_html;
+extern const std::string_view index_html;
+extern const std::string_view styles;
+extern const std::string_view script;
+extern const std::string_view dygraphs;
+/// "faultline 0.1.0 (commit 30657af1c2, Clang 19.1.7)".
+extern const std::string_view build;
+
+}  // namespace faultline::reports::assets

@@ -1,0 +1,153 @@
+// Diagram: all that a report draws, as plain data: lanes, what happened on and between them, logs of replicas, plots.
+//
+// It holds no positions: they follow from time and lane, as in Lamport's space-time diagrams (1978). Nothing in it is Kafka's,
+// so a trial, a user's own system and a recorded history fill in what they have, and the page shows what is there.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "base/time.h"
+#include "checkers/history.h"
+#include "reports/explanation.h"
+
+namespace faultline::reports {
+
+struct Lane {
+  std::string name;
+  bool client = false;
+};
+
+/// What a message says.
+struct Content {
+  std::string kind{};                   // "Fetch"
+  std::string gist{};                   // a few more words for its arrow: "from 131"
+  std::string text{};                   // all of it, shown on hover
+  std::vector<std::string> subjects{};  // the partitions or keys that it is about
+  bool routine = false;                 // a heartbeat, an empty poll: drawn faintly
+  bool error = false;
+};
+
+struct Message {
+  std::string from;
+  std::string to;
+  Time sent{};
+  std::optional<Time> arrived{};  // none: never
+  Content content{};
+};
+
+/// What a client asked for, from its invocation to its answer.
+struct Operation {
+  std::string lane;
+  Time begin{};
+  Time end{};
+  std::string text{};
+  checkers::Outcome outcome = checkers::Outcome::ok;
+  std::vector<std::string> subjects{};
+  bool writes = false;
+  std::uint32_t records = 1;
+  bool offending = false;  // part of the witness
+};
+
+/// Something that happened on one lane in an instant.
+struct Mark {
+  enum class Kind : std::uint8_t { event, election, isr, loss, phase };
+
+  Time at{};
+  std::string lane{};  // empty for a phase, which concerns all
+  Kind kind = Kind::event;
+  std::string text{};
+  std::string subject{};
+};
+
+/// A replica's log from `at` on.
+struct ReplicaState {
+  enum class Role : std::uint8_t { down, follower, leader };
+  struct Epoch {
+    std::int32_t epoch = 0;
+    std::int64_t start = 0;
+    bool operator==(const Epoch&) const = default;
+  };
+
+  Time at{};
+  std::string node{};
+  Role role = Role::down;  // down: the rest is what it last had
+  std::int64_t start = 0;
+  std::int64_t end = 0;
+  std::int64_t durable = 0;
+  std::int64_t watermark = 0;
+  std::vector<Epoch> epochs{};
+
+  bool operator==(const ReplicaState&) const = default;
+};
+
+/// What was decided about a log, from `at` on.
+struct Leadership {
+  Time at{};
+  std::string leader{};  // empty: none
+  std::int32_t epoch = 0;
+  std::vector<std::string> replicas{};
+  std::vector<std::string> isr{};
+};
+
+/// The life of the one log that a finding is about. Both lists are in order of time.
+struct LogStory {
+  std::string name{};
+  bool quorum = false;  // epochs are Raft's terms, the watermark is the commit index, and there is no in-sync set
+  std::vector<ReplicaState> states{};
+  std::vector<Leadership> leaders{};
+  std::vector<std::int64_t> offsets{};  // that the finding names
+};
+
+struct Plot {
+  struct Row {
+    Time at{};
+    std::vector<double> values{};  // one for each series; NaN: none
+  };
+
+  std::string title;
+  std::string unit;
+  std::vector<std::string> series;
+  std::vector<Row> rows{};
+};
+
+struct Diagram {
+  Time begin{};
+  Time end{};
+  bool has_clock = true;  // else the order of events stands for time: event N happens at N seconds
+  std::string subject{};  // of the finding
+  std::vector<Lane> lanes{};
+  std::vector<Message> messages{};
+  Duration message_reach = Duration::max();  // messages further than this from every decisive instant were not recorded
+  std::vector<Operation> operations{};
+  std::vector<Mark> marks{};
+  std::vector<checkers::FaultInterval> faults{};
+  LogStory log{};
+  std::vector<Plot> plots{};
+};
+
+/// The operations of a history, in its order. Without a clock their times are the numbers of their events.
+std::vector<Operation> operations_of(const checkers::LogHistory& history, bool has_clock = true);
+
+/// Gives the diagram these operations, a lane for each of their clients, and room for their times. `witness`: indices of them.
+void set_operations(Diagram& diagram, std::vector<Operation> operations, std::span<const std::uint32_t> witness);
+
+/// The offending operations as a chain, for a failure of which nothing else is known.
+std::vector<Cause> witness_chain(const Diagram& diagram);
+
+/// When the links of the chain and the offending operations happened, ascending; without any, the end of the run.
+std::vector<Time> decisive_instants(const Diagram& diagram, std::span<const Cause> chain);
+
+/// How far the time from `begin` to `end` is from the nearest of the ascending `instants`.
+Duration distance_to(std::span<const Time> instants, Time begin, Time end);
+
+/// The lanes on which a fault is drawn. Of a cut between "a, b <> c" that is the smaller side.
+std::vector<std::string> struck_lanes(const Diagram& diagram, const checkers::FaultInterval& fault);
+
+/// The message that brought `operation` its answer; nullptr if the diagram has none.
+const Message* answer_to(const Diagram& diagram, const Operation& operation);
+
+}  // namespace faultline::reports

@@ -1,0 +1,201 @@
+#include "reports/page/diagram_json.h"
+
+#include <algorithm>
+#include <array>
+#include <functional>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <set>
+
+#include "reports/page/markup.h"
+#include "reports/page/plots.h"
+#include "reports/page/snapshots.h"
+
+namespace faultline::reports {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+constexpr std::size_t message_budget = 1'600'000;  // bytes
+constexpr std::size_t operation_budget = 500'000;
+constexpr std::size_t list_budget = 200'000;  // of every other list
+constexpr std::size_t max_text_bytes = 1500;
+constexpr std::size_t max_idle_lanes = 300;
+
+double in_seconds(Duration time) { return std::chrono::duration<double>(time).count(); }
+double in_seconds(Time time) { return in_seconds(time.time_since_epoch()); }
+std::string embeddable(const Json& json) { return script_json(json.dump(-1, ' ', false, Json::error_handler_t::replace)); }
+
+// The nearest items that fit into `budget` bytes, in their own order. "reach": up to which distance none is missing.
+Json nearest(const std::vector<Duration>& distances, const std::function<Json(std::size_t)>& item, std::size_t budget) {
+  std::vector<std::pair<Duration, std::size_t>> order;
+  for (std::size_t i = 0; i < distances.size(); ++i) order.emplace_back(distances[i], i);
+  std::ranges::sort(order);
+  Json result{{"reach", in_seconds(Duration::max())}, {"items", Json::array()}};
+  std::map<std::size_t, Json> kept;
+  for (const auto& [distance, index] : order) {
+    Json json = item(index);
+    const std::size_t bytes = embeddable(json).size();
+    if (bytes > budget) {
+      result["reach"] = in_seconds(distance);
+      break;
+    }
+    budget -= bytes;
+    kept.emplace(index, std::move(json));
+  }
+  for (auto& [index, json] : kept) result["items"].push_back(std::move(json));
+  return result;
+}
+
+class DiagramWriter {
+ public:
+  DiagramWriter(const Diagram& diagram, std::span<const Cause> chain)
+      : diagram_(diagram), instants_(decisive_instants(diagram, chain)) {
+    for (const Operation& operation : diagram.operations) {
+      if (operation.offending) answers_.insert(answer_to(diagram, operation));
+    }
+  }
+
+  Json write() const {
+    Json json{{"begin", in_seconds(diagram_.begin)},
+              {"end", in_seconds(diagram_.end)},
+              {"hasClock", diagram_.has_clock},
+              {"subject", shortened(diagram_.subject, max_text_bytes)},
+              {"plots", Json::array()}};
+    for (const Time at : instants_) json["instants"].push_back(in_seconds(at));
+    json["messages"] = list(diagram_.messages, message_budget);
+    json["messages"]["reach"] = std::min(json["messages"]["reach"].get<double>(), in_seconds(diagram_.message_reach));
+    json["operations"] = list(diagram_.operations, operation_budget);
+    json["marks"] = list(diagram_.marks, list_budget);
+    json["faults"] = list(diagram_.faults, list_budget);
+    json["lanes"] = lanes(json["operations"]["items"]);
+    const LogStory& log = diagram_.log;
+    json["log"] = {{"name", log.name},
+                   {"quorum", log.quorum},
+                   {"offsets", log.offsets},
+                   {"leaders", list(log.leaders, list_budget)},
+                   {"snapshots", list(snapshots_of(log, instants_), list_budget)}};
+    for (const Plot& plot : client_plots(diagram_)) json["plots"].push_back(of(plot));
+    for (const Plot& plot : diagram_.plots) json["plots"].push_back(of(plot));
+    return json;
+  }
+
+ private:
+  template <class Item>
+  Json list(const std::vector<Item>& items, std::size_t budget) const {
+    std::vector<Duration> distances;
+    for (const Item& item : items) distances.push_back(distance(item));
+    return nearest(distances, [&](std::size_t index) { return of(items[index]); }, budget);
+  }
+
+  // A history may have a process for each operation.
+  Json lanes(const Json& operations) const {
+    std::set<std::string> busy;
+    for (const Json& operation : operations) busy.insert(operation["lane"].get<std::string>());
+    Json json = Json::array();
+    for (const Lane& lane : diagram_.lanes) {
+      if (json.size() < max_idle_lanes || busy.contains(lane.name))
+        json.push_back({{"name", lane.name}, {"client", lane.client}});
+    }
+    return json;
+  }
+
+  Duration distance(const Message& it) const { return distance_to(instants_, it.sent, it.arrived.value_or(it.sent)); }
+  Duration distance(const Operation& it) const { return it.offending ? -1ns : distance_to(instants_, it.begin, it.end); }
+  Duration distance(const checkers::FaultInterval& it) const { return distance_to(instants_, it.begin, it.end); }
+  Duration distance(const Leadership& it) const { return distance_to(instants_, it.at, it.at); }
+  Duration distance(const Snapshot& it) const { return distance_to(instants_, it.at, it.at); }
+  Duration distance(const Mark& it) const {
+    const bool milestone = it.kind == Mark::Kind::phase || (it.kind != Mark::Kind::event && it.subject == diagram_.log.name);
+    return distance_to(instants_, it.at, it.at) / (milestone ? 1000 : 1);
+  }
+
+  Json of(const Message& it) const {
+    const Content& content = it.content;
+    Json json{{"from", it.from},
+              {"to", it.to},
+              {"sent", in_seconds(it.sent)},
+              {"kind", content.kind},
+              {"gist", content.gist},
+              {"text", shortened(content.text, max_text_bytes)},
+              {"subjects", content.subjects}};
+    if (it.arrived) json["arrived"] = in_seconds(*it.arrived);
+    json["tone"] = answers_.contains(&it) ? "offending" : content.error ? "error" : content.routine ? "routine" : "plain";
+    return json;
+  }
+  static Json of(const Operation& it) {
+    return {{"lane", it.lane},
+            {"begin", in_seconds(it.begin)},
+            {"end", in_seconds(it.end)},
+            {"text", shortened(it.text, max_text_bytes)},
+            {"outcome", to_string(it.outcome)},
+            {"subjects", it.subjects},
+            {"offending", it.offending}};
+  }
+  static Json of(const Mark& it) {
+    constexpr std::array kinds{"event", "election", "isr", "loss", "phase"};
+    return {{"at", in_seconds(it.at)},
+            {"lane", it.lane},
+            {"kind", kinds.at(static_cast<std::size_t>(it.kind))},
+            {"text", shortened(it.text, max_text_bytes)},
+            {"subject", it.subject}};
+  }
+  Json of(const checkers::FaultInterval& it) const {
+    return {{"name", it.name},
+            {"target", shortened(it.target, max_text_bytes)},
+            {"begin", in_seconds(it.begin)},
+            {"end", in_seconds(std::min(it.end, diagram_.end))},
+            {"lanes", struck_lanes(diagram_, it)}};
+  }
+  static Json of(const Leadership& it) {
+    return {{"at", in_seconds(it.at)}, {"leader", it.leader}, {"epoch", it.epoch}, {"replicas", it.replicas}, {"isr", it.isr}};
+  }
+  static Json of(const Snapshot& it) {
+    constexpr std::array roles{"down", "follower", "leader"};
+    Json replicas = Json::array();
+    for (const auto& [state, lost_from, lost_until] : it.replicas) {
+      Json epochs = Json::array();
+      for (const ReplicaState::Epoch& epoch : state.epochs) epochs.push_back({{"epoch", epoch.epoch}, {"start", epoch.start}});
+      replicas.push_back({{"node", state.node},
+                          {"role", roles.at(static_cast<std::size_t>(state.role))},
+                          {"start", state.start},
+                          {"end", state.end},
+                          {"durable", state.durable},
+                          {"watermark", state.watermark},
+                          {"epochs", epochs},
+                          {"lostFrom", lost_from},
+                          {"lostUntil", lost_until}});
+    }
+    return {{"at", in_seconds(it.at)}, {"replicas", replicas}};
+  }
+  static Json of(const Plot& it) {
+    Json rows = Json::array();
+    for (const Plot::Row& row : it.rows) {
+      rows.push_back(Json::array({in_seconds(row.at)}));
+      for (const double value : row.values) rows.back().push_back(value);
+    }
+    return {{"title", it.title}, {"unit", it.unit}, {"series", it.series}, {"rows", rows}};
+  }
+
+  const Diagram& diagram_;
+  const std::vector<Time> instants_;
+  std::set<const Message*> answers_;  // to offending operations
+};
+
+}  // namespace
+
+std::string script_json(std::string_view json) {
+  std::string result;
+  for (std::size_t at = json.find('<'); at != std::string_view::npos; at = json.find('<')) {
+    result.append(json.substr(0, at)).append("\\u003c");
+    json.remove_prefix(at + 1);
+  }
+  result += json;
+  return result;
+}
+
+std::string diagram_json(const Diagram& diagram, std::span<const Cause> chain) {
+  return embeddable(DiagramWriter(diagram, chain).write());
+}
+
+}  // namespace faultline::reports

@@ -1,0 +1,25 @@
+// Text on its way into HTML, SVG or XML. Names and values come from the files of strangers, so all of it passes through here.
+#pragma once
+
+#include <map>
+#include <string>
+#include <string_view>
+
+namespace faultline::reports {
+
+/// `text` for an element or a quoted attribute. Bytes that XML 1.0 forbids, or that are no UTF-8, become U+FFFD.
+std::string markup(std::string_view text);
+
+/// <tag>text</tag>
+std::string element(std::string_view tag, std::string_view text);
+
+/// At most `bytes` of `text`, and an ellipsis if there was more.
+std::string shortened(std::string_view text, std::size_t bytes);
+
+using Slots = std::map<std::string_view, std::string>;
+
+/// `pattern` with each {{name}} replaced by its slot, which is markup already. What lies between {{#name}} and {{/name}} is left
+/// out if that slot is empty. Requires: there is a slot for each name.
+std::string fill_slots(std::string_view pattern, const Slots& slots);
+
+}  // namespace faultline::reports

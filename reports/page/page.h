@@ -1,0 +1,31 @@
+// report.html and index.html: one file each, which needs no network. All words and a picture are plain HTML, because mail
+// previews run no scripts; the script (web/) adds the diagram, the logs and the plots. Guide: docs/REPORTS.md.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "reports/page/diagram.h"
+#include "reports/page/summary.h"
+
+namespace faultline::reports {
+
+std::string page_html(const Summary& summary, const Diagram& diagram);
+
+/// Whether `text` is HTML, and no scenario.
+bool is_html(std::string_view text);
+/// What page_html() has embedded. Errors: malformed.
+Result<Summary> summary_in(std::string_view page);
+Result<std::string> picture_in(std::string_view page);
+
+struct IndexEntry {
+  std::string folder;  // of its report.html, from the index
+  Summary summary;
+};
+
+/// `facts`: about the search that found them.
+std::string index_html(std::string_view title, std::span<const IndexEntry> entries, const Facts& facts);
+
+}  // namespace faultline::reports

@@ -1,0 +1,14 @@
+// How a run felt to its clients: aggregates of all operations, in a fixed number of steps, however long the run was.
+#pragma once
+
+#include <vector>
+
+#include "reports/page/diagram.h"
+
+namespace faultline::reports {
+
+/// Throughput, latency of writes, and unavailability: how long a partition that is being written to has acknowledged nothing.
+/// Empty for a diagram without operations or without a clock.
+std::vector<Plot> client_plots(const Diagram& diagram);
+
+}  // namespace faultline::reports

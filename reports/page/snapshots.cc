@@ -1,0 +1,53 @@
+#include "reports/page/snapshots.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+namespace faultline::reports {
+namespace {
+
+constexpr std::size_t losses_shown = 3;
+
+std::vector<Time> nearest_losses(const LogStory& log, std::span<const Time> instants) {
+  std::vector<Time> losses;
+  std::map<std::string, std::int64_t> ends;
+  for (const ReplicaState& state : log.states) {
+    if (std::exchange(ends[state.node], state.end) > state.end) losses.push_back(state.at);
+  }
+  std::ranges::sort(losses, {}, [&](Time at) { return distance_to(instants, at, at); });
+  losses.resize(std::min(losses.size(), losses_shown));
+  return losses;
+}
+
+void advance_to(Snapshot::Replica& replica, const ReplicaState& state) {
+  if (state.end < replica.state.end) {
+    replica.lost_from = replica.lost_until == 0 ? state.end : std::min(replica.lost_from, state.end);
+    replica.lost_until = std::max(replica.lost_until, replica.state.end);
+  }
+  replica.state = state;
+}
+
+}  // namespace
+
+std::vector<Snapshot> snapshots_of(const LogStory& log, std::span<const Time> instants) {
+  if (log.states.empty()) return {};
+  std::set<Time> times(instants.begin(), instants.end());
+  for (const Time at : nearest_losses(log, instants)) times.insert(at);
+  times.insert(log.states.back().at);
+  std::vector<Snapshot> snapshots;
+  std::map<std::string, Snapshot::Replica> replicas;
+  auto next = log.states.begin();
+  for (const Time at : times) {
+    for (; next != log.states.end() && next->at <= at; ++next) advance_to(replicas[next->node], *next);
+    if (replicas.empty()) continue;
+    snapshots.push_back({.at = at});
+    for (auto& [node, replica] : replicas) {
+      snapshots.back().replicas.push_back(replica);
+      replica.lost_from = replica.lost_until = 0;
+    }
+  }
+  return snapshots;
+}
+
+}  // namespace faultline::reports

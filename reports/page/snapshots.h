@@ -1,0 +1,26 @@
+// The logs of all replicas at a few instants, and what each has lost since the instant before.
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include "reports/page/diagram.h"
+
+namespace faultline::reports {
+
+struct Snapshot {
+  struct Replica {
+    ReplicaState state{};
+    /// The offsets that it has lost, by truncation or with its power. Other records may have taken their places.
+    std::int64_t lost_from = 0;
+    std::int64_t lost_until = 0;
+  };
+
+  Time at{};
+  std::vector<Replica> replicas{};  // by name
+};
+
+/// A snapshot at each of the ascending `instants`, at the losses nearest to them, and after the last change.
+std::vector<Snapshot> snapshots_of(const LogStory& log, std::span<const Time> instants);
+
+}  // namespace faultline::reports

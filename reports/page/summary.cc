@@ -1,0 +1,65 @@
+#include "reports/page/summary.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "reports/finding.h"
+
+namespace faultline::reports {
+
+void set_finding(Summary& summary, const checkers::Finding& finding, const checkers::LogHistory* history) {
+  const checkers::Rule& rule = checkers::rule_of(finding.anomaly);
+  summary.anomaly = finding.anomaly;
+  summary.sentence = finding_text(finding, history);
+  summary.promise = rule.promise;
+  summary.source = rule.source;
+  const std::vector<Cause>& chain = summary.explanation.chain;
+  summary.headline = chain.empty() ? "A promise is broken: " + summary.promise : chain.back().text;
+}
+
+Facts facts_in(std::string_view text) {
+  const auto trimmed = [](std::string_view part) { return part.substr(std::min(part.size(), part.find_first_not_of(' '))); };
+  Facts facts;
+  while (!text.empty()) {
+    const std::size_t end = std::min(text.find('\n'), text.size());
+    const std::string_view line = trimmed(text.substr(0, end));
+    text.remove_prefix(std::min(end + 1, text.size()));
+    if (const std::size_t gap = line.find("  "); gap != std::string_view::npos) {
+      facts.emplace_back(line.substr(0, gap), trimmed(line.substr(gap)));
+    } else if (!facts.empty()) {
+      facts.back().second += " " + std::string(line);
+    }
+  }
+  return facts;
+}
+
+std::string head_text(const Summary& summary, std::string_view prefix) {
+  std::string text;
+  const auto row = [&](std::string_view name, std::string value) {
+    std::ranges::replace(value, '\n', ' ');  // the prefix may be what makes the line a comment
+    if (!value.empty()) text += fmt::format("{}{:<10}{}\n", prefix, name, value);
+  };
+  row(summary.seed ? "scenario" : "history", summary.name);
+  row("origin", summary.origin);
+  row("settings", summary.settings.empty() ? "the defaults" : fmt::to_string(fmt::join(summary.settings, ", ")));
+  for (const std::string& mistake : summary.mistakes) row("planted", mistake);
+  row("version", summary.build);
+  if (summary.seed) row("seed", std::to_string(*summary.seed));
+  row("hash", summary.hash);
+  row("verdict", summary.verdict + (summary.anomaly.empty() ? "" : ": " + summary.anomaly));
+  row("repeat", summary.command);
+  return text + "\n";
+}
+
+std::string summary_text(const Summary& summary) {
+  std::string text = head_text(summary) + summary.headline + "\n\n";
+  // The chain of a history is its witness, which the details list.
+  if (summary.seed) {
+    for (const Cause& cause : summary.explanation.chain)
+      text += fmt::format("{:>14}  {}\n", checkers::seconds_text(Time(cause.at)), cause.text);
+  }
+  return text + "\n" + summary.details;
+}
+
+}  // namespace faultline::reports
