@@ -64,6 +64,9 @@ foreach(folder
     checkers/formats
     trial
     reports
+    reports/page
+    reports/capture
+    campaign/observe
     campaign
     cli
     examples

@@ -11,12 +11,15 @@
 #include <utility>
 #include <vector>
 
-#include "campaign/seed_report.h"
+#include "base/shell_quote.h"
+#include "campaign/files.h"
+#include "campaign/observe/observe.h"
+#include "campaign/run_summary.h"
+#include "campaign/worker_pool.h"
 #include "checkers/formats/history_jsonl.h"
+#include "reports/page/page.h"
 #include "reports/spacetime.h"
 #include "reports/timeline.h"
-#include "trial/draw.h"
-#include "trial/scenario_file.h"
 #include "trial/trial.h"
 
 namespace faultline::campaign {
@@ -26,50 +29,14 @@ using checkers::Finding;
 using checkers::Happening;
 using trial::RunResult;
 
-// Events of the simulator that go into a report.
-constexpr std::size_t last_events = 2000;
 // Kinds of findings that get a timeline; the first of each kind.
 constexpr std::size_t max_timelines = 6;
 // What is shown of the notes on a run that its process did not survive.
 constexpr std::size_t last_notes = 60;
+constexpr std::size_t last_words_bytes = 20'000;
 
 // A picture has to fit on a screen. Of the operations it shows only the witness; the timeline has those around it.
 constexpr reports::SceneLimits picture_limits{.max_operations = 0, .max_faults = 8, .max_happenings = 12};
-
-Result<> write_file(const std::filesystem::path& path, const std::string& content) {
-  std::ofstream file(path, std::ios::binary);
-  file << content;
-  file.flush();
-  if (!file) return Error(Errc::io_error, path.string() + ": cannot be written");
-  return {};
-}
-
-std::string read_file(const std::filesystem::path& path) {
-  std::ifstream file(path, std::ios::binary);
-  std::ostringstream text;
-  text << file.rdbuf();
-  return text.str();
-}
-
-// The scenario of one run, with everything that was drawn made explicit.
-std::string scenario_text(trial::Scenario drawn, std::uint64_t seed, const std::string& how,
-                          const std::vector<Finding>& findings) {
-  std::string header =
-      fmt::format("# One run of '{}' with everything that was drawn made explicit.\n# Run it with --seed {}, as it was: {}.\n",
-                  drawn.name, seed, how);
-  // What is expected of it is what it has shown.
-  trial::Expect& expect = drawn.expect;
-  expect = {};
-  for (const Finding& finding : findings) {
-    if (expect.finding.empty()) {
-      expect.finding = finding.anomaly;
-    } else if (finding.anomaly != expect.finding && std::ranges::find(expect.also, finding.anomaly) == expect.also.end()) {
-      expect.also.push_back(finding.anomaly);
-    }
-  }
-  if (!expect.finding.empty()) header += "# It must find that again; a valid run would be the news.\n";
-  return header + "\n" + trial::write_scenario(drawn);
-}
 
 // The first finding that operations of clients show says most in a picture.
 const Finding& finding_to_draw(const std::vector<Finding>& findings) {
@@ -95,14 +62,6 @@ std::string timelines_text(const RunResult& result, const std::vector<Happening>
   return text;
 }
 
-std::string report_text(const RunResult& result, const std::string& timelines) {
-  std::string text = details_of(result);
-  if (!timelines.empty()) text += "\nwhat happened around it (all of it is in events.txt):\n" + timelines;
-  text += "\nthe last events of the simulator:\n";
-  for (const std::string& event : result.last_events) text += "  " + event + "\n";
-  return text;
-}
-
 // The events of a run, written down as they happen.
 class Notes {
  public:
@@ -123,7 +82,6 @@ class Notes {
   }
 
   const std::vector<Happening>& all() const { return all_; }
-  bool written() const { return file_.good(); }
 
  private:
   const std::filesystem::path path_;
@@ -139,43 +97,120 @@ std::string last_lines(const std::string& text, std::size_t count) {
   return text.substr(begin);
 }
 
-}  // namespace
-
-Result<> write_artifact(const std::string& folder, const trial::Scenario& scenario, std::uint64_t seed) {
-  const std::filesystem::path path(folder);
-  std::error_code failure;
-  std::filesystem::create_directories(path, failure);
-  if (failure) return Error(Errc::io_error, folder + ": " + failure.message());
-  // A process that dies on the way leaves what it has said, and the events up to there.
-  if (std::freopen((path / "stderr.txt").c_str(), "w", stderr) == nullptr)
-    return Error(Errc::io_error, folder + ": stderr.txt cannot be written");
-  Notes notes(path / "events.txt");
-  const RunResult result = trial::run_trial(scenario, seed,
-                                            {.last_events = last_events,
-                                             .on_happening = [&](const Happening& happening) { notes.add(happening); },
-                                             .on_begin = [&](Duration set_up_time) { notes.begin(set_up_time); }});
-  if (!notes.written()) return Error(Errc::io_error, folder + ": events.txt cannot be written");
-  std::filesystem::remove(path / "stderr.txt", failure);
-  const std::string how = fmt::format("verdict {}, hash 0x{:016x}", to_string(result.outcome), result.hash);
-  TRY(write_file(path / "scenario.toml", scenario_text(result.drawn, result.seed, how, result.findings)));
-  const std::string timelines = timelines_text(result, notes.all());
-  TRY(write_file(path / "report.txt", report_text(result, timelines)));
-  TRY(write_file(path / "history.jsonl", formats::write_history(result.history)));
-  if (result.findings.empty()) return {};
-  TRY(write_file(path / "timeline.txt", timelines));
-  return write_file(path / "finding.dot", picture_of(result, notes.all()));
+// Reads back what Notes wrote.
+reports::Diagram diagram_of_notes(const std::string& notes) {
+  reports::Diagram diagram;
+  std::set<std::string> lanes;
+  std::istringstream lines(notes);
+  double seconds = 0;
+  for (std::string line; lines >> seconds && std::getline(lines, line);) {
+    constexpr std::string_view fault = " s  ! ";
+    diagram.end = Time(std::chrono::round<Duration>(std::chrono::duration<double>(seconds)));
+    diagram.begin = std::min(diagram.begin, diagram.end);
+    const std::size_t colon = line.find(": ");
+    if (colon == std::string::npos || line.ends_with("---")) continue;
+    const std::string& lane = *lanes.insert(line.substr(fault.size(), colon - fault.size())).first;
+    if (line.starts_with(fault)) {
+      diagram.faults.push_back({line.substr(colon + 2), lane, diagram.end, diagram.end});
+    } else {
+      diagram.marks.push_back({.at = diagram.end, .lane = lane, .text = line.substr(colon + 2)});
+    }
+  }
+  for (const std::string& lane : lanes) diagram.lanes.push_back({lane, false});
+  return diagram;
 }
 
-Result<> finish_crashed_artifact(const std::string& folder, const trial::Scenario& scenario, std::uint64_t seed,
-                                 const std::string& how) {
+// The files that every artifact has.
+Result<> write_reports(const std::filesystem::path& folder, const reports::Summary& summary, const reports::Diagram& diagram,
+                       const std::string& events, const std::string& timeline) {
+  const std::string head = head_text(summary);
+  TRY(save_text(folder / "scenario.toml", head_text(summary, "# ") + summary.scenario));
+  TRY(save_text(folder / "events.txt", head + events));
+  TRY(save_text(folder / "timeline.txt", head + timeline));
+  TRY(save_text(folder / "report.txt", summary_text(summary)));
+  TRY(save_text(folder / "report.json", summary_json(summary)));
+  return save_text(folder / "report.html", page_html(summary, diagram));
+}
+
+// In a process of its own. If that dies on the way, it leaves what it has said, and the events up to there.
+Result<> run_and_write(const std::filesystem::path& folder, Failure failure) {
+  if (std::freopen((folder / "stderr.txt").c_str(), "w", stderr) == nullptr)
+    return Error(Errc::io_error, folder.string() + ": stderr.txt cannot be written");
+  std::setvbuf(stderr, nullptr, _IONBF, 0);
+  Notes notes(folder / "events.txt");
+  const RunResult result = trial::run_trial(failure.scenario, failure.seed,
+                                            {.keep_trace = true,
+                                             .on_happening = [&](const Happening& happening) { notes.add(happening); },
+                                             .on_begin = [&](Duration set_up_time) { notes.begin(set_up_time); }});
+  const Finding finding = finding_to_report(failure, result);
+  const reports::Summary summary = summary_of(failure, result);
+  TRY(write_trace(folder / "trace.txt", result.trace, head_text(summary)));
+  TRY(save_text(folder / "history.jsonl", formats::write_history(result.history)));
+  if (!result.findings.empty())
+    TRY(save_text(folder / "finding.dot", head_text(summary, "// ") + picture_of(result, notes.all())));
+  std::string events;
+  for (const Happening& happening : notes.all()) events += reports::happening_line(happening);
+  return write_reports(folder, summary, observe(failure.scenario, result, notes.all(), finding, summary.explanation.chain),
+                       events, timelines_text(result, notes.all()));
+}
+
+Result<> write_crash(const std::filesystem::path& folder, const Failure& failure, const std::string& how) {
+  const std::string events = TRY(load_text(folder / "events.txt", SIZE_MAX));
+  const std::string words = TRY(load_text(folder / "stderr.txt", last_words_bytes));
+  const std::string timeline = last_lines(events, last_notes) + "              > its process was " + how + "\n";
+  const reports::Diagram diagram = diagram_of_notes(events);
+  reports::Summary summary = summary_of_crash(failure, how, words);
+  summary.details += "\nwhat happened before (all of it is in events.txt):\n" + timeline;
+  std::vector<reports::Cause>& chain = summary.explanation.chain;
+  if (chain.empty()) chain.push_back({reports::Cause::Kind::violation, diagram.end.time_since_epoch(), "", "", summary.headline});
+  return write_reports(folder, summary, diagram, events, timeline);
+}
+
+}  // namespace
+
+Failure failure_of(const Shrunk& shrunk, const reports::Explanation& explanation, const Failure& found) {
+  const std::string origin =
+      fmt::format("Shrunk from seed {} of {}: {} of {} faults are left{}.", found.seed, found.scenario.name,
+                  shrunk.scenario.faults.size(), shrunk.faults_before, shrunk.minimal ? "" : ", and the search was not finished");
+  return {.scenario = shrunk.scenario,
+          .seed = shrunk.seed,
+          .rule = shrunk.rule,
+          .program = found.program,
+          .settings = found.settings,
+          .origin = found.origin.empty() ? origin : found.origin + " " + origin,
+          .needs = shrunk.needs,
+          .explanation = explanation};
+}
+
+Result<> write_artifact(const std::string& folder, const Failure& asked) {
   const std::filesystem::path path(folder);
-  const std::string timeline =
-      last_lines(read_file(path / "events.txt"), last_notes) + "              > its process was " + how + "\n";
-  TRY(write_file(path / "scenario.toml",
-                 scenario_text(trial::draw(scenario, seed).scenario, seed, "its process was " + how, {})));
-  TRY(write_file(path / "timeline.txt", timeline));
-  return write_file(path / "report.txt", "its process was " + how + ", and said:\n" + read_file(path / "stderr.txt") +
-                                             "\nwhat happened before (all of it is in events.txt):\n" + timeline);
+  Failure failure = asked;
+  if (failure.command.empty()) failure.command = shell_quote(failure.program) + " run " + shell_quote(path / "report.html");
+  std::error_code ignored;
+  for (const char* stale : {"trace.txt", "history.jsonl", "finding.dot"}) std::filesystem::remove(path / stale, ignored);
+  for (const char* notes : {"events.txt", "stderr.txt"}) TRY(save_text(path / notes, ""));
+  const auto work = [&](std::uint64_t) {
+    const Result<> done = run_and_write(path, failure);
+    return done ? std::string() : done.error().detail;
+  };
+  Result<> outcome = Error(Errc::resource_exhausted, "no process could be started");
+  run_in_workers(
+      {0, 0}, 1, work,
+      {.on_answer = [&](std::uint64_t,
+                        const std::string& problem) { outcome = problem.empty() ? Result<>() : Error(Errc::io_error, problem); },
+       .on_crash = [&](std::uint64_t, const std::string& how) { outcome = write_crash(path, failure, how); },
+       .on_tick = [] {}});
+  if (std::filesystem::is_empty(path / "stderr.txt", ignored)) std::filesystem::remove(path / "stderr.txt", ignored);
+  return outcome;
+}
+
+Result<> write_trace(const std::string& path, const sim::RunLog& trace, const std::string& head) {
+  std::ofstream file(path);
+  file << head;
+  for (std::size_t i = 0; i < trace.records().size(); ++i) file << trace.format(i) << '\n';
+  file.flush();
+  if (!file) return Error(Errc::io_error, "cannot write " + path);
+  return {};
 }
 
 }  // namespace faultline::campaign

@@ -1,26 +1,44 @@
-// The artifact of a failing run: everything it takes to see it, repeat it and change it, in one folder.
+// The artifact of a failing run: everything it takes to see it, repeat it and change it, in one folder. docs/REPORTS.md lists the
+// files.
 #pragma once
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "base/result.h"
+#include "campaign/shrink.h"
+#include "reports/explanation.h"
+#include "sim/trace_log.h"
 #include "trial/scenario.h"
 
 namespace faultline::campaign {
 
-/// Writes into `folder`, which is made if it does not exist:
-///   scenario.toml  the run as an ordinary scenario: every fault explicit, every knob fixed
-///   report.txt     the findings in prose, what happened around them, the faults, the last events of the simulator
-///   history.jsonl  what the clients saw (docs/formats/history.md)
-///   events.txt     what the system did: processes, faults, leaders, who is in sync, written down as it happens
-///   timeline.txt   for each kind of finding what of both happened around the first one
-///   finding.dot    the first finding as a picture for Graphviz
-/// To be called in a process of its own, of which stderr is taken away. Errors: io_error.
-Result<> write_artifact(const std::string& folder, const trial::Scenario& scenario, std::uint64_t seed);
+/// One run, and what is known about it so far.
+struct Failure {
+  trial::Scenario scenario{};
+  std::uint64_t seed = 1;
+  std::string rule{};                   // to report on; empty: the worst that is not expected, or else the expected one
+  std::string program = "faultline";    // as it was called
+  std::string command{};                // that repeats it; empty: the one that runs its page
+  std::vector<std::string> settings{};  // of the command line, which `scenario` has already
+  std::string origin{};                 // in a sentence
+  std::vector<std::string> needs{};
+  reports::Explanation explanation{};
+  // Of one that was read from a page.
+  std::string folder{};  // of the artifact; empty for a page by itself
+  std::string build{};
+  std::string hash{};
+};
 
-/// Adds what can be said of a run during which the process of write_artifact() died; `how` says how. Errors: io_error.
-Result<> finish_crashed_artifact(const std::string& folder, const trial::Scenario& scenario, std::uint64_t seed,
-                                 const std::string& how);
+/// The failure that `found` was shrunk to.
+Failure failure_of(const Shrunk& shrunk, const reports::Explanation& explanation, const Failure& found);
+
+/// Repeats the run in a process of its own and writes into `folder`, which is made if it does not exist. If that process dies,
+/// the artifact has the events up to there and its last words. Errors: io_error, resource_exhausted.
+Result<> write_artifact(const std::string& folder, const Failure& failure);
+
+/// Every event, a line each, after `head`. Errors: io_error.
+Result<> write_trace(const std::string& path, const sim::RunLog& trace, const std::string& head = {});
 
 }  // namespace faultline::campaign

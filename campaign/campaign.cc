@@ -54,6 +54,18 @@ std::vector<std::string_view> exhibit_names(const trial::Scenario& scenario) {
 
 std::string seeds_text(std::uint64_t count) { return fmt::format("{} seed{}", count, count == 1 ? "" : "s"); }
 
+// The rule and the sentence of what a seed was not expected to do.
+std::pair<std::string, std::string> complaint_about(const SeedReport& report, const trial::Expect& expect) {
+  if (!report.crash.empty()) return {"crash", "its process was " + report.crash};
+  for (const nlohmann::ordered_json& finding : nlohmann::ordered_json::parse(report.findings)) {
+    const auto rule = finding.at("anomaly").get<std::string>();
+    if (report.divergence.empty() && rule != expect.finding && std::ranges::count(expect.also, rule) == 0)
+      return {rule, rule + ": " + finding.at("text").get<std::string>()};
+  }
+  if (!report.divergence.empty()) return {"not-deterministic", "two runs of the seed differ"};
+  return {"failure", std::string(to_string(report.outcome))};
+}
+
 }  // namespace
 
 void Campaign::add(SeedReport report) {
@@ -220,6 +232,26 @@ nlohmann::ordered_json Campaign::json(double wall_seconds) const {
                               {"seeds", nlohmann::ordered_json::array()}};
   for (const auto& [seed, report] : reports_) json["seeds"].push_back(public_json(report));
   return json;
+}
+
+std::vector<reports::TestCase> Campaign::test_cases(const std::string& file,
+                                                    const std::function<std::string(std::uint64_t)>& command) const {
+  using Status = reports::TestCase::Status;
+  std::vector<reports::TestCase> cases;
+  for (const auto& [seed, report] : reports_) {
+    cases.push_back({.name = fmt::format("seed {}", seed), .file = file});
+    const ExitCode code = exit_code_of(report);
+    if (code == ExitCode::ok) continue;
+    reports::TestCase& test = cases.back();
+    test.status = code == ExitCode::internal || code == ExitCode::not_deterministic ? Status::error : Status::failure;
+    std::tie(test.type, test.message) = complaint_about(report, scenario_.expect);
+    test.details = fmt::format("to repeat it: {}\n{}\n{}", command(seed), report.divergence, report.details);
+  }
+  if (const std::string& finding = scenario_.expect.finding; !finding.empty()) {
+    cases.push_back({"finds " + finding, file, found_enough() ? Status::passed : Status::failure, "not-found",
+                     fmt::format("{} found in {}, at least {} expected", finding, seeds_text(found()), must_be_found())});
+  }
+  return cases;
 }
 
 }  // namespace faultline::campaign

@@ -1,6 +1,7 @@
 // Campaign: the reports of many seeds of one scenario, and whether they are what the scenario expects.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
@@ -8,6 +9,7 @@
 
 #include "campaign/seed_report.h"
 #include "reports/exit_code.h"
+#include "reports/page/ci.h"
 #include "trial/scenario.h"
 
 namespace faultline::campaign {
@@ -28,6 +30,11 @@ class Campaign {
   /// Verdicts, anomalies, what was tested and done; for a terminal. `wall_seconds`: how long it all took.
   std::string text(double wall_seconds) const;
   nlohmann::ordered_json json(double wall_seconds) const;
+  /// A case for each seed, and one for the finding that the scenario expects. `command`: what repeats a seed of `file`.
+  std::vector<reports::TestCase> test_cases(const std::string& file,
+                                            const std::function<std::string(std::uint64_t)>& command) const;
+  /// Requires: it was added.
+  const SeedReport& report(std::uint64_t seed) const { return reports_.at(seed); }
 
  private:
   bool as_expected(const SeedReport& report) const;

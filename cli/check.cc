@@ -4,12 +4,14 @@
 
 #include <algorithm>
 #include <charconv>
+#include <chrono>
 #include <cstdio>
 #include <filesystem>
 #include <map>
 #include <thread>
 
 #include "base/suggest.h"
+#include "campaign/index.h"
 #include "campaign/worker_pool.h"
 #include "cli/check_file.h"
 #include "cli/corpus_manifest.h"
@@ -301,6 +303,44 @@ bool write_picture(const std::string& path, const std::vector<Job>& jobs) {
   return (std::fclose(file) == 0) && written;
 }
 
+// One history has its page in the folder itself. Several have a folder each, and an index.
+void place_pages(const CheckOptions& options, std::vector<Job>& jobs) {
+  std::map<std::string, int> taken;
+  for (Job& job : jobs) {
+    std::string name = std::filesystem::path(job.task.paths.front()).filename().string();
+    if (const int number = ++taken[name]; number > 1) name += fmt::format("-{}", number);
+    job.task.out = jobs.size() == 1 ? options.out : options.out + "/" + name;
+    job.task.command = options.command;
+    std::error_code ignored;
+    std::filesystem::remove(job.task.out + "/report.html", ignored);  // a history that cannot be read gets no new one
+  }
+}
+
+bool announce_pages(const std::string& folder, bool several) {
+  const Result<> indexed = several ? campaign::write_index(folder) : Result<>();
+  const std::string page = folder + (several ? "/index.html" : "/report.html");
+  std::error_code ignored;
+  std::fflush(stdout);
+  if (!indexed) std::fprintf(stderr, "%s\n", indexed.error().detail.c_str());
+  if (indexed && std::filesystem::exists(page, ignored)) std::fprintf(stderr, "report: %s\n", page.c_str());
+  return static_cast<bool>(indexed);
+}
+
+std::vector<reports::TestCase> test_cases_of(const std::vector<Job>& jobs) {
+  using Status = reports::TestCase::Status;
+  std::vector<reports::TestCase> cases;
+  for (const Job& job : jobs) {
+    const FileReport& report = job.report;
+    const std::string found =
+        fmt::format("{}{}{}", to_string(report.outcome), report.failures.empty() ? "" : ": ", fmt::join(report.failures, ", "));
+    const Status wrong = job.expected || report.outcome == Outcome::invalid ? Status::failure : Status::error;
+    cases.push_back({job.task.name(), job.task.paths.front(), is_wrong(job) ? wrong : Status::passed,
+                     report.failures.empty() ? found : report.failures.front(),
+                     job.expected ? mismatch(*job.expected, report) : found, report.text});
+  }
+  return cases;
+}
+
 }  // namespace
 
 ExitCode check(const CheckOptions& options) {
@@ -314,6 +354,9 @@ ExitCode check(const CheckOptions& options) {
     std::fprintf(stderr, "no history among the files\n");
     return ExitCode::usage;
   }
+  if (!prepare_ci(options.ci)) return ExitCode::usage;
+  if (!options.out.empty()) place_pages(options, *jobs);
+  const auto began = std::chrono::steady_clock::now();
   const unsigned processes = options.jobs != 0 ? options.jobs : std::max(1u, std::thread::hardware_concurrency());
   if (!judge_all(*jobs, processes)) {
     std::fprintf(stderr, "not all histories were judged: no processes to judge them\n");
@@ -328,7 +371,9 @@ ExitCode check(const CheckOptions& options) {
     std::fprintf(stderr, "%s: cannot be written\n", options.dot.c_str());
     return ExitCode::usage;
   }
-  return exit_code_of(*jobs);
+  if (!options.out.empty() && !announce_pages(options.out, jobs->size() > 1)) return ExitCode::usage;
+  const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
+  return tell_ci(options.ci, "histories", test_cases_of(*jobs), took.count(), exit_code_of(*jobs));
 }
 
 }  // namespace faultline::cli

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/ci_output.h"
 #include "reports/exit_code.h"
 
 namespace faultline::cli {
@@ -24,6 +25,9 @@ struct CheckOptions {
   std::optional<std::string> initial;  // what registers and keys start with: checkers/formats/initial_values.h
   bool json = false;
   std::string dot;
+  std::string out;      // folder for pages; empty: none
+  std::string command;  // as it was given, for those pages
+  CiOptions ci;
   std::uint64_t memory_bytes = std::uint64_t{2} << 30;
   std::int64_t timeout_ns = 0;  // 0: none
   unsigned jobs = 0;            // 0: one per core

@@ -17,6 +17,7 @@
 #include "checkers/transactions/check_transactions.h"
 #include "checkers/transactions/render_cycle.h"
 #include "cli/check_fit.h"
+#include "cli/check_page.h"
 #include "cli/check_report.h"
 #include "cli/history_input.h"
 #include "cli/progress.h"
@@ -68,7 +69,9 @@ class Judge {
       judgement_.verdict.outcome = checkers::Verdict::Outcome::unknown;
       judgement_.verdict.reason = "no read and no write succeeded, so the history proves nothing";
     }
-    return report_of(name_, judgement_, seconds());
+    FileReport report = report_of(name_, judgement_, seconds());
+    if (!task_.out.empty()) TRY(write_check_page(task_, judgement_, report, std::move(transcript_)));
+    return report;
   }
 
  private:
@@ -134,6 +137,7 @@ class Judge {
     formats::Event event;
     for (std::uint32_t count = 1; TRY(reader.next(event)); ++count) {
       TRY(converter.add(event, reader));
+      if (!task_.out.empty() && !std::is_same_v<Converter, formats::LogConverter>) TRY(transcript_.add(event, reader));
       if (count % events_per_look != 0) continue;
       if (progress) progress->show(input.bytes_read() / mebibyte, "");
       timed_out_ = time_is_over();
@@ -230,6 +234,7 @@ class Judge {
   std::string name_;
   const std::chrono::steady_clock::time_point started_;
   Judgement judgement_;
+  Transcript transcript_;
   bool timed_out_ = false;
 };
 

@@ -27,6 +27,8 @@ struct FileTask {
   std::uint64_t memory_bytes = 0;
   std::int64_t timeout_ns = 0;  // 0: none
   bool picture = false;
+  std::string out;      // folder for its page; empty: none
+  std::string command;  // that the page names
   bool show_progress = false;
 
   /// The file, for messages: "a.jsonl", "a.jsonl and 2 more".

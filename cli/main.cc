@@ -10,6 +10,7 @@
 #include <system_error>
 #include <vector>
 
+#include "base/shell_quote.h"
 #include "base/suggest.h"
 #include "cli/admin_options.h"
 #include "cli/bench.h"
@@ -22,6 +23,7 @@
 #include "cli/key.h"
 #include "cli/museum.h"
 #include "cli/produce.h"
+#include "cli/report.h"
 #include "cli/run.h"
 #include "cli/shrink.h"
 #include "reports/exit_code.h"
@@ -39,17 +41,38 @@ void add_changes(CLI::App& sub, std::vector<std::string>& settings, std::vector<
       ->allow_extra_args(false);
 }
 
+void add_ci(CLI::App& sub, CiOptions& options) {
+  sub.add_option("--junit", options.junit, "Write the verdicts as JUnit XML (docs/CI.md)")->type_name("FILE");
+  sub.add_flag("--github,!--no-github", options.github, "Annotations for GitHub Actions, on stderr")->envname("GITHUB_ACTIONS");
+}
+
+void add_report(CLI::App& app, ReportOptions& options, Command& command) {
+  CLI::App* sub = app.add_subcommand("report", "Show a failure as a page, text, JSON, JUnit XML or SVG; index a folder of them");
+  sub->add_option("FAILURE", options.failure.path, "A report.html, its folder, or a scenario; or a folder of such folders")
+      ->required();
+  sub->add_option_function<std::uint64_t>(
+      "--seed", [&](const std::uint64_t& seed) { options.failure.seed = seed; }, "The seed of a scenario; default: 1");
+  sub->add_option("--format", options.format, "Default: by the ending of --out, else text; for a folder of failures html")
+      ->check(CLI::IsMember({"html", "text", "json", "junit", "svg", "github"}));
+  sub->add_option("--out,-o", options.out, "Default: stdout; index.html goes into its folder")->type_name("FILE");
+  add_changes(*sub, options.failure.settings, options.failure.exhibits);
+  sub->footer("Exit status: 0 written, whatever the verdict, 2 bad usage or file, 5 internal error. Guide: docs/REPORTS.md");
+  sub->callback([&] { command = [&] { return report(options); }; });
+}
+
 void add_run(CLI::App& app, RunOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand("run", "Put a scenario on trial");
-  sub->add_option("FILE", options.file, "The scenario (docs/SCENARIOS.md)")->required();
-  sub->add_option("--seed,--seeds", options.seeds, "One seed, or a range: 1..1000")->type_name("N|A..B")->capture_default_str();
+  sub->add_option("FILE", options.file, "The scenario (docs/SCENARIOS.md), or a report.html to repeat")->required();
+  sub->add_option("--seed,--seeds", options.seeds, "One seed, or a range: 1..1000; default: 1, or that of the report")
+      ->type_name("N|A..B");
   sub->add_option("--jobs,-j", options.jobs, "Processes that share the seeds; 0 is one per core")->capture_default_str();
   sub->add_flag("--twice", options.twice, "Run every seed twice; if the two differ, show the first event that does");
-  sub->add_option("--out", options.out, "Folder for the artifact of the first seed that is not as expected")->type_name("DIR");
+  sub->add_option("--out", options.out, "Folder for the report of the first seed that is not as expected")->type_name("DIR");
   sub->add_option("--trace", options.trace, "File for every event of the run; one seed at a time")->type_name("FILE");
   sub->add_flag("--shrink", options.shrink, "Look for the smallest scenario that fails as that seed does (faultline shrink)");
   sub->add_flag("--json", options.json, "Report as JSON on stdout");
   add_changes(*sub, options.settings, options.exhibits);
+  add_ci(*sub, options.ci);
   sub->add_flag("--check-only", options.check_only, "Read the file, say what is wrong with it, and stop");
   sub->footer(
       "Exit status: 0 as expected, 1 safety violated, expected finding not found or nothing proved, 2 bad usage or file,\n"
@@ -129,6 +152,9 @@ void add_check(CLI::App& app, CheckOptions& options, Command& command) {
       ->allow_extra_args(false)
       ->type_name("WHAT");
   sub->add_flag("--json", options.json, "One JSON object a history on stdout");
+  sub->add_option("--out", options.out, "Folder for report.html; of several histories, for a page each and index.html")
+      ->type_name("DIR");
+  add_ci(*sub, options.ci);
   sub->add_option("--dot", options.dot, "Draw the first finding, for Graphviz")->type_name("FILE");
   sub->add_option("--memory", options.memory_bytes, "What a history and its check may take; beyond it the verdict is unknown")
       ->transform(CLI::AsSizeValue(false))
@@ -323,9 +349,13 @@ int main_of(int argc, char** argv) {
   ShrinkOptions shrink_options;
   shrink_options.program = argv[0];
   add_shrink(app, shrink_options, command);
+  ReportOptions report_options;
+  report_options.failure.program = argv[0];
+  add_report(app, report_options, command);
   MuseumOptions museum_options;
   add_museum(app, museum_options, command);
   CheckOptions check_options;
+  for (int i = 0; i < argc; ++i) check_options.command += (i == 0 ? "" : " ") + shell_quote(argv[i]);
   add_check(app, check_options, command);
   ConvertOptions convert_options;
   add_convert(app, convert_options, command);

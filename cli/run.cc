@@ -5,19 +5,18 @@
 #include <charconv>
 #include <cstdio>
 #include <filesystem>
-#include <fstream>
 #include <functional>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <thread>
 
+#include "base/shell_quote.h"
 #include "campaign/artifact.h"
 #include "campaign/campaign.h"
 #include "campaign/seed_report.h"
 #include "campaign/worker_pool.h"
+#include "cli/failure_input.h"
 #include "cli/progress.h"
-#include "cli/scenario_input.h"
-#include "cli/shell_quote.h"
 #include "cli/shrink.h"
 #include "sim/trace_log.h"
 #include "trial/trial.h"
@@ -89,11 +88,14 @@ std::string artifact_folder(const RunOptions& options, const trial::Scenario& sc
 }
 
 // Repeats the seed and writes the artifact. Returns: its folder, if it came to be.
-std::optional<std::string> make_artifact(const RunOptions& options, const trial::Scenario& scenario, std::uint64_t seed) {
-  std::string folder = artifact_folder(options, scenario, seed);
-  const Result<> written = in_own_process(
-      seed, [&] { return campaign::write_artifact(folder, scenario, seed); },
-      [&](const std::string& how) { return campaign::finish_crashed_artifact(folder, scenario, seed, how); });
+std::optional<std::string> make_artifact(const RunOptions& options, campaign::Failure failure,
+                                         const campaign::SeedReport& report) {
+  std::string folder = artifact_folder(options, failure.scenario, report.seed);
+  if (report.seed != failure.seed) failure.explanation = {};
+  if (!report.divergence.empty()) failure.rule = campaign::failure::not_deterministic;
+  failure.seed = report.seed;
+  failure.command = command_for(options, options.file, report.seed, true);
+  const Result<> written = campaign::write_artifact(folder, failure);
   if (written) return folder;
   std::fprintf(stderr, "no artifact: %s\n", written.error().detail.c_str());
   return std::nullopt;
@@ -107,24 +109,26 @@ bool can_write_artifacts(const std::string& folder) {
   return !failure;
 }
 
-Result<> write_trace(const std::string& path, const sim::RunLog& trace) {
-  std::ofstream file(path);
-  for (std::size_t i = 0; i < trace.records().size(); ++i) file << trace.format(i) << '\n';
-  file.flush();
-  if (!file) return Error(Errc::io_error, "cannot write " + path);
-  return {};
+// A seed means the same run only to the same code.
+void compare_with_page(const campaign::Failure& page, const campaign::SeedReport& report, std::FILE* to) {
+  if (page.hash == fmt::format("0x{:016x}", report.hash)) {
+    fmt::print(to, "this is the run of the page, event for event (hash {})\n", page.hash);
+  } else {
+    fmt::print(to, "this is NOT the run of the page\n  the page is of  {}\n  this program is {}\n", page.build,
+               reports::assets::build);
+  }
 }
 
 ExitCode trace_seed(const RunOptions& options, const trial::Scenario& scenario, std::uint64_t seed) {
   const Result<> written = in_own_process(
-      seed, [&] { return write_trace(options.trace, trial::run_trial(scenario, seed, {.keep_trace = true}).trace); },
+      seed, [&] { return campaign::write_trace(options.trace, trial::run_trial(scenario, seed, {.keep_trace = true}).trace); },
       [](const std::string& how) -> Result<> { return Error(Errc::internal, "the seed's process was " + how); });
   if (written) return ExitCode::ok;
   std::fprintf(stderr, "no trace: %s\n", written.error().detail.c_str());
   return ExitCode::internal;
 }
 
-void show_seed(const RunOptions& options, const trial::Scenario& scenario, const campaign::SeedReport& report, std::FILE* to) {
+void show_seed(const RunOptions& options, const campaign::Failure& input, const campaign::SeedReport& report, std::FILE* to) {
   std::fprintf(to, "\nseed %llu:\n", static_cast<unsigned long long>(report.seed));
   if (!report.crash.empty()) std::fprintf(to, "its process was %s\n", report.crash.c_str());
   if (!report.divergence.empty()) std::fprintf(to, "not deterministic: %s\n", report.divergence.c_str());
@@ -135,9 +139,9 @@ void show_seed(const RunOptions& options, const trial::Scenario& scenario, const
   }
   std::fprintf(to, "%s", report.details.c_str());
   std::optional<std::string> folder;
-  if (!options.out.empty()) folder = make_artifact(options, scenario, report.seed);
+  if (!options.out.empty()) folder = make_artifact(options, input, report);
   if (folder) {
-    std::fprintf(to, "\nartifact: %s\nto repeat it, as an explicit scenario:\n  %s\n", folder->c_str(),
+    std::fprintf(to, "\nreport: %s/report.html\nto repeat it, as an explicit scenario:\n  %s\n", folder->c_str(),
                  command_for(options, *folder + "/scenario.toml", report.seed, false).c_str());
   }
   std::fprintf(to, "\nto repeat it:\n%s\n", command_for(options, options.file, report.seed, true).c_str());
@@ -157,19 +161,20 @@ Result<ShrunkFile> shrink_seed(const RunOptions& options, const trial::Scenario&
 }  // namespace
 
 ExitCode run(const RunOptions& options) {
-  const std::optional<campaign::SeedRange> seeds = parse_seeds(options.seeds);
+  std::optional<campaign::SeedRange> seeds = options.seeds.empty() ? campaign::SeedRange() : parse_seeds(options.seeds);
   if (!seeds) {
     std::fprintf(stderr, "--seeds %s: expected a number or a range such as 1..1000\n", options.seeds.c_str());
     return ExitCode::usage;
   }
-  Result<trial::Scenario> scenario = load_scenario(options.file, options.settings);
-  if (scenario) {
-    if (Result<> added = add_exhibits(*scenario, options.exhibits); !added) scenario = std::move(added).error();
-  }
-  if (!scenario) {
-    std::fprintf(stderr, "%s\n", scenario.error().detail.c_str());
+  const Result<campaign::Failure> input =
+      load_failure({options.program, options.file, options.seeds.empty() ? std::nullopt : std::optional(seeds->first),
+                    options.settings, options.exhibits});
+  if (!input) {
+    std::fprintf(stderr, "%s\n", input.error().detail.c_str());
     return ExitCode::usage;
   }
+  if (options.seeds.empty()) seeds = {input->seed, input->seed};
+  const trial::Scenario* scenario = &input->scenario;
   if (!options.trace.empty() && seeds->size() != 1) {
     std::fprintf(stderr, "--trace %s: one seed at a time, as in --seed 7\n", options.trace.c_str());
     return ExitCode::usage;
@@ -178,7 +183,7 @@ ExitCode run(const RunOptions& options) {
     std::printf("%s: a scenario\n", options.file.c_str());
     return ExitCode::ok;
   }
-  if (!can_write_artifacts(options.out)) return ExitCode::usage;
+  if (!can_write_artifacts(options.out) || !prepare_ci(options.ci)) return ExitCode::usage;
 
   campaign::Campaign campaign(*scenario);
   double seconds = 0;
@@ -212,10 +217,11 @@ ExitCode run(const RunOptions& options) {
   }
   std::FILE* prose = options.json ? stderr : stdout;
   if (!options.json) std::printf("%s", campaign.text(seconds).c_str());
+  if (!input->hash.empty()) compare_with_page(*input, campaign.report(input->seed), prose);
   const campaign::SeedReport* shown = campaign.seed_to_show();
   // A seed that did what was expected is shown when the user asked for it alone, or for an artifact or a smaller scenario.
   const bool asked = seeds->size() == 1 || !options.out.empty() || options.shrink;
-  if (shown != nullptr && (campaign.exit_code() != ExitCode::ok || asked)) show_seed(options, *scenario, *shown, prose);
+  if (shown != nullptr && (campaign.exit_code() != ExitCode::ok || asked)) show_seed(options, *input, *shown, prose);
   nlohmann::ordered_json json = options.json ? campaign.json(seconds) : nlohmann::ordered_json();
   if (shown != nullptr && options.shrink) {
     const Result<ShrunkFile> shrunk = shrink_seed(options, *scenario, *shown);
@@ -226,7 +232,8 @@ ExitCode run(const RunOptions& options) {
   if (!options.trace.empty()) {
     if (const ExitCode traced = trace_seed(options, *scenario, seeds->first); traced != ExitCode::ok) return traced;
   }
-  return campaign.exit_code();
+  const auto command = [&](std::uint64_t seed) { return command_for(options, options.file, seed, true); };
+  return tell_ci(options.ci, scenario->name, campaign.test_cases(options.file, command), seconds, campaign.exit_code());
 }
 
 }  // namespace faultline::cli

@@ -37,6 +37,10 @@ Result<std::string> read_text_file(const std::string& file) {
 
 Result<trial::Scenario> load_scenario(const std::string& file, std::span<const std::string> settings) {
   const std::string text = TRY(read_text_file(file));
+  return parse_scenario(text, file, settings);
+}
+
+Result<trial::Scenario> parse_scenario(const std::string& text, const std::string& file, std::span<const std::string> settings) {
   trial::ReadScenario read = trial::read_scenario(text, std::filesystem::path(file).stem().string(), settings);
   if (read.problems.empty()) return std::move(read.scenario);
   std::string all;

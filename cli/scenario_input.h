@@ -11,6 +11,8 @@ namespace faultline::cli {
 
 /// Errors: not_found, io_error, too_large; invalid_argument with all problems, one a line, as FILE:LINE:COLUMN: what is wrong.
 Result<trial::Scenario> load_scenario(const std::string& file, std::span<const std::string> settings);
+/// The same for the `text` of a file.
+Result<trial::Scenario> parse_scenario(const std::string& text, const std::string& file, std::span<const std::string> settings);
 
 /// Adds the exhibits of these names to those of the scenario. Errors: invalid_argument, with a suggestion for an unknown name.
 Result<> add_exhibits(trial::Scenario& scenario, std::span<const std::string> names);

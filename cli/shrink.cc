@@ -13,9 +13,9 @@
 #include <nlohmann/json.hpp>
 #include <thread>
 
+#include "base/shell_quote.h"
 #include "cli/progress.h"
 #include "cli/scenario_input.h"
-#include "cli/shell_quote.h"
 #include "trial/scenario_file.h"
 
 namespace faultline::cli {

@@ -60,9 +60,7 @@ sim::Options world_options(const Scenario& scenario, std::uint64_t seed, const T
   world.disk.capacity_bytes = static_cast<std::uint64_t>(scenario.disk.capacity_bytes);
   if (scenario.buggify) world.buggify = rare_paths;
   world.random_schedule = scenario.random_schedule;
-  world.trace_keep = options.keep_trace        ? sim::TraceKeep::all
-                     : options.last_events > 0 ? sim::TraceKeep::last
-                                               : sim::TraceKeep::none;
+  world.trace_keep = options.keep_trace ? sim::TraceKeep::all : sim::TraceKeep::none;
   return world;
 }
 
@@ -460,7 +458,6 @@ class Trial {
            .set_up = set_up,
            .clients_finished = clients_finished_,
            .clients_achieved = clients_achieved_});
-    if (options_.last_events > 0) result.last_events = world_.last_events(options_.last_events);
     if (options_.keep_trace) result.trace = world_.take_log();
     result.drawn = drawn_.scenario;
     result.drawn.branches.insert(result.drawn.branches.end(), taken_.begin(), taken_.end());

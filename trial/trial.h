@@ -50,8 +50,7 @@ struct CoreReport {
 };
 
 struct TrialOptions {
-  bool keep_trace = false;      // every event, for first_divergence()
-  std::size_t last_events = 0;  // how many of the newest to keep as text
+  bool keep_trace = false;  // every event, for first_divergence()
   /// The nodes exist and none has run: an observer can tap the world (sim/tap.h). Both arguments last as long as the run.
   std::function<void(sim::World& world, BrokerOn broker_on)> on_built{};
   /// Told of everything worth knowing at once, so that it is known also of a run that its process does not survive. Times count
@@ -97,7 +96,6 @@ struct RunResult {
 
   Scenario drawn;  // the explicit scenario of this run
   checkers::LogHistory history;
-  std::vector<std::string> last_events;
   sim::RunLog trace;
 };
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-namespace faultline::cli {
+namespace faultline {
 
 inline std::string shell_quote(const std::string& text) {
   if (text.find_first_of(" \"'$`\\*?[]{}()<>|&;#") == std::string::npos) return text;
@@ -12,4 +12,4 @@ inline std::string shell_quote(const std::string& text) {
   return quoted + "'";
 }
 
-}  // namespace faultline::cli
+}  // namespace faultline

@@ -1,0 +1,19 @@
+// Whole files of an artifact, read and written.
+#pragma once
+
+#include <cstddef>
+#include <filesystem>
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+
+namespace faultline::campaign {
+
+/// Makes its folder if there is none. Errors: io_error.
+Result<> save_text(const std::filesystem::path& path, std::string_view content);
+
+/// The last `bytes` of the file, or all of a shorter one. Errors: io_error.
+Result<std::string> load_text(const std::filesystem::path& path, std::size_t bytes = 16 << 20);
+
+}  // namespace faultline::campaign

@@ -1,0 +1,84 @@
+#include "campaign/observe/observe.h"
+
+#include <algorithm>
+#include <optional>
+#include <variant>
+
+#include "broker/replica/partition_directories.h"
+#include "campaign/observe/cluster_observer.h"
+
+namespace faultline::campaign {
+namespace {
+
+// Messages are recorded for about so many events around the decisive instants.
+constexpr std::uint64_t events_recorded = 300'000;
+
+// None: the metadata log.
+std::optional<TopicPartition> log_to_follow(const trial::Scenario& scenario, const checkers::Finding& finding,
+                                            std::span<const reports::Cause> chain) {
+  if (finding.subject.partition) return finding.subject.partition;
+  const checkers::Rule* rule = checkers::find_rule(finding.anomaly);
+  if (rule != nullptr && (rule->checker == "quorum" || rule->checker == "metadata")) return std::nullopt;
+  for (const reports::Cause& cause : chain) {
+    if (auto partition = parse_partition_directory(cause.partition)) return partition;
+  }
+  if (scenario.topics.empty()) return std::nullopt;
+  return TopicPartition{scenario.topics.front().name, 0};
+}
+
+// A trial ends with a power loss of all servers, and its world with the death of all processes. Neither is a part of the story,
+// unless the finding was made then.
+void end_story(reports::Diagram& diagram, std::span<const checkers::Happening> happenings, Time last_instant) {
+  for (const checkers::Happening& happening : happenings) {
+    if (!happening.who.empty() || happening.fault) continue;
+    diagram.marks.push_back({.at = happening.at, .kind = reports::Mark::Kind::phase, .text = happening.what});
+    if (happening.what.starts_with("the audit") && happening.at >= last_instant) diagram.end = happening.at;
+  }
+  const auto too_late = [&](const auto& item) { return item.at >= diagram.end; };
+  std::erase_if(diagram.marks, too_late);
+  std::erase_if(diagram.log.states, too_late);
+  std::erase_if(diagram.log.leaders, too_late);
+  std::erase_if(diagram.messages, [&](const reports::Message& message) { return message.sent >= diagram.end; });
+}
+
+}  // namespace
+
+reports::Diagram observe(const trial::Scenario& scenario, const trial::RunResult& run,
+                         std::span<const checkers::Happening> happenings, const checkers::Finding& finding,
+                         std::span<const reports::Cause> chain) {
+  reports::Diagram diagram{.end = Time(run.simulated - run.set_up_time), .faults = run.history.faults};
+  for (const std::string& server : trial::server_names(run.drawn)) diagram.lanes.push_back({server, false});
+  set_operations(diagram, reports::operations_of(run.history), finding.witness);
+  const std::vector<Time> instants = decisive_instants(diagram, chain);
+  diagram.begin = std::min(diagram.begin, instants.front());
+  if (run.events > events_recorded)
+    diagram.message_reach = run.simulated / static_cast<std::int64_t>(2 * instants.size() * run.events / events_recorded);
+
+  ClusterObserver observer(run, log_to_follow(scenario, finding, chain));
+  std::optional<reports::Capture> capture;
+  const auto keeps = [&](Time at) {
+    return at >= diagram.begin && reports::distance_to(instants, at, at) <= diagram.message_reach;
+  };
+  const auto attach = [&](sim::World& world, trial::BrokerOn broker_on) {
+    capture.emplace(world, reports::CaptureOptions{kafka_decoder(observer.topics()), Time(run.set_up_time), keeps});
+    observer.attach(world, std::move(broker_on));
+  };
+  // A second run that went otherwise would tell another story than the history does.
+  if (trial::run_trial(scenario, run.seed, {.on_built = attach}).hash != run.hash) return diagram;
+
+  reports::Diagram events = capture->take_events();
+  for (const reports::Lane& lane : events.lanes) {
+    if (std::ranges::count(diagram.lanes, lane.name, &reports::Lane::name) == 0) diagram.lanes.push_back(lane);
+  }
+  diagram.messages = std::move(events.messages);
+  diagram.marks = std::move(events.marks);
+  std::move(observer).add_to(diagram);
+  if (finding.subject.partition) diagram.subject = diagram.log.name;
+  for (const checkers::Part& part : finding.sentence.parts()) {
+    if (const auto* offset = std::get_if<checkers::part::Offset>(&part)) diagram.log.offsets.push_back(offset->offset);
+  }
+  end_story(diagram, happenings, instants.back());
+  return diagram;
+}
+
+}  // namespace faultline::campaign

@@ -1,0 +1,110 @@
+#include "campaign/run_summary.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "base/mutant.h"
+#include "campaign/seed_report.h"
+#include "reports/finding.h"
+#include "reports/text.h"
+#include "trial/draw.h"
+#include "trial/scenario_file.h"
+
+namespace faultline::campaign {
+namespace {
+
+// The scenario of a run expects what the run has shown.
+trial::Expect expectation_from(const std::string& main, const std::vector<checkers::AnomalyCount>& counts) {
+  trial::Expect expect;
+  expect.finding = main;
+  for (const checkers::AnomalyCount& count : counts) {
+    if (count.failure && count.anomaly != main && std::ranges::count(expect.also, count.anomaly) == 0)
+      expect.also.push_back(count.anomaly);
+  }
+  return expect;
+}
+
+reports::Summary summary_of_setup(const Failure& failure, trial::Scenario drawn, trial::Expect expect) {
+  drawn.expect = std::move(expect);
+  reports::Summary summary{.name = drawn.name,
+                           .explanation = failure.explanation,
+                           .scenario = trial::write_scenario(drawn),
+                           .seed = failure.seed,
+                           .origin = failure.origin,
+                           .needs = failure.needs,
+                           .command = failure.command};
+  summary.settings.push_back(fmt::format("brokers={}", drawn.cluster.brokers.low));
+  for (const auto& [key, value] : drawn.cluster.config) summary.settings.push_back(key + "=" + value.text);
+  for (const trial::Topic& topic : drawn.topics) {
+    for (const auto& [key, value] : topic.config) summary.settings.push_back(topic.name + ": " + key + "=" + value.text);
+  }
+  for (const std::string& setting : failure.settings) summary.settings.push_back("--set " + setting);
+  for (const Exhibit exhibit : drawn.exhibits) {
+    const ExhibitCard& card = card_of(exhibit);
+    summary.mistakes.push_back(fmt::format("{}: {} (right: {})", card.name, card.wrong, card.right));
+  }
+  if (drawn.mutant) {
+    const MutantCard& card = *std::ranges::find(mutant_cards, *drawn.mutant, &MutantCard::mutant);
+    summary.mistakes.push_back(fmt::format("{}: {}", card.name, card.mistake));
+  }
+  return summary;
+}
+
+reports::Facts covered_by(const trial::RunResult& result) {
+  reports::Facts facts = reports::facts_in(reports::vacuity_text(result.log.vacuity));
+  std::vector<std::string> kinds;
+  for (const trial::FaultCount& fault : result.ordered) kinds.push_back(fmt::format("{} {}", fault.count, fault.kind));
+  if (!kinds.empty()) facts.emplace_back("ordered", fmt::to_string(fmt::join(kinds, ", ")));
+  facts.emplace_back("recovered", fmt::format("{} starts of servers, {} acknowledged records looked up after them",
+                                              result.broker_starts, result.records_looked_up));
+  facts.emplace_back(
+      "simulated", fmt::format("{} events in {:.1f} s", result.events, std::chrono::duration<double>(result.simulated).count()));
+  return facts;
+}
+
+}  // namespace
+
+checkers::Finding finding_to_report(const Failure& failure, const trial::RunResult& result) {
+  const trial::Expect& expect = failure.scenario.expect;
+  const auto rank = [&](const checkers::Finding& finding) {
+    if (finding.anomaly == (failure.explanation.rule.empty() ? failure.rule : failure.explanation.rule)) return 0;
+    if (finding.anomaly == expect.finding) return 2;
+    return std::ranges::count(expect.also, finding.anomaly) == 0 ? 1 : 3;
+  };
+  return result.findings.empty() ? checkers::Finding() : *std::ranges::min_element(result.findings, {}, rank);
+}
+
+reports::Summary summary_of(const Failure& failure, const trial::RunResult& result) {
+  const checkers::Finding finding = finding_to_report(failure, result);
+  reports::Summary summary = summary_of_setup(failure, result.drawn, expectation_from(finding.anomaly, result.counts));
+  summary.verdict = to_string(result.outcome);
+  summary.headline = "Every promise was kept in this run";
+  if (failure.rule == campaign::failure::not_deterministic) {
+    summary.verdict = "not deterministic";
+    summary.anomaly = failure.rule;
+    summary.headline = "Two runs of this seed differ";
+  } else if (!finding.anomaly.empty()) {
+    set_finding(summary, finding, &result.history);
+  }
+  summary.hash = fmt::format("0x{:016x}", result.hash);
+  summary.details = details_of(result);
+  summary.covered = covered_by(result);
+  nlohmann::ordered_json findings = nlohmann::ordered_json::array();
+  for (const checkers::Finding& each : result.findings) findings.push_back(reports::finding_json(each, &result.history));
+  summary.findings = findings.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
+  return summary;
+}
+
+reports::Summary summary_of_crash(const Failure& failure, const std::string& how, const std::string& words) {
+  reports::Summary summary = summary_of_setup(failure, trial::draw(failure.scenario, failure.seed).scenario, {});
+  summary.verdict = "crashed";
+  summary.anomaly = campaign::failure::crash;
+  summary.headline = "The process of the run was " + how;
+  summary.sentence = words.substr(0, words.find('\n'));
+  summary.details = "its process was " + how + ", and said:\n" + words;
+  return summary;
+}
+
+}  // namespace faultline::campaign
