@@ -30,7 +30,7 @@ ExitCode administer(std::string_view command, const ClientOptions& options,
   ClientSession session(command, options);
   return session.run([&](Env& env) {
     client::Admin admin(env, session.cluster());
-    const client::ClientResult<ExitCode> done = body({admin, [&] { return session.deadline(env); }});
+    const client::ClientResult<ExitCode> done = body({admin, [&] { return session.deadline(env); }, env.clock});
     if (done) return *done;
     const ClientError& error = done.error();
     if (error.is_transport() && error.transport == Errc::invalid_argument) return session.usage(error.transport.detail);
@@ -56,6 +56,34 @@ Result<TopicPartition> parse_partition(std::string_view text) {
   }
   const std::int32_t index = TRY(parse_number("a partition's number after the colon", text.substr(colon + 1)));
   return TopicPartition{std::string(text.substr(0, colon)), index};
+}
+
+client::ClientResult<std::set<TopicPartition>> named_partitions(const Administration& cluster,
+                                                                const std::vector<std::string>& names) {
+  std::set<TopicPartition> partitions;
+  for (const std::string& name : names) {
+    if (name.find(':') != std::string::npos) {
+      partitions.insert(TRY(parse_partition(name)));
+      continue;
+    }
+    const client::TopicMetadata topic = TRY(cluster.admin.describe_topic(name, cluster.deadline()));
+    for (const auto& [index, partition] : topic.partitions) partitions.insert({name, index});
+  }
+  return partitions;
+}
+
+client::ClientResult<std::set<TopicPartition>> existing_partitions(const Administration& cluster,
+                                                                   const std::vector<std::string>& names) {
+  std::set<TopicPartition> partitions = TRY(named_partitions(cluster, names));
+  std::map<std::string, std::int32_t> highest;
+  for (const TopicPartition& partition : partitions) highest[partition.topic] = partition.partition;
+  for (const auto& [name, index] : highest) {
+    const client::TopicMetadata topic = TRY(cluster.admin.describe_topic(name, cluster.deadline()));
+    if (!topic.partitions.contains(index)) {
+      return ClientError(protocol::ErrorCode::unknown_topic_or_partition, to_string(TopicPartition{name, index}));
+    }
+  }
+  return partitions;
 }
 
 Result<std::vector<std::int32_t>> parse_brokers(std::string_view text) {

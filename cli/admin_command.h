@@ -1,7 +1,8 @@
-// What the commands that administer a cluster have in common: config, leaders, quorum, reassign, topic.
+// What the commands that administer a cluster have in common: config, group, leaders, quorum, reassign, topic, transaction.
 #pragma once
 
 #include <functional>
+#include <set>
 #include <string_view>
 
 #include "broker/client/admin.h"
@@ -13,6 +14,7 @@ namespace faultline::cli {
 struct Administration {
   client::Admin& admin;
   std::function<Time()> deadline;  // of an operation that begins now
+  const Clock& clock;
 };
 
 /// Runs `body` and turns its error into a message and an exit code: `usage` for what makes no sense, else `failed`.
@@ -21,6 +23,12 @@ ExitCode administer(std::string_view command, const ClientOptions& options,
 
 /// "orders:3". Errors: invalid_argument.
 Result<TopicPartition> parse_partition(std::string_view text);
+/// Each name is TOPIC:PARTITION, or TOPIC for all of its partitions. Suspends.
+client::ClientResult<std::set<TopicPartition>> named_partitions(const Administration& cluster,
+                                                                const std::vector<std::string>& names);
+/// The same. Errors: UNKNOWN_TOPIC_OR_PARTITION unless all of them exist.
+client::ClientResult<std::set<TopicPartition>> existing_partitions(const Administration& cluster,
+                                                                   const std::vector<std::string>& names);
 /// "1,2,3", each a broker's number. Errors: invalid_argument.
 Result<std::vector<std::int32_t>> parse_brokers(std::string_view text);
 /// Errors: invalid_argument, with `what` was expected.

@@ -54,6 +54,70 @@ void add_topic(CLI::App& app, TopicOptions& options, Command& command) {
   grow->add_option("PARTITIONS", options.partitions, "How many there are to be")->required()->check(CLI::PositiveNumber);
 }
 
+CLI::Option* add_partitions(CLI::App& verb, std::vector<std::string>& partitions, const char* what) {
+  return verb.add_option("-t,--topic", partitions, what)->type_name("TOPIC[:PARTITION]")->allow_extra_args(false);
+}
+
+CLI::Option* add_state(CLI::App& verb, std::string& state, const std::vector<std::string>& states) {
+  return verb.add_option("--state", state, "Only those in this state")->transform(CLI::IsMember(states, CLI::ignore_case));
+}
+
+void add_reset_options(CLI::App& reset, GroupOptions& options) {
+  add_partitions(reset, options.partitions, "Default: all partitions for which the group has offsets");
+  CLI::Option* execute = reset.add_flag("--execute", options.execute, "Commit the new offsets");
+  reset.add_flag("--dry-run")->description("Only print them (default)")->excludes(execute);
+  CLI::App* where = reset.add_option_group("Where to")->require_option(1)->footer("");
+  ResetTarget& target = options.target;
+  where->add_flag("--to-earliest", target.earliest, "The start of each log");
+  where->add_flag("--to-latest", target.latest, "The end of each log");
+  where->add_option("--to-offset", target.offset, "This offset, or the nearest in the log")->check(CLI::NonNegativeNumber);
+  where->add_option("--shift-by", target.shift, "So many offsets forward, or back if negative");
+  where->add_option("--to-datetime", target.datetime, "The first record since 2026-01-31T12:00:00; UTC without a zone");
+  where->add_option("--by-duration", target.duration, "The first record of the last 90s, 15m or 2h");
+}
+
+void add_group(CLI::App& app, GroupOptions& options, Command& command) {
+  using Action = GroupOptions::Action;
+  CLI::App* sub = add_noun(app, "group", "List, describe or delete consumer groups, or reset their offsets");
+  const auto add = [&](const char* name, const char* what, Action action) {
+    CLI::App* verb = add_verb(*sub, name, what, options, command, action, &group_command);
+    if (action != Action::list) verb->add_option("GROUP", options.group)->required();
+    add_json(*verb, options.json);
+    return verb;
+  };
+  add_state(*add("list", "Print type, state and coordinator of each group", Action::list), options.state,
+            {"Empty", "Stable", "PreparingRebalance", "CompletingRebalance", "Assigning", "Reconciling"});
+  add("describe", "Print members, assignments, offsets and lag of a group", Action::describe);
+  add_reset_options(*add("reset-offsets", "Choose where a group without members goes on reading", Action::reset_offsets),
+                    options);
+  add_partitions(*add("delete", "Delete a group without members, and its offsets", Action::remove), options.partitions,
+                 "Delete only these offsets; the group may have members that read other topics");
+}
+
+void add_transaction(CLI::App& app, TransactionOptions& options, Command& command) {
+  using Action = TransactionOptions::Action;
+  CLI::App* sub = add_noun(app, "transaction", "List, describe or abort transactions, also those that hang");
+  const auto add = [&](const char* name, const char* what, Action action) {
+    CLI::App* verb = add_verb(*sub, name, what, options, command, action, &transaction_command);
+    add_json(*verb, options.json);
+    return verb;
+  };
+  const auto add_hanging = [&](CLI::App& verb) {
+    CLI::Option* hanging =
+        verb.add_flag("--hanging", options.hanging, "Those that are open in a partition and unknown to coordinators");
+    add_partitions(verb, options.partitions, "Look for them only here")->needs(hanging);
+    return hanging;
+  };
+  CLI::App* list = add("list", "Print state and coordinator of each transactional id", Action::list);
+  add_state(*list, options.state, {"Empty", "Ongoing", "PrepareCommit", "PrepareAbort", "CompleteCommit", "CompleteAbort"})
+      ->excludes(add_hanging(*list));
+  add("describe", "Print producer, age and partitions of a transaction", Action::describe)
+      ->add_option("ID", options.id, "Its transactional.id")
+      ->required();
+  CLI::App* aborting = add("abort", "Abort a transaction and fence its producer, or abort those that hang", Action::abort);
+  aborting->add_option("ID", options.id, "Its transactional.id")->excludes(add_hanging(*aborting)->needs("--topic"));
+}
+
 void add_config(CLI::App& app, ConfigOptions& options, Command& command) {
   using Action = ConfigOptions::Action;
   CLI::App* sub = add_noun(app, "config", "Get, set or unset the configuration of a topic or of brokers");
@@ -127,6 +191,8 @@ void add_client_options(CLI::App& sub, ClientOptions& options) {
 
 void add_admin_commands(CLI::App& app, AdminOptions& options, Command& command) {
   add_topic(app, options.topic, command);
+  add_group(app, options.group, command);
+  add_transaction(app, options.transaction, command);
   add_config(app, options.config, command);
   add_leaders(app, options.leaders, command);
   add_reassign(app, options.reassign, command);

@@ -1,13 +1,15 @@
-// Options and help of the commands that administer a cluster: topic, config, leaders, reassign, quorum.
+// Options and help of the commands that administer a cluster: topic, group, transaction, config, leaders, reassign, quorum.
 #pragma once
 
 #include <functional>
 
 #include "cli/config.h"
+#include "cli/group.h"
 #include "cli/leaders.h"
 #include "cli/quorum.h"
 #include "cli/reassign.h"
 #include "cli/topic.h"
+#include "cli/transaction.h"
 #include "reports/exit_code.h"
 
 namespace CLI {
@@ -21,6 +23,8 @@ using Command = std::function<ExitCode()>;
 
 struct AdminOptions {
   TopicOptions topic;
+  GroupOptions group;
+  TransactionOptions transaction;
   ConfigOptions config;
   LeadersOptions leaders;
   ReassignOptions reassign;

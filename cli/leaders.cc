@@ -15,15 +15,7 @@ using namespace client;
 ClientResult<std::optional<std::vector<TopicPartition>>> chosen(const Administration& cluster,
                                                                 const std::vector<std::string>& names) {
   if (names.empty()) return std::optional<std::vector<TopicPartition>>();
-  std::set<TopicPartition> partitions;  // named twice, it would be elected twice, and the second outcome hide the first
-  for (const std::string& name : names) {
-    if (name.find(':') != std::string::npos) {
-      partitions.insert(TRY(parse_partition(name)));
-      continue;
-    }
-    const TopicMetadata topic = TRY(cluster.admin.describe_topic(name, cluster.deadline()));
-    for (const auto& [index, partition] : topic.partitions) partitions.insert({name, index});
-  }
+  const std::set<TopicPartition> partitions = TRY(named_partitions(cluster, names));
   return std::optional(std::vector(partitions.begin(), partitions.end()));
 }
 

@@ -151,6 +151,9 @@ class Admin {
   /// Requires: config.validate() succeeds; `env` outlives this.
   Admin(const Env& env, ClusterConfig config, std::string_view name = "admin") : cluster_(env, std::move(config), name) {}
 
+  /// For GroupAdmin and TransactionAdmin, which share its connections.
+  Cluster& cluster() { return cluster_; }
+
   // Topics (admin_topics.cc).
 
   ClientResult<> create_topic(const NewTopic& topic, Time deadline, bool validate_only = false);

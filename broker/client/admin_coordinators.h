@@ -1,0 +1,45 @@
+// What the admin calls for groups and for transactions share: asking one coordinator about one id, and asking all coordinators.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "broker/client/cluster.h"
+
+namespace faultline::client {
+
+/// The error of the one entry that an answer about one id must have.
+template <class Entries>
+protocol::ErrorCode error_of_only(const Entries& entries) {
+  return entries.size() == 1 ? entries.front().error_code : protocol::ErrorCode::unknown_server_error;
+}
+
+/// The leader of each partition of an internal topic; empty if the topic has not been created yet. Suspends.
+/// Errors: COORDINATOR_NOT_AVAILABLE if a partition has no leader.
+ClientResult<std::map<std::int32_t, Leader>> coordinators_of(Cluster& cluster, const std::string& topic, Time deadline);
+
+/// The answers of all brokers that lead a partition of the internal `topic`, by broker. Asks again if a partition had no leader
+/// or got another meanwhile, because its ids would be missing without a sign. Suspends.
+template <class Request>
+ClientResult<std::map<std::int32_t, Answer<Request>>> ask_all_coordinators(Cluster& cluster, const std::string& topic,
+                                                                           const Request& request, Time deadline) {
+  using protocol::ErrorCode;
+  using Answers = std::map<std::int32_t, Answer<Request>>;
+  return cluster.retrying(deadline, [&]() -> ClientResult<Answers> {
+    Answers answers;
+    const auto before = TRY(coordinators_of(cluster, topic, deadline));
+    for (const auto& [index, leader] : before) {
+      if (answers.contains(leader.broker)) continue;
+      auto answer = TRY(cluster.call(leader.broker, request, {.deadline = deadline}));
+      if (answer.error_code != ErrorCode::none) return ClientError(answer.error_code, "broker " + std::to_string(leader.broker));
+      answers.emplace(leader.broker, std::move(answer));
+    }
+    const auto afterwards = TRY(coordinators_of(cluster, topic, deadline));
+    if (afterwards != before) return ClientError(ErrorCode::not_coordinator, "the leaders of " + topic + " keep changing");
+    return answers;
+  });
+}
+
+}  // namespace faultline::client

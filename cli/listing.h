@@ -1,0 +1,44 @@
+// Listing: rows that are put together once, and printed as a table for people or as JSON for programs.
+//
+// Group ids, client ids and the like are chosen by strangers. A table shows their control characters escaped, so that they cannot
+// steer the operator's terminal, and both forms replace bytes that are not UTF-8.
+#pragma once
+
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace faultline::cli {
+
+class Listing {
+ public:
+  /// The keys of each JSON object; in capitals they head the table.
+  explicit Listing(std::vector<std::string> keys) : keys_(std::move(keys)) {}
+
+  /// Requires: a cell for each key. A table shows what is null or empty as "-", and {"a": [0, 1]} as "a:0,1".
+  void add(const std::vector<nlohmann::ordered_json>& cells);
+  const nlohmann::ordered_json& rows() const { return rows_; }
+
+  void print(bool json) const;
+  /// The one row of this listing, and further listings: below it as tables, or inside it as arrays with the names given.
+  void print_with(const std::vector<std::pair<std::string, Listing>>& details, bool json) const;
+
+ private:
+  std::vector<std::string> keys_;
+  nlohmann::ordered_json rows_ = nlohmann::ordered_json::array();
+};
+
+template <class T>
+nlohmann::ordered_json cell_of(const std::optional<T>& value) {
+  return value.has_value() ? nlohmann::ordered_json(*value) : nlohmann::ordered_json();
+}
+
+/// What `map` has for `key`, or null.
+template <class Map>
+nlohmann::ordered_json cell_of(const Map& map, const typename Map::key_type& key) {
+  return map.contains(key) ? nlohmann::ordered_json(map.at(key)) : nlohmann::ordered_json();
+}
+
+}  // namespace faultline::cli
