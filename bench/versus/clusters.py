@@ -1,4 +1,4 @@
-"""Three processes on loopback, each broker and controller, of Faultline or of Apache Kafka, with default settings.
+"""Three processes on loopback, each broker and controller, of Faultline or of Apache Kafka. The judges use them too.
 
 The two differ in how a process is started. Everything else goes through Kafka's protocol, by the same commands for both.
 """
@@ -17,7 +17,7 @@ PATIENCE_SECONDS = 120
 
 
 class Failed(Exception):
-    """A measurement cannot go on."""
+    """A measurement cannot go on, or a judge has found a fault."""
 
 
 def run(*command):
@@ -45,8 +45,9 @@ def wait_for(what, attempt, interval=0.05):
 class Cluster:
     """A subclass has start(), start_again(node) and close(), and keeps `addresses` and `pids`, both by node."""
 
-    def __init__(self, program, directory):
-        self.program, self.directory = program, Path(directory)
+    def __init__(self, program, directory, settings=()):
+        """`settings` are KEY=VALUE, for all nodes."""
+        self.program, self.directory, self.settings = program, Path(directory), settings
         self.addresses, self.pids = {}, {}
 
     def bootstrap(self, without=None):
@@ -95,7 +96,7 @@ class Cluster:
 
 class Faultline(Cluster):
     def start(self):
-        self._command("up", "--brokers", len(NODES))
+        self._command("up", "--brokers", len(NODES), *(f"--config={setting}" for setting in self.settings))
         self._find_processes()
 
     def start_again(self, node):
@@ -126,10 +127,10 @@ class Kafka(Cluster):
     JVM = ["-Xms1G", "-Xmx1G", "-server", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-XX:InitiatingHeapOccupancyPercent=35",
            "-XX:+ExplicitGCInvokesConcurrent", "-XX:MaxInlineLevel=15"]
 
-    def __init__(self, program, directory, jars):
+    def __init__(self, program, directory, jars, settings=(), jvm=JVM):
         """Formats the data directories, so that start() does not pay for three more virtual machines."""
-        super().__init__(program, directory)
-        self.jars, self.processes = jars, {}
+        super().__init__(program, directory, settings)
+        self.jars, self.jvm, self.processes = jars, jvm, {}
         addresses = free_addresses(2 * len(NODES))
         self.addresses = dict(zip(NODES, addresses))
         controllers = dict(zip(NODES, addresses[len(NODES):]))
@@ -157,11 +158,12 @@ class Kafka(Cluster):
                     "listeners": f"PLAINTEXT://{self.addresses[node]},CONTROLLER://{controllers[node]}",
                     "controller.listener.names": "CONTROLLER",
                     "controller.quorum.voters": ",".join(f"{voter}@{address}" for voter, address in controllers.items())}
+        settings.update(setting.split("=", 1) for setting in self.settings)
         self._properties(node).write_text("".join(f"{key}={value}\n" for key, value in settings.items()))
-        run("java", "-cp", self.jars.class_path, "kafka.tools.StorageTool", "format", "--cluster-id", "AAAAAAAAAAAAAAAAAAAABg",
-            "--config", self._properties(node))
+        run("java", *self.jvm, "-cp", self.jars.class_path, "kafka.tools.StorageTool", "format",
+            "--cluster-id", "AAAAAAAAAAAAAAAAAAAABg", "--config", self._properties(node))
 
     def _launch(self, node):
-        command = ["java", *self.JVM, "-cp", self.jars.class_path, "kafka.Kafka", self._properties(node)]
+        command = ["java", *self.jvm, "-cp", self.jars.class_path, "kafka.Kafka", self._properties(node)]
         self.processes[node] = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         self.pids[node] = self.processes[node].pid

@@ -75,9 +75,9 @@ def now_ms():
     return time.time_ns() // 1_000_000
 
 
-def batch(value=b"v", timestamps=None, codec=0, producer=(-1, -1, -1)):
+def batch(value=b"v", timestamps=None, codec=0, producer=(-1, -1, -1), transactional=False):
     """A record for each timestamp. `producer` is id, epoch and first sequence."""
-    builder = DefaultRecordBatchBuilder(2, codec, False, *producer, 1 << 30)
+    builder = DefaultRecordBatchBuilder(2, codec, transactional, *producer, 1 << 30)
     for offset, timestamp in enumerate(timestamps or [now_ms()]):
         builder.append(offset, timestamp, None, value, [])
     return bytes(builder.build())
@@ -129,8 +129,9 @@ class Client:
         fields = "value", "read_only", "source", "sensitive", "synonyms", "type", "documentation"
         return {key: dict(zip(fields, rest)) for key, *rest in configs}
 
-    def produce(self, topic, records, acks=-1):
-        return self.call(0, 7, "shi[s[iy]]", [None, acks, 10_000, [[topic, [[0, records]]]]], "[s[ihqqq]]i")[0][0][1][0][1]
+    def produce(self, topic, records, acks=-1, transactional_id=None):
+        request = [transactional_id, acks, 10_000, [[topic, [[0, records]]]]]
+        return self.call(0, 7, "shi[s[iy]]", request, "[s[ihqqq]]i")[0][0][1][0][1]
 
     def fetch(self, topic):
         """The batches from offset 0 on, in version 18."""

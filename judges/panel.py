@@ -1,0 +1,78 @@
+"""All judges, in the order of the table."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from functools import partial
+
+from judges import admin_tools, frameworks, streams, suites, system_tests
+
+
+@dataclass
+class Judge:
+    run: Callable
+    checks: str
+    settings: tuple = ()  # of the brokers, the same for both systems
+
+
+JUDGES = {
+    "franz-go-groups": Judge(
+        partial(suites.franz_go, "-test.run=^TestGroupETL$"),
+        f"franz-go {suites.FRANZ_GO}, TestGroupETL: chains of groups (range, cooperative, KIP-848, static) lose and repeat nothing"),
+    "franz-go-transactions": Judge(
+        partial(suites.franz_go, "-test.run=^TestTxnEtl$"),
+        "TestTxnEtl: such chains in transactions"),
+    "franz-go-rest": Judge(
+        partial(suites.franz_go, "-test.skip=^(TestGroupETL|TestTxnEtl)$"),
+        "all other tests of its package kgo, of which many need no broker"),
+    "kafka-python": Judge(
+        suites.kafka_python,
+        f"the integration tests of kafka-python {suites.KAFKA_PYTHON}: admin calls, consumers, producers",
+        ("num.partitions=4",)),
+    "copier": Judge(
+        system_tests.copier,
+        "TransactionalMessageCopier with random aborts: the copy has each record once, in order"),
+    "verifiable-classic": Judge(
+        partial(system_tests.verifiable, "classic"),
+        "VerifiableProducer and VerifiableConsumer: a classic group reads all that was acknowledged, and never behind a commit"),
+    "verifiable-kip-848": Judge(
+        partial(system_tests.verifiable, "consumer"),
+        "the same with `group.protocol=consumer`"),
+    "compaction": Judge(
+        system_tests.compaction,
+        "LogCompactionTester: the log shrinks, and each key keeps its last value or stays deleted",
+        ("log.segment.bytes=1048576", "log.cleaner.backoff.ms=1000")),
+    "java-client": Judge(
+        system_tests.java_client,
+        "ProducerPerformance in transactions, ConsumerPerformance, ClientCompatibilityTest"),
+    "group-tools": Judge(
+        admin_tools.group_tools,
+        "`kafka-groups.sh` and `kafka-consumer-groups.sh` on both kinds of group; Kafka's formatters on `__consumer_offsets`"),
+    "transaction-tools": Judge(
+        admin_tools.transaction_tools,
+        "`kafka-transactions.sh` finds and aborts a hanging transaction; Kafka's formatter on `__transaction_state`",
+        ("transaction.partition.verification.enable=false",)),
+    "topic-tools": Judge(
+        admin_tools.topic_tools,
+        "`kafka-topics.sh`, `kafka-reassign-partitions.sh`, `kafka-configs.sh`, `kafka-get-offsets.sh`, `kafka-acls.sh`"),
+    "streams-eos": Judge(
+        partial(streams.eos_test, ""),
+        f"StreamsEosTest of Kafka Streams {streams.EOS_VERSION} on two instances: each minimum and sum is right"),
+    "streams-eos-complex": Judge(
+        partial(streams.eos_test, "-complex"),
+        "the same through a repartition topic, with maxima and counts"),
+    "word-count": Judge(
+        streams.word_count,
+        "`examples/word-count` counts each word once"),
+    "connect": Judge(
+        frameworks.connect,
+        "two workers of Kafka Connect with an exactly-once source: no gap and no repetition when a task moves"),
+    "flink-incrementing": Judge(
+        partial(frameworks.flink, "INCREMENTING"),
+        f"Flink {frameworks.FLINK} copies a topic exactly once through restarts; it probes for transactions that were left open"),
+    "flink-pooling": Judge(
+        partial(frameworks.flink, "POOLING"),
+        "the same with transactional ids that are used again; it lists the open transactions"),
+    "spark": Judge(
+        frameworks.spark,
+        f"Spark {frameworks.SPARK} writes a topic and copies it, as a batch and as a stream"),
+}
