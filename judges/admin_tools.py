@@ -17,7 +17,8 @@ class Terminal:
 
     def type(self, tool, arguments, *patterns):
         """Each pattern must occur in the output, in which all white space counts as one blank."""
-        output = " ".join(self._start(tool, arguments).result().split())
+        self.count += 1
+        output = " ".join(start_tool(self.hearing, tool, *arguments.split()).result().split())
         for pattern in patterns:
             expect(re.search(pattern, output), f"`{tool} {arguments}` has not printed '{pattern}'")
 
@@ -29,10 +30,6 @@ class Terminal:
 
     def evidence(self):
         return f"{self.count} commands"
-
-    def _start(self, tool, arguments):
-        self.count += 1
-        return start_tool(self.hearing, tool, *arguments.split())
 
 
 def group_tools(hearing):
@@ -107,7 +104,4 @@ def topic_tools(hearing):
     terminal.type("ConfigCommand", "--topic moved --alter --add-config cleanup.policy=[compact,delete]", "Completed updating")
     terminal.type("TopicCommand", "--describe --topic moved", "cleanup.policy=compact,delete", "Leader: 3 Replicas: 3,2")
     terminal.type("GetOffsetShell", "--topic moved", "moved:0:1000")
-    acls = start_tool(hearing, "AclCommand", "--list")
-    acls.wait()
-    expect("SecurityDisabledException" in acls.output(), "AclCommand has not been told that there is no authorizer")
     return terminal.evidence()

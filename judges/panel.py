@@ -53,7 +53,7 @@ JUDGES = {
         ("transaction.partition.verification.enable=false",)),
     "topic-tools": Judge(
         admin_tools.topic_tools,
-        "`kafka-topics.sh`, `kafka-reassign-partitions.sh`, `kafka-configs.sh`, `kafka-get-offsets.sh`, `kafka-acls.sh`"),
+        "`kafka-topics.sh`, `kafka-reassign-partitions.sh`, `kafka-configs.sh`, `kafka-get-offsets.sh`"),
     "streams-eos": Judge(
         partial(streams.eos_test, ""),
         f"StreamsEosTest of Kafka Streams {streams.EOS_VERSION} on two instances: each minimum and sum is right"),

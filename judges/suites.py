@@ -48,6 +48,9 @@ def fetch_kafka_python():
                 "xxhash", "zstandard")
         prepare(python, "-m", "pip", "download", "--no-binary=kafka-python", "--dest", folder, f"kafka-python=={KAFKA_PYTHON}")
         prepare("tar", "-xf", f"{sources}.tar.gz", "-C", folder)
+    # The source package lacks two files of its tests. The second starts brokers, which is not needed here.
+    (sources / "test" / "__init__.py").touch()
+    (sources / "test" / "service.py").write_text("ExternalService = SpawnedService = lambda *_: None\n")
     return python, sources
 
 

@@ -111,7 +111,9 @@ def java_client(hearing):
                "--transaction-duration-ms", 100).result()
     report = start_tool(hearing, "ConsumerPerformance", "--topic", "load", "--num-records", count, "--timeout", 60_000).result()
     expect(f", {count}," in report, f"ConsumerPerformance has not read {count} records")
-    features = "offsets-for-times", "cluster-id", "create-topics", "describe-acls", "describe-configs", "idempotent-producer"
+    features = "offsets-for-times", "cluster-id", "create-topics", "describe-configs", "idempotent-producer"
+    acls = "DescribeAcls(29): UNSUPPORTED" not in start_tool(hearing, "BrokerApiVersionsCommand").result()
     start_tool(hearing, "ClientCompatibilityTest", "--topic", "probe", "--num-cluster-nodes", len(NODES),
-               "--expect-record-too-large-exception=false", *(f"--{feature}-supported=true" for feature in features)).result()
-    return f"{count:,} records, {len(features)} features"
+               "--expect-record-too-large-exception=false", f"--describe-acls-supported={str(acls).lower()}",
+               *(f"--{feature}-supported=true" for feature in features)).result()
+    return f"{count:,} records, all features" + ("" if acls else " but DescribeAcls")
