@@ -41,8 +41,6 @@ struct GroupDescription {
 
 class GroupAdmin {
  public:
-  using Offsets = std::map<TopicPartition, std::int64_t>;
-
   /// Requires: `admin` outlives this.
   explicit GroupAdmin(Admin& admin) : cluster_(admin.cluster()) {}
 

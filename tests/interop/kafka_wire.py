@@ -25,14 +25,17 @@ def fields_of(layout):
             start = end
 
 
+def write_varint(number):
+    return bytes([number]) if number < 128 else bytes([number % 128 + 128]) + write_varint(number // 128)
+
+
 def write_field(field, value, flexible):
     if field in "bhiq":
         return struct.pack(">" + field, value)
     if field == "u":
         return value
     count = -1 if value is None else len(value)
-    assert not flexible or count < 127, "a longer length takes several bytes"
-    length = bytes([count + 1]) if flexible else struct.pack(">h" if field == "s" else ">i", count)
+    length = write_varint(count + 1) if flexible else struct.pack(">h" if field == "s" else ">i", count)
     if value is None:
         return length
     if field in "sy":
@@ -71,6 +74,11 @@ def read(layout, stream, flexible):
     return values
 
 
+def frame(key, version, layout, values, flexible=False):
+    header = write("hhis", [key, version, 1, "test"], False) + b"\0" * flexible
+    return write_field("y", header + write(layout, values, flexible), False)
+
+
 def now_ms():
     return time.time_ns() // 1_000_000
 
@@ -91,9 +99,8 @@ class Client:
         self.address = host, int(port)
 
     def call(self, key, version, layout, values, answer_layout, flexible=False):
-        request = write("hhis", [key, version, 1, "test"], False) + b"\0" * flexible + write(layout, values, flexible)
         with socket.create_connection(self.address, timeout=30) as peer, peer.makefile("rb") as stream:
-            peer.sendall(write_field("y", request, False))
+            peer.sendall(frame(key, version, layout, values, flexible))
             answer = io.BytesIO(read_field("y", stream, False))
         read("i", answer, flexible)
         return read(answer_layout, answer, flexible)

@@ -1,4 +1,4 @@
-"""Each attack of attacks.py beside a canary: a client that writes a record and reads it back, a hundred times a second.
+"""Each attack of attacks*.py beside a canary: a client that writes a record and reads it back, a hundred times a second.
 
 The canary's p99 stays below 100 ms, the broker's memory below the budget that it states, and the broker starts again afterwards.
 ATTACK_SECONDS=5 runs the long version. The short one may share its machine with other tests. So it allows for the delays of a
@@ -21,6 +21,7 @@ import types
 import unittest
 
 import attacks
+import attacks_on_coordinators
 import wire
 from attacker import Attacker
 from broker import FAULTLINE, Broker, wait_until
@@ -31,7 +32,7 @@ SECONDS = float(os.environ.get("ATTACK_SECONDS", 0.2))
 ATTEMPTS = 1 if LONG else 4
 P99_SECONDS_MAX = 0.1
 # Below the defaults, so that a short attack reaches them.
-SETTINGS = ("queued.max.request.bytes=104857600", "log.cache.bytes=16777216")
+SETTINGS = ("queued.max.request.bytes=104857600", "log.cache.bytes=16777216", *attacks_on_coordinators.SETTINGS)
 CANARY_VALUE = b"tweet" * 200
 
 
