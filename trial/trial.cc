@@ -30,6 +30,7 @@
 #include "trial/retention_probe.h"
 #include "trial/setup_load.h"
 #include "trial/sole_topic.h"
+#include "trial/transaction_probe.h"
 
 namespace faultline::trial {
 namespace {
@@ -258,6 +259,8 @@ class Trial {
     if (!at_work_) return;
     for (const auto& host : hosts_) host->tick();
     if (drawn_.scenario.checks.invariants) cluster_probe_.look(running_servers(hosts_));
+    const bool calm = state_.stopping || (!core_ && nemesis_->in_force().empty());
+    if (drawn_.scenario.checks.invariants) transactions_.look(state_, running_servers(hosts_), calm);
     if (options_.on_glance) options_.on_glance(glance_at(state_, running_servers(hosts_), nemesis_->in_force()));
     world_.schedule(after(world_.now(), tick_interval), [this] { tick(); });
   }
@@ -501,6 +504,7 @@ class Trial {
   LogProbe probe_;
   ClusterProbe cluster_probe_;
   RetentionProbe retention_;
+  TransactionProbe transactions_;
   Hosts hosts_;
   std::vector<std::unique_ptr<Client>> clients_;
   std::map<std::string, sim::NodeId> nodes_;

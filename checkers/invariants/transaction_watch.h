@@ -1,0 +1,56 @@
+// No transaction stays open past its timeout (KIP-98, KIP-890). Clients notice the opposite late, as consumers that stand still.
+//
+//   hanging-transaction   a partition has a transaction open that its coordinator will never end
+//   transaction-overdue   a coordinator has had the time to end a transaction, and has not
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <span>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "base/time.h"
+#include "base/topic_partition.h"
+#include "checkers/verdict.h"
+
+namespace faultline::checkers {
+
+/// A transaction that is ongoing or prepared, as its coordinator has it.
+struct CoordinatedTransaction {
+  std::string transactional_id;
+  std::int64_t producer_id = -1;
+  std::int64_t started_ms = -1;
+  Duration timeout{};
+  bool prepared = false;
+  std::vector<TopicPartition> partitions;
+};
+
+/// A transaction without a marker, as a partition's leader has it.
+struct OpenTransaction {
+  TopicPartition partition;
+  std::int64_t producer_id = -1;
+  std::int64_t first_offset = 0;
+};
+
+/// Requires: `coordinated` is of all coordinators, and of the same moment.
+std::vector<Finding> check_open_transactions(std::span<const OpenTransaction> open,
+                                             std::span<const CoordinatedTransaction> coordinated);
+
+class TransactionWatch {
+ public:
+  /// For broken connections to be noticed and replaced.
+  static constexpr Duration marker_time_max = 10s;
+  static constexpr Duration timeout_slack = 500ms;
+
+  /// The cluster is whole, and no fault is in force.
+  std::vector<Finding> observe_calm(Time now, std::span<const CoordinatedTransaction> coordinated);
+  /// It is not: times count anew.
+  void observe_trouble() { first_seen_.clear(); }
+
+ private:
+  std::map<std::tuple<std::int64_t, std::int64_t, bool>, Time> first_seen_;  // by producer, start and phase
+};
+
+}  // namespace faultline::checkers
