@@ -5,8 +5,10 @@
 #include "base/endian.h"
 #include "broker/protocol/batch_builder.h"
 #include "broker/protocol/create_topics.h"
+#include "broker/protocol/describe_log_dirs.h"
 #include "broker/protocol/fetch.h"
 #include "broker/protocol/frame.h"
+#include "broker/protocol/incremental_alter_configs.h"
 #include "broker/protocol/produce.h"
 
 namespace faultline::bench {
@@ -107,6 +109,26 @@ Result<> KafkaLoad::create_topic(const std::string& topic, Durability durability
   TRY(send_frame(frame_of(create_topics_version, request)));
   const auto answer = TRY(decode_answer<CreateTopicsResponse>(TRY(receive_frame()), create_topics_version));
   return check(answer.topics.at(0).error_code, "create topic");
+}
+
+Result<> KafkaLoad::configure_topic(const std::string& topic, const std::vector<std::pair<std::string, std::string>>& settings) {
+  constexpr protocol::Version version = 1;
+  constexpr std::int8_t topic_resource = 2;
+  protocol::IncrementalAlterConfigsRequest request;
+  request.resources.push_back({topic_resource, topic, {}});
+  for (const auto& [key, value] : settings) request.resources.back().configs.push_back({.name = key, .value = value});
+  TRY(send_frame(frame_of(version, request)));
+  const auto answer = TRY(decode_answer<protocol::IncrementalAlterConfigsResponse>(TRY(receive_frame()), version));
+  return check(answer.responses.at(0).error_code, "configure topic");
+}
+
+Result<std::int64_t> KafkaLoad::clean_end(const std::string& topic) {
+  constexpr protocol::Version version = 4;
+  protocol::DescribeLogDirsRequest request;
+  request.topics.emplace().push_back({topic, {0}});
+  TRY(send_frame(frame_of(version, request)));
+  const auto answer = TRY(decode_answer<protocol::DescribeLogDirsResponse>(TRY(receive_frame()), version));
+  return answer.results.at(0).topics.at(0).partitions.at(0).compaction.clean_end;
 }
 
 Result<> KafkaLoad::receive_produced() {

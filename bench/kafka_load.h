@@ -33,6 +33,9 @@ class KafkaLoad {
 
   /// One partition. Errors: invalid_argument, with what the broker says.
   Result<> create_topic(const std::string& topic, Durability durability);
+  Result<> configure_topic(const std::string& topic, const std::vector<std::pair<std::string, std::string>>& settings);
+  /// Up to which offset the topic is compacted.
+  Result<std::int64_t> clean_end(const std::string& topic);
   /// Produces `batch` `count` times with acks=-1, `in_flight` at once.
   Result<> produce(const std::string& topic, const Batch& batch, std::size_t count, std::size_t in_flight);
   /// The same, one at a time. Returns: how long each took from the first byte sent to the answer, in seconds.

@@ -4,3 +4,4 @@ if(TARGET fuzz_log_recovery)
   target_include_directories(fuzz_log_recovery PRIVATE ${PROJECT_SOURCE_DIR}/tests/log)  # the scripted disk
 endif()
 faultline_fuzzer(producer_checkpoint ${PROJECT_SOURCE_DIR}/fuzz/producer_checkpoint.cc DEPS log)
+faultline_fuzzer(compaction ${PROJECT_SOURCE_DIR}/fuzz/compaction.cc DEPS log)

@@ -34,6 +34,8 @@ class ScriptedDisk : public Disk {
     failing_ = {call, code};
     partial_bytes_ = partial_bytes;
   }
+  /// After so many calls all others fail.
+  std::optional<int> calls_left;
   /// Files can grow by only this many more bytes; a truncation gives nothing back.
   std::optional<std::size_t> space_left;
   /// The fsync trap: after a failed sync the pages count as clean, though they are not on the disk.
@@ -201,6 +203,7 @@ class ScriptedDisk : public Disk {
   };
 
   Result<> maybe_fail(DiskCall call) {
+    if (calls_left && --*calls_left < 0) return Error(Errc::io_error, {}, true);
     if (!failing_.has_value() || failing_->first != call) return {};
     const Errc code = failing_->second;
     failing_.reset();

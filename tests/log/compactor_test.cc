@@ -1,0 +1,235 @@
+// Compaction of a log on a disk: what is read afterwards, and what is left when any call of the disk fails.
+#include "broker/log/compactor.h"
+
+#include <catch2/catch.hpp>
+
+#include "base/random.h"
+#include "keyed_batches.h"
+#include "log_fixture.h"
+
+using namespace faultline;
+using namespace faultline::testing;
+
+namespace {
+
+struct CompactedLog : LogFixture {
+  using Table = std::map<std::string, std::string>;
+
+  CompactorBudget budget;
+  CompactionProgress progress;
+
+  CompactedLog() {
+    config.segment_bytes = 400;
+    config.deletes = false;
+    config.compaction = compaction::Policy{.delete_retention_ms = 100, .dirty_ppm_min = 0};
+    REQUIRE(open().has_value());
+  }
+  void write(const std::string& records, std::int64_t timestamp = 1000) {
+    REQUIRE(append_stable(keyed_batch(records, {}, timestamp).bytes()).has_value());
+  }
+  void fill() {
+    for (int i = 0; i < 14; ++i) write("a=" + std::to_string(i) + " k" + std::to_string(i % 9) + (i > 10 ? "" : "=1"));
+  }
+  Compactor compactor() {
+    return Compactor(*log, {[this] { return log->last_stable_offset(log->log_end()); }, [] { return true; }});
+  }
+  Result<> compact() {
+    log->close_active_segment();
+    Result<> done;
+    in_fiber([&] { done = compactor().run(budget, progress); }, 1h);
+    CHECK(log->check_invariants().value_or("").empty());
+    return done;
+  }
+  std::vector<protocol::BatchView> batches() {
+    std::vector<protocol::BatchView> all;
+    for (std::int64_t offset = log->log_start(); offset < log->log_end(); offset = all.back().next_offset()) {
+      const ReadResult found = read(offset).value();
+      for (const Slice& bytes : found.batches) all.push_back(protocol::BatchView::parse(bytes).value());
+    }
+    return all;
+  }
+  static void apply(Table& table, const protocol::BatchView& batch) {
+    const std::vector<protocol::Record> records = protocol::read_records(batch).value();
+    for (const protocol::Record& record : records) {
+      const std::string key(as_text(record.key->bytes()));
+      table.erase(key);
+      if (record.value) table[key] = as_text(record.value->bytes());
+    }
+  }
+  /// What a reader of committed records makes of the log.
+  Table table() {
+    Table made;
+    for (const protocol::BatchView& batch : batches()) {
+      const bool aborted = log->producers().transactions().aborted_at(batch.producer_id(), batch.last_offset()) != nullptr;
+      if (!batch.is_control() && !aborted) apply(made, batch);
+    }
+    return made;
+  }
+  std::uint64_t segment_file_bytes() {
+    std::uint64_t bytes = 0;
+    for (const std::string& path : disk.paths()) bytes += path.find(".log") == path.npos ? 0 : disk.bytes_of(path).size();
+    return bytes;
+  }
+  void restart(bool power_loss) {
+    crash();
+    disk.calls_left.reset();
+    if (power_loss) disk.lose_power();
+    REQUIRE(open(LogOpen::existing).has_value());
+  }
+};
+
+}  // namespace
+
+TEST_CASE_METHOD(CompactedLog, "compactor: segments are joined, their files go, and a restart knows what is clean") {
+  for (int i = 0; i < 30; ++i) write("a=" + std::to_string(i));
+  REQUIRE(compact().has_value());
+  CHECK(shown(batches()) == "29:a=29");
+  CHECK(batches().size() == 2);
+  CHECK(log->segment_count() == 2);
+  CHECK(segment_file_bytes() == log->size_bytes());
+  restart(true);
+  CHECK(compactor().plan().reason == compaction::Reason::none);
+  write("b=1");
+  restart(true);
+  CHECK(shown(batches()) == "29:a=29 30:b=1");
+}
+
+TEST_CASE("compactor: whichever call of the disk fails, or is the last before a crash, the table stays") {
+  enum Then { goes_on, killed, power_loss };
+  for (const Then then : {goes_on, killed, power_loss}) {
+    bool done = false;
+    for (int calls = 0; !done; ++calls) {
+      CAPTURE(then, calls);
+      CompactedLog node;
+      node.fill();
+      const CompactedLog::Table before = node.table();
+      node.disk.calls_left = calls;
+      done = node.compact().has_value();
+      CHECK(node.progress.failure.has_value() == !done);
+      node.disk.calls_left.reset();
+      if (then != goes_on) node.restart(then == power_loss);
+      REQUIRE(node.table() == before);
+      REQUIRE(node.compact().has_value());
+      node.pass(1s);
+      REQUIRE(node.compact().has_value());
+      CHECK(node.segment_file_bytes() == node.log->size_bytes());
+      node.restart(true);
+      REQUIRE(shown(node.batches()) == "11:k5=1 13:k6=1 15:k7=1 17:k8=1 19:k0=1 21:k1=1 26:a=13");
+    }
+  }
+}
+
+TEST_CASE("compactor: a compacted log is not truncated, and a crash while it starts over leaves all or nothing") {
+  bool done = false;
+  for (int calls = 0; !done; ++calls) {
+    CompactedLog node;
+    node.fill();
+    REQUIRE(node.compact().has_value());
+    node.in_fiber([&] { CHECK(node.log->truncate_to(4).error() == Errc::invalid_argument); });
+    node.disk.calls_left = calls;
+    node.in_fiber([&] { done = node.log->start_over_at(0).has_value(); });
+    node.restart(false);
+    if (!done && node.log->log_end() == 28) continue;
+    node.write("z=1");
+    node.restart(true);
+    CHECK(shown(node.batches()) == "0:z=1");
+  }
+}
+
+TEST_CASE_METHOD(CompactedLog, "compactor: a follower goes on in the middle of a filler") {
+  CompactedLog follower;
+  follower.write("a=0");
+  for (int i = 0; i < 4; ++i) write("a=" + std::to_string(i));
+  REQUIRE(compact().has_value());
+  REQUIRE(follower.log->append_as_follower(concatenate(read(1)->batches)).has_value());
+  follower.settle();
+  follower.restart(true);
+  CHECK(shown(follower.batches()) == "0:a=0 3:a=3");
+}
+
+TEST_CASE_METHOD(CompactedLog, "compactor: consumers and searches by time step over emptied batches") {
+  REQUIRE(
+      append_stable(keyed_batch("a=1", {.producer_id = 7, .producer_epoch = 0, .base_sequence = 0}, 9000).bytes()).has_value());
+  write("a=2", 8000);
+  write("a=3", 2000);
+  REQUIRE(compact().has_value());
+  in_fiber([&] {
+    CHECK(log->read_records(0, {3, 1})->next_offset == 3);
+    CHECK(log->find_max_timestamp(3).value()->batch_offset == 2);
+    CHECK(!log->find_timestamp(3000, 3).value());
+  });
+}
+
+TEST_CASE_METHOD(CompactedLog, "compactor: damage ends the pass, and is reported instead of being copied") {
+  fill();
+  restart(false);
+  disk.bytes_of(first_segment)[70] ^= 1;
+  CHECK(compact().error() == Errc::corrupt);
+  CHECK(log->take_damage());
+  CHECK(disk.exists(first_segment));
+}
+
+TEST_CASE_METHOD(CompactedLog, "compactor: a pass keeps to its rate") {
+  fill();
+  const Time began = clock.now();
+  budget.bytes_per_second = static_cast<std::int64_t>(log->size_bytes());
+  REQUIRE(compact().has_value());
+  CHECK(clock.now() - began > 2s);
+  CHECK(clock.now() - began < 3s);
+}
+
+TEST_CASE_METHOD(CompactedLog, "compactor: retention applies only if the policy has delete too") {
+  fill();
+  REQUIRE(compact().has_value());
+  pass(1h);
+  in_fiber([&] {
+    CHECK(log->apply_retention(28).value() == 0);
+    config.deletes = true;
+    REQUIRE(log->configure(config).has_value());
+    REQUIRE(log->apply_retention(28).has_value());
+  });
+  restart(true);
+  CHECK(log->log_start() == 28);
+}
+
+TEST_CASE("compactor: random writes, transactions, failing passes and crashes end with exactly the committed table") {
+  for (std::uint64_t seed = 1; seed <= 25; ++seed) {
+    CAPTURE(seed);
+    RandomStream draws = RandomSource(seed).stream("test");
+    CompactedLog node;
+    node.budget.map.bytes_max = 100 + draws.below(600);
+    CompactedLog::Table committed;
+    for (int step = 0; step < 60; ++step) {
+      std::string records;
+      for (std::uint64_t left = 1 + draws.below(4); left > 0; --left) {
+        records += " k" + std::to_string(draws.below(12));
+        if (draws.chance({3, 4})) records += "=" + std::to_string(step);
+      }
+      const std::int64_t producer = draws.between(-1, 1);
+      const bool commit = producer < 0 || draws.chance({1, 2});
+      const protocol::BatchView batch =
+          keyed_batch(records, {.producer_id = producer, .producer_epoch = 0, .transactional = producer >= 0});
+      REQUIRE(node.append_stable(batch.bytes()).has_value());
+      node.disk.calls_left = static_cast<int>(draws.below(150));
+      if (draws.chance({1, 3})) static_cast<void>(node.compact());
+      node.disk.calls_left.reset();
+      if (draws.chance({1, 8})) node.restart(step % 2 == 0);
+      if (producer >= 0)
+        REQUIRE(node.append_stable(protocol::marker_batch(producer, 0, {.commit = commit}, 0).bytes()).has_value());
+      if (commit) CompactedLog::apply(committed, batch);
+      node.pass(30ms);
+      REQUIRE(node.table() == committed);
+    }
+    node.budget = {};
+    node.log->note_high_watermark(node.log->log_end());
+    node.log->expire_producers(0s);
+    REQUIRE(node.compact().has_value());
+    node.pass(1s);
+    REQUIRE(node.compact().has_value());
+    std::int64_t records = 0;
+    for (const protocol::BatchView& batch : node.batches()) records += batch.is_control() ? 0 : batch.count();
+    CHECK(records == std::ssize(committed));
+    CHECK(node.table() == committed);
+    CHECK(node.log->producers().transactions().aborted_count() == 0);
+  }
+}
