@@ -71,3 +71,9 @@ TEST_CASE("producer invariants: a batch that is remembered must not be called ou
   again.epoch = 1;
   CHECK_FALSE(check_refusal(1, "t-0", again, batches(0, 4)).has_value());
 }
+
+TEST_CASE("producer invariants: a marker is not remembered, and one of a later epoch ends the memory of the batches before") {
+  CHECK(check({batch(0), {.producer_id = 7, .epoch = 0}}, {batch(0)}).empty());
+  CHECK(check({batch(0), {.producer_id = 7, .epoch = 0}}, {}).size() == 1);
+  CHECK(check({batch(0), {.producer_id = 7, .epoch = 1}}, {}).empty());
+}

@@ -116,6 +116,9 @@ TEST_CASE("producer: idle ones expire, but not with an open transaction") {
   CHECK(log.states.entries().at(2).transaction_start == 1);
   log.append(Log::marker(2, 0));
   log.states.expire(Time(1s) + 24h, 24h);
+  CHECK(log.states.entries().size() == 1);  // the marker may still be cut off
+  log.states.transactions().watermark_reached(3);
+  log.states.expire(Time(1s) + 24h, 24h);
   CHECK(log.states.entries().empty());
 }
 

@@ -81,13 +81,13 @@ TEST_CASE("produce: at a limit on producers the known ones go on, and a new one 
   });
 }
 
-TEST_CASE("producer ids: transactions are refused") {
+TEST_CASE("producer ids: a transactional id has to be brought to its coordinator") {
   BrokerWorld broker;
   broker.as_client([](Env& env) {
     RawClient client(env);
     protocol::InitProducerIdRequest request;
     request.transactional_id = "payments";
-    REQUIRE(client.call(request, 4).error_code == ErrorCode::transactional_id_authorization_failed);
+    REQUIRE(client.call(request, 4).error_code == ErrorCode::not_coordinator);
     request.transactional_id = "";
     REQUIRE(client.call(request, 4).error_code == ErrorCode::invalid_request);
   });

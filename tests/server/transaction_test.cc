@@ -1,0 +1,214 @@
+// Transactions on the wire: what each version of the requests is told, and what consumers see.
+#include "cluster_world.h"
+#include "requests.h"
+
+namespace faultline {
+namespace {
+
+void with_one_coordinator(BrokerConfig& config) {
+  config.transaction_state_log_num_partitions = config.offsets_topic_num_partitions = 1;
+}
+
+/// A producer with a transactional id, at its coordinator.
+struct Transactor {
+  Transactor(Env& world, const Endpoint& any) : env(world), node(find(env, any)), client(env, {node.host, 9092}) {
+    create_topic(client, "t", 3);
+    rest();
+    init();
+  }
+
+  static protocol::FindCoordinatorResponse find(Env& env, const Endpoint& any) {
+    return RawClient(env, any).call(protocol::FindCoordinatorRequest{"x", 1, {}}, 3);
+  }
+  void rest(Duration time = 1s) { sleep_until(after(env.clock.now(), time)).value(); }
+  void init() {
+    const auto answer = client.call(protocol::InitProducerIdRequest{"x", 20'000}, 4);
+    REQUIRE(answer.error_code == ErrorCode::none);
+    id = answer.producer_id;
+    epoch = answer.producer_epoch;
+  }
+  std::vector<ErrorCode> add(const std::vector<std::int32_t>& partitions, Version version = 3) {
+    const auto answer = client.call(protocol::AddPartitionsToTxnRequest{{}, "x", id, epoch, {{"t", partitions}}}, version);
+    std::vector<ErrorCode> codes;
+    for (const auto& result : answer.results_by_topic_v3_and_below.at(0).results_by_partition)
+      codes.push_back(result.partition_error_code);
+    return codes;
+  }
+  protocol::ProduceRequest request(std::int32_t sequence, std::int32_t partition = 0) const {
+    protocol::ProduceRequest made = produce_request(
+        "t", partition,
+        batch_of({"v"}, 1000, {.producer_id = id, .producer_epoch = epoch, .base_sequence = sequence, .transactional = true}));
+    made.transactional_id = "x";
+    return made;
+  }
+  ErrorCode write(std::int32_t sequence, Version version = 12) {
+    return only(client.call(request(sequence), version)).error_code;
+  }
+  ErrorCode end(bool commit, Version version = 5) {
+    const auto answer = client.call(protocol::EndTxnRequest{"x", id, epoch, commit}, version);
+    if (answer.producer_id >= 0) epoch = answer.producer_epoch;
+    return answer.error_code;
+  }
+  protocol::FetchResponse::Topic::Partition read_committed(std::int64_t offset = 0, std::int32_t wait_ms = 500) {
+    protocol::FetchRequest fetch = fetch_request("t", 0, offset, {.max_wait_ms = wait_ms});
+    fetch.isolation_level = 1;
+    return only(client.call(fetch, fetch_by_name));
+  }
+  protocol::DescribeTransactionsResponse::Transaction described(const std::string& name = "x") {
+    return client.call(protocol::DescribeTransactionsRequest{{name}}, 0).transaction_states.at(0);
+  }
+  protocol::MetadataResponse::Topic::Partition partition_elsewhere() {
+    const auto partitions = metadata_of(client, {"t"}).topics.at(0).partitions;
+    return partitions.at(partitions.at(0).leader_id == node.node_id ? 1 : 0);
+  }
+
+  Env& env;
+  protocol::FindCoordinatorResponse node;
+  RawClient client;
+  std::int64_t id = -1;
+  std::int16_t epoch = -1;
+};
+
+void on_one_broker(const std::function<void(Transactor&)>& body, bool verifies = true) {
+  BrokerConfig config = test_config();
+  with_one_coordinator(config);
+  config.transaction_partition_verification_enable = verifies;
+  BrokerWorld(config).as_client([&](Env& env) {
+    Transactor producer(env, broker_address);
+    body(producer);
+  });
+}
+
+}  // namespace
+
+TEST_CASE("transactions: read_committed waits at an open transaction, and is told which ones were aborted") {
+  on_one_broker([](Transactor& producer) {
+    REQUIRE(producer.write(0) == ErrorCode::none);
+    const Time before = producer.env.clock.now();
+    const auto open = producer.read_committed();
+    CHECK(producer.env.clock.now() - before >= 500ms);
+    CHECK(open.records.empty());
+    CHECK(open.last_stable_offset == 0);
+    CHECK(open.high_watermark == 1);
+    protocol::ListOffsetsRequest offsets;
+    offsets.isolation_level = 1;
+    offsets.topics.push_back({"t", {{.timestamp = latest}}});
+    CHECK(producer.client.call(offsets, 8).topics.at(0).partitions.at(0).offset == 0);
+
+    REQUIRE(producer.end(false) == ErrorCode::none);
+    REQUIRE(producer.write(0) == ErrorCode::none);  // at once: it waits for the marker inside the broker
+    REQUIRE(producer.end(true) == ErrorCode::none);
+    const auto second = producer.read_committed(2);
+    CHECK(second.last_stable_offset == 4);
+    CHECK(second.aborted_transactions.value().empty());
+    const auto aborted = producer.read_committed().aborted_transactions.value();
+    CHECK(aborted == decltype(aborted){{producer.id, 0}});
+    CHECK(!only(producer.client.call(fetch_request("t", 0, 0), fetch_by_name)).aborted_transactions);
+  });
+}
+
+TEST_CASE("transactions: below Produce 12 a write is accepted only between AddPartitionsToTxn and the marker") {
+  on_one_broker([](Transactor& producer) {
+    CHECK(producer.add({0, 9}) == std::vector{ErrorCode::operation_not_attempted, ErrorCode::unknown_topic_or_partition});
+    CHECK(producer.write(0, 10) == ErrorCode::invalid_txn_state);
+    CHECK(producer.add({0}).at(0) == ErrorCode::none);
+    CHECK(producer.write(0, 11) == ErrorCode::none);
+    CHECK(producer.end(true, 4) == ErrorCode::none);
+    producer.rest();
+    CHECK(producer.write(1, 11) == ErrorCode::transaction_abortable);
+  });
+}
+
+TEST_CASE("transactions: a batch does not overtake a first one that has to be sent again") {
+  on_one_broker([](Transactor& producer) {
+    CHECK(producer.write(1) == ErrorCode::out_of_order_sequence_number);
+    REQUIRE(set_config(producer.client, "t", "max.message.bytes", "70") == ErrorCode::none);  // markers are larger, and pass
+    REQUIRE(producer.end(false, 4) == ErrorCode::none);
+    CHECK(only(producer.client.call(producer.request(0, 1), 11)).error_code == ErrorCode::not_enough_replicas);
+    REQUIRE(producer.add({1}).at(0) == ErrorCode::none);
+    CHECK(only(producer.client.call(producer.request(1, 1), 11)).error_code == ErrorCode::out_of_order_sequence_number);
+    CHECK(only(producer.client.call(producer.request(0, 1), 11)).error_code == ErrorCode::none);
+  });
+}
+
+TEST_CASE("transactions: a timeout or a successor aborts and fences, with the code that each version knows") {
+  const bool by_timeout = GENERATE(false, true);
+  on_one_broker([&](Transactor& producer) {
+    REQUIRE(producer.write(0) == ErrorCode::none);
+    by_timeout ? producer.rest(20s) : producer.init();
+    producer.epoch = 0;
+    CHECK(producer.read_committed().aborted_transactions.value().size() == 1);
+    CHECK(producer.write(1) == ErrorCode::invalid_producer_epoch);
+    CHECK(producer.add({0}, 1).at(0) == ErrorCode::invalid_producer_epoch);
+    CHECK(producer.end(true, 2) == ErrorCode::producer_fenced);
+  });
+}
+
+TEST_CASE("transactions: an operator finds a hanging one and aborts it, and cannot commit it") {
+  const auto body = [](Transactor& producer) {
+    REQUIRE(producer.write(0, 11) == ErrorCode::none);
+    const auto in_partition = [&] {
+      return producer.client.call(protocol::DescribeProducersRequest{{{"t", {0}}}}, 0)
+          .topics.at(0)
+          .partitions.at(0)
+          .active_producers.at(0);
+    };
+    CHECK(in_partition().current_txn_start_offset == 0);
+    CHECK(producer.described().transaction_state == "Empty");
+    const auto mark = [&](bool commit) {
+      const protocol::WriteTxnMarkersRequest request{{{producer.id, producer.epoch, commit, {{"t", {0}}}, INT32_MAX}}};
+      return producer.client.call(request, 1).markers.at(0).topics.at(0).partitions.at(0).error_code;
+    };
+    CHECK(mark(true) == ErrorCode::cluster_authorization_failed);
+    CHECK(mark(false) == ErrorCode::none);
+    CHECK(in_partition().coordinator_epoch == 0);
+    CHECK(producer.read_committed().last_stable_offset == 2);
+  };
+  on_one_broker(body, false);
+}
+
+TEST_CASE("transactions: they are listed by state, producer, age and name, and end also if their topic is gone") {
+  on_one_broker([](Transactor& producer) {
+    REQUIRE(producer.write(0) == ErrorCode::none);
+    REQUIRE(producer.client.call(protocol::AddOffsetsToTxnRequest{"x", producer.id, producer.epoch, "g"}, 3).error_code ==
+            ErrorCode::none);
+    producer.rest();
+    const auto list = [&](const protocol::ListTransactionsRequest& request) { return producer.client.call(request, 2); };
+    CHECK(list({{"Ongoing"}, {producer.id}, 500, "x|y"}).transaction_states.size() == 1);
+    CHECK(list({{"Odd", "Dead"}, {}, -1, {}}).unknown_state_filters == std::vector<std::string>{"Odd"});
+    CHECK(list({{"Empty"}, {}, -1, {}}).transaction_states.empty());
+    CHECK(list({{}, {1}, -1, {}}).transaction_states.empty());
+    CHECK(list({{}, {}, 5000, {}}).transaction_states.empty());
+    CHECK(list({{}, {}, -1, "y"}).transaction_states.empty());
+    CHECK(list({{}, {}, -1, "("}).error_code == ErrorCode::invalid_regular_expression);
+    CHECK(producer.described("y").error_code == ErrorCode::transactional_id_not_found);
+    CHECK(producer.described().topics.size() == 2);
+    REQUIRE(delete_topic(producer.client, "t") == ErrorCode::none);
+    REQUIRE(producer.end(true) == ErrorCode::none);
+    producer.rest();
+    CHECK(producer.described().transaction_state == "CompleteCommit");
+  });
+}
+
+TEST_CASE(
+    "transactions: pipelined writes keep their order while a coordinator elsewhere is asked, and markers wait for a leader") {
+  ClusterWorld cluster(brokers, with_one_coordinator);
+  protocol::MetadataResponse::Topic::Partition far;
+  cluster.as_client([&](Env& env) {
+    Transactor producer(env, ClusterWorld::address(1));
+    far = producer.partition_elsewhere();
+    RawClient leader(env, ClusterWorld::address(far.leader_id));
+    for (std::int32_t i = 0; i < 5; ++i) leader.send(producer.request(i, far.partition_index), 12);
+    for (std::int32_t i = 0; i < 5; ++i) CHECK(only(leader.receive<protocol::ProduceResponse>(12)).base_offset == i);
+    cluster.begin_stop(far.leader_id);
+    producer.rest(5s);
+    CHECK(producer.end(true) == ErrorCode::none);
+    producer.rest(60s);
+    CHECK(producer.described().transaction_state == "PrepareCommit");
+  });
+  cluster.start(far.leader_id);
+  cluster.world.run_for(2s);
+  CHECK(cluster.broker(far.leader_id).replicas().partition("t", far.partition_index).value()->last_stable_offset() == 6);
+}
+
+}  // namespace faultline

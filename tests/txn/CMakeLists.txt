@@ -1,0 +1,1 @@
+faultline_test(txn DEPS txn)

@@ -1,0 +1,87 @@
+// Random requests of all that ever held an id, so zombies and late copies too, between timeouts and failovers, across the end of
+// the epochs. In version 2 a producer's id and epoch name one transaction, which the model follows.
+#include <set>
+
+#include "desk.h"
+
+namespace faultline::txn {
+namespace {
+
+struct RandomHistory : Desk {
+  using Name = std::pair<std::int64_t, int>;
+
+  std::vector<Producer> holders;
+  std::map<Name, std::set<TopicPartition>> added;
+  std::map<Name, bool> told;    // what clients were answered
+  std::map<Name, bool> marked;  // what markers said
+  bool sound = true;
+
+  void hand_out(const Outcome<Producer>& answer) {
+    if (!answer || *answer == holders.back()) return;
+    sound &= answer->epoch < exhausted_epoch && Name(answer->id, answer->epoch) > Name(holders.back().id, holders.back().epoch);
+    holders.push_back(*answer);
+  }
+
+  void mark() {
+    for (const Decision& decision : write_markers()) {
+      const Transaction& ended = decision.transaction;
+      const Name name(ended.producer.id, ended.producer.epoch - (ended.bumped ? 1 : 0));
+      sound &= marked.emplace(name, ended.commits()).second && std::ranges::equal(ended.partitions, added[name]);
+    }
+  }
+
+  void act() {
+    const Producer asking =
+        holders[holders.size() - 1 - (random.chance({1, 3}) ? random.below(std::min<std::size_t>(holders.size(), 3)) : 0)];
+    const Name name(asking.id, asking.epoch);
+    const bool coin = random.chance({1, 2});
+    switch (random.below(8)) {
+      case 0: return hand_out(init(coin ? asking : Producer()));
+      case 1: return pass(6s);
+      case 2: return load();
+      case 3: return mark();
+      case 4: {
+        const Outcome<Producer> next = end(asking, coin, 2);
+        if (next) sound &= told.emplace(name, coin).first->second == coin;
+        return hand_out(next);
+      }
+      default:
+        if (add(asking, coin) != ErrorCode::none) return;
+        sound &= asking == holders.back() && !told.contains(name);
+        added[name].insert({"t", coin});
+    }
+  }
+
+  bool holds(std::uint64_t seed, Exhibits exhibits) {
+    commons.exhibits = exhibits;
+    random = RandomStream(seed);
+    holders = {start_at(exhausted_epoch - 4)};
+    for (int i = 0; i < 120; ++i) act();
+    pass(10s);
+    mark();
+    for (const auto& [name, partitions] : added) sound &= marked.contains(name) && marked[name] == told[name];
+    for (const auto& [name, committed] : told) sound &= !committed || marked[name];
+    if (exhibits.none()) fail_over();
+    return sound;
+  }
+};
+
+bool all_histories_hold(Exhibits exhibits) {
+  for (std::uint64_t seed = 1; seed <= 300; ++seed) {
+    if (!RandomHistory().holds(seed, exhibits)) return false;
+  }
+  return true;
+}
+
+}  // namespace
+
+TEST_CASE("txn: each transaction gets its markers once, on all of its partitions, and they say what its client was told") {
+  CHECK(all_histories_hold({}));
+  for (const Exhibit exhibit :
+       {Exhibit::kafka_6119, Exhibit::kafka_17754, Exhibit::redpanda_6018, Exhibit::prepare_not_resumed}) {
+    CAPTURE(card_of(exhibit).name);
+    CHECK(!all_histories_hold({exhibit}));
+  }
+}
+
+}  // namespace faultline::txn
