@@ -1,0 +1,224 @@
+
+const GUTTER = 110;  // pixels for the names of lanes, and for the axes of plots
+
+// One drawing of the space-time diagram. Positions come from time and lane. Labels are placed in the order of their importance,
+// and one that finds no free place is left to the tooltip.
+class Drawing {
+  // `shown`: what the filters leave: {lanes, messages, operations, marks, faults}.
+  constructor(svg, scale, shown) {
+    Object.assign(this, {scale, shown, begin: scale.timeAt(0), end: scale.timeAt(1), taken: [], rows: new Map()});
+    this.width = Math.max(svg.parentElement.clientWidth, 700);
+    this.top = steps.length ? 92 : 4;
+    this.bottom = this.top + 14;
+    for (const lane of shown.lanes) {
+      const height = lane.client || shown.lanes.length > 12 ? 46 : 76;
+      this.rows.set(lane.name, this.bottom + height / 2);
+      this.bottom += height;
+    }
+    svg.replaceChildren();
+    svg.setAttribute("viewBox", `0 0 ${this.width} ${this.bottom + 24}`);
+    add(add(svg, "clipPath", {id: "plot-area"}), "rect", {x: GUTTER, width: this.width - GUTTER, height: this.bottom + 24});
+    this.frame = add(svg, "g");
+    [this.back, this.middle, this.front] = [0, 1, 2].map(() => add(svg, "g", {"clip-path": "url(#plot-area)"}));
+  }
+
+  draw() {
+    const {lanes, faults, marks, operations} = this.shown;
+    const pieces = this.scale.pieces.filter(piece => this.sees(piece.begin, piece.end)).map(piece => this.inView(piece));
+    pieces.forEach(piece => this.drawAxis(piece));
+    lanes.forEach(lane => this.drawLane(lane));
+    this.drawSteps(steps.filter(step => this.sees(step.at)));
+    for (const kind of ["loss", "election", "isr"]) marks.forEach(mark => mark.kind === kind && this.drawMark(mark));
+    faults.forEach(fault => this.drawFault(fault));
+    operations.forEach(operation => operation.offending && this.drawOperation(operation));
+    operations.forEach(operation => operation.offending || this.drawOperation(operation));
+    marks.forEach(mark => mark.kind === "phase" && this.drawPhase(mark));
+    pieces.forEach(piece => this.drawTraffic(piece));
+    this.drawOmissions();
+  }
+
+  x(time) {
+    return GUTTER + this.scale.share(time) * (this.width - GUTTER);
+  }
+
+  sees(begin, end = begin) {
+    return end >= this.begin && begin <= this.end;
+  }
+
+  // The part of a stretch of time that is in view, with its pixels.
+  inView(stretch) {
+    const [begin, end] = [Math.max(stretch.begin, this.begin), Math.min(stretch.end, this.end)];
+    return {gap: stretch.gap, begin, end, x: this.x(begin), width: this.x(end) - this.x(begin)};
+  }
+
+  // Takes a box if it is free. Returns: whether it was.
+  claim(left, right, y) {
+    const free = !this.taken.some(box => box.left < right && left < box.right && Math.abs(box.y - y) < 12);
+    if (free) this.taken.push({left, right, y});
+    return free;
+  }
+
+  // Writes `text` beside x, at the first of the `heights` that has room.
+  label(text, style, x, heights) {
+    const width = text.length * (style.startsWith("minor") ? 5.6 : 6.7) + 4;
+    for (const y of heights) {
+      const fits = left => left >= GUTTER && left + width <= this.width && this.claim(left, left + width, y);
+      const left = [x + 4, x - width].find(fits);
+      if (left === undefined) continue;
+      const place = left > x ? {x: left} : {x: x - 4, "text-anchor": "end"};
+      add(this.front, "text", {class: `label ${style}`, y, ...place}, text);
+      return;
+    }
+  }
+
+  drawAxis({gap, begin, end, x, width}) {
+    const y = this.bottom + 16;
+    const write = (text, at) => {
+      const [left, right] = [at - text.length * 3.3, at + text.length * 3.3];
+      if (right <= this.width && this.claim(left, right, y)) add(this.frame, "text", {class: "tick", x: at, y}, text);
+    };
+    if (width < 1) return;
+    if (gap) add(this.frame, "rect", {class: "gap", x, width, y: this.top, height: this.bottom - this.top});
+    if (gap && width < 200) {
+      if (width > 36) add(this.frame, "text", {class: "tick", x: x + width / 2, y: this.bottom - 4}, durationText(end - begin));
+      return;
+    }
+    const {step, times} = roundTimes(begin, end, Math.max(width / 70, 2.5));
+    for (const time of times) {
+      add(this.frame, "path", {class: "grid", d: `M${this.x(time)} ${this.top}V${this.bottom + 4}`});
+      write(timeText(time, step), this.x(time));
+    }
+  }
+
+  drawLane({name, client}) {
+    const y = this.rows.get(name);
+    add(this.frame, "text", {class: `lane ${client ? "client" : "server"}`, x: GUTTER - 10, y: y + 4}, clipped(name, 15));
+    add(this.frame, "path", {class: "life", d: `M${GUTTER} ${y}H${this.width}`});
+  }
+
+  // Each link of the chain has a badge where it happened, and a thread from there to its sentence above the lanes.
+  drawSteps(seen) {
+    const width = Math.min(280, this.width / seen.length);
+    let free = 0;
+    seen.forEach((step, i) => {
+      const left = clamp(this.x(step.at) - width / 2, free, this.width - (seen.length - i) * width);
+      free = left + width;
+      const box = add(this.frame, "foreignObject", {x: left + 2, y: 0, width: Math.max(width - 4, 1), height: 70});
+      const caption = box.appendChild(document.createElement("div"));
+      caption.className = `caption ${step.kind}`;
+      add(add(caption, "p"), "b", {}, `${step.number} `).after(step.text);
+      const y = this.rows.get(step.node) ?? this.top + 10;
+      let x = this.x(step.at);
+      while (!this.claim(x - 10, x + 10, y + 4)) x += 4;
+      const [foot, knee] = [clamp(x, left + 14, free - 14), (70 + this.top) / 2];
+      add(this.frame, "path", {class: `thread ${step.kind}`, d: `M${foot} 70C${foot} ${knee} ${x} ${knee} ${x} ${this.top}V${y}`});
+      addBadge(this.front, step, x, y);
+    });
+  }
+
+  drawFault(fault) {
+    if (!this.sees(fault.begin, fault.end)) return;
+    const {x, width} = this.inView(fault);
+    const family = faultFamily(fault);
+    const half = {process: 9, disk: 12, network: 15}[family];  // bands that overlap stay visible
+    for (const y of fault.lanes.length ? fault.lanes.map(lane => this.rows.get(lane)).filter(Boolean) : [this.top + 10]) {
+      const box = {class: `band ${family}`, x, y: y - half, width: Math.max(width, 3), height: 2 * half, rx: 3};
+      explainFault(add(this.back, "rect", box), fault);
+      this.label(faultName(fault), family, x + 9, [y + 4, y + 26, y - 19]);
+    }
+  }
+
+  drawMark(mark) {
+    if (!this.sees(mark.at)) return;
+    const [x, y] = [this.x(mark.at), this.rows.get(mark.lane)];
+    const minor = mark.kind === "event";
+    const size = minor ? 3.5 : 7;
+    const d = `M${x} ${y - size}l${size} ${size}l-${size} ${size}l-${size} -${size}z`;
+    const shape = add(this.front, "path", {class: `mark ${mark.kind}`, d});
+    this.front.prepend(explained(shape, mark.at, () => [mark.lane, timeText(mark.at, 1e-6), mark.text]));
+    if (!minor) this.label(mark.text, mark.kind, x, [y - 16, y + 25, y - 29]);
+    else if (!this.shown.messages.length) this.label(clipped(mark.text, 44), "minor", x, [y - 9, y + 17, y - 22]);
+  }
+
+  drawPhase(mark) {
+    if (!this.sees(mark.at)) return;
+    const line = add(this.back, "path", {class: "phase", d: `M${this.x(mark.at)} ${this.top}V${this.bottom}`});
+    explained(line, mark.at, () => [mark.text, timeText(mark.at)]);
+    this.label(mark.text.split(":")[0], "minor", this.x(mark.at), [this.top + 12]);
+  }
+
+  drawOperation(operation) {
+    const {lane, begin, end, text, offending, outcome} = operation;
+    if (!this.sees(begin, end)) return;
+    const {x, width} = this.inView(operation);
+    const y = this.rows.get(lane);
+    const box = {x, y: y - 4, width: Math.max(width, offending ? 6 : 1), height: 8, rx: 2};
+    const bar = add(offending ? this.middle : this.back, "rect", {class: `operation ${offending ? "offending" : outcome}`, ...box});
+    explained(bar, begin, () => [lane, `${timeText(begin, 1e-6)}, took ${durationText(end - begin)}`, text]);
+    if (offending) this.label(clipped(text, 52), "offending", x + width, [y + 22, y - 14]);
+    else if (width > 50 && !run.messages.items.length) this.label(clipped(text, width / 5.6), "minor", x - 4, [y - 8]);
+  }
+
+  // As many arrows as a stretch of time has room for: routine goes first. The others leave a tick on the lane of their sender.
+  drawTraffic({gap, begin, end, width}) {
+    const within = at => at >= begin && at < end;
+    const enters = message => begin === this.begin && message.sent < begin && message.arrived > begin;
+    const all = this.shown.messages.filter(message => within(message.sent) || enters(message));
+    const room = gap && width < 200 ? 0 : width / 4;
+    const tones = ["offending", "error", "plain", "routine"];
+    while (tones.length > 1 && all.filter(message => tones.includes(message.tone)).length > room) tones.pop();
+    const roomy = width > 30 * all.length;
+    for (const tone of tones) {
+      all.forEach(message => message.tone === tone && this.drawMessage(message, tone !== "routine" || roomy));
+    }
+    const ticks = all.filter(message => !tones.includes(message.tone))
+      .map(message => `M${Math.round(this.x(message.sent))} ${this.rows.get(message.from) - 3}v6`);
+    add(this.frame, "path", {class: "traffic", d: distinct(ticks).join("")});
+    const events = this.shown.marks.filter(mark => mark.kind === "event" && within(mark.at));
+    if (events.length <= room) events.forEach(mark => this.drawMark(mark));
+  }
+
+  // A message that never arrived ends halfway, in a cross. One that a fault held up is dotted.
+  drawMessage(message, labelled) {
+    const {from, to, sent, arrived, kind, gist, tone} = message;
+    const lost = arrived === undefined;
+    const [x0, y0] = [this.x(sent), this.rows.get(from)];
+    const [x1, y1] = lost ? [x0 + 10, y0 + Math.sign(this.rows.get(to) - y0) * 32] : [this.x(arrived), this.rows.get(to)];
+    const late = arrived - sent > 30 * typicalTime;
+    const arrow = add(this.middle, "g", {class: `message ${tone}${lost ? " lost" : late ? " late" : ""}`});
+    const d = from === to ? `M${x0} ${y0}Q${(x0 + x1) / 2} ${y0 - 24} ${x1} ${y1}` : `M${x0} ${y0}L${x1} ${y1}`;
+    const angle = from === to ? 70 : (Math.atan2(y1 - y0, x1 - x0) * 180) / Math.PI;
+    const transform = `translate(${x1} ${y1}) rotate(${angle})`;
+    add(arrow, "path", {class: "grip", d});
+    add(arrow, "path", {class: "shaft", d});
+    add(arrow, "path", {d: lost ? "M-3 -3l6 6m0 -6l-6 6" : "M-1 0l-6 -2v4z", transform});
+    const fate = lost ? "never arrived" : `arrived after ${durationText(arrived - sent)}`;
+    explained(arrow, sent, () => [`${kind}: ${from} → ${to}`, `sent at ${timeText(sent, 1e-6)}, ${fate}`, indented(message.text)]);
+    if (!labelled || late || from === to) return;
+    const along = Math.min(0.6, 36 / Math.abs(y1 - y0));
+    this.label(`${kind} ${gist}`, `minor ${tone}`, x0 + (x1 - x0) * along, [y0 + (y1 - y0) * along + 4]);
+  }
+
+  // The page of a long run holds only what is near the decisive instants. The rest must not look like silence.
+  drawOmissions() {
+    const reach = Math.min(run.messages.reach, run.operations.reach, run.faults.reach);
+    const edges = [-Infinity, ...run.instants, Infinity];
+    for (let i = 1; i < edges.length; ++i) {
+      const omitted = {begin: edges[i - 1] + reach, end: edges[i] - reach};
+      if (omitted.end <= omitted.begin || !this.sees(omitted.begin, omitted.end)) continue;
+      const {x, width} = this.inView(omitted);
+      if (width < 200) continue;
+      add(this.back, "path", {class: "phase", d: `M${x} ${this.bottom - 1}h${width}`});
+      add(this.back, "text", {class: "tick omitted", x: x + width / 2, y: this.bottom - 5}, "details are left out of this page here");
+    }
+  }
+}
+
+// A decoded message with a line for each element of a list of structs.
+function indented(text) {
+  let depth = 0;
+  return text.replace(/\[\{|\}\]|\}, \{/g, found => {
+    depth = Math.max(0, depth + ({"[{": 1, "}]": -1}[found] ?? 0));
+    return found === "}]" ? found : `${found.slice(0, -1)}\n${"  ".repeat(depth)}{`;
+  });
+}

@@ -1,0 +1,98 @@
+
+// The logs of all replicas at the decisive instants, side by side. All panels share one axis of offsets. It is logarithmic
+// between the offsets at which something differs: five lost records must be visible beside a thousand that survived.
+const PANEL = {width: 400, left: 84, right: 366, top: 16, row: 40};
+const logWords = run.log.quorum
+  ? {epoch: "term", watermark: "end of what is committed", offset: "index"}
+  : {epoch: "epoch", watermark: "high watermark", offset: "offset"};
+
+function offsetAxis(snapshots) {
+  const borders = snapshots.flatMap(snapshot => snapshot.replicas).flatMap(replica => [
+    replica.start, replica.end, replica.durable, replica.watermark, ...replica.epochs.map(epoch => epoch.start),
+    ...(replica.lostUntil ? [replica.lostFrom, replica.lostUntil] : []),
+  ]);
+  const offsets = distinct([...borders, ...run.log.offsets]).sort((a, b) => a - b);
+  let size = 0;
+  const places = new Map(offsets.map((offset, i) => [offset, (size += i && 1 + Math.log(offset - offsets[i - 1]))]));
+  return offset => PANEL.left + ((PANEL.right - PANEL.left) * places.get(offset)) / (size || 1);
+}
+
+const offsetRange = (from, until) => (until - from === 1 ? `${from}` : `${from}–${until - 1}`);
+
+function replicaText(replica) {
+  return [
+    `log start ${replica.start}, log end ${replica.end}, synced below ${replica.durable}`,
+    `${logWords.watermark} ${replica.watermark}`,
+    ...replica.epochs.map(({epoch, start}) => `${logWords.epoch} ${epoch} from ${logWords.offset} ${start}`),
+  ].join("\n");
+}
+
+function drawReplica(svg, replica, snapshot, x, y) {
+  const {node, role, start, end, durable, watermark, epochs, lostFrom, lostUntil} = replica;
+  const row = add(svg, "g", {class: `replica ${role}`});
+  const standing = role + (snapshot.isr.includes(node) ? ", in ISR" : "");
+  const box = (from, until, more) => add(row, "rect", {x: x(from), y, width: x(until) - x(from), height: 18, ...more});
+  explained(row, snapshot.at, () => [`${node}: ${standing}`, timeText(snapshot.at, 1e-6), replicaText(replica)]);
+  add(row, "text", {class: "name", y: y + 8}, node);
+  add(row, "text", {class: "minor", y: y + 20}, standing);
+  epochs.forEach(({epoch, start: first}, i) => {
+    const [from, until] = [Math.max(first, start), Math.min(epochs[i + 1]?.start ?? end, end)];
+    if (until <= from) return;
+    box(from, until, {class: "records", fill: epochColour(epoch)});
+    const name = [`${logWords.epoch} ${epoch}`, `${epoch}`].find(text => text.length * 6.5 < x(until) - x(from));
+    if (name) add(row, "text", {class: "inside", x: (x(from) + x(until)) / 2, y: y + 13}, name);
+  });
+  if (durable < end) box(Math.max(durable, start), end, {class: "unsynced", y: y + 14, height: 4});
+  if (lostUntil) {
+    box(lostFrom, lostUntil, {class: "truncated"});
+    const middle = clamp((x(lostFrom) + x(lostUntil)) / 2, PANEL.left + 36, PANEL.right - 20);
+    add(row, "text", {class: "inside loss", x: middle, y: y + 30}, `lost ${offsetRange(lostFrom, lostUntil)}`);
+  }
+  add(row, "path", {class: "watermark", d: `M${x(watermark)} ${y + 18}v-19l-3 -5h6l-3 5`});
+  if (watermark !== end) add(row, "text", {class: "minor", x: x(watermark) + 5, y: y - 2}, watermark);
+  add(row, "text", {class: "minor", x: x(end) + 4, y: y + 13}, end);
+}
+
+function drawSnapshot(snapshot, x, isLast) {
+  const figure = add(byId("snapshots"), "figure");
+  const caption = add(figure, "figcaption");
+  for (const step of snapshot.steps) add(caption, "b", {class: step.kind}, step.number);
+  add(caption, "time", {}, timeText(snapshot.at));
+  const losers = snapshot.replicas.filter(replica => replica.lostUntil).map(replica => replica.node);
+  const operation = run.operations.items.find(it => it.offending && it.end === snapshot.at);
+  const otherwise = losers.length ? `${losers.join(", ")} lost the end of the log` : operation?.text ?? "";
+  caption.append(clipped(snapshot.steps[0]?.text ?? (isLast ? "what survived" : otherwise), 110));
+  const height = PANEL.top + PANEL.row * snapshot.replicas.length;
+  const svg = add(figure, "svg", {viewBox: `0 0 ${PANEL.width} ${height + 8}`, role: "img"});
+  svg.ariaLabel = snapshot.replicas.map(replica => `${replica.node}, ${replica.role}: ${replicaText(replica)}`).join(". ");
+  for (const offset of run.log.offsets.slice(0, 1)) {
+    add(svg, "path", {class: "thread violation", d: `M${x(offset)} 6V${height - 6}`});
+    add(svg, "text", {class: "inside offending", x: x(offset), y: height + 4}, `${logWords.offset} ${offset}`);
+  }
+  snapshot.replicas.forEach((replica, i) => drawReplica(svg, replica, snapshot, x, PANEL.top + PANEL.row * i));
+}
+
+// Instants at which nothing differs share a panel.
+function distinctSnapshots() {
+  const panels = [];
+  for (const snapshot of run.log.snapshots.items) {
+    const isr = run.log.leaders.items.findLast(decided => decided.at <= snapshot.at)?.isr ?? [];
+    const look = JSON.stringify([snapshot.replicas, isr]);
+    if (panels.at(-1)?.look !== look) panels.push({...snapshot, isr, look, steps: []});
+    panels.at(-1).steps.push(...steps.filter(step => Math.abs(step.at - snapshot.at) < 1e-10));
+  }
+  return panels;
+}
+
+function drawReplicas() {
+  const section = byId("replicas");
+  const snapshots = distinctSnapshots();
+  section.hidden = !snapshots.length;
+  section.querySelector("h2").textContent = `What each replica of ${run.log.name} held`;
+  const x = offsetAxis(snapshots);
+  for (const snapshot of snapshots) drawSnapshot(snapshot, x, snapshot === snapshots.at(-1));
+  const legend = section.querySelector(".legend");
+  const keys = {watermark: logWords.watermark, unsynced: "not synced yet", truncated: "truncated or lost since the panel before"};
+  for (const [key, text] of Object.entries(keys)) add(legend, "span", {class: `key ${key}`}, text);
+  add(legend, "span", {}, "The number after a log is its end. Lengths are not to scale.");
+}
