@@ -20,6 +20,7 @@ enum class ConfigSource : std::int8_t {
   started_with = 4,
   built_in = 5,
   logger = 6,
+  group = 8,
 };
 
 class ConfigSources {

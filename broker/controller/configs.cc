@@ -30,6 +30,10 @@ Outcome<> check_place(const metadata::ClusterImage& image, ConfigScope scope, co
     if (image.topic(name) != nullptr) return {};
     return Refusal(ErrorCode::unknown_topic_or_partition, fmt::format("there is no topic '{}'", name));
   }
+  if (scope == ConfigScope::group) {
+    if (!name.empty() && name.size() <= INT16_MAX) return {};
+    return Refusal(ErrorCode::invalid_request, "the group id is empty or too long");
+  }
   if (name.empty()) return {};
   for (const auto& [id, broker] : image.brokers()) {
     if (std::to_string(id) == name) return {};

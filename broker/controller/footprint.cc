@@ -43,6 +43,9 @@ Footprint Footprint::of(const metadata::ClusterImage& image) {
   const auto add_broker = [&](const std::string& name) {
     all.add_settings(name, image.config(metadata::ConfigScope::broker, name));
   };
+  for (const auto& [resource, values] : image.configs()) {
+    if (resource.first == metadata::ConfigScope::group) all.add_settings(resource.second, values);
+  }
   add_broker("");
   for (const auto& [id, broker] : image.brokers()) add_broker(std::to_string(id));
   return all;

@@ -9,11 +9,12 @@
 
 namespace faultline::control {
 
-/// Errors: INVALID_REQUEST (neither a topic nor a broker).
+/// Errors: INVALID_REQUEST (not a topic, a broker or a group).
 inline Outcome<metadata::ConfigScope> scope_of(std::int8_t resource_type) {
   const auto scope = static_cast<metadata::ConfigScope>(resource_type);
-  if (scope == metadata::ConfigScope::topic || scope == metadata::ConfigScope::broker) return scope;
-  return Refusal(ErrorCode::invalid_request, "only topics and brokers can be configured");
+  using metadata::ConfigScope;
+  if (scope == ConfigScope::topic || scope == ConfigScope::broker || scope == ConfigScope::group) return scope;
+  return Refusal(ErrorCode::invalid_request, "only topics, brokers and groups can be configured");
 }
 
 /// An answer for each resource: that of `alter`.

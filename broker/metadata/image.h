@@ -62,6 +62,7 @@ class ClusterImage {
 
   /// The values that were set for the resource, without defaults.
   const ConfigValues& config(ConfigScope scope, std::string_view name) const;
+  const std::map<std::pair<ConfigScope, std::string>, ConfigValues>& configs() const { return configs_; }
 
   std::int64_t next_producer_id() const { return producer_ids_.next_producer_id; }
   const ProducerIdsRecord& producer_ids() const { return producer_ids_; }

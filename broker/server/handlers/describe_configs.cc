@@ -4,6 +4,7 @@
 #include <set>
 
 #include "broker/config/config_sources.h"
+#include "broker/config/group_config.h"
 #include "broker/server/handlers/handler.h"
 #include "broker/server/handlers/own_resources.h"
 
@@ -13,6 +14,7 @@ namespace {
 // Numbers of the protocol (org.apache.kafka.common.config.ConfigResource and ConfigEntry name them).
 constexpr auto topic_resource = static_cast<std::int8_t>(metadata::ConfigScope::topic);
 constexpr auto broker_resource = static_cast<std::int8_t>(metadata::ConfigScope::broker);
+constexpr auto group_resource = static_cast<std::int8_t>(metadata::ConfigScope::group);
 
 using protocol::DescribeConfigsRequest;
 using Description = protocol::DescribeConfigsResponse::Resource::Config;
@@ -100,6 +102,19 @@ Outcome<> describe_broker(Broker& broker, const std::string& name, Describer& de
   return {};
 }
 
+Outcome<> describe_group(Broker& broker, const std::string& name, Describer& describer) {
+  if (name.empty()) return Refusal(ErrorCode::invalid_request, "the group id is empty");
+  const ConfigSources sources(broker.config(), broker.image());
+  const metadata::ConfigValues& overrides = broker.image().config(metadata::ConfigScope::group, name);
+  for (const auto& key : group_config_table().keys()) {
+    Values values = sources.of_broker_key(*broker_config_table().find("group." + std::string(key.name)));
+    if (const auto own = overrides.find(key.name); own != overrides.end())
+      values.insert(values.begin(), {own->first, own->second, ConfigSource::group});
+    describer.add(key, key.name, values, /*read_only=*/false);
+  }
+  return {};
+}
+
 Outcome<> describe_loggers(Broker& broker, const std::string& name, Describer& describer) {
   TRY(check_is_this_broker(broker, name));
   for (const auto& [logger, level] : broker.loggers().levels()) describer.add_logger(logger, level);
@@ -109,6 +124,7 @@ Outcome<> describe_loggers(Broker& broker, const std::string& name, Describer& d
 Outcome<> describe(Broker& broker, const DescribeConfigsRequest::Resource& resource, Describer& describer) {
   if (resource.resource_type == topic_resource) return describe_topic(broker, resource.resource_name, describer);
   if (resource.resource_type == broker_resource) return describe_broker(broker, resource.resource_name, describer);
+  if (resource.resource_type == group_resource) return describe_group(broker, resource.resource_name, describer);
   if (resource.resource_type == logger_resource) return describe_loggers(broker, resource.resource_name, describer);
   return Refusal(ErrorCode::invalid_request, "unknown kind of resource");
 }

@@ -1,0 +1,26 @@
+// The settings that one group can have for itself (resource type GROUP). The broker's setting "group.NAME" is the default of NAME.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "broker/config/broker_config.h"
+#include "broker/config/config_table.h"
+#include "broker/metadata/image.h"
+
+namespace faultline {
+
+struct GroupConfig {
+  std::int32_t session_timeout_ms = 0;
+  std::int32_t heartbeat_interval_ms = 0;
+};
+
+const ConfigTable<GroupConfig>& group_config_table();
+
+/// The defaults of `broker` with `overrides` on top. Errors: invalid_argument, also if a session would end between two heartbeats.
+Result<GroupConfig> group_config_of(const BrokerConfig& broker, const metadata::ConfigValues& overrides);
+
+/// The broker's defaults alone if the group's own settings do not go together with them.
+GroupConfig effective_group_config(const BrokerConfig& broker, const metadata::ClusterImage& image, std::string_view group_id);
+
+}  // namespace faultline
