@@ -1,0 +1,173 @@
+// Commit, fetch and deletion of offsets. Sources: KIP-447 (transactions, require_stable), KIP-496 (OffsetDelete).
+#include <algorithm>
+#include <utility>
+
+#include "broker/group/machine.h"
+#include "broker/protocol/consumer_protocol.h"
+
+namespace faultline::group {
+namespace {
+
+/// nullptr if there is no such partition.
+const metadata::TopicImage* topic_with(const metadata::ClusterImage& image, const std::string& name, std::int32_t index) {
+  const metadata::TopicImage* topic = image.topic(name);
+  return topic != nullptr && index >= 0 && index < std::ssize(topic->partitions) ? topic : nullptr;
+}
+
+protocol::OffsetFetchResponse::Topic::Partition fetched(const TopicPartition& partition, const Offsets::Entry* entry,
+                                                        const metadata::ClusterImage& image, bool require_stable) {
+  if (entry != nullptr && require_stable && !entry->pending.empty())
+    return {partition.partition, -1, -1, "", ErrorCode::unstable_offset_commit};
+  if (entry == nullptr || !entry->committed || !topic_lives(partition.topic, *entry->committed, image))
+    return {partition.partition, -1, -1, ""};
+  return {partition.partition, entry->committed->offset, entry->committed->leader_epoch, entry->committed->metadata};
+}
+
+}  // namespace
+
+struct GroupMachine::Commit {
+  Claim claim;
+  bool knows_epochs = false;
+  std::int64_t producer_id = no_transaction;
+  std::int64_t expire_ms = -1;
+  std::map<TopicPartition, OffsetValue> offsets = {};
+};
+
+Outcome<> GroupMachine::check_committer(Group& group, Turn& turn, const Commit& commit) const {
+  const bool transactional = commit.producer_id != no_transaction;
+  if (config_.exhibits.on(Exhibit::commit_of_old_generation)) return {};
+  // Producers from before KIP-447 do not say for which member they commit.
+  if (transactional && commit.claim.anonymous()) return {};
+  if (!group.has_members()) {
+    if (commit.claim.generation < 0) return {};
+    if (!group.is_blank()) return Refusal(ErrorCode::unknown_member_id);
+    return Refusal(commit.knows_epochs ? ErrorCode::group_id_not_found : ErrorCode::illegal_generation);
+  }
+  if (group.classic) return group.classic->check_commit(turn, commit.claim, transactional);
+  Partitions partitions;
+  for (const auto& [partition, value] : commit.offsets) partitions.push_back({value.topic_id, partition.partition});
+  return group.consumer->check_commit(commit.claim, partitions, transactional, commit.knows_epochs);
+}
+
+Outcome<> GroupMachine::store(Group& group, Turn& turn, Commit& commit) {
+  TRY(check_committer(group, turn, commit));
+  std::size_t before = 0;
+  std::size_t after = 0;
+  for (const auto& [partition, value] : commit.offsets) {
+    before += group.offsets.bytes_replaced(partition, commit.producer_id);
+    after += group.offsets.bytes_of(partition, value, commit.producer_id);
+  }
+  if (!turn.grow(before, after)) return Refusal(ErrorCode::invalid_commit_offset_size);
+  for (auto& [partition, value] : commit.offsets) {
+    turn.step.write(encode({{turn.group_id, RecordType::offset, partition.topic, partition.partition}, value}));
+    group.offsets.put(partition, std::move(value), commit.producer_id);
+  }
+  if (commit.producer_id != no_transaction) transactions_.emplace(commit.producer_id, turn.group_id);
+  return {};
+}
+
+/// The partitions that have no error of their own are committed together, or refused together.
+template <class Response, class Request>
+Response GroupMachine::commit_all(Step& step, const Request& request, Commit commit) {
+  Response response;
+  for (const auto& [name, partitions] : request.topics) {
+    response.topics.push_back({name, {}});
+    for (const auto& [index, offset, leader_epoch, text] : partitions) {
+      ErrorCode error = ErrorCode::none;
+      if (const metadata::TopicImage* topic = topic_with(step.image, name, index); topic == nullptr) {
+        error = ErrorCode::unknown_topic_or_partition;
+      } else if (text && std::ssize(*text) > config_.offset_metadata_max_bytes) {
+        error = ErrorCode::offset_metadata_too_large;
+      } else {
+        commit.offsets[{name, index}] = {offset, leader_epoch, text.value_or(""), step.wall_ms, commit.expire_ms, topic->id};
+      }
+      response.topics.back().partitions.push_back({index, error});
+    }
+  }
+  if (commit.offsets.empty()) return response;
+  const ErrorCode error =
+      code_of(with_group(step, request.group_id, [&](Group& group, Turn& turn) { return store(group, turn, commit); }));
+  for (auto& topic : response.topics) {
+    for (auto& partition : topic.partitions) {
+      if (partition.error_code == ErrorCode::none) partition.error_code = error;
+    }
+  }
+  return response;
+}
+
+protocol::OffsetCommitResponse GroupMachine::commit(Step& step, const protocol::OffsetCommitRequest& request,
+                                                    codec::Version version) {
+  const Claim claim{request.member_id, request.group_instance_id, request.generation_id_or_member_epoch};
+  const std::int64_t expire_ms =
+      request.retention_time_ms < 0 ? -1 : step.wall_ms + std::min(request.retention_time_ms, INT64_MAX / 2);
+  return commit_all<protocol::OffsetCommitResponse>(step, request,
+                                                    {.claim = claim, .knows_epochs = version >= 9, .expire_ms = expire_ms});
+}
+
+protocol::TxnOffsetCommitResponse GroupMachine::commit(Step& step, const protocol::TxnOffsetCommitRequest& request) {
+  step.producer_id = request.producer_id;
+  step.producer_epoch = request.producer_epoch;
+  const Claim claim{request.member_id, request.group_instance_id, request.generation_id_or_member_epoch};
+  return commit_all<protocol::TxnOffsetCommitResponse>(step, request, {.claim = claim, .producer_id = request.producer_id});
+}
+
+protocol::OffsetFetchResponse::Group GroupMachine::fetch(const Step& step, const protocol::OffsetFetchRequest::Group& request,
+                                                         bool require_stable) const {
+  if (config_.exhibits.on(Exhibit::unstable_offset_served)) require_stable = false;
+  protocol::OffsetFetchResponse::Group answer{request.group_id, {}};
+  const Group* group = find(request.group_id);
+  const std::string member_id = request.member_id.value_or("");
+  if (group != nullptr && group->consumer && (!member_id.empty() || request.member_epoch >= 0)) {
+    answer.error_code = code_of(group->consumer->check_fetch(member_id, request.member_epoch));
+    if (answer.error_code != ErrorCode::none) return answer;
+  }
+  if (request.topics) {
+    // A partition that is asked for twice is answered once: its metadata can be far larger than the question.
+    std::set<std::pair<std::string_view, std::int32_t>> answered;
+    for (const auto& [name, indexes] : *request.topics) {
+      answer.topics.push_back({name, {}});
+      TopicPartition partition{name};
+      for (const std::int32_t index : indexes) {
+        partition.partition = index;
+        const Offsets::Entry* entry = group == nullptr ? nullptr : group->offsets.find(partition);
+        if (entry == nullptr || answered.emplace(name, index).second)
+          answer.topics.back().partitions.push_back(fetched(partition, entry, step.image, require_stable));
+      }
+    }
+  } else if (group != nullptr) {
+    for (const auto& [partition, entry] : group->offsets.entries()) {
+      if (!entry.committed || !topic_lives(partition.topic, *entry.committed, step.image)) continue;
+      if (answer.topics.empty() || answer.topics.back().name != partition.topic) answer.topics.push_back({partition.topic, {}});
+      answer.topics.back().partitions.push_back(fetched(partition, &entry, step.image, require_stable));
+    }
+  }
+  return answer;
+}
+
+protocol::OffsetDeleteResponse GroupMachine::delete_offsets(Step& step, const protocol::OffsetDeleteRequest& request) {
+  protocol::OffsetDeleteResponse response;
+  response.error_code = code_of(with_group(step, request.group_id, [&](Group& group, Turn& turn) -> Outcome<> {
+    if (group.is_blank()) return Refusal(ErrorCode::group_id_not_found);
+    if (group.has_members() && group.protocol_type() != protocol::consumer_protocol_type)
+      return Refusal(ErrorCode::non_empty_group);
+    const std::optional<std::set<std::string>> in_use = group.subscribed_topics();
+    for (const auto& [name, partitions] : request.topics) {
+      response.topics.push_back({name, {}});
+      for (const auto& [index] : partitions) {
+        ErrorCode error = ErrorCode::none;
+        if (topic_with(step.image, name, index) == nullptr) {
+          error = ErrorCode::unknown_topic_or_partition;
+        } else if (!in_use || in_use->contains(name)) {
+          error = ErrorCode::group_subscribed_to_topic;
+        } else {
+          group.delete_offset(turn, {name, index});
+        }
+        response.topics.back().partitions.push_back({index, error});
+      }
+    }
+    return {};
+  }));
+  return response;
+}
+
+}  // namespace faultline::group

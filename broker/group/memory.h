@@ -1,0 +1,36 @@
+// GroupMemory: the one budget of all groups of a broker (group.coordinator.max.bytes).
+//
+// Groups estimate their size from above: memory, and the records that would remove them. So the bound on one group is also the
+// bound on the batch of one step. As the budget runs out, new groups are refused first, then the growth of large ones, so that a
+// flood of groups does not stop the ones that are at work. What is loaded from a log is always taken.
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <string>
+
+namespace faultline::group {
+
+inline constexpr std::size_t group_bytes_max = 32 << 20;
+
+struct GroupMemory {
+  std::size_t bytes_max = 0;
+  std::size_t bytes_used = 0;
+
+  /// By how much a group of that size may grow; a new group has size 0.
+  std::size_t room_for(std::size_t group_bytes) const {
+    constexpr std::size_t small_group_bytes = 256 << 10;
+    const auto room = [&](std::size_t of_group, std::size_t of_all) {
+      return std::min(of_group - std::min(of_group, group_bytes), of_all - std::min(of_all, bytes_used));
+    };
+    if (group_bytes == 0) return room(group_bytes_max, bytes_max / 4 * 3);
+    return std::max(room(group_bytes_max, bytes_max / 8 * 7), room(small_group_bytes, bytes_max));
+  }
+};
+
+/// Of a string on the heap, with its place in a container.
+inline std::size_t bytes_of(const std::string& text) { return 48 + text.size(); }
+inline std::size_t bytes_of(const std::optional<std::string>& text) { return text ? bytes_of(*text) : 0; }
+
+}  // namespace faultline::group

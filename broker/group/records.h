@@ -1,0 +1,264 @@
+// The records of __consumer_offsets, in Kafka's formats, because tools read this topic. A record has the whole state of its key,
+// so compaction may drop all but the last one. Format: docs/formats/consumer-offsets.md.
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <tuple>
+#include <variant>
+#include <vector>
+
+#include "base/uuid.h"
+#include "broker/coordinator/machine/state_machine.h"
+#include "codec/schema.h"
+
+namespace faultline::group {
+
+/// The longest string that every record can hold.
+inline constexpr std::size_t name_bytes_max = INT16_MAX;
+
+enum class RecordType : std::int16_t {
+  offset = 1,
+  classic_group = 2,
+  group_epoch = 3,
+  member = 5,
+  target_epoch = 6,
+  target = 7,
+  current = 8,
+  pattern = 16,
+};
+
+struct Key {
+  std::string group;
+  RecordType type = RecordType::offset;
+  std::string name = {};  // a topic, a member id or a regular expression
+  std::int32_t partition = 0;
+
+  auto operator<=>(const Key&) const = default;
+};
+
+struct OffsetValue {
+  std::int64_t offset = -1;
+  std::int32_t leader_epoch = -1;
+  std::string metadata;
+  std::int64_t commit_ms = 0;
+  std::int64_t expire_ms = -1;  // if the client has asked for a retention time
+  Uuid topic_id;
+
+  bool operator==(const OffsetValue&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    using codec::field;
+    return std::tuple(field("offset", &Self::offset), field("leader_epoch", &Self::leader_epoch, codec::since(3)),
+                      field("metadata", &Self::metadata), field("commit_ms", &Self::commit_ms),
+                      field("expire_ms", &Self::expire_ms, codec::since(1), codec::until(1)),
+                      field("topic_id", &Self::topic_id, codec::tagged(0, 4)));
+  }
+};
+
+struct ClassicMemberValue {
+  std::string member_id;
+  std::optional<std::string> instance_id;
+  std::string client_id;
+  std::string client_host;
+  std::int32_t rebalance_timeout_ms = -1;
+  std::int32_t session_timeout_ms = 0;
+  Blob subscription;
+  Blob assignment;
+
+  bool operator==(const ClassicMemberValue&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    using codec::field;
+    return std::tuple(field("member_id", &Self::member_id), field("instance_id", &Self::instance_id, codec::since(3)),
+                      field("client_id", &Self::client_id), field("client_host", &Self::client_host),
+                      field("rebalance_timeout_ms", &Self::rebalance_timeout_ms, codec::since(1)),
+                      field("session_timeout_ms", &Self::session_timeout_ms), field("subscription", &Self::subscription),
+                      field("assignment", &Self::assignment));
+  }
+};
+
+/// A classic group at the end of a rebalance.
+struct ClassicValue {
+  std::string protocol_type;
+  std::int32_t generation = 0;
+  std::optional<std::string> protocol;
+  std::optional<std::string> leader;  // none in a group with members: it has to rebalance
+  std::int64_t state_since_ms = -1;
+  std::vector<ClassicMemberValue> members;
+
+  bool operator==(const ClassicValue&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    using codec::field;
+    return std::tuple(field("protocol_type", &Self::protocol_type), field("generation", &Self::generation),
+                      field("protocol", &Self::protocol), field("leader", &Self::leader),
+                      field("state_since_ms", &Self::state_since_ms, codec::since(2)), field("members", &Self::members));
+  }
+};
+
+struct GroupEpochValue {
+  std::int32_t epoch = 0;
+  std::int64_t topics_hash = 0;
+
+  bool operator==(const GroupEpochValue&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    using codec::field;
+    return std::tuple(field("epoch", &Self::epoch), field("topics_hash", &Self::topics_hash, codec::tagged(0, 0)));
+  }
+};
+
+/// A way to assign that a classic member knows, and the member's bytes for it.
+struct Protocol {
+  std::string name;
+  Blob metadata;
+
+  bool operator==(const Protocol&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    using codec::field;
+    return std::tuple(field("name", &Self::name), field("metadata", &Self::metadata));
+  }
+};
+
+/// What a consumer group keeps of a member that speaks the classic protocol.
+struct ClassicTerms {
+  std::int32_t session_timeout_ms = 0;
+  std::vector<Protocol> protocols;
+
+  bool operator==(const ClassicTerms&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    using codec::field;
+    return std::tuple(field("session_timeout_ms", &Self::session_timeout_ms), field("protocols", &Self::protocols));
+  }
+};
+
+struct MemberValue {
+  std::optional<std::string> instance_id;
+  std::optional<std::string> rack_id;
+  std::string client_id;
+  std::string client_host;
+  std::vector<std::string> topics;
+  std::optional<std::string> pattern;
+  std::int32_t rebalance_timeout_ms = -1;
+  std::optional<std::string> assignor;
+  std::optional<ClassicTerms> classic;
+
+  bool operator==(const MemberValue&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    using codec::field;
+    return std::tuple(field("instance_id", &Self::instance_id), field("rack_id", &Self::rack_id),
+                      field("client_id", &Self::client_id), field("client_host", &Self::client_host),
+                      field("topics", &Self::topics), field("pattern", &Self::pattern),
+                      field("rebalance_timeout_ms", &Self::rebalance_timeout_ms), field("assignor", &Self::assignor),
+                      field("classic", &Self::classic, codec::tagged(0, 0)));
+  }
+};
+
+struct TargetEpochValue {
+  std::int32_t epoch = 0;
+
+  bool operator==(const TargetEpochValue&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    using codec::field;
+    return std::tuple(field("epoch", &Self::epoch));
+  }
+};
+
+struct TopicShare {
+  Uuid topic_id;
+  std::vector<std::int32_t> partitions;
+  std::optional<std::vector<std::int32_t>> epochs;  // in a CurrentValue: since when the member has each partition
+
+  bool operator==(const TopicShare&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    using codec::field;
+    return std::tuple(field("topic_id", &Self::topic_id), field("partitions", &Self::partitions),
+                      field("epochs", &Self::epochs, codec::tagged(0, 0)));
+  }
+};
+
+struct TargetValue {
+  std::vector<TopicShare> topics;
+
+  bool operator==(const TargetValue&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    using codec::field;
+    return std::tuple(field("topics", &Self::topics));
+  }
+};
+
+enum class MemberState : std::int8_t {
+  stable = 0,
+  revoking = 1,  // has to give partitions up before it gets the next epoch
+  waiting = 2,   // for partitions that other members still have
+};
+
+struct CurrentValue {
+  std::int32_t epoch = 0;
+  std::int32_t previous_epoch = 0;
+  MemberState state = MemberState::stable;
+  std::vector<TopicShare> assigned;
+  std::vector<TopicShare> revoking;
+
+  bool operator==(const CurrentValue&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    using codec::field;
+    return std::tuple(field("epoch", &Self::epoch), field("previous_epoch", &Self::previous_epoch), field("state", &Self::state),
+                      field("assigned", &Self::assigned), field("revoking", &Self::revoking));
+  }
+};
+
+/// The topics that a regular expression matches.
+struct PatternValue {
+  std::vector<std::string> topics;
+  std::int64_t metadata_offset = -1;
+  std::int64_t resolved_ms = 0;
+
+  bool operator==(const PatternValue&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    using codec::field;
+    return std::tuple(field("topics", &Self::topics), field("metadata_offset", &Self::metadata_offset),
+                      field("resolved_ms", &Self::resolved_ms));
+  }
+};
+
+using Value = std::variant<OffsetValue, ClassicValue, GroupEpochValue, MemberValue, TargetEpochValue, TargetValue, CurrentValue,
+                           PatternValue>;
+
+struct Record {
+  Key key;
+  std::optional<Value> value;  // of the key's type; none: a tombstone
+
+  bool operator==(const Record&) const = default;
+};
+
+coordinator::StateRecord encode(const Record& record);
+/// Errors: truncated, malformed, unsupported (a type or a version that this program does not know).
+Result<Record> decode(const coordinator::LoggedRecord& logged);
+/// One line that differs for records that differ.
+std::string to_string(const Record& record);
+
+}  // namespace faultline::group
