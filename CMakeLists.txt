@@ -51,10 +51,12 @@ foreach(folder
     broker/client
     broker/controller_service
     broker/coordinator/machine
+    broker/group
     broker/txn
     broker/coordinator
     broker/node
     broker/server/handlers
+    broker/server/groups
     broker/server
     checkers
     checkers/invariants

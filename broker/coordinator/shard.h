@@ -68,6 +68,8 @@ class Shard : public std::enable_shared_from_this<Shard> {
   std::int32_t epoch() const { return epoch_; }
   /// Errors: COORDINATOR_LOAD_IN_PROGRESS, NOT_COORDINATOR.
   Outcome<> check_serving();
+  /// The same, and COORDINATOR_NOT_AVAILABLE while records that have timed out are still not committed.
+  Outcome<> check_not_stalled();
   /// Requires: `Machine` is what the kind makes.
   template <class Machine>
   Machine& machine() const {
@@ -124,7 +126,6 @@ class Shard : public std::enable_shared_from_this<Shard> {
   Outcome<> run_timers();
   Outcome<> replay_into(StateMachine& machine, Time deadline, bool stop_short);
   Outcome<> check_leading();
-  Outcome<> check_not_stalled();
   Refusal end(std::string why);
   Outcome<> append(const protocol::BatchView& batch);
   Step begin_step();

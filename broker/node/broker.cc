@@ -6,7 +6,8 @@
 
 #include "broker/config/budgets.h"
 #include "broker/config/effective_config.h"
-#include "broker/coordinator/shard.h"
+#include "broker/config/group_config.h"
+#include "broker/coordinator/group_coordinator.h"
 #include "broker/coordinator/transaction_coordinator.h"
 #include "broker/metadata/features.h"
 #include "broker/node/clean_shutdown.h"
@@ -59,6 +60,10 @@ Outcome<> check_config_key(metadata::ConfigScope scope, std::string_view key) {
     if (topic_config_table().find(key) != nullptr) return {};
     return Refusal(ErrorCode::invalid_config, config_detail::unknown_key(key, topic_config_table().names()).detail);
   }
+  if (scope == metadata::ConfigScope::group) {
+    if (group_config_table().find(key) != nullptr) return {};
+    return Refusal(ErrorCode::invalid_config, config_detail::unknown_key(key, group_config_table().names()).detail);
+  }
   const auto keys = topic_default_keys();
   if (std::ranges::any_of(keys, [&](const TopicDefaultKey& alias) { return alias.broker_key == key; })) return {};
   if (const auto* own = broker_config_table().find(key)) {
@@ -70,7 +75,11 @@ Outcome<> check_config_key(metadata::ConfigScope scope, std::string_view key) {
 }
 
 /// Whether these settings are legal together: they are all that would be set for the resource.
-Outcome<> check_config(metadata::ConfigScope scope, const metadata::ConfigValues& values) {
+Outcome<> check_config(const BrokerConfig& own, metadata::ConfigScope scope, const metadata::ConfigValues& values) {
+  if (scope == metadata::ConfigScope::group) {
+    const Result<GroupConfig> checked = group_config_of(own, values);
+    return checked ? Outcome<>() : Refusal(ErrorCode::invalid_config, checked.error().detail);
+  }
   TopicConfig topic;
   BrokerConfig broker;
   for (const auto& [key, value] : values) {
@@ -199,7 +208,7 @@ controller::ControllerConfig Broker::controller_config() const {
                    .partitions_per_broker = config_.max_partitions_per_broker,
                    .config_value_bytes = static_cast<std::size_t>(config_.max_config_value_bytes)};
   config.features = metadata::supported_features(config_.metadata_version_max);
-  config.check_config = check_config;
+  config.check_config = std::bind_front(check_config, std::cref(config_));
   config.check_config_key = check_config_key;
   return config;
 }
@@ -244,6 +253,7 @@ Result<> Broker::open_replicas() {
     if (answer->error_code != ErrorCode::none) return Refusal(ErrorCode::coordinator_load_in_progress);
     return ProducerIds::Block{answer->producer_id_start, answer->producer_id_len};
   });
+  groups_ = std::make_unique<coordinator::GroupCoordinator>(coordinator_host(), config_);
   open_transactions();
   lifecycle_ = std::make_unique<Lifecycle>(env_, *channel_, identity(), reports(), heartbeat_times(config_));
   replicas_->on_applied([this](std::int64_t applied) { lifecycle_->carried_out(applied); });
@@ -259,7 +269,7 @@ void Broker::open_transactions() {
   coordinator::TransactionHost host{
       coordinator_host(),
       [this](coordinator::Route route, Time deadline) { return peers_->lane(route.broker, route.lane, deadline); },
-      [this] { return new_producer_id(); }, [](std::int32_t) { return Refusal(ErrorCode::not_coordinator); }};
+      [this] { return new_producer_id(); }, [this](std::int32_t index) { return groups_->shards().of_partition(index); }};
   transactions_ = std::make_unique<coordinator::TransactionCoordinator>(std::move(host), config_);
 }
 
@@ -310,6 +320,7 @@ Result<> Broker::run() {
     metadata_.on_change([this] { lifecycle_->follow_term(quorum_->core().term()); });
     parts.start("lifecycle",
                 [this] { return lifecycle_->run(listeners_, [this](metadata::BrokerEpoch) { follow_metadata(); }); });
+    parts.start("groups", [this] { return groups_->run(); });
     parts.start("transactions", [this] { return transactions_->run(); });
     parts.start("maintenance", [this] { return maintain(); });
     parts.start("cleaner", [this] { return Cleaner(env_, in_force_, [this] { return replicas_->partitions(); }).run(); });

@@ -34,6 +34,7 @@ namespace faultline {
 
 namespace coordinator {
 struct CoordinatorHost;
+class GroupCoordinator;
 class TransactionCoordinator;
 }  // namespace coordinator
 
@@ -90,6 +91,7 @@ class Broker {
   const PeerConnections& peers() const { return *peers_; }
   /// An id that no producer has. Suspends now and then. Errors: COORDINATOR_LOAD_IN_PROGRESS (the controller has not answered).
   Outcome<std::int64_t> new_producer_id();
+  coordinator::GroupCoordinator& groups() { return *groups_; }
   coordinator::TransactionCoordinator& transactions() { return *transactions_; }
   const Lifecycle& lifecycle() const { return *lifecycle_; }
   const Uuid& directory_id() const { return directory_->directory_id(); }
@@ -131,6 +133,7 @@ class Broker {
   std::unique_ptr<Lifecycle> lifecycle_;  // before the members that call it
   std::unique_ptr<Replicas> replicas_;
   std::unique_ptr<ProducerIds> producer_ids_;
+  std::unique_ptr<coordinator::GroupCoordinator> groups_;
   std::unique_ptr<coordinator::TransactionCoordinator> transactions_;
   TaskGroup tasks_;
 };

@@ -3,6 +3,7 @@
 #include <array>
 
 #include "broker/server/dispatch_table.h"
+#include "broker/server/groups/handlers.h"
 #include "broker/server/handlers/forward.h"
 #include "broker/server/handlers/transaction_handlers.h"
 
@@ -44,6 +45,17 @@ Result<FinishRequest> start_view(BrokerCall call) {
   });
 }
 
+template <class Request>
+Result<FinishRequest> start_for_group(BrokerCall call) {
+  return FinishRequest([call = std::move(call)]() -> Result<Reply> {
+    auto [request, memory] = TRY(decode_call<Request>(call));
+    GroupCall group_call{call.context, call.header, MemoryCharge(call.context.caller.memory.records)};
+    Reply reply = reply_to(call.header, handle(group_call, request), std::move(memory));
+    reply.records = std::move(group_call.memory);
+    return reply;
+  });
+}
+
 Result<FinishRequest> start_fetch(BrokerCall call) {
   return FinishRequest([call = std::move(call)]() -> Result<Reply> {
     auto [request, memory] = TRY(decode_call<protocol::FetchRequest>(call));
@@ -72,7 +84,15 @@ constexpr std::array broker_rows{
     ServedApi<HandlerContext>{ApiKey::fetch, start_fetch},
     ServedApi<HandlerContext>{ApiKey::list_offsets, start_handled<protocol::ListOffsetsRequest>},
     ServedApi<HandlerContext>{ApiKey::metadata, start_handled<protocol::MetadataRequest>},
+    ServedApi<HandlerContext>{ApiKey::offset_commit, start_for_group<protocol::OffsetCommitRequest>},
+    ServedApi<HandlerContext>{ApiKey::offset_fetch, start_for_group<protocol::OffsetFetchRequest>},
     ServedApi<HandlerContext>{ApiKey::find_coordinator, start_handled<protocol::FindCoordinatorRequest>},
+    ServedApi<HandlerContext>{ApiKey::join_group, start_for_group<protocol::JoinGroupRequest>},
+    ServedApi<HandlerContext>{ApiKey::heartbeat, start_for_group<protocol::HeartbeatRequest>},
+    ServedApi<HandlerContext>{ApiKey::leave_group, start_for_group<protocol::LeaveGroupRequest>},
+    ServedApi<HandlerContext>{ApiKey::sync_group, start_for_group<protocol::SyncGroupRequest>},
+    ServedApi<HandlerContext>{ApiKey::describe_groups, start_for_group<protocol::DescribeGroupsRequest>},
+    ServedApi<HandlerContext>{ApiKey::list_groups, start_for_group<protocol::ListGroupsRequest>},
     ServedApi<HandlerContext>{ApiKey::api_versions, start_versions},
     ServedApi<HandlerContext>{ApiKey::create_topics, start_handled<protocol::CreateTopicsRequest>},
     ServedApi<HandlerContext>{ApiKey::delete_topics, start_handled<protocol::DeleteTopicsRequest>},
@@ -83,16 +103,19 @@ constexpr std::array broker_rows{
     ServedApi<HandlerContext>{ApiKey::add_offsets_to_txn, start_handled<protocol::AddOffsetsToTxnRequest>},
     ServedApi<HandlerContext>{ApiKey::end_txn, start_handled<protocol::EndTxnRequest>},
     ServedApi<HandlerContext>{ApiKey::write_txn_markers, start_handled<protocol::WriteTxnMarkersRequest>},
+    ServedApi<HandlerContext>{ApiKey::txn_offset_commit, start_for_group<protocol::TxnOffsetCommitRequest>},
     ServedApi<HandlerContext>{ApiKey::describe_configs, start_handled<protocol::DescribeConfigsRequest>},
     ServedApi<HandlerContext>{ApiKey::alter_configs, start_forwarded<protocol::AlterConfigsRequest>},
     ServedApi<HandlerContext>{ApiKey::alter_replica_log_dirs, start_handled<protocol::AlterReplicaLogDirsRequest>},
     ServedApi<HandlerContext>{ApiKey::describe_log_dirs, start_handled<protocol::DescribeLogDirsRequest>},
     ServedApi<HandlerContext>{ApiKey::create_partitions, start_forwarded<protocol::CreatePartitionsRequest>},
+    ServedApi<HandlerContext>{ApiKey::delete_groups, start_for_group<protocol::DeleteGroupsRequest>},
     ServedApi<HandlerContext>{ApiKey::elect_leaders, start_forwarded<protocol::ElectLeadersRequest>},
     ServedApi<HandlerContext>{ApiKey::incremental_alter_configs, start_handled<protocol::IncrementalAlterConfigsRequest>},
     ServedApi<HandlerContext>{ApiKey::alter_partition_reassignments,
                               start_forwarded<protocol::AlterPartitionReassignmentsRequest>},
     ServedApi<HandlerContext>{ApiKey::list_partition_reassignments, start_forwarded<protocol::ListPartitionReassignmentsRequest>},
+    ServedApi<HandlerContext>{ApiKey::offset_delete, start_for_group<protocol::OffsetDeleteRequest>},
     ServedApi<HandlerContext>{ApiKey::describe_quorum, start_forwarded<protocol::DescribeQuorumRequest>},
     ServedApi<HandlerContext>{ApiKey::update_features, start_handled<protocol::UpdateFeaturesRequest>},
     ServedApi<HandlerContext>{ApiKey::describe_cluster, start_handled<protocol::DescribeClusterRequest>},
@@ -100,6 +123,8 @@ constexpr std::array broker_rows{
     ServedApi<HandlerContext>{ApiKey::unregister_broker, start_forwarded<protocol::UnregisterBrokerRequest>},
     ServedApi<HandlerContext>{ApiKey::describe_transactions, start_view<protocol::DescribeTransactionsRequest>},
     ServedApi<HandlerContext>{ApiKey::list_transactions, start_view<protocol::ListTransactionsRequest>},
+    ServedApi<HandlerContext>{ApiKey::consumer_group_heartbeat, start_for_group<protocol::ConsumerGroupHeartbeatRequest>},
+    ServedApi<HandlerContext>{ApiKey::consumer_group_describe, start_for_group<protocol::ConsumerGroupDescribeRequest>},
     ServedApi<HandlerContext>{ApiKey::describe_topic_partitions, start_handled<protocol::DescribeTopicPartitionsRequest>},
     ServedApi<HandlerContext>{ApiKey::add_raft_voter, start_forwarded<protocol::AddRaftVoterRequest>},
     ServedApi<HandlerContext>{ApiKey::remove_raft_voter, start_forwarded<protocol::RemoveRaftVoterRequest>},

@@ -30,6 +30,8 @@ constexpr std::int32_t bit_field(std::initializer_list<AclOperation> operations)
 inline constexpr std::int32_t all_topic_operations =
     bit_field({AclOperation::read, AclOperation::write, AclOperation::create, AclOperation::describe, AclOperation::remove,
                AclOperation::alter, AclOperation::describe_configs, AclOperation::alter_configs});
+inline constexpr std::int32_t all_group_operations = bit_field({AclOperation::read, AclOperation::describe, AclOperation::remove,
+                                                                AclOperation::describe_configs, AclOperation::alter_configs});
 inline constexpr std::int32_t all_cluster_operations =
     bit_field({AclOperation::create, AclOperation::cluster_action, AclOperation::describe_configs, AclOperation::alter_configs,
                AclOperation::idempotent_write, AclOperation::alter, AclOperation::describe});
