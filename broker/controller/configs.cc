@@ -80,6 +80,7 @@ Outcome<> Controller::alter_config(ConfigScope scope, const std::string& name, c
       wanted.erase(edit.key);
     }
   }
+  if (scope == ConfigScope::topic) TRY(keep_compacted(name, wanted));
   TRY(check_settings(scope, edits, before, wanted));
   Footprint growth;
   growth.add_settings(name, before, -1);

@@ -185,6 +185,8 @@ class Controller {
   // features.cc
   void begin_features();
   void finish_upgrade();
+  bool serves_coordinators(std::string_view topic) const;
+  Outcome<> keep_compacted(std::string_view topic, metadata::ConfigValues& values) const;
   Outcome<> check_level(const FeatureUpdate& update) const;
 
   // alter_partition.cc

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "broker/controller/controller.h"
+#include "broker/metadata/topic_name.h"
 
 namespace faultline::controller {
 
@@ -38,7 +39,11 @@ void Controller::finish_upgrade() {
   if (own == nullptr || level_of(image_, own->name) >= own->max || image_.brokers().empty()) return;
   std::vector<FeatureUpdate> updates;
   for (const FeatureRange& feature : config_.features) updates.push_back({feature.name, feature.max, LevelChange::up});
-  static_cast<void>(update_features(updates, false));  // refused as long as an older broker is registered
+  if (!update_features(updates, false)) return;  // refused as long as an older broker is registered
+  for (const std::string_view topic : {metadata::offsets_topic, metadata::transactions_topic}) {
+    if (image_.topic(topic) != nullptr)
+      decide(metadata::ConfigRecord{metadata::ConfigScope::topic, std::string(topic), "cleanup.policy", "compact"});
+  }
 }
 
 Outcome<> Controller::check_level(const FeatureUpdate& update) const {

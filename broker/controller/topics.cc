@@ -73,6 +73,17 @@ Outcome<std::vector<std::vector<BrokerId>>> Controller::replicas_of_new(const Ne
   return place_replicas(image_, count, replication, random_);
 }
 
+bool Controller::serves_coordinators(std::string_view topic) const {
+  return (topic == metadata::offsets_topic || topic == metadata::transactions_topic) &&
+         level_of(image_, metadata::metadata_version) >= metadata::metadata_version_of_coordinators;
+}
+
+// An operator may create such a topic by its name, to choose its replicas. Retention would remove offsets that are still in use.
+Outcome<> Controller::keep_compacted(std::string_view topic, ConfigValues& values) const {
+  if (!serves_coordinators(topic) || values.try_emplace("cleanup.policy", "compact").first->second == "compact") return {};
+  return Refusal(ErrorCode::invalid_config, fmt::format("the cleanup.policy of {} is 'compact'", topic));
+}
+
 Outcome<CreatedTopic> Controller::create_topic(const NewTopic& topic, bool validate_only) {
   TRY(check_new_name(image_, topic.name));
   const std::vector<std::vector<BrokerId>> placed = TRY(replicas_of_new(topic));
@@ -80,6 +91,7 @@ Outcome<CreatedTopic> Controller::create_topic(const NewTopic& topic, bool valid
   for (const ConfigEdit& edit : topic.config) {
     if (edit.value.has_value()) values.insert_or_assign(edit.key, *edit.value);
   }
+  TRY(keep_compacted(topic.name, values));
   TRY(check_settings(ConfigScope::topic, topic.config, {}, values));
   Footprint growth;
   growth.add_name(topic.name);
@@ -119,6 +131,9 @@ Uuid Controller::new_topic_id() {
 
 Outcome<> Controller::delete_topic(const Uuid& topic) {
   if (image_.topic(topic) == nullptr) return Refusal(ErrorCode::unknown_topic_id);
+  if (serves_coordinators(image_.topic(topic)->name)) {
+    return Refusal(ErrorCode::invalid_request, "the topic of a coordinator cannot be deleted: open transactions would never end");
+  }
   decide(metadata::RemoveTopicRecord{topic});
   std::erase_if(log_ends_, [&](const auto& entry) { return entry.first.topic_id == topic; });
   return {};
