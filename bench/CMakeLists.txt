@@ -1,1 +1,2 @@
-faultline_component(bench bench DEPS asio sim trial log_checker client runtime protocol checkers linearizability transactions reports base)
+faultline_component(bench bench
+  DEPS group asio sim trial log_checker client runtime protocol checkers linearizability transactions reports base)

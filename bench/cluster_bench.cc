@@ -8,10 +8,10 @@
 
 #include "bench/process_cluster.h"
 #include "bench/raw_logs.h"
+#include "bench/real_clients.h"
 #include "bench/samples.h"
 #include "broker/client/admin.h"
 #include "broker/client/producer.h"
-#include "runtime/asio/real_world.h"
 #include "runtime/sync.h"
 #include "trial/scenario_file.h"
 #include "trial/trial.h"
@@ -90,24 +90,6 @@ Result<> measure_trials(const Trials& trials, BenchResult& result) {
 
 // -- Three processes ------------------------------------------------------------------------------------------------------------
 
-Result<> in_real_world(const std::function<Result<>(Env&)>& body) {
-  const std::unique_ptr<RealWorld> world =
-      TRY(RealWorld::open({.data_directory = {}, .trace_level = TraceLevel::error, .trace_file = {}}));
-  Result<> ended;
-  world->run([&](Env& env) { ended = body(env); });
-  return ended;
-}
-
-template <class T>
-Result<T> plain(ClientResult<T> result) {
-  if (!result) return Error(Errc::internal, to_string(result.error()));
-  if constexpr (std::is_void_v<T>) {
-    return {};
-  } else {
-    return *std::move(result);
-  }
-}
-
 ClusterConfig cluster_config(const ProcessCluster& cluster) {
   ClusterConfig config;
   config.bootstrap = cluster.bootstrap();
@@ -122,16 +104,6 @@ ProducerConfig producer_config(const ProcessCluster& cluster) {
   config.cluster.connection.request_timeout = 2s;
   config.batch_bytes = 64 * 1024;
   return config;
-}
-
-Result<> create_topic(Env& env, const ProcessCluster& cluster, const std::string& name, std::int32_t partitions) {
-  Admin admin(env, cluster_config(cluster));
-  client::NewTopic topic;
-  topic.name = name;
-  topic.partitions = partitions;
-  topic.replication_factor = 3;
-  topic.configs["min.insync.replicas"] = "2";
-  return plain(admin.create_topic(topic, env.clock.now() + 60s));
 }
 
 ProducerRecord record_for(const std::string& topic, std::int32_t partition, const Slice& value) {
@@ -154,7 +126,7 @@ constexpr std::size_t ticks = 10'000;
 /// Returns: seconds from each send to its acknowledgement.
 Result<Samples> steady_load(Env& env, const ProcessCluster& cluster, const ProducerConfig& config) {
   using namespace steady;
-  TRY(create_topic(env, cluster, "steady", partitions));
+  TRY(create_topic(env, cluster_config(cluster), "steady", partitions));
   Producer producer(env, config);
   const Slice value = Slice::copy_of(std::string(record_bytes, 'x'));
   Samples samples;
@@ -260,7 +232,7 @@ Result<> measure_rolling_restart(BenchResult& result) {
   constexpr std::int32_t nodes = 3;
   ProcessCluster cluster = TRY(ProcessCluster::start(nodes, {}));
   TRY(in_real_world([&](Env& env) -> Result<> {
-    TRY(create_topic(env, cluster, "rolling", partitions));
+    TRY(create_topic(env, cluster_config(cluster), "rolling", partitions));
     Admin admin(env, cluster_config(cluster));
     Producer producer(env, producer_config(cluster));
     Result<> restarted;
@@ -305,7 +277,7 @@ Result<> measure_cost(BenchResult& result) {
   constexpr std::size_t value_bytes = 1000;
   ProcessCluster cluster = TRY(ProcessCluster::start(3, {}));
   TRY(in_real_world([&](Env& env) -> Result<> {
-    TRY(create_topic(env, cluster, "bulk", partitions));
+    TRY(create_topic(env, cluster_config(cluster), "bulk", partitions));
     Producer producer(env, producer_config(cluster));
     const Slice value = Slice::copy_of(std::string(value_bytes, 'x'));
     TRY(plain(producer.send_and_wait(record_for("bulk", 0, value))));
@@ -329,7 +301,7 @@ Result<> measure_idle(BenchResult& result) {
   constexpr Duration watched = 10s;
   ProcessCluster cluster = TRY(ProcessCluster::start(3, {}));
   TRY(in_real_world([&](Env& env) -> Result<> {
-    TRY(create_topic(env, cluster, "idle", partitions));
+    TRY(create_topic(env, cluster_config(cluster), "idle", partitions));
     TRY(sleep_until(env.clock.now() + 5s));  // logs are made, leaders begin
     const double before = TRY(cluster.processor_seconds());
     TRY(sleep_until(env.clock.now() + watched));

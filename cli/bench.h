@@ -8,8 +8,9 @@
 namespace faultline::cli {
 
 struct BenchOptions {
-  std::string name;   // sim, broker or checkers
-  bool json = false;  // the figures as JSON instead of a table
+  std::string name;       // sim, broker or checkers
+  bool json = false;      // the figures as JSON instead of a table
+  std::string bootstrap;  // of coordinators: the cluster to measure
 };
 
 /// Returns: ok also when a goal is missed, which the figures say: a busy machine is not an error.

@@ -196,9 +196,10 @@ void add_convert(CLI::App& app, ConvertOptions& options, Command& command) {
 
 void add_bench(CLI::App& app, BenchOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand("bench", "Measure, and print the figures with their goals and the machine's own limit");
-  sub->add_option("NAME", options.name, "sim, broker, cluster or checkers")
+  sub->add_option("NAME", options.name, "sim, broker, cluster, coordinators or checkers")
       ->required()
-      ->check(CLI::IsMember({"sim", "broker", "cluster", "checkers"}));
+      ->check(CLI::IsMember({"sim", "broker", "cluster", "coordinators", "checkers"}));
+  sub->add_option("--bootstrap", options.bootstrap, "coordinators: measure the empty cluster of three at HOST:PORT instead");
   sub->add_flag("--json", options.json, "Print the figures as JSON");
   sub->footer("Exit status: 0 measured, 2 bad usage, 5 internal error.");
   sub->callback([&] { command = [&] { return bench(options); }; });

@@ -9,6 +9,7 @@ import sys
 import tempfile
 from dataclasses import dataclass
 
+import coordinators
 import failover
 import load
 from clusters import Failed, Faultline, Kafka
@@ -76,7 +77,8 @@ def own_benchmark(options):
 
 def parse_options():
     parser = argparse.ArgumentParser(prog="./dev bench", description=__doc__)
-    parser.add_argument("name", choices=["versus", "cluster"], help="cluster: the figures of `faultline bench cluster` first")
+    parser.add_argument("name", choices=["versus", "cluster", "coordinators"],
+                        help="cluster: the figures of `faultline bench cluster` first")
     parser.add_argument("--program", default="build/release/cli/faultline", help="the build of Faultline to measure")
     parser.add_argument("--alone", action="store_true", help="leave Apache Kafka out")
     parser.add_argument("--kills", type=int, default=20, help="how often a leader is killed (20; one of Kafka at most twice)")
@@ -92,7 +94,7 @@ def main():
     own = own_benchmark(options) if options.name == "cluster" else None
     if own and not options.json:
         print(own, flush=True)
-    figures, notes = compare(options)
+    figures, notes = coordinators.compare(options) if options.name == "coordinators" else compare(options)
     if options.json:
         result = json.loads(own) if own else {"name": options.name, "figures": [], "notes": []}
         result["figures"] += [figure.to_json() for figure in figures]

@@ -10,9 +10,10 @@ class Figure:
     unit: str
     at_most: float | None = None
     kafka: float | None = None
+    at_least: float | None = None
 
     def holds(self):
-        return self.at_most is None or self.value <= self.at_most
+        return (self.at_most is None or self.value <= self.at_most) and (self.at_least is None or self.value >= self.at_least)
 
     def to_json(self):
         return {key: value for key, value in asdict(self).items() if value is not None} | {"holds": self.holds()}
@@ -25,7 +26,8 @@ def number(value):
 def table(figures):
     rows = [("figure", "measured", "unit", "goal", "Apache Kafka", "")]
     for figure in figures:
-        goal = f"at most {number(figure.at_most)}" if figure.at_most else ""
+        goal = ", ".join(f"at {end} {number(bound)}" for end, bound in (("least", figure.at_least), ("most", figure.at_most))
+                         if bound)
         verdict = "" if figure.holds() else "MISSED"
         rows.append((figure.name, number(figure.value), figure.unit, goal, number(figure.kafka), verdict))
     return "\n".join("{:<52} {:>10} {:<12} {:<20} {:>12} {}".format(*row).rstrip() for row in rows)

@@ -1,0 +1,43 @@
+"""`faultline bench coordinators` on its own brokers, then its loads on three brokers of Apache Kafka."""
+
+import contextlib
+import json
+import subprocess
+import tempfile
+
+from clusters import Failed, Kafka
+from figures import Figure
+from java import NoJava, fetch_jars
+
+# What the benchmark gives its own brokers. Kafka allows such short times only with lower bounds to match.
+SETTINGS = ("offsets.topic.replication.factor=1", "group.consumer.assignment.interval.ms=0",
+            "group.consumer.heartbeat.interval.ms=500", "group.consumer.min.heartbeat.interval.ms=500",
+            "group.consumer.session.timeout.ms=2000", "group.consumer.min.session.timeout.ms=2000")
+
+
+def measure(program, *options):
+    done = subprocess.run([program, "bench", "coordinators", "--json", *options], stdout=subprocess.PIPE)
+    if done.returncode != 0:
+        raise Failed(f"`{' '.join(done.args)}` ended with {done.returncode}")
+    return json.loads(done.stdout)
+
+
+def compare(options):
+    """Returns figures and notes."""
+    ours = measure(options.program)
+    figures = {each["name"]: Figure(each["name"], each["value"], each["unit"], each.get("at_most"), at_least=each.get("at_least"))
+               for each in ours["figures"]}
+    if options.alone:
+        return figures.values(), ours["notes"]
+    try:
+        jars = fetch_jars()
+    except NoJava as reason:
+        return figures.values(), ours["notes"] + [f"Apache Kafka was NOT measured: {reason}."]
+    with (tempfile.TemporaryDirectory(prefix="faultline-", dir="/dev/shm") as directory,
+          contextlib.closing(Kafka(options.program, directory, jars, SETTINGS)) as kafka):
+        kafka.start()
+        kafka.wait_until_all_answer()
+        for each in measure(options.program, "--bootstrap", kafka.addresses[1])["figures"]:
+            figures[each["name"]].kafka = each["value"]
+    return figures.values(), ours["notes"] + [
+        f"Apache Kafka {jars.version}: three brokers with all logs in memory, one replica of the offsets, 10 s of warm-up a load."]
