@@ -50,6 +50,8 @@ constexpr std::array rules{
          "KIP-630"},
     Rule{anomaly::metadata_not_carried_out, safety, "metadata", "a broker works by the metadata that it reports as applied",
          "KIP-631"},
+    Rule{anomaly::coordinator_differs, safety, "coordinators", "what a coordinator holds equals the replay of its log",
+         "KIP-848; KIP-98"},
     Rule{anomaly::broker_epoch_went_back, safety, "controller", "each registration of a broker gets a higher broker epoch",
          "KIP-631"},
     Rule{anomaly::broker_epoch_reused, safety, "controller", "a broker epoch belongs to one incarnation of one broker",

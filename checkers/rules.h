@@ -36,6 +36,9 @@ inline constexpr std::string_view metadata_at_odds = "metadata-at-odds";
 inline constexpr std::string_view metadata_not_restored = "metadata-not-restored";
 inline constexpr std::string_view metadata_not_carried_out = "metadata-not-carried-out";
 
+// Coordinators.
+inline constexpr std::string_view coordinator_differs = "coordinator-differs";
+
 // The controller's decisions.
 inline constexpr std::string_view broker_epoch_went_back = "broker-epoch-went-back";
 inline constexpr std::string_view broker_epoch_reused = "broker-epoch-reused";

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/metadata/features.h"
 #include "broker/server/run_broker.h"
+#include "trial/replay_probe.h"
 #include "trial/targets.h"
 
 namespace faultline::trial {
@@ -15,6 +17,9 @@ constexpr Duration operator_delay = 500ms;
 // How long an operator watches a log that could not be opened before the broker is started again: doubled each time.
 constexpr Duration patience_min = 500ms;
 constexpr Duration patience_max = 8s;
+
+// How often the coordinators' logs are replayed, besides once at the end.
+constexpr Duration replay_interval = 3s;
 
 }  // namespace
 
@@ -56,18 +61,14 @@ Result<> BrokerHost::format(Env& env) {
 Result<> BrokerHost::serve(Env& env, Event& stop) {
   BrokerConfig config = server_.config;
   config.advertised_listeners = address() + ":" + std::to_string(broker_port);
+  if (incarnation_ == 1) {
+    for (const auto& [key, value] : state_.scenario.cluster.first_config) TRY(set_broker_config(config, key, value.text));
+  }
   Event look;
-  TaskGroup looking(env.tasks);
   BrokerWatch watch;
   watch.on_opened = [&](Broker& broker) {
     broker_ = &broker;
     look_ = &look;
-    looking.spawn("probe", [&] {
-      while (look.wait() && broker_ != nullptr) {
-        probe_.look_at_producers(broker);
-        look.reset();
-      }
-    });
     broker.quorum().on_refusal([this, told = false](const Error& why) mutable {
       if (!std::exchange(told, true)) state_.surprise(name(), "a member of the quorum is faulty: " + to_string(why));
     });
@@ -75,11 +76,22 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
     broker.quorum().on_step([this](const raft::Core& core, const raft::Effects& effects) { votes_.stepped(core, effects); });
     if (broker.config().has_broker_role()) probe_.look_at_all(incarnation_, broker);
   };
+  if (state_.scenario.checks.invariants && config.has_broker_role()) {
+    watch.companion = [&](Broker& broker) -> Result<> {
+      for (;;) {
+        Result<> asked = look.wait(after(env.clock.now(), replay_interval));
+        if (!asked && asked.error() != Errc::timed_out) return asked;
+        look_at_coordinators(state_, broker);
+        if (!asked) continue;
+        probe_.look_at_producers(broker);
+        look.reset();
+      }
+    };
+  }
   watch.on_ready = [this](Broker&, const BrokerServer&) { ready_ = true; };
   watch.on_going = [&] {
     broker_ = nullptr;
     look_ = nullptr;
-    looking.cancel();
   };
   return run_broker(env, config, stop, watch);
 }
@@ -112,6 +124,9 @@ void BrokerHost::tick() {
   Broker* const broker = this->broker();
   if (broker == nullptr || !ready_ || !broker->config().has_broker_role()) return;
   if (state_.scenario.checks.invariants) probe_.look(incarnation_, *broker);
+  if (level_of(broker->image(), metadata::metadata_version) > broker->config().metadata_version_max) {
+    state_.surprise(name(), "the cluster uses a level of metadata.version that this broker does not know");
+  }
   if (broker->replicas().offline().empty()) {
     offline_since_ = no_deadline;
     patience_ = patience_min;

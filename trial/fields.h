@@ -42,6 +42,7 @@ void describe(V& v, std::type_identity<Cluster>) {
   v("controllers_apart", &Cluster::controllers_apart);
   v("racks", &Cluster::racks, Limits{.min = 0, .max = 100});
   v("config", &Cluster::config);
+  v("first_config", &Cluster::first_config);
 }
 
 template <class V>

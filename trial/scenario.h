@@ -43,6 +43,7 @@ struct Cluster {
   Range<bool> controllers_apart;     // voters are processes of their own; else the first brokers
   Range<std::int64_t> racks{0, 0};   // brokers are spread over so many; 0: none
   ConfigMap config;                  // Kafka's names
+  ConfigMap first_config;            // on top, until a process restarts
 
   bool operator==(const Cluster&) const = default;
 };

@@ -134,6 +134,11 @@ class Checker {
       fits = told("cluster.config." + quote_key(key), set_broker_config(broker, key, value.text)) && fits;
     }
     fits = fits && told("cluster.config", broker.validate());
+    BrokerConfig first = broker;
+    for (const auto& [key, value] : scenario_.cluster.first_config) {
+      told("cluster.first_config." + quote_key(key), set_broker_config(first, key, value.text));
+    }
+    if (fits) told("cluster.first_config", first.validate());
     for (const auto& [key, knob] : scenario_.knobs) {
       const std::string path = "knobs." + quote_key(key);
       std::vector<ConfigText> values = knob.one_of;

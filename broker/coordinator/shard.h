@@ -119,12 +119,12 @@ class Shard : public std::enable_shared_from_this<Shard> {
   void marker_appended(std::int64_t producer_id, bool committed);
 
   /// A new machine that has replayed the log up to its present end. Suspends. Errors: as wait_committed() and Partition::read().
-  Outcome<std::unique_ptr<StateMachine>> replayed(Time deadline);
+  Outcome<std::unique_ptr<StateMachine>> replayed();
 
  private:
   Outcome<> load();
   Outcome<> run_timers();
-  Outcome<> replay_into(StateMachine& machine, Time deadline, bool stop_short);
+  Outcome<> replay_into(StateMachine& machine, bool stop_short);
   Outcome<> check_leading();
   Refusal end(std::string why);
   Outcome<> append(const protocol::BatchView& batch);

@@ -46,9 +46,9 @@ Result<std::int64_t> replay_batches(StateMachine& machine, const Slice& bytes, c
 
 }  // namespace
 
-Outcome<> Shard::replay_into(StateMachine& machine, Time deadline, bool stop_short) {
+Outcome<> Shard::replay_into(StateMachine& machine, bool stop_short) {
   for (std::int64_t offset = partition_->log_start_offset(); offset < last_append_.end_offset;) {
-    TRY(wait_committed(deadline));
+    TRY(wait_committed(no_deadline));
     const PartitionRead read = TRY(partition_->read(offset, stop_short ? 1024 : load_bytes, true));
     const Result<std::int64_t> end = replay_batches(machine, read.records.joined(), *partition_, host_.env.trace);
     if (!end) return Refusal(end.error());
@@ -60,15 +60,15 @@ Outcome<> Shard::replay_into(StateMachine& machine, Time deadline, bool stop_sho
 
 Outcome<> Shard::load() {
   reachable(Mark::coordinator_loads);
-  TRY(replay_into(*machine_, no_deadline, host_.exhibits.on(Exhibit::kafka_5600)));
+  TRY(replay_into(*machine_, host_.exhibits.on(Exhibit::kafka_5600)));
   loaded_ = true;
   host_.env.trace.emit(shard_loaded, {{"partition", partition_->name()}, {"epoch", epoch_}, {"end", last_append_.end_offset}});
   return step<StateMachine>(std::mem_fn(&StateMachine::loaded));
 }
 
-Outcome<std::unique_ptr<StateMachine>> Shard::replayed(Time deadline) {
+Outcome<std::unique_ptr<StateMachine>> Shard::replayed() {
   std::unique_ptr<StateMachine> machine = kind_.make_machine();
-  TRY(replay_into(*machine, deadline, false));
+  TRY(replay_into(*machine, false));
   return machine;
 }
 

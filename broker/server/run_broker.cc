@@ -28,6 +28,7 @@ Result<> serve(Env& env, Broker& broker, Event& stop, const BrokerWatch& watch) 
       return ended;
     });
   }
+  if (watch.companion) parts.start("watch", [&] { return watch.companion(broker); });
   parts.start("stop", [&] { return stop.wait(); });
   TaskGroup readiness(env.tasks);
   readiness.spawn("ready", [&] {
