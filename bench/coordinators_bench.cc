@@ -1,5 +1,6 @@
 #include "bench/coordinators_bench.h"
 
+#include "bench/compaction_bench.h"
 #include "bench/coordinator_loads.h"
 #include "bench/process_cluster.h"
 #include "bench/real_clients.h"
@@ -59,6 +60,9 @@ Result<BenchResult> run_coordinators_bench(const std::string& bootstrap, const s
   ProcessCluster three = TRY(ProcessCluster::start(3, {}, "/dev/shm"));
   TRY(put_load(measure_producer_transactions, three.bootstrap(), 500ms, result));
   TRY(three.stop());
+
+  progress("compaction");
+  TRY(measure_compaction(result));
   return result;
 }
 
