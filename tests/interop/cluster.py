@@ -13,7 +13,8 @@ COMMAND_SECONDS = 60
 class Cluster:
     """Up when entered, down when left."""
 
-    def __init__(self, brokers, *settings):
+    def __init__(self, brokers, *settings, program=FAULTLINE):
+        self.program = program  # of the nodes that are started from now on
         self.brokers = brokers
         self.settings = settings
         self.directory = tempfile.mkdtemp(prefix="faultline-cluster-")
@@ -33,8 +34,8 @@ class Cluster:
 
     def run(self, action, *arguments):
         """One `faultline cluster` command; returns its stdout."""
-        done = subprocess.run([FAULTLINE, "cluster", action, "--dir", self.directory, *arguments], capture_output=True, text=True,
-                              timeout=COMMAND_SECONDS)
+        done = subprocess.run([self.program, "cluster", action, "--dir", self.directory, *arguments], capture_output=True,
+                              text=True, timeout=COMMAND_SECONDS)
         if done.returncode != 0:
             raise AssertionError(f"cluster {action} {arguments} failed: {done.stdout}{done.stderr}")
         return done.stdout

@@ -22,14 +22,11 @@ inline constexpr ClusterKey test_key{.secret = {1, 2, 3}};
 
 class ClusterWorld {
  public:
-  /// Runs in the process of each broker, until it is cancelled.
-  using Companion = std::function<Result<>(Env&, Broker&)>;
-
   /// Starts `count` brokers, with ids from 1, and runs until all of them serve clients. `edit` may change what they are
   /// configured with. `observers`: so many of them, the last ones, have no vote.
   explicit ClusterWorld(std::int32_t count, const std::function<void(BrokerConfig&)>& edit = {}, const sim::Options& options = {},
-                        std::int32_t observers = 0, Companion companion = {})
-      : voters_(count - observers), companion_(std::move(companion)), world(options) {
+                        std::int32_t observers = 0)
+      : voters_(count - observers), world(options) {
     members_.resize(static_cast<std::size_t>(count));
     for (std::int32_t id = 1; id <= count; ++id) {
       Member& member = member_of(id);
@@ -155,12 +152,10 @@ class ClusterWorld {
     BrokerWatch watch;
     watch.on_ready = [&member](Broker& broker, const BrokerServer&) { member.running = &broker; };
     watch.on_going = [&member] { member.running = nullptr; };
-    if (companion_) watch.companion = [&](Broker& broker) { return companion_(env, broker); };
     member.ended = run_broker(env, member.config, *member.stop, watch);
   }
 
   const std::int32_t voters_;  // the first so many brokers
-  const Companion companion_;
   std::vector<Member> members_;
   int clients_ = 0;
 

@@ -1,0 +1,19 @@
+// Regular expressions come from clients.
+#include "base/regex.h"
+
+#include <catch2/catch.hpp>
+#include <string>
+
+using namespace faultline;
+
+TEST_CASE("regex: the whole name must match, without backtracking") {
+  CHECK(Regex::compile("orders-.*")->matches("orders-eu"));
+  CHECK_FALSE(Regex::compile("orders")->matches("orders-eu"));
+  CHECK_FALSE(Regex::compile("(a+)+b")->matches(std::string(249, 'a')));
+}
+
+TEST_CASE("regex: what is malformed or large is refused") {
+  CHECK(Regex::compile("(").error() == Errc::malformed);
+  CHECK(Regex::compile(std::string(Regex::pattern_bytes_max + 1, 'a')).error() == Errc::too_large);
+  CHECK(Regex::compile("\\pL{1000}").error() == Errc::too_large);
+}

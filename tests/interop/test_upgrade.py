@@ -1,0 +1,64 @@
+"""A cluster without coordinators is upgraded node by node while a producer writes. Then it has groups and transactions.
+
+FAULTLINE_PREVIOUS names an older program to begin with. Without it, this program begins with metadata.version.max=1.
+"""
+
+import json
+import os
+import pathlib
+import subprocess
+import threading
+import unittest
+
+from cluster import FAULTLINE, Cluster
+from confluent_kafka import Producer
+
+
+def older_cluster():
+    previous = os.environ.get("FAULTLINE_PREVIOUS")
+    return Cluster(3, program=previous) if previous else Cluster(3, "metadata.version.max=1")
+
+
+def install_new_program(cluster):
+    cluster.program = FAULTLINE
+    state = pathlib.Path(cluster.directory, "cluster.json")
+    state.write_text(json.dumps(json.loads(state.read_text()) | {"settings": ["group.initial.rebalance.delay.ms=0"]}))
+
+
+def create(address, topic, setting):
+    return subprocess.run([FAULTLINE, "topic", "create", "-b", address, topic, "--config", setting], capture_output=True,
+                          timeout=60).returncode == 0
+
+
+def write_until(stop, address, sent):
+    producer = Producer({"bootstrap.servers": address, "enable.idempotence": True, "log_level": 0})
+    while not stop.wait(0.005):
+        sent.append(str(len(sent)))
+        producer.produce("orders", sent[-1])
+    producer.flush(30)
+
+
+class Upgrade(unittest.TestCase):
+    def test_no_record_is_lost_and_the_new_features_come_with_the_last_node(self):
+        with older_cluster() as cluster:
+            address, stop, sent = cluster.address, threading.Event(), []
+            self.assertTrue(create(address, "orders", "min.insync.replicas=2"))
+            writer = threading.Thread(target=write_until, args=(stop, address, sent))
+            self.addCleanup(stop.set)
+            writer.start()
+            install_new_program(cluster)
+            for node in "123":
+                self.assertFalse(create(address, "table", "cleanup.policy=compact"))
+                cluster.run("restart", node)
+            stop.set()
+            writer.join()
+            self.assertGreater(len(sent), 10)
+
+            producer = Producer({"bootstrap.servers": address, "transactional.id": "after"})
+            producer.init_transactions(30)
+            producer.begin_transaction()
+            producer.produce("orders", "last")
+            producer.commit_transaction(30)
+            self.assertTrue(create(address, "table", "cleanup.policy=compact"))
+            command = ["kcat", "-b", address, "-G", "readers", "-o", "beginning", "-c", str(len(sent) + 1), "-q", "orders"]
+            self.assertEqual(subprocess.run(command, capture_output=True, text=True, timeout=60).stdout.split(), sent + ["last"])

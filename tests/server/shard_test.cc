@@ -1,0 +1,114 @@
+// The driver of the coordinators, seen through committed offsets: internal topics, failover, and what a log that fails may answer.
+#include "broker/coordinator/machine/key_partition.h"
+#include "cluster_world.h"
+#include "requests.h"
+
+namespace faultline {
+namespace {
+
+/// Three brokers, the topic "t", and one partition of offsets. Each call is one request of a new client.
+struct ShardWorld {
+  explicit ShardWorld(std::int32_t replicas = 3)
+      : cluster(3, [replicas](BrokerConfig& config) {
+          config.offsets_topic_num_partitions = 1;
+          config.offsets_topic_replication_factor = replicas;
+        }) {
+    call(1, protocol::MetadataRequest{{{{Uuid(), "t"}}}}, 3);
+  }
+
+  template <class Request>
+  client::Answer<Request> call(std::int32_t broker, const Request& request, Version version) {
+    client::Answer<Request> answer;
+    cluster.as_client([&](Env& env) { answer = RawClient(env, ClusterWorld::address(broker)).call(request, version); });
+    return answer;
+  }
+  protocol::FindCoordinatorResponse find(std::int32_t broker) {
+    protocol::FindCoordinatorResponse found = call(broker, protocol::FindCoordinatorRequest{"g", 0, {}}, 3);
+    cluster.world.run_for(1s);
+    return found;
+  }
+  ErrorCode commit(std::int32_t broker, std::int64_t offset) {
+    protocol::OffsetCommitRequest request;
+    request.group_id = "g";
+    request.topics.push_back({"t", {{0, offset, -1, std::string(4096, 'm')}}});
+    return call(broker, request, 8).topics.at(0).partitions.at(0).error_code;
+  }
+  std::optional<std::int64_t> committed(std::int32_t broker) {
+    protocol::OffsetFetchRequest request;
+    request.group_id = "g";
+    request.require_stable = true;
+    const protocol::OffsetFetchResponse answer = call(broker, request, 7);
+    if (answer.error_code != ErrorCode::none) return std::nullopt;
+    return answer.topics.at(0).partitions.at(0).committed_offset;
+  }
+
+  ClusterWorld cluster;
+};
+
+TEST_CASE("coordinator: a key's partition follows Java's hash of its UTF-16 units") {
+  constexpr std::size_t all = INT32_MAX;
+  CHECK(coordinator::partition_of_key("hello", all) == 99162322);
+  CHECK(coordinator::partition_of_key("Hello World", all) == 862545276);  // negative in Java
+  CHECK(coordinator::partition_of_key("polygenelubricants", 50) == 0);    // the least 32-bit number
+  CHECK(coordinator::partition_of_key("\U0001F600", all) == 0xD83D * 31 + 0xDE00);
+  CHECK(coordinator::partition_of_key("\xC3z", all) == 0xFFFD * 31 + 'z');
+}
+
+TEST_CASE("coordinator: with too few brokers there is no internal topic, and the client learns why") {
+  const protocol::FindCoordinatorResponse found = ShardWorld(4).find(1);
+  CHECK(found.error_code == ErrorCode::coordinator_not_available);
+  CHECK_THAT(*found.error_message, Catch::Contains("replication factor 4"));
+}
+
+TEST_CASE("coordinator: one that is cut off neither commits nor serves old offsets, and its successor has all") {
+  ShardWorld shards;
+  ClusterWorld& cluster = shards.cluster;
+  const std::int32_t first = shards.find(1).node_id;
+  const std::int32_t other = first % 3 + 1;
+  CHECK(shards.commit(other, 1) == ErrorCode::not_coordinator);
+  CHECK(shards.commit(first, 1) == ErrorCode::none);
+  cluster.world.partition({cluster.node(first)}, {cluster.node(other), cluster.node(other % 3 + 1)});
+  cluster.world.run_for(10s);
+  const std::int32_t second = shards.find(other).node_id;
+  REQUIRE(second != first);
+  CHECK(shards.committed(second) == 1);
+  CHECK(shards.commit(second, 2) == ErrorCode::none);
+  CHECK(shards.committed(first) == std::nullopt);
+  CHECK(shards.commit(first, 3) == ErrorCode::coordinator_not_available);
+  cluster.world.heal_all();
+  cluster.world.run_for(10s);
+  CHECK(shards.commit(first, 4) == ErrorCode::not_coordinator);
+  CHECK(shards.committed(second) == 2);
+}
+
+TEST_CASE("coordinator: a commit that a full disk takes back is forgotten") {
+  ShardWorld shards(1);
+  const std::int32_t broker = shards.find(1).node_id;
+  sim::World& world = shards.cluster.world;
+  const sim::NodeId node = shards.cluster.node(broker);
+  CHECK(shards.commit(broker, 1) == ErrorCode::none);
+  const std::uint64_t capacity = std::exchange(world.disk(node).capacity_bytes, world.disk_used_bytes(node));
+  CHECK(shards.commit(broker, 2) == ErrorCode::not_coordinator);
+  world.disk(node).capacity_bytes = capacity;
+  world.run_for(1s);
+  CHECK(shards.committed(broker) == 1);
+}
+
+TEST_CASE("produce: version 13 finds a topic by its id, and not the way into an internal one") {
+  ShardWorld shards;
+  shards.find(1);
+  const metadata::ClusterImage& image = shards.cluster.broker(1).image();
+  const auto produce_to = [&](const Uuid& id) {
+    protocol::ProduceRequest request = produce_request("", 0, batch_of({"a"}));
+    request.topic_data[0].topic_id = id;
+    const protocol::ProduceResponse answer = shards.call(image.topic("t")->partitions[0].leader, request, 13);
+    CHECK(answer.responses.at(0).topic_id == id);
+    return only(answer).error_code;
+  };
+  CHECK(produce_to(image.topic("t")->id) == ErrorCode::none);
+  CHECK(produce_to(Uuid::of(7, 7)) == ErrorCode::unknown_topic_id);
+  CHECK(produce_to(image.topic("__consumer_offsets")->id) == ErrorCode::invalid_topic_exception);
+}
+
+}  // namespace
+}  // namespace faultline
