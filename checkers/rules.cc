@@ -243,6 +243,8 @@ constexpr std::array rules{
          "docs/formats/history.md"},
     Rule{anomaly::slow_produce, liveness, "log", "99 of 100 sends are acknowledged within the promised time",
          "docs/formats/history.md"},
+    Rule{anomaly::property_broken, liveness, "trial", "each measure keeps the bounds that a [[property]] of the scenario states",
+         "docs/PROPERTIES.md"},
     Rule{anomaly::vacuous, hollow, "trial", "a run does enough for its verdict to mean something", "docs/SCENARIOS.md"},
 };
 

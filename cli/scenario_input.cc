@@ -8,6 +8,7 @@
 #include <memory>
 
 #include "base/suggest.h"
+#include "trial/own_system.h"
 #include "trial/scenario_file.h"
 
 namespace faultline::cli {
@@ -42,6 +43,9 @@ Result<trial::Scenario> load_scenario(const std::string& file, std::span<const s
 
 Result<trial::Scenario> parse_scenario(const std::string& text, const std::string& file, std::span<const std::string> settings) {
   trial::ReadScenario read = trial::read_scenario(text, std::filesystem::path(file).stem().string(), settings);
+  if (trial::is_own_system(read.scenario))
+    return Error(Errc::invalid_argument,
+                 file + ": a [system] is run by its own test, with check_property() (docs/PROPERTIES.md)");
   if (read.problems.empty()) return std::move(read.scenario);
   std::string all;
   for (const trial::Problem& problem : read.problems) all += (all.empty() ? "" : "\n") + to_string(problem, file);

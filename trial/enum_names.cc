@@ -62,6 +62,17 @@ EnumNames<StartAt> names_of(StartAt) { return starts; }
 EnumNames<AdminAction> names_of(AdminAction) { return actions; }
 EnumNames<SwarmGroup> names_of(SwarmGroup) { return groups; }
 EnumNames<CoreKind> names_of(CoreKind) { return cores; }
+EnumNames<Measure> names_of(Measure) {
+  static constexpr auto measures = std::to_array<Name<Measure>>({
+      {Measure::produce_latency, "produce_latency"},
+      {Measure::end_to_end_latency, "end_to_end_latency"},
+      {Measure::throughput, "throughput"},
+      {Measure::consumer_lag, "consumer_lag"},
+      {Measure::replica_lag, "replica_lag"},
+      {Measure::time_without_leader, "time_without_leader"},
+  });
+  return measures;
+}
 EnumNames<FaultKind> names_of(FaultKind) {
   static const std::vector<Name<FaultKind>> names = fault_names();
   return names;

@@ -23,6 +23,7 @@ EnumNames<FaultKind> names_of(FaultKind);
 EnumNames<Exhibit> names_of(Exhibit);
 EnumNames<Mutant> names_of(Mutant);
 EnumNames<Mark> names_of(Mark);
+EnumNames<Measure> names_of(Measure);
 EnumNames<CoreKind> names_of(CoreKind);
 
 template <class Enum>

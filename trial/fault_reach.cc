@@ -13,6 +13,7 @@
 #include "broker/node/format.h"
 #include "trial/cluster_plan.h"
 #include "trial/field_reader.h"
+#include "trial/own_system.h"
 #include "trial/targets.h"
 
 namespace faultline::trial {
@@ -179,7 +180,7 @@ std::optional<Miss> FaultReach::miss_of_peer(const FaultParameters& fault) const
 }
 
 std::optional<Miss> FaultReach::miss_of_path(const std::string& path) const {
-  if (path.empty()) return std::nullopt;
+  if (path.empty() || is_own_system(scenario_)) return std::nullopt;
   std::vector<std::string> directories;
   for (const Topic& topic : scenario_.topics) directories.push_back(to_string(TopicPartition{topic.name, 0}));
   if (!groups_of(scenario_).empty()) directories.push_back(std::string(metadata::offsets_topic) + "-0");

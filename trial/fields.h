@@ -226,6 +226,24 @@ void describe(V& v, std::type_identity<Checks>) {
 }
 
 template <class V>
+void describe(V& v, std::type_identity<Property>) {
+  v("name", &Property::name);
+  v("measure", &Property::measure, required);
+  v("at_most", &Property::at_most);
+  v("at_least", &Property::at_least);
+  v("share", &Property::share);
+  v("topics", &Property::topics);
+  v("from", &Property::from);
+  v("until", &Property::until);
+}
+
+template <class V>
+void describe(V& v, std::type_identity<OwnSystem>) {
+  v("servers", &OwnSystem::servers, required);
+  v("clients", &OwnSystem::clients);
+}
+
+template <class V>
 void describe(V& v, std::type_identity<Expect>) {
   v("finding", &Expect::finding, finding_name);
   v("share", &Expect::share);
@@ -251,6 +269,7 @@ void describe(V& v, std::type_identity<Scenario>) {
   v("buggify", &Scenario::buggify);
   v("random_schedule", &Scenario::random_schedule);
   v("cluster", &Scenario::cluster);
+  v("system", &Scenario::system);
   v("network", &Scenario::network);
   v("disk", &Scenario::disk);
   v("topic", &Scenario::topics);
@@ -264,6 +283,7 @@ void describe(V& v, std::type_identity<Scenario>) {
   v("branch", &Scenario::branches);
   v("knobs", &Scenario::knobs);
   v("checks", &Scenario::checks);
+  v("property", &Scenario::properties);
   v("expect", &Scenario::expect);
   v("liveness", &Scenario::liveness);
 }

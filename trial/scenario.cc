@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "trial/own_system.h"
+
 namespace faultline::trial {
 namespace {
 
@@ -24,7 +26,9 @@ std::int64_t voter_count(const Cluster& cluster) {
 
 }  // namespace
 
-std::vector<std::string> broker_names(const Scenario& scenario) { return numbered("broker", scenario.cluster.brokers.high); }
+std::vector<std::string> broker_names(const Scenario& scenario) {
+  return is_own_system(scenario) ? scenario.system.servers : numbered("broker", scenario.cluster.brokers.high);
+}
 
 std::vector<std::string> server_names(const Scenario& scenario) {
   std::vector<std::string> names = broker_names(scenario);
@@ -44,7 +48,7 @@ std::int64_t replication_of(const Scenario& scenario, const Topic& topic) {
 }
 
 std::vector<std::string> client_names(const Scenario& scenario) {
-  std::vector<std::string> names;
+  std::vector<std::string> names = scenario.system.clients;
   const auto add = [&](const auto& clients) {
     for (const auto& client : clients) {
       for (std::int64_t i = 0; i < client.count; ++i) names.push_back(client.name + "-" + std::to_string(i));

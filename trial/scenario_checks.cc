@@ -11,6 +11,8 @@
 #include "trial/fault_reach.h"
 #include "trial/field_reader.h"
 #include "trial/group_checks.h"
+#include "trial/own_system.h"
+#include "trial/property_bounds.h"
 #include "trial/scenario_file.h"
 #include "trial/targets.h"
 #include "trial/text_values.h"
@@ -54,6 +56,12 @@ class Checker {
     check_liveness();
     check_recreation();
     check_compaction();
+    check_branches();
+    check_clients("property", scenario_.properties);
+    if (unread_.empty()) {
+      for (Problem& problem : property_problems(scenario_)) problems_.push_back(std::move(problem));
+      for (Problem& problem : own_system_problems(scenario_)) problems_.push_back(std::move(problem));
+    }
     return std::move(problems_);
   }
 
@@ -199,6 +207,13 @@ class Checker {
       }
     }
     check_times(scenario_.chaos);
+  }
+
+  void check_branches() {
+    for (std::size_t i = 0; i < scenario_.branches.size() && was_read("duration"); ++i) {
+      if (scenario_.branches[i].at > scenario_.duration)
+        complain("branch[" + std::to_string(i) + "].at", "the trial is over by then");
+    }
   }
 
   void check_times(const Chaos& chaos) {

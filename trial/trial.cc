@@ -27,6 +27,7 @@
 #include "trial/news.h"
 #include "trial/pipeline_load.h"
 #include "trial/producer_load.h"
+#include "trial/property_probe.h"
 #include "trial/retention_probe.h"
 #include "trial/setup_load.h"
 #include "trial/sole_topic.h"
@@ -351,6 +352,7 @@ class Trial {
     tell_topics_apart();
     for (const auto& client : clients_) world_.restart(client->node, Duration{});
     nemesis_->schedule(world_.now());
+    properties_.start();
     at_work_ = true;
     tick();
     world_.run_for(drawn_.scenario.duration);
@@ -452,6 +454,7 @@ class Trial {
     result.records_looked_up = probe_.records_looked_up() + cluster_probe_.records_looked_up();
     if (core_ && set_up) result.core = core_->report();
     add_faults(result);
+    if (set_up) properties_.judge();
     judge(result, state_,
           {.retention = retention_,
            .reads = reads_,
@@ -506,6 +509,7 @@ class Trial {
   RetentionProbe retention_;
   TransactionProbe transactions_;
   Hosts hosts_;
+  PropertyProbe properties_{state_, hosts_};
   std::vector<std::unique_ptr<Client>> clients_;
   std::map<std::string, sim::NodeId> nodes_;
   std::unique_ptr<Nemesis> nemesis_;
@@ -535,6 +539,8 @@ std::string_view to_string(RunResult::Outcome outcome) {
   }
   return "?";
 }
+
+sim::Options world_options_of(const Scenario& drawn, std::uint64_t seed) { return world_options(drawn, seed, {}); }
 
 RunResult run_trial(const Scenario& scenario, std::uint64_t seed, const TrialOptions& options) {
   return std::make_unique<Trial>(scenario, seed, options)->run();

@@ -101,6 +101,9 @@ struct RunResult {
 
 std::string_view to_string(RunResult::Outcome outcome);
 
+/// The network, disks and scheduling that a drawn scenario asks for.
+sim::Options world_options_of(const Scenario& drawn, std::uint64_t seed);
+
 /// Runs `scenario` under `seed`. Requires: problems_of(scenario) is empty.
 RunResult run_trial(const Scenario& scenario, std::uint64_t seed, const TrialOptions& options = {});
 

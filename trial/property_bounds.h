@@ -1,0 +1,29 @@
+// The bounds of a [[property]]: whether they make sense, and whether the samples of a run keep them (docs/PROPERTIES.md).
+#pragma once
+
+#include <cstdint>
+#include <limits>
+#include <optional>
+#include <vector>
+
+#include "checkers/verdict.h"
+#include "trial/document.h"
+#include "trial/scenario.h"
+
+namespace faultline::trial {
+
+struct MeasureSample {
+  static constexpr std::int64_t endless = std::numeric_limits<std::int64_t>::max();
+
+  Time from{};
+  Time until{};
+  std::int64_t value = 0;  // nanoseconds or records
+  checkers::Subject partition{};
+};
+
+std::vector<Problem> property_problems(const Scenario& scenario);
+
+/// "property-broken" with the worst sample; "vacuous" if there is none. Requires: the property has no problems.
+std::optional<checkers::Finding> judge_samples(const Property& property, const std::vector<MeasureSample>& samples);
+
+}  // namespace faultline::trial

@@ -1,0 +1,39 @@
+// Holds a run to the [[property]] tables of its scenario. It samples what only the inside of a cluster shows, leaders and the lag
+// of replicas; the other measures come from the history (client_measures.h).
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <vector>
+
+#include "trial/client_measures.h"
+#include "trial/core_proof.h"
+#include "trial/trial_state.h"
+
+namespace faultline::trial {
+
+class PropertyProbe {
+ public:
+  PropertyProbe(TrialState& state, const Hosts& hosts) : state_(state), hosts_(hosts) {}
+
+  /// The trial begins.
+  void start();
+  /// Adds its findings to those of the state. Requires: start().
+  void judge();
+
+ private:
+  struct Watch {
+    const Property* property;
+    MeasuredSpan span;
+    std::vector<MeasureSample> samples{};
+    std::map<TopicPartition, Time> led_at{};  // last
+  };
+
+  void sample(Watch& watch);
+
+  TrialState& state_;
+  const Hosts& hosts_;
+  std::vector<Watch> watches_;
+};
+
+}  // namespace faultline::trial
