@@ -65,6 +65,7 @@ foreach(folder
     checkers/log
     checkers/formats
     trial
+    trial/chronicle
     reports
     reports/page
     reports/capture

@@ -1,7 +1,5 @@
 #include "campaign/branching.h"
 
-#include <fcntl.h>
-#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -9,58 +7,16 @@
 #include <algorithm>
 #include <cerrno>
 #include <csignal>
-#include <cstring>
 #include <optional>
 #include <utility>
+
+#include "campaign/mailbox.h"
 
 namespace faultline::campaign {
 namespace {
 
-// A file in memory to which many processes append letters, each with one write, and from which their ancestor reads them.
-class Mailbox {
- public:
-  Mailbox() : fd_(::memfd_create("futures", MFD_CLOEXEC)), usable_(fd_ >= 0 && ::fcntl(fd_, F_SETFL, O_APPEND) == 0) {}
-  ~Mailbox() {
-    if (fd_ >= 0) ::close(fd_);
-  }
-  Mailbox(const Mailbox&) = delete;
-  Mailbox& operator=(const Mailbox&) = delete;
-
-  bool usable() const { return usable_; }
-
-  void post(std::size_t place, bool died, const std::string& text) const {
-    const Envelope envelope{place, text.size(), died ? 1u : 0u};
-    std::string letter(sizeof(envelope), '\0');
-    std::memcpy(letter.data(), &envelope, sizeof(envelope));
-    letter += text;
-    if (std::cmp_not_equal(::write(fd_, letter.data(), letter.size()), letter.size())) ::_exit(1);
-  }
-
-  void deliver(const PoolEvents& events) {
-    Envelope envelope{};
-    while (read_at(delivered_, &envelope, sizeof(envelope))) {
-      std::string text(envelope.bytes, '\0');
-      if (!read_at(delivered_ + sizeof(envelope), text.data(), text.size())) return;
-      delivered_ += sizeof(envelope) + text.size();
-      (envelope.died != 0 ? events.on_crash : events.on_answer)(envelope.place, std::move(text));
-    }
-  }
-
- private:
-  struct Envelope {
-    std::uint64_t place;
-    std::uint64_t bytes;
-    std::uint64_t died;
-  };
-
-  bool read_at(std::size_t position, void* into, std::size_t bytes) const {
-    return std::cmp_equal(::pread(fd_, into, bytes, static_cast<off_t>(position)), bytes);
-  }
-
-  const int fd_;
-  const bool usable_;
-  std::size_t delivered_ = 0;  // bytes
-};
+// In the tag of a letter, beside the place of its future.
+constexpr std::uint64_t died_bit = std::uint64_t{1} << 63;
 
 // Returns: true in the copy; false in this process, once the copy has ended.
 bool fork_future(std::size_t place, const Mailbox& mailbox) {
@@ -71,7 +27,7 @@ bool fork_future(std::size_t place, const Mailbox& mailbox) {
   int status = 0;
   while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {
   }
-  if (status != 0) mailbox.post(place, true, cause_of_death(status, STDERR_FILENO));
+  if (status != 0) mailbox.post({place | died_bit, cause_of_death(status, STDERR_FILENO)});
   return false;
 }
 
@@ -89,7 +45,7 @@ bool fork_future(std::size_t place, const Mailbox& mailbox) {
     return taken.has_value();
   };
   const trial::RunResult result = trial::run_trial(scenario, seed, options);
-  if (taken) mailbox.post(*taken, false, branching.answer(*taken, result));
+  if (taken) mailbox.post({*taken, branching.answer(*taken, result)});
   ::_exit(0);
 }
 
@@ -107,7 +63,9 @@ bool run_branches(const trial::Scenario& scenario, std::uint64_t seed, const Bra
   };
   const auto of_trunk = [](std::uint64_t, const std::string&) {};  // it ends its process, and has no answer of its own
   const auto tick = [&] {
-    mailbox.deliver(events);
+    while (std::optional<Mailbox::Letter> letter = mailbox.take()) {
+      ((letter->tag & died_bit) != 0 ? events.on_crash : events.on_answer)(letter->tag & ~died_bit, std::move(letter->text));
+    }
     events.on_tick();
   };
   return run_in_workers({0, trunks - 1}, branching.jobs, work,

@@ -12,23 +12,10 @@
 #include <vector>
 
 #include "base/result.h"
+#include "campaign/candidate_runs.h"
 #include "trial/scenario.h"
 
 namespace faultline::campaign {
-
-/// What a run fails by, besides the names of findings.
-namespace failure {
-inline constexpr std::string_view crash = "crash";
-/// Two runs of one seed differ.
-inline constexpr std::string_view not_deterministic = "not-deterministic";
-}  // namespace failure
-
-/// What shrinking asks of a run.
-struct RunOutcome {
-  std::vector<std::string> failed;  // rules, the worst first, each once
-  std::uint64_t hash = 0;           // of all that happened
-};
-RunOutcome outcome_of_trial(const trial::Scenario& scenario, std::uint64_t seed);
 
 struct ShrinkProgress {
   std::string_view rule;   // that fails
@@ -46,7 +33,7 @@ struct ShrinkOptions {
   /// Whether to end now, with the smallest scenario so far.
   std::function<bool()> stop = [] { return false; };
   /// Called in processes of their own, which may die of it.
-  std::function<RunOutcome(const trial::Scenario& scenario, std::uint64_t seed)> run = outcome_of_trial;
+  RunScenario run = outcome_of_trial;
 };
 
 struct Shrunk {

@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <string_view>
 
-#include "campaign/shrink_parts.h"
+#include "trial/chronicle/words.h"
+#include "trial/enum_names.h"
 #include "trial/targets.h"
 
 namespace faultline::campaign {
@@ -13,53 +13,12 @@ namespace {
 
 constexpr std::string_view allows_unclean_election = "unclean.leader.election.enable";
 
-// "power_loss" as it is spoken.
-std::string spoken(std::string_view word) {
-  std::string text(word);
-  std::ranges::replace(text, '_', ' ');
-  return text;
-}
-
-// "5.3 s", to the millisecond.
-std::string in_seconds(Duration time) {
-  const std::int64_t ms = std::chrono::round<std::chrono::milliseconds>(time).count();
-  std::string text = fmt::format("{}.{:03}", ms / 1000, ms % 1000);
-  text.resize(text.find_last_not_of('0') + 1);
-  if (text.ends_with('.')) text.pop_back();
-  return text + " s";
-}
+using trial::in_seconds;
+using trial::spoken;
 
 std::string node_text(const std::string& node) {
   const std::optional<trial::Target> target = trial::parse_target(node);
   return target && !target->many() ? "the " + node : node;
-}
-
-std::string peer_text(const std::string& peer) {
-  if (peer.empty()) return "all other nodes";
-  return peer == "servers" ? "all other servers" : peer;
-}
-
-std::string fault_text(const trial::FaultSpec& fault) {
-  const trial::FaultInfo& info = trial::info_of(fault.kind);
-  const bool is_cut = fault.kind == trial::FaultKind::partition;  // a partition alone is one of a topic
-  std::string text = is_cut ? "network partition" : spoken(info.name);
-  const bool of_all = fault.kind == trial::FaultKind::split || fault.kind == trial::FaultKind::swizzle;
-  if (info.takes_peer) {
-    text += fmt::format(" between {} and {}", node_text(fault.node), peer_text(fault.peer));
-  } else if (!of_all) {
-    text += " of " + node_text(fault.node);
-  }
-  text += " at " + in_seconds(fault.at.low);
-  return fault.lasts ? text + " for " + in_seconds(fault.lasts->low) : text;
-}
-
-std::string setting_text(const Setting& setting) {
-  if (setting.key == allows_unclean_election && setting.value == "true") return "unclean election";
-  if (setting.key == "exhibit") return "exhibit " + setting.value;
-  if (setting.value == "true") return spoken(setting.key);
-  const std::string text = setting.key + "=" + setting.value;
-  const bool is_known_by_its_key = setting.owner.empty() || setting.owner.ends_with("config");
-  return is_known_by_its_key ? text : text + " of " + setting.owner;
 }
 
 template <class Client>
@@ -71,6 +30,30 @@ void add_clients(std::vector<std::string>& needs, std::string_view kind, const s
 }
 
 }  // namespace
+
+std::string fault_text(const trial::FaultSpec& fault) {
+  const trial::FaultInfo& info = trial::info_of(fault.kind);
+  const bool is_cut = fault.kind == trial::FaultKind::partition;  // a partition alone is one of a topic
+  std::string text = is_cut ? "network partition" : spoken(info.name);
+  const bool of_all = fault.kind == trial::FaultKind::split || fault.kind == trial::FaultKind::swizzle;
+  if (info.takes_peer) {
+    text += fmt::format(" between {} and {}", node_text(fault.node), trial::peer_text(fault.peer));
+  } else if (!of_all) {
+    text += " of " + node_text(fault.node);
+  }
+  text += fault.when ? fmt::format(" at the first {} after ", trial::name_of(*fault.when)) : " at ";
+  text += in_seconds(fault.at.low);
+  return fault.lasts ? text + " for " + in_seconds(fault.lasts->low) : text;
+}
+
+std::string setting_text(const Setting& setting) {
+  if (setting.key == allows_unclean_election && setting.value == "true") return "unclean election";
+  if (setting.key == "exhibit") return "exhibit " + setting.value;
+  if (setting.value == "true") return spoken(setting.key);
+  const std::string text = setting.key + "=" + setting.value;
+  const bool is_known_by_its_key = setting.owner.empty() || setting.owner.ends_with("config");
+  return is_known_by_its_key ? text : text + " of " + setting.owner;
+}
 
 std::vector<std::string> needs_of(const trial::Scenario& scenario) {
   std::vector<std::string> needs;

@@ -43,11 +43,28 @@ Scenario without_faults(Scenario scenario, const std::vector<bool>& out) {
   return scenario;
 }
 
+// --- other lists ---
+
+template <auto List>
+std::size_t count_items(const Scenario& scenario) {
+  return (scenario.*List).size();
+}
+
+template <auto List>
+Scenario without_items(Scenario scenario, const std::vector<bool>& out) {
+  auto& items = scenario.*List;
+  for (std::size_t i = out.size(); i-- > 0;) {
+    if (out[i]) items.erase(items.begin() + static_cast<std::ptrdiff_t>(i));
+  }
+  return scenario;
+}
+
 // --- settings ---
 
 // Keys that are no settings: how things are called, how many there are, when and how often they happen, and what is judged.
-constexpr std::array<std::string_view, 12> not_settings{"every", "name",   "brokers",  "partitions", "count",      "duration",
-                                                        "fault", "expect", "tolerate", "log",        "invariants", "branch"};
+constexpr auto not_settings =
+    std::to_array<std::string_view>({"every", "name", "brokers", "partitions", "count", "duration", "fault", "expect", "tolerate",
+                                     "log", "invariants", "branch", "property", "system"});
 
 // Goes through the settings of a scenario, in the order of trial/fields.h, and takes out those that are to go.
 class SettingWalk {
@@ -242,17 +259,21 @@ bool is_endangered(const Scenario& scenario, const trial::Topic& topic) {
   });
 }
 
-constexpr std::array<Division, 5> all_divisions{{
+constexpr std::array<Division, 7> all_divisions{{
     {.name = "faults", .count = count_faults, .without = without_faults},
     {.name = "settings", .count = count_settings, .without = without_settings},
     {.name = "clients", .count = count_clients, .without = without_clients},
     {.name = "partitions", .count = count_partitions, .without = without_partitions},
     {.name = "servers", .count = count_servers, .without = without_servers},
+    {.name = "branches", .count = count_items<&Scenario::branches>, .without = without_items<&Scenario::branches>},
+    {.name = "properties", .count = count_items<&Scenario::properties>, .without = without_items<&Scenario::properties>},
 }};
 
 }  // namespace
 
 std::span<const Division> divisions() { return all_divisions; }
+
+const Division& division_of(std::string_view name) { return *std::ranges::find(all_divisions, name, &Division::name); }
 
 bool promises_as_much(const Scenario& smaller, const Scenario& scenario) {
   return std::ranges::all_of(smaller.topics, [&](const trial::Topic& topic) {

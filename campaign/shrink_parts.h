@@ -24,6 +24,8 @@ struct Division {
 
 /// Faults first, then in the order in which they are worth trying.
 std::span<const Division> divisions();
+/// Requires: there is one of this name.
+const Division& division_of(std::string_view name);
 
 /// A key of a scenario that says something else than it would if it were not there; of a list, one item.
 struct Setting {

@@ -22,6 +22,14 @@ constexpr std::size_t max_batch = 32;
 constexpr int measured_failures = 3;
 // When the trial can end sooner, it is by these parts of its length.
 constexpr int trial_parts = 8;
+// A shorter time is worth fewer seeds than a part less: there are many times, each with many shorter values.
+constexpr std::uint64_t most_tries_for_times = 4;
+
+Scenario without_chunk(const Division& division, const Scenario& scenario, std::size_t begin, std::size_t chunk) {
+  std::vector<bool> out(division.count(scenario));
+  for (std::size_t i = begin; i < std::min(begin + chunk, out.size()); ++i) out[i] = true;
+  return division.without(scenario, out);
+}
 
 class Search {
  public:
@@ -56,14 +64,15 @@ class Search {
     } while (steps_ != before && !options_.stop());
   }
 
-  void turn_to(std::string_view what) {
+  void turn_to(std::string_view what, std::uint64_t most_tries) {
+    tries_ = std::min(best_.tries, most_tries);
     what_ = what;
     options_.on_search(best_.scenario, what_);
   }
 
   // What came after the failure goes without moving anything before it.
   void end_sooner() {
-    turn_to("the end of the trial");
+    turn_to("the end of the trial", most_tries_for_times);
     while (true) {
       std::vector<Scenario> sooner;
       for (int i = 1; i < trial_parts; ++i) {
@@ -75,7 +84,7 @@ class Search {
   }
 
   void leave_out(const Division& division) {
-    turn_to(division.name);
+    turn_to(division.name, options_.max_tries);
     std::size_t chunk = division.count(best_.scenario);
     std::size_t next = 0;  // where to go on, once a chunk has gone
     while (chunk > 0) {
@@ -97,11 +106,7 @@ class Search {
     for (std::size_t done = 0; done < begins.size(); done += max_batch) {
       const std::span<const std::size_t> batch = std::span(begins).subspan(done, std::min(max_batch, begins.size() - done));
       std::vector<Scenario> smaller;
-      for (const std::size_t begin : batch) {
-        std::vector<bool> out(count);
-        for (std::size_t i = begin; i < std::min(begin + chunk, count); ++i) out[i] = true;
-        smaller.push_back(division.without(best_.scenario, out));
-      }
+      for (const std::size_t begin : batch) smaller.push_back(without_chunk(division, best_.scenario, begin, chunk));
       if (const std::optional<std::size_t> taken = step(std::move(smaller))) return batch[*taken];
     }
     return std::nullopt;
@@ -109,7 +114,7 @@ class Search {
 
   // A failure that always comes is not to become a rare one for the sake of a shorter time.
   void shorten_times() {
-    turn_to("times");
+    turn_to("times", most_tries_for_times);
     const bool always_fails = fails_with_new_seeds(best_.scenario);
     for (std::size_t i = 0; i < times_of(best_.scenario).size(); ++i) {
       while (shorten_time(i, always_fails)) {
@@ -165,26 +170,33 @@ class Search {
       worth_it.push_back(names.back() != present && trial::problems_of(scenario).empty() && promises_as_much(scenario, first_));
     }
     std::vector<Candidate> candidates;
-    std::vector<std::size_t> places;
+    const auto place_of = [&](const Candidate& candidate) {
+      return static_cast<std::size_t>(candidate.scenario - smaller.data());
+    };
     for (const std::uint64_t seed : seeds()) {
       for (std::size_t i = 0; i < smaller.size(); ++i) {
         if (!worth_it[i] || passed_.contains({names[i], seed})) continue;
         candidates.push_back({&smaller[i], seed});
-        places.push_back(i);
       }
     }
-    if (candidates.empty()) return std::nullopt;
-    const std::optional<std::size_t> failing = first_failing_(candidates);
-    if (!failing && options_.stop()) return std::nullopt;  // not all have run
-    for (std::size_t i = 0; i < failing.value_or(candidates.size()); ++i) passed_.emplace(names[places[i]], candidates[i].seed);
-    if (!failing) return std::nullopt;
-    return Found{.place = places[*failing], .seed = candidates[*failing].seed};
+    while (!candidates.empty()) {
+      const std::optional<std::size_t> failing = first_failing_(candidates);
+      if (!failing && options_.stop()) break;  // not all have run
+      for (std::size_t i = 0; i < failing.value_or(candidates.size()); ++i)
+        passed_.emplace(names[place_of(candidates[i])], candidates[i].seed);
+      if (!failing) break;
+      const Candidate found = candidates[*failing];
+      if (options_.same_cause(found)) return Found{.place = place_of(found), .seed = found.seed};
+      candidates.erase(candidates.begin(), candidates.begin() + static_cast<std::ptrdiff_t>(*failing));
+      std::erase_if(candidates, [&](const Candidate& other) { return other.scenario == found.scenario; });
+    }
+    return std::nullopt;
   }
 
   // That of the best scenario first: what is left out late in a run leaves its beginning as it was.
   std::vector<std::uint64_t> seeds() const {
     std::vector<std::uint64_t> seeds{best_.seed};
-    for (std::uint64_t seed = first_seed_; seeds.size() < best_.tries; ++seed) {
+    for (std::uint64_t seed = first_seed_; seeds.size() < tries_; ++seed) {
       if (seed != best_.seed) seeds.push_back(seed);
     }
     return seeds;
@@ -224,11 +236,34 @@ class Search {
   // Volatile.
   Smallest best_;
   std::uint64_t steps_ = 0;
+  std::uint64_t tries_ = 1;                                   // for what is being made smaller
   std::string_view what_;                                     // is being made smaller
   std::set<std::pair<std::uint64_t, std::uint64_t>> passed_;  // scenarios, by their hash, and seeds with which they do not fail
 };
 
 }  // namespace
+
+std::vector<Scenario> one_step_smaller(const Scenario& scenario) {
+  std::vector<Scenario> smaller;
+  const auto add = [&](Scenario one) {
+    if (one != scenario && trial::problems_of(one).empty() && promises_as_much(one, scenario)) smaller.push_back(std::move(one));
+  };
+  for (const Division& division : divisions()) {
+    const std::size_t count = division.count(scenario);
+    for (std::size_t chunk = count; chunk > 0; chunk /= 2) {
+      for (std::size_t begin = 0; begin < count; begin += chunk) add(without_chunk(division, scenario, begin, chunk));
+    }
+  }
+  const std::vector<Duration> times = times_of(scenario);
+  for (std::size_t i = 0; i < times.size(); ++i) {
+    std::vector<Duration> changed = times;
+    for (const Duration time : shorter_than(times[i])) {
+      changed[i] = time;
+      add(with_times(scenario, changed));
+    }
+  }
+  return smaller;
+}
 
 Smallest find_smallest(const trial::Scenario& scenario, std::uint64_t seed, const FirstFailing& first_failing,
                        const SearchOptions& options) {

@@ -15,16 +15,12 @@
 #include <optional>
 #include <span>
 #include <string_view>
+#include <vector>
 
+#include "campaign/candidate_runs.h"
 #include "trial/scenario.h"
 
 namespace faultline::campaign {
-
-/// A run that may fail.
-struct Candidate {
-  const trial::Scenario* scenario = nullptr;
-  std::uint64_t seed = 0;
-};
 
 struct SearchOptions {
   std::uint64_t max_tries = 64;  // seeds for each smaller scenario, at most
@@ -32,6 +28,8 @@ struct SearchOptions {
   std::function<bool()> stop = [] { return false; };
   /// Told of the smallest scenario so far that fails, and of what is being made smaller: "faults".
   std::function<void(const trial::Scenario& smallest, std::string_view what)> on_search = [](const auto&, auto) {};
+  /// Asked of a smaller scenario that fails, before the search goes on with it.
+  std::function<bool(const Candidate& smaller)> same_cause = [](const Candidate&) { return true; };
 };
 
 /// Runs candidates, all of them valid scenarios. Returns: the place of the first that fails as the search wants it; nothing if
@@ -48,5 +46,8 @@ struct Smallest {
 /// Requires: `scenario` was drawn (trial/draw.h), and fails under `seed`.
 Smallest find_smallest(const trial::Scenario& scenario, std::uint64_t seed, const FirstFailing& first_failing,
                        const SearchOptions& options);
+
+/// The valid scenarios that are one step smaller, the boldest steps first: for the search of another library. Requires: drawn.
+std::vector<trial::Scenario> one_step_smaller(const trial::Scenario& scenario);
 
 }  // namespace faultline::campaign

@@ -38,6 +38,10 @@ void change_times(trial::Scenario& scenario, Change change) {
   }
 }
 
+void drop_late_branches(trial::Scenario& scenario) {
+  std::erase_if(scenario.branches, [&](const trial::Branch& branch) { return branch.at > scenario.duration; });
+}
+
 // `time` with its first digits only.
 Duration cut_to_digits(Duration time, int digits) {
   std::int64_t limit = 1;
@@ -63,6 +67,7 @@ trial::Scenario with_times(trial::Scenario scenario, const std::vector<Duration>
   std::size_t next = 0;
   change_times(scenario, [&](Duration) { return times[next++]; });
   ENSURE(next == times.size());
+  drop_late_branches(scenario);
   return scenario;
 }
 
@@ -80,6 +85,7 @@ std::vector<Duration> shorter_than(Duration time) {
 trial::Scenario ending_at(trial::Scenario scenario, Duration end) {
   scenario.duration = std::max<Duration>(end, shortest_trial);
   std::erase_if(scenario.faults, [&](const trial::FaultSpec& fault) { return fault.at.low > end; });
+  drop_late_branches(scenario);
   return scenario;
 }
 

@@ -111,7 +111,7 @@ void TraceLog::add_point(Time at, NodeId node, const TracePoint& point, std::ini
   const News news{.at = at, .node = node, .kind = TraceKind::point, .point = &point, .fields = {fields.begin(), fields.size()}};
   if (listener_ && point.level > TraceLevel::debug) listener_(news);
   for (const auto& [watched, watcher] : watchers_) {
-    if (watched == &point) watcher(news);
+    if (watched == &point || watched == nullptr) watcher(news);
   }
   if (keep_ == TraceKeep::none) return;
   // The record first: it may begin a new generation, and the fields must be in the same one as the record.

@@ -1,0 +1,169 @@
+#include "campaign/causal_chain.h"
+
+#include <algorithm>
+#include <cctype>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "trial/chronicle/words.h"
+
+namespace faultline::campaign {
+namespace {
+
+using trial::Fact;
+
+// How many links of each kind a reader is given, at most.
+constexpr std::size_t most_faults = 8;
+constexpr std::size_t most_alarming = 4;
+constexpr std::size_t most_reactions = 8;
+// Routine fills a chain up to so many reactions.
+constexpr std::size_t least_reactions = 4;
+// A fact after the pivot counts as so many times as far from it as one before.
+constexpr int later_penalty = 3;
+
+bool mentions(const std::string& text, const std::string& name) {
+  for (std::size_t at = text.find(name); !name.empty() && at != std::string::npos; at = text.find(name, at + 1)) {
+    if (std::isalnum(static_cast<unsigned char>(text[at + name.size()])) == 0) return true;
+  }
+  return false;
+}
+
+bool ranks_between(std::string_view rule, std::string_view first, std::string_view last) {
+  return checkers::rank_of(rule) >= checkers::rank_of(first) && checkers::rank_of(rule) <= checkers::rank_of(last);
+}
+
+class ChainMaker {
+ public:
+  ChainMaker(const Testimony& testimony, const Breach& breach) : testimony_(testimony), breach_(breach) {
+    namespace anomaly = checkers::anomaly;
+    for (const Fact& fact : testimony.facts) {
+      const bool named = mentions(breach.subject, fact.subject) || mentions(breach.text, fact.subject);
+      if (fact.scope == Fact::Scope::partition && named && partition_.empty()) partition_ = fact.subject;
+    }
+    of_quorum_ = ranks_between(breach.rule, anomaly::two_votes_in_term, anomaly::metadata_not_restored);
+    const checkers::Rule* rule = checkers::find_rule(breach.rule);
+    of_safety_ = rule != nullptr && rule->severity == checkers::Severity::safety;
+    of_coordinator_ = ranks_between(breach.rule, anomaly::aborted_read, anomaly::torn_transaction) ||
+                      ranks_between(breach.rule, anomaly::split_ownership, anomaly::never_processed);
+  }
+
+  std::vector<reports::Cause> make(std::optional<reports::Decision> decided) && {
+    gather();
+    pivot_ = decided ? decided->until : first_alarm();
+    choose(Fact::Kind::alarming, most_alarming);
+    choose(Fact::Kind::notable, most_reactions);
+    choose(Fact::Kind::routine, least_reactions);
+    choose(Fact::Kind::fault, chosen_.size() + most_faults);
+    std::vector<reports::Cause> chain;
+    for (const std::size_t place : chosen_) chain.push_back(cause_at(place));
+    add_root(chain);
+    chain.push_back({reports::Cause::Kind::violation, breach_.at, {}, partition_, breach_.text});
+    return chain;
+  }
+
+ private:
+  struct Link {
+    Fact fact;
+    std::vector<std::string> nodes;  // of which the same is true at that instant
+  };
+
+  bool bears_on_breach(const Fact& fact) const {
+    switch (fact.scope) {
+      case Fact::Scope::node: return fact.kind != Fact::Kind::routine || !of_quorum_;
+      case Fact::Scope::partition: return partition_.empty() ? !of_quorum_ : fact.subject == partition_;
+      case Fact::Scope::quorum: return partition_.empty() || (!of_safety_ && fact.kind == Fact::Kind::alarming);
+      case Fact::Scope::coordinator: return of_coordinator_ || !of_safety_;
+    }
+    return false;
+  }
+
+  void gather() {
+    std::map<std::pair<Duration, std::string>, std::string> circumstances;
+    for (Fact fact : testimony_.facts) {
+      if (fact.at > breach_.at || !bears_on_breach(fact)) continue;
+      if (fact.kind == Fact::Kind::circumstance) {
+        circumstances.try_emplace({fact.at, fact.node}, fact.text);
+        continue;
+      }
+      if (fact.kind == Fact::Kind::fault) fact.text += std::exchange(circumstances[{fact.at, fact.node}], {});
+      const bool same = !links_.empty() && links_.back().fact.at == fact.at && links_.back().fact.text == fact.text;
+      if (!same) links_.push_back({fact, {}});
+      if (!fact.node.empty() && std::ranges::count(links_.back().nodes, fact.node) == 0) links_.back().nodes.push_back(fact.node);
+    }
+  }
+
+  // Without experiments: the first alarming fact while the witness lasted, or else the last one before it.
+  Duration first_alarm() const {
+    Duration alarm = breach_.from;
+    for (const Link& link : links_) {
+      if (link.fact.kind != Fact::Kind::alarming) continue;
+      alarm = link.fact.at;
+      if (alarm >= breach_.from) break;
+    }
+    return alarm;
+  }
+
+  // Adds the facts of one kind that are nearest to the pivot. What a node does again and again between two faults is told once.
+  void choose(Fact::Kind kind, std::size_t up_to) {
+    std::map<std::string, std::pair<Duration, std::size_t>> nearest;
+    std::size_t faults = 0;
+    for (std::size_t place = 0; place < links_.size(); ++place) {
+      const Fact& fact = links_[place].fact;
+      if (fact.kind == Fact::Kind::fault) ++faults;
+      if (fact.kind != kind) continue;
+      const std::pair entry(fact.at <= pivot_ ? pivot_ - fact.at : (fact.at - pivot_) * later_penalty, place);
+      const std::string shape = std::to_string(faults) + reason_of({.anomaly = fact.node, .sentence = fact.text});
+      auto& best = nearest.try_emplace(shape, entry).first->second;
+      best = std::min(best, entry);
+    }
+    std::set<std::pair<Duration, std::size_t>> by_distance;
+    for (const auto& [shape, entry] : nearest) by_distance.insert(entry);
+    for (const auto& [distance, place] : by_distance) {
+      if (chosen_.size() < up_to) chosen_.insert(place);
+    }
+  }
+
+  reports::Cause cause_at(std::size_t place) const {
+    const auto& [fact, nodes] = links_[place];
+    const std::string who = nodes.empty() ? "" : (nodes.size() > 1 ? "each of " : "") + trial::listed(nodes) + " ";
+    return {.kind = fact.kind == Fact::Kind::fault ? reports::Cause::Kind::fault : reports::Cause::Kind::reaction,
+            .at = fact.at,
+            .node = nodes.size() == 1 ? fact.node : "",
+            .partition = fact.scope == Fact::Scope::partition ? fact.subject : "",
+            .text = who + fact.text};
+  }
+
+  // The rules are ordered causes first: the first one that was broken earlier, on the same subject, is closest to the mistake.
+  void add_root(std::vector<reports::Cause>& chain) const {
+    for (const Breach& root : testimony_.breaches) {
+      if (root.rule == breach_.rule) return;
+      const bool elsewhere = !partition_.empty() && !root.subject.empty() && !mentions(root.subject, partition_);
+      if (elsewhere || root.at > breach_.at || root.at < Duration{}) continue;
+      chain.insert(std::ranges::upper_bound(chain, root.at, {}, &reports::Cause::at),
+                   {reports::Cause::Kind::reaction, root.at, {}, partition_, root.text + " (" + root.rule + ")"});
+      return;
+    }
+  }
+
+  // Constant after construction.
+  const Testimony& testimony_;
+  const Breach& breach_;
+  std::string partition_;  // that the breach is about, if any
+  bool of_quorum_ = false;
+  bool of_coordinator_ = false;
+  bool of_safety_ = false;
+  // Volatile.
+  std::vector<Link> links_;
+  Duration pivot_{};
+  std::set<std::size_t> chosen_;
+};
+
+}  // namespace
+
+std::vector<reports::Cause> causal_chain(const Testimony& testimony, const Breach& breach, std::optional<reports::Decision> decided) {
+  return ChainMaker(testimony, breach).make(decided);
+}
+
+}  // namespace faultline::campaign

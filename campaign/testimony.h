@@ -1,0 +1,32 @@
+// Testimony: the facts and findings of one run, brought back from the process that made it, even if that process died.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "campaign/reason.h"
+#include "trial/chronicle/fact.h"
+
+namespace faultline::campaign {
+
+/// A finding in words.
+struct Breach {
+  std::string rule;
+  std::string subject;
+  std::string text;
+  Duration from{};  // its witness begins
+  Duration at{};    // it was seen
+};
+
+struct Testimony {
+  std::vector<trial::Fact> facts;  // in the order of time
+  std::vector<Breach> breaches;    // causes before their consequences; at least one for each rule of `outcome`
+  RunOutcome outcome;
+};
+
+/// Errors: resource_exhausted: no process could be started.
+Result<Testimony> testimony_of(const trial::Scenario& scenario, std::uint64_t seed);
+
+}  // namespace faultline::campaign

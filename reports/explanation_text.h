@@ -1,0 +1,15 @@
+// An explanation for a terminal: the table of parts, the curve as bars, and the causal chain.
+#pragma once
+
+#include <string>
+
+#include "reports/explanation.h"
+
+namespace faultline::reports {
+
+/// One link a line, with its time.
+std::string chain_text(const Explanation& explanation);
+/// What the experiments showed; it ends in the chain.
+std::string explanation_text(const Explanation& explanation);
+
+}  // namespace faultline::reports

@@ -1,0 +1,1 @@
+faultline_component(chronicle trial/chronicle DEPS trial)

@@ -1,0 +1,32 @@
+// Fact: one change in a cluster, in plain words and with what a causal chain needs to choose among thousands (docs/WHY.md).
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include "base/time.h"
+
+namespace faultline::trial {
+
+struct Fact {
+  enum class Kind : std::uint8_t {
+    routine,       // what a healthy cluster does after any fault
+    notable,       // changes which node holds or decides what
+    alarming,      // records or promises are at stake
+    fault,         // done to the cluster on purpose
+    circumstance,  // of a node's process that has just been ended; the text continues that of the fault
+  };
+  enum class Scope : std::uint8_t { node, partition, quorum, coordinator };
+
+  Kind kind = Kind::routine;
+  Scope scope = Scope::node;
+  std::string node{};     // the subject of the sentence; empty: the text is a whole sentence
+  std::string subject{};  // the partition, group or transactional id, if it is about one; of a fault, its id
+  std::string text{};     // "lost power"
+  Duration at{};          // since the start of the trial
+};
+
+using TellFact = std::function<void(Fact fact)>;
+
+}  // namespace faultline::trial
