@@ -26,6 +26,7 @@
 #include "cli/report.h"
 #include "cli/run.h"
 #include "cli/shrink.h"
+#include "cli/why.h"
 #include "reports/exit_code.h"
 
 namespace faultline::cli {
@@ -69,7 +70,8 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
   sub->add_flag("--twice", options.twice, "Run every seed twice; if the two differ, show the first event that does");
   sub->add_option("--out", options.out, "Folder for the report of the first seed that is not as expected")->type_name("DIR");
   sub->add_option("--trace", options.trace, "File for every event of the run; one seed at a time")->type_name("FILE");
-  sub->add_flag("--shrink", options.shrink, "Look for the smallest scenario that fails as that seed does (faultline shrink)");
+  sub->add_flag("--shrink", options.shrink, "Shrink the failure to the end (faultline shrink); default: for a few seconds");
+  sub->add_flag("--no-shrink", options.no_shrink, "Report the failure as it was found")->excludes("--shrink");
   sub->add_flag("--json", options.json, "Report as JSON on stdout");
   add_changes(*sub, options.settings, options.exhibits);
   add_ci(*sub, options.ci);
@@ -102,6 +104,32 @@ void add_shrink(CLI::App& app, ShrinkOptions& options, Command& command) {
       "Ctrl-C stops the search as well, and what it has is written.\n"
       "Exit status: 0 written, 1 the seed does not fail, or not by that rule, 2 bad usage or file, 5 internal error.");
   sub->callback([&] { command = [&] { return shrink(options); }; });
+}
+
+void add_why(CLI::App& app, WhyOptions& options, Command& command) {
+  CLI::App* sub = app.add_subcommand("why", "Explain a failure: what it takes, when it was decided, which events led to it");
+  sub->add_option("FAILURE", options.failure.path, "A report.html, its folder, or a scenario")->required();
+  sub->add_option_function<std::uint64_t>(
+      "--seed", [&](const std::uint64_t& seed) { options.failure.seed = seed; }, "The seed of a scenario; default: 1");
+  sub->add_option("--rule", options.rule, "What to explain: lost-write, crash; default: the worst")->type_name("NAME");
+  const std::map<std::string, std::int64_t> units{{"ms", 1'000'000}, {"s", 1'000'000'000}, {"m", 60'000'000'000}};
+  sub->add_option("--budget,--for", options.budget_ns, "Stop after this time; 0s: the causal chain only; default: 2m")
+      ->transform(CLI::AsNumberWithUnit(units, CLI::AsNumberWithUnit::UNIT_REQUIRED).description(""))
+      ->check(CLI::Range(std::int64_t{0}, std::int64_t{1} << 60).description(""))
+      ->type_name("TIME");
+  sub->add_option("--futures", options.futures, "Runs for each instant and each part")
+      ->check(CLI::Range(1, 999))
+      ->capture_default_str();
+  sub->add_flag("--no-shrink", options.no_shrink, "Explain this very run, and not the smallest one that fails like it");
+  sub->add_option("--out", options.out, "Folder for the report; default: that of FAILURE, if its own run is explained")
+      ->type_name("DIR");
+  sub->add_option("--jobs,-j", options.jobs, "Processes that share the runs; 0 is one per core")->capture_default_str();
+  sub->add_flag("--json", options.json, "Report as JSON on stdout");
+  add_changes(*sub, options.failure.settings, options.failure.exhibits);
+  sub->footer(
+      "Ctrl-C ends the experiments, and what is known is told. Guide: docs/WHY.md\n"
+      "Exit status: 0 explained, 1 the seed does not fail, or not by that rule, 2 bad usage or file, 5 internal error.");
+  sub->callback([&] { command = [&] { return why(options); }; });
 }
 
 void add_museum(CLI::App& app, MuseumOptions& options, Command& command) {
@@ -350,6 +378,9 @@ int main_of(int argc, char** argv) {
   ShrinkOptions shrink_options;
   shrink_options.program = argv[0];
   add_shrink(app, shrink_options, command);
+  WhyOptions why_options;
+  why_options.failure.program = argv[0];
+  add_why(app, why_options, command);
   ReportOptions report_options;
   report_options.failure.program = argv[0];
   add_report(app, report_options, command);

@@ -18,6 +18,8 @@
 #include "cli/failure_input.h"
 #include "cli/progress.h"
 #include "cli/shrink.h"
+#include "cli/why.h"
+#include "reports/explanation_text.h"
 #include "sim/trace_log.h"
 #include "trial/trial.h"
 
@@ -87,14 +89,26 @@ std::string artifact_folder(const RunOptions& options, const trial::Scenario& sc
   return options.out + "/" + scenario.name + "-seed-" + std::to_string(seed);
 }
 
-// Repeats the seed and writes the artifact. Returns: its folder, if it came to be.
-std::optional<std::string> make_artifact(const RunOptions& options, campaign::Failure failure,
-                                         const campaign::SeedReport& report) {
-  std::string folder = artifact_folder(options, failure.scenario, report.seed);
-  if (report.seed != failure.seed) failure.explanation = {};
-  if (!report.divergence.empty()) failure.rule = campaign::failure::not_deterministic;
-  failure.seed = report.seed;
+// The failure of the seed that is shown, as small and as well explained as a few seconds make it.
+campaign::Failure failure_to_show(const RunOptions& options, campaign::Failure failure, const campaign::SeedReport& report) {
+  constexpr Duration budget = 4s;
+  if (report.seed != failure.seed)
+    failure = {.scenario = failure.scenario, .seed = report.seed, .program = failure.program, .settings = failure.settings};
   failure.command = command_for(options, options.file, report.seed, true);
+  if (!report.divergence.empty()) failure.rule = campaign::failure::not_deterministic;
+  // SIGKILL comes from the user, or from the kernel for lack of memory: neither wants the run again.
+  if (!failure.explanation.chain.empty() || report.crash.starts_with("killed by signal 9 ")) return failure;
+  // A page, or the explicit scenario of an artifact, is run to see that very run.
+  const trial::Scenario& scenario = failure.scenario;
+  const bool repeats =
+      !failure.hash.empty() || (scenario.chaos.families.empty() && report.failed(scenario.expect.finding) && options.out.empty());
+  std::fflush(stdout);
+  return at_first_sight(std::move(failure), repeats || options.no_shrink || options.shrink ? Duration{} : budget, options.jobs);
+}
+
+// Repeats the seed and writes the artifact. Returns: its folder, if it came to be.
+std::optional<std::string> make_artifact(const RunOptions& options, const campaign::Failure& failure) {
+  std::string folder = artifact_folder(options, failure.scenario, failure.seed);
   const Result<> written = campaign::write_artifact(folder, failure);
   if (written) return folder;
   std::fprintf(stderr, "no artifact: %s\n", written.error().detail.c_str());
@@ -128,8 +142,11 @@ ExitCode trace_seed(const RunOptions& options, const trial::Scenario& scenario, 
   return ExitCode::internal;
 }
 
-void show_seed(const RunOptions& options, const campaign::Failure& input, const campaign::SeedReport& report, std::FILE* to) {
-  std::fprintf(to, "\nseed %llu:\n", static_cast<unsigned long long>(report.seed));
+void show_seed(const RunOptions& options, const campaign::Failure& failure, const campaign::SeedReport& report, std::FILE* to) {
+  if (!failure.explanation.chain.empty())
+    fmt::print(to, "\n{}Why {}:\n{}", origin_text(failure), failure.rule, reports::chain_text(failure.explanation));
+  std::fprintf(to, "\nseed %llu:%s\n", static_cast<unsigned long long>(report.seed),
+               failure.command.empty() ? " as it was found, before shrinking" : "");
   if (!report.crash.empty()) std::fprintf(to, "its process was %s\n", report.crash.c_str());
   if (!report.divergence.empty()) std::fprintf(to, "not deterministic: %s\n", report.divergence.c_str());
   if (!report.mask.empty()) {
@@ -139,7 +156,7 @@ void show_seed(const RunOptions& options, const campaign::Failure& input, const 
   }
   std::fprintf(to, "%s", report.details.c_str());
   std::optional<std::string> folder;
-  if (!options.out.empty()) folder = make_artifact(options, input, report);
+  if (!options.out.empty()) folder = make_artifact(options, failure);
   if (folder) {
     std::fprintf(to, "\nreport: %s/report.html\nto repeat it, as an explicit scenario:\n  %s\n", folder->c_str(),
                  command_for(options, *folder + "/scenario.toml", report.seed, false).c_str());
@@ -221,8 +238,12 @@ ExitCode run(const RunOptions& options) {
   const campaign::SeedReport* shown = campaign.seed_to_show();
   // A seed that did what was expected is shown when the user asked for it alone, or for an artifact or a smaller scenario.
   const bool asked = seeds->size() == 1 || !options.out.empty() || options.shrink;
-  if (shown != nullptr && (campaign.exit_code() != ExitCode::ok || asked)) show_seed(options, *input, *shown, prose);
   nlohmann::ordered_json json = options.json ? campaign.json(seconds) : nlohmann::ordered_json();
+  if (shown != nullptr && (campaign.exit_code() != ExitCode::ok || asked)) {
+    const campaign::Failure failure = failure_to_show(options, *input, *shown);
+    show_seed(options, failure, *shown, prose);
+    if (options.json && !failure.explanation.chain.empty()) json["why"] = nlohmann::ordered_json::parse(explained_json(failure));
+  }
   if (shown != nullptr && options.shrink) {
     const Result<ShrunkFile> shrunk = shrink_seed(options, *scenario, *shown);
     std::fprintf(prose, "\n%s", shrunk ? shrunk_text(*shrunk).c_str() : ("not shrunk: " + shrunk.error().detail + "\n").c_str());

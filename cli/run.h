@@ -16,9 +16,10 @@ struct RunOptions {
   std::string seeds;  // "N" or "A..B"; empty: 1, or that of a page
   unsigned jobs = 0;  // 0: one per core
   bool twice = false;
-  std::string out;      // folder for artifacts; empty: none
-  bool shrink = false;  // the seed that is shown, into its artifact or the working directory
-  std::string trace;    // file for every event of the seed; empty: none
+  std::string out;         // folder for artifacts; empty: none
+  bool shrink = false;     // the seed that is shown, into its artifact or the working directory
+  bool no_shrink = false;  // not even for the few seconds that each failure gets
+  std::string trace;       // file for every event of the seed; empty: none
   bool json = false;
   CiOptions ci;
   std::vector<std::string> settings;  // KEY=VALUE

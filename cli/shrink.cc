@@ -4,9 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <chrono>
-#include <csignal>
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
@@ -14,6 +12,7 @@
 #include <thread>
 
 #include "base/shell_quote.h"
+#include "cli/interruption.h"
 #include "cli/progress.h"
 #include "cli/scenario_input.h"
 #include "trial/scenario_file.h"
@@ -22,29 +21,6 @@ namespace faultline::cli {
 namespace {
 
 constexpr std::size_t line_width = 100;
-
-volatile std::sig_atomic_t was_interrupted = 0;
-
-// While it lives, Ctrl-C and SIGTERM end the search and not the program; a second one ends the program.
-class EndSearchOnSignal {
- public:
-  EndSearchOnSignal() {
-    was_interrupted = 0;
-    struct sigaction action{};
-    action.sa_handler = [](int) { was_interrupted = 1; };
-    action.sa_flags = static_cast<int>(SA_RESETHAND);
-    for (std::size_t i = 0; i < signals.size(); ++i) ::sigaction(signals[i], &action, &before_[i]);
-  }
-  ~EndSearchOnSignal() {
-    for (std::size_t i = 0; i < signals.size(); ++i) ::sigaction(signals[i], &before_[i], nullptr);
-  }
-  EndSearchOnSignal(const EndSearchOnSignal&) = delete;
-  EndSearchOnSignal& operator=(const EndSearchOnSignal&) = delete;
-
- private:
-  static constexpr std::array signals{SIGINT, SIGTERM};
-  std::array<struct sigaction, signals.size()> before_{};
-};
 
 // "needs all of: a, b", or one a line where that is too long.
 std::string needs_text(const campaign::Shrunk& shrunk) {
@@ -100,10 +76,10 @@ std::string shrunk_file_name(const trial::Scenario& scenario, std::uint64_t seed
 Result<ShrunkFile> shrink_to_file(const trial::Scenario& scenario, const ShrinkOptions& options) {
   ShrunkFile result;
   {
-    const EndSearchOnSignal on_signal;
+    const Interruption interruption;
     Progress progress("runs");
     const auto stop = [&] {
-      return was_interrupted != 0 || (options.for_ns > 0 && progress.seconds() * 1e9 > static_cast<double>(options.for_ns));
+      return interruption.requested() || (options.for_ns > 0 && progress.seconds() * 1e9 > static_cast<double>(options.for_ns));
     };
     const auto show = [&](const campaign::ShrinkProgress& now) {
       if (now.rule.empty()) return;

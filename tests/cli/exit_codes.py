@@ -22,7 +22,7 @@ name = "writer"
 
 
 def run(*arguments):
-    return subprocess.run([program, "run", *map(str, arguments)], capture_output=True, text=True)
+    return subprocess.run([program, "run", "--no-shrink", *map(str, arguments)], capture_output=True, text=True)
 
 
 def expect(what, ran, status):

@@ -11,7 +11,7 @@ failed = []
 for file in files:
     large = file.stem == "hundred-brokers"
     seeds = ["1", "--set", "duration=1s", "--set", "checks.require={}"] if large else ["1..20"]
-    ran = subprocess.run([program, "run", str(file), "--seeds", *seeds], capture_output=True, text=True)
+    ran = subprocess.run([program, "run", str(file), "--no-shrink", "--seeds", *seeds], capture_output=True, text=True)
     last = [line for line in ran.stdout.splitlines() if "expected" in line]
     print(f"{file.stem}: {last[-1] if last else 'exit status ' + str(ran.returncode)}", flush=True)
     if ran.returncode != 0:
@@ -19,7 +19,7 @@ for file in files:
         failed.append(file.stem)
 # This scenario proves something only if its topics do begin below their minimum: a broker without a minimum is caught there.
 mistaken = [program, "run", str(folder / "create-while-down.toml"), "--exhibit", "kafka-0.8", "--set", "admin[0].every=5ms"]
-reports = (subprocess.run([*mistaken, "--seed", str(seed)], capture_output=True, text=True).stdout for seed in range(1, 21))
+reports = (subprocess.run([*mistaken, "--no-shrink", "--seed", str(seed)], capture_output=True, text=True).stdout for seed in range(1, 21))
 if not any("in partition epoch 0," in " ".join(report.split()) for report in reports):
     failed.append("create-while-down with kafka-0.8")
 if failed:

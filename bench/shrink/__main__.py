@@ -1,0 +1,52 @@
+"""Shrinks a failure of each room of the museum, and holds it against the scenario that was written for that room by hand."""
+
+import argparse
+import json
+import tempfile
+
+from rooms import all_rooms, ask, failing_seed
+
+MOST_TIMES_BY_HAND = 1.5
+MOST_SECONDS = 60
+COLUMNS = {"exhibit": "<34", "rule": "<28", "seed": ">4", "faults": ">6", "shrunk": ">6", "by_hand": ">7", "runs": ">6",
+           "seconds": ">7", "goal": ""}
+
+
+def measure(program, room, limit):
+    row = {"exhibit": room.name, "rule": room.rule, "seed": failing_seed(program, [room.file], room.rule)}
+    if row["seed"] is None:
+        return row | {"goal": "MISSED: no seed fails"}
+    with tempfile.NamedTemporaryFile(suffix=".toml") as out:
+        shrunk = ask(program, "shrink", room.file, "--seed", row["seed"], "--rule", room.rule, "--for", limit, "--out", out.name)
+    row |= {"faults": shrunk["faults_before"], "shrunk": shrunk["faults"], "runs": shrunk["runs"],
+            "seconds": round(shrunk["wall_seconds"], 1)}
+    if room.faults is None or failing_seed(program, room.by_hand(), room.rule) is None:
+        return row | {"goal": "MISSED: no scenario by hand fails"}
+    met = row["shrunk"] <= MOST_TIMES_BY_HAND * len(room.faults) and row["seconds"] < MOST_SECONDS
+    return row | {"by_hand": len(room.faults), "goal": ("met" if met else "MISSED") + ("" if shrunk["minimal"] else " (stopped)")}
+
+
+def print_row(row):
+    print("  ".join(format(str(row.get(key, "-")), form) for key, form in COLUMNS.items()), flush=True)
+
+
+def main():
+    rooms = {room.name: room for room in all_rooms()}
+    parser = argparse.ArgumentParser(prog="./dev bench shrink", description=__doc__)
+    parser.add_argument("--program", required=True)
+    parser.add_argument("--for", dest="limit", default="55s", metavar="TIME", help="for each search, at most (55s)")
+    parser.add_argument("--json", action="store_true")
+    parser.add_argument("names", nargs="*", metavar="NAME", help="exhibits; default: all")
+    options = parser.parse_args()
+    if unknown := set(options.names) - set(rooms):
+        parser.error(f"no room is called {', '.join(sorted(unknown))}; there are {', '.join(rooms)}")
+    rows = (measure(options.program, rooms[name], options.limit) for name in options.names or rooms)
+    if options.json:
+        return print(json.dumps(list(rows), indent=2))
+    print(f"goal: at most {MOST_TIMES_BY_HAND} times the faults of the scenario by hand, in under {MOST_SECONDS} s\n")
+    print_row({key: key.replace("_", " ") for key in COLUMNS})
+    for row in rows:
+        print_row(row)
+
+
+main()

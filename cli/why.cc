@@ -1,0 +1,93 @@
+#include "cli/why.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+#include <thread>
+#include <utility>
+
+#include "campaign/why.h"
+#include "cli/interruption.h"
+#include "cli/progress.h"
+#include "reports/explanation_text.h"
+#include "reports/page/summary.h"
+#include "trial/scenario_file.h"
+
+namespace faultline::cli {
+namespace {
+
+Result<campaign::Failure> investigate(campaign::Failure failure, campaign::WhyOptions options, bool shrinks) {
+  const Interruption interruption;
+  Progress progress("runs");
+  options.rule = failure.rule;
+  if (options.jobs == 0) options.jobs = std::max(1u, std::thread::hardware_concurrency());
+  options.on_progress = [&](std::string_view doing, std::uint64_t runs) { progress.show(runs, ", " + std::string(doing)); };
+  options.stop = [&] { return interruption.requested(); };
+  if (shrinks && options.budget > Duration{}) {
+    const Result<campaign::Diagnosis> diagnosis = campaign::diagnose(failure.scenario, failure.seed, options);
+    if (diagnosis) return campaign::failure_of(diagnosis->shrunk, diagnosis->explanation, failure);
+    if (diagnosis.error() != Errc::cancelled) return diagnosis.error();
+    options.budget = {};
+  }
+  failure.explanation = TRY(campaign::explain(failure.scenario, failure.seed, options));
+  failure.rule = failure.explanation.rule;
+  return failure;
+}
+
+ExitCode give_up_why(const std::string& message, ExitCode code) {
+  fmt::print(stderr, "{}\n", message);
+  return code;
+}
+
+}  // namespace
+
+campaign::Failure at_first_sight(campaign::Failure found, Duration budget, unsigned jobs) {
+  Result<campaign::Failure> known = investigate(found, {.jobs = jobs, .budget = budget, .futures = 4, .max_tries = 1}, true);
+  return known ? *std::move(known) : std::move(found);
+}
+
+std::string origin_text(const campaign::Failure& failure) {
+  std::string text = failure.origin.empty() ? "" : failure.origin + "\n";
+  for (const std::string& need : failure.needs) text += "  " + need + "\n";
+  return text;
+}
+
+std::string explained_json(const campaign::Failure& failure) {
+  const auto summary = nlohmann::ordered_json::parse(reports::summary_json({.explanation = failure.explanation}));
+  const nlohmann::ordered_json json{{"origin", failure.origin}, {"needs", failure.needs}, {"scenario", trial::write_scenario(failure.scenario)}, {"seed", failure.seed}, {"explanation", summary.at("explanation")}};
+  return json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
+}
+
+ExitCode why(const WhyOptions& options) {
+  Result<campaign::Failure> asked = load_failure(options.failure);
+  if (!asked) return give_up_why(asked.error().detail, ExitCode::usage);
+  std::error_code unwritable;
+  if (!options.out.empty()) std::filesystem::create_directories(options.out, unwritable);
+  if (unwritable) return give_up_why("--out " + options.out + ": " + unwritable.message(), ExitCode::usage);
+  if (!options.rule.empty()) asked->rule = options.rule;
+
+  // The reader of a page asks about the run that it shows.
+  const bool was_shrunk = !asked->needs.empty();
+  const Result<campaign::Failure> failure = investigate(*asked, {.jobs = options.jobs, .budget = Duration(options.budget_ns), .futures = options.futures}, !options.no_shrink && !was_shrunk);
+  if (!failure) {
+    return give_up_why(fmt::format("seed {}: {}", asked->seed, failure.error().detail), failure.error() == Errc::not_found ? ExitCode::failed : ExitCode::internal);
+  }
+  const reports::Explanation& explanation = failure->explanation;
+  if (options.json) {
+    fmt::print("{}\n", explained_json(*failure));
+  } else {
+    fmt::print("{}{} experiments with seed {}{}.\n\n{}", explanation.complete && !failure->origin.empty() ? failure->origin + "\n" : origin_text(*failure), explanation.runs, failure->seed,
+               explanation.complete ? "" : "; stopped before the end (--budget)", reports::explanation_text(explanation));
+  }
+  // An artifact gets the explanation if it is of the same run, and poorer in nothing.
+  const bool updates = explanation.complete && failure->build == reports::assets::build && options.rule.empty();
+  const std::string folder = options.out.empty() && updates ? failure->folder : options.out;
+  if (folder.empty()) return ExitCode::ok;
+  if (const Result<> written = campaign::write_artifact(folder, *failure); !written) return give_up_why(written.error().detail, ExitCode::internal);
+  fmt::print(options.json ? stderr : stdout, "\nreport: {}/report.html\n", folder);
+  return ExitCode::ok;
+}
+
+}  // namespace faultline::cli
