@@ -71,11 +71,13 @@ foreach(folder
     reports/capture
     campaign/observe
     campaign
+    property
     cli
     examples
     bench)
   add_subdirectory(${folder})
 endforeach()
+include(Install)
 if(FAULTLINE_TESTS)
   add_subdirectory(tests)
   include(Audits)

@@ -1,7 +1,6 @@
 # Outside libraries and compiler settings. Why each library: docs/decisions/0002-libraries.md.
 find_package(Threads REQUIRED)
-set(Boost_NO_WARN_NEW_VERSIONS ON)
-find_package(Boost 1.81 EXACT REQUIRED COMPONENTS context system)
+find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS context)
 find_package(fmt REQUIRED)
 find_package(nlohmann_json REQUIRED)
 find_package(CLI11 REQUIRED)

@@ -27,6 +27,7 @@ foreach(folder
     trial
     reports
     campaign
+    property
     cli
     examples
     interop)

@@ -1,2 +1,2 @@
-# A user's own system and its trial: it sees the seam and the simulator, nothing of the broker.
-faultline_component(primary_backup examples/primary_backup DEPS sim runtime base)
+# A user's own system and its trial: the system includes the seam only, the trial the library of properties.
+faultline_component(primary_backup examples/primary_backup DEPS property sim runtime base)

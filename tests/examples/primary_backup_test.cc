@@ -4,29 +4,18 @@
 
 #include "examples/primary_backup/trial.h"
 
-using primary_backup::try_seed;
-using primary_backup::Verdict;
+using primary_backup::check_nothing_is_lost;
 
 TEST_CASE("example: a primary that answers only with its backup loses nothing, over 100 seeds") {
-  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
-    const Verdict verdict = try_seed(seed, {});
-    INFO(verdict.explanation);
-    REQUIRE(verdict.lost.empty());
-    REQUIRE(verdict.answered > 10);
-  }
+  REQUIRE(check_nothing_is_lost({}, {1, 100}));
 }
 
-TEST_CASE("example: a primary that goes on alone is found out, and the report names the fault that did it") {
-  int found = 0;
-  std::string explanation;
-  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
-    const Verdict verdict = try_seed(seed, {.answer_without_backup = true});
-    found += !verdict.lost.empty();
-    if (explanation.empty()) explanation = verdict.explanation;
-    if (seed == 1) REQUIRE(try_seed(seed, {.answer_without_backup = true}).hash == verdict.hash);
-  }
-  INFO(explanation);
-  REQUIRE(found >= 3);
-  REQUIRE(explanation.find("was answered at") != std::string::npos);
-  REQUIRE(explanation.find("during: ") != std::string::npos);
+TEST_CASE("example: a primary that goes on alone is found out, and the report names the one fault that it takes") {
+  const auto result = check_nothing_is_lost({.answer_without_backup = true}, {1, 10});
+  INFO(result);
+  REQUIRE(result.counterexample.has_value());
+  REQUIRE(result.counterexample->needs.size() == 1);
+  CHECK_THAT(result.counterexample->needs.front(), Catch::Contains("backup"));
+  CHECK_THAT(result.text, Catch::Contains("was answered, and is not on the backup"));
+  CHECK(check_nothing_is_lost({.answer_without_backup = true}, {1, 10}).text == result.text);
 }

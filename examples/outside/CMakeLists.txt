@@ -1,0 +1,14 @@
+# A project of its own, which finds Faultline where `cmake --install` has put it: docs/PROPERTIES.md.
+cmake_minimum_required(VERSION 3.25)
+project(outside LANGUAGES CXX)
+
+find_package(Faultline 0.1 REQUIRED)
+
+add_executable(first first.cc)
+target_link_libraries(first PRIVATE faultline::property)
+
+find_package(GTest)
+if(GTest_FOUND)
+  add_executable(tickets_test tickets_test.cc)
+  target_link_libraries(tickets_test PRIVATE faultline::property GTest::gtest_main)
+endif()

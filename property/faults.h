@@ -1,0 +1,36 @@
+// Faults: does the faults of one drawn scenario to a world that its user has built, with the nemesis that strikes the brokers.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include "sim/world.h"
+#include "trial/nemesis.h"
+#include "trial/scenario.h"
+
+namespace faultline::property {
+
+class Faults {
+ public:
+  /// Requires: `drawn` has a [system], was drawn (trial/draw.h), and outlives this.
+  Faults(const trial::Scenario& drawn, std::uint64_t seed) : scenario_(drawn), seed_(seed) {}
+
+  /// Runs `world` for the scenario's duration, while its faults strike the nodes that [system] names. Those in force at the end
+  /// take their course. Requires: called once; `world` does not run after this object has gone.
+  void run(sim::World& world);
+  /// Ends all faults, and starts each node of the [system] that is down, as soon as the world runs on.
+  void heal();
+
+  const trial::Scenario& scenario() const { return scenario_; }
+  /// Why no fault could strike; empty after a run() that went well.
+  const std::string& misuse() const { return misuse_; }
+
+ private:
+  const trial::Scenario& scenario_;
+  const std::uint64_t seed_;
+  std::unique_ptr<trial::Nemesis> nemesis_;
+  std::string misuse_ = "the predicate did not call faults.run(world)";
+};
+
+}  // namespace faultline::property

@@ -1,0 +1,64 @@
+// Scenarios for RapidCheck. They are drawn as a seed draws them, shrink by the steps of `faultline shrink`, and print as files.
+//
+//   rc::check([](const trial::Scenario& scenario) { RC_ASSERT(trial::run_trial(scenario, 1).log.count("lost-write") == 0u); });
+//
+// Header only: the library does not depend on RapidCheck, a test that includes this does.
+#pragma once
+
+#include <rapidcheck.h>
+
+#include <ostream>
+
+#include "campaign/shrink_search.h"
+#include "property/check.h"
+#include "trial/draw.h"
+#include "trial/scenario_file.h"
+
+namespace faultline::trial {
+
+inline void showValue(const Scenario& scenario, std::ostream& out) { out << write_scenario(scenario); }
+
+}  // namespace faultline::trial
+
+namespace faultline::property {
+
+/// The explicit scenarios that seeds draw from `family`.
+inline rc::Gen<trial::Scenario> scenarios_of(const Given& family) {
+  return [family](rc::Random random, int) {
+    if (!family.problems.empty()) throw rc::GenerationFailure(family.problems);
+    return rc::shrinkable::shrinkRecur(trial::draw(family.scenario, random.next()).scenario, [](const trial::Scenario& scenario) {
+      std::vector<trial::Scenario> smaller = campaign::one_step_smaller(scenario);
+      // Without its last producer a run proves nothing, which breaks most properties for another reason.
+      std::erase_if(smaller, [&](const trial::Scenario& one) { return one.producers.empty() && !scenario.producers.empty(); });
+      return rc::seq::fromContainer(std::move(smaller));
+    });
+  };
+}
+
+/// Small clusters under faults that they have to survive.
+inline constexpr std::string_view any_cluster = R"(
+duration = "4s"
+swarm = ["chaos"]
+cluster.brokers = [1, 4]
+topic = [{ name = "orders", partitions = [1, 3] }]
+producer = [{ name = "writer", count = 2 }]
+consumer = [{ name = "reader" }]
+[chaos]
+from = "200ms"
+power_loss.every = "2s"
+kill.every = "2s"
+pause.every = "2s"
+partition.every = "2s"
+reset.every = "2s"
+slow_disk.every = "2s"
+clock_step.every = "2s"
+)";
+
+}  // namespace faultline::property
+
+template <>
+struct rc::Arbitrary<faultline::trial::Scenario> {
+  static Gen<faultline::trial::Scenario> arbitrary() {
+    return faultline::property::scenarios_of(faultline::property::any_cluster);
+  }
+};

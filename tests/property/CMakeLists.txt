@@ -1,0 +1,1 @@
+faultline_test(property DEPS property LIBS rapidcheck)
