@@ -2,7 +2,7 @@
 // Data Selection", 1978). All of them are in one build, behind one switch (Untch, Offutt and Harrold, ISSTA 1993).
 //
 // Each is asked for in one place, with Exhibits::on(). Unlike an exhibit it has no history and no scenario of its own. The first
-// word of its name is its area. Only sources include this header, so that a new mutant compiles little again.
+// word of its name is that of its unit tests. Only sources include this header, so that a new mutant compiles little again.
 #pragma once
 
 #include <cstdint>
@@ -81,7 +81,18 @@
   X(controller_sessions_never_end, "the session of a silent broker does not expire") \
   X(controller_trusts_new_disk, "a broker on another disk keeps its place in the ELR") \
   X(controller_trusts_damaged, "a replica that is reported as damaged stays eligible") \
-  X(controller_trusts_page_cache, "a replica that does not sync stays eligible after a crash")
+  X(controller_trusts_page_cache, "a replica that does not sync stays eligible after a crash") \
+  X(txn_init_keeps_epoch, "a new instance of a producer gets the epoch of the old one") \
+  X(txn_init_commits, "a new instance of a producer commits what the old one left open") \
+  X(txn_accepts_zombie, "requests of an earlier producer epoch are served") \
+  X(txn_forgets_partitions, "added partitions replace those of the transaction") \
+  X(txn_confirms_other_end, "a commit is confirmed although the transaction was aborted") \
+  X(txn_timeout_commits, "a transaction that times out is committed") \
+  X(group_zombie_commits_in_transaction, "offsets in a transaction are taken from any member") \
+  X(group_commits_before_marker, "offsets of a transaction count before it has ended") \
+  X(group_keeps_aborted_offsets, "the offsets of an aborted transaction count") \
+  X(group_assignment_not_written, "a member's new partitions and epoch stay in memory") \
+  X(group_forgets_static_id, "the new id of a static member is not written during a rebalance")
 // clang-format on
 
 namespace faultline {

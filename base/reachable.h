@@ -64,7 +64,12 @@
   X(broker_unfenced, "the controller lets a broker in, its subject") \
   X(broker_shuts_down, "the controller takes the partitions from a broker that stops, its subject") \
   X(broker_registers, "the controller registers a new incarnation of a broker, its subject") \
-  X(eligible_disk_lost, "a member of an ISR or ELR comes back on another disk")
+  X(eligible_disk_lost, "a member of an ISR or ELR comes back on another disk") \
+  X(open_transaction_fenced, "a new instance of a producer finds a transaction of the old one open") \
+  X(end_repeated, "a coordinator is asked to end a transaction that has ended") \
+  X(transaction_timed_out, "a coordinator aborts a transaction that has taken too long") \
+  X(decision_resumed, "a new coordinator finds a decision whose markers may be missing") \
+  X(static_return_amid_sync, "a static member restarts while its group waits for the leader's assignment")
 // clang-format on
 
 namespace faultline {

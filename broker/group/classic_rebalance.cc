@@ -4,6 +4,8 @@
 #include <set>
 #include <utility>
 
+#include "base/mutant.h"
+#include "base/reachable.h"
 #include "broker/group/classic_group.h"
 #include "broker/protocol/consumer_protocol.h"
 
@@ -92,6 +94,7 @@ Outcome<> ClassicGroup::admit(Turn& turn, const Join& join, ClassicMember* known
 
 /// Whether a static member that has restarted can go on with the assignment that it had.
 bool ClassicGroup::can_return_quietly(const Turn& turn, const ClassicMember& known, const Join& join) const {
+  if (state_ == State::completing) reachable(Mark::static_return_amid_sync);
   // The mistake: the leader's assignment, which is on its way, names the old member id.
   if (state_ == State::completing) return turn.config.exhibits.on(Exhibit::kafka_9801);
   if (state_ != State::stable) return false;
@@ -102,7 +105,7 @@ bool ClassicGroup::can_return_quietly(const Turn& turn, const ClassicMember& kno
 // A coordinator that takes over during the rebalance must know the instance's new id. Otherwise it would answer
 // FENCED_INSTANCE_ID, at which clients give up.
 void ClassicGroup::store_member_id(Turn& turn, const ClassicMember& member) {
-  if (!stored_) return;
+  if (!stored_ || turn.config.exhibits.on(Mutant::group_forgets_static_id)) return;
   for (ClassicMemberValue& value : stored_->members) {
     if (value.instance_id != member.instance_id) continue;
     value.member_id = member.id;

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 #include <algorithm>
 
+#include "base/mutant.h"
 #include "broker/group/machine.h"
 
 namespace faultline::group {
@@ -60,7 +61,7 @@ void GroupMachine::replay_marker(std::int64_t producer_id, bool committed) {
   for (auto at = transactions_.lower_bound({producer_id, {}}); at != transactions_.end() && at->first == producer_id;) {
     const auto group = groups_.find(at->second);
     at = transactions_.erase(at);
-    group->second.offsets.end_transaction(producer_id, committed);
+    group->second.offsets.end_transaction(producer_id, committed || config_.exhibits.on(Mutant::group_keeps_aborted_offsets));
     settle(group, group->second.wakes);
   }
 }

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/mutant.h"
 #include "broker/group/machine.h"
 #include "broker/protocol/consumer_protocol.h"
 
@@ -37,7 +38,7 @@ Outcome<> GroupMachine::check_committer(Group& group, Turn& turn, const Commit& 
   const bool transactional = commit.producer_id != no_transaction;
   if (config_.exhibits.on(Exhibit::commit_of_old_generation)) return {};
   // Producers from before KIP-447 do not say for which member they commit.
-  if (transactional && commit.claim.anonymous()) return {};
+  if (transactional && (commit.claim.anonymous() || config_.exhibits.on(Mutant::group_zombie_commits_in_transaction))) return {};
   if (!group.has_members()) {
     if (commit.claim.generation < 0) return {};
     if (!group.is_blank()) return Refusal(ErrorCode::unknown_member_id);
@@ -60,7 +61,8 @@ Outcome<> GroupMachine::store(Group& group, Turn& turn, Commit& commit) {
   if (!turn.grow(before, after)) return Refusal(ErrorCode::invalid_commit_offset_size);
   for (auto& [partition, value] : commit.offsets) {
     turn.step.write(encode({{turn.group_id, RecordType::offset, partition.topic, partition.partition}, value}));
-    group.offsets.put(partition, std::move(value), commit.producer_id);
+    const bool at_once = config_.exhibits.on(Mutant::group_commits_before_marker);
+    group.offsets.put(partition, std::move(value), at_once ? no_transaction : commit.producer_id);
   }
   if (commit.producer_id != no_transaction) transactions_.emplace(commit.producer_id, turn.group_id);
   return {};

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include "base/mutant.h"
+#include "base/reachable.h"
 #include "broker/metadata/topic_name.h"
 #include "broker/txn/transactions.h"
 
@@ -26,7 +28,8 @@ Refusal not_the_holder(const Transaction& transaction, Producer producer) {
 
 Outcome<> check_partition(const metadata::ClusterImage& image, std::string_view topic, std::int32_t index) {
   const metadata::TopicImage* found = image.topic(topic);
-  if (found == nullptr || index < 0 || index >= std::ssize(found->partitions)) return Refusal(ErrorCode::unknown_topic_or_partition);
+  if (found == nullptr || index < 0 || index >= std::ssize(found->partitions))
+    return Refusal(ErrorCode::unknown_topic_or_partition);
   if (metadata::is_internal_topic(topic) && topic != metadata::offsets_topic) return Refusal(ErrorCode::invalid_topic_exception);
   return {};
 }
@@ -36,7 +39,8 @@ bool Transactions::needs_producer_id(std::string_view id) const {
   return entry == nullptr || entry->transaction.holder().epoch >= exhausted_epoch - 1;
 }
 
-Outcome<Producer> Transactions::init(Step& step, const std::string& id, std::int32_t timeout_ms, Producer expected, FreshId fresh) {
+Outcome<Producer> Transactions::init(Step& step, const std::string& id, std::int32_t timeout_ms, Producer expected,
+                                     FreshId fresh) {
   if (timeout_ms <= 0 || timeout_ms * 1ms > commons_.timeout_max) return Refusal(ErrorCode::invalid_transaction_timeout);
   Transaction next;
   if (const Entry* entry = find(id)) {
@@ -45,11 +49,13 @@ Outcome<Producer> Transactions::init(Step& step, const std::string& id, std::int
     if (expected != Producer() && !repeated && !is_holder(next, expected)) return Refusal(ErrorCode::producer_fenced);
     if (next.is_prepared()) return Refusal(ErrorCode::concurrent_transactions);
     if (next.state == State::ongoing) {
+      reachable(Mark::open_transaction_fenced);
       next.previous = expected;
-      prepare(step, id, std::move(next), false, true);
+      prepare(step, id, std::move(next), commons_.exhibits.on(Mutant::txn_init_commits), true);
       return Refusal(ErrorCode::concurrent_transactions);
     }
-    if (!repeated && next.producer.epoch < exhausted_epoch) ++next.producer.epoch;
+    if (!repeated && next.producer.epoch < exhausted_epoch && !commons_.exhibits.on(Mutant::txn_init_keeps_epoch))
+      ++next.producer.epoch;
   } else {
     TRY(make_room_for_id(step));
   }
@@ -62,7 +68,8 @@ Outcome<Producer> Transactions::init(Step& step, const std::string& id, std::int
 Outcome<const Transaction*> Transactions::held_by(std::string_view id, Producer producer) const {
   const Entry* entry = find(id);
   if (entry == nullptr) return Refusal(ErrorCode::invalid_producer_id_mapping);
-  if (!is_holder(entry->transaction, producer)) return not_the_holder(entry->transaction, producer);
+  if (!is_holder(entry->transaction, producer) && !commons_.exhibits.on(Mutant::txn_accepts_zombie))
+    return not_the_holder(entry->transaction, producer);
   if (entry->transaction.is_prepared()) return Refusal(ErrorCode::concurrent_transactions);
   return &entry->transaction;
 }
@@ -75,6 +82,7 @@ Outcome<> Transactions::add(Step& step, const std::string& id, Producer producer
   Transaction next = *present;
   next.partitions.clear();
   std::ranges::set_union(present->partitions, partitions, std::back_inserter(next.partitions));
+  if (commons_.exhibits.on(Mutant::txn_forgets_partitions)) next.partitions = partitions;
   // Wide transactions leave an eighth of the memory to the usual ones.
   constexpr std::size_t usual_partitions_max = 64;
   const std::int64_t limit = next.partitions.size() > usual_partitions_max ? commons_.bytes_max / 8 * 7 : commons_.bytes_max;
@@ -99,6 +107,7 @@ Outcome<Producer> Transactions::end(Step& step, const std::string& id, const End
   // The mistake: the next transaction has the same epoch, and a late copy of this request ends that one.
   const bool bumps = ending.bumps && !commons_.exhibits.on(Exhibit::kafka_17754);
   if (has_ended && (bumps ? was_holder(next, ending.producer) : is_holder(next, ending.producer))) {
+    reachable(Mark::end_repeated);
     return end_again(step, id, std::move(next), ending.commit, fresh);
   }
   TRY(held_by(id, ending.producer));
@@ -111,7 +120,8 @@ Outcome<Producer> Transactions::end(Step& step, const std::string& id, const End
 }
 
 Outcome<Producer> Transactions::end_again(Step& step, const std::string& id, Transaction ended, bool commit, FreshId fresh) {
-  if (ended.commits() != commit) return Refusal(ErrorCode::invalid_txn_state);
+  if (ended.commits() != commit && !commons_.exhibits.on(Mutant::txn_confirms_other_end))
+    return Refusal(ErrorCode::invalid_txn_state);
   if (ended.holder().epoch != exhausted_epoch) return ended.holder();
   // The timeout has used up the last epoch, and had no fresh id.
   if (ended.is_prepared()) return Refusal(ErrorCode::concurrent_transactions);

@@ -6,6 +6,8 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "base/mutant.h"
+#include "base/reachable.h"
 
 namespace faultline::txn {
 namespace {
@@ -137,6 +139,7 @@ void Transactions::loaded(Step& step) {
     track(item, true);
     // The mistake: the markers are taken to have been written by the coordinator before.
     if (transaction.is_prepared() && !commons_.exhibits.on(Exhibit::prepare_not_resumed)) {
+      reachable(Mark::decision_resumed);
       decisions_.push_back({item.first, transaction, entry.offset});
     }
   }
@@ -149,12 +152,13 @@ Time Transactions::next_deadline() const {
 void Transactions::tick(Step& step) {
   if (!idle_.empty() && idle_.begin()->first <= step.now) expire_oldest(step);
   if (ongoing_.empty() || ongoing_.begin()->first > step.now) return;
+  reachable(Mark::transaction_timed_out);
   const std::string id(ongoing_.begin()->second);
   Transaction transaction = entries_.at(id).transaction;
   // The mistake: the producer is not fenced, and commits the rest of its transaction as if it were the whole.
   const bool bumps = !commons_.exhibits.on(Exhibit::kafka_6119);
   if (bumps) transaction.previous = transaction.producer;
-  prepare(step, id, std::move(transaction), false, bumps);
+  prepare(step, id, std::move(transaction), commons_.exhibits.on(Mutant::txn_timeout_commits), bumps);
 }
 
 std::vector<std::string> Transactions::durable_state() const {
