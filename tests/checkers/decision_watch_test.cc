@@ -141,3 +141,12 @@ TEST_CASE("decision watch: broker epochs grow, and producer ids are given away o
   CHECK(watch.gave_producer_ids(2000).empty());
   has_only(watch.gave_producer_ids(2000), anomaly::producer_ids_reused);
 }
+
+TEST_CASE("decision watch: a new member of the ISR is the incarnation that the leader has proposed") {
+  PartitionView grown = next_of(led);
+  grown.isr = {1, 2, 3};
+  CHECK(DecisionWatch::admitted(led, grown, all_there, [](std::int64_t epoch) { return epoch == 13; }).empty());
+  const auto earlier = [](std::int64_t epoch) { return epoch == 5; };
+  has_only(DecisionWatch::admitted(led, grown, all_there, earlier), anomaly::admitted_unheard);
+  CHECK(DecisionWatch::admitted(led, elected(3, led), all_there, earlier).empty());
+}

@@ -55,3 +55,14 @@ TEST_CASE("vote watch: a voter that had an entry, and has gone on under another 
   watch.persists(b, {6, 8});
   CHECK(watch.commits(a, 5, {5, 9}, std::vector{a, b, c}).empty());
 }
+
+TEST_CASE("vote watch: a vote is told when it is durable") {
+  CHECK(check_vote_told(a, 5, true).empty());
+  has_only(check_vote_told(a, 5, false), anomaly::vote_not_durable);
+}
+
+TEST_CASE("vote watch: voters change after the last change and an entry of the leader's term are committed") {
+  CHECK(check_voter_change(a, 5, {5, 9}, 0).empty());
+  has_only(check_voter_change(a, 5, {4, 9}, 0), anomaly::voters_changed_too_early);
+  has_only(check_voter_change(a, 5, {5, 9}, 1), anomaly::voters_changed_too_early);
+}
