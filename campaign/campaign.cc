@@ -163,16 +163,21 @@ checkers::Vacuity Campaign::tested() const {
 std::string Campaign::core_text() const {
   std::uint64_t seeds = 0;
   trial::CoreReport sum;
+  std::map<std::string, std::uint64_t> excuses;  // of many seeds: without the partition
   for (const auto& [seed, report] : reports_) {
     if (!report.core) continue;
     ++seeds;
     sum.frozen += report.core->frozen;
     sum.partitions += report.core->partitions;
     sum.demanded += report.core->demanded;
+    for (const std::string& excuse : report.core->excused) ++excuses[size() == 1 ? excuse : excuse.substr(excuse.find(": ") + 2)];
   }
   if (seeds == 0) return {};
-  return fmt::format("  core          {} with {} servers frozen, {} of {} partitions demanded\n", seeds_text(seeds), sum.frozen,
-                     sum.demanded, sum.partitions);
+  std::string text = fmt::format("  core          {} with {} servers frozen, {} of {} partitions demanded\n", seeds_text(seeds),
+                                 sum.frozen, sum.demanded, sum.partitions);
+  for (const auto& [excuse, count] : excuses)
+    text += fmt::format("  not demanded  {}{}\n", size() == 1 ? "" : fmt::format("{}: ", count), excuse);
+  return text;
 }
 
 std::string Campaign::expectation_text() const {

@@ -127,8 +127,10 @@ ordered_json public_json(const SeedReport& report) {
   json["findings"] = ordered_json::parse(report.findings);
   json["tested"] = reports::vacuity_json(report.vacuity);
   if (report.core) {
-    json["core"] = {
-        {"frozen", report.core->frozen}, {"partitions", report.core->partitions}, {"demanded", report.core->demanded}};
+    json["core"] = {{"frozen", report.core->frozen},
+                    {"partitions", report.core->partitions},
+                    {"demanded", report.core->demanded},
+                    {"excused", report.core->excused}};
   }
   if (!report.divergence.empty()) json["divergence"] = report.divergence;
   return json;
@@ -162,7 +164,10 @@ SeedReport seed_report_from_json(const std::string& text) {
   json.at("broker_starts").get_to(report.broker_starts);
   json.at("records_looked_up").get_to(report.records_looked_up);
   if (const auto core = json.find("core"); core != json.end()) {
-    report.core = {.frozen = core->at("frozen"), .partitions = core->at("partitions"), .demanded = core->at("demanded")};
+    report.core = {.frozen = core->at("frozen"),
+                   .partitions = core->at("partitions"),
+                   .demanded = core->at("demanded"),
+                   .excused = core->at("excused")};
   }
   json.at("details").get_to(report.details);
   json.at("divergence").get_to(report.divergence);

@@ -13,6 +13,7 @@
 #include "base/shell_quote.h"
 #include "campaign/artifact.h"
 #include "campaign/campaign.h"
+#include "campaign/live.h"
 #include "campaign/seed_report.h"
 #include "campaign/worker_pool.h"
 #include "cli/failure_input.h"
@@ -21,6 +22,7 @@
 #include "cli/why.h"
 #include "reports/explanation_text.h"
 #include "sim/trace_log.h"
+#include "trial/draw.h"
 #include "trial/trial.h"
 
 namespace faultline::cli {
@@ -45,6 +47,21 @@ std::optional<campaign::SeedRange> parse_seeds(std::string_view text) {
   // The last seed of all would leave no number for "there is no more".
   if (!first || !last || *first > *last || *last == UINT64_MAX) return std::nullopt;
   return campaign::SeedRange{*first, *last};
+}
+
+void print_at_once(const RunOptions& options, const std::string& text) {
+  std::FILE* to = options.json ? stderr : stdout;
+  std::fputs(text.c_str(), to);
+  std::fflush(to);
+}
+
+trial::RunResult run_seed(const RunOptions& options, const trial::Scenario& scenario, std::uint64_t seed) {
+  if (!options.live) return trial::run_trial(scenario, seed);
+  campaign::LiveView view(trial::draw(scenario, seed).scenario);
+  const auto show = [&](const trial::Glance& glance) { print_at_once(options, view.changes(glance)); };
+  trial::RunResult result = trial::run_trial(scenario, seed, {.on_glance = show});
+  print_at_once(options, "\n");
+  return result;
 }
 
 // Where two runs of the seed part; nothing if they are equal.
@@ -196,19 +213,24 @@ ExitCode run(const RunOptions& options) {
     std::fprintf(stderr, "--trace %s: one seed at a time, as in --seed 7\n", options.trace.c_str());
     return ExitCode::usage;
   }
+  if (options.live && seeds->size() != 1) {
+    std::fputs("--live: one seed at a time, as in --seed 7\n", stderr);
+    return ExitCode::usage;
+  }
   if (options.check_only) {
     std::printf("%s: a scenario\n", options.file.c_str());
     return ExitCode::ok;
   }
   if (!can_write_artifacts(options.out) || !prepare_ci(options.ci)) return ExitCode::usage;
 
+  if (seeds->size() == 1) print_at_once(options, campaign::seed_head(*scenario, seeds->first) + "\n");
   campaign::Campaign campaign(*scenario);
   double seconds = 0;
   bool started = false;
   {
     Progress progress(seeds->size());
     const auto work = [&](std::uint64_t seed) {
-      campaign::SeedReport report = campaign::report_of(trial::run_trial(*scenario, seed));
+      campaign::SeedReport report = campaign::report_of(run_seed(options, *scenario, seed));
       if (options.twice) report.divergence = divergence_of(*scenario, seed, report.hash);
       return campaign::to_json(report);
     };
@@ -224,7 +246,10 @@ ExitCode run(const RunOptions& options) {
                report.crash = std::move(how);
                campaign.add(std::move(report));
              },
-         .on_tick = [&] { progress.show(campaign.size(), campaign.violations()); }});
+         .on_tick =
+             [&] {
+               if (!options.live) progress.show(campaign.size(), campaign.violations());
+             }});
     seconds = progress.seconds();
   }
   if (!started || campaign.size() != seeds->size()) {

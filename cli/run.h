@@ -16,6 +16,7 @@ struct RunOptions {
   std::string seeds;  // "N" or "A..B"; empty: 1, or that of a page
   unsigned jobs = 0;  // 0: one per core
   bool twice = false;
+  bool live = false;       // print each change of state, of one seed
   std::string out;         // folder for artifacts; empty: none
   bool shrink = false;     // the seed that is shown, into its artifact or the working directory
   bool no_shrink = false;  // not even for the few seconds that each failure gets
