@@ -72,6 +72,7 @@ foreach(folder
     campaign/observe
     campaign
     property
+    campaign/hunt
     cli
     examples
     bench)

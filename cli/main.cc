@@ -20,6 +20,7 @@
 #include "cli/consume.h"
 #include "cli/convert.h"
 #include "cli/format.h"
+#include "cli/hunt.h"
 #include "cli/key.h"
 #include "cli/museum.h"
 #include "cli/produce.h"
@@ -75,6 +76,7 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
   sub->add_flag("--json", options.json, "Report as JSON on stdout");
   add_changes(*sub, options.settings, options.exhibits);
   add_ci(*sub, options.ci);
+  sub->add_flag("--live", options.live, "Of one seed: a line for each change of state (who leads, who lags, what is cut)");
   sub->add_flag("--check-only", options.check_only, "Read the file, say what is wrong with it, and stop");
   sub->footer(
       "Exit status: 0 as expected, 1 safety violated, expected finding not found or nothing proved, 2 bad usage or file,\n"
@@ -142,6 +144,41 @@ void add_museum(CLI::App& app, MuseumOptions& options, Command& command) {
   sub->add_flag("--json", options.json, "Report as JSON");
   sub->footer("Exit status: 0 each was found and nothing without it, 1 not so, 2 bad usage or file.");
   sub->callback([&] { command = [&] { return museum(options); }; });
+}
+
+void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
+  CLI::App* sub = app.add_subcommand("hunt", "Search for failures in scenarios of its own; shrink and report each");
+  sub->add_option("--budget", options.budget, "How long: 90s, 10m, 8h")->type_name("TIME")->capture_default_str();
+  sub->add_option("--runs", options.runs, "End after so many runs")->type_name("N")->check(CLI::PositiveNumber);
+  sub->add_flag("--first", options.first, "End with the first finding");
+  sub->add_option("--focus", options.focus, "Hunt in this scenario, or this built-in ground, only; may be repeated")
+      ->type_name("FILE")
+      ->allow_extra_args(false);
+  sub->add_option("--strategy", options.strategy, "random, swarm, novelty, priority, or all of them mixed")
+      ->capture_default_str();
+  add_changes(*sub, options.settings, options.exhibits);
+  sub->add_option("--mutant", options.mutant, "Plant a small mistake (hunt list mutants)")->type_name("NAME");
+  sub->add_option("--seed", options.seed, "Another seed is another hunt")->capture_default_str();
+  sub->add_option("--shard", options.shard, "Be one of N independent hunts, for hunt merge")->type_name("I/N");
+  sub->add_option("--jobs,-j", options.jobs, "Processes; 0 is one per core")->check(CLI::Range(0, 1024));
+  sub->add_option("--corpus", options.corpus, "Where scenarios that reached new states are kept [OUT/corpus]")->type_name("DIR");
+  sub->add_flag("--no-reports", options.no_reports, "Only count findings: do not shrink them, and write no page");
+  CLI::App* merge = sub->add_subcommand("merge", "Add up the folders of several hunts");
+  merge->add_option("DIR", options.shards, "What each had as --out")->required();
+  for (CLI::App* each : {sub, merge}) {
+    each->add_option("--out", options.out, "The folder for findings and their index [hunt; of a shard hunt-I]")->type_name("DIR");
+    each->add_flag("--json", options.json, "Report as JSON on stdout");
+    add_ci(*each, options.ci);
+    each->footer(
+        "Exit status: 0 nothing was found, 1 a finding or no run proved anything, 2 bad usage or file, 5 internal error.");
+  }
+  CLI::App* list = sub->add_subcommand("list", "Print the built-in grounds, the marks, the mutants or the exhibits");
+  list->add_option("WHAT", options.listed)->required()->check(CLI::IsMember({"grounds", "marks", "mutants", "exhibits"}));
+  sub->require_subcommand(0, 1);
+  sub->callback([&, merge, list] {
+    const auto action = merge->parsed() ? merge_hunts : list->parsed() ? list_for_hunt : run_hunt;
+    command = [&options, action] { return action(options); };
+  });
 }
 
 void add_check(CLI::App& app, CheckOptions& options, Command& command) {
@@ -386,6 +423,9 @@ int main_of(int argc, char** argv) {
   add_report(app, report_options, command);
   MuseumOptions museum_options;
   add_museum(app, museum_options, command);
+  HuntOptions hunt_options;
+  hunt_options.program = argv[0];
+  add_hunt(app, hunt_options, command);
   CheckOptions check_options;
   for (int i = 0; i < argc; ++i) check_options.command += (i == 0 ? "" : " ") + shell_quote(argv[i]);
   add_check(app, check_options, command);

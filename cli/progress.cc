@@ -26,6 +26,8 @@ Progress::~Progress() {
   if (terminal_) std::fputs("\r\033[K", stderr);
 }
 
+void Progress::say(std::string_view line) const { fmt::print(stderr, "{}{}\n", terminal_ ? "\r\033[K" : "", line); }
+
 double Progress::seconds() const { return std::chrono::duration<double>(std::chrono::steady_clock::now() - started_).count(); }
 
 void Progress::show(std::uint64_t done, std::uint64_t violations) {

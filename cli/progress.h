@@ -23,6 +23,8 @@ class Progress {
   void show(std::uint64_t done, std::uint64_t violations);
   /// With `note` after the figures.
   void show(std::uint64_t done, std::string_view note);
+  /// A line that stays.
+  void say(std::string_view line) const;
   double seconds() const;
 
  private:

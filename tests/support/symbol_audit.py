@@ -15,7 +15,7 @@ import subprocess
 import sys
 import tempfile
 
-EXEMPT = {"runtime/asio", "campaign", "property", "cli", "bench"}
+EXEMPT = {"runtime/asio", "campaign", "campaign/hunt", "property", "cli", "bench"}
 
 # What is forbidden, by kind. C functions are whole symbols; C++ names are prefixes of demangled ones.
 FORBIDDEN_C = {

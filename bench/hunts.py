@@ -1,0 +1,152 @@
+"""How long a blind hunt takes to find a planted mistake: `./dev bench hunt` for exhibits, `./dev mutants` for mutants.
+
+Every mistake gets a short hunt first. Those that are left get longer ones, which go on from their corpus, so that the table
+means something whenever the budget ends. Results are saved after each hunt, and hold for as long as the program is the same.
+"""
+
+import argparse
+import hashlib
+import json
+import os
+import pathlib
+import re
+import shutil
+import statistics
+import subprocess
+import sys
+import time
+
+STRATEGIES = ["mixed", "random", "swarm", "novelty", "priority"]
+FIRST_SECONDS = 4
+
+
+def duration(text):
+    if not re.fullmatch(r"(\d+[smh])+", text):
+        raise argparse.ArgumentTypeError("expected a time such as 90s, 10m or 2h")
+    return sum(int(count) * {"s": 1, "m": 60, "h": 3600}[unit] for count, unit in re.findall(r"(\d+)(.)", text))
+
+
+class Bench:
+    def __init__(self, options):
+        self.options = options
+        self.deadline = time.monotonic() + options.budget
+        self.program = options.build / "cli/faultline"
+        version = hashlib.sha256(self.program.read_bytes()).hexdigest()[:16]
+        self.folder = options.build / f"{options.kind}-hunts" / version
+        if options.fresh or not self.folder.exists():
+            shutil.rmtree(self.folder.parent, ignore_errors=True)
+            self.folder.mkdir(parents=True)
+        self.file = self.folder / "results.json"
+        self.results = json.loads(self.file.read_text()) if self.file.exists() else {}
+        listed = subprocess.check_output([self.program, "hunt", "list", options.kind + "s"], text=True).splitlines()[1:]
+        self.names = [name for name, *_ in map(str.split, listed) if re.search(options.only, name)]
+        self.strategies = options.strategy or (STRATEGIES if options.kind == "exhibit" else STRATEGIES[:1])
+
+    def cell(self, name, strategy):
+        return self.results.setdefault(name, {}).setdefault(strategy, {"runs": 0, "seconds": 0, "hunts": 0, "found": None})
+
+    def left(self):
+        return self.deadline - time.monotonic()
+
+    def note(self, name, strategy):
+        draft = self.file.with_suffix(".draft")
+        draft.write_text(json.dumps(self.results))
+        draft.replace(self.file)
+        print(f"{name}, {strategy}: {self.cell(name, strategy)['found'] or 'not yet'}", file=sys.stderr)
+
+    def hunt(self, name, strategy):
+        cell = self.cell(name, strategy)
+        seconds = min(max(FIRST_SECONDS, cell["seconds"]), self.options.each - cell["seconds"], self.left())
+        out = self.folder / f"{name}-{strategy}"
+        ran = subprocess.run([self.program, "hunt", f"--{self.options.kind}", name, "--strategy", strategy, "--first",
+                              "--no-reports", "--json", "--seed", str(cell["hunts"] + 1), "--out", out,
+                              "--budget", f"{max(1, round(seconds))}s"], capture_output=True, text=True)
+        if ran.returncode not in (0, 1):
+            sys.exit(f"the hunt for {name} ended with status {ran.returncode}:\n{ran.stderr}")
+        tally = json.loads(ran.stdout)
+        cell.update(runs=cell["runs"] + tally["runs"], seconds=cell["seconds"] + tally["seconds"], hunts=cell["hunts"] + 1)
+        if tally["causes"]:
+            cell["found"] = "{rule} in {ground}".format(**tally["causes"][0])
+            shutil.rmtree(out)
+        self.note(name, strategy)
+
+    def run_test(self, test, environment):
+        folder = self.options.build / "tests" / test
+        return subprocess.run([folder / f"test_{test}", "--abort"], cwd=folder, env=os.environ | environment,
+                              capture_output=True, text=True, errors="replace", timeout=max(1, self.left()))
+
+    def test(self, name, strategy):
+        cell = self.cell(name, strategy)
+        test = name.split("_")[0]
+        if self.run_test(test, {"FAULTLINE_MUTANT": name}).returncode != 0:
+            # A test that fails without the mutant, too, has found nothing.
+            passes = self.folder / f"{test}.passes"
+            if not passes.exists() and self.run_test(test, {}).returncode != 0:
+                sys.exit(f"test_{test} fails without a mutant")
+            passes.touch()
+            cell["found"] = f"test_{test}"
+        cell["tested"] = True
+        self.note(name, strategy)
+
+    def run(self):
+        while self.left() > 0:
+            cells = [(name, strategy, self.cell(name, strategy)) for strategy in self.strategies for name in self.names]
+            waiting = [one for one in cells if not one[2]["found"] and one[2]["seconds"] < self.options.each]
+            if not waiting:
+                return
+            name, strategy, cell = min(waiting, key=lambda one: one[2]["seconds"])
+            self.hunt(name, strategy)
+            if self.options.kind == "mutant" and not (self.options.no_tests or cell["found"] or cell.get("tested")):
+                self.test(name, strategy)
+
+    def summary(self, strategy):
+        cells = [self.cell(name, strategy) for name in self.names]
+        found = [cell for cell in cells if cell["found"]]
+        hunted = [cell["seconds"] for cell in found if not cell["found"].startswith("test_")]
+        median = statistics.median(hunted + [float("inf")] * (len(cells) - len(hunted)))
+        text = f"{strategy}: {len(found)} of {len(cells)} found ({100 * len(found) // len(cells)} %), {len(hunted)} by the hunt"
+        return text + (f"; median {median:.1f} s, slowest {max(hunted):.1f} s" if median < float("inf") else "")
+
+    def print(self):
+        if self.options.json:
+            print(json.dumps({name: {one: self.cell(name, one) for one in self.strategies} for name in self.names}, indent=2))
+            return
+        print(f"{self.options.kind:<38}" + "".join(f"{strategy:>18}" for strategy in self.strategies) + "  found by")
+        for name in self.names:
+            cells = [self.cell(name, strategy) for strategy in self.strategies]
+            found = next((cell["found"] for cell in cells if cell["found"]), "NOT YET")
+            print(f"{name:<38}" + "".join(f"{cell_text(cell):>18}" for cell in cells) + "  " + found)
+        print(f"\nseeds and seconds until the first failure, on {os.cpu_count()} cores; >: none so far; -: not hunted yet")
+        print("\n".join(map(self.summary, self.strategies)))
+
+
+def cell_text(cell):
+    hunted = cell["found"] and not cell["found"].startswith("test_")
+    return f"{'' if hunted else '>'}{cell['runs']} {cell['seconds']:5.1f} s" if cell["hunts"] else "-"
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("kind", choices=["exhibit", "mutant"])
+    parser.add_argument("--build", type=lambda path: pathlib.Path(path).resolve(), required=True, help="the build folder")
+    parser.add_argument("--budget", type=duration, default="10m", help="of this call (10m); the next call goes on")
+    parser.add_argument("--each", type=duration, help="for one mistake and strategy, over all calls (exhibits 5m, mutants 10m)")
+    parser.add_argument("--only", default="", metavar="REGEX", help="mistakes whose names match")
+    parser.add_argument("--strategy", action="append", choices=STRATEGIES)
+    parser.add_argument("--no-tests", action="store_true", help="leave the mutants to the hunt alone")
+    parser.add_argument("--fresh", action="store_true", help="forget earlier results")
+    parser.add_argument("--json", action="store_true")
+    options = parser.parse_args()
+    options.each = options.each or (300 if options.kind == "exhibit" else 600)
+    bench = Bench(options)
+    if not bench.names:
+        parser.error(f"no {options.kind} matches '{options.only}'")
+    try:
+        bench.run()
+    except (KeyboardInterrupt, subprocess.TimeoutExpired):
+        print("stopped; the same command goes on", file=sys.stderr)
+    bench.print()
+
+
+if __name__ == "__main__":
+    main()

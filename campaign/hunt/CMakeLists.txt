@@ -1,0 +1,15 @@
+faultline_component(hunt campaign/hunt DEPS campaign trial base PRIVATE_LIBS fmt::fmt nlohmann_json::nlohmann_json)
+
+# The hunting grounds are part of the program, so that it hunts in any directory.
+file(GLOB grounds CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/scenarios/hunt/*.toml)
+list(APPEND grounds ${PROJECT_SOURCE_DIR}/scenarios/random.toml)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${grounds})
+set(rows "")
+foreach(ground IN LISTS grounds)
+  get_filename_component(name ${ground} NAME_WE)
+  file(READ ${ground} text)
+  string(APPEND rows "{\"${name}\", R\"toml(${text})toml\"},\n")
+endforeach()
+file(CONFIGURE OUTPUT generated/grounds.inc CONTENT "@rows@" @ONLY)
+target_include_directories(faultline_hunt PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)
+set_source_files_properties(grounds.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

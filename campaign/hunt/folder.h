@@ -1,0 +1,25 @@
+// The folder of a hunt: hunt.json, index.html, corpus/, and the artifact of each cause.
+#pragma once
+
+#include <filesystem>
+#include <span>
+#include <string>
+
+#include "base/result.h"
+#include "campaign/hunt/strategies.h"
+#include "campaign/hunt/tally.h"
+#include "campaign/why.h"
+
+namespace faultline::hunt {
+
+/// Shrinks and explains `failure` as far as `why` allows, writes its artifact, and notes in `cause` where. `program`: for the command that repeats it. Errors: io_error.
+Result<> report_cause(const std::filesystem::path& folder, const std::string& program, Cause& cause, const Attempt& failure, campaign::WhyOptions why);
+
+/// Writes hunt.json and index.html. Errors: io_error.
+Result<> save_tally(const std::filesystem::path& folder, const Tally& tally);
+
+/// Adds up the folders of `shards` in `folder`: one artifact for each cause, and all corpora.
+/// Errors: io_error; malformed; invalid_argument: a folder is named twice.
+Result<Tally> merge(std::span<const std::string> shards, const std::filesystem::path& folder);
+
+}  // namespace faultline::hunt

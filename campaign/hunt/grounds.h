@@ -1,0 +1,17 @@
+// Hunting grounds: scenarios that say what a hunt may do. Their families of faults are a menu, from which a correct cluster has to
+// survive any choice at any rate; their explicit faults stay within their ranges. So every failure in a ground is a finding.
+#pragma once
+
+#include <vector>
+
+#include "trial/scenario.h"
+
+namespace faultline::hunt {
+
+/// Those of scenarios/hunt and scenarios/random.toml, as they were when the program was built.
+std::vector<trial::Scenario> built_in_grounds();
+
+/// Whether it bounds a time or a rate during its faults. That holds for the stated faults only, so a hunt adds none.
+bool promises_timing(const trial::Scenario& ground);
+
+}  // namespace faultline::hunt

@@ -1,0 +1,88 @@
+#include "campaign/hunt/runner.h"
+
+#include <sys/time.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "campaign/branching.h"
+#include "campaign/hunt/coverage.h"
+#include "campaign/reason.h"
+#include "checkers/rules.h"
+
+namespace faultline::hunt {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Harvest, states, marks, events, simulated_ns, hollow, symptoms, rule, sentence)
+
+namespace {
+
+// A run takes a fraction of a second. After so much processor time its process is ended by SIGVTALRM.
+constexpr itimerval endless_run{.it_interval = {}, .it_value = {.tv_sec = 300, .tv_usec = 0}};
+
+std::string answer_of(const trial::RunResult& result, const Coverage& coverage) {
+  Harvest harvest;
+  for (const auto& [state, at] : coverage.states()) harvest.states[state] = at.count();
+  harvest.marks.assign(coverage.marks().begin(), coverage.marks().end());
+  harvest.events = result.events;
+  harvest.simulated_ns = result.simulated.count();
+  harvest.hollow = result.outcome == trial::RunResult::Outcome::hollow;
+  for (const checkers::Finding& finding : result.findings) {
+    if (checkers::rule_of(finding.anomaly).severity == checkers::Severity::hollow) continue;
+    if (harvest.symptoms.empty()) {
+      harvest.rule = finding.anomaly;
+      harvest.sentence = to_text(finding.sentence, result.history.names);
+    }
+    std::string symptom = finding.anomaly == checkers::anomaly::surprise ? campaign::reason_of(finding) : finding.anomaly;
+    if (std::ranges::count(harvest.symptoms, symptom) == 0) harvest.symptoms.push_back(std::move(symptom));
+  }
+  return nlohmann::json(harvest).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+Result<Harvests> collect(const Runner& runner, std::size_t count, const std::function<bool(const campaign::PoolEvents&)>& start) {
+  Harvests harvests(count);
+  campaign::PoolEvents events;
+  events.quiet = true;
+  events.on_tick = [] {};
+  events.on_answer = [&](std::uint64_t place, const std::string& answer) {
+    harvests[place] = nlohmann::json::parse(answer).get<Harvest>();
+  };
+  events.on_crash = [&](std::uint64_t place, const std::string& how) {
+    if (runner.stop()) return;  // the signal that ends the hunt reaches its workers too
+    Harvest& harvest = harvests[place].emplace();
+    harvest.rule = campaign::failure::crash;
+    harvest.symptoms = {how};
+    harvest.sentence = "the process was " + how;
+  };
+  const auto failed = [](const std::optional<Harvest>& harvest) { return harvest && !harvest->symptoms.empty(); };
+  events.enough = [&] { return runner.stop() || (runner.until_failure && std::ranges::any_of(harvests, failed)); };
+  if (!start(events)) return Error(Errc::resource_exhausted, "no process could be started");
+  return harvests;
+}
+
+}  // namespace
+
+Result<Harvests> Runner::run(std::span<const Attempt> attempts) const {
+  const auto work = [&](std::uint64_t place) {
+    ::setitimer(ITIMER_VIRTUAL, &endless_run, nullptr);
+    Coverage coverage;
+    return answer_of(trial::run_trial(attempts[place].scenario, attempts[place].seed, coverage.listeners()), coverage);
+  };
+  return collect(*this, attempts.size(), [&](const campaign::PoolEvents& events) {
+    return campaign::run_in_workers({0, attempts.size() - 1}, jobs, work, events);
+  });
+}
+
+Result<Harvests> Runner::fork(const Attempt& trunk, const std::vector<trial::Branch>& branches) const {
+  Coverage coverage;
+  campaign::Branching branching;
+  branching.branches = branches;
+  branching.jobs = jobs;
+  branching.trial = coverage.listeners();
+  branching.answer = [&](std::size_t, const trial::RunResult& result) { return answer_of(result, coverage); };
+  return collect(*this, branches.size(), [&](const campaign::PoolEvents& events) {
+    return campaign::run_branches(trunk.scenario, trunk.seed, branching, events);
+  });
+}
+
+}  // namespace faultline::hunt

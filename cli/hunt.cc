@@ -1,0 +1,202 @@
+#include "cli/hunt.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <filesystem>
+#include <optional>
+#include <thread>
+#include <utility>
+
+#include "base/mutant.h"
+#include "base/reachable.h"
+#include "campaign/hunt/folder.h"
+#include "campaign/hunt/grounds.h"
+#include "campaign/hunt/hunt.h"
+#include "cli/interruption.h"
+#include "cli/progress.h"
+#include "cli/scenario_input.h"
+#include "cli/table.h"
+#include "trial/scenario_file.h"
+#include "trial/text_values.h"
+
+namespace faultline::cli {
+namespace {
+
+constexpr double seconds_between_saves = 10;
+
+// "2/8" gives 2.
+Result<std::uint64_t> shard_in(const std::string& text) {
+  std::uint64_t index = 0;
+  std::uint64_t count = 0;
+  const char* end = text.data() + text.size();
+  const char* slash = std::from_chars(text.data(), end, index).ptr;
+  const bool parsed = *slash == '/' && std::from_chars(slash + 1, end, count).ptr == end;
+  if (parsed && count > 0 && index <= count && slash != text.data()) return index;
+  return Error(Errc::invalid_argument, "--shard " + text + ": expected I/N, such as 2/8; I counts from 0 or from 1");
+}
+
+Result<trial::Scenario> ground_with(const trial::Scenario& ground, std::span<const std::string> settings) {
+  trial::ReadScenario read = trial::read_scenario(trial::write_scenario(ground), ground.name, settings);
+  if (read.problems.empty()) return std::move(read.scenario);
+  return Error(Errc::invalid_argument, to_string(read.problems.front(), ground.name));
+}
+
+Result<std::vector<trial::Scenario>> grounds_of(const HuntOptions& options) {
+  std::vector<std::string> settings = options.settings;
+  if (!options.mutant.empty()) settings.push_back("mutant=" + options.mutant);
+  std::vector<std::string> files = options.focus;
+  std::vector<trial::Scenario> grounds;
+  for (const trial::Scenario& ground : hunt::built_in_grounds()) {
+    if (options.focus.empty() || std::erase(files, ground.name) > 0) grounds.push_back(TRY(ground_with(ground, settings)));
+  }
+  for (const std::string& file : files) grounds.push_back(TRY(load_scenario(file, settings)));
+  for (trial::Scenario& ground : grounds) {
+    TRY(add_exhibits(ground, options.exhibits));
+    ground.expect = {};  // to a hunt, every failure is a finding
+  }
+  return grounds;
+}
+
+std::string hunt_folder_of(const HuntOptions& options) {
+  if (!options.out.empty()) return options.out;
+  return options.shard == "1/1" ? "hunt" : "hunt-" + options.shard.substr(0, options.shard.find('/'));
+}
+
+Result<hunt::Options> hunt_plan_of(const HuntOptions& options) {
+  hunt::Options plan;
+  plan.budget = trial::parse_duration(options.budget).value_or(Duration{});
+  if (plan.budget <= Duration{})
+    return Error(Errc::invalid_argument, "--budget " + options.budget + ": expected a time such as 90s, 10m or 8h");
+  const auto strategy = std::ranges::find(hunt::strategy_names, options.strategy);
+  if (strategy == hunt::strategy_names.end()) {
+    return Error(Errc::invalid_argument,
+                 fmt::format("--strategy {}: expected one of {}", options.strategy, fmt::join(hunt::strategy_names, ", ")));
+  }
+  plan.strategy = static_cast<hunt::Strategy>(strategy - hunt::strategy_names.begin());
+  plan.shard = TRY(shard_in(options.shard));
+  plan.grounds = TRY(grounds_of(options));
+  plan.runs_max = options.runs;
+  plan.until_first = options.first;
+  plan.seed = options.seed;
+  plan.jobs = options.jobs != 0 ? options.jobs : std::max(1u, std::thread::hardware_concurrency());
+  plan.corpus = options.corpus.empty() ? hunt_folder_of(options) + "/corpus" : options.corpus;
+  return plan;
+}
+
+void print_hunted_cause(const hunt::Cause& cause, const std::string& folder) {
+  fmt::print("\n{}: {}\n  found after {} runs and {:.1f} s, in {} by {}\n", cause.rule, cause.sentence, cause.first_run,
+             cause.first_seconds, cause.ground, cause.strategy);
+  for (const auto& [symptom, count] : cause.failures) fmt::print("  {:>6} x {}\n", count, symptom);
+  if (!cause.folder.empty()) fmt::print("  {0}/{1}/scenario.toml\n  {0}/{1}/report.html\n", folder, cause.folder);
+}
+
+void print_hunt(const hunt::Tally& tally, const std::string& folder) {
+  fmt::print("{} runs in {:.0f} s ({} forked, {} proved nothing), {:.0f} s simulated; {} states, {} of {} marks\n", tally.runs,
+             tally.seconds, tally.forked, tally.hollow, tally.simulated_seconds, tally.states.size(), tally.marks.size(),
+             std::size(mark_cards));
+  const std::vector<std::string> missed = tally.never_reached();
+  if (!missed.empty()) fmt::print("\nnever reached:\n");
+  for (const MarkCard& card : mark_cards) {
+    if (std::ranges::count(missed, card.name) > 0) fmt::print("  {:<28}{}\n", card.name, card.meaning);
+  }
+  for (const hunt::Cause& cause : tally.causes) print_hunted_cause(cause, folder);
+  const std::size_t count = tally.causes.size();
+  const std::string found = fmt::format("{} finding{}", count, count == 1 ? "" : "s");
+  fmt::print("\n{}: {}/index.html\n", tally.runs == tally.hollow ? "proved nothing" : found, folder);
+}
+
+std::vector<reports::TestCase> hunt_cases(const hunt::Tally& tally, const std::string& folder) {
+  using Status = reports::TestCase::Status;
+  if (tally.runs == tally.hollow) return {{.name = "hunt", .status = Status::error, .message = "no run proved anything"}};
+  if (tally.causes.empty()) return {{.name = "hunt"}};
+  std::vector<reports::TestCase> cases;
+  for (const hunt::Cause& cause : tally.causes) {
+    cases.push_back({.name = cause.symptoms.front(),
+                     .status = Status::failure,
+                     .type = cause.rule,
+                     .message = cause.sentence,
+                     .details = cause.folder.empty() ? "" : folder + "/" + cause.folder + "/report.html"});
+  }
+  return cases;
+}
+
+ExitCode conclude_hunt(const HuntOptions& options, const Result<hunt::Tally>& tally, ExitCode of_error) {
+  if (!tally) {
+    fmt::print(stderr, "{}\n", tally.error().detail);
+    return of_error;
+  }
+  if (options.json) {
+    fmt::print("{}", hunt::tally_json(*tally));
+  } else {
+    print_hunt(*tally, hunt_folder_of(options));
+  }
+  const ExitCode verdict = tally->causes.empty() && tally->runs > tally->hollow ? ExitCode::ok : ExitCode::failed;
+  return tell_ci(options.ci, "hunt", hunt_cases(*tally, hunt_folder_of(options)), tally->seconds, verdict);
+}
+
+Result<hunt::Tally> hunt_with_progress(const HuntOptions& options, hunt::Options plan) {
+  const std::string folder = hunt_folder_of(options);
+  const Interruption interruption;
+  Progress progress("runs");
+  double save_at = 0;
+  plan.stop = [&] { return interruption.requested(); };
+  plan.on_progress = [&](const hunt::Tally& tally) -> Result<> {
+    progress.show(tally.runs, fmt::format(", {:.0f} s of {}, {} states, {} of {} marks, {} found", tally.seconds, options.budget,
+                                          tally.states.size(), tally.marks.size(), std::size(mark_cards), tally.causes.size()));
+    if (tally.seconds < save_at) return {};
+    save_at = tally.seconds + seconds_between_saves;
+    return hunt::save_tally(folder, tally);
+  };
+  plan.on_cause = [&](hunt::Cause& cause, const hunt::Attempt& failure) -> Result<> {
+    progress.say(fmt::format("found {} after {} runs and {:.1f} s", cause.rule, cause.first_run, cause.first_seconds));
+    save_at = 0;
+    if (options.no_reports) return {};
+    const Duration left = plan.budget - std::chrono::duration_cast<Duration>(std::chrono::duration<double>(progress.seconds()));
+    campaign::WhyOptions why{.jobs = plan.jobs, .budget = std::clamp<Duration>(left / 4, 3s, 1min), .stop = plan.stop};
+    why.on_progress = [&](std::string_view doing, std::uint64_t) {
+      progress.show(cause.first_run, fmt::format(", {}: {}", cause.rule, doing));
+    };
+    return hunt::report_cause(folder, options.program, cause, failure, why);
+  };
+  hunt::Tally tally = TRY(hunt::hunt(plan));
+  if (plan.stop()) progress.say("interrupted; the same command goes on from the corpus");
+  TRY(hunt::save_tally(folder, tally));
+  return tally;
+}
+
+}  // namespace
+
+ExitCode run_hunt(const HuntOptions& options) {
+  Result<hunt::Options> plan = hunt_plan_of(options);
+  if (!plan) return conclude_hunt(options, plan.error(), ExitCode::usage);
+  // Before the first run: a user should not wait for a finding that cannot be written down.
+  if (!prepare_ci(options.ci)) return ExitCode::usage;
+  if (const Result<> saved = hunt::save_tally(hunt_folder_of(options), {}); !saved)
+    return conclude_hunt(options, saved.error(), ExitCode::usage);
+  return conclude_hunt(options, hunt_with_progress(options, *std::move(plan)), ExitCode::internal);
+}
+
+ExitCode merge_hunts(const HuntOptions& options) {
+  return conclude_hunt(options, hunt::merge(options.shards, hunt_folder_of(options)), ExitCode::usage);
+}
+
+ExitCode list_for_hunt(const HuntOptions& options) {
+  Table table({"NAME", "WHAT"});
+  const auto add = [&](std::string_view list, std::string_view name, std::string_view what) {
+    if (list == options.listed) table.add({std::string(name), std::string(what)});
+  };
+  for (const MarkCard& card : mark_cards) add("marks", card.name, card.meaning);
+  for (const MutantCard& card : mutant_cards) add("mutants", card.name, card.mistake);
+  for (const ExhibitCard& card : exhibit_cards) add("exhibits", card.name, card.wrong);
+  for (const trial::Scenario& ground : hunt::built_in_grounds()) {
+    add("grounds", ground.name,
+        fmt::format("{} with {} families of faults and {} stated faults", trial::format_duration(ground.duration),
+                    ground.chaos.families.size(), ground.faults.size()));
+  }
+  table.print();
+  return ExitCode::ok;
+}
+
+}  // namespace faultline::cli

@@ -1,0 +1,136 @@
+#include "campaign/hunt/hunt.h"
+
+#include <algorithm>
+#include <catch2/catch.hpp>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/reachable.h"
+#include "campaign/hunt/corpus.h"
+#include "campaign/hunt/grounds.h"
+#include "campaign/hunt/runner.h"
+#include "scenarios.h"
+
+namespace faultline::hunt {
+namespace {
+
+trial::Scenario small_ground(const std::string& more = {}) {
+  return trial::scenario_from(R"(
+    duration = "1s"
+    cluster = { brokers = 2, voters = 1, controllers_apart = true }
+    topic = [{ name = "orders" }]
+    producer = [{ name = "writer", every = ["50ms", "100ms"] }]
+  )" + more);
+}
+
+Cause cause_with(std::vector<std::string> symptoms) {
+  Cause cause;
+  cause.failures[symptoms.front()] = 1;
+  cause.symptoms = std::move(symptoms);
+  return cause;
+}
+
+TEST_CASE("hunt: every strategy makes scenarios that are valid files, in every ground") {
+  RandomStream random(1);
+  const std::vector marks{Mark::isr_grows};
+  for (const trial::Scenario& ground : built_in_grounds()) {
+    for (const auto draw : {draw_random, draw_swarm, draw_priorities}) {
+      Attempt attempt = draw(ground, random.next());
+      for (int i = 0; i < 5; ++i) attempt = mutate(ground, attempt, ground.duration * i / 4, marks, random);
+      CHECK(trial::scenario_from(trial::write_scenario(attempt.scenario)) == attempt.scenario);
+    }
+  }
+}
+
+TEST_CASE("hunt: mutations keep a stated fault single and in its range, and families in their time and on their node") {
+  const trial::Scenario ground = small_ground(R"(
+    fault = [{ at = ["100ms", "200ms"], kind = "power_loss" }]
+    chaos = { from = "300ms", until = "700ms", kill = { every = "200ms", node = "broker-1" } })");
+  RandomStream random(1);
+  Attempt attempt = draw_swarm(ground, 1);
+  std::set<Duration> times;
+  for (int i = 0; i < 50; ++i) {
+    attempt = mutate(ground, attempt, 20ms * i, {}, random);
+    REQUIRE(std::ranges::count(attempt.scenario.faults, trial::FaultKind::power_loss, &trial::FaultSpec::kind) == 1);
+    for (const trial::FaultSpec& fault : attempt.scenario.faults) {
+      const Duration at = fault.at.low;
+      times.insert(at);
+      REQUIRE((fault.kind == trial::FaultKind::kill ? at >= 300ms && at < 700ms && fault.node == "broker-1"
+                                                    : at >= 100ms && at <= 200ms));
+    }
+  }
+  CHECK(times.size() > 20);
+}
+
+TEST_CASE("hunt: priorities delay nothing where a time is promised") {
+  CHECK_FALSE(draw_priorities(small_ground(), 1).scenario.faults.empty());
+  CHECK(draw_priorities(small_ground("liveness.write_stall = '1s'"), 1).scenario.faults.empty());
+}
+
+TEST_CASE("hunt: the corpus keeps what is new, and prefers what is rare") {
+  Corpus corpus({}, small_ground());
+  for (std::uint64_t seed = 1; seed < 200; ++seed) REQUIRE(corpus.offer({{}, seed}, {{1, 1s}}));
+  REQUIRE(corpus.offer({{}, 200}, {{1, 1s}, {2, 2s}}));
+  CHECK(corpus.size() == 2);
+  RandomStream random(1);
+  int rare = 0;
+  for (int i = 0; i < 100; ++i) rare += corpus.pick(random).at == 2s ? 1 : 0;
+  CHECK(rare > 80);
+}
+
+TEST_CASE("hunt: a failure joins the cause that has shown its first symptom, but not by a common consequence") {
+  Tally tally;
+  CHECK(tally.add(cause_with({"replicas-differ", "lost-write"})));
+  CHECK_FALSE(tally.add(cause_with({"lost-write"})));
+  CHECK(tally.add(cause_with({"two-votes-in-term", "lost-write"})));
+  CHECK(tally_from_json(tally_json(tally))->causes.front().failures.size() == 2);
+  tally.causes.front().folder = "../elsewhere";
+  CHECK_FALSE(tally_from_json(tally_json(tally)));
+}
+
+TEST_CASE("hunt: the same options give the same hunt, and another shard another") {
+  Options options;
+  options.grounds = {small_ground("chaos.kill.every = '500ms'")};
+  options.runs_max = 6;
+  options.jobs = 2;
+  const double simulated = hunt(options)->simulated_seconds;
+  CHECK(hunt(options)->simulated_seconds == simulated);
+  options.shard = 2;
+  CHECK(hunt(options)->simulated_seconds != simulated);
+}
+
+TEST_CASE("hunt: a forked future reaches what its scenario reaches from the start") {
+  Attempt attempt = draw_random(small_ground("chaos.kill.every = '300ms'"), 1);
+  const Runner runner{.stop = [] { return false; }};
+  const std::vector<trial::Branch> branches{{.at = 200ms, .seed = 1}, {.at = 200ms, .seed = 2}};
+  const Harvests futures = *runner.fork(attempt, branches);
+  CHECK(futures[0].value().states != futures[1].value().states);
+  attempt.scenario.branches = {branches[1]};
+  CHECK(runner.run({&attempt, 1})->front().value().states == futures[1].value().states);
+}
+
+TEST_CASE("marks: a fault waits for its mark, and strikes its actor or its subject once") {
+  std::vector<std::string> struck;
+  trial::TrialOptions options;
+  options.on_strike = [&](const trial::FaultSpec&, const std::string& node) { struck.push_back(node); };
+  trial::run_trial(small_ground(R"(fault = [
+    { at = "0s", kind = "pause", when = "broker_registers", node = "actor", delay = "1ms" },
+    { at = "0s", kind = "kill", when = "broker_registers", node = "subject" },
+    { at = "0s", kind = "kill", when = "voters_change" },
+    { at = "200ms", kind = "kill", node = "broker-1", restart_after = "10ms" }])"),
+                   1, options);
+  CHECK(struck == std::vector<std::string>{"broker-1", "broker-1", "controller-1000"});
+}
+
+TEST_CASE("core: a partition that owes a majority nothing says why") {
+  trial::Scenario scenario = small_ground("liveness.core = 'majority'");
+  scenario.cluster.brokers = {3, 3};
+  scenario.cluster.config["min.insync.replicas"] = {"3"};
+  CHECK(trial::run_trial(scenario, 1).core.value().excused ==
+        std::vector<std::string>{"orders-0: the majority has 2 of its replicas, and min.insync.replicas asks for 3"});
+}
+
+}  // namespace
+}  // namespace faultline::hunt

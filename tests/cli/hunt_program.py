@@ -1,0 +1,71 @@
+"""`faultline hunt` and `run --live` from the outside, in a folder that has no scenarios."""
+
+import json
+import os
+import pathlib
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+
+PROGRAM, ROOT = sys.argv[1], pathlib.Path(sys.argv[2])
+
+
+class Hunt(unittest.TestCase):
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def call(self, status, *arguments, program=PROGRAM, **environment):
+        ran = subprocess.run([program, *arguments], cwd=self.folder, env=os.environ | environment, capture_output=True, text=True)
+        self.assertEqual(ran.returncode, status, ran.stdout + ran.stderr)
+        return ran.stdout + ran.stderr
+
+    def tally(self, name="hunt"):
+        return json.loads((self.folder / name / "hunt.json").read_text())
+
+    def test_a_sound_broker_gives_no_finding_and_unreached_marks_are_listed(self):
+        self.assertRegex(self.call(0, "hunt", "--runs", "64", "--jobs", "2"), r"64 runs(.|\n)*never reached:")
+        self.assertIn("log_truncated", self.tally()["marks"])
+
+    def test_shards_under_gnu_parallel_merge_into_one_finding_whose_page_fails_again(self):
+        self.call(1, "--focus", "disk", "--exhibit", "sync-credited-with-later-writes", "--first", "--budget", "12s",
+                  program=ROOT / "examples/hunt/parallel.sh", FAULTLINE=PROGRAM, SHARDS="2")
+        first, second, merged = self.tally("hunt-1"), self.tally("hunt-2"), self.tally()
+        self.assertNotEqual(first["causes"][0]["folder"], second["causes"][0]["folder"])
+        self.assertEqual(merged["runs"], first["runs"] + second["runs"])
+        (cause,) = merged["causes"]
+        self.assertEqual(sum(cause["failures"].values()), 2)
+        self.assertIn(cause["folder"], (self.folder / "hunt/index.html").read_text())
+        again = subprocess.run([PROGRAM, "run", self.folder / "hunt" / cause["folder"] / "report.html", "--json"],
+                               cwd=self.folder, capture_output=True, text=True)
+        self.assertIn(cause["rule"] + ":", again.stderr)
+
+    def test_ctrl_c_keeps_the_corpus_and_the_next_hunt_goes_on_from_it(self):
+        with subprocess.Popen([PROGRAM, "hunt", "--focus", "disk"], cwd=self.folder, start_new_session=True,
+                              stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as hunt:
+            while hunt.poll() is None and not any(self.folder.glob("hunt/corpus/*/*.toml")):
+                time.sleep(0.05)
+            os.killpg(hunt.pid, signal.SIGINT)
+            self.assertEqual(hunt.wait(timeout=30), 0)
+        before = set(self.tally()["states"])
+        (next(self.folder.glob("hunt/corpus/*")) / "damaged.toml").write_text("# seed [")
+        self.call(0, "hunt", "--focus", "disk", "--runs", "2")
+        self.assertLessEqual(before, set(self.tally()["states"]))
+
+    def test_mistakes_in_the_command_are_named(self):
+        for option, value in [("--budget", "soon"), ("--shard", "3/2"), ("--shard", "7"), ("--strategy", "luck"),
+                              ("--focus", "absent.toml"), ("--mutant", "raft_vots_twice"), ("--out", "/dev/null/x"),
+                              ("merge", "absent")]:
+            self.assertIn(value, self.call(2, "hunt", option, value))
+
+    def test_one_seed_says_what_it_drew_and_what_changes(self):
+        file = ROOT / "scenarios/leader-crash.toml"
+        text = self.call(0, "run", file, "--seed", "3", "--live")
+        self.assertRegex(text, r"\Aseed 3 of leader-crash drew.*\n  brokers +broker-0")
+        self.assertRegex(text, r"s  down +broker-\d\n(.|\n)* s  orders-0 +broker-\d leads in epoch [1-9]")
+        self.call(2, "run", file, "--seeds", "1..2", "--live")
+
+
+unittest.main(argv=sys.argv[:1])
