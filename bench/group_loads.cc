@@ -65,7 +65,7 @@ class SettlingGroup {
     request.group_id = name;
     request.member_id = "member-" + std::to_string(number);
     request.rebalance_timeout_ms = 60'000;
-    request.subscribed_topic_names.emplace({name});
+    request.subscribed_topic_names = std::vector<std::string>{name};
     request.topic_partitions.emplace();
     TRY(sleep_until(target_.env.clock.now() + number * 5ms));  // spreads the heartbeats over the interval
     while (number < present_) {
