@@ -109,6 +109,11 @@ class Checker {
 
   // Which record of a key is the last can be told only if none is appended twice or lost.
   void check_compaction() {
+    for (std::size_t i = 0; i < scenario_.pipelines.size(); ++i) {
+      const Pipeline& pipeline = scenario_.pipelines[i];
+      if (pipeline.keys > 0 || !compacts(scenario_, pipeline.to)) continue;
+      complain("pipeline[" + std::to_string(i) + "]", pipeline.to + " is compacted: the pipeline needs keys");
+    }
     for (std::size_t i = 0; i < scenario_.producers.size(); ++i) {
       const Producer& producer = scenario_.producers[i];
       const std::string path = "producer[" + std::to_string(i) + "]";
