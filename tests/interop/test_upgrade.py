@@ -54,7 +54,7 @@ class Upgrade(unittest.TestCase):
             writer.join()
             self.assertGreater(len(sent), 10)
 
-            producer = Producer({"bootstrap.servers": address, "transactional.id": "after"})
+            producer = Producer({"bootstrap.servers": address, "transactional.id": "after", "log_level": 0})
             producer.init_transactions(30)
             producer.begin_transaction()
             producer.produce("orders", "last")
