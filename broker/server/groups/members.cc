@@ -60,7 +60,11 @@ Outcome<Response> held_answer(GroupCall& call, const std::string& group_id, Ask 
 
 Outcome<protocol::ConsumerGroupHeartbeatResponse> consumer_heartbeat(GroupCall& call,
                                                                      const protocol::ConsumerGroupHeartbeatRequest& request) {
-  TRY(check_consumer_groups(call));
+  // Only the coordinator says that the feature is off, at which clients give up: a broker that has just started has old metadata.
+  if (const Outcome<> served = check_consumer_groups(call); !served) {
+    TRY(shard_of_group(call, request.group_id));
+    return served.error();
+  }
   TRY(group::check_heartbeat(request, client_of(call), call.context.broker.config()));
   Outcome<protocol::ConsumerGroupHeartbeatResponse> response;
   TRY(decide_on(shard_of_group(call, request.group_id), [&](GroupMachine& machine, Step& step) {
