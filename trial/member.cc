@@ -37,6 +37,13 @@ bool is_fencing(ErrorCode code) {
   }
 }
 
+// A group's record names one assignor, as Kafka's does. A coordinator that has loaded "range" refuses a cooperative member until
+// the others have joined again.
+bool lacks_assignor(const Members& spec, ErrorCode code) {
+  return code == ErrorCode::inconsistent_group_protocol && std::ranges::count(spec.protocols, GroupProtocol::classic) > 0 &&
+         std::ranges::count(spec.protocols, GroupProtocol::cooperative) > 0;
+}
+
 // The first member subscribes to all topics, so that the group owes all of them. The others keep their choice over restarts: a
 // classic group does not notice when a static member comes back with another one.
 std::vector<std::string> draw_topics(const TrialState& state, const Members& spec, const MemberLife& life) {
@@ -219,7 +226,7 @@ std::string Member::note(const client::ClientResult<>& result) {
   const client::ClientError& error = result.error();
   if (error.is_transport()) {
     state_.judge_error(life_.node, error);
-  } else if (!error.retriable() && !is_fencing(error.code)) {
+  } else if (!error.retriable() && !is_fencing(error.code) && !lacks_assignor(spec_, error.code)) {
     state_.surprise(life_.node, to_string(error));
   }
   return state_.groups.last_errors[spec_.name] = to_string(error);
