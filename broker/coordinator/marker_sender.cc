@@ -17,6 +17,8 @@ constexpr TracePoint transaction_decided{"txn.decided", TraceLevel::debug};
 constexpr TracePoint transaction_completed{"txn.completed", TraceLevel::debug};
 
 constexpr Duration marker_request_timeout = 2s;
+// A lost packet holds up its connection for long, and another connection is not affected.
+constexpr Duration first_answer_timeout = 500ms;
 constexpr Duration marker_retry_pause = 50ms;
 
 WriteTxnMarkersRequest::Marker marker_for(const txn::Decision& decision, std::int32_t coordinator_epoch) {
@@ -34,7 +36,8 @@ client::ClientResult<WriteTxnMarkersResponse> ask_leader(const TransactionHost& 
   if (route.broker == host.replicas.broker_id()) return write_markers(host, request, MarkersFrom::coordinator);
   const Time deadline = after(host.env.clock.now(), marker_request_timeout);
   const std::shared_ptr<client::Connection> connection = TRY(host.connect(route, deadline));
-  return connection->call(request, {.deadline = deadline});
+  const bool is_retry = route.lane >= marker_retry_lanes.first;
+  return connection->call(request, {.deadline = is_retry ? deadline : after(host.env.clock.now(), first_answer_timeout)});
 }
 
 std::vector<ErrorCode> codes_of(const WriteTxnMarkersResponse& response) {
