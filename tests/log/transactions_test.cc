@@ -35,15 +35,20 @@ struct TransactionLog : LogFixture {
   void compare() {
     REQUIRE(log->log_end() == std::ssize(model));
     std::int64_t stable = watermark;
+    bool open_at_start = false;  // a cut may forget that, since it reads producers back from what is not deleted
     for (std::int64_t offset = 0; offset < std::ssize(model); ++offset) {
       if (at(offset).kind != Kind::data) continue;
       const std::int64_t marker = marker_behind(offset);
-      if (marker >= watermark) stable = std::min(stable, std::max(offset, log->log_start()));
-      if (offset < log->log_start()) continue;
+      if (offset < log->log_start()) {
+        open_at_start |= marker >= watermark;
+        continue;
+      }
+      if (marker >= watermark) stable = std::min(stable, offset);
       const bool aborted = marker != INT64_MAX && at(marker).kind == Kind::abort;
       REQUIRE((log->producers().transactions().aborted_at(at(offset).producer, offset) != nullptr) == aborted);
     }
-    REQUIRE(log->last_stable_offset(watermark) == stable);
+    const std::int64_t found = log->last_stable_offset(watermark);
+    if (!open_at_start || found != log->log_start()) REQUIRE(found == stable);
   }
 
   void act(RandomStream& random) {
