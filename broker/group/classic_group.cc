@@ -142,11 +142,13 @@ std::string_view ClassicGroup::state_name() const {
 
 std::optional<std::set<std::string>> ClassicGroup::subscribed_topics() const {
   std::set<std::string> topics;
+  std::size_t names = 0;
   for (const auto& [id, member] : members_) {
     if (protocol_type_ != protocol::consumer_protocol_type) return std::nullopt;
     const auto subscription = protocol::decode_subscription(member.terms.protocols.front().metadata);
     constexpr std::size_t topics_max = 100'000;
-    if (!subscription || topics.size() > topics_max) return std::nullopt;
+    if (!subscription || topics.size() > topics_max || names > topic_names_max) return std::nullopt;
+    names += subscription->topics.size() + subscription->owned_partitions.size();
     topics.insert(subscription->topics.begin(), subscription->topics.end());
   }
   return topics;

@@ -77,6 +77,7 @@ Outcome<ConsumerMember*> ConsumerGroup::enrol(Turn& turn, ConsumerMember fresh, 
   ConsumerMember before = known == nullptr ? ConsumerMember() : take(turn, *known);
   fresh.target = std::move(before.target);
   fresh.holding = std::move(before.holding);
+  fresh.remind_at = before.remind_at;
   fresh.must_act_by = before.must_act_by;
   ConsumerMember& member = add(turn, std::move(fresh), std::move(subscription));
   turn.write(RecordType::member, member.id, member.value());

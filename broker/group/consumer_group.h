@@ -54,6 +54,7 @@ struct ConsumerMember {
 
   Time expires = no_deadline;
   Time must_act_by = no_deadline;  // give partitions up; a classic member: join, or sync
+  Time remind_at = no_deadline;    // of an assignment that it has not reported back
 
   MemberValue value() const;
 };
@@ -116,7 +117,7 @@ class ConsumerGroup {
 
   // consumer_target.cc
   void raise_epoch(Turn& turn);
-  Outcome<bool> refresh(Turn& turn, ConsumerMember& member, bool has_news);
+  Outcome<Time> refresh(Turn& turn, ConsumerMember& member, bool has_news);
   Outcome<> update_target(Turn& turn);
   void assign(Turn& turn, NumberedTopics topics);
   void aim(ConsumerMember& member, Partitions target);
@@ -131,10 +132,11 @@ class ConsumerGroup {
   std::int32_t target_epoch_ = 0;
   Roster<ConsumerMember> members_;
   Subscriptions subscriptions_;
-  // Derived.
+  // Volatile.
   Ownership ownership_;
   ProtocolSupport classic_support_;
   std::int64_t topics_as_of_ = -1;  // when the hash of the topics was last compared
+  Time rests_until_ = Time::min();  // no target is computed before
   std::size_t target_count_ = 0;
   std::size_t member_bytes_ = 0;
 };

@@ -12,8 +12,8 @@ namespace {
 using protocol::ConsumerGroupHeartbeatRequest;
 using protocol::ConsumerGroupHeartbeatResponse;
 
-/// While a member's pattern is being matched, it is asked to come back soon.
-constexpr std::int32_t matching_interval_ms = 20;
+/// While its pattern is being matched or its target is not computed, a member is asked to come back soon.
+constexpr Duration quickest_interval = 20ms;
 
 /// Returns: what is wrong with the request; empty if nothing is.
 std::string_view flaw_of(const ConsumerGroupHeartbeatRequest& request, codec::Version version) {
@@ -42,6 +42,17 @@ Outcome<> check_epoch(const Holding& holding, std::int32_t epoch, const std::opt
   if (epoch == holding.previous_epoch && reported && std::all_of(reported->begin(), reported->end(), is_own)) return {};
   return Refusal(ErrorCode::fenced_member_epoch,
                  "the member has epoch " + std::to_string(holding.epoch) + ": give all partitions up and join again");
+}
+
+/// A request that its client has given up on can still arrive and move the member, and the client never learns that it has missed
+/// an answer. So an assignment is repeated, once in a heartbeat interval, until the member reports it back.
+void tell_assignment(Time now, ConsumerMember& member, bool tells, const std::optional<Partitions>& reported,
+                     ConsumerGroupHeartbeatResponse& response) {
+  const bool has_it = reported && *reported == partitions_in(member.holding.assigned);
+  if (has_it) member.remind_at = no_deadline;
+  if (!tells && now < member.remind_at) return;
+  if (!has_it) member.remind_at = now + response.heartbeat_interval_ms * 1ms;
+  response.assignment = {by_topic<ConsumerGroupHeartbeatResponse::TopicPartitions>(partitions_in(member.holding.assigned))};
 }
 
 }  // namespace
@@ -80,7 +91,7 @@ Outcome<ConsumerGroupHeartbeatResponse> ConsumerGroup::heartbeat(Turn& turn, con
   if (!joins) TRY(check_epoch(known->holding, request.member_epoch, reported));
 
   ConsumerMember& member = *TRY(update(turn, request, client, known));
-  const bool matching = TRY(refresh(turn, member, subscribes));
+  const Time news_at = TRY(refresh(turn, member, subscribes));
   if (joins) hold(member, {.state = MemberState::waiting});
   const bool moved = reconcile(turn, member, request.member_epoch, reported);
   renew(turn, member);
@@ -88,13 +99,14 @@ Outcome<ConsumerGroupHeartbeatResponse> ConsumerGroup::heartbeat(Turn& turn, con
   response.member_id = member.id;
   response.member_epoch = member.holding.epoch;
   response.heartbeat_interval_ms = effective_group_config(turn.config, turn.step.image, turn.group_id).heartbeat_interval_ms;
-  if (matching) response.heartbeat_interval_ms = std::min(response.heartbeat_interval_ms, matching_interval_ms);
+  if (news_at != no_deadline) {
+    const auto soon_ms = static_cast<std::int32_t>((news_at - turn.step.now + quickest_interval) / 1ms);
+    response.heartbeat_interval_ms = std::min(response.heartbeat_interval_ms, soon_ms);
+  }
   // A client says everything again after an error, since it may have missed an answer.
   const bool says_all = subscribes && reported && request.rebalance_timeout_ms >= 0;
-  if (moved || says_all || request.member_epoch != member.holding.epoch) {
-    response.assignment.emplace().topic_partitions =
-        by_topic<ConsumerGroupHeartbeatResponse::TopicPartitions>(partitions_in(member.holding.assigned));
-  }
+  const bool tells = moved || says_all || request.member_epoch != member.holding.epoch;
+  tell_assignment(turn.step.now, member, tells, reported, response);
   return response;
 }
 

@@ -6,6 +6,15 @@
 #include "broker/group/consumer_group.h"
 
 namespace faultline::group {
+namespace {
+
+/// A large group waits some ten times as long as its assignment takes. Members that arrive meanwhile share the next one.
+Duration rest_after(std::size_t members, const NumberedTopics& topics) {
+  const Duration rest = 200ns * static_cast<std::int64_t>(50 * members + 20 * topics.partition_count + topics.names_seen);
+  return rest < 5ms ? 0ms : rest;
+}
+
+}  // namespace
 
 /// Changes that no target has been computed for share one epoch.
 void ConsumerGroup::raise_epoch(Turn& turn) {
@@ -14,21 +23,25 @@ void ConsumerGroup::raise_epoch(Turn& turn) {
   turn.write(RecordType::group_epoch, {}, group_);
 }
 
-/// Brings the topics of the member's pattern and the target up to date. Returns: whether the match has to go on.
+/// Brings the topics of the member's pattern and the target up to date. Returns: when there is more to do, or no_deadline.
 /// If there is no room for them, the group goes on with the old target. A member that `has_news` is taken for the cause: it is
 /// removed and gets the error.
-Outcome<bool> ConsumerGroup::refresh(Turn& turn, ConsumerMember& member, bool has_news) {
+Outcome<Time> ConsumerGroup::refresh(Turn& turn, ConsumerMember& member, bool has_news) {
   const Outcome<Subscriptions::Match> match = subscriptions_.match(turn, member.subscription->first.pattern);
   if (match && *match == Subscriptions::Match::changed) raise_epoch(turn);
   const Outcome<> updated = match || !has_news ? update_target(turn) : Outcome<>(match.error());
-  if (updated || !has_news) return match && *match == Subscriptions::Match::unfinished;
-  remove(turn, member);
-  return updated.error();
+  if (!updated && has_news) {
+    remove(turn, member);
+    return updated.error();
+  }
+  if (match && *match == Subscriptions::Match::unfinished) return turn.step.now;
+  return updated && group_.epoch != target_epoch_ ? rests_until_ : no_deadline;
 }
 
 Outcome<> ConsumerGroup::update_target(Turn& turn) {
   const metadata::ClusterImage& image = turn.step.image;
   if (group_.epoch == target_epoch_ && topics_as_of_ == image.topics_as_of()) return {};
+  if (turn.step.now < rests_until_) return {};
   NumberedTopics topics = TRY(subscriptions_.number(image));
   topics_as_of_ = image.topics_as_of();
   if (topics.hash != group_.topics_hash) {
@@ -37,6 +50,7 @@ Outcome<> ConsumerGroup::update_target(Turn& turn) {
   }
   if (group_.epoch == target_epoch_) return {};
   TRY(turn.grow(partition_bytes * target_count_, partition_bytes * topics.partition_count));
+  rests_until_ = turn.step.now + rest_after(members_.size(), topics);
   assign(turn, std::move(topics));
   return {};
 }

@@ -56,7 +56,9 @@ void Group::tick(Turn& turn) {
 
 void Group::delete_offset(Turn& turn, const TopicPartition& partition) {
   const Record tombstone{{turn.group_id, RecordType::offset, partition.topic, partition.partition}, std::nullopt};
-  if (offsets.erase(partition)) turn.step.write(encode(tombstone));
+  if (!offsets.erase(partition)) return;
+  turn.step.write(encode(tombstone));
+  had_offsets = true;
 }
 
 bool topic_lives(const std::string& name, const OffsetValue& value, const metadata::ClusterImage& image) {
@@ -93,6 +95,7 @@ void Group::delete_all(Turn& turn) {
   if (classic) std::exchange(classic, nullptr)->dissolve(turn);
   if (consumer) std::exchange(consumer, nullptr)->dissolve(turn);
   promised = {};
+  had_offsets = false;
 }
 
 }  // namespace faultline::group

@@ -21,6 +21,7 @@ struct Group {
   std::unique_ptr<ClassicGroup> classic;
   std::unique_ptr<ConsumerGroup> consumer;
   PromisedIds promised;
+  bool had_offsets = false;  // an admin that has deleted them still finds the group, until the next expiry
 
   // What the machine has noted of the group.
   Time wakes = no_deadline;
@@ -29,7 +30,7 @@ struct Group {
   bool has_members() const { return classic ? !classic->members().empty() : consumer && !consumer->empty(); }
   /// Whether nothing would be lost with it.
   bool is_blank() const {
-    return !classic && !consumer && promised.empty() && offsets.entries().empty() && !offsets.in_transaction();
+    return !classic && !consumer && !had_offsets && promised.empty() && offsets.entries().empty() && !offsets.in_transaction();
   }
   std::string_view state_name() const;
   std::string_view protocol_type() const;

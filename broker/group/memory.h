@@ -13,6 +13,8 @@
 namespace faultline::group {
 
 inline constexpr std::size_t group_bytes_max = 32 << 20;
+/// The most names of topics that one step looks at.
+inline constexpr std::size_t topic_names_max = 1'000'000;
 
 struct GroupMemory {
   std::size_t bytes_max = 0;

@@ -7,6 +7,7 @@
 
 #include "broker/group/classic_group.h"
 #include "broker/group/consumer_group.h"
+#include "broker/group/memory.h"
 #include "broker/protocol/consumer_protocol.h"
 
 namespace faultline::group {
@@ -135,18 +136,20 @@ Outcome<> ConsumerGroup::adopt(Turn& turn, const ClassicGroup& classic) {
     return grants;
   };
   std::vector<std::pair<ConsumerMember*, const Blob*>> adopted;
+  std::size_t names = 0;
   for (const auto& [id, old] : classic.members()) {
     const Blob& metadata = old.terms.protocols.front().metadata;
     auto wish = protocol::decode_subscription(metadata);
     const auto assignment = protocol::decode_assignment(old.assignment);
     if (!wish || !assignment) return stays_classic("the bytes of a member are not those of a consumer");
     if (assignment->user_data && !assignment->user_data->empty()) return stays_classic("its assignor sends data of its own");
+    names += wish->topics.size() + wish->owned_partitions.size() + assignment->assigned_partitions.size();
     Profile profile{wish->rack_id, old.client_id, old.client_host, old.rebalance_timeout_ms, std::nullopt, old.terms};
     ConsumerMember& member = add(turn, {id, old.instance_id, std::move(profile)}, Subscription::of(std::move(wish->topics), {}));
     hold(member, {target_epoch_, target_epoch_, MemberState::stable, free_of(assignment->assigned_partitions)});
     aim(member, partitions_in(member.holding.assigned));
     renew(turn, member);
-    if (bytes() > classic.bytes() + turn.room_bytes) return stays_classic("it would be too large");
+    if (names > topic_names_max || bytes() > classic.bytes() + turn.room_bytes) return stays_classic("it would be too large");
     adopted.emplace_back(&member, &metadata);
   }
   // Between the two rounds of a cooperative rebalance a member still has partitions that are in no assignment.

@@ -31,7 +31,7 @@ class TopicNumbering {
 
   /// `names` outlive this.
   void add(const std::vector<std::string>& names) {
-    names_seen_ += names.size();
+    result_.names_seen += names.size();
     for (const std::string& name : names) {
       const auto [at, is_new] = topics_.try_emplace(name);
       Topic& topic = at->second;
@@ -41,7 +41,7 @@ class TopicNumbering {
     }
   }
 
-  std::size_t names_seen() const { return names_seen_; }
+  std::size_t names_seen() const { return result_.names_seen; }
   NumberedTopics take() { return std::move(result_); }
 
  private:
@@ -63,7 +63,6 @@ class TopicNumbering {
   const metadata::ClusterImage& image_;
   std::unordered_map<std::string_view, Topic> topics_;
   std::uint32_t begun_ = 0;
-  std::size_t names_seen_ = 0;
   NumberedTopics result_;
 };
 
@@ -153,14 +152,13 @@ Outcome<> Subscriptions::match_some(Turn& turn, const std::string& text, Pattern
 }
 
 Outcome<NumberedTopics> Subscriptions::number(const metadata::ClusterImage& image) {
-  constexpr std::size_t names_max = 1'000'000;
   TopicNumbering numbering(image);
   for (auto& [subscription, use] : entries_) {
     use.number = numbering.begin_subscription();
     numbering.add(subscription.topics);
     const auto pattern = patterns_.find(subscription.pattern);
     if (pattern != patterns_.end() && pattern->second.matched) numbering.add(pattern->second.matched->topics);
-    if (numbering.names_seen() > names_max) {
+    if (numbering.names_seen() > topic_names_max) {
       return Refusal(ErrorCode::group_max_size_reached,
                      "the different subscriptions of the group have more than a million topics");
     }

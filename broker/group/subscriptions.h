@@ -28,6 +28,7 @@ struct NumberedTopics {
   AssignmentProblem problem;  // without members
   std::vector<Uuid> ids;
   std::size_t partition_count = 0;
+  std::size_t names_seen = 0;
   std::int64_t hash = 0;  // of the ids and their numbers of partitions
 };
 
