@@ -13,6 +13,7 @@ foreach(folder
     quorum_store
     quorum_node
     replication
+    group
     txn
     log
     client

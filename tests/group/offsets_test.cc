@@ -1,0 +1,121 @@
+// Offsets: commits, transactions, deletion, expiry, memory, and their records.
+
+#include "rig.h"
+
+namespace faultline::group {
+
+TEST_CASE_METHOD(Rig, "offsets: a bad commit gets the error of its field and makes no group") {
+  CHECK(commit({}, 1, {"none", 0}) == ErrorCode::unknown_topic_or_partition);
+  CHECK(commit({}, 1, {"t", 4}) == ErrorCode::unknown_topic_or_partition);
+  CHECK(commit({.metadata = std::string(4097, 'x')}) == ErrorCode::offset_metadata_too_large);
+  CHECK(commit({"a", 1}) == ErrorCode::group_id_not_found);
+  CHECK(offset() == -1);
+  CHECK(state() == "none");
+}
+
+TEST_CASE_METHOD(Rig, "offsets: those of a transaction count from its commit, unless a later record has come") {
+  commit({}, 1);
+  commit({.producer_id = 7}, 2);
+  fail_over();
+  CHECK(offset() == 1);
+  CHECK(offset({"t", 0}, true) == unstable);
+  std::int64_t expected = 3;
+  SECTION("alone") { expected = 2; }
+  SECTION("aborted") {
+    end_transaction(7, false);
+    expected = 1;
+  }
+  SECTION("a plain commit") { commit({}, 3); }
+  SECTION("another transaction") {
+    commit({.producer_id = 8}, 3);
+    end_transaction(8, true);
+  }
+  SECTION("a deletion") {
+    delete_group();
+    expected = -1;
+  }
+  end_transaction(7, true);
+  CHECK(offset({"t", 0}, true) == expected);
+}
+
+TEST_CASE_METHOD(Rig, "offsets: a topic that is created again does not inherit them, also across a failover") {
+  commit({}, 5);
+  delete_topic("t");
+  add_partitions("t", 4);
+  if (GENERATE(false, true)) fail_over();
+  CHECK(offset() == -1);
+  commit({}, 6, {"t", 1});
+  pass(1ms);
+  CHECK(machine->durable_state().size() == 1);
+  CHECK(offset({"t", 1}) == 6);
+}
+
+TEST_CASE_METHOD(Rig, "offsets: they expire when no member subscribes, counted from when a classic group became empty") {
+  config.offsets_retention_minutes = 30;
+  add_partitions("u", 1);
+  const auto [a, b] = classic_pair();
+  commit({a, 2});
+  commit({a, 2}, 1, {"u", 0});
+  for (int i = 0; i < 300; ++i, pass(9s)) {
+    heartbeat(a, 2);
+    heartbeat(b, 2);
+  }
+  CHECK(offset({"u", 0}) == -1);
+  pass(29min);
+  CHECK(offset() == 1);
+  commit({.producer_id = 7});
+  pass(1h);
+  CHECK(offset() == 1);
+  end_transaction(7, false);
+  pass(10min);
+  CHECK(state() == "none");
+}
+
+TEST_CASE_METHOD(Rig, "offsets: an admin deletes only what no member uses") {
+  CHECK(delete_group() == ErrorCode::group_id_not_found);
+  commit({});
+  if (GENERATE(false, true)) {
+    Consumer a("a");
+    a.beat(*this);
+    CHECK(delete_offset({"t", 0}) == ErrorCode::group_subscribed_to_topic);
+    CHECK(delete_group() == ErrorCode::non_empty_group);
+    a.leave(*this);
+  }
+  CHECK(delete_offset({"t", 0}) == ErrorCode::none);
+  CHECK(offset() == -1);
+  CHECK(delete_group() == ErrorCode::none);
+  CHECK(memory.bytes_used == 0);
+}
+
+TEST_CASE_METHOD(Rig, "memory: a flood of groups is refused while a group at work still grows") {
+  memory.bytes_max = 1 << 20;
+  const auto [a, b] = classic_pair();
+  ErrorCode last = ErrorCode::none;
+  for (int i = 0; i < 3000; ++i) last = commit({.group = "x" + std::to_string(i)});
+  CHECK(last == ErrorCode::invalid_commit_offset_size);
+  CHECK(commit({a, 2}) == ErrorCode::none);
+  CHECK(waits(join()));
+  CHECK(memory.bytes_used < memory.bytes_max);
+  delete_topic("t");
+  pass(11min);
+  CHECK(memory.bytes_used == 0);
+}
+
+TEST_CASE_METHOD(Rig, "records: an offset has Kafka's key 1 and value 3, and the topic's id beside them") {
+  pass(9ms);
+  commit({.metadata = "m"}, 5, {"t", 2});
+  const auto& [key, value, header] = log.at(0).record;
+  CHECK(key == Blob{0, 1, 0, 1, 'g', 0, 1, 't', 0, 0, 0, 2});
+  CHECK(*value == Blob{0, 3, 0, 0, 0, 0, 0, 0, 0, 5, 0, 0, 0, 7, 0, 1, 'm', 0, 0, 0, 0, 0, 0, 0, 9});
+  CHECK(as_text(header) == as_text(image.topic("t")->id.bytes));
+}
+
+TEST_CASE_METHOD(Rig, "records: a load deletes those whose group is gone") {
+  log.push_back({encode({{"g", RecordType::current, "a"}, CurrentValue()})});
+  machine = std::make_unique<GroupMachine>(config, memory);
+  machine->replay({log[0].record.key, log[0].record.value}).value();
+  fail_over();
+  CHECK(machine->durable_state().empty());
+}
+
+}  // namespace faultline::group
