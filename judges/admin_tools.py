@@ -88,7 +88,7 @@ def transaction_tools(hearing):
     terminal.type(TRANSACTIONS, "abort --topic stuck --partition 0 --start-offset 0")
     terminal.type(TRANSACTIONS, "forceTerminateTransaction --transactionalId slow")
     until("the records behind both transactions", lambda: hearing.read("open") == hearing.read("stuck") == ["behind"])
-    terminal.decode("__transaction_state", "TransactionLog", '"transactionalId":"slow"}},"value":[^}]*"transactionStatus":5')
+    terminal.decode("__transaction_state", "TransactionLog", '"transactionalId":"slow"}},"value":[^}]*"CompleteAbort"')
     return terminal.evidence()
 
 

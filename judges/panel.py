@@ -27,7 +27,7 @@ JUDGES = {
     "kafka-python": Judge(
         suites.kafka_python,
         f"the integration tests of kafka-python {suites.KAFKA_PYTHON}: admin calls, consumers, producers",
-        ("num.partitions=4",)),
+        ("num.partitions=4", "group.min.session.timeout.ms=1000")),
     "copier": Judge(
         system_tests.copier,
         "TransactionalMessageCopier with random aborts: the copy has each record once, in order"),

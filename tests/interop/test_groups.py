@@ -65,6 +65,7 @@ class Groups(unittest.TestCase):
         for crashing, leaving in zip(members, members[len(CLIENTS):]):
             crashing.kill()
             leaving.terminate()
+            leaving.wait(60)  # kcat commits a record that arrives after the signal, and does not print it
         self.join_each_group()
         self.expect_only_new_records_to_be_read(members=1)
 
