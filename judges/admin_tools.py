@@ -61,7 +61,13 @@ def group_tools(hearing):
 def leave_hanging(hearing, topic):
     """Writes a transactional record, half an hour old, of which no coordinator knows (KIP-664). Verification must be off."""
     leader = Client(hearing.cluster.addresses[hearing.cluster.settle(topic)[0]])
-    records = batch(b"hanging", [now_ms() - 1_800_000], producer=(4711, 0, 0), transactional=True)
+
+    def init_producer_id():
+        _, error, producer_id, epoch = leader.call(22, 0, "si", [None, 1000], "ihqh")
+        return error == 0 and (producer_id, epoch)
+
+    producer = until("a producer id", init_producer_id)
+    records = batch(b"hanging", [now_ms() - 1_800_000], producer=(*producer, 0), transactional=True)
     error = leader.produce(topic, records, transactional_id="forgotten")
     expect(error == 0, f"the record that should hang was refused with error {error}")
 
@@ -82,9 +88,9 @@ def transaction_tools(hearing):
     expect(hearing.read("open") + hearing.read("stuck") == [], "read_committed has passed an open transaction")
     terminal.type(TRANSACTIONS, "list", r"slow \d \d+ Ongoing")
     terminal.type(TRANSACTIONS, "describe --transactional-id slow", r"slow \d+ 0 Ongoing 900000 \d+ \d+ open-0")
-    terminal.type(TRANSACTIONS, "describe-producers --topic stuck --partition 0", r"4711 0 -1 0 \d+ 0")
+    terminal.type(TRANSACTIONS, "describe-producers --topic stuck --partition 0", r"\d+ 0 -1 0 \d+ 0")
     terminal.type(TRANSACTIONS, "find-hanging --topic open --max-transaction-timeout 0", r"\(min\)$")
-    terminal.type(TRANSACTIONS, "find-hanging --broker-id 1", "stuck 0 4711 0 -1 0")
+    terminal.type(TRANSACTIONS, "find-hanging --broker-id 1", r"stuck 0 \d+ 0 -1 0")
     terminal.type(TRANSACTIONS, "abort --topic stuck --partition 0 --start-offset 0")
     terminal.type(TRANSACTIONS, "forceTerminateTransaction --transactionalId slow")
     until("the records behind both transactions", lambda: hearing.read("open") == hearing.read("stuck") == ["behind"])

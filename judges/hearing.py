@@ -20,6 +20,8 @@ from judges.process import PATIENCE_SECONDS, Process
 
 HOME = BUILD / "judges"
 SECONDS_BETWEEN_KILLS = 4
+# A new coordinator begins all sessions anew. Without a longer rest a group would never get rid of a member that was killed.
+SECONDS_BETWEEN_ROUNDS = 30
 
 
 class Unavailable(Exception):
@@ -121,7 +123,7 @@ class Hearing:
 
     def _kill_in_turn(self, enough):
         for node in itertools.cycle(NODES):
-            if enough.wait(SECONDS_BETWEEN_KILLS):
+            if enough.wait(SECONDS_BETWEEN_ROUNDS if self.kills and node == NODES[0] else SECONDS_BETWEEN_KILLS):
                 return
             self.expect_all_brokers_alive()  # a restart would hide that a broker has crashed by itself
             os.kill(self.cluster.pids[node], signal.SIGKILL)

@@ -8,6 +8,16 @@ from judges.hearing import HOME, expect, prepare
 FRANZ_GO = "1.22.3"
 KAFKA_PYTHON = "3.0.13"
 SUITE_SECONDS = 1200
+# These tests of kafka-python need the broker that its suite would start, and fail on a cluster of Apache Kafka too.
+NEED_THEIR_OWN_BROKER = (
+    "test_ssl_integration",  # starts one in any case
+    "test_create_partitions",  # with the id 0
+    "test_alter_replica_log_dirs",  # that has all partitions
+    "(test_delete_records and not with_errors)",  # likewise
+    "test_create_describe_delete_acls",  # with an authorizer
+    "test_describe_configs_broker_resource_returns_configs",  # with advertised.listeners in its file
+    "test_kafka_version_infer",  # of a version that the client knows
+)
 
 
 def summary(outcomes, status):
@@ -62,9 +72,10 @@ def outcome_of(case):
 def kafka_python(hearing):
     python, sources = fetch_kafka_python()
     report = hearing.folder / "report.xml"
-    # The suite wants a KAFKA_ROOT that exists even for an outside cluster. Its TLS tests always start a Kafka of their own.
+    # The suite wants a KAFKA_ROOT that exists even for an outside cluster.
     environment = {"KAFKA_URI": f"kafka://{hearing.cluster.addresses[1]}", "KAFKA_VERSION": "4.2.0", "KAFKA_ROOT": str(sources)}
-    suite = hearing.start("pytest", python, "-m", "pytest", "-v", "test/integration", "--ignore-glob=*_ssl_*", "--log-level=INFO",
+    selection = " and ".join(f"not {name}" for name in NEED_THEIR_OWN_BROKER)
+    suite = hearing.start("pytest", python, "-m", "pytest", "-v", "test/integration", "-k", selection, "--log-level=INFO",
                           "--timeout=120", "--timeout-method=signal", f"--junit-xml={report}", environment=environment,
                           directory=sources)
     status = suite.wait(SUITE_SECONDS)

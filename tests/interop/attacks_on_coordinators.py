@@ -2,10 +2,11 @@
 
 import contextlib
 import functools
+import time
 from struct import pack, unpack_from
 
 import wire
-from attacker import CLOSED
+from attacker import ANSWERED, CLOSED
 from attacks import MANY, MIB, attack
 from coordinators import (QUICK, Request, add_partition, commit, consumer_heartbeat, end_transaction, heartbeat, init_producer, join,
                           partition_error, start_coordinators, sync)
@@ -71,8 +72,9 @@ def answers_to(a, requests):
 def fill(a, request_for, error_at, accepted=0):
     """Sends request_for(0), request_for(1), ... until the broker refuses. It must do so long before a million. `error_at` is the
     position of the error in an answer. Returns the answers so far."""
-    answers, errors = [], set()
+    answers, errors, deadline = [], set(), time.monotonic() + 40
     for answer in answers_to(a, map(request_for, range(200_000))):
+        assert time.monotonic() < deadline, f"no refusal in {len(answers)} answers"
         answers.append(answer)
         errors.add(unpack_from(">h", answer, error_at)[0])
         if accepted in errors and len(errors) > 1:
@@ -124,7 +126,7 @@ def join_a_million_groups(a, _):
 
 @beside_a_bystander()
 def join_one_group_a_million_times(a, _):
-    fill(a, lambda number: consumer_heartbeat("crowd", f"member-{number}", topics=["canary"]), error_at=5)
+    fill(a, lambda number: consumer_heartbeat("crowd", f"{number:0200}", topics=["canary"]), error_at=5)
 
 
 @beside_a_bystander()
@@ -134,8 +136,9 @@ def ask_for_a_million_member_ids(a, _):
 
 @beside_a_bystander(short=True)
 def subscribe_to_a_million_topics(a, _):
-    topics = wire.array([b"\0\5%05x" % number for number in range(10**6)])
-    a.flood(join("classic", metadata=b"\0\0" + topics + pack(">i", -1)).frame(), 2)
+    for count, expected in ((10**6, CLOSED), (10**5, ANSWERED)):
+        topics = wire.array([b"\0\5%05x" % number for number in range(count)])
+        a.flood(join("classic", metadata=b"\0\0" + topics + pack(">i", -1)).frame(), 2, expected)
     a.flood(consumer_heartbeat("modern", "m", topics=[str(number) for number in range(MANY)]).frame(), 2)
 
 
@@ -147,7 +150,7 @@ def subscribe_to_costly_expressions(a, _):
 @beside_a_bystander(short=True)
 def bring_a_gigabyte_of_metadata(a, _):
     a.flood(pack(">ihh", 1024 * MIB, 11, 1), 2, CLOSED)
-    assert error_of(a, join("heavy", metadata=bytes(20 * MIB))) != 0
+    a.flood(join("heavy", metadata=bytes(20 * MIB)).frame(), 2, CLOSED)
     fill(a, lambda number: join(f"group-{number}", kind="own", metadata=bytes(100_000)), error_at=0)
 
 
