@@ -65,6 +65,7 @@ enum class ApiKey : std::int16_t {
   allocate_producer_ids = 67,
   consumer_group_heartbeat = 68,
   consumer_group_describe = 69,
+  list_config_resources = 74,
   describe_topic_partitions = 75,
   add_raft_voter = 80,
   remove_raft_voter = 81,
@@ -82,7 +83,7 @@ struct ApiInfo {
 };
 
 /// In order of key. Produce is advertised from 0, because librdkafka drops gzip, snappy and lz4 when it is not.
-inline constexpr std::array<ApiInfo, 51> apis{{
+inline constexpr std::array<ApiInfo, 52> apis{{
     {ApiKey::produce, "Produce", 3, 13, 9, 0},
     {ApiKey::fetch, "Fetch", 4, 18, 12, 4},
     {ApiKey::list_offsets, "ListOffsets", 1, 11, 6, 1},
@@ -131,6 +132,7 @@ inline constexpr std::array<ApiInfo, 51> apis{{
     {ApiKey::allocate_producer_ids, "AllocateProducerIds", 0, 0, 0, 0},
     {ApiKey::consumer_group_heartbeat, "ConsumerGroupHeartbeat", 0, 1, 0, 0},
     {ApiKey::consumer_group_describe, "ConsumerGroupDescribe", 0, 1, 0, 0},
+    {ApiKey::list_config_resources, "ListConfigResources", 1, 1, 0, 1},
     {ApiKey::describe_topic_partitions, "DescribeTopicPartitions", 0, 0, 0, 0},
     {ApiKey::add_raft_voter, "AddRaftVoter", 0, 0, 0, 0},
     {ApiKey::remove_raft_voter, "RemoveRaftVoter", 0, 0, 0, 0},

@@ -37,6 +37,7 @@
 #include "broker/protocol/init_producer_id.h"
 #include "broker/protocol/join_group.h"
 #include "broker/protocol/leave_group.h"
+#include "broker/protocol/list_config_resources.h"
 #include "broker/protocol/list_groups.h"
 #include "broker/protocol/list_offsets.h"
 #include "broker/protocol/list_partition_reassignments.h"
@@ -77,19 +78,21 @@ using AllRequests =
                 UpdateFeaturesRequest, DescribeClusterRequest, DescribeProducersRequest, BrokerRegistrationRequest,
                 BrokerHeartbeatRequest, UnregisterBrokerRequest, DescribeTransactionsRequest, ListTransactionsRequest,
                 AllocateProducerIdsRequest, ConsumerGroupHeartbeatRequest, ConsumerGroupDescribeRequest,
-                DescribeTopicPartitionsRequest, AddRaftVoterRequest, RemoveRaftVoterRequest>;
+                ListConfigResourcesRequest, DescribeTopicPartitionsRequest, AddRaftVoterRequest, RemoveRaftVoterRequest>;
 
-using AllResponses = MessageList<
-    ProduceResponse, FetchResponse, ListOffsetsResponse, MetadataResponse, OffsetCommitResponse, OffsetFetchResponse,
-    FindCoordinatorResponse, JoinGroupResponse, HeartbeatResponse, LeaveGroupResponse, SyncGroupResponse, DescribeGroupsResponse,
-    ListGroupsResponse, ApiVersionsResponse, CreateTopicsResponse, DeleteTopicsResponse, DeleteRecordsResponse,
-    InitProducerIdResponse, OffsetForLeaderEpochResponse, AddPartitionsToTxnResponse, AddOffsetsToTxnResponse, EndTxnResponse,
-    WriteTxnMarkersResponse, TxnOffsetCommitResponse, DescribeConfigsResponse, AlterConfigsResponse, AlterReplicaLogDirsResponse,
-    DescribeLogDirsResponse, CreatePartitionsResponse, DeleteGroupsResponse, ElectLeadersResponse,
-    IncrementalAlterConfigsResponse, AlterPartitionReassignmentsResponse, ListPartitionReassignmentsResponse,
-    OffsetDeleteResponse, DescribeQuorumResponse, AlterPartitionResponse, UpdateFeaturesResponse, DescribeClusterResponse,
-    DescribeProducersResponse, BrokerRegistrationResponse, BrokerHeartbeatResponse, UnregisterBrokerResponse,
-    DescribeTransactionsResponse, ListTransactionsResponse, AllocateProducerIdsResponse, ConsumerGroupHeartbeatResponse,
-    ConsumerGroupDescribeResponse, DescribeTopicPartitionsResponse, AddRaftVoterResponse, RemoveRaftVoterResponse>;
+using AllResponses =
+    MessageList<ProduceResponse, FetchResponse, ListOffsetsResponse, MetadataResponse, OffsetCommitResponse, OffsetFetchResponse,
+                FindCoordinatorResponse, JoinGroupResponse, HeartbeatResponse, LeaveGroupResponse, SyncGroupResponse,
+                DescribeGroupsResponse, ListGroupsResponse, ApiVersionsResponse, CreateTopicsResponse, DeleteTopicsResponse,
+                DeleteRecordsResponse, InitProducerIdResponse, OffsetForLeaderEpochResponse, AddPartitionsToTxnResponse,
+                AddOffsetsToTxnResponse, EndTxnResponse, WriteTxnMarkersResponse, TxnOffsetCommitResponse,
+                DescribeConfigsResponse, AlterConfigsResponse, AlterReplicaLogDirsResponse, DescribeLogDirsResponse,
+                CreatePartitionsResponse, DeleteGroupsResponse, ElectLeadersResponse, IncrementalAlterConfigsResponse,
+                AlterPartitionReassignmentsResponse, ListPartitionReassignmentsResponse, OffsetDeleteResponse,
+                DescribeQuorumResponse, AlterPartitionResponse, UpdateFeaturesResponse, DescribeClusterResponse,
+                DescribeProducersResponse, BrokerRegistrationResponse, BrokerHeartbeatResponse, UnregisterBrokerResponse,
+                DescribeTransactionsResponse, ListTransactionsResponse, AllocateProducerIdsResponse,
+                ConsumerGroupHeartbeatResponse, ConsumerGroupDescribeResponse, ListConfigResourcesResponse,
+                DescribeTopicPartitionsResponse, AddRaftVoterResponse, RemoveRaftVoterResponse>;
 
 }  // namespace faultline::protocol

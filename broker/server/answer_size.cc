@@ -47,6 +47,12 @@ std::size_t description_bytes(const protocol::ElectLeadersRequest& request, cons
   return request.topic_partitions ? 0 : all_topics_bytes(image);
 }
 
+std::size_t description_bytes(const protocol::ListConfigResourcesRequest&, const ClusterImage& image) {
+  std::size_t bytes = all_topics_bytes(image);
+  for (const auto& [resource, values] : image.configs()) bytes += 4 * resource.second.size() + item_bytes;
+  return bytes;
+}
+
 std::size_t description_bytes(const protocol::ListPartitionReassignmentsRequest& request, const ClusterImage& image) {
   return request.topics ? 0 : all_topics_bytes(image);
 }

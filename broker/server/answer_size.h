@@ -18,6 +18,7 @@ std::size_t description_bytes(const protocol::DescribeConfigsRequest& request, c
 std::size_t description_bytes(const protocol::DescribeLogDirsRequest& request, const metadata::ClusterImage& image);
 std::size_t description_bytes(const protocol::DescribeTopicPartitionsRequest& request, const metadata::ClusterImage& image);
 std::size_t description_bytes(const protocol::ElectLeadersRequest& request, const metadata::ClusterImage& image);
+std::size_t description_bytes(const protocol::ListConfigResourcesRequest& request, const metadata::ClusterImage& image);
 std::size_t description_bytes(const protocol::ListPartitionReassignmentsRequest& request, const metadata::ClusterImage& image);
 std::size_t description_bytes(const protocol::MetadataRequest& request, const metadata::ClusterImage& image);
 

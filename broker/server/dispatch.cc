@@ -125,6 +125,7 @@ constexpr std::array broker_rows{
     ServedApi<HandlerContext>{ApiKey::list_transactions, start_view<protocol::ListTransactionsRequest>},
     ServedApi<HandlerContext>{ApiKey::consumer_group_heartbeat, start_for_group<protocol::ConsumerGroupHeartbeatRequest>},
     ServedApi<HandlerContext>{ApiKey::consumer_group_describe, start_for_group<protocol::ConsumerGroupDescribeRequest>},
+    ServedApi<HandlerContext>{ApiKey::list_config_resources, start_handled<protocol::ListConfigResourcesRequest>},
     ServedApi<HandlerContext>{ApiKey::describe_topic_partitions, start_handled<protocol::DescribeTopicPartitionsRequest>},
     ServedApi<HandlerContext>{ApiKey::add_raft_voter, start_forwarded<protocol::AddRaftVoterRequest>},
     ServedApi<HandlerContext>{ApiKey::remove_raft_voter, start_forwarded<protocol::RemoveRaftVoterRequest>},

@@ -127,6 +127,17 @@ class OneBroker(unittest.TestCase):
         self.create("numbered")
         self.assertEqual(self.client.topic("", self.client.topic("numbered")["id"])["name"], "numbered")
 
+    def test_resources_that_have_settings_are_listed_by_type(self):
+        def listed(*types):
+            return self.client.call(74, 1, "<b>", [types], "ih[sb]", True)[1:]
+
+        group, unsupported_version = 32, 35
+        self.create("listed")
+        self.assertEqual(self.client.alter(group, "patient", ["consumer.session.timeout.ms", SET, "50000"]), 0)
+        self.assertEqual(listed(group, BROKER, BROKER), [0, [["1", BROKER], ["patient", group]]])
+        self.assertIn(["listed", TOPIC], listed()[1])
+        self.assertEqual(listed(TOPIC, 3), [unsupported_version, []])
+
     def test_names_of_internal_topics_are_reserved(self):
         self.assertEqual(self.client.create("__cluster_metadata"), INVALID_REQUEST)
         for name in "__consumer_offsets", "__transaction_state", "__share_group_state":

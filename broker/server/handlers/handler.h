@@ -33,6 +33,7 @@ protocol::DeleteTopicsResponse handle(HandlerContext context, const protocol::De
 protocol::DescribeClusterResponse handle(HandlerContext context, const protocol::DescribeClusterRequest& request);
 protocol::DescribeConfigsResponse handle(HandlerContext context, const protocol::DescribeConfigsRequest& request);
 protocol::DescribeLogDirsResponse handle(HandlerContext context, const protocol::DescribeLogDirsRequest& request);
+protocol::ListConfigResourcesResponse handle(HandlerContext context, const protocol::ListConfigResourcesRequest& request);
 protocol::DescribeTopicPartitionsResponse handle(HandlerContext context, const protocol::DescribeTopicPartitionsRequest& request);
 protocol::FindCoordinatorResponse handle(HandlerContext context, const protocol::FindCoordinatorRequest& request);
 protocol::IncrementalAlterConfigsResponse handle(HandlerContext context, const protocol::IncrementalAlterConfigsRequest& request);
