@@ -89,7 +89,8 @@ void print_hunted_cause(const hunt::Cause& cause, const std::string& folder) {
   fmt::print("\n{}: {}\n  found after {} runs and {:.1f} s, in {} by {}\n", cause.rule, cause.sentence, cause.first_run,
              cause.first_seconds, cause.ground, cause.strategy);
   for (const auto& [symptom, count] : cause.failures) fmt::print("  {:>6} x {}\n", count, symptom);
-  if (!cause.folder.empty()) fmt::print("  {0}/{1}/scenario.toml\n  {0}/{1}/report.html\n", folder, cause.folder);
+  if (!cause.folder.empty()) fmt::print("  {}/{}/scenario.toml\n", folder, cause.folder);
+  if (!cause.folder.empty() && cause.rule != hunt::endless_run) fmt::print("  {}/{}/report.html\n", folder, cause.folder);
 }
 
 void print_hunt(const hunt::Tally& tally, const std::string& folder) {
@@ -117,7 +118,7 @@ std::vector<reports::TestCase> hunt_cases(const hunt::Tally& tally, const std::s
                      .status = Status::failure,
                      .type = cause.rule,
                      .message = cause.sentence,
-                     .details = cause.folder.empty() ? "" : folder + "/" + cause.folder + "/report.html"});
+                     .details = cause.folder.empty() ? "" : folder + "/" + cause.folder});
   }
   return cases;
 }

@@ -1,7 +1,9 @@
-// While an Interruption lives, Ctrl-C and SIGTERM end a search and not the program; a second one ends the program.
+// While an Interruption lives, Ctrl-C and SIGTERM end a search and not the program; another one, a second later, ends the program.
 #pragma once
 
 #include <array>
+#include <atomic>
+#include <chrono>
 #include <csignal>
 #include <cstddef>
 
@@ -12,8 +14,7 @@ class Interruption {
   Interruption() {
     requested_ = 0;
     struct sigaction action{};
-    action.sa_handler = [](int) { requested_ = 1; };
-    action.sa_flags = static_cast<int>(SA_RESETHAND);
+    action.sa_handler = on_signal;
     for (std::size_t i = 0; i < signals.size(); ++i) ::sigaction(signals[i], &action, &before_[i]);
   }
   ~Interruption() {
@@ -25,6 +26,17 @@ class Interruption {
   bool requested() const { return requested_ != 0; }
 
  private:
+  // timeout(1) and job schedulers signal the process and then its group: that is one request.
+  static void on_signal(int number) {
+    const auto now = std::chrono::steady_clock::now();
+    if (requested_ == 0) requested_at_ = now;
+    requested_ = 1;
+    if (now - requested_at_.load() < std::chrono::seconds(1)) return;
+    std::signal(number, SIG_DFL);
+    std::raise(number);
+  }
+
+  static inline std::atomic<std::chrono::steady_clock::time_point> requested_at_{};
   static inline volatile std::sig_atomic_t requested_ = 0;
   static constexpr std::array signals{SIGINT, SIGTERM};
   std::array<struct sigaction, signals.size()> before_{};

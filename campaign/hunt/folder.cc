@@ -7,6 +7,7 @@
 #include "campaign/artifact.h"
 #include "campaign/files.h"
 #include "campaign/index.h"
+#include "trial/scenario_file.h"
 
 namespace faultline::hunt {
 
@@ -44,6 +45,10 @@ Result<> report_cause(const fs::path& folder, const std::string& program, Cause&
                       campaign::WhyOptions why) {
   cause.folder = fmt::format("{}-{:08x}", cause.rule, hash_text(cause.symptoms.front(), failure.seed) >> 32);
   const std::string artifact = (folder / cause.folder).string();
+  if (cause.rule == endless_run) {
+    return campaign::save_text(artifact + "/scenario.toml",
+                               fmt::format("# seed {}\n{}", failure.seed, trial::write_scenario(failure.scenario)));
+  }
   campaign::Failure found;
   found.scenario = failure.scenario;
   found.seed = failure.seed;

@@ -3,11 +3,13 @@
 #include <sys/time.h>
 
 #include <algorithm>
+#include <csignal>
 #include <nlohmann/json.hpp>
 #include <utility>
 
 #include "campaign/branching.h"
 #include "campaign/hunt/coverage.h"
+#include "campaign/hunt/tally.h"
 #include "campaign/reason.h"
 #include "checkers/rules.h"
 
@@ -17,8 +19,16 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Harvest, states, marks, events, simulated_ns,
 
 namespace {
 
-// A run takes a fraction of a second. After so much processor time its process is ended by SIGVTALRM.
-constexpr itimerval endless_run{.it_interval = {}, .it_value = {.tv_sec = 300, .tv_usec = 0}};
+// SIGVTALRM ends a process that computes for a minute between two glances. A fork does not inherit the timer.
+trial::TrialOptions watched(Coverage& coverage) {
+  static constexpr itimerval patience{.it_interval = {}, .it_value = {.tv_sec = 60, .tv_usec = 0}};
+  trial::TrialOptions options = coverage.listeners();
+  options.on_glance = [look = options.on_glance](const trial::Glance& glance) {
+    ::setitimer(ITIMER_VIRTUAL, &patience, nullptr);
+    look(glance);
+  };
+  return options;
+}
 
 std::string answer_of(const trial::RunResult& result, const Coverage& coverage) {
   Harvest harvest;
@@ -50,7 +60,7 @@ Result<Harvests> collect(const Runner& runner, std::size_t count, const std::fun
   events.on_crash = [&](std::uint64_t place, const std::string& how) {
     if (runner.stop()) return;  // the signal that ends the hunt reaches its workers too
     Harvest& harvest = harvests[place].emplace();
-    harvest.rule = campaign::failure::crash;
+    harvest.rule = how.starts_with("killed by signal " + std::to_string(SIGVTALRM)) ? endless_run : campaign::failure::crash;
     harvest.symptoms = {how};
     harvest.sentence = "the process was " + how;
   };
@@ -64,9 +74,8 @@ Result<Harvests> collect(const Runner& runner, std::size_t count, const std::fun
 
 Result<Harvests> Runner::run(std::span<const Attempt> attempts) const {
   const auto work = [&](std::uint64_t place) {
-    ::setitimer(ITIMER_VIRTUAL, &endless_run, nullptr);
     Coverage coverage;
-    return answer_of(trial::run_trial(attempts[place].scenario, attempts[place].seed, coverage.listeners()), coverage);
+    return answer_of(trial::run_trial(attempts[place].scenario, attempts[place].seed, watched(coverage)), coverage);
   };
   return collect(*this, attempts.size(), [&](const campaign::PoolEvents& events) {
     return campaign::run_in_workers({0, attempts.size() - 1}, jobs, work, events);
@@ -78,7 +87,7 @@ Result<Harvests> Runner::fork(const Attempt& trunk, const std::vector<trial::Bra
   campaign::Branching branching;
   branching.branches = branches;
   branching.jobs = jobs;
-  branching.trial = coverage.listeners();
+  branching.trial = watched(coverage);
   branching.answer = [&](std::size_t, const trial::RunResult& result) { return answer_of(result, coverage); };
   return collect(*this, branches.size(), [&](const campaign::PoolEvents& events) {
     return campaign::run_branches(trunk.scenario, trunk.seed, branching, events);

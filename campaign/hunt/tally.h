@@ -12,6 +12,9 @@
 
 namespace faultline::hunt {
 
+/// In place of a rule: the run has stopped to advance. It gets a scenario and no page, which would take the whole run.
+inline constexpr std::string_view endless_run = "endless-run";
+
 /// Failures with one cause, as far as their findings tell.
 struct Cause {
   /// Of the first failure: the rules that it broke, causes before their consequences. A crash or a surprise comes with its text.

@@ -71,8 +71,8 @@ TEST_CASE("hunt: priorities delay nothing where a time is promised") {
 
 TEST_CASE("hunt: the corpus keeps what is new, and prefers what is rare") {
   Corpus corpus({}, small_ground());
-  for (std::uint64_t seed = 1; seed < 200; ++seed) REQUIRE(corpus.offer({{}, seed}, {{1, 1s}}));
-  REQUIRE(corpus.offer({{}, 200}, {{1, 1s}, {2, 2s}}));
+  for (std::uint64_t seed = 1; seed < 200; ++seed) REQUIRE(corpus.offer({{}, seed}, {{1, 1s}}).has_value());
+  REQUIRE(corpus.offer({{}, 200}, {{1, 1s}, {2, 2s}}).has_value());
   CHECK(corpus.size() == 2);
   RandomStream random(1);
   int rare = 0;
@@ -87,7 +87,7 @@ TEST_CASE("hunt: a failure joins the cause that has shown its first symptom, but
   CHECK(tally.add(cause_with({"two-votes-in-term", "lost-write"})));
   CHECK(tally_from_json(tally_json(tally))->causes.front().failures.size() == 2);
   tally.causes.front().folder = "../elsewhere";
-  CHECK_FALSE(tally_from_json(tally_json(tally)));
+  CHECK_FALSE(tally_from_json(tally_json(tally)).has_value());
 }
 
 TEST_CASE("hunt: the same options give the same hunt, and another shard another") {

@@ -38,15 +38,16 @@ class Hunt(unittest.TestCase):
         (cause,) = merged["causes"]
         self.assertEqual(sum(cause["failures"].values()), 2)
         self.assertIn(cause["folder"], (self.folder / "hunt/index.html").read_text())
-        again = subprocess.run([PROGRAM, "run", self.folder / "hunt" / cause["folder"] / "report.html", "--json"],
+        again = subprocess.run([PROGRAM, "run", self.folder / "hunt" / cause["folder"] / "report.html", "--no-shrink"],
                                cwd=self.folder, capture_output=True, text=True)
-        self.assertIn(cause["rule"] + ":", again.stderr)
+        self.assertIn(cause["rule"] + ":", again.stdout)
 
     def test_ctrl_c_keeps_the_corpus_and_the_next_hunt_goes_on_from_it(self):
         with subprocess.Popen([PROGRAM, "hunt", "--focus", "disk"], cwd=self.folder, start_new_session=True,
                               stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as hunt:
             while hunt.poll() is None and not any(self.folder.glob("hunt/corpus/*/*.toml")):
                 time.sleep(0.05)
+            hunt.send_signal(signal.SIGINT)  # as timeout(1) does: the process, then its group
             os.killpg(hunt.pid, signal.SIGINT)
             self.assertEqual(hunt.wait(timeout=30), 0)
         before = set(self.tally()["states"])
