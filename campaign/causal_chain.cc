@@ -18,7 +18,7 @@ using trial::Fact;
 constexpr std::size_t most_faults = 8;
 constexpr std::size_t most_alarming = 4;
 constexpr std::size_t most_reactions = 8;
-// Routine fills a chain up to so many reactions.
+// Routine fills a chain up to so many reactions; further where nothing wrong happened, and something good did not.
 constexpr std::size_t least_reactions = 4;
 // A fact after the pivot counts as so many times as far from it as one before.
 constexpr int later_penalty = 3;
@@ -38,10 +38,9 @@ class ChainMaker {
  public:
   ChainMaker(const Testimony& testimony, const Breach& breach) : testimony_(testimony), breach_(breach) {
     namespace anomaly = checkers::anomaly;
-    for (const Fact& fact : testimony.facts) {
-      const bool named = mentions(breach.subject, fact.subject) || mentions(breach.text, fact.subject);
-      if (fact.scope == Fact::Scope::partition && named && partition_.empty()) partition_ = fact.subject;
-    }
+    partition_ = partition_of(breach);
+    root_ = find_root();
+    if (partition_.empty() && root_ != nullptr) partition_ = partition_of(*root_);
     of_quorum_ = ranks_between(breach.rule, anomaly::two_votes_in_term, anomaly::metadata_not_restored);
     const checkers::Rule* rule = checkers::find_rule(breach.rule);
     of_safety_ = rule != nullptr && rule->severity == checkers::Severity::safety;
@@ -54,11 +53,14 @@ class ChainMaker {
     pivot_ = decided ? decided->until : first_alarm();
     choose(Fact::Kind::alarming, most_alarming);
     choose(Fact::Kind::notable, most_reactions);
-    choose(Fact::Kind::routine, least_reactions);
+    choose(Fact::Kind::routine, of_safety_ ? least_reactions : most_reactions - 1);
     choose(Fact::Kind::fault, chosen_.size() + most_faults);
     std::vector<reports::Cause> chain;
     for (const std::size_t place : chosen_) chain.push_back(cause_at(place));
-    add_root(chain);
+    if (root_ != nullptr) {
+      chain.insert(std::ranges::upper_bound(chain, root_->at, {}, &reports::Cause::at),
+                   {reports::Cause::Kind::reaction, root_->at, {}, partition_, root_->text + " (" + root_->rule + ")"});
+    }
     chain.push_back({reports::Cause::Kind::violation, breach_.at, {}, partition_, breach_.text});
     return chain;
   }
@@ -73,6 +75,7 @@ class ChainMaker {
     switch (fact.scope) {
       case Fact::Scope::node: return fact.kind != Fact::Kind::routine || !of_quorum_;
       case Fact::Scope::partition: return partition_.empty() ? !of_quorum_ : fact.subject == partition_;
+      case Fact::Scope::progress: return !of_safety_ && (partition_.empty() || fact.subject == partition_);
       case Fact::Scope::quorum: return partition_.empty() || (!of_safety_ && fact.kind == Fact::Kind::alarming);
       case Fact::Scope::coordinator: return of_coordinator_ || !of_safety_;
     }
@@ -96,11 +99,12 @@ class ChainMaker {
 
   // Without experiments: the first alarming fact while the witness lasted, or else the last one before it.
   Duration first_alarm() const {
-    Duration alarm = breach_.from;
+    const Duration from = root_ != nullptr && !of_safety_ ? root_->at : breach_.from;
+    Duration alarm = from;
     for (const Link& link : links_) {
       if (link.fact.kind != Fact::Kind::alarming) continue;
       alarm = link.fact.at;
-      if (alarm >= breach_.from) break;
+      if (alarm >= from) break;
     }
     return alarm;
   }
@@ -135,22 +139,29 @@ class ChainMaker {
             .text = who + fact.text};
   }
 
-  // The rules are ordered causes first: the first one that was broken earlier, on the same subject, is closest to the mistake.
-  void add_root(std::vector<reports::Cause>& chain) const {
-    for (const Breach& root : testimony_.breaches) {
-      if (root.rule == breach_.rule) return;
-      const bool elsewhere = !partition_.empty() && !root.subject.empty() && !mentions(root.subject, partition_);
-      if (elsewhere || root.at > breach_.at || root.at < Duration{}) continue;
-      chain.insert(std::ranges::upper_bound(chain, root.at, {}, &reports::Cause::at),
-                   {reports::Cause::Kind::reaction, root.at, {}, partition_, root.text + " (" + root.rule + ")"});
-      return;
+  std::string partition_of(const Breach& breach) const {
+    for (const Fact& fact : testimony_.facts) {
+      const bool of_partition = fact.scope == Fact::Scope::partition || fact.scope == Fact::Scope::progress;
+      if (of_partition && (mentions(breach.subject, fact.subject) || mentions(breach.text, fact.subject))) return fact.subject;
     }
+    return {};
+  }
+
+  // The rules are ordered causes first: the first one that was broken earlier, on the same subject, is closest to the mistake.
+  const Breach* find_root() const {
+    for (const Breach& root : testimony_.breaches) {
+      if (root.rule == breach_.rule) break;
+      const bool elsewhere = !partition_.empty() && !root.subject.empty() && !mentions(root.subject, partition_);
+      if (!elsewhere && root.at <= breach_.at && root.at >= Duration{}) return &root;
+    }
+    return nullptr;
   }
 
   // Constant after construction.
   const Testimony& testimony_;
   const Breach& breach_;
   std::string partition_;  // that the breach is about, if any
+  const Breach* root_ = nullptr;
   bool of_quorum_ = false;
   bool of_coordinator_ = false;
   bool of_safety_ = false;
@@ -162,7 +173,8 @@ class ChainMaker {
 
 }  // namespace
 
-std::vector<reports::Cause> causal_chain(const Testimony& testimony, const Breach& breach, std::optional<reports::Decision> decided) {
+std::vector<reports::Cause> causal_chain(const Testimony& testimony, const Breach& breach,
+                                         std::optional<reports::Decision> decided) {
   return ChainMaker(testimony, breach).make(decided);
 }
 

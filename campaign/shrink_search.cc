@@ -24,6 +24,8 @@ constexpr int measured_failures = 3;
 constexpr int trial_parts = 8;
 // A shorter time is worth fewer seeds than a part less: there are many times, each with many shorter values.
 constexpr std::uint64_t most_tries_for_times = 4;
+// About so many runs are spent on one fault less, with other seeds, before anything else is made smaller.
+constexpr std::uint64_t runs_for_fewer_faults = 96;
 
 Scenario without_chunk(const Division& division, const Scenario& scenario, std::size_t begin, std::size_t chunk) {
   std::vector<bool> out(division.count(scenario));
@@ -40,6 +42,8 @@ class Search {
   }
 
   Smallest run() && {
+    end_sooner();
+    leave_out_faults();
     make_smaller();
     while (!options_.stop()) {
       const std::uint64_t needed = needed_tries();
@@ -52,14 +56,27 @@ class Search {
   }
 
  private:
+  // While times and clients are as they were. Once they are cut to what these faults need, fewer faults will rarely do.
+  void leave_out_faults() {
+    leave_out(divisions().front());
+    const std::size_t left = best_.scenario.faults.size();
+    if (left < 2) return;
+    best_.tries = std::min(options_.max_tries, std::max<std::uint64_t>(runs_for_fewer_faults / left, 4));
+    leave_out(divisions().front());
+    best_.tries = 1;
+  }
+
   // Until nothing can be left out with the present number of seeds.
   void make_smaller() {
     std::uint64_t before = 0;
     do {
       before = steps_;
-      end_sooner();
       leave_out(divisions().front());
-      shorten_times();  // now, since all further runs take less time then
+      // Times are many, and depend on the faults more than on the rest. All further runs are shorter after this.
+      if (std::exchange(faults_when_timed_, best_.scenario.faults.size()) != best_.scenario.faults.size()) {
+        end_sooner();
+        shorten_times();
+      }
       for (const Division& division : divisions().subspan(1)) leave_out(division);
     } while (steps_ != before && !options_.stop());
   }
@@ -86,7 +103,8 @@ class Search {
   void leave_out(const Division& division) {
     turn_to(division.name, options_.max_tries);
     std::size_t chunk = division.count(best_.scenario);
-    std::size_t next = 0;  // where to go on, once a chunk has gone
+    if (tries_ > 1) chunk = std::min(chunk, std::max<std::size_t>(chunk / 4, 1));  // large chunks have had their chance
+    std::size_t next = 0;                                                          // where to go on, once a chunk has gone
     while (chunk > 0) {
       if (const std::optional<std::size_t> gone = leave_out_chunk(division, chunk, next)) {
         next = *gone;
@@ -236,6 +254,7 @@ class Search {
   // Volatile.
   Smallest best_;
   std::uint64_t steps_ = 0;
+  std::optional<std::size_t> faults_when_timed_;
   std::uint64_t tries_ = 1;                                   // for what is being made smaller
   std::string_view what_;                                     // is being made smaller
   std::set<std::pair<std::uint64_t, std::uint64_t>> passed_;  // scenarios, by their hash, and seeds with which they do not fail

@@ -15,7 +15,9 @@ namespace {
 
 enum LetterTag : std::uint8_t { fact_letter, breach_letter };
 
-std::string breach_text(const checkers::Finding& finding, const trial::RunResult& result) {
+std::string breach_text(const checkers::Finding& finding, const trial::RunResult& result, Duration lasted) {
+  if (finding.anomaly == checkers::anomaly::write_stall && lasted > Duration{})
+    return finding.subject.name + " took no write for " + trial::in_seconds(lasted);
   if (finding.anomaly == checkers::anomaly::lost_write) {
     const auto lost = static_cast<std::int64_t>(result.log.count(finding.anomaly));
     return trial::counted(lost, "acknowledged record") + (lost == 1 ? " is gone" : " are gone");
@@ -26,6 +28,7 @@ std::string breach_text(const checkers::Finding& finding, const trial::RunResult
 Breach breach_of(const checkers::Finding& finding, const trial::RunResult& result) {
   std::vector<Time> times;
   if (finding.seen) times.push_back(finding.seen->at);
+  if (finding.anomaly == checkers::anomaly::property_broken) times.push_back(finding.seen->from);
   for (const std::uint32_t index : finding.witness) {
     const checkers::LogOperation& operation = result.history.operations[index];
     times.push_back(operation.completion_index == checkers::no_event ? operation.invoked : operation.completed);
@@ -34,7 +37,7 @@ Breach breach_of(const checkers::Finding& finding, const trial::RunResult& resul
   // That a record is missing shows at the end only.
   if (times.empty() || finding.anomaly == checkers::anomaly::unseen) times.push_back(end);
   const auto [from, at] = std::ranges::minmax(times);
-  return {finding.anomaly, finding.subject.name, breach_text(finding, result), from - Time{}, at - Time{}};
+  return {finding.anomaly, finding.subject.name, breach_text(finding, result, at - from), from - Time{}, at - Time{}};
 }
 
 RunOutcome testify(const trial::Scenario& scenario, std::uint64_t seed, const Mailbox& mailbox) {
@@ -56,7 +59,8 @@ void take_down(const Mailbox::Letter& letter, Testimony& testimony) {
   const auto text = [&](std::size_t i) { return fields[i].get<std::string>(); };
   const auto time = [&](std::size_t i) { return Duration(fields[i].get<std::int64_t>()); };
   if (letter.tag == breach_letter) return testimony.breaches.push_back({text(0), text(1), text(2), time(3), time(4)});
-  testimony.facts.push_back({fields[0].get<trial::Fact::Kind>(), fields[1].get<trial::Fact::Scope>(), text(2), text(3), text(4), time(5)});
+  testimony.facts.push_back(
+      {fields[0].get<trial::Fact::Kind>(), fields[1].get<trial::Fact::Scope>(), text(2), text(3), text(4), time(5)});
 }
 
 }  // namespace
@@ -66,7 +70,9 @@ Result<Testimony> testimony_of(const trial::Scenario& scenario, std::uint64_t se
   std::optional<RunOutcome> outcome;
   const Candidate run{&scenario, seed};
   run_candidates(std::span(&run, 1), 1, [&](const trial::Scenario&, std::uint64_t) { return testify(scenario, seed, mailbox); },
-                 {.on_outcome = [&](std::size_t, const RunOutcome& one) { outcome = one; }, .on_tick = [] {}, .enough = [] { return false; }});
+                 {.on_outcome = [&](std::size_t, const RunOutcome& one) { outcome = one; },
+                  .on_tick = [] {},
+                  .enough = [] { return false; }});
   if (!outcome || !mailbox.usable()) return Error(Errc::resource_exhausted, "no process could be started");
   Testimony testimony;
   while (const std::optional<Mailbox::Letter> letter = mailbox.take()) take_down(*letter, testimony);

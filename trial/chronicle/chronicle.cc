@@ -74,9 +74,10 @@ class Chronicle {
     if (news.kind != sim::TraceKind::fault) return;
     const auto kind = static_cast<sim::FaultKind>(news.number);
     if (kind != sim::FaultKind::crash && kind != sim::FaultKind::kill) return;
-    partitions_.ended(node);
+    const bool checks = kind == sim::FaultKind::crash && began_ && news.at >= *began_ + duration_;
+    partitions_.ended(node, !checks);
     quorum_.ended(node);
-    if (kind == sim::FaultKind::crash && began_ && news.at >= *began_ + duration_) {
+    if (checks) {
       tell_({.kind = Fact::Kind::fault, .node = node, .text = "lost power in the checks after the trial"});
     }
   }

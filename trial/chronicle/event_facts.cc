@@ -23,7 +23,7 @@ Fact about(std::string_view partition, bool notable, std::string text) {
 std::optional<Fact> typed_fact(const sim::News& news) {
   if (const auto batch = event_in<BatchRepeated>(news)) {
     const bool open = batch->last_offset >= batch->watermark;
-    return about(batch->partition, open,
+    return about(batch->partition, false,
                  fmt::format("took a batch for a repetition of offset {} of {}{}", batch->last_offset, batch->partition,
                              open ? ", which was not committed yet" : ""));
   }
@@ -41,7 +41,7 @@ std::optional<Fact> typed_fact(const sim::News& news) {
   if (const auto fetch = event_in<FetchRefused>(news)) {
     const bool late = fetch->asked_epoch < fetch->epoch;
     return about(
-        fetch->partition, late,
+        fetch->partition, late && fetch->error != "NOT_LEADER_OR_FOLLOWER",
         fmt::format(
             "got {} for a fetch of {}{}", fetch->error, fetch->partition,
             late ? fmt::format(" from leader epoch {}, when it followed in epoch {}", fetch->asked_epoch, fetch->epoch) : ""));
@@ -63,6 +63,7 @@ constexpr auto phrases = std::to_array<std::pair<std::string_view, std::string_v
     {"quorum.failed", "left the quorum: {error}"},
     {"quorum.refused", "refused a message of the quorum: {why}"},
     {"broker.disk_failed", "stopped, since its disk had failed"},
+    {"consumer.log_truncated", "had read {partition} up to offset {position}, and found it cut back to {end}"},
     {"log.cleaned", "compacted its log of {log}"},
     {"coordinator.loaded", "became the coordinator of {partition}, having read it up to offset {end}"},
     {"coordinator.unloaded", "stopped being the coordinator of {partition}"},

@@ -17,7 +17,8 @@ struct Fact {
     fault,         // done to the cluster on purpose
     circumstance,  // of a node's process that has just been ended; the text continues that of the fault
   };
-  enum class Scope : std::uint8_t { node, partition, quorum, coordinator };
+  /// progress: of a partition, and of interest only where something did not happen in time.
+  enum class Scope : std::uint8_t { node, partition, progress, quorum, coordinator };
 
   Kind kind = Kind::routine;
   Scope scope = Scope::node;

@@ -41,14 +41,15 @@ void PartitionFacts::started(const std::string& node) {
   }
 }
 
-void PartitionFacts::ended(const std::string& node) {
+void PartitionFacts::ended(const std::string& node, bool role_matters) {
   for (const auto& [id, story] : stories_) {
     const auto replica = story.replicas.find(node);
     if (replica == story.replicas.end() || replica->second.restarted) continue;
     const Copy& copy = replica->second.copy;
     if (copy.end > copy.durable) {
-      say(circumstance, story, node, fmt::format(" with {} of {} unsynced", counted(copy.end - copy.durable, "record"), story.name));
-    } else if (copy.leads && story.replicas.size() > 1) {
+      say(circumstance, story, node,
+          fmt::format(" with {} of {} unsynced", counted(copy.end - copy.durable, "record"), story.name));
+    } else if (role_matters && copy.leads && story.replicas.size() > 1) {
       say(circumstance, story, node, " while it led " + story.name);
     }
   }
@@ -69,7 +70,8 @@ void PartitionFacts::look(Broker& broker, Time now) {
     story.name = partition->name();
     Replica& replica = story.replicas[node];
     const bool follows = partition->following() != nullptr;
-    const Copy copy{partition->log_end_offset(), partition->log().durable_end(), partition->high_watermark(), follows || partition->leads() ? partition->leader_epoch() : -1, partition->leads()};
+    const Copy copy{partition->log_end_offset(), partition->log().durable_end(), partition->high_watermark(),
+                    follows || partition->leads() ? partition->leader_epoch() : -1, partition->leads()};
     Copy before = std::exchange(replica.copy, copy);
     if (std::exchange(replica.restarted, false)) {
       look_at_return(story, node, before, copy);
@@ -84,7 +86,8 @@ void PartitionFacts::look(Broker& broker, Time now) {
 void PartitionFacts::look_at_metadata(const metadata::ClusterImage& image) {
   applied_ = image.applied();
   for (const auto& [id, broker] : image.brokers()) {
-    if (!std::exchange(fenced_[id], broker.fenced) && broker.fenced) tell_({.node = broker_called(id), .text = "was fenced by the controller"});
+    if (!std::exchange(fenced_[id], broker.fenced) && broker.fenced)
+      tell_({.node = broker_called(id), .text = "was fenced by the controller"});
   }
   for (const auto& [id, topic] : image.topics()) {
     for (const metadata::PartitionRecord& record : topic.partitions) {
@@ -96,14 +99,16 @@ void PartitionFacts::look_at_metadata(const metadata::ClusterImage& image) {
   }
 }
 
-void PartitionFacts::look_at_decision(Story& story, const metadata::PartitionRecord& record, const metadata::ClusterImage& image) const {
+void PartitionFacts::look_at_decision(Story& story, const metadata::PartitionRecord& record,
+                                      const metadata::ClusterImage& image) const {
   const metadata::PartitionRecord& before = story.decided;
   if (record.leader == metadata::no_broker) {
     if (before.leader != record.leader) say(routine, story, {}, story.name + " had no leader");
     return;
   }
   if (record.leader != before.leader && !among(before.isr, record.leader)) {
-    if (!among(before.elr, record.leader)) say(alarming, story, broker_called(record.leader), "was elected for " + story.name + " although it was not in sync");
+    if (!among(before.elr, record.leader))
+      say(alarming, story, broker_called(record.leader), "was elected for " + story.name + " although it was not in sync");
     return;
   }
   if (record.isr.size() == 1 && before.isr.size() > 1) {
@@ -114,7 +119,8 @@ void PartitionFacts::look_at_decision(Story& story, const metadata::PartitionRec
   }
   for (const std::int32_t id : record.isr) {
     if (among(before.isr, id)) continue;
-    const std::string oddity = lacking(story.committed - story.replicas[broker_called(id)].copy.end) + (image.active(id) ? "" : ", although it was fenced");
+    const std::string oddity = lacking(story.committed - story.replicas[broker_called(id)].copy.end) +
+                               (image.active(id) ? "" : ", although it was fenced");
     say(oddity.empty() ? routine : alarming, story, broker_called(id), "joined the in-sync set of " + story.name + oddity);
   }
 }
@@ -123,10 +129,15 @@ void PartitionFacts::look_at_return(const Story& story, const std::string& node,
   if (copy.end < before.end) {
     const std::int64_t synced = before.durable - copy.end;
     const std::int64_t committed = std::min(before.end, story.committed) - copy.end;
-    const std::string of_them = synced > 0 ? fmt::format(", of which it had counted {} as synced", synced) : committed > 0 ? fmt::format(", {} of them committed", committed) : "";
-    say(of_them.empty() ? notable : alarming, story, node, fmt::format("came back without its last {} of {}{}", counted(before.end - copy.end, "record"), story.name, of_them));
+    const std::string of_them = synced > 0      ? fmt::format(", of which it had counted {} as synced", synced)
+                                : committed > 0 ? fmt::format(", {} of them committed", committed)
+                                                : "";
+    say(of_them.empty() ? notable : alarming, story, node,
+        fmt::format("came back without {} at the end of {}{}", counted(before.end - copy.end, "record"), story.name, of_them));
   } else if (copy.durable > before.durable) {
-    say(notable, story, node, fmt::format("came back, found {} of {}, and counted the log as durable", counted(copy.durable - before.durable, "unsynced record"), story.name));
+    say(notable, story, node,
+        fmt::format("came back, found {} of {}, and counted the log as durable",
+                    counted(copy.durable - before.durable, "unsynced record"), story.name));
   } else {
     say(routine, story, node, "came back");
   }
@@ -134,14 +145,18 @@ void PartitionFacts::look_at_return(const Story& story, const std::string& node,
 
 void PartitionFacts::look_at_log(Story& story, const std::string& node, const Copy& before, const Copy& copy) const {
   if (copy.durable > before.durable && std::exchange(story.replicas[node].sync_failed, false)) {
-    say(alarming, story, node, fmt::format("went on after the failed sync, and counted {} as durable up to offset {}", story.name, copy.durable));
+    say(alarming, story, node,
+        fmt::format("went on after the failed sync, and counted {} as durable up to offset {}", story.name, copy.durable));
   }
   if (copy.end >= before.end || copy.leads) return;
   // Offsets below the watermark may hold records of a deposed leader; those of a replica that may be elected do not.
   const auto is_this = [&](std::int32_t id) { return broker_called(id) == node; };
   const bool counts = std::ranges::any_of(story.decided.isr, is_this) || std::ranges::any_of(story.decided.elr, is_this);
   const std::int64_t committed = std::min(before.end, counts ? story.committed : before.watermark) - copy.end;
-  say(committed > 0 ? alarming : notable, story, node, fmt::format("cut {} off its log of {}, back to offset {}{}{}", counted(before.end - copy.end, "record"), story.name, copy.end, copy.end == before.watermark ? " (its own high watermark)" : "", committed > 0 ? fmt::format(", {} of them committed", committed) : ""));
+  say(committed > 0 ? alarming : notable, story, node,
+      fmt::format("cut {} off its log of {}, back to offset {}{}{}", counted(before.end - copy.end, "record"), story.name,
+                  copy.end, copy.end == before.watermark ? " (its own high watermark)" : "",
+                  committed > 0 ? fmt::format(", {} of them committed", committed) : ""));
 }
 
 void PartitionFacts::look_at_leader(Story& story, const std::string& node, const Copy& before, const Copy& copy) const {
@@ -150,7 +165,9 @@ void PartitionFacts::look_at_leader(Story& story, const std::string& node, const
   if (!before.leads || before.epoch != copy.epoch) {
     const bool again = std::exchange(story.led_epoch, copy.epoch) == copy.epoch;
     const std::string oddity = (again ? ", the same epoch as before" : "") + lacking(story.committed - copy.end);
-    if (replicated) say(oddity.empty() ? notable : alarming, story, node, fmt::format("began to lead {} at offset {} in leader epoch {}{}", story.name, copy.end, copy.epoch, oddity));
+    if (replicated)
+      say(oddity.empty() ? notable : alarming, story, node,
+          fmt::format("began to lead {} at offset {} in leader epoch {}{}", story.name, copy.end, copy.epoch, oddity));
     story.committed = std::min(story.committed, copy.end);
   }
   if (copy.watermark <= story.committed) return;
@@ -168,15 +185,21 @@ void PartitionFacts::look_at_follower(Story& story, std::int32_t broker, const C
   Replica& replica = story.replicas[node];
   const std::int64_t end = replica.copy.end;
   if (replica.copy.epoch != before.epoch) {
-    say(routine, story, node, fmt::format("began to follow in leader epoch {}, with {} up to offset {}", replica.copy.epoch, story.name, end));
+    say(routine, story, node,
+        fmt::format("began to follow in leader epoch {}, with {} up to offset {}", replica.copy.epoch, story.name, end));
   }
   const bool in_sync = among(story.decided.isr, broker);
   const bool copies = end != before.end || end == leader->second.copy.end;
   if (replica.stuck.is_due(!copies, now)) {
-    say(in_sync ? alarming : notable, story, node, fmt::format("had been stuck at offset {} of {} for {}, its leader being at {}{}", end, story.name, in_seconds(now - *replica.stuck.since), leader->second.copy.end, in_sync ? ", and still counted as in sync" : ""));
+    tell_({in_sync ? alarming : notable, Fact::Scope::progress, node, story.name,
+           fmt::format("had been stuck at offset {} of {} for {}, its leader being at {}{}", end, story.name,
+                       in_seconds(now - *replica.stuck.since), leader->second.copy.end,
+                       in_sync ? ", and still counted as in sync" : "")});
   }
-  if ((in_sync || copies) && replica.shut_out.is_due(!in_sync && replica.copy.epoch == before.epoch, now) && end >= story.committed) {
-    say(notable, story, node, fmt::format("had caught up on {}, and was not let back into the in-sync set", story.name));
+  if ((in_sync || copies) && replica.shut_out.is_due(!in_sync && replica.copy.epoch == before.epoch, now) &&
+      end >= story.committed) {
+    tell_({notable, Fact::Scope::progress, node, story.name,
+           fmt::format("had caught up on {}, and was not let back into the in-sync set", story.name)});
   }
 }
 

@@ -20,7 +20,7 @@ class PartitionFacts {
 
   void look(Broker& broker, Time now);
   void started(const std::string& node);
-  void ended(const std::string& node);
+  void ended(const std::string& node, bool role_matters);
   void sync_failed(const std::string& node, const std::string& partition);
 
  private:
