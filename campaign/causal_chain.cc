@@ -30,6 +30,12 @@ bool mentions(const std::string& text, const std::string& name) {
   return false;
 }
 
+// A finding may quote the whole state of a coordinator.
+std::string abridged(const std::string& text) {
+  constexpr std::size_t longest = 200;
+  return text.size() <= longest ? text : text.substr(0, text.rfind(' ', longest)) + " ...";
+}
+
 bool ranks_between(std::string_view rule, std::string_view first, std::string_view last) {
   return checkers::rank_of(rule) >= checkers::rank_of(first) && checkers::rank_of(rule) <= checkers::rank_of(last);
 }
@@ -44,8 +50,13 @@ class ChainMaker {
     of_quorum_ = ranks_between(breach.rule, anomaly::two_votes_in_term, anomaly::metadata_not_restored);
     const checkers::Rule* rule = checkers::find_rule(breach.rule);
     of_safety_ = rule != nullptr && rule->severity == checkers::Severity::safety;
-    of_coordinator_ = ranks_between(breach.rule, anomaly::aborted_read, anomaly::torn_transaction) ||
-                      ranks_between(breach.rule, anomaly::split_ownership, anomaly::never_processed);
+    const auto has_transactions = [&](const Fact& fact) {
+      return fact.subject == partition_ && mentions(fact.text, "transaction");
+    };
+    of_coordinator_ = ranks_between(breach.rule, anomaly::split_ownership, anomaly::never_processed) ||
+                      breach.rule == anomaly::coordinator_differs || breach.rule == anomaly::transaction_overdue ||
+                      std::ranges::any_of(testimony.facts, has_transactions);
+    tells_witness_ = of_coordinator_ || ranks_between(breach.rule, anomaly::deleted_early, anomaly::key_resurrected);
   }
 
   std::vector<reports::Cause> make(std::optional<reports::Decision> decided) && {
@@ -59,7 +70,7 @@ class ChainMaker {
     for (const std::size_t place : chosen_) chain.push_back(cause_at(place));
     if (root_ != nullptr) {
       chain.insert(std::ranges::upper_bound(chain, root_->at, {}, &reports::Cause::at),
-                   {reports::Cause::Kind::reaction, root_->at, {}, partition_, root_->text + " (" + root_->rule + ")"});
+                   {reports::Cause::Kind::reaction, root_->at, {}, partition_, abridged(root_->text) + " (" + root_->rule + ")"});
     }
     chain.push_back({reports::Cause::Kind::violation, breach_.at, {}, partition_, breach_.text});
     return chain;
@@ -74,9 +85,13 @@ class ChainMaker {
   bool bears_on_breach(const Fact& fact) const {
     switch (fact.scope) {
       case Fact::Scope::node: return fact.kind != Fact::Kind::routine || !of_quorum_;
-      case Fact::Scope::partition: return partition_.empty() ? !of_quorum_ : fact.subject == partition_;
+      case Fact::Scope::partition:
+        if (of_coordinator_ && fact.subject.starts_with("__") && fact.kind >= Fact::Kind::alarming) return true;
+        return partition_.empty() ? !of_quorum_ && !of_coordinator_ : fact.subject == partition_;
+      case Fact::Scope::witness: return tells_witness_ && fact.subject == breach_.rule;
       case Fact::Scope::progress: return !of_safety_ && (partition_.empty() || fact.subject == partition_);
-      case Fact::Scope::quorum: return partition_.empty() || (!of_safety_ && fact.kind == Fact::Kind::alarming);
+      case Fact::Scope::quorum:
+        return (partition_.empty() && !of_coordinator_) || (!of_safety_ && fact.kind == Fact::Kind::alarming);
       case Fact::Scope::coordinator: return of_coordinator_ || !of_safety_;
     }
     return false;
@@ -102,6 +117,10 @@ class ChainMaker {
     const Duration from = root_ != nullptr && !of_safety_ ? root_->at : breach_.from;
     Duration alarm = from;
     for (const Link& link : links_) {
+      // Missing progress is noticed when time is up, long after its cause.
+      if (!of_safety_ && from == breach_.at && link.fact.kind == Fact::Kind::fault) alarm = link.fact.at;
+    }
+    for (const Link& link : links_) {
       if (link.fact.kind != Fact::Kind::alarming) continue;
       alarm = link.fact.at;
       if (alarm >= from) break;
@@ -118,7 +137,8 @@ class ChainMaker {
       if (fact.kind == Fact::Kind::fault) ++faults;
       if (fact.kind != kind) continue;
       const std::pair entry(fact.at <= pivot_ ? pivot_ - fact.at : (fact.at - pivot_) * later_penalty, place);
-      const std::string shape = std::to_string(faults) + reason_of({.anomaly = fact.node, .sentence = fact.text});
+      const std::string shape = std::to_string(faults) + (tells_witness_ && fact.at > pivot_ ? "+" : "-") +
+                                reason_of({.anomaly = fact.node, .sentence = fact.text});
       auto& best = nearest.try_emplace(shape, entry).first->second;
       best = std::min(best, entry);
     }
@@ -164,6 +184,7 @@ class ChainMaker {
   const Breach* root_ = nullptr;
   bool of_quorum_ = false;
   bool of_coordinator_ = false;
+  bool tells_witness_ = false;
   bool of_safety_ = false;
   // Volatile.
   std::vector<Link> links_;

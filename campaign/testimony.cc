@@ -16,7 +16,7 @@ namespace {
 enum LetterTag : std::uint8_t { fact_letter, breach_letter };
 
 std::string breach_text(const checkers::Finding& finding, const trial::RunResult& result, Duration lasted) {
-  if (finding.anomaly == checkers::anomaly::write_stall && lasted > Duration{})
+  if (finding.anomaly == checkers::anomaly::write_stall)
     return finding.subject.name + " took no write for " + trial::in_seconds(lasted);
   if (finding.anomaly == checkers::anomaly::lost_write) {
     const auto lost = static_cast<std::int64_t>(result.log.count(finding.anomaly));
@@ -33,6 +33,10 @@ Breach breach_of(const checkers::Finding& finding, const trial::RunResult& resul
     const checkers::LogOperation& operation = result.history.operations[index];
     times.push_back(operation.completion_index == checkers::no_event ? operation.invoked : operation.completed);
   }
+  if (finding.anomaly == checkers::anomaly::write_stall) times.clear();  // its sentence has both ends
+  for (const checkers::Part& part : finding.sentence.parts()) {
+    if (const auto* instant = std::get_if<checkers::part::Instant>(&part)) times.push_back(instant->at);
+  }
   const Time end = Time{} + result.simulated - result.set_up_time;
   // That a record is missing shows at the end only.
   if (times.empty() || finding.anomaly == checkers::anomaly::unseen) times.push_back(end);
@@ -40,14 +44,46 @@ Breach breach_of(const checkers::Finding& finding, const trial::RunResult& resul
   return {finding.anomaly, finding.subject.name, breach_text(finding, result, at - from), from - Time{}, at - Time{}};
 }
 
+std::string deed_of(const checkers::LogOperation& operation) {
+  const bool ok = operation.outcome == checkers::Outcome::ok;
+  const std::string outcome = ok                                             ? ""
+                              : operation.outcome == checkers::Outcome::fail ? ", in vain"
+                                                                             : ", and did not learn the outcome";
+  switch (operation.kind) {
+    case checkers::OperationKind::send: return "sent " + trial::counted(operation.record_count, "record") + outcome;
+    case checkers::OperationKind::poll: return "read " + trial::counted(operation.record_count, "record");
+    case checkers::OperationKind::rebalance: return "was given " + trial::counted(operation.record_count, "partition");
+    case checkers::OperationKind::commit: return "committed offsets" + outcome;
+    case checkers::OperationKind::offset_fetch: return "fetched its group's offsets";
+    case checkers::OperationKind::txn:
+      return (ok                                             ? "committed"
+              : operation.outcome == checkers::Outcome::fail ? "aborted"
+                                                             : "left in doubt") +
+             (" the transaction that it had begun at " + trial::in_seconds(operation.invoked - Time{}));
+    default: return "called " + std::string(to_string(operation.kind));
+  }
+}
+
+void tell_witness(const checkers::Finding& finding, const checkers::LogHistory& history, const trial::TellFact& tell) {
+  for (const std::uint32_t index : finding.witness) {
+    const checkers::LogOperation& operation = history.operations[index];
+    if (operation.final_read || operation.completion_index == checkers::no_event) continue;
+    tell({trial::Fact::Kind::alarming, trial::Fact::Scope::witness, history.names.process(operation.process), finding.anomaly,
+          deed_of(operation) + " (op " + std::to_string(index) + ")", operation.completed - Time{}});
+  }
+}
+
 RunOutcome testify(const trial::Scenario& scenario, std::uint64_t seed, const Mailbox& mailbox) {
   const auto post = [&](LetterTag tag, const nlohmann::ordered_json& fields) {
     mailbox.post({tag, fields.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace)});
   };
-  const trial::RunResult result = trial::run_chronicled(scenario, seed, [&](const trial::Fact& fact) {
+  const trial::TellFact tell = [&](const trial::Fact& fact) {
     post(fact_letter, {fact.kind, fact.scope, fact.node, fact.subject, fact.text, fact.at.count()});
-  });
+  };
+  const trial::RunResult result = trial::run_chronicled(scenario, seed, tell);
+  std::string_view rule;
   for (const checkers::Finding& finding : result.findings) {
+    if (std::exchange(rule, finding.anomaly) != finding.anomaly) tell_witness(finding, result.history, tell);
     const Breach breach = breach_of(finding, result);
     post(breach_letter, {breach.rule, breach.subject, breach.text, breach.from.count(), breach.at.count()});
   }
@@ -59,8 +95,9 @@ void take_down(const Mailbox::Letter& letter, Testimony& testimony) {
   const auto text = [&](std::size_t i) { return fields[i].get<std::string>(); };
   const auto time = [&](std::size_t i) { return Duration(fields[i].get<std::int64_t>()); };
   if (letter.tag == breach_letter) return testimony.breaches.push_back({text(0), text(1), text(2), time(3), time(4)});
-  testimony.facts.push_back(
-      {fields[0].get<trial::Fact::Kind>(), fields[1].get<trial::Fact::Scope>(), text(2), text(3), text(4), time(5)});
+  testimony.facts.insert(
+      std::ranges::upper_bound(testimony.facts, time(5), {}, &trial::Fact::at),
+      trial::Fact{fields[0].get<trial::Fact::Kind>(), fields[1].get<trial::Fact::Scope>(), text(2), text(3), text(4), time(5)});
 }
 
 }  // namespace

@@ -134,7 +134,7 @@ class TraceLog {
   /// From now on `listener` gets all News, after the listeners before it. It must not call the world.
   void on_news(std::function<void(const News&)> listener);
 
-  /// From now on `listener` gets every event of these points, whatever its level. It must not call the world, but for schedule().
+  /// `listener` gets each event of these points (nullptr: all), of any level. It must not call the world, but for schedule().
   void on_points(const std::vector<const TracePoint*>& points, const std::function<void(const News&)>& listener) {
     for (const TracePoint* point : points) watchers_.emplace_back(point, listener);
   }

@@ -138,7 +138,7 @@ class World {
   // --- what happened ---
   /// From now on `listener` gets all News, after the listeners before it. It must not call the world, but for name_of().
   void on_news(std::function<void(const News&)> listener);
-  /// From now on `listener` gets every event of these points, whatever its level. It must not call the world, but for schedule().
+  /// `listener` gets each event of these points (nullptr: all), of any level. It must not call the world, but for schedule().
   void on_points(const std::vector<const TracePoint*>& points, const std::function<void(const News&)>& listener);
   /// Changes apply from now on.
   Tap& tap();

@@ -78,6 +78,7 @@ class Chronicle {
     partitions_.ended(node, !checks);
     quorum_.ended(node);
     if (checks) {
+      checking_ = true;
       tell_({.kind = Fact::Kind::fault, .node = node, .text = "lost power in the checks after the trial"});
     }
   }
@@ -106,12 +107,14 @@ class Chronicle {
   const TellFact& listener_;
   const TellFact tell_ = [this](Fact fact) {
     if (!began_) return;
+    if (checking_ && fact.kind == Fact::Kind::notable) fact.kind = Fact::Kind::routine;
     fact.at = world_->now() - *began_;
     listener_(std::move(fact));
   };
   // Volatile.
   sim::World* world_ = nullptr;
   std::optional<Time> began_;
+  bool checking_ = false;  // every run ends with a power loss, and with elections after it
   std::size_t faults_seen_ = 0;
   PartitionFacts partitions_{tell_};
   QuorumFacts quorum_{tell_};

@@ -64,7 +64,7 @@ constexpr auto phrases = std::to_array<std::pair<std::string_view, std::string_v
     {"quorum.refused", "refused a message of the quorum: {why}"},
     {"broker.disk_failed", "stopped, since its disk had failed"},
     {"consumer.log_truncated", "had read {partition} up to offset {position}, and found it cut back to {end}"},
-    {"log.cleaned", "compacted its log of {log}"},
+    {"log.cleaned", "compacted its log of {log} up to offset {clean_end}, and removed {removed} records"},
     {"coordinator.loaded", "became the coordinator of {partition}, having read it up to offset {end}"},
     {"coordinator.unloaded", "stopped being the coordinator of {partition}"},
     {"group.rebalanced", "began generation {generation} of group {group}"},
@@ -99,6 +99,7 @@ std::optional<Fact> named_fact(const sim::News& news) {
   const auto phrase = std::ranges::find_if(phrases, [&](const auto& one) { return one.first == name; });
   const bool known = phrase != phrases.end();
   if (known ? phrase->second.empty() : !of_coordinator && news.point->level < TraceLevel::warning) return std::nullopt;
+  if (name == "coordinator.loaded" && filled("{epoch}", news) == "0") return std::nullopt;  // the first one succeeds none
   Fact fact{.kind = news.point->level == TraceLevel::error ? Fact::Kind::alarming : Fact::Kind::notable};
   fact.text =
       known ? filled(std::string(phrase->second), news) : fmt::format("reported {} ({})", name, sim::format_fields(news.fields));

@@ -18,7 +18,8 @@ struct Fact {
     circumstance,  // of a node's process that has just been ended; the text continues that of the fault
   };
   /// progress: of a partition, and of interest only where something did not happen in time.
-  enum class Scope : std::uint8_t { node, partition, progress, quorum, coordinator };
+  /// witness: an operation of a client that shows the first finding of the rule that `subject` names.
+  enum class Scope : std::uint8_t { node, partition, progress, quorum, coordinator, witness };
 
   Kind kind = Kind::routine;
   Scope scope = Scope::node;

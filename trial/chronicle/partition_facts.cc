@@ -70,8 +70,10 @@ void PartitionFacts::look(Broker& broker, Time now) {
     story.name = partition->name();
     Replica& replica = story.replicas[node];
     const bool follows = partition->following() != nullptr;
-    const Copy copy{partition->log_end_offset(), partition->log().durable_end(), partition->high_watermark(),
-                    follows || partition->leads() ? partition->leader_epoch() : -1, partition->leads()};
+    const std::int64_t stable = partition->log().last_stable_offset(partition->log_end_offset());
+    const Copy copy{partition->log_end_offset(), partition->log().durable_end(),
+                    partition->high_watermark(), follows || partition->leads() ? partition->leader_epoch() : -1,
+                    partition->leads(),          stable < partition->log_end_offset() ? stable : -1};
     Copy before = std::exchange(replica.copy, copy);
     if (std::exchange(replica.restarted, false)) {
       look_at_return(story, node, before, copy);
@@ -79,6 +81,7 @@ void PartitionFacts::look(Broker& broker, Time now) {
     }
     look_at_log(story, node, before, copy);
     if (copy.leads) look_at_leader(story, node, before, copy);
+    if (copy.leads && before.leads) look_at_transactions(story, node, before, copy);
     if (follows) look_at_follower(story, broker.node_id(), before, now);
   }
 }
@@ -165,7 +168,7 @@ void PartitionFacts::look_at_leader(Story& story, const std::string& node, const
   if (!before.leads || before.epoch != copy.epoch) {
     const bool again = std::exchange(story.led_epoch, copy.epoch) == copy.epoch;
     const std::string oddity = (again ? ", the same epoch as before" : "") + lacking(story.committed - copy.end);
-    if (replicated)
+    if (replicated && (copy.epoch > 0 || again))
       say(oddity.empty() ? notable : alarming, story, node,
           fmt::format("began to lead {} at offset {} in leader epoch {}{}", story.name, copy.end, copy.epoch, oddity));
     story.committed = std::min(story.committed, copy.end);
@@ -178,13 +181,24 @@ void PartitionFacts::look_at_leader(Story& story, const std::string& node, const
   story.committed = copy.watermark;
 }
 
+void PartitionFacts::look_at_transactions(const Story& story, const std::string& node, const Copy& before,
+                                          const Copy& copy) const {
+  if (copy.open_from == before.open_from) return;
+  if (before.open_from >= 0)
+    say(notable, story, node,
+        fmt::format("ended the transaction that was open in {} from offset {}", story.name, before.open_from));
+  if (copy.open_from >= before.end)
+    say(notable, story, node,
+        fmt::format("appended a batch that opened a transaction in {} at offset {}", story.name, copy.open_from));
+}
+
 void PartitionFacts::look_at_follower(Story& story, std::int32_t broker, const Copy& before, Time now) const {
   const auto leader = story.replicas.find(broker_called(story.decided.leader));
   if (leader == story.replicas.end()) return;
   const std::string node = broker_called(broker);
   Replica& replica = story.replicas[node];
   const std::int64_t end = replica.copy.end;
-  if (replica.copy.epoch != before.epoch) {
+  if (replica.copy.epoch != before.epoch && replica.copy.epoch > 0) {
     say(routine, story, node,
         fmt::format("began to follow in leader epoch {}, with {} up to offset {}", replica.copy.epoch, story.name, end));
   }

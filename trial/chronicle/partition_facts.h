@@ -30,6 +30,7 @@ class PartitionFacts {
     std::int64_t watermark = 0;
     std::int32_t epoch = -1;  // in which it leads or follows; -1: it does neither
     bool leads = false;
+    std::int64_t open_from = -1;  // the first offset of the oldest open transaction; -1: none
   };
   /// Tells once of a state that has lasted.
   struct Lasting {
@@ -58,6 +59,7 @@ class PartitionFacts {
   void look_at_return(const Story& story, const std::string& node, const Copy& before, const Copy& copy) const;
   void look_at_log(Story& story, const std::string& node, const Copy& before, const Copy& copy) const;
   void look_at_leader(Story& story, const std::string& node, const Copy& before, const Copy& copy) const;
+  void look_at_transactions(const Story& story, const std::string& node, const Copy& before, const Copy& copy) const;
   void look_at_follower(Story& story, std::int32_t broker, const Copy& before, Time now) const;
   void say(Fact::Kind kind, const Story& story, std::string node, std::string text) const;
 
