@@ -1,7 +1,9 @@
 #include "runtime/asio/real_file.h"
 
 #include <fcntl.h>
+#include <linux/magic.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
@@ -81,6 +83,11 @@ Result<> write_pieces(const Descriptor& descriptor, std::uint64_t offset, std::s
   }
 }
 
+bool is_in_memory(const Descriptor& descriptor) {
+  struct statfs system{};
+  return fstatfs(descriptor.number(), &system) == 0 && system.f_type == TMPFS_MAGIC;
+}
+
 }  // namespace
 
 Result<Slice> RealFile::read_at(std::uint64_t offset, std::size_t count, Time deadline) {
@@ -122,6 +129,12 @@ Result<> RealFile::sync(Time deadline) {
     if (fdatasync(descriptor->number()) != 0) return file_error(errno, "sync", descriptor->path());
     return {};
   };
+  // On tmpfs the call never waits, and to hand it to a thread would cost many times as much as the call.
+  if (!in_memory_) in_memory_ = is_in_memory(*descriptor_);
+  if (*in_memory_ && lanes_.sync_delay == Duration::zero()) {
+    TRY(yield());
+    return work();
+  }
   return perform(lanes_.syncs, deadline, work, descriptor_.get());
 }
 

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -29,6 +30,7 @@ class RealFile final : public File {
   DiskLanes& lanes_;
   const std::string whole_path_;  // begins with the data directory's
   const std::uint64_t inode_;
+  std::optional<bool> in_memory_;  // known from the first sync on
 };
 
 }  // namespace faultline
