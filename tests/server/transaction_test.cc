@@ -211,4 +211,19 @@ TEST_CASE(
   CHECK(cluster.broker(far.leader_id).replicas().partition("t", far.partition_index).value()->last_stable_offset() == 6);
 }
 
+TEST_CASE("transactions: a marker between the coordinator's answer and the append breaks the guard") {
+  ClusterWorld cluster(brokers, with_one_coordinator);
+  cluster.as_client([&](Env& env) {
+    Transactor producer(env, ClusterWorld::address(1));
+    const auto far = producer.partition_elsewhere();
+    const Partition& partition = *cluster.broker(far.leader_id).replicas().partition("t", far.partition_index).value();
+    const TransactionGuard guard = partition.take_guard(producer.id, producer.epoch).value();
+    REQUIRE(producer.add({far.partition_index}).at(0) == ErrorCode::none);
+    CHECK(partition.check_guard(guard).has_value());
+    REQUIRE(producer.end(false, 4) == ErrorCode::none);
+    producer.rest();
+    CHECK(partition.check_guard(guard).error().code == ErrorCode::concurrent_transactions);
+  });
+}
+
 }  // namespace faultline
