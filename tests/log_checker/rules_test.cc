@@ -256,6 +256,41 @@ TEST_CASE("log rules: processed-twice and never-processed") {
   has_only(left_out, anomaly::never_processed, promises);
 }
 
+TEST_CASE("log rules: readers show whether an indefinite transaction has processed its records") {
+  LogPromises promises;
+  promises.exactly_once_groups = {"g"};
+  Story story;
+  for (std::int64_t i = 0; i < 3; ++i) story.send(1, Story::at(i, 10 + i, 1));
+  story.txn(2, {}, {Story::at(0, 10, 1)});
+  story.txn(2, {Story::at(0, 20)}, {Story::at(1, 11, 1)}, Outcome::indefinite);
+
+  Story again = story;
+  again.txn(3, {}, {Story::at(1, 11, 1)});
+  is_valid(again, promises);
+  again.poll(4, {Story::at(0, 20)});
+  has_only(again, anomaly::processed_twice, promises);
+
+  story.txn(3, {}, {Story::at(2, 12, 1)});
+  is_valid(story, promises);
+  story.recorder.set_read_committed(story.poll(4, {}, 2));
+  has_only(story, anomaly::never_processed, promises);
+}
+
+TEST_CASE("log rules: under member epochs a member owns and commits a partition until another is given it") {
+  LogPromises promises;
+  promises.member_epoch_groups = {"g"};
+  promises.ownership_bound = 5ms;
+  Story story;
+  story.subscribe(1);
+  story.rebalance(1, 1, {Story::at(no_offset, 0)});
+  story.rebalance(2, 2, {Story::at(no_offset, 0, 1)});
+  story.commit(1, 1, 4);
+  is_valid(story, promises);
+  story.rebalance(2, 3, {Story::at(no_offset, 0)});
+  story.commit(1, 1, 5);
+  has_only(story, anomaly::zombie_commit, promises);
+}
+
 TEST_CASE("log rules: a producer's sequence appears once, in order, without a gap, and never behind a newer epoch") {
   const std::vector<LogRecord> two{Story::at(0, 10), Story::at(1, 11)};
   const auto judge = [&](RecordAttributes first, RecordAttributes second, std::string_view name, std::int64_t second_offset = 1) {
