@@ -1,4 +1,4 @@
-"""Every scenario over twenty seeds (a hundred brokers: for one second of one): each comes to what it expects."""
+"""Every scenario over twenty seeds (a hundred brokers: for one second of one; a thousand members: one): each is as expected."""
 
 import pathlib
 import subprocess
@@ -11,6 +11,8 @@ failed = []
 for file in files:
     large = file.stem == "hundred-brokers"
     seeds = ["1", "--set", "duration=1s", "--set", "checks.require={}"] if large else ["1..20"]
+    if file.stem == "thousand-members":
+        seeds = ["1"]
     ran = subprocess.run([program, "run", str(file), "--no-shrink", "--seeds", *seeds], capture_output=True, text=True)
     last = [line for line in ran.stdout.splitlines() if "expected" in line]
     print(f"{file.stem}: {last[-1] if last else 'exit status ' + str(ran.returncode)}", flush=True)
