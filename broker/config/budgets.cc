@@ -32,10 +32,13 @@ MemoryBudget memory_budget(const BrokerConfig& config) {
   // A pass may hold a decompressed batch, and what stays of it.
   const std::int64_t cleaner = config.log_cleaner_dedupe_buffer_size + config.log_cleaner_threads * (192 * mebibyte);
   const std::int64_t members = config.is_alone() ? 0 : sum_of(member_pool_sizes);
+  constexpr std::int64_t aborted_transactions = 112 * mebibyte;  // at the bound of LogCommons
+  const std::int64_t coordinators = config.group_coordinator_max_bytes + config.transaction_coordinator_max_bytes;
   return {.traffic = sum_of(client_pool_sizes(config)) + members + unwritten_bytes_max(config) + config.log_cache_bytes +
                      decompression + cleaner,
           .state = program_and_metadata + connection * config.max_connections + partition * config.max_partitions_per_broker +
-                   kibibyte * config.max_segments_per_broker + kibibyte * config.max_producers_per_broker};
+                   kibibyte * config.max_segments_per_broker + kibibyte * config.max_producers_per_broker + aborted_transactions +
+                   coordinators};
 }
 
 void fit_to_descriptors(BrokerConfig& config, std::int64_t descriptors) {
