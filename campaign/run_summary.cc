@@ -85,6 +85,9 @@ reports::Summary summary_of(const Failure& failure, const trial::RunResult& resu
     summary.verdict = "not deterministic";
     summary.anomaly = failure.rule;
     summary.headline = "Two runs of this seed differ";
+  } else if (failure.rule == campaign::failure::predicate && !failure.explanation.chain.empty()) {
+    summary.verdict = "property broken";
+    summary.headline = failure.explanation.chain.back().text;
   } else if (!finding.anomaly.empty()) {
     set_finding(summary, finding, &result.history);
   }

@@ -1,1 +1,1 @@
-faultline_component(property property DEPS campaign trial sim)
+faultline_component(property property DEPS campaign capture trial sim)

@@ -10,6 +10,7 @@
 #include <ostream>
 #include <set>
 
+#include "property/page.h"
 #include "trial/draw.h"
 #include "trial/own_system.h"
 #include "trial/scenario_file.h"
@@ -106,18 +107,25 @@ CheckResult check(const Given& given, campaign::SeedRange seeds, const Attempt& 
   campaign::Shrunk& small = result.counterexample.emplace();
   if (Result<campaign::Shrunk> shrunk = shrink(given.scenario, found.seed, attempt, options)) {
     small = *std::move(shrunk);
-    result.text += fmt::format("shrunk from {} faults to {} in {} runs{}: {}\n", small.faults_before,
-                               small.scenario.faults.size(), small.runs, small.minimal ? "" : ", until time ran out",
-                               search(small.scenario, {small.seed, small.seed}, attempt, 1).complaint);
+    result.complaint = search(small.scenario, {small.seed, small.seed}, attempt, 1).complaint;
+    result.text +=
+        fmt::format("shrunk from {} faults to {} in {} runs{}: {}\n", small.faults_before, small.scenario.faults.size(),
+                    small.runs, small.minimal ? "" : ", until time ran out", result.complaint);
     for (const std::string& need : small.needs) result.text += "  " + need + "\n";
   } else {
     small.scenario = trial::draw(given.scenario, found.seed).scenario;
     small.seed = found.seed;
+    result.complaint = found.complaint;
     result.text += "not shrunk: " + shrunk.error().detail + "\n";
   }
   result.text += fmt::format("to repeat it, check this scenario with the seeds {{{0}, {0}}}:\n\n{1}", small.seed,
                              trial::write_scenario(small.scenario));
   return result;
+}
+
+// As a comment, since the text ends with a scenario that is to be copied.
+std::string page_line(const CheckOptions& options, const Result<>& written) {
+  return written ? "# report: " + options.out + "/report.html\n" : "# no report: " + written.error().detail + "\n";
 }
 
 std::string lines_of(const std::vector<trial::Problem>& problems) {
@@ -153,7 +161,9 @@ CheckResult check_property(const Given& given, campaign::SeedRange seeds, const 
     const trial::RunResult run = trial::run_trial(scenario, seed);
     return Finding{complaint_of([&] { return predicate(run); }), is_idle(run)};
   };
-  return check(given, seeds, attempt, options);
+  CheckResult result = check(given, seeds, attempt, options);
+  if (result.counterexample && !options.out.empty()) result.text += page_line(options, write_cluster_page(result, options));
+  return result;
 }
 
 CheckResult check_property(const Given& given, campaign::SeedRange seeds, const WorldPredicate& predicate,
@@ -167,7 +177,14 @@ CheckResult check_property(const Given& given, campaign::SeedRange seeds, const 
     if (faults.misuse().empty()) return Finding{complaint};
     return Finding{refusal(faults.misuse() + (complaint.empty() ? "" : "; it said: " + complaint)).text};
   };
-  return check(given, seeds, attempt, options);
+  const auto in_fork = [&](const sim::Options& world, Faults& faults) {
+    leave_test_framework();
+    return complaint_of([&] { return predicate(world, faults); });
+  };
+  CheckResult result = check(given, seeds, attempt, options);
+  if (result.counterexample && !options.out.empty())
+    result.text += page_line(options, write_world_page(result, in_fork, options));
+  return result;
 }
 
 Judgement keeps_all_rules(const trial::RunResult& run) {

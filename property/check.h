@@ -15,6 +15,7 @@
 
 #include "campaign/shrink.h"
 #include "property/faults.h"
+#include "reports/capture/capture.h"
 #include "trial/trial.h"
 
 namespace faultline::property {
@@ -43,13 +44,16 @@ struct CheckOptions {
   /// 0: the seeds run in this process, under the eyes of a debugger. Else in so many forks, and a crash is a failure that is
   /// shrunk like any other. Shrinking always runs in forks.
   unsigned jobs = 0;
-  Duration shrink_for = 30s;  // of wall time, at most; 0s: not at all
+  Duration shrink_for = 30s;                            // of wall time, at most; 0s: not at all
+  std::string out{};                                    // folder for the report.html of a failure (docs/REPORTS.md); empty: none
+  reports::Decoder decoder = reports::decode_as_bytes;  // of the messages of a [system], for that page
 };
 
 struct [[nodiscard]] CheckResult {
   bool holds = false;
   std::string text{};  // for people: how many seeds passed, or what is wrong and the scenario as a file
   std::optional<campaign::Shrunk> counterexample{};  // none if the property holds, or could not be checked
+  std::string complaint{};                           // of the predicate, about the counterexample
 
   explicit operator bool() const { return holds; }
 };

@@ -18,6 +18,7 @@ void Faults::run(sim::World& world) {
     }
   }
   misuse_.clear();
+  if (observe_) observe_(world);
   nemesis_ = std::make_unique<trial::Nemesis>(world, scenario_, seed_, std::move(named));
   // A [system] has no other target than "all servers", and of the faults that a broker's host helps with only the wipe.
   nemesis_->set_find_target([this](const trial::Target&) { return scenario_.system.servers; });

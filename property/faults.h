@@ -2,8 +2,10 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
+#include <utility>
 
 #include "sim/world.h"
 #include "trial/nemesis.h"
@@ -13,8 +15,9 @@ namespace faultline::property {
 
 class Faults {
  public:
-  /// Requires: `drawn` has a [system], was drawn (trial/draw.h), and outlives this.
-  Faults(const trial::Scenario& drawn, std::uint64_t seed) : scenario_(drawn), seed_(seed) {}
+  /// Requires: `drawn` has a [system], was drawn (trial/draw.h), and outlives this. run() shows the world to `observe` first.
+  Faults(const trial::Scenario& drawn, std::uint64_t seed, std::function<void(sim::World&)> observe = {})
+      : scenario_(drawn), seed_(seed), observe_(std::move(observe)) {}
 
   /// Runs `world` for the scenario's duration, while its faults strike the nodes that [system] names. Those in force at the end
   /// take their course. Requires: called once; `world` does not run after this object has gone.
@@ -29,6 +32,7 @@ class Faults {
  private:
   const trial::Scenario& scenario_;
   const std::uint64_t seed_;
+  const std::function<void(sim::World&)> observe_;
   std::unique_ptr<trial::Nemesis> nemesis_;
   std::string misuse_ = "the predicate did not call faults.run(world)";
 };

@@ -50,15 +50,13 @@ reports::Diagram observe(const trial::Scenario& scenario, const trial::RunResult
   for (const std::string& server : trial::server_names(run.drawn)) diagram.lanes.push_back({server, false});
   set_operations(diagram, reports::operations_of(run.history), finding.witness);
   const std::vector<Time> instants = decisive_instants(diagram, chain);
-  diagram.begin = std::min(diagram.begin, instants.front());
+  if (instants.front() < Time{}) diagram.begin = Time(-run.set_up_time);
   if (run.events > events_recorded)
     diagram.message_reach = run.simulated / static_cast<std::int64_t>(2 * instants.size() * run.events / events_recorded);
 
   ClusterObserver observer(run, log_to_follow(scenario, finding, chain));
   std::optional<reports::Capture> capture;
-  const auto keeps = [&](Time at) {
-    return at >= diagram.begin && reports::distance_to(instants, at, at) <= diagram.message_reach;
-  };
+  const auto keeps = [&](Time at) { return reports::distance_to(instants, at, at) <= diagram.message_reach; };
   const auto attach = [&](sim::World& world, trial::BrokerOn broker_on) {
     capture.emplace(world, reports::CaptureOptions{kafka_decoder(observer.topics()), Time(run.set_up_time), keeps});
     observer.attach(world, std::move(broker_on));
@@ -66,14 +64,15 @@ reports::Diagram observe(const trial::Scenario& scenario, const trial::RunResult
   // A second run that went otherwise would tell another story than the history does.
   if (trial::run_trial(scenario, run.seed, {.on_built = attach}).hash != run.hash) return diagram;
 
-  reports::Diagram events = capture->take_events();
+  reports::Diagram events = capture->take();
   for (const reports::Lane& lane : events.lanes) {
     if (std::ranges::count(diagram.lanes, lane.name, &reports::Lane::name) == 0) diagram.lanes.push_back(lane);
   }
   diagram.messages = std::move(events.messages);
   diagram.marks = std::move(events.marks);
   std::move(observer).add_to(diagram);
-  if (finding.subject.partition) diagram.subject = diagram.log.name;
+  const bool in_chain = std::ranges::count(chain, diagram.log.name, &reports::Cause::partition) > 0;
+  if (finding.subject.partition || diagram.log.quorum || in_chain) diagram.subject = diagram.log.name;
   for (const checkers::Part& part : finding.sentence.parts()) {
     if (const auto* offset = std::get_if<checkers::part::Offset>(&part)) diagram.log.offsets.push_back(offset->offset);
   }

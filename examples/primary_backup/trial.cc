@@ -1,5 +1,7 @@
 #include "examples/primary_backup/trial.h"
 
+#include <cstring>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -49,12 +51,27 @@ property::Judgement nothing_is_lost(const Config& config, const sim::Options& op
   return "number " + std::to_string(*answered.begin()) + " was answered, and is not on the backup";
 }
 
+// For the page: a message is one number, or a position and a number on the way to the backup.
+std::optional<reports::Decoded> decode(const sim::Flow& flow, Bytes pending) {
+  const bool of_backup = flow.port == Config().backup.port;
+  std::uint64_t words[2] = {};
+  const std::size_t bytes = of_backup && flow.to_server ? 16 : 8;
+  if (pending.size() < bytes) return std::nullopt;
+  std::memcpy(words, pending.data(), bytes);
+  const std::string first = std::to_string(words[0]);
+  if (!of_backup) return {{bytes, {.kind = flow.to_server ? "Append" : "Done", .gist = first, .text = "number " + first}}};
+  if (!flow.to_server) return {{bytes, {.kind = "Stored", .text = "the backup has " + first + " numbers"}}};
+  const std::string number = std::to_string(words[1]);
+  return {{bytes, {.kind = "Replicate", .gist = number, .text = "number " + number + " at position " + first}}};
+}
+
 }  // namespace
 
-property::CheckResult check_nothing_is_lost(const Config& config, campaign::SeedRange seeds) {
-  return property::check_property(scenario, seeds, [&](const sim::Options& options, property::Faults& faults) {
+property::CheckResult check_nothing_is_lost(const Config& config, campaign::SeedRange seeds, const std::string& out) {
+  const auto holds = [&](const sim::Options& options, property::Faults& faults) {
     return nothing_is_lost(config, options, faults);
-  });
+  };
+  return property::check_property(scenario, seeds, holds, {.out = out, .decoder = decode});
 }
 
 }  // namespace primary_backup

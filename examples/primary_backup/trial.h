@@ -2,11 +2,15 @@
 // that was answered.
 #pragma once
 
+#include <string>
+
 #include "examples/primary_backup/log.h"
 #include "property/check.h"
 
 namespace primary_backup {
 
-faultline::property::CheckResult check_nothing_is_lost(const Config& config, faultline::campaign::SeedRange seeds);
+/// `out`: the folder for the page of a failure; empty: none.
+faultline::property::CheckResult check_nothing_is_lost(const Config& config, faultline::campaign::SeedRange seeds,
+                                                       const std::string& out = {});
 
 }  // namespace primary_backup

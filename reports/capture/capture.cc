@@ -24,15 +24,29 @@ struct Capture::State {
 
   Time in_diagram(Time at) const { return at - options.zero.time_since_epoch(); }
 
-  void add_new_lanes() {
+  std::string target_of(const sim::FaultEvent& fault) const {
+    if (fault.node == sim::no_node || fault.kind == sim::FaultKind::partition) return fault.detail;
+    return world.name_of(fault.node) + (fault.peer == sim::no_node ? "" : " <> " + world.name_of(fault.peer));
+  }
+
+  // Copies the nodes and faults that are new, and the ends of faults that were lasting.
+  void catch_up() {
+    diagram.end = in_diagram(world.now());
     while (diagram.lanes.size() < world.node_count())
       diagram.lanes.push_back({world.name_of(sim::NodeId(static_cast<sim::NodeId::rep>(diagram.lanes.size()))), true});
+    const std::vector<sim::FaultEvent>& faults = world.faults().events();
+    for (std::size_t i = diagram.faults.size(); i < faults.size(); ++i) {
+      diagram.faults.push_back({std::string(to_string(faults[i].kind)), target_of(faults[i]), in_diagram(faults[i].start), {}});
+      lasting.push_back(i);
+    }
+    for (const std::size_t i : lasting) diagram.faults[i].end = in_diagram(std::min(faults[i].end, world.now()));
+    std::erase_if(lasting, [&](std::size_t i) { return faults[i].end <= world.now(); });
   }
 
   void on_write(const sim::Flow& flow, Bytes bytes) {
     Conversation& conversation = conversations[flow.connection];
     if (!conversation.decoder) conversation.decoder = options.decoder;
-    add_new_lanes();
+    catch_up();
     diagram.lanes[(flow.to_server ? flow.to : flow.from).value()].client = false;
     Direction& direction = conversation.directions[flow.to_server ? 0 : 1];
     std::vector<std::uint8_t>& pending = direction.pending;
@@ -59,8 +73,9 @@ struct Capture::State {
   }
 
   void on_news(const sim::News& news) {
-    if (news.kind == sim::TraceKind::fault) return;
-    add_new_lanes();
+    // The world lists a fault after it has told of it.
+    if (news.kind == sim::TraceKind::fault) return world.schedule(world.now(), [this] { catch_up(); });
+    catch_up();
     Mark mark{.at = in_diagram(news.at), .lane = world.name_of(news.node)};
     mark.text = news.kind == sim::TraceKind::node_start ? "the process starts" : "the process has ended";
     if (news.point != nullptr) mark.text = fmt::format("{} {}", news.point->name, sim::format_fields(news.fields));
@@ -73,6 +88,7 @@ struct Capture::State {
   sim::World& world;
   const CaptureOptions options;
   Diagram diagram{};
+  std::vector<std::size_t> lasting{};  // faults
   std::map<std::uint32_t, Conversation> conversations{};
 };
 
@@ -90,23 +106,10 @@ Capture::Capture(sim::World& world, CaptureOptions options) : state_(std::make_s
   world.on_news([state = state_](const sim::News& news) { state->on_news(news); });
 }
 
-Diagram Capture::take_events() {
+Diagram Capture::take() {
+  state_->lasting.clear();
   state_->conversations.clear();
   return std::exchange(state_->diagram, {});
-}
-
-Diagram Capture::take() {
-  const sim::World& world = state_->world;
-  Diagram diagram = take_events();
-  diagram.end = state_->in_diagram(world.now());
-  for (const sim::FaultEvent& fault : world.faults().events()) {
-    const bool has_sides = fault.node == sim::no_node || fault.kind == sim::FaultKind::partition;
-    std::string target = has_sides ? fault.detail : world.name_of(fault.node);
-    if (!has_sides && fault.peer != sim::no_node) target += " <> " + world.name_of(fault.peer);
-    diagram.faults.push_back({std::string(to_string(fault.kind)), std::move(target), state_->in_diagram(fault.start),
-                              state_->in_diagram(std::min(fault.end, world.now()))});
-  }
-  return diagram;
 }
 
 }  // namespace faultline::reports

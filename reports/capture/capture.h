@@ -41,10 +41,8 @@ class Capture {
   explicit Capture(sim::World& world, CaptureOptions options = {});
 
   /// Lanes, messages, faults, and trace events above debug level. A node that accepted no connection is a client.
-  /// Requires: the world still exists, and runs no more.
+  /// It ends with the last of them. Requires: the world runs no more; it may be gone.
   Diagram take();
-  /// The same without what only the world knows, which may be gone: its faults, and when it ended.
-  Diagram take_events();
 
  private:
   struct State;
