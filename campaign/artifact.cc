@@ -14,8 +14,9 @@
 #include "base/shell_quote.h"
 #include "campaign/files.h"
 #include "campaign/observe/observe.h"
+#include "campaign/own_process.h"
 #include "campaign/run_summary.h"
-#include "campaign/worker_pool.h"
+#include "campaign/why.h"
 #include "checkers/formats/history_jsonl.h"
 #include "reports/page/page.h"
 #include "reports/spacetime.h"
@@ -143,6 +144,10 @@ Result<> run_and_write(const std::filesystem::path& folder, Failure failure) {
                                              .on_happening = [&](const Happening& happening) { notes.add(happening); },
                                              .on_begin = [&](Duration set_up_time) { notes.begin(set_up_time); }});
   const Finding finding = finding_to_report(failure, result);
+  if (failure.explanation.chain.empty() && !finding.anomaly.empty()) {
+    const Result<reports::Explanation> known = explain(failure.scenario, failure.seed, {.rule = finding.anomaly, .budget = {}});
+    if (known) failure.explanation = *known;
+  }
   const reports::Summary summary = summary_of(failure, result);
   TRY(write_trace(folder / "trace.txt", result.trace, head_text(summary)));
   TRY(save_text(folder / "history.jsonl", formats::write_history(result.history)));
@@ -189,17 +194,8 @@ Result<> write_artifact(const std::string& folder, const Failure& asked) {
   std::error_code ignored;
   for (const char* stale : {"trace.txt", "history.jsonl", "finding.dot"}) std::filesystem::remove(path / stale, ignored);
   for (const char* notes : {"events.txt", "stderr.txt"}) TRY(save_text(path / notes, ""));
-  const auto work = [&](std::uint64_t) {
-    const Result<> done = run_and_write(path, failure);
-    return done ? std::string() : done.error().detail;
-  };
-  Result<> outcome = Error(Errc::resource_exhausted, "no process could be started");
-  run_in_workers(
-      {0, 0}, 1, work,
-      {.on_answer = [&](std::uint64_t,
-                        const std::string& problem) { outcome = problem.empty() ? Result<>() : Error(Errc::io_error, problem); },
-       .on_crash = [&](std::uint64_t, const std::string& how) { outcome = write_crash(path, failure, how); },
-       .on_tick = [] {}});
+  Result<> outcome = in_own_process([&] { return run_and_write(path, failure); });
+  if (!outcome && outcome.error() == Errc::internal) outcome = write_crash(path, failure, outcome.error().detail);
   if (std::filesystem::is_empty(path / "stderr.txt", ignored)) std::filesystem::remove(path / "stderr.txt", ignored);
   return outcome;
 }

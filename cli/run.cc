@@ -14,6 +14,7 @@
 #include "campaign/artifact.h"
 #include "campaign/campaign.h"
 #include "campaign/live.h"
+#include "campaign/own_process.h"
 #include "campaign/seed_report.h"
 #include "campaign/worker_pool.h"
 #include "cli/failure_input.h"
@@ -84,24 +85,6 @@ std::string command_for(const RunOptions& options, const std::string& file, std:
   return command;
 }
 
-// Does `work()` in a process of its own, which may die of it; if it does, `if_crashed(how)` here. Returns: what went wrong.
-Result<> in_own_process(std::uint64_t seed, const std::function<Result<>()>& work,
-                        const std::function<Result<>(const std::string& how)>& if_crashed) {
-  Result<> outcome;
-  const auto report = [&](std::uint64_t) -> std::string {
-    const Result<> done = work();
-    return done ? std::string() : to_string(done.error());
-  };
-  campaign::run_in_workers({seed, seed}, 1, report,
-                           {.on_answer =
-                                [&](std::uint64_t, const std::string& problem) {
-                                  if (!problem.empty()) outcome = Error(Errc::io_error, problem);
-                                },
-                            .on_crash = [&](std::uint64_t, const std::string& how) { outcome = if_crashed(how); },
-                            .on_tick = [] {}});
-  return outcome;
-}
-
 std::string artifact_folder(const RunOptions& options, const trial::Scenario& scenario, std::uint64_t seed) {
   return options.out + "/" + scenario.name + "-seed-" + std::to_string(seed);
 }
@@ -151,9 +134,8 @@ void compare_with_page(const campaign::Failure& page, const campaign::SeedReport
 }
 
 ExitCode trace_seed(const RunOptions& options, const trial::Scenario& scenario, std::uint64_t seed) {
-  const Result<> written = in_own_process(
-      seed, [&] { return campaign::write_trace(options.trace, trial::run_trial(scenario, seed, {.keep_trace = true}).trace); },
-      [](const std::string& how) -> Result<> { return Error(Errc::internal, "the seed's process was " + how); });
+  const Result<> written = campaign::in_own_process(
+      [&] { return campaign::write_trace(options.trace, trial::run_trial(scenario, seed, {.keep_trace = true}).trace); });
   if (written) return ExitCode::ok;
   std::fprintf(stderr, "no trace: %s\n", written.error().detail.c_str());
   return ExitCode::internal;

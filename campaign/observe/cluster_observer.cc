@@ -83,7 +83,7 @@ void ClusterObserver::look_at(sim::NodeId node) {
   look_at_quorum(name, broker->quorum().core());
   if (!partition_ || !broker->config().has_broker_role()) return;
   for (const std::shared_ptr<Partition>& partition : broker->replicas().partitions()) {
-    if (partition->topic_partition() == *partition_ && !partition->being_cut()) note_state(name, state_of(*partition));
+    if (partition->topic_partition() == *partition_) note_state(name, state_of(*partition));
   }
 }
 

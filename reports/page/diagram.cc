@@ -1,5 +1,7 @@
 #include "reports/page/diagram.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <set>
 
@@ -22,6 +24,20 @@ std::vector<std::string> lanes_among(const Diagram& diagram, std::string_view li
   return lanes;
 }
 
+// "op 5: offsets 3–7 acknowledged", where a range tells it all.
+std::string gist_of(const checkers::LogHistory& history, std::uint32_t index, std::size_t partitions) {
+  const checkers::LogOperation& done = history.operations[index];
+  const bool sends = done.kind == checkers::OperationKind::send;
+  if (partitions != 1 || done.outcome != checkers::Outcome::ok || (!sends && done.kind != checkers::OperationKind::poll))
+    return {};
+  const std::span<const checkers::LogRecord> records = history.records_of(done);
+  const auto jumps = [](const auto& one, const auto& next) { return next.offset <= one.offset || next.offset - 1 != one.offset; };
+  if (records.front().offset < 0 || std::ranges::adjacent_find(records, jumps) != records.end()) return {};
+  const std::string offsets = records.size() == 1 ? fmt::format("offset {}", records.front().offset)
+                                                  : fmt::format("offsets {}–{}", records.front().offset, records.back().offset);
+  return fmt::format("op {}: {} {}", index, offsets, sends ? "acknowledged" : "read");
+}
+
 }  // namespace
 
 std::vector<Operation> operations_of(const checkers::LogHistory& history, bool has_clock) {
@@ -41,7 +57,8 @@ std::vector<Operation> operations_of(const checkers::LogHistory& history, bool h
                           .outcome = done.outcome,
                           .subjects = std::vector<std::string>(partitions.begin(), partitions.end()),
                           .writes = sent > 0,
-                          .records = static_cast<std::uint32_t>(sent > 0 ? sent : history.polled_by(done).size())});
+                          .records = static_cast<std::uint32_t>(sent > 0 ? sent : history.polled_by(done).size()),
+                          .gist = gist_of(history, index, partitions.size())});
   }
   return operations;
 }

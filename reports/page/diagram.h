@@ -50,6 +50,7 @@ struct Operation {
   bool writes = false;
   std::uint32_t records = 1;
   bool offending = false;  // part of the witness
+  std::string gist{};      // shorter than `text`, for a label; empty: `text` will do
 };
 
 /// Something that happened on one lane in an instant.

@@ -124,13 +124,10 @@ class DiagramWriter {
     return json;
   }
   static Json of(const Operation& it) {
-    return {{"lane", it.lane},
-            {"begin", in_seconds(it.begin)},
-            {"end", in_seconds(it.end)},
-            {"text", shortened(it.text, max_text_bytes)},
-            {"outcome", to_string(it.outcome)},
-            {"subjects", it.subjects},
-            {"offending", it.offending}};
+    return {{"lane", it.lane},           {"begin", in_seconds(it.begin)},
+            {"end", in_seconds(it.end)}, {"text", shortened(it.text, max_text_bytes)},
+            {"gist", it.gist},           {"outcome", to_string(it.outcome)},
+            {"subjects", it.subjects},   {"offending", it.offending}};
   }
   static Json of(const Mark& it) {
     constexpr std::array kinds{"event", "election", "isr", "loss", "phase"};

@@ -40,7 +40,7 @@ void add_milestones(std::vector<PictureRow>& rows, const Diagram& diagram, std::
     const bool told = std::ranges::binary_search(instants, mark.at);
     const bool between = mark.at > instants.front() && mark.at < instants.back();
     if (mark.kind == Mark::Kind::event || mark.subject != diagram.log.name || told || (!between && instants.size() > 1)) continue;
-    more.push_back({mark.at, mark.lane, mark.lane + ": " + mark.text});
+    more.push_back({mark.at, mark.lane, mark.kind == Mark::Kind::isr ? mark.text : mark.lane + ": " + mark.text});
   }
   std::ranges::sort(more, {}, [&](const PictureRow& row) { return distance_to(instants, row.at, row.at); });
   more.resize(std::min(more.size(), max_milestones));
@@ -54,7 +54,8 @@ std::vector<PictureRow> picture_rows(const Diagram& diagram, std::span<const Cau
     const auto tells_it = [&](const Cause& cause) { return Time(cause.at) == operation.end && cause.node == operation.lane; };
     if (!operation.offending || std::ranges::any_of(chain, tells_it)) continue;
     const Message* answer = answer_to(diagram, operation);
-    rows.push_back({operation.end, operation.lane, operation.text, 0, colours[2], answer == nullptr ? "" : answer->from});
+    rows.push_back({operation.end, operation.lane, operation.gist.empty() ? operation.text : operation.gist, 0, colours[2],
+                    answer == nullptr ? "" : answer->from});
   }
   for (std::size_t i = 0; i < chain.size(); ++i)
     rows.push_back({Time(chain[i].at), chain[i].node, chain[i].text, i + 1, colours[static_cast<std::size_t>(chain[i].kind)]});

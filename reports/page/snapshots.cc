@@ -3,18 +3,24 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <utility>
 
 namespace faultline::reports {
 namespace {
 
 constexpr std::size_t losses_shown = 3;
 
+// Losses of an offset that the finding names go before all others.
 std::vector<Time> nearest_losses(const LogStory& log, std::span<const Time> instants) {
   std::vector<Time> losses;
+  std::vector<Time> named;
   std::map<std::string, std::int64_t> ends;
   for (const ReplicaState& state : log.states) {
-    if (std::exchange(ends[state.node], state.end) > state.end) losses.push_back(state.at);
+    const std::int64_t before = std::exchange(ends[state.node], state.end);
+    if (before > state.end) losses.push_back(state.at);
+    if (!log.offsets.empty() && state.end <= log.offsets.front() && log.offsets.front() < before) named.push_back(state.at);
   }
+  if (!named.empty()) losses = std::move(named);
   std::ranges::sort(losses, {}, [&](Time at) { return distance_to(instants, at, at); });
   losses.resize(std::min(losses.size(), losses_shown));
   return losses;
@@ -22,8 +28,8 @@ std::vector<Time> nearest_losses(const LogStory& log, std::span<const Time> inst
 
 void advance_to(Snapshot::Replica& replica, const ReplicaState& state) {
   if (state.end < replica.state.end) {
-    replica.lost_from = replica.lost_until == 0 ? state.end : std::min(replica.lost_from, state.end);
-    replica.lost_until = std::max(replica.lost_until, replica.state.end);
+    replica.lost_from = state.end;
+    replica.lost_until = replica.state.end;
   }
   replica.state = state;
 }

@@ -11,7 +11,7 @@ namespace faultline::reports {
 struct Snapshot {
   struct Replica {
     ReplicaState state{};
-    /// The offsets that it has lost, by truncation or with its power. Other records may have taken their places.
+    /// The offsets that it lost last, by truncation or with its power. Other records may have taken their places.
     std::int64_t lost_from = 0;
     std::int64_t lost_until = 0;
   };

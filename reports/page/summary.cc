@@ -15,7 +15,7 @@ void set_finding(Summary& summary, const checkers::Finding& finding, const check
   summary.promise = rule.promise;
   summary.source = rule.source;
   const std::vector<Cause>& chain = summary.explanation.chain;
-  summary.headline = chain.empty() ? "A promise is broken: " + summary.promise : chain.back().text;
+  summary.headline = chain.empty() ? "A promise is broken: “" + summary.promise + "”" : chain.back().text;
 }
 
 Facts facts_in(std::string_view text) {

@@ -5,7 +5,13 @@
 const byId = id => document.getElementById(id);
 const run = JSON.parse(byId("diagram-data").textContent);  // reports/page/diagram_json.cc
 const explanation = JSON.parse(byId("summary-data").textContent).explanation;
-const steps = explanation.chain.map((cause, index) => ({...cause, at: cause.at_ns / 1e9, number: index + 1}));
+const steps = explanation.chain.map((cause, index) => {
+  const at = cause.at_ns / 1e9;
+  const witness = run.operations.items.find(operation => operation.offending && operation.end === at);
+  const named = run.lanes.find(lane => lane.name === cause.text.split(/[ ,:]/)[0]);
+  const decisive = byId("chain").children[index].querySelector("mark") !== null;
+  return {...cause, at, decisive, number: index + 1, node: cause.node || witness?.lane || named?.name};
+});
 
 const clamp = (value, low, high) => Math.min(high, Math.max(low, value));
 const distinct = list => [...new Set(list)];
@@ -47,6 +53,7 @@ const faultName = fault => ({partition: "network cut", kill: "killed"}[fault.nam
 // The numbered circle of a link of the causal chain.
 function addBadge(parent, step, x, y) {
   const badge = add(parent, "g", {class: `badge ${step.kind}`});
+  if (step.decisive) add(badge, "circle", {class: "halo", cx: x, cy: y, r: 14});
   add(badge, "circle", {cx: x, cy: y, r: 10});
   add(badge, "text", {x, y: y + 4}, step.number);
   return explained(badge, step.at, () => [`Step ${step.number}`, timeText(step.at, 1e-6), step.text]);

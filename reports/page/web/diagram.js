@@ -89,7 +89,8 @@ class SpaceTime {
     this.clients = laneFilter("Clients", true, this.nodes.options.length ? 4 : 10);
     const named = [...run.messages.items, ...run.operations.items].flatMap(item => item.subjects);
     const subjects = distinct([...named, ...run.marks.items.map(mark => mark.subject)]).filter(Boolean).sort(byName);
-    const atFirst = subject => subject === run.subject || !subjects.includes(run.subject);
+    const told = [run.subject, ...run.operations.items.filter(it => it.offending).flatMap(it => it.subjects)];
+    const atFirst = subject => told.includes(subject) || !subjects.includes(run.subject);
     this.subjects = new Filter("Partitions", subjects, atFirst, redraw);
     const kinds = distinct(run.messages.items.map(message => message.kind)).sort(byName);
     this.kinds = new Filter("Kinds", ["faults", "operations", "elections and ISR", "other events", ...kinds], () => true, redraw);
@@ -113,6 +114,7 @@ class SpaceTime {
     showTooltip(null);
     const drawing = new Drawing(this.svg, this.scale, this.filtered());
     drawing.draw();
+    for (const key of byId("space-time").querySelectorAll(".key")) key.hidden = !this.svg.querySelector(`.${key.classList[1]}`);
     const precision = Math.min((drawing.end - drawing.begin) / 100, 1e-3);
     byId("view-range").textContent = `${timeText(drawing.begin, precision)} to ${timeText(drawing.end, precision)}`;
   }
@@ -181,7 +183,8 @@ class SpaceTime {
 
   // Moves the tooltip through the items in view, in order of time.
   visit(direction) {
-    const items = [...this.svg.querySelectorAll(".item")].sort((a, b) => (a.at - b.at) * direction);
+    const items = [...this.svg.querySelectorAll(".item")].sort((a, b) => a.at - b.at);
+    if (direction < 0) items.reverse();
     const item = items[(items.indexOf(this.svg.querySelector(".current")) + 1) % items.length];
     const box = item?.getBoundingClientRect();
     showTooltip(item, box?.left, box?.bottom);

@@ -11,10 +11,12 @@ class Drawing {
     this.top = steps.length ? 92 : 4;
     this.bottom = this.top + 14;
     for (const lane of shown.lanes) {
-      const height = lane.client || shown.lanes.length > 12 ? 46 : 76;
+      const bystander = shown.lanes.length > 4 && !steps.some(step => step.node === lane.name);
+      const height = lane.client || bystander ? 46 : 72;
       this.rows.set(lane.name, this.bottom + height / 2);
       this.bottom += height;
     }
+    this.bottom += 16;
     svg.replaceChildren();
     svg.setAttribute("viewBox", `0 0 ${this.width} ${this.bottom + 24}`);
     add(add(svg, "clipPath", {id: "plot-area"}), "rect", {x: GUTTER, width: this.width - GUTTER, height: this.bottom + 24});
@@ -28,7 +30,7 @@ class Drawing {
     pieces.forEach(piece => this.drawAxis(piece));
     lanes.forEach(lane => this.drawLane(lane));
     this.drawSteps(steps.filter(step => this.sees(step.at)));
-    for (const kind of ["loss", "election", "isr"]) marks.forEach(mark => mark.kind === kind && this.drawMark(mark));
+    pieces.forEach(piece => this.drawMilestones(piece));
     faults.forEach(fault => this.drawFault(fault));
     operations.forEach(operation => operation.offending && this.drawOperation(operation));
     operations.forEach(operation => operation.offending || this.drawOperation(operation));
@@ -105,7 +107,7 @@ class Drawing {
       free = left + width;
       const box = add(this.frame, "foreignObject", {x: left + 2, y: 0, width: Math.max(width - 4, 1), height: 70});
       const caption = box.appendChild(document.createElement("div"));
-      caption.className = `caption ${step.kind}`;
+      caption.className = `caption ${step.kind}${step.decisive ? " decisive" : ""}`;
       add(add(caption, "p"), "b", {}, `${step.number} `).after(step.text);
       const y = this.rows.get(step.node) ?? this.top + 10;
       let x = this.x(step.at);
@@ -113,38 +115,45 @@ class Drawing {
       const [foot, knee] = [clamp(x, left + 14, free - 14), (70 + this.top) / 2];
       add(this.frame, "path", {class: `thread ${step.kind}`, d: `M${foot} 70C${foot} ${knee} ${x} ${knee} ${x} ${this.top}V${y}`});
       addBadge(this.front, step, x, y);
+      if (step.decisive) this.label("decided here", "offending", x, [y - 20, y + 29]);
     });
   }
 
   drawFault(fault) {
     if (!this.sees(fault.begin, fault.end)) return;
     const {x, width} = this.inView(fault);
+    const labelled = width > 60 || this.shown.faults.length <= 8 || run.instants.includes(fault.begin);
     const family = faultFamily(fault);
     const half = {process: 9, disk: 12, network: 15}[family];  // bands that overlap stay visible
     for (const y of fault.lanes.length ? fault.lanes.map(lane => this.rows.get(lane)).filter(Boolean) : [this.top + 10]) {
       const box = {class: `band ${family}`, x, y: y - half, width: Math.max(width, 3), height: 2 * half, rx: 3};
       explainFault(add(this.back, "rect", box), fault);
-      this.label(faultName(fault), family, x + 9, [y + 4, y + 26, y - 19]);
+      if (labelled) this.label(faultName(fault), family, x + 13, [y + 4, y + 26, y - 19]);
     }
   }
 
-  drawMark(mark) {
-    if (!this.sees(mark.at)) return;
+  // Where they crowd, they are small and have no labels.
+  drawMilestones({begin, end, width}) {
+    const marks = ["loss", "election", "isr"]
+      .flatMap(kind => this.shown.marks.filter(mark => mark.kind === kind && mark.at >= begin && mark.at < end));
+    marks.forEach(mark => this.drawMark(mark, marks.length > 2 + width / 60));
+  }
+
+  drawMark(mark, minor) {
     const [x, y] = [this.x(mark.at), this.rows.get(mark.lane)];
-    const minor = mark.kind === "event";
     const size = minor ? 3.5 : 7;
     const d = `M${x} ${y - size}l${size} ${size}l-${size} ${size}l-${size} -${size}z`;
     const shape = add(this.front, "path", {class: `mark ${mark.kind}`, d});
     this.front.prepend(explained(shape, mark.at, () => [mark.lane, timeText(mark.at, 1e-6), mark.text]));
-    if (!minor) this.label(mark.text, mark.kind, x, [y - 16, y + 25, y - 29]);
-    else if (!this.shown.messages.length) this.label(clipped(mark.text, 44), "minor", x, [y - 9, y + 17, y - 22]);
+    if (!minor) this.label(mark.text, mark.kind, x, [y - 19, y + 28, y - 32]);
+    else if (!run.messages.items.length) this.label(clipped(mark.text, 44), "minor", x, [y - 9, y + 17, y - 22]);
   }
 
   drawPhase(mark) {
     if (!this.sees(mark.at)) return;
     const line = add(this.back, "path", {class: "phase", d: `M${this.x(mark.at)} ${this.top}V${this.bottom}`});
     explained(line, mark.at, () => [mark.text, timeText(mark.at)]);
-    this.label(mark.text.split(":")[0], "minor", this.x(mark.at), [this.top + 12]);
+    this.label(clipped(mark.text.split(": ").at(-1), 44), "minor", this.x(mark.at), [this.top + 12]);
   }
 
   drawOperation(operation) {
@@ -155,7 +164,7 @@ class Drawing {
     const box = {x, y: y - 4, width: Math.max(width, offending ? 6 : 1), height: 8, rx: 2};
     const bar = add(offending ? this.middle : this.back, "rect", {class: `operation ${offending ? "offending" : outcome}`, ...box});
     explained(bar, begin, () => [lane, `${timeText(begin, 1e-6)}, took ${durationText(end - begin)}`, text]);
-    if (offending) this.label(clipped(text, 52), "offending", x + width, [y + 22, y - 14]);
+    if (offending) this.label(operation.gist || clipped(text, 52), "offending", x + width, [y + 22, y - 14]);
     else if (width > 50 && !run.messages.items.length) this.label(clipped(text, width / 5.6), "minor", x - 4, [y - 8]);
   }
 
@@ -175,7 +184,7 @@ class Drawing {
       .map(message => `M${Math.round(this.x(message.sent))} ${this.rows.get(message.from) - 3}v6`);
     add(this.frame, "path", {class: "traffic", d: distinct(ticks).join("")});
     const events = this.shown.marks.filter(mark => mark.kind === "event" && within(mark.at));
-    if (events.length <= room) events.forEach(mark => this.drawMark(mark));
+    if (events.length <= room) events.forEach(mark => this.drawMark(mark, true));
   }
 
   // A message that never arrived ends halfway, in a cross. One that a fault held up is dotted.

@@ -2,7 +2,7 @@
 // The whole run on one axis of time: faults, leaders and in-sync sets as strips, measures as plots by dygraphs.
 // A canvas does not follow the style sheet, so these colours are readable on light and on dark.
 const SERIES_COLOURS = ["#3f7fe8", "#1fa87a"];
-const FAULT_COLOURS = {process: "#8892a233", network: "#e8962e2b", disk: "#a06ae033"};
+const FAULT_COLOURS = {process: "#8892a233", network: "#e8962e20", disk: "#a06ae033"};
 
 // What `faultline why` measured, if it has.
 function probabilityPlots() {
@@ -12,7 +12,7 @@ function probabilityPlots() {
     title: "Probability of the violation",
     unit: "% of runs that go on from each instant with new random numbers. Where it jumps, the failure was decided.",
     series: ["with no further fault", "with the remaining faults"],
-    options: {valueRange: [0, 105], drawPoints: true, pointSize: 2.5, stepPlot: false, colors: ["#e5534b", "#8892a2"]},
+    options: {valueRange: [0, 101], drawPoints: true, pointSize: 2.5, stepPlot: false, colors: ["#e5534b", "#8892a2"]},
     rows,
   };
   return rows.length ? [plot] : [];
@@ -22,7 +22,9 @@ class Plots {
   constructor() {
     this.box = byId("plots");
     this.whole = [run.begin, run.end + Math.max(run.end - run.begin, 1e-8) / 80];
-    this.range = this.whole;
+    // A short trial may have a long, quiet end.
+    const busy = run.plots[0]?.rows.findLast(row => row.slice(1).some(Boolean))?.[0] ?? run.end;
+    this.range = [run.begin, Math.min(this.whole[1], run.begin + 1.3 * (Math.max(busy, ...run.instants) - run.begin) + 0.1)];
     const plots = [...probabilityPlots(), ...run.plots].filter(plot => plot.rows.length);
     byId("over-time").hidden = !plots.length && !run.faults.items.length;
     this.faults = this.addStrip("faults", "Faults", "and the steps of the story");
@@ -53,17 +55,19 @@ class Plots {
       colors: SERIES_COLOURS,
       dateWindow: this.range,
       stepPlot: true,
+      drawPoints: rows.some(row => row.includes(null)),
+      pointSize: 2,
       includeZero: true,
       strokeWidth: 1.5,
       rightGap: 0,
-      yRangePad: 3,
+      yRangePad: 6,
       gridLineColor: "#8892a2",
       gridLineWidth: 0.15,
       axisLineColor: "#8892a2",
       axisLabelFontSize: 11,
       axes: {
         x: {ticker: Plots.ticks, valueFormatter: time => timeText(time), drawGrid: false},
-        y: {axisLabelWidth: GUTTER - 6, pixelsPerLabel: 22, labelsKMB: true},
+        y: {axisLabelWidth: GUTTER - 6, pixelsPerLabel: 18, maxNumberWidth: 9},
       },
       underlayCallback: Plots.drawFaultsBehind,
       zoomCallback: (begin, end) => this.show([begin, end]),
@@ -107,9 +111,9 @@ class Plots {
 
   // Empties a strip and gives it a row for each name. Returns: the height of a name's row.
   rowsOf(svg, names) {
-    const y = name => 12 + 22 * names.indexOf(name);
+    const y = name => 15 + 22 * names.indexOf(name);
     svg.replaceChildren();
-    svg.setAttribute("viewBox", `0 0 ${this.width} ${22 * names.length + 2}`);
+    svg.setAttribute("viewBox", `0 0 ${this.width} ${22 * names.length + 9}`);
     for (const name of names.filter(Boolean)) {
       add(svg, "text", {class: "lane client", x: GUTTER - 10, y: y(name) + 4}, clipped(name, 15));
       add(svg, "path", {class: "phase", d: `M${GUTTER} ${y(name)}H${this.width}`});

@@ -1,19 +1,21 @@
 
 // The logs of all replicas at the decisive instants, side by side. All panels share one axis of offsets. It is logarithmic
 // between the offsets at which something differs: five lost records must be visible beside a thousand that survived.
-const PANEL = {width: 400, left: 84, right: 366, top: 16, row: 40};
+const PANEL = {width: 400, left: 98, right: 366, top: 16, row: 40};
 const logWords = run.log.quorum
   ? {epoch: "term", watermark: "end of what is committed", offset: "index"}
   : {epoch: "epoch", watermark: "high watermark", offset: "offset"};
 
 function offsetAxis(snapshots) {
-  const borders = snapshots.flatMap(snapshot => snapshot.replicas).flatMap(replica => [
-    replica.start, replica.end, replica.durable, replica.watermark, ...replica.epochs.map(epoch => epoch.start),
-    ...(replica.lostUntil ? [replica.lostFrom, replica.lostUntil] : []),
-  ]);
-  const offsets = distinct([...borders, ...run.log.offsets]).sort((a, b) => a - b);
+  const replicas = snapshots.flatMap(snapshot => snapshot.replicas);
+  const borders = replicas.flatMap(({start, end, durable, watermark, lostFrom, lostUntil}) => [
+    start, end, durable, watermark, ...(lostUntil ? [lostFrom, lostUntil] : []),
+  ]).concat(run.log.offsets.slice(0, 1));
+  const epochStarts = distinct(replicas.flatMap(replica => replica.epochs.map(epoch => epoch.start)));
+  const offsets = distinct([...borders, ...epochStarts]).sort((a, b) => a - b);
+  const weight = offset => (borders.includes(offset) ? 1 : Math.min(1, 3 / epochStarts.length));  // a long run has many epochs
   let size = 0;
-  const places = new Map(offsets.map((offset, i) => [offset, (size += i && 1 + Math.log(offset - offsets[i - 1]))]));
+  const places = new Map(offsets.map((at, i) => [at, (size += i && weight(at) * (1 + Math.log(at - offsets[i - 1])))]));
   return offset => PANEL.left + ((PANEL.right - PANEL.left) * places.get(offset)) / (size || 1);
 }
 
@@ -39,8 +41,8 @@ function drawReplica(svg, replica, snapshot, x, y) {
     const [from, until] = [Math.max(first, start), Math.min(epochs[i + 1]?.start ?? end, end)];
     if (until <= from) return;
     box(from, until, {class: "records", fill: epochColour(epoch)});
-    const name = [`${logWords.epoch} ${epoch}`, `${epoch}`].find(text => text.length * 6.5 < x(until) - x(from));
-    if (name) add(row, "text", {class: "inside", x: (x(from) + x(until)) / 2, y: y + 13}, name);
+    const name = [`${logWords.epoch} ${epoch}`, `${epoch}`].find(text => text.length * 6.5 + 4 < x(until) - x(from));
+    if (name) add(row, "text", {x: x(from) + 4, y: y + 13}, name);
   });
   if (durable < end) box(Math.max(durable, start), end, {class: "unsynced", y: y + 14, height: 4});
   if (lostUntil) {
@@ -57,11 +59,12 @@ function drawSnapshot(snapshot, x, isLast) {
   const figure = add(byId("snapshots"), "figure");
   const caption = add(figure, "figcaption");
   for (const step of snapshot.steps) add(caption, "b", {class: step.kind}, step.number);
-  add(caption, "time", {}, timeText(snapshot.at));
   const losers = snapshot.replicas.filter(replica => replica.lostUntil).map(replica => replica.node);
   const operation = run.operations.items.find(it => it.offending && it.end === snapshot.at);
-  const otherwise = losers.length ? `${losers.join(", ")} lost the end of the log` : operation?.text ?? "";
-  caption.append(clipped(snapshot.steps[0]?.text ?? (isLast ? "what survived" : otherwise), 110));
+  const otherwise = losers.length ? `${losers.join(", ")} lost the end of the log` : operation?.gist || operation?.text;
+  const told = snapshot.steps.find(step => losers.includes(step.node)) ?? snapshot.steps.at(-1);
+  add(caption, "time", {}, timeText((told ?? snapshot).at));
+  caption.append(clipped(told?.text ?? (isLast ? "what survived" : otherwise) ?? "", 110));
   const height = PANEL.top + PANEL.row * snapshot.replicas.length;
   const svg = add(figure, "svg", {viewBox: `0 0 ${PANEL.width} ${height + 8}`, role: "img"});
   svg.ariaLabel = snapshot.replicas.map(replica => `${replica.node}, ${replica.role}: ${replicaText(replica)}`).join(". ");
@@ -77,8 +80,9 @@ function distinctSnapshots() {
   const panels = [];
   for (const snapshot of run.log.snapshots.items) {
     const isr = run.log.leaders.items.findLast(decided => decided.at <= snapshot.at)?.isr ?? [];
-    const look = JSON.stringify([snapshot.replicas, isr]);
-    if (panels.at(-1)?.look !== look) panels.push({...snapshot, isr, look, steps: []});
+    const look = JSON.stringify([snapshot.replicas, isr], (key, value) => (key.startsWith("lost") ? 0 : value));
+    const differs = panels.at(-1)?.look !== look || snapshot.replicas.some(replica => replica.lostUntil);
+    if (differs) panels.push({...snapshot, isr, look, steps: []});
     panels.at(-1).steps.push(...steps.filter(step => Math.abs(step.at - snapshot.at) < 1e-10));
   }
   return panels;
@@ -92,7 +96,7 @@ function drawReplicas() {
   const x = offsetAxis(snapshots);
   for (const snapshot of snapshots) drawSnapshot(snapshot, x, snapshot === snapshots.at(-1));
   const legend = section.querySelector(".legend");
-  const keys = {watermark: logWords.watermark, unsynced: "not synced yet", truncated: "truncated or lost since the panel before"};
+  const keys = {watermark: logWords.watermark, unsynced: "not synced yet", truncated: "latest truncation or loss since the panel before"};
   for (const [key, text] of Object.entries(keys)) add(legend, "span", {class: `key ${key}`}, text);
   add(legend, "span", {}, "The number after a log is its end. Lengths are not to scale.");
 }

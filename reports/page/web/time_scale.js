@@ -25,6 +25,8 @@ class TimeScale {
       if (!scenes.length || at - scenes.at(-1).end > 2 * margin) scenes.push({begin: at - margin});
       scenes.at(-1).end = at + 0.7 * margin;
     }
+    scenes[0].begin = Math.max(scenes[0].begin, Math.min(begin, instants[0]) - margin / 6);
+    scenes.at(-1).end = Math.min(scenes.at(-1).end, Math.max(end, instants.at(-1)) + margin / 6);
     const shown = scenes.reduce((sum, scene) => sum + scene.end - scene.begin, 0);
     const gap = (from, until, share) => ({begin: from, end: until, size: Math.min(share, (until - from) / shown), gap: true});
     const pieces = scenes.flatMap((scene, i) => [
@@ -73,7 +75,7 @@ class TimeScale {
 
 // At most `count` round times between two others, and their distance.
 function roundTimes(begin, end, count) {
-  const least = Math.max((end - begin) / count, run.hasClock ? 1e-9 : 1);
+  const least = Math.max((end - begin) / Math.max(count, 1), run.hasClock ? 1e-9 : 1);
   const step = [1, 2, 5, 10].map(digit => digit * 10 ** Math.floor(Math.log10(least))).find(size => size >= least);
   const first = Math.ceil(begin / step);
   return {step, times: Array.from({length: Math.floor(end / step) - first + 1}, (_, i) => (first + i) * step)};
