@@ -26,3 +26,10 @@ add_test(NAME check_answers
   COMMAND ${FAULTLINE_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/check_answers.py $<TARGET_FILE:faultline>
           ${PROJECT_SOURCE_DIR}/checkers/corpus)
 set_tests_properties(check_corpus check_program check_answers PROPERTIES LABELS program)
+
+# Reports: their files and formats, and the page in Chromium.
+foreach(name report_program report_page)
+  add_test(NAME ${name}
+    COMMAND ${FAULTLINE_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py $<TARGET_FILE:faultline> ${PROJECT_SOURCE_DIR})
+  set_tests_properties(${name} PROPERTIES LABELS program TIMEOUT 300)
+endforeach()

@@ -1,0 +1,105 @@
+"""report_program.py PROGRAM SOURCES: the files of `--out`, `faultline report`, `run report.html`, and what CI systems get."""
+
+import json
+import os
+import pathlib
+import shlex
+import shutil
+import subprocess
+import sys
+import tempfile
+from xml.etree import ElementTree
+
+program, sources = (pathlib.Path(word).resolve() for word in sys.argv[1:])
+UNCLEAN = sources / "scenarios/unclean-election.toml"
+CORPUS = sources / "checkers/corpus"
+FOLDER = pathlib.Path("my out/unclean-election-seed-1")
+
+
+def call(*words, status=0, github="false"):
+    done = subprocess.run([program, *words], capture_output=True, text=True, env={**os.environ, "GITHUB_ACTIONS": github})
+    assert done.returncode == status, f"{words}: status {done.returncode}\n{done.stdout}\n{done.stderr}"
+    return done
+
+
+def summary_of(*failure):
+    return json.loads(call("report", *failure, "--format", "json").stdout)
+
+
+def every_text_file_has_a_head():
+    summary = json.loads((FOLDER / "report.json").read_text())
+    assert "lost-write" in [finding["anomaly"] for finding in summary["findings"]]
+    for name in ("report.txt", "timeline.txt", "events.txt", "trace.txt", "scenario.toml", "finding.dot"):
+        head = (FOLDER / name).read_text().split("\n\n")[0]
+        for part in ("unclean-election", "unclean.leader.election.enable=true", summary["build"], "seed      1",
+                     "safety violated: lost-write", summary["command"]):
+            assert part in head, f"no {part!r} in {name}:\n{head}"
+    assert "! power_loss of " in (FOLDER / "timeline.txt").read_text()
+    assert summary["hash"] in call(*shlex.split(summary["command"])[1:], "--json", "--no-shrink").stdout
+
+
+def a_mailed_page_repeats_its_run():
+    call("report", UNCLEAN, "--seed", "3", "--set", "duration=4s", "--out", "mailed.html")
+    page, summary = pathlib.Path("mailed.html").read_text(), summary_of("mailed.html")
+    (seed,) = json.loads(call("run", "mailed.html", "--json").stdout)["seeds"]
+    assert (seed["seed"], seed["hash"]) == (3, summary["hash"])
+    assert "this is the run of the page" in call("run", "mailed.html").stdout
+    pathlib.Path("other.html").write_text(page.replace(summary["hash"], "0x0"))
+    assert "NOT the run of the page" in call("run", "other.html").stdout
+    pathlib.Path("cut.html").write_text(page[:2000])
+    for subcommand in ("run", "report"):
+        assert "cut.html: expected a whole report.html" in call(subcommand, "cut.html", status=2).stderr
+
+
+def all_formats_tell_the_same():
+    for form, name in (("html", "report.html"), ("text", "report.txt"), ("json", "report.json")):
+        assert call("report", FOLDER, "--format", form).stdout == (FOLDER / name).read_text(), form
+    headline = summary_of(FOLDER)["headline"]
+    assert ElementTree.fromstring(call("report", FOLDER, "--format", "junit").stdout).find(".//failure").get("message") == headline
+    assert headline[:30] in "".join(ElementTree.fromstring(call("report", FOLDER, "--format", "svg").stdout).itertext())
+    call("report", FOLDER, "--format", "pdf", status=2)
+    call("report", "nowhere", status=2)
+
+
+def an_index_links_every_page():
+    shutil.copytree(FOLDER, "my out/deeper/no #2")
+    index = pathlib.Path(call("report", "my out").stdout.strip()).read_text()
+    assert 'href="unclean-election-seed-1/report.html"' in index and 'href="deeper/no%20%232/report.html"' in index
+    assert len(summary_of("my out")) == 2
+
+
+def a_page_of_a_history_marks_its_witness():
+    call("check", CORPUS, "--out", "corpus", "--junit", "corpus.xml")
+    assert ElementTree.parse("corpus.xml").getroot().get("failures") == "0"
+    invalid = [summary for summary in summary_of("corpus") if summary["anomaly"]]
+    assert len(invalid) > 50
+    for summary in invalid:
+        told = " ".join(cause["text"] for cause in summary["explanation"]["chain"])
+        for operation in summary["findings"][0]["operations"]:
+            assert f"op {operation['op']}:" in told, summary
+    assert "no scenario" in call("run", "corpus/list-G1c.edn", status=2).stderr
+
+
+def ci_gets_what_the_exit_status_says():
+    def verdicts(*words, status):
+        done = call(*words, "--junit", "ci/junit.xml", status=status, github="true")
+        cases = [[child.tag for child in case] for case in ElementTree.parse("ci/junit.xml").iter("testcase")]
+        assert sum(line.startswith("::error file=") for line in done.stderr.splitlines()) == sum(map(len, cases)), done.stderr
+        return cases
+
+    assert verdicts("run", UNCLEAN, "--no-shrink", status=0) == [[], []]
+    assert verdicts("run", UNCLEAN, "--no-shrink", "--set", "expect={}", status=1) == [["failure"]]
+    assert verdicts("run", UNCLEAN, "--set", "fault=[]", status=1) == [[], ["failure"]]
+    histories = [CORPUS / "list-G1c.edn", CORPUS / "list-G1c-twin.edn", "nowhere"]
+    assert verdicts("check", *histories, status=2) == [["failure"], [], ["error"]]
+    assert "::error" not in call("check", histories[0], "--no-github", status=1, github="true").stderr
+    call("run", UNCLEAN, "--junit", "ci", status=2)
+
+
+with tempfile.TemporaryDirectory() as scratch:
+    os.chdir(scratch)
+    call("run", UNCLEAN, "--no-shrink", "--out", "my out")
+    for test in (every_text_file_has_a_head, a_mailed_page_repeats_its_run, all_formats_tell_the_same, an_index_links_every_page,
+                 a_page_of_a_history_marks_its_witness, ci_gets_what_the_exit_status_says):
+        test()
+        print(test.__name__.replace("_", " "))
