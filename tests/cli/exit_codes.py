@@ -118,7 +118,8 @@ with tempfile.TemporaryDirectory() as name:
     expect("the command of the last line", again, 1)
     (artifact,) = (scratch / "out").iterdir()
     assert {path.name for path in artifact.iterdir()} == {
-        "scenario.toml", "report.txt", "history.jsonl", "events.txt", "timeline.txt", "finding.dot"}
+        "scenario.toml", "report.txt", "history.jsonl", "events.txt", "timeline.txt", "finding.dot",
+        "report.html", "report.json", "trace.txt"}
     seed = artifact.name.rsplit("-", 1)[1]
     expect("the artifact, which expects its finding", run(artifact / "scenario.toml", "--seed", seed), 0)
 

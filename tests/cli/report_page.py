@@ -153,7 +153,7 @@ def histories_of_other_systems_get_the_same_page():
 
 
 def a_million_events_open_in_three_seconds():
-    call("report", UNCLEAN, "--set", "duration=240s", "--set", "chaos={}", "--out", "long.html")
+    call("report", UNCLEAN, "--set", "duration=520s", "--set", "chaos={}", "--out", "long.html")
     browser.open("long.html")
     events = int(re.search(r"(\d+) events", browser.visible("#covered")[0])[1])
     size, took = os.path.getsize("long.html"), browser.evaluate("performance.getEntriesByType('navigation')[0].duration")

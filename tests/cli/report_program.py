@@ -55,7 +55,8 @@ def all_formats_tell_the_same():
     for form, name in (("html", "report.html"), ("text", "report.txt"), ("json", "report.json")):
         assert call("report", FOLDER, "--format", form).stdout == (FOLDER / name).read_text(), form
     headline = summary_of(FOLDER)["headline"]
-    assert ElementTree.fromstring(call("report", FOLDER, "--format", "junit").stdout).find(".//failure").get("message") == headline
+    junit = ElementTree.fromstring(call("report", FOLDER, "--format", "junit").stdout)
+    assert junit.find(".//failure").get("message") == headline
     assert headline[:30] in "".join(ElementTree.fromstring(call("report", FOLDER, "--format", "svg").stdout).itertext())
     call("report", FOLDER, "--format", "pdf", status=2)
     call("report", "nowhere", status=2)

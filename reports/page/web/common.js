@@ -33,7 +33,7 @@ function add(parent, tag, attributes = {}, text = "") {
 function timeText(time, precision = 1e-3) {
   if (!run.hasClock) return `event ${Math.round(time)}`;
   if (run.end < 0.01) return `${Math.round(time * 1e9)} ns`;
-  return `${time.toFixed(clamp(Math.ceil(-Math.log10(precision) - 1e-9), 0, 9))} s`;
+  return `${time.toFixed(clamp(Math.ceil(-Math.log10(precision) - 1e-9), 0, 9))} s`.replace(/^-(?=[0.]+ )/, "");
 }
 
 function durationText(time) {

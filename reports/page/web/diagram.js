@@ -62,6 +62,14 @@ function lanesOfTheStory(names, room) {
   return among([...needed, ...busy, ...names.filter(name => name !== "setup")]).slice(0, Math.max(room, needed.length));
 }
 
+// A story of few steps has room for the messages before and after each, which may be far away in a quiet system.
+function instantsOfTheStory() {
+  if (run.instants.length > 3) return run.instants;
+  const sent = run.messages.items.filter(message => message.tone !== "routine").map(message => message.sent);
+  const around = at => [...sent.filter(time => time < at).slice(-3), at, ...sent.filter(time => time > at).slice(0, 2)];
+  return distinct(run.instants.flatMap(around)).sort((a, b) => a - b);
+}
+
 class SpaceTime {
   constructor() {
     this.svg = byId("diagram");
@@ -105,7 +113,7 @@ class SpaceTime {
       lanes: this.lanes.filter(lane => on(lane.name)),
       messages: run.messages.items.filter(it => on(it.from) && on(it.to) && about(it.subjects) && this.kinds.has(it.kind)),
       operations: run.operations.items.filter(it => on(it.lane) && about(it.subjects) && this.kinds.has("operations")),
-      marks: run.marks.items.filter(it => (it.kind === "phase" || on(it.lane)) && about([it.subject]) && this.kinds.has(kindOf(it))),
+      marks: run.marks.items.filter(it => (!it.lane || on(it.lane)) && about([it.subject]) && this.kinds.has(kindOf(it))),
       faults: this.kinds.has("faults") ? run.faults.items : [],
     };
   }
@@ -119,7 +127,7 @@ class SpaceTime {
     byId("view-range").textContent = `${timeText(drawing.begin, precision)} to ${timeText(drawing.end, precision)}`;
   }
 
-  showStory(instants = run.instants) {
+  showStory(instants = instantsOfTheStory()) {
     const margin = typicalTime * (run.messages.items.length ? 8 + 24 / instants.length : 3);
     this.scale = TimeScale.around(instants, margin, run.begin, run.end);
     this.draw();

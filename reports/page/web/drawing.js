@@ -113,7 +113,8 @@ class Drawing {
       let x = this.x(step.at);
       while (!this.claim(x - 10, x + 10, y + 4)) x += 4;
       const [foot, knee] = [clamp(x, left + 14, free - 14), (70 + this.top) / 2];
-      add(this.frame, "path", {class: `thread ${step.kind}`, d: `M${foot} 70C${foot} ${knee} ${x} ${knee} ${x} ${this.top}V${y}`});
+      const d = `M${foot} 70C${foot} ${knee} ${x} ${knee} ${x} ${this.top}V${y}`;
+      add(this.frame, "path", {class: `thread ${step.kind}`, d});
       addBadge(this.front, step, x, y);
       if (step.decisive) this.label("decided here", "offending", x, [y - 20, y + 29]);
     });
@@ -162,7 +163,8 @@ class Drawing {
     const {x, width} = this.inView(operation);
     const y = this.rows.get(lane);
     const box = {x, y: y - 4, width: Math.max(width, offending ? 6 : 1), height: 8, rx: 2};
-    const bar = add(offending ? this.middle : this.back, "rect", {class: `operation ${offending ? "offending" : outcome}`, ...box});
+    const layer = offending ? this.middle : this.back;
+    const bar = add(layer, "rect", {class: `operation ${offending ? "offending" : outcome}`, ...box});
     explained(bar, begin, () => [lane, `${timeText(begin, 1e-6)}, took ${durationText(end - begin)}`, text]);
     if (offending) this.label(operation.gist || clipped(text, 52), "offending", x + width, [y + 22, y - 14]);
     else if (width > 50 && !run.messages.items.length) this.label(clipped(text, width / 5.6), "minor", x - 4, [y - 8]);
@@ -177,8 +179,10 @@ class Drawing {
     const tones = ["offending", "error", "plain", "routine"];
     while (tones.length > 1 && all.filter(message => tones.includes(message.tone)).length > room) tones.pop();
     const roomy = width > 30 * all.length;
-    for (const tone of tones) {
-      all.forEach(message => message.tone === tone && this.drawMessage(message, tone !== "routine" || roomy));
+    const said = new Set();
+    for (const message of tones.flatMap(tone => all.filter(each => each.tone === tone))) {
+      this.drawMessage(message, roomy || (message.tone !== "routine" && !said.has(message.kind + message.gist)));
+      said.add(message.kind + message.gist);
     }
     const ticks = all.filter(message => !tones.includes(message.tone))
       .map(message => `M${Math.round(this.x(message.sent))} ${this.rows.get(message.from) - 3}v6`);
@@ -189,7 +193,7 @@ class Drawing {
 
   // A message that never arrived ends halfway, in a cross. One that a fault held up is dotted.
   drawMessage(message, labelled) {
-    const {from, to, sent, arrived, kind, gist, tone} = message;
+    const {from, to, sent, arrived, kind, gist, tone, text} = message;
     const lost = arrived === undefined;
     const [x0, y0] = [this.x(sent), this.rows.get(from)];
     const [x1, y1] = lost ? [x0 + 10, y0 + Math.sign(this.rows.get(to) - y0) * 32] : [this.x(arrived), this.rows.get(to)];
@@ -202,7 +206,7 @@ class Drawing {
     add(arrow, "path", {class: "shaft", d});
     add(arrow, "path", {d: lost ? "M-3 -3l6 6m0 -6l-6 6" : "M-1 0l-6 -2v4z", transform});
     const fate = lost ? "never arrived" : `arrived after ${durationText(arrived - sent)}`;
-    explained(arrow, sent, () => [`${kind}: ${from} → ${to}`, `sent at ${timeText(sent, 1e-6)}, ${fate}`, indented(message.text)]);
+    explained(arrow, sent, () => [`${kind}: ${from} → ${to}`, `sent at ${timeText(sent, 1e-6)}, ${fate}`, indented(text)]);
     if (!labelled || late || from === to) return;
     const along = Math.min(0.6, 36 / Math.abs(y1 - y0));
     this.label(`${kind} ${gist}`, `minor ${tone}`, x0 + (x1 - x0) * along, [y0 + (y1 - y0) * along + 4]);
@@ -218,7 +222,7 @@ class Drawing {
       const {x, width} = this.inView(omitted);
       if (width < 200) continue;
       add(this.back, "path", {class: "phase", d: `M${x} ${this.bottom - 1}h${width}`});
-      add(this.back, "text", {class: "tick omitted", x: x + width / 2, y: this.bottom - 5}, "details are left out of this page here");
+      add(this.back, "text", {class: "tick omitted", x: x + width / 2, y: this.bottom - 5}, "this page omits details here");
     }
   }
 }

@@ -96,7 +96,7 @@ function drawReplicas() {
   const x = offsetAxis(snapshots);
   for (const snapshot of snapshots) drawSnapshot(snapshot, x, snapshot === snapshots.at(-1));
   const legend = section.querySelector(".legend");
-  const keys = {watermark: logWords.watermark, unsynced: "not synced yet", truncated: "latest truncation or loss since the panel before"};
+  const keys = {watermark: logWords.watermark, unsynced: "not synced yet", truncated: "last loss since the panel before"};
   for (const [key, text] of Object.entries(keys)) add(legend, "span", {class: `key ${key}`}, text);
   add(legend, "span", {}, "The number after a log is its end. Lengths are not to scale.");
 }

@@ -1,6 +1,6 @@
 
-// Where a time lies on the diagram. A failure takes seconds, and the messages that decide it take microseconds. So the time around
-// each decisive instant is drawn to one common scale, and the gaps between are compressed. Zooming into a gap unfolds it.
+// Where a time lies on the diagram. A failure takes seconds, and the messages that decide it take microseconds. So the time
+// around each decisive instant is drawn to one scale, and the gaps between are compressed. Zooming into a gap unfolds it.
 class TimeScale {
   // `pieces`: adjacent stretches of time, {begin, end, size, gap}; each is linear. Their sizes add up to places.
   constructor(pieces) {
