@@ -29,7 +29,9 @@ Duration longest_final_read(const checkers::LogHistory& history) {
 }  // namespace
 
 void promise_compaction(TrialState& state, checkers::LogPromises& promises) {
-  for (const TopicPartition& partition : state.partitions_of({})) {
+  // Also those of earlier topics that had the same name.
+  for (const auto& entry : state.recorder.history().topic_partitions) {
+    const TopicPartition& partition = entry.second;
     if (!compacts(state.scenario, partition.topic)) continue;
     const auto promised = [&](const std::string& key, std::string_view standard) -> Duration {
       if (has_wrong_clocks(state.scenario)) return {};
@@ -39,7 +41,7 @@ void promise_compaction(TrialState& state, checkers::LogPromises& promises) {
     };
     const auto deleted = state.deleted_below.find(partition);
     const std::int64_t start = deleted == state.deleted_below.end() ? 0 : deleted->second;
-    promises.retention.push_back({.partition = state.history_partition(partition),
+    promises.retention.push_back({.partition = entry.first,
                                   .log_start = start,
                                   .deleted_below = start,
                                   .compact = true,
