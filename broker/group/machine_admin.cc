@@ -1,5 +1,6 @@
 // What admins ask about groups, and their deletion.
 #include <algorithm>
+#include <map>
 
 #include "broker/group/machine.h"
 
@@ -7,23 +8,25 @@ namespace faultline::group {
 namespace {
 
 /// Names of states or types, in any case. An empty filter lets all pass.
+/// A request can have thousands of names and goes to every shard, so they are not copied, and searched once for each state.
 class NameFilter {
  public:
-  explicit NameFilter(const std::vector<std::string>& names) {
-    for (const std::string& name : names) names_.insert(lower(name));
+  /// `names` outlive this.
+  explicit NameFilter(const std::vector<std::string>& names) : names_(names) {}
+
+  bool passes(std::string_view name) {
+    if (names_.empty()) return true;
+    const auto is_same = [&](const std::string& other) { return std::ranges::equal(name, other, {}, lower, lower); };
+    const auto [verdict, is_new] = verdicts_.try_emplace(std::string(name));
+    if (is_new) verdict->second = std::ranges::any_of(names_, is_same);
+    return verdict->second;
   }
-  bool passes(std::string_view name) const { return names_.empty() || names_.contains(lower(name)); }
 
  private:
-  static std::string lower(std::string_view name) {
-    std::string text(name);
-    for (char& c : text) {
-      if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    }
-    return text;
-  }
+  static char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 
-  std::set<std::string> names_;
+  const std::vector<std::string>& names_;
+  std::map<std::string, bool> verdicts_;
 };
 
 }  // namespace
@@ -62,8 +65,8 @@ protocol::ConsumerGroupDescribeResponse::Group GroupMachine::describe_consumer(c
 
 void GroupMachine::list(const protocol::ListGroupsRequest& request,
                         std::vector<protocol::ListGroupsResponse::Group>& listed) const {
-  const NameFilter states(request.states_filter);
-  const NameFilter types(request.types_filter);
+  NameFilter states(request.states_filter);
+  NameFilter types(request.types_filter);
   for (const auto& [id, group] : groups_) {
     const std::string_view state = group.state_name();
     const char* type = group.consumer ? "consumer" : "classic";

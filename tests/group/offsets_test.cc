@@ -101,6 +101,20 @@ TEST_CASE_METHOD(Rig, "memory: a flood of groups is refused while a group at wor
   CHECK(memory.bytes_used == 0);
 }
 
+TEST_CASE_METHOD(Rig, "groups: a list is filtered by whole names of states and types in any case") {
+  classic_pair();
+  commit({.group = "a"});
+  commit({.group = "z"});
+  const auto count = [&](const Names& states, const Names& types) {
+    std::vector<protocol::ListGroupsResponse::Group> listed;
+    machine->list({states, types}, listed);
+    return listed.size();
+  };
+  CHECK(count({"odd", "eMPTY"}, {}) == 2);
+  CHECK(count({"stable", "Empt", "Emptys"}, {"Classic"}) == 1);
+  CHECK(count({}, {"consumer"}) == 0);
+}
+
 TEST_CASE_METHOD(Rig, "records: an offset has Kafka's key 1 and value 3, and the topic's id beside them") {
   pass(9ms);
   commit({.metadata = "m"}, 5, {"t", 2});
