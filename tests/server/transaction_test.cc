@@ -167,6 +167,19 @@ TEST_CASE("transactions: an operator finds a hanging one and aborts it, and cann
   on_one_broker(body, false);
 }
 
+TEST_CASE("transactions: a large pattern is not matched against a very long id") {
+  on_one_broker([](Transactor& producer) {
+    const auto list = [&](const std::string& pattern) {
+      return producer.client.call(protocol::ListTransactionsRequest{{}, {}, -1, pattern}, 2);
+    };
+    CHECK(list("[ab]*a[ab]{999}").error_code == ErrorCode::none);
+    const protocol::InitProducerIdRequest long_id{std::string(32'000, 'a'), 20'000};
+    REQUIRE(producer.client.call(long_id, 4).error_code == ErrorCode::none);
+    CHECK(list("[ab]*a[ab]{999}").error_code == ErrorCode::invalid_regular_expression);
+    CHECK(list("a.*").transaction_states.size() == 1);
+  });
+}
+
 TEST_CASE("transactions: they are listed by state, producer, age and name, and end also if their topic is gone") {
   on_one_broker([](Transactor& producer) {
     REQUIRE(producer.write(0) == ErrorCode::none);

@@ -60,6 +60,12 @@ struct TransactionFilter {
   std::int64_t started_before_ms = INT64_MAX;
   std::optional<Regex> pattern{};
 
+  /// A match cannot give way to other clients, and at worst runs each instruction for each byte of the id.
+  bool is_too_costly_for(const std::string& id) const {
+    constexpr std::int64_t steps_max = 4'000'000;
+    return pattern && std::ssize(id) * pattern->program_size() > steps_max;
+  }
+
   bool passes(const std::string& id, const txn::Transaction& transaction) const {
     return (states.empty() || states.contains(name_of(transaction.state))) &&
            (producers.empty() || producers.contains(transaction.producer.id)) && transaction.started_ms < started_before_ms &&
@@ -83,12 +89,14 @@ Outcome<> list_shard(coordinator::Shard& shard, const TransactionFilter& filter,
   for (auto at = entries.begin(); at != entries.end();) {
     const std::string id = at->first;
     const txn::Transaction& transaction = at->second.transaction;
+    if (filter.is_too_costly_for(id)) return Refusal(ErrorCode::invalid_regular_expression);
     if (filter.passes(id, transaction))
       response.transaction_states.push_back({id, transaction.producer.id, std::string(name_of(transaction.state))});
     give_way();  // the entry may be gone after this
     at = entries.upper_bound(id);
   }
-  return shard.wait_committed();
+  if (!shard.wait_committed()) return Refusal(ErrorCode::coordinator_load_in_progress);
+  return {};
 }
 
 protocol::ListTransactionsResponse no_transaction_list(ErrorCode code) {
@@ -163,7 +171,7 @@ Result<protocol::ListTransactionsResponse> view(HandlerContext context, const pr
     if (!txn::is_state_name(name)) response.unknown_state_filters.emplace_back(name);
   }
   for (const auto& shard : *shards) {
-    if (!list_shard(*shard, *filter, response)) return no_transaction_list(ErrorCode::coordinator_load_in_progress);
+    if (const Outcome<> listed = list_shard(*shard, *filter, response); !listed) return no_transaction_list(listed.error().code);
   }
   return response;
 }
