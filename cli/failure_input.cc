@@ -45,7 +45,7 @@ Result<campaign::Failure> load_failure(const FailureArgument& argument) {
   const std::string file = failure_file(argument.path);
   const std::string text = TRY(read_text_file(file));
   campaign::Failure failure;
-  if (reports::is_html(text)) {
+  if (reports::is_html(text) || file.ends_with(".html")) {
     failure = TRY(failure_in_page(argument, file, text));
   } else {
     failure.scenario = TRY(parse_scenario(text, file, argument.settings));

@@ -51,7 +51,13 @@ Result<std::vector<trial::Scenario>> grounds_of(const HuntOptions& options) {
   for (const trial::Scenario& ground : hunt::built_in_grounds()) {
     if (options.focus.empty() || std::erase(files, ground.name) > 0) grounds.push_back(TRY(ground_with(ground, settings)));
   }
-  for (const std::string& file : files) grounds.push_back(TRY(load_scenario(file, settings)));
+  for (const std::string& file : files) {
+    std::error_code ignored;
+    if (!std::filesystem::exists(file, ignored))
+      return Error(Errc::invalid_argument,
+                   "--focus " + file + ": expected a scenario file, or one of `faultline hunt list grounds`");
+    grounds.push_back(TRY(load_scenario(file, settings)));
+  }
   for (trial::Scenario& ground : grounds) {
     TRY(add_exhibits(ground, options.exhibits));
     ground.expect = {};  // to a hunt, every failure is a finding

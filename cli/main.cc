@@ -84,6 +84,12 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
   sub->callback([&] { command = [&] { return run(options); }; });
 }
 
+CLI::AsNumberWithUnit as_nanoseconds() {
+  const std::map<std::string, std::int64_t> units{
+      {"ms", 1'000'000}, {"s", 1'000'000'000}, {"m", 60'000'000'000}, {"h", 3'600'000'000'000}};
+  return CLI::AsNumberWithUnit(units, CLI::AsNumberWithUnit::UNIT_REQUIRED);
+}
+
 void add_shrink(CLI::App& app, ShrinkOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand("shrink", "Find the smallest scenario that fails as a seed does, and say what it takes");
   sub->add_option("FILE", options.file, "The scenario")->required();
@@ -91,9 +97,8 @@ void add_shrink(CLI::App& app, ShrinkOptions& options, Command& command) {
   sub->add_option("--rule", options.rule, "What must go on failing: lost-write, crash, not-deterministic; default: the worst")
       ->type_name("NAME");
   sub->add_option("--out", options.out, "Where to write the scenario; default: NAME-seed-N.toml")->type_name("FILE");
-  const std::map<std::string, std::int64_t> units{{"ms", 1'000'000}, {"s", 1'000'000'000}, {"m", 60'000'000'000}};
   sub->add_option("--for", options.for_ns, "Stop after this time, with the smallest so far (10m); default: when nothing can go")
-      ->transform(CLI::AsNumberWithUnit(units, CLI::AsNumberWithUnit::UNIT_REQUIRED))
+      ->transform(as_nanoseconds())
       ->check(CLI::PositiveNumber)
       ->type_name("TIME");
   sub->add_option("--tries", options.tries, "Seeds for each smaller scenario, at most: a rare failure needs many")
@@ -114,9 +119,8 @@ void add_why(CLI::App& app, WhyOptions& options, Command& command) {
   sub->add_option_function<std::uint64_t>(
       "--seed", [&](const std::uint64_t& seed) { options.failure.seed = seed; }, "The seed of a scenario; default: 1");
   sub->add_option("--rule", options.rule, "What to explain: lost-write, crash; default: the worst")->type_name("NAME");
-  const std::map<std::string, std::int64_t> units{{"ms", 1'000'000}, {"s", 1'000'000'000}, {"m", 60'000'000'000}};
   sub->add_option("--budget,--for", options.budget_ns, "Stop after this time; 0s: the causal chain only; default: 2m")
-      ->transform(CLI::AsNumberWithUnit(units, CLI::AsNumberWithUnit::UNIT_REQUIRED).description(""))
+      ->transform(as_nanoseconds().description(""))
       ->check(CLI::Range(std::int64_t{0}, std::int64_t{1} << 60).description(""))
       ->type_name("TIME");
   sub->add_option("--futures", options.futures, "Runs for each instant and each part")
@@ -225,9 +229,8 @@ void add_check(CLI::App& app, CheckOptions& options, Command& command) {
       ->transform(CLI::AsSizeValue(false))
       ->default_str("2G")
       ->type_name("SIZE");
-  const std::map<std::string, std::int64_t> units{{"ms", 1'000'000}, {"s", 1'000'000'000}, {"m", 60'000'000'000}};
   sub->add_option("--timeout", options.timeout_ns, "Per history; after it the verdict is unknown (60s)")
-      ->transform(CLI::AsNumberWithUnit(units, CLI::AsNumberWithUnit::UNIT_REQUIRED))
+      ->transform(as_nanoseconds())
       ->check(CLI::NonNegativeNumber)
       ->type_name("TIME");
   sub->add_option("--jobs,-j", options.jobs, "Histories judged at the same time; 0 is one per core")->capture_default_str();
@@ -282,7 +285,7 @@ void add_broker(CLI::App& app, BrokerOptions& options, Command& command) {
   sub->add_option("--log-level", options.log_level, "What goes to stderr: debug, info, warning or error")->capture_default_str();
   const std::map<std::string, std::int64_t> units{{"us", 1'000}, {"ms", 1'000'000}, {"s", 1'000'000'000}};
   sub->add_option("--sync-delay", options.sync_delay_ns, "For measurements: makes every sync take this much longer (2ms)")
-      ->transform(CLI::AsNumberWithUnit(units, CLI::AsNumberWithUnit::UNIT_REQUIRED))
+      ->transform(as_nanoseconds())
       ->check(CLI::NonNegativeNumber)
       ->type_name("TIME");
   sub->footer(

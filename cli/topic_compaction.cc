@@ -66,7 +66,7 @@ client::ClientResult<> print_compaction(const Administration& cluster, const std
     fmt::print("{}\n", rows.dump(2));
     return {};
   }
-  Table table({"PARTITION", "BROKER", "STATE", "BYTES", "DIRTY BYTES", "CLEAN END", "LOG END", "PASSES", "PERCENT", "FAILURE"});
+  Table table({"PARTITION", "BROKER", "STATE", "BYTES", "DIRTY-BYTES", "CLEAN-END", "LOG-END", "PASSES", "PERCENT", "FAILURE"});
   for (const nlohmann::ordered_json& row : rows) {
     std::vector<std::string> cells;
     for (const nlohmann::ordered_json& cell : row)
