@@ -15,7 +15,9 @@ void set_finding(Summary& summary, const checkers::Finding& finding, const check
   summary.promise = rule.promise;
   summary.source = rule.source;
   const std::vector<Cause>& chain = summary.explanation.chain;
-  summary.headline = chain.empty() ? "A promise is broken: “" + summary.promise + "”" : chain.back().text;
+  constexpr std::size_t max_headline_bytes = 120;
+  const bool is_short = !chain.empty() && chain.back().text.size() <= max_headline_bytes;
+  summary.headline = is_short ? chain.back().text : "A promise is broken: “" + summary.promise + "”";
 }
 
 Facts facts_in(std::string_view text) {
