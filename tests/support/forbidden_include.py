@@ -35,8 +35,8 @@ MUST_NOT_SEE = {
 }
 
 # Functions of their arguments: they see neither the seam nor anything that is built on it.
-PURE = ["base", "codec", "quorum/raft", "quorum/wire", "broker/protocol", "broker/metadata", "broker/controller", "broker/replication",
-        "broker/compaction",
+PURE = ["base", "codec", "quorum/raft", "quorum/wire", "broker/protocol", "broker/metadata", "broker/controller",
+        "broker/replication", "broker/compaction", "broker/coordinator/machine", "broker/group", "broker/txn",
         "broker/config", "checkers", "checkers/invariants", "checkers/linearizability", "checkers/transactions", "checkers/log",
         "checkers/formats", "reports", "reports/page"]
 DRIVERS = ["runtime", "sim", "quorum/auth", "quorum/store", "quorum/node",
