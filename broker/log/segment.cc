@@ -89,15 +89,16 @@ Error Segment::corrupt_at(std::uint64_t position, std::string_view what) const {
 }
 
 // Calls visit(position, header) for batch after batch from `position`, where `expected` starts, until it returns false or the
-// written part ends. Only headers are looked at; they must follow each other. Where one does not, it may be damaged, or the one
+// written part ends. The headers must follow each other. Where one does not, it may be damaged, or the one
 // that led to it.
 template <class Visit>
-Result<> Segment::walk(Disk& disk, DiskPatience patience, std::uint64_t position, std::int64_t expected, Visit&& visit) {
+Result<> Segment::walk(Disk& disk, DiskPatience patience, std::uint64_t position, std::int64_t expected, Visit&& visit,
+                       BatchWalker::Depth depth) {
   const std::shared_ptr<File> opened = TRY(file(disk, patience));
   BatchWalker walker(*opened, patience, position, written_bytes);
   for (std::int64_t before = expected;;) {
     const std::uint64_t at = walker.position();
-    const Result<std::optional<BatchHeader>> next = walker.next(BatchWalker::Depth::headers);
+    const Result<std::optional<BatchHeader>> next = walker.next(depth);
     if (!next && !(next.error() == Errc::corrupt)) return next.error();
     if (next.has_value() && !next->has_value()) return {};
     if (!next || (*next)->base_offset != expected) {
@@ -191,12 +192,15 @@ Result<std::int64_t> Segment::batch_at_timestamp(Disk& disk, DiskPatience patien
     entry = later;
   }
   std::int64_t found = next_offset;
-  TRY(walk(disk, patience, entry == nullptr ? 0 : entry->position, entry == nullptr ? base_offset : entry->offset,
-           [&](std::uint64_t, const BatchHeader& header) {
-             const bool here = header.next_offset() > from && header.newest_record_ms() >= timestamp;
-             if (here) found = header.base_offset;
-             return !here;
-           }));
+  // Only its checksum shows that the timestamp of a batch is damaged, and the search would pass over that batch.
+  TRY(walk(
+      disk, patience, entry == nullptr ? 0 : entry->position, entry == nullptr ? base_offset : entry->offset,
+      [&](std::uint64_t, const BatchHeader& header) {
+        const bool here = header.next_offset() > from && header.newest_record_ms() >= timestamp;
+        if (here) found = header.base_offset;
+        return !here;
+      },
+      BatchWalker::Depth::checksums));
   return found;
 }
 

@@ -120,7 +120,8 @@ class Segment {
 
  private:
   template <class Visit>
-  Result<> walk(Disk& disk, DiskPatience patience, std::uint64_t position, std::int64_t expected, Visit&& visit);
+  Result<> walk(Disk& disk, DiskPatience patience, std::uint64_t position, std::int64_t expected, Visit&& visit,
+                BatchWalker::Depth depth = BatchWalker::Depth::headers);
   Error corrupt_at(std::uint64_t position, std::string_view what) const;
   void keep_for_reads(std::shared_ptr<File> opened);
 

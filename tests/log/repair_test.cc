@@ -166,7 +166,7 @@ TEST_CASE_METHOD(RepairFixture, "repair: a check looks at the disk, whatever is 
 
 TEST_CASE_METHOD(RepairFixture, "repair: damage that only a search by time has met is known, too") {
   fill();
-  rot(4, 3);
+  rot(4, GENERATE(as<std::size_t>(), 3, 42));  // its offset, or its timestamp
   in_fiber([&] { CHECK(log->find_timestamp(1005, 6).error() == Errc::corrupt); });
   const std::optional<LogDamage> damage = log->take_damage();
   REQUIRE(damage.has_value());
