@@ -263,7 +263,7 @@ TEST_CASE("control: features are described by levels, and unknown levels are ref
   CHECK(update("metadata.version", 2, FeatureUpgradeType::upgrade) == ErrorCode::none);
   CHECK(update("metadata.version", 3, FeatureUpgradeType::upgrade) == ErrorCode::invalid_update_version);
   CHECK(update("metadata.version", 0, FeatureUpgradeType::unsafe_downgrade) == ErrorCode::invalid_update_version);
-  CHECK(update("transaction.version", 2, FeatureUpgradeType::upgrade) == ErrorCode::invalid_update_version);
+  CHECK(update("share.version", 1, FeatureUpgradeType::upgrade) == ErrorCode::invalid_update_version);
   CHECK(update("metadata.version", 2, FeatureUpgradeType{9}) == ErrorCode::invalid_update_version);
   CHECK(cluster.image().applied() == before);
   CHECK(cluster.image().features() ==

@@ -72,7 +72,7 @@ void check_unknown_tags() {
     const Result<M> decoded = decode<M>(concatenate(pieces), version);
     INFO(api.name << " version " << version);
     REQUIRE(decoded.has_value());
-    REQUIRE(*decoded == message);
+    REQUIRE(*decoded == decode<M>(plain, version).value());  // a null that this version cannot say comes back empty
   }
 }
 

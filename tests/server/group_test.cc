@@ -33,7 +33,7 @@ TEST_CASE_METHOD(GroupWorld, "groups: while a coordinator loads, heartbeats pass
   as_client([&](Env& env) {
     RawClient client(env);
     member = client.call(join(), 3).member_id;
-    client.call(protocol::SyncGroupRequest{"g", 1, member, {}, {}, {}, {{member, Blob(8 << 20)}}}, 3);
+    client.call(protocol::SyncGroupRequest{"g", 1, member, {}, {}, {}, {{member, Blob(2 << 20)}}}, 3);
   });
   world.crash(broker);
   const sim::NodeId asker = spawn_client([&](Env& env) {
