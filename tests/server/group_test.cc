@@ -33,14 +33,16 @@ TEST_CASE_METHOD(GroupWorld, "groups: while a coordinator loads, heartbeats pass
   as_client([&](Env& env) {
     RawClient client(env);
     member = client.call(join(), 3).member_id;
-    client.call(protocol::SyncGroupRequest{"g", 1, member, {}, {}, {}, {{member, Blob(2 << 20)}}}, 3);
+    client.call(protocol::SyncGroupRequest{"g", 1, member, {}, {}, {}, {{member, Blob(1)}}}, 3);
   });
   world.crash(broker);
+  world.disk(broker).read_time = {.min = 50ms, .max = 50ms};
   const sim::NodeId asker = spawn_client([&](Env& env) {
     auto stream = env.network.connect(broker_address, no_deadline);
     while (!stream) stream = env.network.connect(broker_address, no_deadline);
     RawClient client(std::move(*stream));
     const protocol::OffsetFetchRequest fetch{"g", std::vector<protocol::OffsetFetchRequest::Topic>{{"t", {0}}}, {}};
+    while (client.call(fetch, 7).error_code == ErrorCode::not_coordinator) continue;  // until the broker leads again
     client.send(protocol::HeartbeatRequest{"g", 1, member, {}}, 4);
     client.send(fetch, 1);
     client.send(fetch, 7);
