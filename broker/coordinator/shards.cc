@@ -66,7 +66,7 @@ Outcome<std::shared_ptr<Shard>> Shards::of_partition(std::int32_t index) const {
   if (found != shards_.end() && found->second != nullptr && found->second->check_serving()) return found->second;
   const metadata::TopicImage* topic = host_.image.topic(kind_.topic);
   const metadata::PartitionRecord* record = topic == nullptr ? nullptr : host_.image.partition(topic->id, index);
-  const bool comes = record != nullptr && record->leader == host_.replicas.broker_id();
+  const bool comes = record != nullptr && record->leader == host_.replicas.broker_id() && host_.replicas.is_registered();
   return Refusal(comes ? ErrorCode::coordinator_load_in_progress : ErrorCode::not_coordinator);
 }
 

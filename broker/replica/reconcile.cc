@@ -36,6 +36,11 @@ void Replicas::learn(const metadata::ClusterImage& image, metadata::BrokerEpoch 
   host_.changed.notify_all();
 }
 
+bool Replicas::is_registered() const {
+  const metadata::BrokerRecord* self = image_ == nullptr ? nullptr : image_->broker(config_.broker_id);
+  return self != nullptr && self->broker_epoch == self_epoch_;
+}
+
 void Replicas::follow_metadata() {
   while (news_.wait()) {
     news_.reset();
@@ -49,9 +54,7 @@ void Replicas::follow_metadata() {
 }
 
 void Replicas::compare() {
-  const metadata::BrokerRecord* self = image_->broker(config_.broker_id);
-  // Until the metadata have the registration of this incarnation, they are about an earlier one.
-  const bool registered = self != nullptr && self_epoch_ != metadata::no_broker_epoch && self->broker_epoch == self_epoch_;
+  const bool registered = is_registered();
   compared_before_ = std::exchange(compared_, image_->applied());
   const bool brokers_changed = learn_brokers();
   isr_updates_.set_broker_epoch(registered ? self_epoch_ : metadata::no_broker_epoch);

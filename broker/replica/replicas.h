@@ -80,6 +80,8 @@ class Replicas {
   /// Suspends until there are newer metadata, or a partition of an internal topic begins or ceases to lead. Errors: cancelled.
   Result<> wait_for_change() { return host_.changed.wait(); }
   BrokerId broker_id() const { return config_.broker_id; }
+  /// Whether the metadata have the registration of this incarnation. Older ones may name it as a leader that it will not be.
+  bool is_registered() const;
 
   /// A replica of this broker, whatever its role.
   /// Errors: UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER (not here), KAFKA_STORAGE_ERROR (its log cannot be opened).
