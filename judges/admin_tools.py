@@ -43,11 +43,13 @@ def group_tools(hearing):
     terminal.type(GROUPS, "--list --state stable --type consumer", "^GROUP TYPE STATE new Consumer Stable$")
     terminal.type(GROUPS, "--describe --all-groups", "old orders 0 10 10 0 consumer-old", r"new orders 0 10 10 0 \S+ /127.0.0.1")
     terminal.type(GROUPS, "--describe --all-groups --state", "range Stable 1", "uniform Stable 1")
-    terminal.type(GROUPS, "--describe --all-groups --members --verbose", "old-1 1 - orders:0", r"new-1 1 (\d+) orders:0 \1 orders:0")
+    terminal.type(GROUPS, "--describe --all-groups --members --verbose",
+                  "old-1 1 - orders:0", r"new-1 1 (\d+) orders:0 \1 orders:0")
     terminal.type(GROUPS, "--delete --all-groups", "(GroupNotEmptyException.*){2}")
     for member in members:
         member.stop()
-    terminal.type(GROUPS, "--reset-offsets --all-groups --topic orders --shift-by -3 --execute", "old orders 0 7", "new orders 0 7")
+    terminal.type(GROUPS, "--reset-offsets --all-groups --topic orders --shift-by -3 --execute",
+                  "old orders 0 7", "new orders 0 7")
     hearing.kill_each_broker()
     terminal.type(GROUPS, "--describe --all-groups", "old orders 0 7 10 3 -", "new orders 0 7 10 3 -")
     terminal.type(GROUPS, "--delete-offsets --group new --topic orders", "orders 0 Successful")

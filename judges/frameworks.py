@@ -62,7 +62,8 @@ def rest(address, path, body=None):
 
 def start_worker(hearing, java, address):
     settings = {"bootstrap.servers": hearing.bootstrap, "group.id": "workers", "listeners": f"http://{address}",
-                "exactly.once.source.support": "enabled", "plugin.discovery": "service_load", "scheduled.rebalance.max.delay.ms": 0}
+                "exactly.once.source.support": "enabled", "plugin.discovery": "service_load",
+                "scheduled.rebalance.max.delay.ms": 0}
     settings |= {f"{kind}.storage.topic": f"connect-{kind}" for kind in ("config", "offset", "status")}
     settings |= {f"{part}.converter": "org.apache.kafka.connect.storage.StringConverter" for part in ("key", "value")}
     file = hearing.properties(f"worker-{address.partition(':')[2]}", settings)

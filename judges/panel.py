@@ -17,7 +17,8 @@ class Judge:
 JUDGES = {
     "franz-go-groups": Judge(
         partial(suites.franz_go, "-test.run=^TestGroupETL$"),
-        f"franz-go {suites.FRANZ_GO}, TestGroupETL: chains of groups (range, cooperative, KIP-848, static) lose and repeat nothing"),
+        f"franz-go {suites.FRANZ_GO}, TestGroupETL: chains of groups (range, cooperative, KIP-848, static) "
+        "copy each record once"),
     "franz-go-transactions": Judge(
         partial(suites.franz_go, "-test.run=^TestTxnEtl$"),
         "TestTxnEtl: such chains in transactions"),

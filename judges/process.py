@@ -18,7 +18,8 @@ class Process:
         with open(self.out, "w") as out, open(self.err, "w") as err:
             print("$", *command, file=err, flush=True)
             self.child = subprocess.Popen([str(word) for word in command], stdin=subprocess.DEVNULL, stdout=out, stderr=err,
-                                          env=os.environ | dict(environment), cwd=directory or stem.parent, start_new_session=True)
+                                          env=os.environ | dict(environment), cwd=directory or stem.parent,
+                                          start_new_session=True)
 
     def running(self):
         return self.child.poll() is None

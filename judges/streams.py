@@ -42,7 +42,7 @@ def eos_test(variant, hearing):
     until("all records to be processed", lambda: len(hearing.read(last, "%o")) >= count, first, second)
     first.stop()
     second.stop()
-    expect("ALL-RECORDS-DELIVERED" in start("verify" + variant, "verifier").result(), "the verifier has not confirmed the results")
+    expect("ALL-RECORDS-DELIVERED" in start("verify" + variant, "verifier").result(), "the verifier is not satisfied")
     return f"{count:,} records, 1 instance killed"
 
 

@@ -41,7 +41,8 @@ def build_franz_go():
 
 def franz_go(selection, hearing):
     program, sources = build_franz_go()
-    environment = {"KGO_SEEDS": hearing.bootstrap, "KGO_TEST_RF": "3", "KGO_TEST_RECORDS": "50000", "KGO_TEST_MAX_TOPIC_PARTS": "7"}
+    environment = {"KGO_SEEDS": hearing.bootstrap, "KGO_TEST_RF": "3", "KGO_TEST_RECORDS": "50000",
+                   "KGO_TEST_MAX_TOPIC_PARTS": "7"}
     suite = hearing.start("kgo", program, "-test.v", f"-test.timeout={SUITE_SECONDS}s", selection, environment=environment,
                           directory=sources)
     status = suite.wait(SUITE_SECONDS + 10)

@@ -107,8 +107,8 @@ def java_client(hearing):
     count = 50_000
     hearing.create("load")
     hearing.create("probe", partitions=1)
-    start_tool(hearing, "ProducerPerformance", "--topic", "load", "--num-records", count, "--record-size", 100, "--throughput", -1,
-               "--transaction-duration-ms", 100).result()
+    start_tool(hearing, "ProducerPerformance", "--topic", "load", "--num-records", count, "--record-size", 100,
+               "--throughput", -1, "--transaction-duration-ms", 100).result()
     report = start_tool(hearing, "ConsumerPerformance", "--topic", "load", "--num-records", count, "--timeout", 60_000).result()
     expect(f", {count}," in report, f"ConsumerPerformance has not read {count} records")
     features = "offsets-for-times", "cluster-id", "create-topics", "describe-configs", "idempotent-producer"

@@ -1,4 +1,5 @@
-// Copies the numbers of topic "in" to topic "out", exactly once, and fails twice on the way. Arguments: BOOTSTRAP NAMING_STRATEGY.
+// Copies the numbers of topic "in" to topic "out", exactly once, and fails twice on the way.
+// Arguments: BOOTSTRAP NAMING_STRATEGY.
 
 import java.util.List;
 import java.util.Set;
@@ -28,8 +29,8 @@ public class FlinkCopy {
     var source = KafkaSource.<String>builder().setBootstrapServers(arguments[0]).setTopics("in").setGroupId("flink")
         .setValueOnlyDeserializer(new SimpleStringSchema()).build();
     var sink = KafkaSink.<String>builder().setBootstrapServers(arguments[0])
-        .setRecordSerializer(
-            KafkaRecordSerializationSchema.builder().setTopic("out").setValueSerializationSchema(new SimpleStringSchema()).build())
+        .setRecordSerializer(KafkaRecordSerializationSchema.builder().setTopic("out")
+            .setValueSerializationSchema(new SimpleStringSchema()).build())
         .setDeliveryGuarantee(DeliveryGuarantee.EXACTLY_ONCE).setTransactionalIdPrefix("flink")
         .setTransactionNamingStrategy(TransactionNamingStrategy.valueOf(arguments[1])).build();
 

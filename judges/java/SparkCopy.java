@@ -1,4 +1,5 @@
-// Writes topic "numbers", and copies it to "batch" by a batch query and to "stream" by a streaming one. Arguments: BOOTSTRAP COUNT.
+// Writes topic "numbers", and copies it to "batch" by a batch query and to "stream" by a streaming one.
+// Arguments: BOOTSTRAP COUNT.
 
 import java.util.Map;
 import org.apache.spark.sql.SparkSession;

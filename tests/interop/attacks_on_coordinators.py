@@ -8,8 +8,8 @@ from struct import pack, unpack_from
 import wire
 from attacker import ANSWERED, CLOSED
 from attacks import MANY, MIB, attack
-from coordinators import (QUICK, Request, add_partition, commit, consumer_heartbeat, end_transaction, heartbeat, init_producer, join,
-                          partition_error, start_coordinators, sync)
+from coordinators import (QUICK, Request, add_partition, commit, consumer_heartbeat, end_transaction, heartbeat, init_producer,
+                          join, partition_error, start_coordinators, sync)
 
 # Far below the defaults, so that a short attack reaches them.
 SETTINGS = (*QUICK, f"group.coordinator.max.bytes={8 * MIB}", f"transaction.coordinator.max.bytes={2 * MIB}")
@@ -35,8 +35,8 @@ class Bystander:
         self.producer = init_producer("calm").answer(a.address)[2:]
 
     def expect_service(self, a):
-        for request in (heartbeat("calm", self.generation, self.member), self.commit, add_partition("calm", *self.producer, "canary"),
-                        end_transaction("calm", *self.producer)):
+        for request in (heartbeat("calm", self.generation, self.member), self.commit,
+                        add_partition("calm", *self.producer, "canary"), end_transaction("calm", *self.producer)):
             assert (error := error_of(a, request)) == 0, f"the bystander got error {error} for {request}"
 
 
@@ -87,7 +87,8 @@ def forge_members_generations_and_protocols(a, calm):
     future = calm.generation + 1000
     assert error_of(a, consumer_heartbeat("modern", "m", topics=["canary"])) == 0
     expect_refusals(
-        a, (join("calm", kind="connect"), INCONSISTENT_GROUP_PROTOCOL), (join("calm", protocol="own"), INCONSISTENT_GROUP_PROTOCOL),
+        a, (join("calm", kind="connect"), INCONSISTENT_GROUP_PROTOCOL),
+        (join("calm", protocol="own"), INCONSISTENT_GROUP_PROTOCOL),
         (join("calm", "forged"), UNKNOWN_MEMBER_ID), (join("calm", session_ms=-1), INVALID_SESSION_TIMEOUT),
         (join(""), INVALID_GROUP_ID), (join("modern", kind="connect"), INCONSISTENT_GROUP_PROTOCOL),
         (sync("calm", calm.generation, "forged"), UNKNOWN_MEMBER_ID), (sync("calm", future, calm.member), ILLEGAL_GENERATION),
@@ -110,7 +111,8 @@ def forge_commits_and_transactions(a, calm):
         (init_producer("calm", 2**31 - 1), INVALID_TRANSACTION_TIMEOUT),
         (add_partition("calm", producer, epoch, "none"), UNKNOWN_TOPIC_OR_PARTITION),
         (add_partition("calm", producer + 1, epoch, "canary"), INVALID_PRODUCER_ID_MAPPING),
-        (end_transaction("calm", producer, epoch + 5), PRODUCER_FENCED), (end_transaction("calm", producer, epoch), INVALID_TXN_STATE))
+        (end_transaction("calm", producer, epoch + 5), PRODUCER_FENCED),
+        (end_transaction("calm", producer, epoch), INVALID_TXN_STATE))
 
 
 @beside_a_bystander(short=True)

@@ -36,7 +36,8 @@ class GroupCommands(WithBroker):
         self.run_command("group reset-offsets g --topic orders:0 --to-offset 4 --execute")
 
     def join(self, group="g", kind="consumer"):
-        _, generation, _, _, member, _ = requests.join(group, kind=kind, metadata=requests.subscription(["orders"])).answer(self.address)
+        request = requests.join(group, kind=kind, metadata=requests.subscription(["orders"]))
+        _, generation, _, _, member, _ = request.answer(self.address)
         assignment = write("h[s<i>]y", [0, [["orders", [0, 1]]], None], False)
         self.assertEqual(requests.sync(group, generation, member, assignment).answer(self.address)[0], 0)
         return member
@@ -70,12 +71,14 @@ class GroupCommands(WithBroker):
         self.join("\x1b[2J")
         self.run_command("group reset-offsets \udcff --topic orders --to-latest --execute")
         self.assertEqual([group["group"] for group in self.run_command("group list --state empty --json")], ["g", "\ufffd"])
-        self.assertEqual(cells(self.run_command("group list --state Stable"))[1:], [[r"\u001b[2J", "classic", "consumer", "Stable", "1"]])
+        self.assertEqual(cells(self.run_command("group list --state Stable"))[1:],
+                         [[r"\u001b[2J", "classic", "consumer", "Stable", "1"]])
         self.run_command("group list --state asleep", USAGE)
 
     def test_a_reset_stays_within_the_log_and_changes_nothing_without_execute(self):
         targets = {"--to-earliest": 0, "--to-latest": 10, "--to-offset 7": 7, "--to-offset 99": 10, "--shift-by 2": 6,
-                   "--shift-by -9": 0, f"--shift-by {2**63 - 1}": 10, "--by-duration 1h": 9, "--to-datetime 2023-11-15T12:00:01": 2,
+                   "--shift-by -9": 0, f"--shift-by {2**63 - 1}": 10, "--by-duration 1h": 9,
+                   "--to-datetime 2023-11-15T12:00:01": 2,
                    "--to-datetime 2023-11-15T13:00:01.5+01:00": 3, "--to-datetime 2200-01-01T00:00:00Z": 10}
         for target, offset in targets.items():
             self.assertEqual(self.run_command(f"group reset-offsets g {target} --json"),
@@ -119,7 +122,8 @@ class TransactionCommands(WithBroker):
         producer = self.begin("slow")
         requests.init_producer("idle").answer(self.address)
         self.client.produce("orders", batch(b"behind"))
-        self.assertEqual(cells(self.run_command("transaction list --state ongoing"))[1:], [["slow", "Ongoing", str(producer[0]), "1"]])
+        self.assertEqual(cells(self.run_command("transaction list --state ongoing"))[1:],
+                         [["slow", "Ongoing", str(producer[0]), "1"]])
         described = self.run_command("transaction describe slow --json")
         self.assertEqual((described["timeout_ms"], described["partitions"]), (600_000, [{"topic": "orders", "partition": 0}]))
         self.assertIn(described["open_ms"], range(60_000))

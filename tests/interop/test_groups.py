@@ -46,7 +46,8 @@ class Groups(unittest.TestCase):
         def settled(client):
             group = faultline(self.address, "group", "describe", client, "--json")
             shares = [len(member["assignment"].get("numbers", [])) for member in group["members"]]
-            return shares == [PARTITIONS // members] * members and all(row["member"] and row["lag"] == 0 for row in group["offsets"])
+            committed = all(row["member"] and row["lag"] == 0 for row in group["offsets"])
+            return committed and shares == [PARTITIONS // members] * members
 
         wait_until(lambda: len(faultline(self.address, "group", "list", "--json")) == len(CLIENTS), "all groups")
         for client in CLIENTS:

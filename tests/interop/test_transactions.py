@@ -66,10 +66,12 @@ class Transactions(unittest.TestCase):
 
         def begin(offset):
             self.begin(producer, str(offset))
-            producer.send_offsets_to_transaction([TopicPartition(self.name, 0, offset)], consumer.consumer_group_metadata(), SECONDS)
+            offsets = [TopicPartition(self.name, 0, offset)]
+            producer.send_offsets_to_transaction(offsets, consumer.consumer_group_metadata(), SECONDS)
 
         def committed_offset():
-            wait_until(lambda: faultline(self.address, "transaction", "describe", self.name, "--json")["open_ms"] is None, "the end")
+            wait_until(lambda: faultline(self.address, "transaction", "describe", self.name, "--json")["open_ms"] is None,
+                       "the end")
             return faultline(self.address, "group", "describe", self.name, "--json")["offsets"][0]["committed"]
 
         begin(1)
