@@ -8,6 +8,7 @@
 #include "trial/fault_reach.h"
 #include "trial/targets.h"
 #include "trial/text_values.h"
+#include "trial/topic_settings.h"
 
 namespace faultline::trial {
 namespace {
@@ -83,12 +84,19 @@ class Drawing {
       on.insert(kept.name);
       std::erase(drawn_.mask, "producer " + kept.name + " off");
     }
+    std::vector<std::string> written;
+    for (const Producer& client : all) written.insert(written.end(), client.topics.begin(), client.topics.end());
     std::erase_if(scenario.producers, [&](const Producer& client) { return !on.contains(client.name); });
     std::erase_if(scenario.consumers,
                   [&](const Consumer& client) { return !stays(SwarmGroup::clients, "consumer " + client.name); });
     std::erase_if(scenario.admins, [&](const Admin& client) { return !stays(SwarmGroup::clients, "admin " + client.name); });
     std::erase_if(scenario.groups, [&](const Group& client) { return !stays(SwarmGroup::clients, "group " + client.name); });
     switch_pipelines();
+    // A compacted topic goes with the last client that names it.
+    for (const std::string& name : written) {
+      if (!compacts(scenario, name) || is_named(name) || scenario.topics.size() == 1) continue;
+      std::erase_if(scenario.topics, [&](const Topic& topic) { return topic.name == name; });
+    }
   }
 
   // The topic of a pipeline's results goes with it, unless another part of the scenario names it.
