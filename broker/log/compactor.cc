@@ -11,7 +11,7 @@ namespace faultline {
 namespace {
 
 // Requests wait while a read is copied and checked, and a write this small needs no other thread.
-constexpr std::size_t pass_read_bytes_max = 64 << 10;
+constexpr std::size_t pass_read_bytes_max = 16 << 10;
 constexpr std::size_t pass_write_bytes_max = 16 << 10;
 
 std::int64_t in_ms(Duration time) { return std::chrono::duration_cast<std::chrono::milliseconds>(time).count(); }

@@ -25,14 +25,16 @@ class Pacer {
     paid_until_ = std::max(paid_until_, now - burst) + Duration(1s) * static_cast<std::int64_t>(bytes) / bytes_per_second_;
     if (paid_until_ > now + burst) return sleep_until(paid_until_);
     if (now < turn_ends_) return {};
-    TRY(yield());
+    for (int turn = 0; turn < turns_of_a_request; ++turn) TRY(yield());
     const Time back = clock_.now();
-    turn_ends_ = back + std::clamp<Duration>((back - now) / 4, 2us, 1ms);
+    turn_ends_ = back + std::clamp<Duration>((back - now) / 8, 2us, 1ms);
     return {};
   }
 
  private:
   static constexpr Duration burst = 10ms;
+  // A request passes through several fibers, and should not wait for a step before each of them.
+  static constexpr int turns_of_a_request = 6;
 
   Clock& clock_;
   const std::int64_t bytes_per_second_;

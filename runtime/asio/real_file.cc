@@ -105,6 +105,9 @@ Result<Slice> RealFile::read_at(std::uint64_t offset, std::size_t count, Time de
       read_cached(descriptor_->number(), offset, buffer, filled) == Progress::complete) {
     return finish(std::move(buffer), filled);
   }
+  // tmpfs refuses RWF_NOWAIT, although all of it is in the page cache.
+  if (!in_memory_) in_memory_ = is_in_memory(*descriptor_);
+  if (*in_memory_ && buffer.size() <= largest_immediate_read) return read_rest(*descriptor_, offset, std::move(buffer), filled);
   return perform(lanes_.reads, deadline, [descriptor = descriptor_, offset, buffer = std::move(buffer), filled]() mutable {
     return read_rest(*descriptor, offset, std::move(buffer), filled);
   });

@@ -30,7 +30,7 @@ class RealFile final : public File {
   DiskLanes& lanes_;
   const std::string whole_path_;  // begins with the data directory's
   const std::uint64_t inode_;
-  std::optional<bool> in_memory_;  // known from the first sync on
+  std::optional<bool> in_memory_;  // found out when it first matters
 };
 
 }  // namespace faultline
