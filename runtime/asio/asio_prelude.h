@@ -12,6 +12,9 @@
 #define FAULTLINE_REACTOR uring_reactor
 #define boost_asio_signal_handler boost_asio_uring_signal_handler
 #define boost_asio_detail_posix_thread_function boost_asio_uring_detail_posix_thread_function
+// The same two, as newer versions of Boost call them.
+#define asio_signal_handler asio_uring_signal_handler
+#define asio_detail_posix_thread_function asio_uring_detail_posix_thread_function
 #include <liburing.h>
 
 // Asio 1.81 does not set user_data of its cancel and timeout-removal entries, and relies on liburing to clear it, which liburing
