@@ -62,10 +62,13 @@ class ChainMaker {
   std::vector<reports::Cause> make(std::optional<reports::Decision> decided) && {
     gather();
     pivot_ = decided ? decided->until : first_alarm();
-    choose(Fact::Kind::alarming, most_alarming);
-    choose(Fact::Kind::notable, most_reactions);
-    choose(Fact::Kind::routine, of_safety_ ? least_reactions : most_reactions - 1);
-    choose(Fact::Kind::fault, chosen_.size() + most_faults);
+    choose(Fact::Kind::alarming, most_alarming, links_.size());
+    // Once a partition has come to harm, what it does next is aftermath.
+    const bool harmed = of_safety_ && !partition_.empty() && !tells_witness_ && !chosen_.empty();
+    const std::size_t end = harmed && links_[*chosen_.rbegin()].fact.at >= pivot_ ? *chosen_.rbegin() : links_.size();
+    choose(Fact::Kind::notable, most_reactions, end);
+    choose(Fact::Kind::routine, of_safety_ ? least_reactions : most_reactions - 1, end);
+    choose(Fact::Kind::fault, chosen_.size() + most_faults, links_.size());
     std::vector<reports::Cause> chain;
     for (const std::size_t place : chosen_) chain.push_back(cause_at(place));
     if (root_ != nullptr) {
@@ -129,10 +132,10 @@ class ChainMaker {
   }
 
   // Adds the facts of one kind that are nearest to the pivot. What a node does again and again between two faults is told once.
-  void choose(Fact::Kind kind, std::size_t up_to) {
+  void choose(Fact::Kind kind, std::size_t up_to, std::size_t end) {
     std::map<std::string, std::pair<Duration, std::size_t>> nearest;
     std::size_t faults = 0;
-    for (std::size_t place = 0; place < links_.size(); ++place) {
+    for (std::size_t place = 0; place < end; ++place) {
       const Fact& fact = links_[place].fact;
       if (fact.kind == Fact::Kind::fault) ++faults;
       if (fact.kind != kind) continue;

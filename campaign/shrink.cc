@@ -139,7 +139,9 @@ Result<Shrunk> shrink(const trial::Scenario& scenario, std::uint64_t seed, const
   const trial::Scenario tidy = tidied(drawn);
   const bool still_fails = runs.fails(tidy, seed);
   const std::vector<Remedy> remedies = remedies_of(drawn, seed, runs);
-  const auto is_cured = [&](const Candidate& smaller) {
+  const auto same_cause = [&](const Candidate& smaller) {
+    // A bound is promised of one cluster: with a single broker no failover is quick.
+    if (runs.rule() == checkers::anomaly::property_broken && smaller.scenario->cluster != drawn.cluster) return false;
     const auto helps = [&](Remedy remedy) { return !runs.fails(remedy(*smaller.scenario), smaller.seed); };
     return std::ranges::all_of(remedies, helps) && !options.stop();
   };
@@ -148,7 +150,7 @@ Result<Shrunk> shrink(const trial::Scenario& scenario, std::uint64_t seed, const
       {.max_tries = options.max_tries,
        .stop = options.stop,
        .on_search = [&](const trial::Scenario& smaller, std::string_view what) { runs.show(smaller, what); },
-       .same_cause = is_cured});
+       .same_cause = same_cause});
 
   // The search has run it with other seeds since, and what comes with the failure is different for each. It is one run: no signal
   // ends it.

@@ -20,7 +20,9 @@ std::string breach_text(const checkers::Finding& finding, const trial::RunResult
     return finding.subject.name + " took no write for " + trial::in_seconds(lasted);
   if (finding.anomaly == checkers::anomaly::lost_write) {
     const auto lost = static_cast<std::int64_t>(result.log.count(finding.anomaly));
-    return trial::counted(lost, "acknowledged record") + (lost == 1 ? " is gone" : " are gone");
+    // Records behind the last one that was read count as unseen, and may be gone too.
+    const char* bound = result.log.count(checkers::anomaly::unseen) > 0 ? "at least " : "";
+    return bound + trial::counted(lost, "acknowledged record") + (lost == 1 ? " is gone" : " are gone");
   }
   return to_text(finding.sentence, result.history.names);
 }

@@ -75,7 +75,8 @@ TEST_CASE("why: a lost write is decided by the power loss, and needs none of the
   CHECK(needs == std::vector{needless, needless, necessary, necessary, needless, necessary});
   std::string chain;
   for (const reports::Cause& cause : found->chain) chain += cause.text + "; ";
-  CHECK_THAT(chain, Catch::Matches("broker-0 lost power with \\d+ records of orders-0 unsynced; broker-0 came back without .* gone; "));
+  CHECK_THAT(chain, Catch::Matches("broker-0 lost power with \\d+ records of orders-0 unsynced; [^;]* may lack records; broker-0 "
+                                   "came back without .* gone; "));
 }
 
 TEST_CASE("why: of two faults that stand in for each other, neither is necessary and one is needed") {
@@ -103,7 +104,8 @@ TEST_CASE("why: a step between faults is found to the millisecond, and a flat cu
 
 TEST_CASE("reason: numbers and names may change, words and causes may not") {
   const auto outcome = [](std::vector<std::string> failed, const char* text) {
-    return outcome_from_lines(to_lines({.failed = std::move(failed), .reasons = {reason_of({.anomaly = "b", .sentence = text})}}));
+    return outcome_from_lines(
+        to_lines({.failed = std::move(failed), .reasons = {reason_of({.anomaly = "b", .sentence = text})}}));
   };
   const Signature signature{"b", outcome({"b"}, "orders-0 has 2 of 3 replicas in sync")};
   CHECK(signature.matches(outcome({"b", "c"}, "other-7 has 1 of 2 replicas in sync")));
@@ -119,4 +121,12 @@ TEST_CASE("reason: a failure that needs a planted mistake is not shrunk to one t
     return run.exhibits.empty() && !run.producers.empty() ? RunOutcome{} : RunOutcome{.failed = {"lost-write"}};
   };
   CHECK(shrink(scenario, 1, options).value().needs == std::vector<std::string>{"exhibit kip-101", "producer writer"});
+}
+
+TEST_CASE("reason: a bound stays with the cluster of which it was promised") {
+  trial::Scenario scenario = unsynced_topic();
+  scenario.cluster.brokers = {3, 3};
+  ShrinkOptions options;
+  options.run = [](const trial::Scenario&, std::uint64_t) { return RunOutcome{.failed = {"property-broken"}}; };
+  CHECK(shrink(scenario, 1, options).value().needs == std::vector<std::string>{"3 brokers"});
 }

@@ -158,7 +158,7 @@ void PartitionFacts::look_at_log(Story& story, const std::string& node, const Co
   const std::int64_t committed = std::min(before.end, counts ? story.committed : before.watermark) - copy.end;
   say(committed > 0 ? alarming : notable, story, node,
       fmt::format("cut {} off its log of {}, back to offset {}{}{}", counted(before.end - copy.end, "record"), story.name,
-                  copy.end, copy.end == before.watermark ? " (its own high watermark)" : "",
+                  copy.end, committed > 0 && copy.end == before.watermark ? " (its own high watermark)" : "",
                   committed > 0 ? fmt::format(", {} of them committed", committed) : ""));
 }
 
