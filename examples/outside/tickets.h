@@ -18,7 +18,6 @@ using Done = std::function<void(Number)>;
 /// Each function returns at once, and calls back later.
 class Io {
  public:
-  virtual ~Io() = default;
   virtual void wait(std::chrono::milliseconds time, Done done) = 0;
   /// The number that was stored last; 0 at first.
   virtual void load(Done done) = 0;
@@ -26,6 +25,9 @@ class Io {
   virtual void store(std::uint64_t number, Done done) = 0;
   virtual void serve(std::function<void(Done reply)> on_request) = 0;
   virtual void ask(Done done) = 0;
+
+ protected:
+  ~Io() = default;
 };
 
 class Office {

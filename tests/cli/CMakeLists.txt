@@ -10,6 +10,9 @@ add_test(NAME shrink_program
   COMMAND ${FAULTLINE_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/shrink_program.py $<TARGET_FILE:faultline>)
 set_tests_properties(shrink_program PROPERTIES LABELS program)
 
+add_test(NAME why_program COMMAND ${FAULTLINE_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/why_program.py $<TARGET_FILE:faultline>)
+set_tests_properties(why_program PROPERTIES LABELS program)
+
 # Every exhibit is found; the seeds without it are many elsewhere.
 add_test(NAME museum COMMAND faultline museum --folder ${PROJECT_SOURCE_DIR}/scenarios/museum --clean 3)
 set_tests_properties(museum PROPERTIES LABELS program)

@@ -1,0 +1,104 @@
+"""`faultline why` names the events around the mistake of every exhibit; `run` shrinks and explains a failure by itself."""
+
+import concurrent.futures
+import json
+import os
+import pathlib
+import re
+import subprocess
+import sys
+import tempfile
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "bench" / "shrink"))
+from rooms import MUSEUM, all_rooms, ask, failing_seed  # noqa: E402
+
+program = os.path.abspath(sys.argv[1])
+
+# What the links before the violation have to say, in this order.
+CHAINS = {
+    "aborted-record-supersedes": "committed the transaction.*compacted its log",
+    "aborts-forgotten": "aborted the transaction.*was killed",
+    "commit-of-old-generation": "stood still.*expelled.*committed offsets",
+    "compaction-forgets-producer": "compacted its log",
+    "compaction-past-last-stable": "opened a transaction.*compacted its log",
+    "coordinator-answers-early": "was cut off.*committed offsets.*became the coordinator",
+    "duplicate-acknowledged-early": "repetition.*not committed yet.*lost power with.*unsynced",
+    "epoch-led-twice": "lost power with.*unsynced.*the same epoch as before",
+    "follower-misses-tombstone": "lost power.*compacted its log",
+    "fsync-trap": "could not sync.*went on after the failed sync.*counted .* as synced",
+    "kafka-0.8": "only replica.*committed records .* alone.*lost power.*although it was not in sync",
+    "kafka-10101": "was killed with.*unsynced.*counted the log as durable.*lost power",
+    "kafka-10778": "could not sync.*went on after the failed sync.*counted .* as synced",
+    "kafka-12751": "to change the in-sync set.*was not let back",
+    "kafka-13916": "joined the in-sync set.*although it was fenced",
+    "kafka-14154": "still led in term.*FENCED_LEADER_EPOCH",
+    "kafka-14402": "held back.*PrepareAbort.*opened a transaction",
+    "kafka-15489": "cut off from all voters.*still led in term.*was killed",
+    "kafka-16147": "was given.*committed offsets",
+    "kafka-16352": "held back.*stopped being the coordinator",
+    "kafka-16541": "began to lead.*lost power.*counted .* as synced",
+    "kafka-17754": "lost packets.*PrepareAbort.*committed the transaction",
+    "kafka-5600": "was killed.*became the coordinator.*fetched its group's offsets",
+    "kafka-6119": "stood still.*PrepareAbort.*committed the transaction",
+    "kafka-6683": "took back what it had appended.*repetition",
+    "kafka-7415": "leader-without-its-epoch.*began to lead.*stuck at offset",
+    "kafka-7786": "FENCED_LEADER_EPOCH.*when it followed in epoch.*stuck at offset",
+    "kafka-7866": "took back what it had appended.*counted .* as synced",
+    "kafka-8400": "could not read.*still counted as in sync",
+    "kafka-9801": "was killed.*began generation",
+    "kip-101": "its own high watermark.*began to lead.*without .* committed",
+    "kip-279": "began to lead.*began to lead.*cut .* off its log",
+    "kip-903": "lost its disk.*joined the in-sync set[^;]*without .* committed",
+    "kip-966": "only replica.*lost power with.*unsynced.*began to lead[^;]*without .* committed",
+    "late-marker": "lost packets.*ended the transaction.*aborted the transaction",
+    "prepare-not-resumed": "Prepare.*lost power.*became the coordinator",
+    "raft-figure-8": "of the older term.*without the committed entry",
+    "raft-single-server-change": "changed the voters[^;]*before it had committed.*without the committed entry",
+    "raft-vote-not-persisted": "lost power.*had forgotten term",
+    "read-past-last-stable": "opened a transaction.*read .*aborted the transaction",
+    "redpanda-17731": "held back.*asked to truncate",
+    "redpanda-3039": "began to lead.*as out of order",
+    "redpanda-6018": "opened a transaction.*was killed.*became the coordinator",
+    "sync-credited-with-later-writes": "lost power.*counted .* as synced",
+    "tombstone-dropped-early": "sent .*compacted its log",
+    "unstable-offset-served": "stood still.*expelled.*committed the transaction.*committed the transaction",
+}
+
+
+def wrong_with_chain_of(room):
+    seed = failing_seed(program, room.by_hand(), room.rule, most=300)
+    if seed is None:
+        return f"{room.name}: its scenario in bench/shrink/by_hand.toml does not fail"
+    chain = ask(program, "why", *room.by_hand(), "--seed", seed, "--rule", room.rule, "--budget", "0s")["explanation"]["chain"]
+    told = "; ".join(link["text"] for link in chain[:-1])
+    return None if re.search(CHAINS[room.name], told) and len(chain) <= 18 else f"{room.name}, seed {seed}: {told}"
+
+
+def call(status, *arguments):
+    ran = subprocess.run([program, *map(str, arguments)], capture_output=True, text=True)
+    assert ran.returncode == status, f"{arguments}: status {ran.returncode}, not {status}\n{ran.stdout}\n{ran.stderr}"
+    return ran.stdout
+
+
+with tempfile.TemporaryDirectory() as name:
+    os.chdir(name)
+    failure = [MUSEUM / "kafka-7866.toml", "--set", "expect={}", "--set", "duration=5s"]
+    assert "Shrunk" not in call(1, "run", *failure, "--no-shrink")
+    said = call(1, "run", *failure, "--out", "found")
+    assert re.search(r"(?s)Shrunk from seed 1 .*: 1 of \d+ faults.*Why .*had a full disk.*before shrinking", said), said
+    folder = pathlib.Path("found/kafka-7866-seed-1")
+    assert (folder / "scenario.toml").read_text().count("[[fault]]") == 1
+    assert "event for event" in call(0, "run", folder / "report.html")
+
+    said = call(0, "why", folder, "--futures", "5")
+    assert re.search(r"(?s)necessary +0/5 +disk full.*necessary +0/5 +exhibit.*<- decided here.*Why ", said), said
+    assert json.loads((folder / "report.json").read_text())["explanation"]["curve"][0]["calm"]["runs"] == 5
+    call(1, "why", *failure, "--set", "exhibit=[]")
+    call(1, "why", folder, "--rule", "G1a")
+    call(2, "why", "nowhere")
+
+rooms = {room.name: room for room in all_rooms()}
+with concurrent.futures.ThreadPoolExecutor(2) as pool:
+    wrong = [one for one in pool.map(wrong_with_chain_of, (rooms[name] for name in CHAINS)) if one]
+assert not wrong, "\n".join(wrong)
