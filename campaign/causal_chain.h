@@ -10,6 +10,7 @@
 namespace faultline::campaign {
 
 /// `decided`: what the futures of the run have shown, if they were run.
-std::vector<reports::Cause> causal_chain(const Testimony& testimony, const Breach& breach, std::optional<reports::Decision> decided);
+std::vector<reports::Cause> causal_chain(const Testimony& testimony, const Breach& breach,
+                                         std::optional<reports::Decision> decided);
 
 }  // namespace faultline::campaign

@@ -30,7 +30,9 @@ std::vector<std::string> fault_rates(const trial::Scenario& drawn) {
   std::map<std::string_view, int> counts;
   for (const trial::FaultSpec& fault : drawn.faults) ++counts[trial::info_of(fault.kind).name];
   std::vector<std::string> rates;
-  for (const auto& [kind, count] : counts) rates.push_back(fmt::format("{} {} (every {:.1f} s)", count, kind, std::chrono::duration<double>(drawn.duration / count).count()));
+  for (const auto& [kind, count] : counts)
+    rates.push_back(
+        fmt::format("{} {} (every {:.1f} s)", count, kind, std::chrono::duration<double>(drawn.duration / count).count()));
   return rates;
 }
 
@@ -40,7 +42,10 @@ std::string live_partition(const Glance::Partition& partition) {
   for (const Glance::Replica& replica : partition.replicas) {
     if (replica.broker == partition.leader) continue;
     const bool in_sync = replica.standing == Glance::Standing::in_sync;
-    text += fmt::format("; broker-{} {}", replica.broker, in_sync ? "in sync" : replica.role == Glance::Role::down ? "down" : "lags");
+    text += fmt::format("; broker-{} {}", replica.broker,
+                        in_sync                              ? "in sync"
+                        : replica.role == Glance::Role::down ? "down"
+                                                             : "lags");
     if (replica.standing == Glance::Standing::eligible) text += ", eligible";
     if (replica.role == Glance::Role::leader) text += ", believes that it leads";
   }
@@ -56,12 +61,17 @@ std::string live_list(const std::set<std::string>& items, std::string_view if_no
 std::string seed_head(const trial::Scenario& scenario, std::uint64_t seed) {
   const trial::Scenario drawn = trial::draw(scenario, seed).scenario;
   std::vector<std::string> topics;
-  for (const trial::Topic& topic : drawn.topics) topics.push_back(fmt::format("{} (partitions {}, replicas {})", topic.name, topic.partitions.low, trial::replication_of(drawn, topic)));
+  for (const trial::Topic& topic : drawn.topics)
+    topics.push_back(
+        fmt::format("{} (partitions {}, replicas {})", topic.name, topic.partitions.low, trial::replication_of(drawn, topic)));
   std::vector<std::string> settings;
   for (const auto& [key, value] : drawn.cluster.config) settings.push_back(key + "=" + value.text);
   if (drawn.buggify) settings.emplace_back("buggify");
   if (drawn.random_schedule) settings.emplace_back("random_schedule");
-  return fmt::format("seed {} of {} drew, for {}:\n", seed, drawn.name, trial::format_duration(drawn.duration)) + head_lines("brokers", trial::broker_names(drawn)) + head_lines("voters", trial::voter_names(drawn)) + head_lines("topics", topics) + head_lines("clients", trial::client_names(drawn)) + head_lines("settings", settings) + head_lines("faults", fault_rates(drawn));
+  return fmt::format("seed {} of {} drew, for {}:\n", seed, drawn.name, trial::format_duration(drawn.duration)) +
+         head_lines("brokers", trial::broker_names(drawn)) + head_lines("voters", trial::voter_names(drawn)) +
+         head_lines("topics", topics) + head_lines("clients", trial::client_names(drawn)) + head_lines("settings", settings) +
+         head_lines("faults", fault_rates(drawn));
 }
 
 std::string LiveView::changes(const Glance& glance) {
@@ -77,7 +87,9 @@ std::string LiveView::changes(const Glance& glance) {
     if (server.leads) leaders.insert(fmt::format("{} leads in term {}", server.name, server.term));
   }
   std::set<std::string> faults;
-  for (const Glance::Fault& fault : glance.faults) faults.insert(fmt::format("{} {}{}", trial::info_of(fault.kind).name, fault.node, fault.peer.empty() ? "" : " | " + fault.peer));
+  for (const Glance::Fault& fault : glance.faults)
+    faults.insert(
+        fmt::format("{} {}{}", trial::info_of(fault.kind).name, fault.node, fault.peer.empty() ? "" : " | " + fault.peer));
   show("faults", live_list(faults, "none"));
   show("down", live_list(down, "none"));
   show("quorum", live_list(leaders, "no leader"));

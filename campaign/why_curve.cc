@@ -24,7 +24,8 @@ class Curve {
     std::vector<trial::Branch> branches;
     for (const auto& [at, point] : points_) {
       for (std::uint32_t i = point.calm.runs; i < futures; ++i) branches.push_back({at, i + 1, true});
-      for (std::uint32_t i = point.as_planned.runs; i < futures && at <= plan_.faults_until; ++i) branches.push_back({at, i + 1, false});
+      for (std::uint32_t i = point.as_planned.runs; i < futures && at <= plan_.faults_until; ++i)
+        branches.push_back({at, i + 1, false});
     }
     const std::vector<std::optional<bool>> failed = run_(branches);
     for (std::size_t i = 0; i < branches.size(); ++i) {

@@ -56,7 +56,11 @@ std::string origin_text(const campaign::Failure& failure) {
 
 std::string explained_json(const campaign::Failure& failure) {
   const auto summary = nlohmann::ordered_json::parse(reports::summary_json({.explanation = failure.explanation}));
-  const nlohmann::ordered_json json{{"origin", failure.origin}, {"needs", failure.needs}, {"scenario", trial::write_scenario(failure.scenario)}, {"seed", failure.seed}, {"explanation", summary.at("explanation")}};
+  const nlohmann::ordered_json json{{"origin", failure.origin},
+                                    {"needs", failure.needs},
+                                    {"scenario", trial::write_scenario(failure.scenario)},
+                                    {"seed", failure.seed},
+                                    {"explanation", summary.at("explanation")}};
   return json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
 }
 
@@ -70,22 +74,28 @@ ExitCode why(const WhyOptions& options) {
 
   // The reader of a page asks about the run that it shows.
   const bool was_shrunk = !asked->needs.empty();
-  const Result<campaign::Failure> failure = investigate(*asked, {.jobs = options.jobs, .budget = Duration(options.budget_ns), .futures = options.futures}, !options.no_shrink && !was_shrunk);
+  const Result<campaign::Failure> failure =
+      investigate(*asked, {.jobs = options.jobs, .budget = Duration(options.budget_ns), .futures = options.futures},
+                  !options.no_shrink && !was_shrunk);
   if (!failure) {
-    return give_up_why(fmt::format("seed {}: {}", asked->seed, failure.error().detail), failure.error() == Errc::not_found ? ExitCode::failed : ExitCode::internal);
+    return give_up_why(fmt::format("seed {}: {}", asked->seed, failure.error().detail),
+                       failure.error() == Errc::not_found ? ExitCode::failed : ExitCode::internal);
   }
   const reports::Explanation& explanation = failure->explanation;
   if (options.json) {
     fmt::print("{}\n", explained_json(*failure));
   } else {
-    fmt::print("{}{} experiments with seed {}{}.\n\n{}", explanation.complete && !failure->origin.empty() ? failure->origin + "\n" : origin_text(*failure), explanation.runs, failure->seed,
-               explanation.complete ? "" : "; stopped before the end (--budget)", reports::explanation_text(explanation));
+    fmt::print("{}{} experiments with seed {}{}.\n\n{}",
+               explanation.complete && !failure->origin.empty() ? failure->origin + "\n" : origin_text(*failure),
+               explanation.runs, failure->seed, explanation.complete ? "" : "; stopped before the end (--budget)",
+               reports::explanation_text(explanation));
   }
   // An artifact gets the explanation if it is of the same run, and poorer in nothing.
   const bool updates = explanation.complete && failure->build == reports::assets::build && options.rule.empty();
   const std::string folder = options.out.empty() && updates ? failure->folder : options.out;
   if (folder.empty()) return ExitCode::ok;
-  if (const Result<> written = campaign::write_artifact(folder, *failure); !written) return give_up_why(written.error().detail, ExitCode::internal);
+  if (const Result<> written = campaign::write_artifact(folder, *failure); !written)
+    return give_up_why(written.error().detail, ExitCode::internal);
   fmt::print(options.json ? stderr : stdout, "\nreport: {}/report.html\n", folder);
   return ExitCode::ok;
 }

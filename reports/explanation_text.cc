@@ -67,7 +67,8 @@ std::string chain_text(const Explanation& explanation) {
 }
 
 std::string explanation_text(const Explanation& explanation) {
-  return fmt::format("{}{}Why {}:\n{}", parts_text(explanation), curve_text(explanation), explanation.rule, chain_text(explanation));
+  return fmt::format("{}{}Why {}:\n{}", parts_text(explanation), curve_text(explanation), explanation.rule,
+                     chain_text(explanation));
 }
 
 }  // namespace faultline::reports

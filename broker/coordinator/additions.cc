@@ -59,7 +59,8 @@ AdditionResult decide_addition(txn::Transactions& machine, Step& step, const Add
 }
 
 AdditionResult take_addition(Shard& shard, const Addition& addition) {
-  Outcome<AdditionResult> result = shard.step<txn::Transactions>([&](txn::Transactions& machine, Step& step) { return decide_addition(machine, step, addition); });
+  Outcome<AdditionResult> result = shard.step<txn::Transactions>(
+      [&](txn::Transactions& machine, Step& step) { return decide_addition(machine, step, addition); });
   return result ? *std::move(result) : same_for_all(addition, result.error());
 }
 
@@ -95,7 +96,8 @@ std::vector<AdditionResult> TransactionCoordinator::add(std::span<const Addition
   const Time deadline = after(host_.env.clock.now(), additions.size() > 1 ? shared_patience_with_commits : host_.commit_timeout);
   for (std::size_t i = 0; i < additions.size(); ++i) {
     if (shards[i] == nullptr) continue;
-    if (const Outcome<> certain = wait_until_certain(*shards[i], results[i], deadline); !certain) results[i] = same_for_all(additions[i], certain);
+    if (const Outcome<> certain = wait_until_certain(*shards[i], results[i], deadline); !certain)
+      results[i] = same_for_all(additions[i], certain);
   }
   return results;
 }

@@ -68,7 +68,8 @@ class Courier {
   void drive(Destination& to, Route route) {
     while (!to.queue.empty()) {
       std::vector<Item> batch;
-      for (; !to.queue.empty() && batch.size() < batch_items_max; to.queue.pop_front()) batch.push_back(std::move(to.queue.front()));
+      for (; !to.queue.empty() && batch.size() < batch_items_max; to.queue.pop_front())
+        batch.push_back(std::move(to.queue.front()));
       carry_(route, batch);
       if (batch.size() == batch_items_max) give_way();
     }

@@ -64,7 +64,8 @@ std::vector<Outcome<TransactionGuard>> Enlister::enlist(const TransactionClaim& 
   }
 }
 
-std::vector<Outcome<TransactionGuard>> Enlister::enlist_once(const TransactionClaim& claim, std::span<Partition* const> partitions) {
+std::vector<Outcome<TransactionGuard>> Enlister::enlist_once(const TransactionClaim& claim,
+                                                             std::span<Partition* const> partitions) {
   if (claim.transactional_id.size() > txn::transactional_id_bytes_max) {
     return std::vector<Outcome<TransactionGuard>>(partitions.size(), Refusal(ErrorCode::invalid_producer_id_mapping));
   }
@@ -120,7 +121,8 @@ void Enlister::carry(Route route, const std::vector<std::shared_ptr<Question>>& 
   const Time deadline = after(host_.env.clock.now(), enlisting_timeout);
   std::vector<AdditionResult> results;
   if (const auto connection = host_.connect(route, deadline)) {
-    if (auto response = (*connection)->call(request, {.deadline = deadline})) results = std::move(response->results_by_transaction);
+    if (auto response = (*connection)->call(request, {.deadline = deadline}))
+      results = std::move(response->results_by_transaction);
   }
   for (std::size_t i = 0; i < open.size(); ++i) {
     if (results.size() == open.size()) open[i]->result = std::move(results[i]);

@@ -32,7 +32,8 @@ WriteTxnMarkersRequest::Marker marker_for(const txn::Decision& decision, std::in
           .decision_offset = transaction.bumped ? -1 : decision.offset};
 }
 
-client::ClientResult<WriteTxnMarkersResponse> ask_leader(const TransactionHost& host, Route route, const WriteTxnMarkersRequest& request) {
+client::ClientResult<WriteTxnMarkersResponse> ask_leader(const TransactionHost& host, Route route,
+                                                         const WriteTxnMarkersRequest& request) {
   if (route.broker == host.replicas.broker_id()) return write_markers(host, request, MarkersFrom::coordinator);
   const Time deadline = after(host.env.clock.now(), marker_request_timeout);
   const std::shared_ptr<client::Connection> connection = TRY(host.connect(route, deadline));
@@ -80,7 +81,8 @@ void MarkerSender::send_decided(const std::shared_ptr<Shard>& shard) {
       const std::size_t count = decision.transaction.partitions.size();
       const auto delivery = std::make_shared<Delivery>(Delivery{shard, shard->epoch(), std::move(decision), count});
       pending_[delivery->decision.transactional_id] = delivery;
-      for (const TopicPartition& partition : delivery->decision.transaction.partitions) route({delivery, &partition}, first_attempts_);
+      for (const TopicPartition& partition : delivery->decision.transaction.partitions)
+        route({delivery, &partition}, first_attempts_);
     }
   }
 }
@@ -98,7 +100,8 @@ bool MarkerSender::is_wanted(const Parcel& parcel) {
 void MarkerSender::route(const Parcel& parcel, Courier<Parcel>& courier) {
   if (!is_wanted(parcel)) return;
   const metadata::TopicImage* topic = host_.image.topic(parcel.partition->topic);
-  const metadata::PartitionRecord* record = topic == nullptr ? nullptr : host_.image.partition(topic->id, parcel.partition->partition);
+  const metadata::PartitionRecord* record =
+      topic == nullptr ? nullptr : host_.image.partition(topic->id, parcel.partition->partition);
   // The topic was deleted: a coordinator's metadata are newer than those with which its predecessors added the partition.
   if (record == nullptr) return delivered(parcel);
   if (record->leader == replication::no_broker) return retry_later(parcel);
@@ -109,7 +112,8 @@ void MarkerSender::carry(Route route, const std::vector<Parcel>& parcels) {
   WriteTxnMarkersRequest request;
   const Delivery* last = nullptr;
   for (const auto& [delivery, partition] : parcels) {
-    if (std::exchange(last, delivery.get()) != delivery.get()) request.markers.push_back(marker_for(last->decision, last->coordinator_epoch));
+    if (std::exchange(last, delivery.get()) != delivery.get())
+      request.markers.push_back(marker_for(last->decision, last->coordinator_epoch));
     auto& topics = request.markers.back().topics;
     if (topics.empty() || topics.back().name != partition->topic) topics.push_back({partition->topic, {}});
     topics.back().partition_indexes.push_back(partition->partition);

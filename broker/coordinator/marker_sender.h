@@ -49,7 +49,7 @@ class MarkerSender {
   const TransactionHost& host_;
   TaskGroup& tasks_;
   // Volatile.
-  std::vector<const Shard*> collecting_;  // a fiber waits for the commit of their decisions
+  std::vector<const Shard*> collecting_;                      // a fiber waits for the commit of their decisions
   std::map<std::string, std::shared_ptr<Delivery>> pending_;  // by transactional id
   std::vector<Parcel> failed_;
   Courier<Parcel> first_attempts_;

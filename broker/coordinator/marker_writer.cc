@@ -66,7 +66,8 @@ protocol::WriteTxnMarkersResponse write_markers(const TransactionHost& host, con
       }
     }
   }
-  const Time deadline = after(host.env.clock.now(), from == MarkersFrom::coordinator ? marker_commit_patience : host.commit_timeout);
+  const Time deadline =
+      after(host.env.clock.now(), from == MarkersFrom::coordinator ? marker_commit_patience : host.commit_timeout);
   for (const auto& [appended, code] : waiting) {
     const Outcome<> committed = appended.partition->wait_committed(appended.ticket, acks_all, deadline);
     if (!committed) *code = committed.error().code;

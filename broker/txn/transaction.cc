@@ -14,7 +14,8 @@ namespace {
 using codec::field;
 using codec::tagged;
 
-constexpr std::array<std::string_view, 8> state_names{"Empty", "Ongoing", "PrepareCommit", "PrepareAbort", "CompleteCommit", "CompleteAbort", "Dead", "PrepareEpochFence"};
+constexpr std::array<std::string_view, 8> state_names{"Empty",          "Ongoing",       "PrepareCommit", "PrepareAbort",
+                                                      "CompleteCommit", "CompleteAbort", "Dead",          "PrepareEpochFence"};
 
 constexpr std::int16_t key_type = 0;
 constexpr codec::Version flexible_value = 1;
@@ -48,8 +49,9 @@ struct LogValue {
   template <class Self>
   static constexpr auto fields() {
     return std::tuple(field("producer_id", &Self::producer_id), field("producer_epoch", &Self::producer_epoch),
-                      field("timeout_ms", &Self::timeout_ms), field("status", &Self::status), field("partitions", &Self::partitions),
-                      field("last_update_ms", &Self::last_update_ms), field("start_ms", &Self::start_ms),
+                      field("timeout_ms", &Self::timeout_ms), field("status", &Self::status),
+                      field("partitions", &Self::partitions), field("last_update_ms", &Self::last_update_ms),
+                      field("start_ms", &Self::start_ms),
                       field("previous_producer_id", &Self::previous_producer_id, tagged(0, flexible_value)),
                       field("next_producer_id", &Self::next_producer_id, tagged(1, flexible_value)),
                       field("client_transaction_version", &Self::client_transaction_version, tagged(2, flexible_value)),

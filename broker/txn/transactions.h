@@ -28,8 +28,8 @@ using coordinator::Step;
 
 /// What all machines of one broker share.
 struct Commons {
-  Duration timeout_max{};    // transaction.max.timeout.ms
-  Duration id_expiration{};  // transactional.id.expiration.ms
+  Duration timeout_max{};              // transaction.max.timeout.ms
+  Duration id_expiration{};            // transactional.id.expiration.ms
   std::int64_t bytes_max = INT64_MAX;  // transaction.coordinator.max.bytes
   Exhibits exhibits{};
   std::int64_t bytes = 0;

@@ -37,7 +37,9 @@ State state_of(const Glance::Partition& partition) {
   std::set<State> members;
   for (const Glance::Replica& replica : partition.replicas) {
     const Glance::Replica& measure = is_led && replica.role != Glance::Role::down ? *leader : replica;
-    members.insert(hash_of({static_cast<int>(replica.standing), static_cast<int>(replica.role), replica.proposes, replica.broker == partition.leader, replica.leader_epoch == partition.leader_epoch, compared(replica.last_epoch, measure.last_epoch), replica.log_end > measure.log_end}));
+    members.insert(hash_of({static_cast<int>(replica.standing), static_cast<int>(replica.role), replica.proposes,
+                            replica.broker == partition.leader, replica.leader_epoch == partition.leader_epoch,
+                            compared(replica.last_epoch, measure.last_epoch), replica.log_end > measure.log_end}));
   }
   return state_of_members(members);
 }
@@ -48,7 +50,8 @@ State quorum_state_of(const Glance& glance) {
   std::set<State> members;
   for (const Glance::Server& server : glance.servers) {
     if (!server.votes && !server.leads) continue;
-    members.insert(hash_of({server.votes, server.leads, server.term == term, compared(server.last_term, term - 1), server.uncommitted > 0}));
+    members.insert(
+        hash_of({server.votes, server.leads, server.term == term, compared(server.last_term, term - 1), server.uncommitted > 0}));
   }
   return state_of_members(members);
 }

@@ -13,7 +13,8 @@
 namespace faultline::hunt {
 
 /// Shrinks and explains `failure` as far as `why` allows, writes its artifact, and notes in `cause` where. `program`: for the command that repeats it. Errors: io_error.
-Result<> report_cause(const std::filesystem::path& folder, const std::string& program, Cause& cause, const Attempt& failure, campaign::WhyOptions why);
+Result<> report_cause(const std::filesystem::path& folder, const std::string& program, Cause& cause, const Attempt& failure,
+                      campaign::WhyOptions why);
 
 /// Writes hunt.json and index.html. Errors: io_error.
 Result<> save_tally(const std::filesystem::path& folder, const Tally& tally);

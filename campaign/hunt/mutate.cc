@@ -83,7 +83,9 @@ class Mutation {
 
   // Later faults may repair what a rare state has broken, before a check sees it.
   void thin_out() {
-    std::erase_if(child_.faults, [&](const trial::FaultSpec& fault) { return fault.at.low > near_ && is_of_family(fault) && random_.chance({1, 2}); });
+    std::erase_if(child_.faults, [&](const trial::FaultSpec& fault) {
+      return fault.at.low > near_ && is_of_family(fault) && random_.chance({1, 2});
+    });
   }
 
   const trial::Scenario& ground_;
@@ -95,7 +97,8 @@ class Mutation {
 
 }  // namespace
 
-Attempt mutate(const trial::Scenario& ground, const Attempt& parent, Duration near, std::span<const Mark> marks, RandomStream& random) {
+Attempt mutate(const trial::Scenario& ground, const Attempt& parent, Duration near, std::span<const Mark> marks,
+               RandomStream& random) {
   Mutation mutation(ground, parent.scenario, near, random);
   for (std::int64_t left = random.between(1, mutation_steps_max); left > 0; --left) mutation.step(marks);
   return {trial::draw(mutation.child(), parent.seed).scenario, parent.seed};

@@ -29,6 +29,7 @@ Attempt draw_priorities(const trial::Scenario& ground, std::uint64_t seed);
 
 /// `parent` with other faults around the time `near`; some wait for one of `marks`. The seed stays, and so does the run up to the
 /// first change. Requires: `parent` comes from `ground`.
-Attempt mutate(const trial::Scenario& ground, const Attempt& parent, Duration near, std::span<const Mark> marks, RandomStream& random);
+Attempt mutate(const trial::Scenario& ground, const Attempt& parent, Duration near, std::span<const Mark> marks,
+               RandomStream& random);
 
 }  // namespace faultline::hunt

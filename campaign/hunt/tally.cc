@@ -53,7 +53,8 @@ Result<Tally> tally_from_json(std::string_view text) {
     Tally tally = nlohmann::json::parse(text).get<Tally>();
     for (const Cause& cause : tally.causes) {
       if (cause.symptoms.empty()) return Error(Errc::malformed, "a cause has no symptoms");
-      if ((cause.folder + cause.rule).find_first_of("/.") != std::string::npos) return Error(Errc::malformed, "a cause names a path");
+      if ((cause.folder + cause.rule).find_first_of("/.") != std::string::npos)
+        return Error(Errc::malformed, "a cause names a path");
     }
     return tally;
   } catch (const nlohmann::json::exception& error) {

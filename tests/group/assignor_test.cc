@@ -37,7 +37,8 @@ void require_one_subscriber_each(const AssignmentProblem& problem, const std::ve
     for (std::uint32_t index = 0; index < problem.partition_counts[topic]; ++index) left.insert({topic, index});
   }
   for (std::size_t member = 0; member < shares.size(); ++member) {
-    for (const NumberedPartition& partition : shares[member]) REQUIRE((subscribes(problem, member, partition.topic) && left.erase(partition) == 1));
+    for (const NumberedPartition& partition : shares[member])
+      REQUIRE((subscribes(problem, member, partition.topic) && left.erase(partition) == 1));
   }
   REQUIRE(left.empty());
 }
@@ -62,7 +63,8 @@ TEST_CASE("assignors: each partition gets one subscriber, and no chain of moves 
         REQUIRE(shares[reached[i]].size() + 1 >= shares[giver].size());
         for (std::size_t taker = 0; taker < shares.size(); ++taker) {
           const auto wanted = [&](NumberedPartition partition) { return subscribes(problem, taker, partition.topic); };
-          if (std::ranges::count(reached, taker) == 0 && std::ranges::any_of(shares[reached[i]], wanted)) reached.push_back(taker);
+          if (std::ranges::count(reached, taker) == 0 && std::ranges::any_of(shares[reached[i]], wanted))
+            reached.push_back(taker);
         }
       }
     }

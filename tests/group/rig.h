@@ -59,7 +59,8 @@ struct Rig {
   std::unique_ptr<GroupMachine> checked_replay();
 
   /// With a session of 10 s and a rebalance timeout of 20 s.
-  static protocol::JoinGroupRequest join_request(const std::string& id = "", const InstanceId& instance = {}, const Names& topics = {"t"}, const std::vector<int>& owned = {});
+  static protocol::JoinGroupRequest join_request(const std::string& id = "", const InstanceId& instance = {},
+                                                 const Names& topics = {"t"}, const std::vector<int>& owned = {});
   Ticket join(const protocol::JoinGroupRequest& request = join_request(), codec::Version version = 3);
   /// `shares`: partitions of "t".
   Ticket sync(const std::string& id, int generation, const std::map<std::string, std::vector<int>>& shares = {});

@@ -16,7 +16,8 @@ cluster.brokers = 3
 topic = [{ name = "orders" }, { name = "idle" }]
 producer = [{ name = "writer", topics = ["orders"], every = "40ms", batch = 2, in_flight = 20 }]
 consumer = [{ name = "reader", topics = ["orders"] }]
-property = [{)" + property + "}]\n" + (fault.empty() ? "" : "fault = [{at = '1s', " + fault + "}]"));
+property = [{)" + property +
+                    "}]\n" + (fault.empty() ? "" : "fault = [{at = '1s', " + fault + "}]"));
   return given.problems.empty() ? keeps_all_rules(trial::run_trial(given.scenario, 1)).complaint : given.problems;
 }
 

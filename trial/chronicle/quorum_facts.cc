@@ -23,11 +23,13 @@ void QuorumFacts::started(const std::string& node) {
 }
 
 void QuorumFacts::ended(const std::string& node) {
-  if (std::exchange(nodes_[node].leads, false)) tell_({Fact::Kind::circumstance, Fact::Scope::quorum, node, {}, " as the active controller"});
+  if (std::exchange(nodes_[node].leads, false))
+    tell_({Fact::Kind::circumstance, Fact::Scope::quorum, node, {}, " as the active controller"});
 }
 
 void QuorumFacts::look(const std::string& node, const raft::Core& core) {
-  const Seen before = std::exchange(nodes_[node], {core.term(), core.log().last(), core.commit_index(), core.voters().size(), core.leads()});
+  const Seen before =
+      std::exchange(nodes_[node], {core.term(), core.log().last(), core.commit_index(), core.voters().size(), core.leads()});
   if (core.is_voter()) look_at_losses(node, core, before);
   if (core.leads()) look_at_leader(node, core, before);
   if (before.leads && !core.leads()) tell_({Fact::Kind::routine, Fact::Scope::quorum, node, {}, "stopped leading the quorum"});
@@ -37,11 +39,15 @@ void QuorumFacts::look(const std::string& node, const raft::Core& core) {
 
 void QuorumFacts::look_at_losses(const std::string& node, const raft::Core& core, const Seen& before) const {
   if (core.term() < before.term) {
-    say(true, node, fmt::format("came back in term {}, and had forgotten term {} and any vote in it", core.term().value(), before.term.value()));
+    say(true, node,
+        fmt::format("came back in term {}, and had forgotten term {} and any vote in it", core.term().value(),
+                    before.term.value()));
   }
   if (before.restarted || !lacks_entry(core, before.last)) return;
   const bool committed = core.log().last().index < before.commit || before.last == committed_;
-  say(committed, node, fmt::format("cut the metadata log, which had reached entry {} of term {}{}", before.last.index.value(), before.last.term.value(), committed ? ", and lost committed entries" : ""));
+  say(committed, node,
+      fmt::format("cut the metadata log, which had reached entry {} of term {}{}", before.last.index.value(),
+                  before.last.term.value(), committed ? ", and lost committed entries" : ""));
 }
 
 void QuorumFacts::look_at_leader(const std::string& node, const raft::Core& core, const Seen& before) const {
@@ -57,10 +63,14 @@ void QuorumFacts::look_at_leader(const std::string& node, const raft::Core& core
   const raft::Term committed = core.log().term_at(core.commit_index()).value_or(core.term());
   const bool unproven = committed != core.term();
   if (unproven && core.commit_index() > before.commit) {
-    say(true, node, fmt::format("called entry {} of the older term {} committed, in term {}", core.commit_index().value(), committed.value(), term));
+    say(true, node,
+        fmt::format("called entry {} of the older term {} committed, in term {}", core.commit_index().value(), committed.value(),
+                    term));
   }
   if (core.voters().size() != before.voters) {
-    say(unproven, node, fmt::format("changed the voters from {} to {}{}", before.voters, core.voters().size(), unproven ? ", before it had committed an entry of its term" : ""));
+    say(unproven, node,
+        fmt::format("changed the voters from {} to {}{}", before.voters, core.voters().size(),
+                    unproven ? ", before it had committed an entry of its term" : ""));
   }
 }
 

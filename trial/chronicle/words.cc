@@ -60,7 +60,9 @@ std::string in_seconds(Duration time) {
   return text + " s";
 }
 
-std::string counted(std::int64_t count, std::string_view noun) { return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s"); }
+std::string counted(std::int64_t count, std::string_view noun) {
+  return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
+}
 
 std::string listed(const std::vector<std::string>& names) {
   std::string text;
@@ -73,6 +75,8 @@ std::string peer_text(const std::string& peer) {
   return peer == "servers" ? "all other servers" : peer;
 }
 
-std::string suffered(const FaultSpec& fault) { return verb_of(fault) + (fault.lasts ? " for " + in_seconds(fault.lasts->low) : ""); }
+std::string suffered(const FaultSpec& fault) {
+  return verb_of(fault) + (fault.lasts ? " for " + in_seconds(fault.lasts->low) : "");
+}
 
 }  // namespace faultline::trial

@@ -12,12 +12,14 @@ Outcome<txn::Producer> init_producer(Broker& broker, const protocol::InitProduce
     return txn::Producer{id, 0};
   }
   if ((request.producer_id == -1) != (request.producer_epoch == -1)) return Refusal(ErrorCode::invalid_request);
-  return broker.transactions().init(*request.transactional_id, request.transaction_timeout_ms, {request.producer_id, request.producer_epoch});
+  return broker.transactions().init(*request.transactional_id, request.transaction_timeout_ms,
+                                    {request.producer_id, request.producer_epoch});
 }
 
 }  // namespace
 
-protocol::InitProducerIdResponse handle(HandlerContext context, const protocol::InitProducerIdRequest& request, protocol::Version version) {
+protocol::InitProducerIdResponse handle(HandlerContext context, const protocol::InitProducerIdRequest& request,
+                                        protocol::Version version) {
   constexpr protocol::Version fenced_since = 4;
   const Outcome<txn::Producer> producer = init_producer(context.broker, request);
   if (!producer) return {.error_code = known_to_producer(producer.error().code, version >= fenced_since), .producer_epoch = -1};
