@@ -482,3 +482,29 @@ TEST_CASE("thesis 3.10: only the leader can ask for an election, and only a vote
   removed.hear(2, 1, TimeoutNow());
   CHECK(removed.core().term() == Term(1));
 }
+
+TEST_CASE("thesis 9.6: a pre-vote does not count in the election") {
+  Talk talk(1, {});
+  talk.pass(2s);
+  talk.hear(2, 1, VoteReply{.kind = VoteKind::pre, .granted = true, .leader = {}});
+  talk.synced();
+  REQUIRE(talk.core().term() == Term(2));
+  talk.hear(3, 2, VoteReply{.kind = VoteKind::pre, .granted = true, .leader = {}});
+  CHECK_FALSE(talk.core().leads());
+}
+
+TEST_CASE("raft 7: a snapshot leaves the entries that follow it, and brings its voters where it replaces the log") {
+  Talk talk(1, {1, 1, 1});
+  const auto install = [&](Position last, const VoterSet& named) {
+    talk.hear(2, 1,
+              SnapshotChunk{.snapshot = {.last = last, .voters = named, .size_bytes = 1},
+                            .offset = 0,
+                            .data = Slice::copy_of("s"),
+                            .read_round = 0});
+    REQUIRE(talk.core().commit_index() == last.index);
+  };
+  install(at(1, 2), voters({1, 2, 3}));
+  CHECK(talk.core().log().last() == at(1, 4));
+  install(at(1, 9), voters({1, 2, 4}));
+  CHECK(talk.core().voters().contains(key(4)));
+}

@@ -160,3 +160,14 @@ TEST_CASE("raft 7: a snapshot of which nothing arrives gives way to a newer one"
   }
   CHECK(sent == std::vector{Index(2), Index(2), Index(3), Index(3)});
 }
+
+TEST_CASE("thesis 4.2.1: an observer that answers at once, but lacks committed entries, is not made a voter") {
+  Talk talk(1, {});
+  const int term = lead(talk);
+  const AddVoter add{.voter = {key(9), ""}};
+  talk.hear(9, term, Observe{.last = at(0, 0)});
+  CHECK(asked(talk, add) == Refusal::not_caught_up);
+  talk.step(ReadIndex{.id = 1});
+  talk.hear(9, term, AppendAccepted{.received = Index(1), .durable = Index(1), .read_round = 1});
+  CHECK(asked(talk, add) == Refusal::not_caught_up);
+}
