@@ -14,8 +14,9 @@ using checkers::Outcome;
 using protocol::ErrorCode;
 
 constexpr Duration member_fetch_wait = 500ms;
-constexpr std::size_t catching_up_records = 500;  // of a poll
-constexpr int requests_of_a_call = 3;             // so many may time out before the call is given up
+constexpr Range<Duration> catching_up_pause{5ms, 20ms};  // a poll ends with a segment, which may hold few records
+constexpr std::size_t catching_up_records = 500;         // of a poll
+constexpr int requests_of_a_call = 3;                    // so many may time out before the call is given up
 
 // What coordinators and leaders say to a client that they have moved on without.
 bool is_fencing(ErrorCode code) {
@@ -152,7 +153,7 @@ void Member::stay(const Work& work) {
     if (polled->retrying.has_value()) note(*polled->retrying);
     for (const client::PartitionError& failed : polled->errors) recover(failed);
     work.process(polled->records);
-    rest(spec_.every);
+    rest(state_.stopping && !polled->records.empty() ? catching_up_pause : spec_.every);
   }
   note(consumer.leave(deadline()));
 }

@@ -60,6 +60,7 @@ class PipelineLoad {
   client::ProducerConfig producer_config() const {
     client::ProducerConfig config;
     config.cluster = state_.cluster_config(life_.node, spec_.request_timeout);
+    config.batch_bytes = 1024;  // a batch has to fit into a segment, and scenarios make those small
     config.delivery_timeout = config.block_max = std::max(spec_.delivery_timeout, spec_.request_timeout);
     return config;
   }
