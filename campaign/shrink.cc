@@ -48,7 +48,10 @@ class TrialRuns {
       if (signature_.matches(failures) && (!failing || place < *failing)) failing = place;
     };
     const auto enough = [&] { return options_.stop() || (failing && settled > *failing); };
+    const std::uint64_t runs_before = progress_.runs;
     run_all(candidates, rule() == failure::not_deterministic, take, enough);
+    // Workers may have run later candidates meanwhile. How many is chance, and a report should be the same each time.
+    if (failing) progress_.runs = runs_before + *failing + 1;
     return failing;
   }
 
