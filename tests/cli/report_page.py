@@ -81,8 +81,8 @@ def zoom_and_pan_move_the_view():
 
 def filters_take_away_what_they_name():
     browser.open(PAGE)
-    writer = re.search(r"writer-\d", " ".join(arrows()))[0]
-    for menu, value, sign in (("nodes", "broker-1", "broker-1 →"), ("clients", writer, f"{writer} →"),
+    writer = re.search(r"→ (writer-\d)", " ".join(arrows()))[1]
+    for menu, value, sign in (("nodes", "broker-1", "broker-1 →"), ("clients", writer, f"→ {writer}"),
                               ("partitions", "orders-0", "Produce: "), ("kinds", "Fetch", "Fetch: ")):
         before = arrows()
         assert any(sign in arrow for arrow in before), sign

@@ -16,12 +16,16 @@ LYING = """
 duration = "4s"
 [[topic]]
 name = "orders"
+[[topic]]
+name = "other"
 [[producer]]
 name = "writer"
+topics = ["orders"]
 count = 2
 every = "20ms"
 [[consumer]]
 name = "reader"
+topics = ["other"]  # a record that it had read before the loss would be another reason, which shrinking keeps
 [chaos.pause]
 every = "1s"
 for = "100ms"

@@ -132,10 +132,10 @@ class OneBroker(unittest.TestCase):
             return self.client.call(74, 1, "<b>", [types], "ih[sb]", True)[1:]
 
         group, unsupported_version = 32, 35
-        self.create("listed")
+        self.create("resource")
         self.assertEqual(self.client.alter(group, "patient", ["consumer.session.timeout.ms", SET, "50000"]), 0)
         self.assertEqual(listed(group, BROKER, BROKER), [0, [["1", BROKER], ["patient", group]]])
-        self.assertIn(["listed", TOPIC], listed()[1])
+        self.assertIn(["resource", TOPIC], listed()[1])
         self.assertEqual(listed(TOPIC, 3), [unsupported_version, []])
 
     def test_names_of_internal_topics_are_reserved(self):
