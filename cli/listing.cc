@@ -16,7 +16,7 @@ using nlohmann::ordered_json;
 std::string dump_any_bytes(const ordered_json& json) { return json.dump(2, ' ', false, ordered_json::error_handler_t::replace); }
 
 std::string cell_text(const ordered_json& cell) {
-  if (cell.empty() || cell == "") return "-";
+  if (cell.empty() || (cell.is_string() && cell.get_ref<const std::string&>().empty())) return "-";
   if (cell.is_primitive()) {
     const std::string text = dump_any_bytes(cell);
     return cell.is_string() ? text.substr(1, text.size() - 2) : text;

@@ -57,7 +57,7 @@ void Partition::expect_again(const protocol::BatchView& batch) {
 Outcome<> Partition::admit_to_transaction(const protocol::BatchView& batch, protocol::Version produce_version,
                                           const TransactionGuard* guard) {
   if (guard == nullptr) return Refusal(ErrorCode::invalid_txn_state, "a transactional batch without a transactional id");
-  if (const Outcome<> holds = check_guard(*guard); !holds) {
+  if (Outcome<> holds = check_guard(*guard); !holds) {
     if (holds.error().code != ErrorCode::concurrent_transactions) return holds;
     return Refusal(ErrorCode::not_enough_replicas, holds.error().message);  // every client tries again after this code
   }

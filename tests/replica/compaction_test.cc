@@ -1,6 +1,6 @@
 // Replicas that compact at different times: followers that were away, unclean elections, and repairs.
-#include "../log/keyed_batches.h"
 #include "broker/log/compactor.h"
+#include "keyed_batches.h"
 #include "lone_partition.h"
 
 using namespace faultline;
