@@ -22,11 +22,15 @@ def measure(program, *options):
     return json.loads(done.stdout)
 
 
+def figure_of(said):
+    at_most = said["at_most_raws"] * said["raw"] if "at_most_raws" in said else said.get("at_most")
+    return Figure(said["name"], said["value"], said["unit"], at_most, at_least=said.get("at_least"))
+
+
 def compare(options):
     """Returns figures and notes."""
     ours = measure(options.program)
-    figures = {each["name"]: Figure(each["name"], each["value"], each["unit"], each.get("at_most"), at_least=each.get("at_least"))
-               for each in ours["figures"]}
+    figures = {each["name"]: figure_of(each) for each in ours["figures"]}
     if options.alone:
         return figures.values(), ours["notes"]
     try:
