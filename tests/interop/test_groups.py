@@ -35,6 +35,9 @@ class Groups(unittest.TestCase):
             self.addCleanup(members[-1].kill)
         return members
 
+    def describe(self, group):
+        return faultline(self.address, "group", "describe", group, "--json")
+
     def write(self):
         lines = "".join(f"{number}:{number}\n" for number in range(self.written, self.written + 100))
         kcat(self, "-P", "-t", "numbers", "-K:", stdin=lines.encode())
@@ -44,7 +47,7 @@ class Groups(unittest.TestCase):
         """In each group so many members have equal shares, and all records are committed."""
 
         def settled(client):
-            group = faultline(self.address, "group", "describe", client, "--json")
+            group = self.describe(client)
             shares = [len(member["assignment"].get("numbers", [])) for member in group["members"]]
             committed = all(row["member"] and row["lag"] == 0 for row in group["offsets"])
             return committed and shares == [PARTITIONS // members] * members
@@ -66,7 +69,9 @@ class Groups(unittest.TestCase):
         for crashing, leaving in zip(members, members[len(CLIENTS):]):
             crashing.kill()
             leaving.terminate()
-            leaving.wait(60)  # kcat commits a record that arrives after the signal, and does not print it
+        # kcat commits a record that arrives after the signal, and does not print it: so no record comes until it has left.
+        # Its exit is not awaited, since librdkafka 2.0 sometimes waits for its own threads for ever after it has left.
+        wait_until(lambda: not any(self.describe(client)["members"] for client in CLIENTS), "empty groups", seconds=60)
         self.join_each_group()
         self.expect_only_new_records_to_be_read(members=1)
 
