@@ -20,12 +20,12 @@ struct Failure {
   std::uint64_t seed = 1;
   std::string rule{};                   // to report on; empty: the worst that is not expected, or else the expected one
   std::string program = "faultline";    // as it was called
-  std::string command{};                // that repeats it; empty: the one that runs its page
+  std::string command{};                // repeats the failure; if empty, the report names `run report.html`
   std::vector<std::string> settings{};  // of the command line, which `scenario` has already
   std::string origin{};                 // in a sentence
   std::vector<std::string> needs{};
   reports::Explanation explanation{};
-  // Of one that was read from a page.
+  // Only a failure that was read from a page has the following.
   std::string folder{};  // of the artifact; empty for a page by itself
   std::string build{};
   std::string hash{};

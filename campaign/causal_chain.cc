@@ -170,7 +170,7 @@ class ChainMaker {
     return {};
   }
 
-  // The rules are ordered causes first: the first one that was broken earlier, on the same subject, is closest to the mistake.
+  // The table of rules lists causes first. The chain takes as its root the first rule that broke earlier on the same subject.
   const Breach* find_root() const {
     for (const Breach& root : testimony_.breaches) {
       if (root.rule == breach_.rule) break;

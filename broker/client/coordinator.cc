@@ -15,7 +15,7 @@ ClientResult<std::int32_t> Coordinator::find(Time deadline) {
   request.key = key_;
   request.key_type = static_cast<std::int8_t>(kind_);
   request.coordinator_keys = {key_};
-  // Asks the brokers in turn: one that is cut off from its cluster names the old coordinator for ever.
+  // The client asks the brokers in turn: a broker that is cut off from its cluster names the old coordinator for ever.
   ClientResult<protocol::FindCoordinatorResponse> answer = cluster_.call_next(informant_, request, {.deadline = deadline});
   if (!answer) {
     ClientError error = std::move(answer).error();

@@ -52,7 +52,7 @@ Plan plan_pass(const LogFacts& log, const Policy& policy, const Moment& moment) 
 bool may_join(const SegmentFacts& written, const SegmentFacts& next, std::int64_t segment_bytes, std::int64_t period_ms) {
   const bool dated = written.newest_ms >= 0 && next.newest_ms >= 0;
   if (dated && written.newest_ms / period_ms != next.newest_ms / period_ms) return false;
-  // A full segment fits behind nothing. Without some slack, a pass would leave a tiny file for each one that it has emptied.
+  // The compactor joins a small segment even with a full segment. Otherwise each emptied segment would stay as a tiny file.
   return written.bytes + next.bytes <= segment_bytes || written.bytes <= segment_bytes / 8;
 }
 

@@ -95,7 +95,7 @@ void ConsumerGroup::aim(ConsumerMember& member, Partitions target) {
   member.target = std::move(target);
 }
 
-/// The one that most members ask for; in a tie the broker's first.
+/// The group uses the assignor that most members ask for. The order of group.consumer.assignors decides a tie.
 std::string_view ConsumerGroup::assignor(const BrokerConfig& config) const {
   std::int64_t lead_of_range = 0;
   for (const auto& [id, member] : members_) {

@@ -1,5 +1,5 @@
 // The uniform assignor works in three passes. Members keep what they may keep. Each free partition goes to the subscriber that has
-// the fewest. Then partitions move from the member with the most, along a chain of members if need be, to one that has at least
+// the fewest. Then the assignor moves partitions from the fullest member, along a chain if need be, to a member with at least
 // two fewer. When no such chain is left the balance is the best possible (Harvey, Ladner, Lovász, Tamir: "Semi-matchings for
 // bipartite graphs and load balancing", 2006).
 #include <algorithm>

@@ -2,7 +2,7 @@
 // the place of the damaged ones (repair.h). Whole segments are replaced by the other replica's version of their offsets instead.
 //
 // The result must not have a record without the tombstone or the marker that belongs to it. So the copy covers the damaged
-// segment and reaches to the last one that this log has purged; and if the other replica has purged any of that, the copy begins
+// segment and reaches to the last segment that this log has purged. If the other replica has purged any of that, the copy begins
 // at the log start.
 #pragma once
 

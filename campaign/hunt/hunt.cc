@@ -31,7 +31,7 @@ struct Ground {
   std::uint64_t finished = 0;
   std::uint64_t events = 0;
 
-  /// The events of a run that has not told them: one that is still planned, or whose process died.
+  /// The hunt estimates the number of events for a run that is still planned, or whose process has died.
   std::uint64_t guess() const { return events_per_second * static_cast<std::uint64_t>(1 + scenario->duration / 1s); }
   /// In events, which unlike seconds are the same on every machine. A ground that promises times has few different runs, so its work counts several times.
   std::uint64_t work() const {
