@@ -1,10 +1,9 @@
 """Proves that the arrows between the folders are kept by the compiler, not by good intentions.
 
 The rules below are written down a second time, apart from the DEPS in the CMake files, so that a DEPS which allows too much is
-found. For every component and every folder that it must not see, a source which includes a header of that folder is given to the
-compiler with just the include folders of the component: it has to fail, and because the header is not found. One header
-speaks for its folder, since all headers of a folder are in one include root. As a control, the same source with a header of the
-component's own has to pass.
+found. The compiler gets just the include folders of a component, and is asked for a header of every folder that the component
+must not see: it must find none. One header speaks for its folder, since all headers of a folder are in one include root. As a
+control, it has to find a header of the component's own.
 
   forbidden_include.py --compiler CXX --source TREE --includes FILE   FILE: folder, TAB, include folders, a component a line
   forbidden_include.py --compiler CXX --self-test                     a component that sees too much, and one that sees nothing
@@ -56,12 +55,12 @@ def forbidden(folder, folders):
     return sorted(other for other in folders if other != folder and any(is_inside(other, start) for start in no))
 
 
-def compiles(compiler, folders, header):
-    """(whether a source with this one include gets through the preprocessor, what the compiler said)"""
+def visible(compiler, folders, headers):
+    """Those of `headers` that the compiler finds with these include folders."""
     flags = [flag for folder in folders for flag in ("-I", folder)]
-    run = subprocess.run([compiler, "-std=c++20", "-E", "-x", "c++", "-o", "/dev/null", *flags, "-"],
-                         input=f'#include "{header}"\n', capture_output=True, text=True, check=False)
-    return run.returncode == 0, run.stderr
+    source = "".join(f'#if __has_include("{header}")\n"{header}"\n#endif\n' for header in headers)
+    said = subprocess.check_output([compiler, "-std=c++20", "-E", "-P", "-x", "c++", *flags, "-"], input=source, text=True)
+    return re.findall(r'"(.*)"', said)
 
 
 def check(compiler, source, components):
@@ -69,18 +68,12 @@ def check(compiler, source, components):
     headers = {folder: sorted(path.relative_to(source).as_posix() for path in (source / folder).glob("*.h")) for folder, _ in components}
     tried, wrong = 0, []
     for folder, folders in components:
-        if headers[folder]:
-            passed, said = compiles(compiler, folders, headers[folder][0])
-            if not passed:
-                wrong.append(f"{folder} cannot include its own {headers[folder][0]}:\n{said}")
-        for other in forbidden(folder, headers):
-            for header in headers[other][:1]:
-                tried += 1
-                passed, said = compiles(compiler, folders, header)
-                if passed:
-                    wrong.append(f"{folder} can include {header}, but must not see {other}/")
-                elif not re.search(re.escape(header) + r".*(No such file|not found)", said):
-                    wrong.append(f"{folder} including {header} fails, but not because it is not found:\n{said}")
+        own = headers[folder][:1]
+        others = {headers[other][0]: other for other in forbidden(folder, headers) if headers[other]}
+        found = visible(compiler, folders, [*own, *others])
+        tried += len(others)
+        wrong += [f"{folder} cannot include its own {header}" for header in own if header not in found]
+        wrong += [f"{folder} can include {header}, but must not see {others[header]}/" for header in found if header in others]
     return tried, wrong
 
 
