@@ -99,11 +99,13 @@ std::vector<Finding> check_progress(const PartitionSnapshot& before, const Parti
   ENSURE(before.node == after.node);
   ENSURE(before.partition == after.partition);
   Replica replica(after);
-  if (before.incarnation == after.incarnation && after.high_watermark < before.high_watermark) {
+  // The watermark of an empty log is its start, and goes back with it.
+  const bool began_anew = before.must_start_over && after.log_start < before.log_start;
+  if (before.incarnation == after.incarnation && after.high_watermark < before.high_watermark && !began_anew) {
     replica.broken(anomaly::watermark_went_back, "the high watermark went from {} to {}", part::Offset{before.high_watermark},
                    part::Offset{after.high_watermark});
   }
-  if (after.log_start < before.log_start && !before.must_start_over) {
+  if (after.log_start < before.log_start && !began_anew) {
     replica.broken(anomaly::log_start_went_back, "the log start went from {} to {}", part::Offset{before.log_start},
                    part::Offset{after.log_start});
   }

@@ -84,8 +84,8 @@ TEST_CASE("log invariants: two states: the watermark may go back only over a res
 
 TEST_CASE("log invariants: an empty log may begin anew below its start only if it has no leader epoch") {
   PartitionSnapshot empty;
-  empty.log_start = empty.durable_end = empty.log_end = 12;
-  CHECK(check_progress(empty, PartitionSnapshot()).size() == 1);
+  empty.log_start = empty.high_watermark = empty.durable_end = empty.log_end = 12;
+  CHECK(check_progress(empty, PartitionSnapshot()).size() == 2);
   empty.must_start_over = true;
   CHECK(check_progress(empty, PartitionSnapshot()).empty());
 }
