@@ -8,6 +8,7 @@
 #include "base/random.h"
 #include "campaign/shrink_parts.h"
 #include "campaign/shrink_times.h"
+#include "campaign/shrink_walk.h"
 #include "trial/scenario_file.h"
 
 namespace faultline::campaign {
@@ -26,6 +27,15 @@ constexpr int trial_parts = 8;
 constexpr std::uint64_t most_tries_for_times = 4;
 // About so many runs are spent on one fault less, with other seeds, before anything else is made smaller.
 constexpr std::uint64_t runs_for_fewer_faults = 96;
+// A scenario with fewer faults is not worth the costly ways to lose another.
+constexpr std::size_t many_faults = 4;
+// So many of the last faults are tried by themselves, and then ever more.
+constexpr std::size_t last_faults = 8;
+constexpr std::uint64_t walk_seeds = 10'000;
+
+bool is_allowed(const Scenario& smaller, const Scenario& scenario) {
+  return trial::problems_of(smaller).empty() && promises_as_much(smaller, scenario);
+}
 
 Scenario without_chunk(const Division& division, const Scenario& scenario, std::size_t begin, std::size_t chunk) {
   std::vector<bool> out(division.count(scenario));
@@ -43,7 +53,9 @@ class Search {
 
   Smallest run() && {
     end_sooner();
+    begin_later();
     leave_out_faults();
+    walk();
     make_smaller();
     while (!options_.stop()) {
       const std::uint64_t needed = needed_tries();
@@ -63,7 +75,69 @@ class Search {
     if (left < 2) return;
     best_.tries = std::min(options_.max_tries, std::max<std::uint64_t>(runs_for_fewer_faults / left, 4));
     leave_out(divisions().front());
+    while (leave_out_stretch()) leave_out(divisions().front());
     best_.tries = 1;
+  }
+
+  // The trial ends with its failure now, so the causes are among the last faults. A rare failure needs many seeds to come again,
+  // and a run of the last faults alone is short enough for that.
+  void begin_later() {
+    turn_to("the beginning of the trial", options_.max_tries);
+    tries_ = options_.max_tries;
+    const std::size_t count = best_.scenario.faults.size();
+    for (std::size_t kept = last_faults; kept * 2 <= count; kept += kept / 2) {
+      if (step({without_stretch(best_.scenario, 0, count - kept)})) return end_sooner();
+    }
+  }
+
+  // Faults that undo each other can go only together: two kills that hand the leadership on and back.
+  bool leave_out_stretch() {
+    const std::size_t count = best_.scenario.faults.size();
+    if (count < many_faults) return false;
+    std::vector<Scenario> smaller;
+    for (std::size_t length = 1; length < count - 1; ++length) {
+      for (std::size_t first = 0; first + length < count && smaller.size() < max_batch; ++first)
+        smaller.push_back(without_stretch(best_.scenario, first, length));
+    }
+    std::ranges::reverse(smaller);
+    return step(std::move(smaller)).has_value();
+  }
+
+  // campaign/shrink_walk.h. Before the times are shortened, which makes a rare failure rarer.
+  void walk() {
+    if (options_.max_tries == 1 || walk_patience() == 0 || fails_with_new_seeds(best_.scenario)) return;
+    end_sooner();
+    leave_out(division_of("clients"));  // for quicker runs
+    turn_to("faults, at other times", 1);
+    RandomStream random = RandomSource(first_seed_).stream("shrink: walk");
+    Scenario here = best_.scenario;
+    std::uint64_t seed = best_.seed;
+    std::uint64_t in_vain = 0;
+    while (in_vain < walk_patience() && !options_.stop()) {
+      std::vector<Scenario> near(max_batch);
+      std::vector<Candidate> candidates;
+      for (Scenario& scenario : near) {
+        scenario = wandered(here, first_, random);
+        // The old seed stays lucky up to the first change: good for losing a fault, and no sign of failing often.
+        const bool keeps_seed = scenario.faults.size() < here.faults.size() && random.chance({1, 2});
+        if (is_allowed(scenario, first_))
+          candidates.push_back({&scenario, keeps_seed ? seed : new_seed(random.below(walk_seeds))});
+      }
+      const std::optional<std::size_t> failing = first_failing_(candidates);
+      in_vain += failing ? *failing + 1 : max_batch;
+      if (!failing || !options_.same_cause(candidates[*failing])) continue;
+      here = *candidates[*failing].scenario;
+      seed = candidates[*failing].seed;
+      if (here.faults.size() == best_.scenario.faults.size()) continue;
+      go_on_with(here, seed);
+      in_vain = 0;
+    }
+  }
+
+  // How many runs a walk may make without losing a fault: more where more can be gained.
+  std::uint64_t walk_patience() const {
+    const std::size_t faults = best_.scenario.faults.size();
+    return faults < many_faults ? 0 : options_.max_tries * (faults == many_faults ? 8 : 128);
   }
 
   // Until nothing can be left out with the present number of seeds.
@@ -185,7 +259,7 @@ class Search {
     std::vector<bool> worth_it;
     for (const Scenario& scenario : smaller) {
       names.push_back(name_of(scenario));
-      worth_it.push_back(names.back() != present && trial::problems_of(scenario).empty() && promises_as_much(scenario, first_));
+      worth_it.push_back(names.back() != present && is_allowed(scenario, first_));
     }
     std::vector<Candidate> candidates;
     const auto place_of = [&](const Candidate& candidate) {
@@ -265,7 +339,7 @@ class Search {
 std::vector<Scenario> one_step_smaller(const Scenario& scenario) {
   std::vector<Scenario> smaller;
   const auto add = [&](Scenario one) {
-    if (one != scenario && trial::problems_of(one).empty() && promises_as_much(one, scenario)) smaller.push_back(std::move(one));
+    if (one != scenario && is_allowed(one, scenario)) smaller.push_back(std::move(one));
   };
   for (const Division& division : divisions()) {
     const std::size_t count = division.count(scenario);

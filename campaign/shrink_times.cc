@@ -89,4 +89,16 @@ trial::Scenario ending_at(trial::Scenario scenario, Duration end) {
   return scenario;
 }
 
+trial::Scenario without_stretch(trial::Scenario scenario, std::size_t first, std::size_t count) {
+  ENSURE(first + count < scenario.faults.size());
+  const auto begin = scenario.faults.begin() + static_cast<std::ptrdiff_t>(first);
+  const auto end = begin + static_cast<std::ptrdiff_t>(count);
+  const Duration saved = end->at.low - begin->at.low;
+  for (auto later = end; later != scenario.faults.end(); ++later) later->at.low = later->at.high -= saved;
+  scenario.faults.erase(begin, end);
+  scenario.duration = std::max(scenario.duration - saved, shortest_trial);
+  drop_late_branches(scenario);
+  return scenario;
+}
+
 }  // namespace faultline::campaign

@@ -24,4 +24,8 @@ std::vector<Duration> shorter_than(Duration time);
 /// The scenario as it is until `end`, when its trial is over.
 trial::Scenario ending_at(trial::Scenario scenario, Duration end);
 
+/// The scenario without `count` faults from the `first` on, and without the time from there to the next fault: all that follows
+/// comes sooner. Requires: there is such a next fault.
+trial::Scenario without_stretch(trial::Scenario scenario, std::size_t first, std::size_t count);
+
 }  // namespace faultline::campaign

@@ -157,6 +157,21 @@ TEST_CASE("shrink: a rare failure gets more seeds than one that always comes") {
   CHECK(rare.tries > 3);
 }
 
+TEST_CASE("shrink: two faults that undo each other go together") {
+  const auto fails = [](const Scenario& scenario, std::uint64_t) {
+    return has_all(scenario, {"0", "3", "4"}) && has_all(scenario, {"1"}) == has_all(scenario, {"2"});
+  };
+  CHECK(ids_of(find_smallest(busy(5), 1, first_of(fails), {}).scenario) == Ids{"0", "3", "4"});
+}
+
+TEST_CASE("shrink: a lucky failure loses faults once the walk has found the order in which it is likely") {
+  const auto fails = [](const Scenario& scenario, std::uint64_t seed) {
+    const auto place_of = [&](const char* id) { return std::ranges::find(scenario.faults, id, &trial::FaultSpec::id); };
+    return (seed == 7 && scenario.faults == busy(6).faults) || (has_all(scenario, {"1", "2"}) && place_of("2") < place_of("1"));
+  };
+  CHECK(ids_of(find_smallest(busy(6), 7, first_of(fails), {}).scenario) == Ids{"1", "2"});
+}
+
 TEST_CASE("shrink: a search that is stopped keeps what it has, and does not call it minimal") {
   int runs = 0;
   const auto fails = [&](const Scenario& scenario, std::uint64_t) {
