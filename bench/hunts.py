@@ -1,7 +1,7 @@
 """How long a blind hunt takes to find a planted mistake: `./dev bench hunt` for exhibits, `./dev mutants` for mutants.
 
 Every mistake gets a short hunt first. Those that are left get longer ones, which go on from their corpus, so that the table
-means something whenever the budget ends. Results are saved after each hunt, and hold for as long as the program is the same.
+means something whenever the budget ends. Results are saved after each hunt, and hold for as long as the libraries are the same.
 """
 
 import argparse
@@ -31,7 +31,9 @@ class Bench:
         self.options = options
         self.deadline = time.monotonic() + options.budget
         self.program = options.build / "cli/faultline"
-        version = hashlib.sha256(self.program.read_bytes()).hexdigest()[:16]
+        # The library of the page holds the commit, which also changes with the documentation.
+        libraries = sorted(file for file in options.build.rglob("libfaultline_*.a") if file.stem != "libfaultline_page")
+        version = hashlib.sha256(b"".join(file.read_bytes() for file in libraries)).hexdigest()[:16]
         self.folder = options.build / f"{options.kind}-hunts" / version
         if options.fresh or not self.folder.exists():
             shutil.rmtree(self.folder.parent, ignore_errors=True)

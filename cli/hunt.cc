@@ -99,11 +99,12 @@ void print_hunted_cause(const hunt::Cause& cause, const std::string& folder) {
   if (!cause.folder.empty() && cause.rule != hunt::endless_run) fmt::print("  {}/{}/report.html\n", folder, cause.folder);
 }
 
-void print_hunt(const hunt::Tally& tally, const std::string& folder) {
+void print_hunt(const hunt::Tally& tally, const std::string& folder, bool cut_short) {
   fmt::print("{} runs in {:.0f} s ({} forked, {} proved nothing), {:.0f} s simulated; {} states, {} of {} marks\n", tally.runs,
              tally.seconds, tally.forked, tally.hollow, tally.simulated_seconds, tally.states.size(), tally.marks.size(),
              std::size(mark_cards));
-  const std::vector<std::string> missed = tally.never_reached();
+  // A hunt that its first finding has cut short has not looked for the other marks.
+  const std::vector<std::string> missed = cut_short ? std::vector<std::string>() : tally.never_reached();
   if (!missed.empty()) fmt::print("\nnever reached:\n");
   for (const MarkCard& card : mark_cards) {
     if (std::ranges::count(missed, card.name) > 0) fmt::print("  {:<28}{}\n", card.name, card.meaning);
@@ -137,7 +138,7 @@ ExitCode conclude_hunt(const HuntOptions& options, const Result<hunt::Tally>& ta
   if (options.json) {
     fmt::print("{}", hunt::tally_json(*tally));
   } else {
-    print_hunt(*tally, hunt_folder_of(options));
+    print_hunt(*tally, hunt_folder_of(options), options.first && !tally->causes.empty());
   }
   const ExitCode verdict = tally->causes.empty() && tally->runs > tally->hollow ? ExitCode::ok : ExitCode::failed;
   return tell_ci(options.ci, "hunt", hunt_cases(*tally, hunt_folder_of(options)), tally->seconds, verdict);
@@ -161,7 +162,8 @@ Result<hunt::Tally> hunt_with_progress(const HuntOptions& options, hunt::Options
     save_at = 0;
     if (options.no_reports) return {};
     const Duration left = plan.budget - std::chrono::duration_cast<Duration>(std::chrono::duration<double>(progress.seconds()));
-    campaign::WhyOptions why{.jobs = plan.jobs, .budget = std::clamp<Duration>(left / 4, 3s, 1min), .stop = plan.stop};
+    campaign::WhyOptions why{
+        .jobs = plan.jobs, .budget = std::clamp<Duration>(std::max(left / 4, plan.budget / 10), 3s, 1min), .stop = plan.stop};
     why.on_progress = [&](std::string_view doing, std::uint64_t) {
       progress.show(cause.first_run, fmt::format(", {}: {}", cause.rule, doing));
     };

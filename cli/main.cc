@@ -29,6 +29,7 @@
 #include "cli/shrink.h"
 #include "cli/why.h"
 #include "reports/exit_code.h"
+#include "trial/text_values.h"
 
 namespace faultline::cli {
 namespace {
@@ -84,10 +85,16 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
   sub->callback([&] { command = [&] { return run(options); }; });
 }
 
-CLI::AsNumberWithUnit as_nanoseconds() {
-  const std::map<std::string, std::int64_t> units{
-      {"ms", 1'000'000}, {"s", 1'000'000'000}, {"m", 60'000'000'000}, {"h", 3'600'000'000'000}};
-  return CLI::AsNumberWithUnit(units, CLI::AsNumberWithUnit::UNIT_REQUIRED);
+// Times are written as in a scenario.
+CLI::Validator as_nanoseconds() {
+  const auto convert = [](std::string& text) -> std::string {
+    const std::optional<Duration> time = trial::parse_duration(text);
+    if (!time || *time < Duration{} || *time > std::chrono::years(1))
+      return "'" + text + "' is not a time such as 500ms, 90s or 10m";
+    text = std::to_string(time->count());
+    return {};
+  };
+  return {convert, ""};
 }
 
 void add_shrink(CLI::App& app, ShrinkOptions& options, Command& command) {
@@ -120,8 +127,7 @@ void add_why(CLI::App& app, WhyOptions& options, Command& command) {
       "--seed", [&](const std::uint64_t& seed) { options.failure.seed = seed; }, "The seed of a scenario; default: 1");
   sub->add_option("--rule", options.rule, "What to explain: lost-write, crash; default: the worst")->type_name("NAME");
   sub->add_option("--budget,--for", options.budget_ns, "Stop after this time; 0s: the causal chain only; default: 2m")
-      ->transform(as_nanoseconds().description(""))
-      ->check(CLI::Range(std::int64_t{0}, std::int64_t{1} << 60).description(""))
+      ->transform(as_nanoseconds())
       ->type_name("TIME");
   sub->add_option("--futures", options.futures, "Runs for each instant and each part")
       ->check(CLI::Range(1, 999))
@@ -231,7 +237,6 @@ void add_check(CLI::App& app, CheckOptions& options, Command& command) {
       ->type_name("SIZE");
   sub->add_option("--timeout", options.timeout_ns, "Per history; after it the verdict is unknown (60s)")
       ->transform(as_nanoseconds())
-      ->check(CLI::NonNegativeNumber)
       ->type_name("TIME");
   sub->add_option("--jobs,-j", options.jobs, "Histories judged at the same time; 0 is one per core")->capture_default_str();
   sub->footer(
@@ -283,10 +288,8 @@ void add_broker(CLI::App& app, BrokerOptions& options, Command& command) {
   sub->add_option("--set", options.settings, "Set one key, on top of the file")->type_name("KEY=VALUE")->allow_extra_args(false);
   sub->add_option("--io", options.io, "auto, uring or epoll")->capture_default_str();
   sub->add_option("--log-level", options.log_level, "What goes to stderr: debug, info, warning or error")->capture_default_str();
-  const std::map<std::string, std::int64_t> units{{"us", 1'000}, {"ms", 1'000'000}, {"s", 1'000'000'000}};
   sub->add_option("--sync-delay", options.sync_delay_ns, "For measurements: makes every sync take this much longer (2ms)")
       ->transform(as_nanoseconds())
-      ->check(CLI::NonNegativeNumber)
       ->type_name("TIME");
   sub->footer(
       "Says on stdout when it is ready. Without more it is a cluster of its own; docs/OPERATING.md has the settings of larger "
