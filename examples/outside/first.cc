@@ -11,8 +11,8 @@ using namespace faultline;
 Result<> count(Env& env, bool syncs, std::multiset<std::size_t>& given) {
   const auto file = TRY(env.disk.open("counter", OpenMode::create, no_deadline));
   TRY(env.disk.sync_dir("", no_deadline));
-  std::size_t number = TRY(read_whole(env.disk, "counter", 1 << 20, no_deadline))
-  .size();
+  const auto stored = TRY(read_whole(env.disk, "counter", 1 << 20, no_deadline));
+  std::size_t number = stored.size();
   const Slice tally[] = {Slice::copy_of(as_bytes("|"))};
   while (sleep_until(env.clock.now() + 50ms)) {
     TRY(file->write_at(number, tally, no_deadline));

@@ -80,12 +80,24 @@ Plot unavailability(const Diagram& diagram, const Steps& steps) {
   return plot;
 }
 
+Plot traffic(const Diagram& diagram, const Steps& steps) {
+  Plot plot = steps.filled({"Traffic", "messages a second", {"sent", "arrived"}}, 0);
+  const double each = 1000.0 / in_ms(steps.width);
+  for (const Message& message : diagram.messages) {
+    plot.rows[steps.of(message.sent)].values[0] += each;
+    if (message.arrived) plot.rows[steps.of(*message.arrived)].values[1] += each;
+  }
+  return plot;
+}
+
 }  // namespace
 
 std::vector<Plot> client_plots(const Diagram& diagram) {
-  if (diagram.operations.empty() || !diagram.has_clock) return {};
+  if (!diagram.has_clock) return {};
   const Steps steps{diagram.begin, (diagram.end - diagram.begin) / plot_steps + 1ns};
-  return {throughput(diagram, steps), latency(diagram, steps), unavailability(diagram, steps)};
+  if (!diagram.operations.empty()) return {throughput(diagram, steps), latency(diagram, steps), unavailability(diagram, steps)};
+  if (!diagram.messages.empty() && diagram.message_reach == Duration::max()) return {traffic(diagram, steps)};
+  return {};
 }
 
 }  // namespace faultline::reports

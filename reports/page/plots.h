@@ -8,7 +8,7 @@
 namespace faultline::reports {
 
 /// Throughput, latency of writes, and unavailability: how long a partition that is being written to has acknowledged nothing.
-/// Empty for a diagram without operations or without a clock.
+/// A diagram without operations gets a plot of its messages, if it has them all. One without a clock gets none.
 std::vector<Plot> client_plots(const Diagram& diagram);
 
 }  // namespace faultline::reports

@@ -26,6 +26,7 @@ TEST_CASE("example: the page of its failure shows its messages in its own words"
   REQUIRE_THAT(result.text, Catch::EndsWith("# report: primary-backup/report.html\n"));
   const std::string page = faultline::campaign::load_text("primary-backup/report.html").value();
   CHECK(page.find(result.complaint + "</h1>") != std::string::npos);
+  CHECK(page.find(R"("title":"Traffic")") != std::string::npos);
   CHECK(page.find(R"("kind":"Replicate")") != std::string::npos);
 }
 
