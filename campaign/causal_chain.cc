@@ -1,7 +1,6 @@
 #include "campaign/causal_chain.h"
 
 #include <algorithm>
-#include <cctype>
 #include <map>
 #include <set>
 #include <string>
@@ -13,22 +12,18 @@ namespace faultline::campaign {
 namespace {
 
 using trial::Fact;
+using trial::mentions;
 
 // How many links of each kind a reader is given, at most.
 constexpr std::size_t most_faults = 8;
+constexpr std::size_t most_of_trail = 12;
 constexpr std::size_t most_alarming = 4;
 constexpr std::size_t most_reactions = 8;
+constexpr std::size_t notable_beside_trail = 2;
 // Routine fills a chain up to so many reactions; further where nothing wrong happened, and something good did not.
 constexpr std::size_t least_reactions = 4;
 // A fact after the pivot counts as so many times as far from it as one before.
 constexpr int later_penalty = 3;
-
-bool mentions(const std::string& text, const std::string& name) {
-  for (std::size_t at = text.find(name); !name.empty() && at != std::string::npos; at = text.find(name, at + 1)) {
-    if (std::isalnum(static_cast<unsigned char>(text[at + name.size()])) == 0) return true;
-  }
-  return false;
-}
 
 // A finding may quote the whole state of a coordinator.
 std::string abridged(const std::string& text) {
@@ -38,6 +33,10 @@ std::string abridged(const std::string& text) {
 
 bool ranks_between(std::string_view rule, std::string_view first, std::string_view last) {
   return checkers::rank_of(rule) >= checkers::rank_of(first) && checkers::rank_of(rule) <= checkers::rank_of(last);
+}
+
+bool is_of_partition(const Fact& fact) {
+  return fact.scope == Fact::Scope::partition || fact.scope == Fact::Scope::progress || fact.scope == Fact::Scope::record;
 }
 
 class ChainMaker {
@@ -57,17 +56,24 @@ class ChainMaker {
                       breach.rule == anomaly::coordinator_differs || breach.rule == anomaly::transaction_overdue ||
                       std::ranges::any_of(testimony.facts, has_transactions);
     tells_witness_ = of_coordinator_ || ranks_between(breach.rule, anomaly::deleted_early, anomaly::key_resurrected);
+    followed_ = {breach.offset};
+    for (const Fact& fact : testimony.facts) {
+      if (fact.subject == partition_ && fact.offsets == std::vector{breach.offset}) followed_.insert(fact.because_of);
+    }
   }
 
   std::vector<reports::Cause> make(std::optional<reports::Decision> decided) && {
     gather();
     pivot_ = decided ? decided->until : first_alarm();
-    choose(Fact::Kind::alarming, most_alarming, links_.size());
+    choose_trail();
+    // The steps of a record alone do not say what its replicas did meanwhile.
+    const std::size_t least = least_reactions + (tells_witness_ ? 0 : chosen_.size() / 2);
+    choose(Fact::Kind::alarming, chosen_.size() + most_alarming, links_.size());
     // Once a partition has come to harm, what it does next is aftermath.
     const bool harmed = of_safety_ && !partition_.empty() && !tells_witness_ && !chosen_.empty();
     const std::size_t end = harmed && links_[*chosen_.rbegin()].fact.at >= pivot_ ? *chosen_.rbegin() : links_.size();
-    choose(Fact::Kind::notable, most_reactions, end);
-    choose(Fact::Kind::routine, of_safety_ ? least_reactions : most_reactions - 1, end);
+    choose(Fact::Kind::notable, std::max(most_reactions, chosen_.size() + notable_beside_trail), end);
+    choose(Fact::Kind::routine, of_safety_ ? least : most_reactions - 1, end);
     choose(Fact::Kind::fault, chosen_.size() + most_faults, links_.size());
     std::vector<reports::Cause> chain;
     for (const std::size_t place : chosen_) chain.push_back(cause_at(place));
@@ -85,17 +91,48 @@ class ChainMaker {
     std::vector<std::string> nodes;  // of which the same is true at that instant
   };
 
+  // The trail: facts about the very record, transactions and operations of the breach. They are told wherever they lie in time.
+  bool is_on_trail(const Fact& fact) const {
+    const auto is_followed = [&](std::int64_t offset) { return followed_.contains(offset); };
+    const auto has_fact = [&](const TransactionSpan& span) {
+      return (fact.subject.empty() || fact.subject == span.client) && span.from < fact.at && fact.at <= span.until;
+    };
+    switch (fact.scope) {
+      case Fact::Scope::witness: return tells_witness_ && fact.subject == breach_.rule;
+      case Fact::Scope::record: return fact.subject == partition_ && std::ranges::any_of(fact.offsets, is_followed);
+      case Fact::Scope::transaction: return std::ranges::any_of(breach_.transactions, has_fact);
+      default: return false;
+    }
+  }
+
+  // A request that a client repeats is told once. Steps of transactions are the first to give way.
+  void choose_trail() {
+    std::set<std::string> told;
+    for (const bool of_transaction : {false, true}) {
+      for (std::size_t place = 0; place < links_.size() && chosen_.size() < most_of_trail; ++place) {
+        const Fact& fact = links_[place].fact;
+        if (!is_on_trail(fact) || (fact.scope == Fact::Scope::transaction) != of_transaction) continue;
+        if (told.insert(fact.node + fact.text).second) chosen_.insert(place);
+      }
+    }
+  }
+
   bool bears_on_breach(const Fact& fact) const {
     switch (fact.scope) {
       case Fact::Scope::node: return fact.kind != Fact::Kind::routine || !of_quorum_;
       case Fact::Scope::partition:
         if (of_coordinator_ && fact.subject.starts_with("__") && fact.kind >= Fact::Kind::alarming) return true;
         return partition_.empty() ? !of_quorum_ && !of_coordinator_ : fact.subject == partition_;
-      case Fact::Scope::witness: return tells_witness_ && fact.subject == breach_.rule;
+      case Fact::Scope::witness:
+      case Fact::Scope::record: return is_on_trail(fact);
+      case Fact::Scope::transaction: return breach_.transactions.empty() ? of_coordinator_ || !of_safety_ : is_on_trail(fact);
       case Fact::Scope::progress: return !of_safety_ && (partition_.empty() || fact.subject == partition_);
       case Fact::Scope::quorum:
         return (partition_.empty() && !of_coordinator_) || (!of_safety_ && fact.kind == Fact::Kind::alarming);
-      case Fact::Scope::coordinator: return of_coordinator_ || !of_safety_;
+      case Fact::Scope::coordinator:
+        if (!of_coordinator_) return !of_safety_;
+        return fact.subject.empty() || mentions(breach_.text, "group " + fact.subject) ||
+               breach_.rule == checkers::anomaly::coordinator_differs;
     }
     return false;
   }
@@ -138,7 +175,7 @@ class ChainMaker {
     for (std::size_t place = 0; place < end; ++place) {
       const Fact& fact = links_[place].fact;
       if (fact.kind == Fact::Kind::fault) ++faults;
-      if (fact.kind != kind) continue;
+      if (fact.kind != kind || is_on_trail(fact)) continue;
       const std::pair entry(fact.at <= pivot_ ? pivot_ - fact.at : (fact.at - pivot_) * later_penalty, place);
       const std::string shape = std::to_string(faults) + (tells_witness_ && fact.at > pivot_ ? "+" : "-") +
                                 reason_of({.anomaly = fact.node, .sentence = fact.text});
@@ -158,14 +195,14 @@ class ChainMaker {
     return {.kind = fact.kind == Fact::Kind::fault ? reports::Cause::Kind::fault : reports::Cause::Kind::reaction,
             .at = fact.at,
             .node = nodes.size() == 1 ? fact.node : "",
-            .partition = fact.scope == Fact::Scope::partition ? fact.subject : "",
+            .partition = is_of_partition(fact) ? fact.subject : "",
             .text = who + fact.text};
   }
 
   std::string partition_of(const Breach& breach) const {
     for (const Fact& fact : testimony_.facts) {
-      const bool of_partition = fact.scope == Fact::Scope::partition || fact.scope == Fact::Scope::progress;
-      if (of_partition && (mentions(breach.subject, fact.subject) || mentions(breach.text, fact.subject))) return fact.subject;
+      if (is_of_partition(fact) && (mentions(breach.subject, fact.subject) || mentions(breach.text, fact.subject)))
+        return fact.subject;
     }
     return {};
   }
@@ -183,7 +220,8 @@ class ChainMaker {
   // Constant after construction.
   const Testimony& testimony_;
   const Breach& breach_;
-  std::string partition_;  // that the breach is about, if any
+  std::string partition_;            // that the breach is about, if any
+  std::set<std::int64_t> followed_;  // the offset of the breach, and those of the records that superseded it
   const Breach* root_ = nullptr;
   bool of_quorum_ = false;
   bool of_coordinator_ = false;

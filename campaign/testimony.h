@@ -11,13 +11,22 @@
 
 namespace faultline::campaign {
 
+/// A transaction as its client saw it.
+struct TransactionSpan {
+  std::string client;
+  Duration from{};
+  Duration until{};
+};
+
 /// A finding in words.
 struct Breach {
   std::string rule;
   std::string subject;
   std::string text;
-  Duration from{};  // its witness begins
-  Duration at{};    // it was seen
+  Duration from{};                              // its witness begins
+  Duration at{};                                // it was seen
+  std::int64_t offset = -1;                     // of the record that it is about; -1: none
+  std::vector<TransactionSpan> transactions{};  // of its witness
 };
 
 struct Testimony {

@@ -112,9 +112,12 @@ Result<BatchView> Sieve::sift_records(const BatchView& batch, const Moment& mome
   std::int32_t tombstones = 0;
   protocol::RecordIterator records = all;
   for (protocol::RawRecord record; TRY(records.next(record));) {
-    const bool is_newest = record.key && keys_.newest(*record.key) <= records.offset_of(record);
+    const std::int64_t offset = records.offset_of(record);
+    const std::int64_t newest = record.key ? std::max(keys_.newest(*record.key), offset) : -1;
+    const bool is_newest = newest == offset;
     if (is_newest) ++(record.value ? values : tombstones);
     thinning.keeps.push_back(is_newest && (record.value || !purges));
+    if (config_.on_removed && record.key && !thinning.keeps.back()) config_.on_removed(offset, newest);
     if (thinning.keeps.size() % protocol::records_per_slice == 0) config_.pause();
   }
   if (tombstones > 0 && purges) {

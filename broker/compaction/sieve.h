@@ -12,6 +12,7 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -29,6 +30,9 @@ struct SieveConfig {
   KeyMapConfig map{};
   Pause pause = no_pause;
   Exhibits exhibits{};
+  /// If set, it hears of each record that goes because of its key. `newest` is the last offset of that key: the record's own if
+  /// it is a tombstone that is purged.
+  std::function<void(std::int64_t offset, std::int64_t newest)> on_removed{};
 };
 
 /// What may change while a pass goes on.

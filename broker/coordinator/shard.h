@@ -124,7 +124,8 @@ class Shard : public std::enable_shared_from_this<Shard> {
  private:
   Outcome<> load();
   Outcome<> run_timers();
-  Outcome<> replay_into(StateMachine& machine, bool stop_short);
+  /// Returns: the offset behind the last record that was replayed.
+  Outcome<std::int64_t> replay_into(StateMachine& machine, bool stop_short);
   Outcome<> check_leading();
   Refusal end(std::string why);
   Outcome<> append(const protocol::BatchView& batch);

@@ -46,8 +46,9 @@ Result<std::int64_t> replay_batches(StateMachine& machine, const Slice& bytes, c
 
 }  // namespace
 
-Outcome<> Shard::replay_into(StateMachine& machine, bool stop_short) {
-  for (std::int64_t offset = partition_->log_start_offset(); offset < last_append_.end_offset;) {
+Outcome<std::int64_t> Shard::replay_into(StateMachine& machine, bool stop_short) {
+  std::int64_t offset = partition_->log_start_offset();
+  while (offset < last_append_.end_offset) {
     TRY(wait_committed(no_deadline));
     const PartitionRead read = TRY(partition_->read(offset, stop_short ? 1024 : load_bytes, true));
     const Result<std::int64_t> end = replay_batches(machine, read.records.joined(), *partition_, host_.env.trace);
@@ -55,14 +56,16 @@ Outcome<> Shard::replay_into(StateMachine& machine, bool stop_short) {
     offset = read.records.empty() ? read.high_watermark : *end;
     if (stop_short) break;  // the mistake: the first read is taken for the whole log
   }
-  return check_leading();
+  TRY(check_leading());
+  return offset;
 }
 
 Outcome<> Shard::load() {
   reachable(Mark::coordinator_loads);
-  TRY(replay_into(*machine_, host_.exhibits.on(Exhibit::kafka_5600)));
+  const std::int64_t read = TRY(replay_into(*machine_, host_.exhibits.on(Exhibit::kafka_5600)));
   loaded_ = true;
-  host_.env.trace.emit(shard_loaded, {{"partition", partition_->name()}, {"epoch", epoch_}, {"end", last_append_.end_offset}});
+  host_.env.trace.emit(shard_loaded,
+                       {{"partition", partition_->name()}, {"epoch", epoch_}, {"read", read}, {"end", last_append_.end_offset}});
   return step<StateMachine>(std::mem_fn(&StateMachine::loaded));
 }
 

@@ -33,7 +33,8 @@ class Compactor::Pass {
                 .delete_retention_ms = log_.config().compaction->delete_retention_ms,
                 .map = budget.map,
                 .pause = give_way,
-                .exhibits = log_.config().exhibits},
+                .exhibits = log_.config().exhibits,
+                .on_removed = removal_tracer(log_)},
                log_.producers()),
         pacer_(log_.context().clock, budget.bytes_per_second) {}
 
@@ -63,6 +64,13 @@ class Compactor::Pass {
   }
 
  private:
+  static std::function<void(std::int64_t, std::int64_t)> removal_tracer(const PartitionLog& log) {
+    if (!log.context().trace.enabled(RecordCompacted::point.level)) return {};
+    return [&log](std::int64_t offset, std::int64_t newest) {
+      emit_event(log.context().trace, RecordCompacted{log.directory(), offset, newest});
+    };
+  }
+
   /// Shows the batches to `visit` until it returns false.
   Result<> read(std::int64_t offset, std::int64_t end, const std::function<Result<bool>(const protocol::BatchView&)>& visit) {
     while (offset < end) {

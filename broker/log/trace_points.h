@@ -43,6 +43,18 @@ struct LogStartRaised {
                                      EventField("log_start", &LogStartRaised::log_start)};
 };
 
+/// A pass of compaction leaves a record out of the segment that it writes.
+struct RecordCompacted {
+  std::string_view directory;
+  std::int64_t offset = 0;
+  std::int64_t newest = 0;  // offset of the same key; `offset` itself for a tombstone that is purged
+
+  static constexpr TracePoint point{"log.record_compacted", TraceLevel::debug};
+  static constexpr std::tuple fields{EventField("log", &RecordCompacted::directory),
+                                     EventField("offset", &RecordCompacted::offset),
+                                     EventField("newest", &RecordCompacted::newest)};
+};
+
 /// Retention is about to raise the log start.
 struct RetentionDecided {
   std::string_view directory;

@@ -17,15 +17,15 @@ program = os.path.abspath(sys.argv[1])
 
 # What the links before the violation have to say, in this order.
 CHAINS = {
-    "aborted-record-supersedes": "committed the transaction.*compacted its log",
-    "aborts-forgotten": "aborted the transaction.*was killed",
-    "commit-of-old-generation": "stood still.*expelled.*committed offsets",
-    "compaction-forgets-producer": "compacted its log",
-    "compaction-past-last-stable": "opened a transaction.*compacted its log",
-    "coordinator-answers-early": "was cut off.*committed offsets.*became the coordinator",
+    "aborted-record-supersedes": "a commit marker.*an abort marker.*compacted offset [^;]* has the same key",
+    "aborts-forgotten": "an abort marker.*was killed.*had forgotten [^;]* aborted",
+    "commit-of-old-generation": "stood still.*expelled.*in generation 2.*committed offsets[^;]* in generation 1",
+    "compaction-forgets-producer": "compacted offset [^;]* has the same key",
+    "compaction-past-last-stable": "a commit marker.*appended offset.*compacted offset [^;]* has the same key",
+    "coordinator-answers-early": "was cut off.*committed offset.*became the coordinator.*was told",
     "duplicate-acknowledged-early": "repetition.*not committed yet.*lost power with.*unsynced",
     "epoch-led-twice": "lost power with.*unsynced.*the same epoch as before",
-    "follower-misses-tombstone": "lost power.*compacted its log",
+    "follower-misses-tombstone": "lost power.*compacted offset.*purged the tombstone",
     "fsync-trap": "could not sync.*went on after the failed sync.*counted .* as synced",
     "kafka-0.8": "only replica.*committed records .* alone.*lost power.*although it was not in sync",
     "kafka-10101": "was killed with.*unsynced.*counted the log as durable.*lost power",
@@ -35,23 +35,23 @@ CHAINS = {
     "kafka-14154": "still led in term.*FENCED_LEADER_EPOCH",
     "kafka-14402": "held back.*PrepareAbort.*opened a transaction",
     "kafka-15489": "cut off from all voters.*still led in term.*was killed",
-    "kafka-16147": "was given.*committed offsets",
+    "kafka-16147": r"was given (orders-\d).*was given \1.*committed offset \d+ for \1",
     "kafka-16352": "held back.*stopped being the coordinator",
     "kafka-16541": "began to lead.*lost power.*counted .* as synced",
-    "kafka-17754": "lost packets.*PrepareAbort.*committed the transaction",
-    "kafka-5600": "was killed.*became the coordinator.*fetched its group's offsets",
-    "kafka-6119": "stood still.*PrepareAbort.*committed the transaction",
+    "kafka-17754": "lost packets.*an abort marker.*asked to end.*committed the transaction",
+    "kafka-5600": r"was killed.*read it up to offset (\d+) of (?!\1;).*was told",
+    "kafka-6119": r"too long.*PrepareAbort in producer epoch (\d+).*PrepareCommit in producer epoch \1;",
     "kafka-6683": "took back what it had appended.*repetition",
     "kafka-7415": "leader-without-its-epoch.*began to lead.*stuck at offset",
     "kafka-7786": "FENCED_LEADER_EPOCH.*when it followed in epoch.*stuck at offset",
     "kafka-7866": "took back what it had appended.*counted .* as synced",
     "kafka-8400": "could not read.*still counted as in sync",
-    "kafka-9801": "was killed.*began generation",
+    "kafka-9801": "was killed.*restarted static member.*began generation",
     "kip-101": "its own high watermark.*began to lead.*without .* committed",
     "kip-279": "began to lead.*began to lead.*cut .* off its log",
     "kip-903": "lost its disk.*joined the in-sync set[^;]*without .* committed",
     "kip-966": "only replica.*lost power with.*unsynced.*began to lead[^;]*without .* committed",
-    "late-marker": "lost packets.*ended the transaction.*aborted the transaction",
+    "late-marker": "lost packets.*a commit marker.*aborted the transaction",
     "prepare-not-resumed": "Prepare.*lost power.*became the coordinator",
     "raft-figure-8": "of the older term.*without the committed entry",
     "raft-single-server-change": "changed the voters[^;]*before it had committed.*without the committed entry",
@@ -61,8 +61,8 @@ CHAINS = {
     "redpanda-3039": "began to lead.*as out of order",
     "redpanda-6018": "opened a transaction.*was killed.*became the coordinator",
     "sync-credited-with-later-writes": "lost power.*counted .* as synced",
-    "tombstone-dropped-early": "sent .*compacted its log",
-    "unstable-offset-served": "stood still.*expelled.*committed the transaction.*committed the transaction",
+    "tombstone-dropped-early": "sent .*purged the tombstone",
+    "unstable-offset-served": "sent offsets.*expelled.*was told.*committed the transaction.*committed the transaction",
 }
 
 
@@ -97,6 +97,7 @@ with tempfile.TemporaryDirectory() as name:
     call(1, "why", *failure, "--set", "exhibit=[]")
     call(1, "why", folder, "--rule", "G1a")
     call(2, "why", "nowhere")
+    call(2, "why", folder, "--budget=-1s")
 
 rooms = {room.name: room for room in all_rooms()}
 with concurrent.futures.ThreadPoolExecutor(2) as pool:

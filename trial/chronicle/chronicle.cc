@@ -38,6 +38,7 @@ class Chronicle {
     TrialOptions options;
     options.on_built = [this](sim::World& world, BrokerOn broker_on) { attach(world, std::move(broker_on)); };
     options.on_begin = [this](Duration set_up_time) { began_ = Time{} + set_up_time; };
+    options.on_mark = [this](Duration, Mark mark, const std::string& node) { tell_mark(node, mark, tell_); };
     options.on_strike = [this](const FaultSpec& fault, const std::string& node) {
       tell_({.kind = Fact::Kind::fault,
              .node = info_of(fault.kind).takes_node ? node : "",

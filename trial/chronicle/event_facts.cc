@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/reachable.h"
 #include "broker/log/trace_points.h"
 #include "broker/replica/trace_points.h"
 #include "trial/chronicle/words.h"
@@ -20,7 +21,19 @@ Fact about(std::string_view partition, bool notable, std::string text) {
       notable ? Fact::Kind::notable : Fact::Kind::routine, Fact::Scope::partition, {}, std::string(partition), std::move(text)};
 }
 
+Fact removal_of(const RecordCompacted& record) {
+  return {.scope = Fact::Scope::record,
+          .subject = std::string(record.directory),
+          .text = record.newest == record.offset
+                      ? fmt::format("purged the tombstone at offset {} of {}", record.offset, record.directory)
+                      : fmt::format("compacted offset {} of {} away, because offset {} has the same key", record.offset,
+                                    record.directory, record.newest),
+          .offsets = {record.offset},
+          .because_of = record.newest};
+}
+
 std::optional<Fact> typed_fact(const sim::News& news) {
+  if (const auto record = event_in<RecordCompacted>(news)) return removal_of(*record);
   if (const auto batch = event_in<BatchRepeated>(news)) {
     const bool open = batch->last_offset >= batch->watermark;
     return about(batch->partition, false,
@@ -64,12 +77,11 @@ constexpr auto phrases = std::to_array<std::pair<std::string_view, std::string_v
     {"quorum.refused", "refused a message of the quorum: {why}"},
     {"broker.disk_failed", "stopped, since its disk had failed"},
     {"consumer.log_truncated", "had read {partition} up to offset {position}, and found it cut back to {end}"},
-    {"log.cleaned", "compacted its log of {log} up to offset {clean_end}, and removed {removed} records"},
-    {"coordinator.loaded", "became the coordinator of {partition}, having read it up to offset {end}"},
+    {"coordinator.loaded", "became the coordinator of {partition}, having read it up to offset {read} of {end}"},
     {"coordinator.unloaded", "stopped being the coordinator of {partition}"},
     {"group.rebalanced", "began generation {generation} of group {group}"},
     {"group.member_expelled", "expelled {member} from group {group}"},
-    {"txn.decided", "decided the transaction of {id}: {state}"},
+    {"txn.decided", "decided the transaction of {id}: {state} in producer epoch {epoch}"},
     {"txn.completed", ""},
     {"broker.registration_refused", ""},
     {"node.log_refused", ""},
@@ -105,12 +117,37 @@ std::optional<Fact> named_fact(const sim::News& news) {
       known ? filled(std::string(phrase->second), news) : fmt::format("reported {} ({})", name, sim::format_fields(news.fields));
   fact.subject = of_coordinator ? text_field(news, {"group", "id"}) : text_field(news, {"partition", "log"});
   if (!fact.subject.empty()) fact.scope = Fact::Scope::partition;
-  if (of_coordinator) fact.scope = Fact::Scope::coordinator;
+  if (of_coordinator) fact.scope = component == "txn" ? Fact::Scope::transaction : Fact::Scope::coordinator;
   if (component == "quorum") fact.scope = Fact::Scope::quorum;
   return fact;
 }
 
+struct MarkPhrase {
+  Mark mark;
+  Fact::Scope scope;
+  std::string_view text;
+};
+
+// The marks of moments that no other fact tells of.
+constexpr auto mark_phrases = std::to_array<MarkPhrase>({
+    {Mark::producer_sends_offsets, Fact::Scope::transaction, "sent offsets into its transaction"},
+    {Mark::producer_ends, Fact::Scope::transaction, "asked to end its transaction"},
+    {Mark::transaction_timed_out, Fact::Scope::transaction, "found that a transaction had taken too long"},
+    {Mark::open_transaction_fenced, Fact::Scope::transaction, "fenced a producer that had a transaction open"},
+    {Mark::decision_resumed, Fact::Scope::transaction, "took up a decision whose markers might be missing"},
+    {Mark::static_return_amid_sync, Fact::Scope::coordinator,
+     "heard from a restarted static member while its group waited for the leader's assignment"},
+});
+
 }  // namespace
+
+void tell_mark(const std::string& node, Mark mark, const TellFact& tell) {
+  const auto phrase = std::ranges::find(mark_phrases, mark, &MarkPhrase::mark);
+  if (phrase == mark_phrases.end()) return;
+  const bool of_client = mark_cards[static_cast<std::size_t>(mark)].is_of_client();
+  tell({of_client ? Fact::Kind::routine : Fact::Kind::notable, phrase->scope, node, of_client ? node : "",
+        std::string(phrase->text)});
+}
 
 void tell_event(const std::string& node, const sim::News& news, const TellFact& tell) {
   std::optional<Fact> fact = typed_fact(news);

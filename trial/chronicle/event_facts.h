@@ -9,9 +9,15 @@
 #include "sim/trace_log.h"
 #include "trial/chronicle/fact.h"
 
+namespace faultline {
+enum class Mark : std::uint8_t;
+}
+
 namespace faultline::trial {
 
 /// Requires: `news` is of a trace point.
 void tell_event(const std::string& node, const sim::News& news, const TellFact& tell);
+/// The same for a mark that the code of `node` has reached.
+void tell_mark(const std::string& node, Mark mark, const TellFact& tell);
 
 }  // namespace faultline::trial

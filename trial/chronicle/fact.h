@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "base/time.h"
 
@@ -19,7 +20,9 @@ struct Fact {
   };
   /// progress: of a partition, and of interest only where something did not happen in time.
   /// witness: an operation of a client that shows the first finding of the rule that `subject` names.
-  enum class Scope : std::uint8_t { node, partition, progress, quorum, coordinator, witness };
+  /// record: a step in the life of the records at `offsets`.
+  /// transaction: a step of the present transaction of the client that `subject` names; empty: of any client.
+  enum class Scope : std::uint8_t { node, partition, progress, quorum, coordinator, witness, record, transaction };
 
   Kind kind = Kind::routine;
   Scope scope = Scope::node;
@@ -27,6 +30,8 @@ struct Fact {
   std::string subject{};  // the partition, group or transactional id, if it is about one; of a fault, its id
   std::string text{};     // "lost power"
   Duration at{};          // since the start of the trial
+  std::vector<std::int64_t> offsets{};
+  std::int64_t because_of = -1;  // the offset of another record that brought this about; -1: none
 };
 
 using TellFact = std::function<void(Fact fact)>;

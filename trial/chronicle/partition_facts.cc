@@ -70,18 +70,20 @@ void PartitionFacts::look(Broker& broker, Time now) {
     story.name = partition->name();
     Replica& replica = story.replicas[node];
     const bool follows = partition->following() != nullptr;
-    const std::int64_t stable = partition->log().last_stable_offset(partition->log_end_offset());
-    const Copy copy{partition->log_end_offset(), partition->log().durable_end(),
-                    partition->high_watermark(), follows || partition->leads() ? partition->leader_epoch() : -1,
-                    partition->leads(),          stable < partition->log_end_offset() ? stable : -1};
+    const auto aborts = static_cast<std::int64_t>(partition->log().producers().transactions().aborted_count());
+    const Copy copy{partition->log_end_offset(),  partition->log().durable_end(),
+                    partition->high_watermark(),  follows || partition->leads() ? partition->leader_epoch() : -1,
+                    partition->leads(),           aborts,
+                    partition->log_start_offset()};
     Copy before = std::exchange(replica.copy, copy);
     if (std::exchange(replica.restarted, false)) {
       look_at_return(story, node, before, copy);
-      before = {.end = copy.end, .durable = copy.durable, .watermark = copy.watermark};
+      before = {.end = copy.end, .durable = copy.durable, .watermark = copy.watermark, .start = copy.start};
     }
     look_at_log(story, node, before, copy);
     if (copy.leads) look_at_leader(story, node, before, copy);
-    if (copy.leads && before.leads) look_at_transactions(story, node, before, copy);
+    if (copy.leads && copy.epoch == story.led_epoch && copy.end > before.end)
+      look_at_appends(story, node, *partition, before.end);
     if (follows) look_at_follower(story, broker.node_id(), before, now);
   }
 }
@@ -137,6 +139,10 @@ void PartitionFacts::look_at_return(const Story& story, const std::string& node,
                                                 : "";
     say(of_them.empty() ? notable : alarming, story, node,
         fmt::format("came back without {} at the end of {}{}", counted(before.end - copy.end, "record"), story.name, of_them));
+  } else if (copy.aborts < before.aborts) {
+    say(alarming, story, node,
+        fmt::format("came back, and had forgotten {} of {}", counted(before.aborts - copy.aborts, "aborted transaction"),
+                    story.name));
   } else if (copy.durable > before.durable) {
     say(notable, story, node,
         fmt::format("came back, found {} of {}, and counted the log as durable",
@@ -151,7 +157,7 @@ void PartitionFacts::look_at_log(Story& story, const std::string& node, const Co
     say(alarming, story, node,
         fmt::format("went on after the failed sync, and counted {} as durable up to offset {}", story.name, copy.durable));
   }
-  if (copy.end >= before.end || copy.leads) return;
+  if (copy.end >= before.end || copy.leads || before.start == before.end) return;
   // Offsets below the watermark may hold records of a deposed leader; those of a replica that may be elected do not.
   const auto is_this = [&](std::int32_t id) { return broker_called(id) == node; };
   const bool counts = std::ranges::any_of(story.decided.isr, is_this) || std::ranges::any_of(story.decided.elr, is_this);
@@ -181,15 +187,11 @@ void PartitionFacts::look_at_leader(Story& story, const std::string& node, const
   story.committed = copy.watermark;
 }
 
-void PartitionFacts::look_at_transactions(const Story& story, const std::string& node, const Copy& before,
-                                          const Copy& copy) const {
-  if (copy.open_from == before.open_from) return;
-  if (before.open_from >= 0)
-    say(notable, story, node,
-        fmt::format("ended the transaction that was open in {} from offset {}", story.name, before.open_from));
-  if (copy.open_from >= before.end)
-    say(notable, story, node,
-        fmt::format("appended a batch that opened a transaction in {} at offset {}", story.name, copy.open_from));
+void PartitionFacts::look_at_appends(Story& story, const std::string& node, const Partition& partition, std::int64_t from) const {
+  for (Fact& fact : story.transactions.appended(story.name, partition.log().producers(), from)) {
+    fact.node = node;
+    tell_(std::move(fact));
+  }
 }
 
 void PartitionFacts::look_at_follower(Story& story, std::int32_t broker, const Copy& before, Time now) const {

@@ -11,6 +11,7 @@
 
 #include "broker/node/broker.h"
 #include "trial/chronicle/fact.h"
+#include "trial/chronicle/transaction_facts.h"
 
 namespace faultline::trial {
 
@@ -30,7 +31,8 @@ class PartitionFacts {
     std::int64_t watermark = 0;
     std::int32_t epoch = -1;  // in which it leads or follows; -1: it does neither
     bool leads = false;
-    std::int64_t open_from = -1;  // the first offset of the oldest open transaction; -1: none
+    std::int64_t aborts = 0;  // how many aborted transactions the replica knows
+    std::int64_t start = 0;
   };
   /// Tells once of a state that has lasted.
   struct Lasting {
@@ -52,6 +54,7 @@ class PartitionFacts {
     std::int32_t led_epoch = -1;    // the newest
     std::int32_t alone_epoch = -1;  // the partition epoch of which it was told that the leader commits alone
     std::map<std::string, Replica> replicas;
+    TransactionFacts transactions;
   };
 
   void look_at_metadata(const metadata::ClusterImage& image);
@@ -59,7 +62,7 @@ class PartitionFacts {
   void look_at_return(const Story& story, const std::string& node, const Copy& before, const Copy& copy) const;
   void look_at_log(Story& story, const std::string& node, const Copy& before, const Copy& copy) const;
   void look_at_leader(Story& story, const std::string& node, const Copy& before, const Copy& copy) const;
-  void look_at_transactions(const Story& story, const std::string& node, const Copy& before, const Copy& copy) const;
+  void look_at_appends(Story& story, const std::string& node, const Partition& partition, std::int64_t from) const;
   void look_at_follower(Story& story, std::int32_t broker, const Copy& before, Time now) const;
   void say(Fact::Kind kind, const Story& story, std::string node, std::string text) const;
 
