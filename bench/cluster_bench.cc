@@ -287,8 +287,7 @@ Result<> measure_cost(BenchResult& result) {
       TRY(plain(producer.send(record_for("bulk", static_cast<std::int32_t>(i % partitions), value))));
     TRY(plain(producer.flush(env.clock.now() + 120s)));
     const double wall = static_cast<double>((env.clock.now() - begin).count()) / 1e9;
-    const double used = TRY(cluster.processor_seconds())
-    -before;
+    const double used = TRY(cluster.processor_seconds()) - before;
     result.figures.push_back({"replicated three times, synced", used / (static_cast<double>(bytes) / 1e9), "CPU s/GB"});
     result.figures.push_back({"the same, throughput", static_cast<double>(bytes) / 1e6 / wall, "MB/s"});
     return {};
@@ -305,8 +304,7 @@ Result<> measure_idle(BenchResult& result) {
     TRY(sleep_until(env.clock.now() + 5s));  // logs are made, leaders begin
     const double before = TRY(cluster.processor_seconds());
     TRY(sleep_until(env.clock.now() + watched));
-    const double used = TRY(cluster.processor_seconds())
-    -before;
+    const double used = TRY(cluster.processor_seconds()) - before;
     const double share = used / 3 / (static_cast<double>(watched.count()) / 1e9);
     result.figures.push_back({"2,000 partitions on 3 brokers, idle", share * 100, "% of a core, a broker"});
     return {};

@@ -36,10 +36,7 @@ Result<> fill_table(KafkaLoad& client) {
     protocol::BatchBuilder builder;
     while (builder.count() < batch_records)
       builder.append(0, as_bytes("key-" + std::to_string(keys.below(table_keys))), Bytes(value));
-    const Batch batch {
-      TRY(std::move(builder).build())
-      , batch_records
-    };
+    const Batch batch{TRY(std::move(builder).build()), batch_records};
     TRY(client.produce("table", batch, 1, 1));
   }
   return {};

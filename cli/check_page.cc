@@ -53,8 +53,7 @@ Result<> Transcript::add(const formats::Event& event, const formats::EventReader
   if (event.type == EventType::invoke) {
     TRY(pairing_.open(event, number, reader));
   } else {
-    number = TRY(pairing_.close(event, reader))
-    .value_or(number);
+    number = TRY(pairing_.close(event, reader)).value_or(number);
   }
   if (number == operations_.size()) {
     operations_.push_back({.lane = event.process ? fmt::format("process {}", *event.process) : "clients",

@@ -82,10 +82,7 @@ Result<formats::LeftOut> write(const ConvertOptions& options) {
   std::optional<Format> from;
   if (!options.from.empty()) from = TRY(format_named("--from", options.from));
   const std::unique_ptr<HistoryInput> input = TRY(HistoryInput::open(options.files, from));
-  const formats::WriteOptions what {
-    .workload = TRY(workload_of(options, *input))
-    , .lossy = options.lossy
-  };
+  const formats::WriteOptions what{.workload = TRY(workload_of(options, *input)), .lossy = options.lossy};
   Output output(options.output);
   if (!output.is_open()) return Error(Errc::io_error, options.output + ": cannot be written");
   formats::LeftOut left_out =

@@ -140,8 +140,8 @@ Result<std::int32_t> LocalCluster::make_node(bool is_controller) {
   for (const auto& [id, other] : state_.nodes) free.leave_out({other.listener.port, other.controller_listener.port});
   const std::int32_t wanted = state_.first_port == 0 ? 0 : state_.first_port + node.id - 1;
   if (wanted > UINT16_MAX) return Error(Errc::invalid_argument, fmt::format("{} is no port", wanted));
-  node.listener = { std::string(host), wanted > 0 ? static_cast<std::uint16_t>(wanted) : TRY(free.next()) };
-  node.controller_listener = { std::string(host), is_controller ? TRY(free.next()) : std::uint16_t{0} };
+  node.listener = {std::string(host), wanted > 0 ? static_cast<std::uint16_t>(wanted) : TRY(free.next())};
+  node.controller_listener = {std::string(host), is_controller ? TRY(free.next()) : std::uint16_t{0}};
   const std::int32_t id = node.id;
   state_.nodes.emplace(id, std::move(node));
   return id;
@@ -221,11 +221,7 @@ Result<> LocalCluster::start_one(ClusterNode& node) {
   const std::uintmax_t log_bytes = std::filesystem::file_size(log_of(node.id), no_log_yet);
   log_begins_[node.id] = no_log_yet ? 0 : log_bytes;
   node.process = TRY(start_process(
-      {
-        TRY(own_program())
-        , "broker", "--config", path + "/server.properties", "--data", path + "/data"
-      },
-      path + "/log"));
+      {TRY(own_program()), "broker", "--config", path + "/server.properties", "--data", path + "/data"}, path + "/log"));
   node.is_meant_to_run = true;
   return save();
 }

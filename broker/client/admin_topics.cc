@@ -102,10 +102,7 @@ ClientResult<TopicMetadata> Admin::describe_topic(const std::string& topic, Time
 }
 
 ClientResult<TopicState> Admin::topic_state(const std::string& topic, Time deadline) {
-  TopicState state {
-    .metadata = TRY(describe_topic(topic, deadline))
-    , .offsets = {}
-  };
+  TopicState state{.metadata = TRY(describe_topic(topic, deadline)), .offsets = {}};
   std::map<TopicPartition, std::int64_t> wanted;
   for (const auto& [index, partition] : state.metadata.partitions) {
     if (partition.leader >= 0) wanted[{topic, index}] = earliest_offset;

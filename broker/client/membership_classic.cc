@@ -56,8 +56,7 @@ class ClassicMember {
     if (!answer) return answer.error();
     if (parts_.cluster.clock().now() >= follow_up_) must_join_ = true;
     // The coordinator of a classic group does not watch topics: the group's leader does.
-    if (!counts_.empty() && parts_.cluster.clock().now() >= next_count_) must_join_ = TRY(count_partitions())
-    || must_join_;
+    if (!counts_.empty() && parts_.cluster.clock().now() >= next_count_) must_join_ = TRY(count_partitions()) || must_join_;
     return {};
   }
 

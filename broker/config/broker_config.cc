@@ -325,8 +325,7 @@ Result<> BrokerConfig::validate() const {
 bool BrokerConfig::is_alone() const { return controller_quorum_bootstrap_servers.empty() || is_its_own_quorum(*this); }
 
 Result<Endpoint> BrokerConfig::controller_listen_endpoint() const {
-  if (controller_listeners.empty() && !controller_listener_names.empty()) return TRY(named_controller_listener(*this))
-  .bound;
+  if (controller_listeners.empty() && !controller_listener_names.empty()) return TRY(named_controller_listener(*this)).bound;
   Result<Endpoint> endpoint = parse_endpoint(controller_listeners);
   if (!endpoint) return Error(Errc::invalid_argument, "controller.listeners: " + endpoint.error().detail);
   return endpoint;

@@ -45,7 +45,7 @@ Outcome<> alter(Controller& controller, const Resource& resource, bool validate_
   TRY(check_keys_differ(resource.configs));
   std::vector<controller::ConfigEdit> edits;
   const metadata::ConfigValues& present = controller.image().config(scope, resource.resource_name);
-  for (const auto& change : resource.configs) edits.push_back({ change.name, TRY(value_after(change, present)) });
+  for (const auto& change : resource.configs) edits.push_back({change.name, TRY(value_after(change, present))});
   return controller.alter_config(scope, resource.resource_name, edits, validate_only);
 }
 

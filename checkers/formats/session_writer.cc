@@ -33,8 +33,7 @@ class SessionWriter final : public EventWriter {
     if (!options_.lossy) TRY(whole_.add(event, reader));
     if (!event.process) return refuse("needs the process of each transaction", Value(), reader);
     if (event.type == EventType::invoke) return begin(event, reader);
-    const bool invoked = TRY(pairing_.close(event, reader))
-    .has_value();
+    const bool invoked = TRY(pairing_.close(event, reader)).has_value();
     if (!invoked) writes_of_[*event.process] = TRY(writes(event, reader));
     const auto open = writes_of_.extract(*event.process);
     if (open.empty())

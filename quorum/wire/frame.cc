@@ -33,10 +33,9 @@ Result<ClusterMessage> decode_as(const Slice& body, Version version) {
   if (version < 0 || version > M::latest_version)
     return Error(Errc::unsupported, fmt::format("version {} of the quorum's message {}", version, M::key));
   const M message = TRY(codec::decode<M>(body, version));
-  ClusterMessage result {
-    .cluster_id = message.envelope.cluster_id, .message = TRY(wire::from_wire(message.envelope))
-    , .leader_endpoint = message.envelope.leader_endpoint
-  };
+  ClusterMessage result{.cluster_id = message.envelope.cluster_id,
+                        .message = TRY(wire::from_wire(message.envelope)),
+                        .leader_endpoint = message.envelope.leader_endpoint};
   result.message.body = TRY(wire::from_wire(message));
   return result;
 }
