@@ -15,7 +15,8 @@ Result<std::vector<reports::IndexEntry>> reports_below(const std::string& folder
     if (path.filename() != "report.html") continue;
     const std::string page = TRY(load_text(path));
     Result<reports::Summary> summary = reports::summary_in(page);
-    if (!summary) return Error(Errc::malformed, path.string() + ": " + summary.error().detail);
+    if (!summary)
+      summary = reports::Summary{.verdict = "damaged", .anomaly = "damaged-report", .headline = summary.error().detail};
     entries.push_back({path.parent_path().lexically_relative(folder).string(), std::move(*summary)});
   }
   if (failure) return Error(Errc::io_error, folder + ": " + failure.message());

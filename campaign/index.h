@@ -9,7 +9,8 @@
 
 namespace faultline::campaign {
 
-/// Every report.html below `folder`, in the order of their paths. Errors: io_error; malformed, with the name of the page.
+/// Every report.html below `folder`, in the order of their paths. A page that cannot be read has the verdict "damaged".
+/// Errors: io_error.
 Result<std::vector<reports::IndexEntry>> reports_below(const std::string& folder);
 
 /// Writes index.html into `folder`. `facts`: about the search; they are kept in index.txt for later calls without any.

@@ -19,6 +19,13 @@ void add_once(std::vector<std::string>& all, std::string one) {
   if (std::ranges::find(all, one) == all.end()) all.push_back(std::move(one));
 }
 
+// The sentence of a [[property]] begins with its name, measure and bound. Their digits tell one property from another.
+std::string promise_in(const checkers::Finding& finding) {
+  std::string text = checkers::to_text(finding.sentence.parts().front(), checkers::Names());
+  std::ranges::replace(text, '\n', ' ');
+  return text.substr(0, text.rfind(" in "));
+}
+
 std::string list_of(const std::vector<std::string>& rules) { return fmt::format("{}", fmt::join(rules, ", ")); }
 
 // Errors: not_found.
@@ -49,6 +56,7 @@ Result<std::string> choose_rule(const RunOutcome& outcome, const trial::Expect& 
 }  // namespace
 
 std::string reason_of(const checkers::Finding& finding) {
+  if (finding.anomaly == checkers::anomaly::property_broken) return finding.anomaly + ": " + promise_in(finding);
   std::stringstream words;
   for (const checkers::Part& part : finding.sentence.parts()) {
     if (const auto* text = std::get_if<std::string>(&part)) words << *text << ' ';

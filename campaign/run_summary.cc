@@ -8,6 +8,7 @@
 #include "base/mutant.h"
 #include "campaign/seed_report.h"
 #include "reports/finding.h"
+#include "reports/json_text.h"
 #include "reports/text.h"
 #include "trial/draw.h"
 #include "trial/scenario_file.h"
@@ -96,7 +97,7 @@ reports::Summary summary_of(const Failure& failure, const trial::RunResult& resu
   summary.covered = covered_by(result);
   nlohmann::ordered_json findings = nlohmann::ordered_json::array();
   for (const checkers::Finding& each : result.findings) findings.push_back(reports::finding_json(each, &result.history));
-  summary.findings = findings.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
+  summary.findings = reports::json_text(findings);
   return summary;
 }
 

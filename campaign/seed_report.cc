@@ -7,6 +7,7 @@
 
 #include "reports/finding.h"
 #include "reports/json.h"
+#include "reports/json_text.h"
 #include "reports/text.h"
 #include "trial/enum_names.h"
 #include "trial/text_values.h"
@@ -18,8 +19,6 @@ using nlohmann::ordered_json;
 
 // More lines of a schedule than that are in the artifact, not on the screen.
 constexpr std::size_t max_fault_lines = 40;
-
-std::string dumped(const ordered_json& json) { return json.dump(-1, ' ', false, ordered_json::error_handler_t::replace); }
 
 /// For people: to the millisecond. The artifact has the exact values.
 std::string rounded(Duration duration) { return trial::format_duration(std::chrono::round<std::chrono::milliseconds>(duration)); }
@@ -95,7 +94,7 @@ SeedReport report_of(const trial::RunResult& result) {
   report.records_looked_up = result.records_looked_up;
   report.core = result.core;
   if (!result.findings.empty()) report.details = details_of(result);
-  report.findings = dumped(examples_of(result));
+  report.findings = reports::json_text(examples_of(result));
   return report;
 }
 
@@ -142,7 +141,7 @@ std::string to_json(const SeedReport& report) {
   json["hash"] = report.hash;
   json["details"] = report.details;
   json["divergence"] = report.divergence;
-  return dumped(json);
+  return reports::json_text(json);
 }
 
 SeedReport seed_report_from_json(const std::string& text) {
@@ -156,7 +155,7 @@ SeedReport seed_report_from_json(const std::string& text) {
   json.at("mask").get_to(report.mask);
   for (const auto& [kind, count] : json.at("ordered").items()) report.ordered.push_back({kind, count});
   for (const auto& [kind, count] : json.at("faults").items()) report.faults.push_back({kind, count});
-  report.findings = dumped(json.at("findings"));
+  report.findings = reports::json_text(json.at("findings"));
   report.vacuity = reports::vacuity_from(json.at("tested"));
   json.at("hash").get_to(report.hash);
   json.at("events").get_to(report.events);

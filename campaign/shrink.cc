@@ -162,6 +162,9 @@ Result<Shrunk> shrink(const trial::Scenario& scenario, std::uint64_t seed, const
   shrunk.needs = needs_of(smallest.scenario);
   shrunk.scenario = std::move(smallest.scenario);
   shrunk.scenario.expect = expectation_of(left, runs.rule());
+  // Too little may be left for a run to count, and the file has to pass once its mistake is repaired.
+  if (std::erase(shrunk.scenario.expect.also, checkers::anomaly::vacuous) > 0)
+    shrunk.scenario.checks.tolerate.emplace_back(checkers::anomaly::vacuous);
   shrunk.seed = smallest.seed;
   shrunk.rule = runs.rule();
   shrunk.crash = runs.crash();

@@ -8,6 +8,7 @@
 #include "campaign/candidate_runs.h"
 #include "campaign/mailbox.h"
 #include "campaign/witness_facts.h"
+#include "reports/json_text.h"
 #include "trial/chronicle/chronicle.h"
 #include "trial/chronicle/words.h"
 
@@ -54,9 +55,7 @@ Breach breach_of(const checkers::Finding& finding, const trial::RunResult& resul
 }
 
 RunOutcome testify(const trial::Scenario& scenario, std::uint64_t seed, const Mailbox& mailbox) {
-  const auto post = [&](LetterTag tag, const nlohmann::ordered_json& fields) {
-    mailbox.post({tag, fields.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace)});
-  };
+  const auto post = [&](LetterTag tag, const nlohmann::ordered_json& fields) { mailbox.post({tag, reports::json_text(fields)}); };
   const trial::TellFact tell = [&](const trial::Fact& fact) {
     post(fact_letter,
          {fact.kind, fact.scope, fact.node, fact.subject, fact.text, fact.at.count(), fact.offsets, fact.because_of});

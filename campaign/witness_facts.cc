@@ -2,9 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 #include <string>
 
+#include "checkers/rules.h"
 #include "trial/chronicle/words.h"
 
 namespace faultline::campaign {
@@ -60,7 +62,10 @@ void add_last_before(const checkers::LogHistory& history, std::uint32_t index, O
 
 std::int64_t record_of(const checkers::Finding& finding, const checkers::LogHistory& history) {
   const auto partition = history.find_partition(finding.subject.name);
-  for (const checkers::Part& part : finding.sentence.parts()) {
+  std::vector<checkers::Part> parts = finding.sentence.parts();
+  if (finding.anomaly == checkers::anomaly::poll_skip || finding.anomaly == checkers::anomaly::int_poll_skip)
+    std::ranges::reverse(parts);  // the records that were read come before the skipped record
+  for (const checkers::Part& part : parts) {
     if (const auto* place = std::get_if<checkers::part::Offset>(&part)) return place->offset;
     const auto* named = std::get_if<checkers::part::Value>(&part);
     if (named == nullptr) continue;

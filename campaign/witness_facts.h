@@ -11,7 +11,7 @@
 
 namespace faultline::campaign {
 
-/// The offset of the first record that the finding names, by value or by offset; else checkers::no_offset.
+/// The offset of the record that the finding is about; else checkers::no_offset.
 std::int64_t record_of(const checkers::Finding& finding, const checkers::LogHistory& history);
 
 /// The operations of the witness. Where the finding names a group, also the last assignment and the last committed offsets that

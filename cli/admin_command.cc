@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/table.h"
+#include "reports/json_text.h"
 
 namespace faultline::cli {
 namespace {
@@ -107,7 +108,7 @@ ExitCode print_outcomes(const client::PartitionOutcomes& outcomes, std::string_v
     list.push_back(
         {{"topic", partition.topic}, {"partition", partition.partition}, {"ok", !is_failure(outcome)}, {"outcome", word}});
   }
-  if (json) fmt::print("{}\n", list.dump(2));
+  if (json) fmt::print("{}\n", reports::json_text(list, 2));
   if (!json && !outcomes.empty()) table.print();
   return failed ? ExitCode::failed : ExitCode::ok;
 }

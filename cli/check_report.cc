@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "reports/json.h"
+#include "reports/json_text.h"
 #include "reports/text.h"
 
 namespace faultline::cli {
@@ -34,8 +35,6 @@ Outcome outcome_of(const Judgement& judgement) {
   if (judgement.verdict.outcome == Verdict::Outcome::unknown) return Outcome::unknown;
   return judgement.unmet.empty() ? Outcome::valid : Outcome::invalid;
 }
-
-std::string dumped(const ordered_json& json) { return json.dump(-1, ' ', false, ordered_json::error_handler_t::replace); }
 
 std::string prose_of(const std::string& path, const Judgement& judgement, double seconds) {
   const checkers::Verdict& verdict = judgement.verdict;
@@ -83,7 +82,7 @@ FileReport report_of(const std::string& path, const Judgement& judgement, double
   json["verdict"] = to_string(report.outcome);
   if (!judgement.unmet.empty()) json["unmet"] = judgement.unmet;
   json.update(judgement.extra);
-  report.json = dumped(json);
+  report.json = reports::json_text(json);
   return report;
 }
 
@@ -91,7 +90,7 @@ FileReport bad_input(const std::string& path, const std::string& problem) {
   FileReport report;
   report.outcome = Outcome::bad_input;
   report.text = problem + "\n";
-  report.json = dumped(ordered_json{{"file", path}, {"verdict", "bad input"}, {"reason", problem}});
+  report.json = reports::json_text(ordered_json{{"file", path}, {"verdict", "bad input"}, {"reason", problem}});
   return report;
 }
 
@@ -99,16 +98,16 @@ FileReport out_of_reach(const std::string& path, const std::string& reason) {
   FileReport report;
   report.outcome = Outcome::unknown;
   report.text = fmt::format("{}: unknown\n  unknown       {}\n", path, reason);
-  report.json = dumped(ordered_json{{"file", path}, {"verdict", "unknown"}, {"reason", reason}});
+  report.json = reports::json_text(ordered_json{{"file", path}, {"verdict", "unknown"}, {"reason", reason}});
   return report;
 }
 
 std::string to_message(const FileReport& report) {
-  return dumped(ordered_json{{"outcome", static_cast<int>(report.outcome)},
-                             {"failures", report.failures},
-                             {"text", report.text},
-                             {"json", report.json},
-                             {"dot", report.dot}});
+  return reports::json_text(ordered_json{{"outcome", static_cast<int>(report.outcome)},
+                                         {"failures", report.failures},
+                                         {"text", report.text},
+                                         {"json", report.json},
+                                         {"dot", report.dot}});
 }
 
 FileReport file_report_from(const std::string& message) {

@@ -10,6 +10,7 @@
 #include "cli/admin_command.h"
 #include "cli/local_cluster.h"
 #include "cli/table.h"
+#include "reports/json_text.h"
 
 namespace faultline::cli {
 namespace {
@@ -148,7 +149,7 @@ Result<> status(const ClusterOptions& options) {
   const std::unique_ptr<const LocalCluster> cluster = TRY(LocalCluster::peek(options.directory));
   const ClusterView view = look_at_cluster(cluster->addresses(), status_timeout_ms);
   if (options.json) {
-    fmt::print("{}\n", status_json(*cluster, view).dump(2));
+    fmt::print("{}\n", reports::json_text(status_json(*cluster, view), 2));
   } else {
     print_status(*cluster, view);
   }

@@ -1,4 +1,5 @@
 #include "cli/cluster_state.h"
+#include "reports/json_text.h"
 
 #include <fcntl.h>
 #include <fmt/core.h>
@@ -83,7 +84,7 @@ Result<> ClusterState::save(const std::string& directory) const {
   for (const auto& [id, node] : nodes) json["nodes"].push_back(to_json(node));
   const std::string path = file_of(directory);
   std::ofstream file(path + ".new", std::ios::trunc);
-  file << json.dump(2) << "\n";
+  file << reports::json_text(json, 2) << "\n";
   file.close();
   if (!file) return Error(Errc::io_error, "cannot write " + path + ".new");
   std::error_code error;

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/admin_command.h"
+#include "reports/json_text.h"
 
 namespace faultline::cli {
 namespace {
@@ -59,7 +60,7 @@ void print(const std::vector<ConfigEntry>& entries, bool json) {
                     {"read_only", entry.read_only},
                     {"sensitive", entry.sensitive}});
   }
-  if (json) fmt::print("{}\n", list.dump(2));
+  if (json) fmt::print("{}\n", reports::json_text(list, 2));
   if (!json && entries.empty()) fmt::print(stderr, "nothing is set there\n");
 }
 

@@ -11,6 +11,7 @@
 
 #include "base/mutant.h"
 #include "base/reachable.h"
+#include "campaign/files.h"
 #include "campaign/hunt/folder.h"
 #include "campaign/hunt/grounds.h"
 #include "campaign/hunt/hunt.h"
@@ -28,12 +29,12 @@ constexpr double seconds_between_saves = 10;
 
 // "2/8" gives 2.
 Result<std::uint64_t> shard_in(const std::string& text) {
-  std::uint64_t index = 0;
+  std::uint64_t index = UINT64_MAX;  // stays so if the text has no number, or too large a one
   std::uint64_t count = 0;
   const char* end = text.data() + text.size();
   const char* slash = std::from_chars(text.data(), end, index).ptr;
   const bool parsed = *slash == '/' && std::from_chars(slash + 1, end, count).ptr == end;
-  if (parsed && count > 0 && index <= count && slash != text.data()) return index;
+  if (parsed && count > 0 && index <= count) return index;
   return Error(Errc::invalid_argument, "--shard " + text + ": expected I/N, such as 2/8; I counts from 0 or from 1");
 }
 
@@ -112,17 +113,18 @@ void print_hunt(const hunt::Tally& tally, const std::string& folder, bool cut_sh
   for (const hunt::Cause& cause : tally.causes) print_hunted_cause(cause, folder);
   const std::size_t count = tally.causes.size();
   const std::string found = fmt::format("{} finding{}", count, count == 1 ? "" : "s");
-  fmt::print("\n{}: {}/index.html\n", tally.runs == tally.hollow ? "proved nothing" : found, folder);
+  fmt::print("\n{}: {}/index.html\n", count == 0 && tally.runs == tally.hollow ? "proved nothing" : found, folder);
 }
 
 std::vector<reports::TestCase> hunt_cases(const hunt::Tally& tally, const std::string& folder) {
   using Status = reports::TestCase::Status;
-  if (tally.runs == tally.hollow) return {{.name = "hunt", .status = Status::error, .message = "no run proved anything"}};
+  if (tally.causes.empty() && tally.runs == tally.hollow)
+    return {{.name = "hunt", .status = Status::error, .message = "no run proved anything"}};
   if (tally.causes.empty()) return {{.name = "hunt"}};
   std::vector<reports::TestCase> cases;
   for (const hunt::Cause& cause : tally.causes) {
     cases.push_back({.name = cause.symptoms.front(),
-                     .status = Status::failure,
+                     .status = cause.rule == campaign::failure::crash ? Status::error : Status::failure,
                      .type = cause.rule,
                      .message = cause.sentence,
                      .details = cause.folder.empty() ? "" : folder + "/" + cause.folder});
@@ -182,8 +184,12 @@ ExitCode run_hunt(const HuntOptions& options) {
   if (!plan) return conclude_hunt(options, plan.error(), ExitCode::usage);
   // Before the first run: a user should not wait for a finding that cannot be written down.
   if (!prepare_ci(options.ci)) return ExitCode::usage;
-  if (const Result<> saved = hunt::save_tally(hunt_folder_of(options), {}); !saved)
-    return conclude_hunt(options, saved.error(), ExitCode::usage);
+  plan->inherited = hunt::inherited_tally(hunt_folder_of(options), plan->grounds);
+  for (const hunt::Cause& cause : plan->inherited.causes)
+    fmt::print(stderr, "{}/{}, which the last hunt found, still fails\n", hunt_folder_of(options), cause.folder);
+  Result<> saved = hunt::save_tally(hunt_folder_of(options), plan->inherited);
+  if (saved) saved = campaign::prepare_folder(plan->corpus);
+  if (!saved) return conclude_hunt(options, saved.error(), ExitCode::usage);
   return conclude_hunt(options, hunt_with_progress(options, *std::move(plan)), ExitCode::internal);
 }
 

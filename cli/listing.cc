@@ -7,18 +7,17 @@
 
 #include "base/check.h"
 #include "cli/table.h"
+#include "reports/json_text.h"
 
 namespace faultline::cli {
 namespace {
 
 using nlohmann::ordered_json;
 
-std::string dump_any_bytes(const ordered_json& json) { return json.dump(2, ' ', false, ordered_json::error_handler_t::replace); }
-
 std::string cell_text(const ordered_json& cell) {
   if (cell.empty() || (cell.is_string() && cell.get_ref<const std::string&>().empty())) return "-";
   if (cell.is_primitive()) {
-    const std::string text = dump_any_bytes(cell);
+    const std::string text = reports::json_text(cell, 2);
     return cell.is_string() ? text.substr(1, text.size() - 2) : text;
   }
   std::vector<std::string> parts;
@@ -37,7 +36,7 @@ void Listing::add(const std::vector<ordered_json>& cells) {
 }
 
 void Listing::print(bool json) const {
-  if (json) return fmt::print("{}\n", dump_any_bytes(rows_));
+  if (json) return fmt::print("{}\n", reports::json_text(rows_, 2));
   std::vector<std::string> heads = keys_;
   for (std::string& head : heads) {
     for (char& letter : head) letter = letter == '_' ? '-' : static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
@@ -56,7 +55,7 @@ void Listing::print_with(const std::vector<std::pair<std::string, Listing>>& det
   if (json) {
     ordered_json whole = rows_.front();
     for (const auto& [name, listing] : details) whole[name] = listing.rows_;
-    return fmt::print("{}\n", dump_any_bytes(whole));
+    return fmt::print("{}\n", reports::json_text(whole, 2));
   }
   print(false);
   for (const auto& [name, listing] : details) {

@@ -97,23 +97,28 @@ CLI::Validator as_nanoseconds() {
   return {convert, ""};
 }
 
+void add_failure(CLI::App& sub, FailureArgument& failure) {
+  sub.add_option("FAILURE", failure.path, "A report.html, its folder, or a scenario")->required();
+  sub.add_option_function<std::uint64_t>(
+      "--seed", [&](const std::uint64_t& seed) { failure.seed = seed; }, "The seed of a scenario; default: 1");
+}
+
 void add_shrink(CLI::App& app, ShrinkOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand("shrink", "Find the smallest scenario that fails as a seed does, and say what it takes");
-  sub->add_option("FILE", options.file, "The scenario")->required();
-  sub->add_option("--seed", options.seed, "The seed that fails")->capture_default_str();
+  add_failure(*sub, options.failure);
   sub->add_option("--rule", options.rule, "What must go on failing: lost-write, crash, not-deterministic; default: the worst")
       ->type_name("NAME");
   sub->add_option("--out", options.out, "Where to write the scenario; default: NAME-seed-N.toml")->type_name("FILE");
-  sub->add_option("--for", options.for_ns, "Stop after this time, with the smallest so far (10m); default: when nothing can go")
+  sub->add_option("--for", options.for_ns,
+                  "Stop after this time, with the smallest so far (10m); default, or 0s: when nothing can go")
       ->transform(as_nanoseconds())
-      ->check(CLI::PositiveNumber)
       ->type_name("TIME");
   sub->add_option("--tries", options.tries, "Seeds for each smaller scenario, at most: a rare failure needs many")
-      ->check(CLI::PositiveNumber)
+      ->check(CLI::Range(1, 10'000))
       ->capture_default_str();
   sub->add_option("--jobs,-j", options.jobs, "Processes that share the runs; 0 is one per core")->capture_default_str();
   sub->add_flag("--json", options.json, "Report as JSON on stdout");
-  add_changes(*sub, options.settings, options.exhibits);
+  add_changes(*sub, options.failure.settings, options.failure.exhibits);
   sub->footer(
       "Ctrl-C stops the search as well, and what it has is written.\n"
       "Exit status: 0 written, 1 the seed does not fail, or not by that rule, 2 bad usage or file, 5 internal error.");
@@ -122,9 +127,7 @@ void add_shrink(CLI::App& app, ShrinkOptions& options, Command& command) {
 
 void add_why(CLI::App& app, WhyOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand("why", "Explain a failure: what it takes, when it was decided, which events led to it");
-  sub->add_option("FAILURE", options.failure.path, "A report.html, its folder, or a scenario")->required();
-  sub->add_option_function<std::uint64_t>(
-      "--seed", [&](const std::uint64_t& seed) { options.failure.seed = seed; }, "The seed of a scenario; default: 1");
+  add_failure(*sub, options.failure);
   sub->add_option("--rule", options.rule, "What to explain: lost-write, crash; default: the worst")->type_name("NAME");
   sub->add_option("--budget,--for", options.budget_ns, "Stop after this time; 0s: the causal chain only; default: 2m")
       ->transform(as_nanoseconds())
@@ -419,7 +422,7 @@ int main_of(int argc, char** argv) {
   run_options.program = argv[0];
   add_run(app, run_options, command);
   ShrinkOptions shrink_options;
-  shrink_options.program = argv[0];
+  shrink_options.failure.program = argv[0];
   add_shrink(app, shrink_options, command);
   WhyOptions why_options;
   why_options.failure.program = argv[0];

@@ -14,6 +14,7 @@
 #include "campaign/seed_report.h"
 #include "campaign/worker_pool.h"
 #include "cli/scenario_input.h"
+#include "reports/json_text.h"
 #include "trial/trial.h"
 
 namespace faultline::cli {
@@ -207,7 +208,7 @@ ExitCode museum(const MuseumOptions& options) {
     }
   }
   if (options.json) {
-    std::printf("%s\n", json.dump(2).c_str());
+    std::printf("%s\n", reports::json_text(json, 2).c_str());
   } else {
     std::printf("%zu of %zu as they should be\n", passed, rooms->size());
   }

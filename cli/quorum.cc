@@ -7,6 +7,7 @@
 
 #include "cli/admin_command.h"
 #include "cli/table.h"
+#include "reports/json_text.h"
 
 namespace faultline::cli {
 namespace {
@@ -55,7 +56,7 @@ void print_json(const QuorumDescription& quorum) {
                           {"high_watermark", quorum.high_watermark},
                           {"voters", json_of(quorum.voters, quorum.endpoints)},
                           {"observers", json_of(quorum.observers, {})}};
-  fmt::print("{}\n", json.dump(2));
+  fmt::print("{}\n", reports::json_text(json, 2));
 }
 
 /// The directory of `node` among `replicas`, unless the user named one.

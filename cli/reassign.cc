@@ -8,6 +8,7 @@
 
 #include "cli/admin_command.h"
 #include "cli/table.h"
+#include "reports/json_text.h"
 
 namespace faultline::cli {
 namespace {
@@ -94,7 +95,7 @@ ClientResult<ExitCode> status(const ReassignOptions& options, const Administrati
                     {"removing", move.removing}});
   }
   if (options.json) {
-    fmt::print("{}\n", list.dump(2));
+    fmt::print("{}\n", reports::json_text(list, 2));
   } else if (moves.empty()) {
     fmt::print("nothing is being moved\n");
   } else {

@@ -4,7 +4,6 @@
 
 #include <charconv>
 #include <cstdio>
-#include <filesystem>
 #include <functional>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -13,6 +12,7 @@
 #include "base/shell_quote.h"
 #include "campaign/artifact.h"
 #include "campaign/campaign.h"
+#include "campaign/files.h"
 #include "campaign/live.h"
 #include "campaign/own_process.h"
 #include "campaign/seed_report.h"
@@ -22,6 +22,7 @@
 #include "cli/shrink.h"
 #include "cli/why.h"
 #include "reports/explanation_text.h"
+#include "reports/json_text.h"
 #include "sim/trace_log.h"
 #include "trial/draw.h"
 #include "trial/trial.h"
@@ -100,8 +101,8 @@ campaign::Failure failure_to_show(const RunOptions& options, campaign::Failure f
   if (!failure.explanation.chain.empty() || report.crash.starts_with("killed by signal 9 ")) return failure;
   // A page, or the explicit scenario of an artifact, is run to see that very run.
   const trial::Scenario& scenario = failure.scenario;
-  const bool repeats =
-      !failure.hash.empty() || (scenario.chaos.families.empty() && report.failed(scenario.expect.finding) && options.out.empty());
+  const bool repeats = !failure.build.empty() ||
+                       (scenario.chaos.families.empty() && report.failed(scenario.expect.finding) && options.out.empty());
   std::fflush(stdout);
   return at_first_sight(std::move(failure), repeats || options.no_shrink || options.shrink ? Duration{} : budget, options.jobs);
 }
@@ -115,12 +116,10 @@ std::optional<std::string> make_artifact(const RunOptions& options, const campai
   return std::nullopt;
 }
 
-/// Asked before the first seed: a user should not wait for a finding that cannot be written down.
 bool can_write_artifacts(const std::string& folder) {
-  std::error_code failure;
-  if (!folder.empty()) std::filesystem::create_directories(folder, failure);
-  if (failure) std::fprintf(stderr, "--out %s: %s\n", folder.c_str(), failure.message().c_str());
-  return !failure;
+  const Result<> ready = folder.empty() ? Result<>() : campaign::prepare_folder(folder);
+  if (!ready) fmt::print(stderr, "--out {}\n", ready.error().detail);
+  return ready.has_value();
 }
 
 // A seed means the same run only to the same code.
@@ -165,13 +164,12 @@ void show_seed(const RunOptions& options, const campaign::Failure& failure, cons
 
 Result<ShrunkFile> shrink_seed(const RunOptions& options, const trial::Scenario& scenario, const campaign::SeedReport& report) {
   ShrinkOptions shrink;
-  shrink.program = options.program;
-  shrink.seed = report.seed;
+  shrink.failure.program = options.program;
   shrink.jobs = options.jobs;
   shrink.out = options.out.empty() ? shrunk_file_name(scenario, report.seed)
                                    : artifact_folder(options, scenario, report.seed) + "/shrunk.toml";
   if (!report.divergence.empty()) shrink.rule = campaign::failure::not_deterministic;
-  return shrink_to_file(scenario, shrink);
+  return shrink_to_file(scenario, report.seed, shrink);
 }
 
 }  // namespace
@@ -256,7 +254,7 @@ ExitCode run(const RunOptions& options) {
     std::fprintf(prose, "\n%s", shrunk ? shrunk_text(*shrunk).c_str() : ("not shrunk: " + shrunk.error().detail + "\n").c_str());
     if (shrunk) json["shrunk"] = shrunk_json(*shrunk);
   }
-  if (options.json) std::printf("%s\n", json.dump(2).c_str());
+  if (options.json) std::printf("%s\n", reports::json_text(json, 2).c_str());
   if (!options.trace.empty()) {
     if (const ExitCode traced = trace_seed(options, *scenario, seeds->first); traced != ExitCode::ok) return traced;
   }

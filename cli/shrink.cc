@@ -14,7 +14,7 @@
 #include "base/shell_quote.h"
 #include "cli/interruption.h"
 #include "cli/progress.h"
-#include "cli/scenario_input.h"
+#include "reports/json_text.h"
 #include "trial/scenario_file.h"
 
 namespace faultline::cli {
@@ -49,22 +49,16 @@ Result<> write_shrunk(const std::string& file, const campaign::Shrunk& shrunk) {
 // Asked before the search, so that it is not in vain. Errors: invalid_argument.
 Result<> check_out(const ShrinkOptions& options, const std::string& out) {
   std::error_code failure;
-  if (options.out.empty() && std::filesystem::equivalent(out, options.file, failure)) {
+  if (options.out.empty() && std::filesystem::equivalent(out, options.failure.path, failure)) {
     return Error(Errc::invalid_argument, out + " would be written over: name another file with --out");
   }
   const std::string folder = std::filesystem::path(out).parent_path().string();
   const bool exists = std::filesystem::exists(out, failure);
-  const std::string changed = exists ? out : folder.empty() ? "." : folder;
+  const std::string changed = exists ? out : folder.empty() ? "." : folder + "/.";
   if (std::filesystem::is_directory(out, failure) || ::access(changed.c_str(), W_OK) != 0) {
     return Error(Errc::invalid_argument, "--out " + out + ": cannot be written");
   }
   return {};
-}
-
-Result<trial::Scenario> scenario_of(const ShrinkOptions& options) {
-  trial::Scenario scenario = TRY(load_scenario(options.file, options.settings));
-  TRY(add_exhibits(scenario, options.exhibits));
-  return scenario;
 }
 
 }  // namespace
@@ -73,7 +67,7 @@ std::string shrunk_file_name(const trial::Scenario& scenario, std::uint64_t seed
   return fmt::format("{}-seed-{}.toml", scenario.name, seed);
 }
 
-Result<ShrunkFile> shrink_to_file(const trial::Scenario& scenario, const ShrinkOptions& options) {
+Result<ShrunkFile> shrink_to_file(const trial::Scenario& scenario, std::uint64_t seed, const ShrinkOptions& options) {
   ShrunkFile result;
   {
     const Interruption interruption;
@@ -86,7 +80,7 @@ Result<ShrunkFile> shrink_to_file(const trial::Scenario& scenario, const ShrinkO
       progress.show(now.runs, fmt::format(", {}, {} faults left, leaving out {}", now.rule, now.faults, now.what));
     };
     result.shrunk =
-        TRY(campaign::shrink(scenario, options.seed,
+        TRY(campaign::shrink(scenario, seed,
                              {.rule = options.rule,
                               .jobs = options.jobs != 0 ? options.jobs : std::max(1u, std::thread::hardware_concurrency()),
                               .max_tries = options.tries,
@@ -96,7 +90,8 @@ Result<ShrunkFile> shrink_to_file(const trial::Scenario& scenario, const ShrinkO
   }
   result.file = options.out;
   TRY(write_shrunk(result.file, result.shrunk));
-  result.command = fmt::format("{} run {} --seed {}", shell_quote(options.program), shell_quote(result.file), result.shrunk.seed);
+  result.command =
+      fmt::format("{} run {} --seed {}", shell_quote(options.failure.program), shell_quote(result.file), result.shrunk.seed);
   if (result.shrunk.rule == campaign::failure::not_deterministic) result.command += " --twice";
   return result;
 }
@@ -132,24 +127,24 @@ nlohmann::ordered_json shrunk_json(const ShrunkFile& result) {
 
 ExitCode shrink(const ShrinkOptions& asked) {
   ShrinkOptions options = asked;
-  const Result<trial::Scenario> scenario = scenario_of(options);
-  if (!scenario) {
-    std::fprintf(stderr, "%s\n", scenario.error().detail.c_str());
+  const Result<campaign::Failure> failure = load_failure(options.failure);
+  if (!failure) {
+    std::fprintf(stderr, "%s\n", failure.error().detail.c_str());
     return ExitCode::usage;
   }
-  const std::string out = options.out.empty() ? shrunk_file_name(*scenario, options.seed) : options.out;
+  const std::string out = options.out.empty() ? shrunk_file_name(failure->scenario, failure->seed) : options.out;
   if (const Result<> writable = check_out(options, out); !writable) {
     std::fprintf(stderr, "%s\n", writable.error().detail.c_str());
     return ExitCode::usage;
   }
   options.out = out;
-  const Result<ShrunkFile> result = shrink_to_file(*scenario, options);
+  const Result<ShrunkFile> result = shrink_to_file(failure->scenario, failure->seed, options);
   if (!result) {
-    std::fprintf(stderr, "seed %llu: %s\n", static_cast<unsigned long long>(options.seed), result.error().detail.c_str());
+    std::fprintf(stderr, "seed %llu: %s\n", static_cast<unsigned long long>(failure->seed), result.error().detail.c_str());
     const Errc code = result.error().code;
     return code == Errc::not_found || code == Errc::cancelled ? ExitCode::failed : ExitCode::internal;
   }
-  std::printf("%s", options.json ? (shrunk_json(*result).dump(2) + "\n").c_str() : shrunk_text(*result).c_str());
+  std::printf("%s", options.json ? (reports::json_text(shrunk_json(*result), 2) + "\n").c_str() : shrunk_text(*result).c_str());
   return ExitCode::ok;
 }
 

@@ -5,26 +5,22 @@
 #include <cstdint>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
-#include <vector>
 
 #include "base/result.h"
 #include "campaign/shrink.h"
+#include "cli/failure_input.h"
 #include "reports/exit_code.h"
 #include "trial/scenario.h"
 
 namespace faultline::cli {
 
 struct ShrinkOptions {
-  std::string program;  // as it was called: for the command that repeats the failure
-  std::string file;
-  std::uint64_t seed = 1;
-  std::string rule;                   // that must go on failing; empty: the worst
-  std::string out;                    // where the small scenario goes; empty: NAME-seed-N.toml, here
-  unsigned jobs = 0;                  // 0: one per core
-  std::uint64_t tries = 64;           // seeds for each smaller scenario, at most
-  std::int64_t for_ns = 0;            // how long to search; 0: until it is done
-  std::vector<std::string> settings;  // KEY=VALUE
-  std::vector<std::string> exhibits;  // on top of the scenario's
+  FailureArgument failure;
+  std::string rule;          // that must go on failing; empty: the worst
+  std::string out;           // where the small scenario goes; empty: NAME-seed-N.toml, here
+  unsigned jobs = 0;         // 0: one per core
+  std::uint64_t tries = 64;  // seeds for each smaller scenario, at most
+  std::int64_t for_ns = 0;   // how long to search; 0: until it is done
   bool json = false;
 };
 
@@ -44,7 +40,7 @@ std::string shrunk_file_name(const trial::Scenario& scenario, std::uint64_t seed
 /// Searches with its progress on stderr, until the end, the time that `options` give it, or Ctrl-C, and writes what it has into
 /// options.out.
 /// Errors: those of campaign::shrink(); io_error.
-Result<ShrunkFile> shrink_to_file(const trial::Scenario& scenario, const ShrinkOptions& options);
+Result<ShrunkFile> shrink_to_file(const trial::Scenario& scenario, std::uint64_t seed, const ShrinkOptions& options);
 
 /// For people; the last line is the command that repeats the failure.
 std::string shrunk_text(const ShrunkFile& result);

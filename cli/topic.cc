@@ -7,6 +7,7 @@
 
 #include "cli/admin_command.h"
 #include "cli/topic_compaction.h"
+#include "reports/json_text.h"
 
 namespace faultline::cli {
 namespace {
@@ -49,7 +50,7 @@ class TopicCommand {
       if (!options_.json) fmt::print("{}\t{}\n", name, topic.partitions.size());
       json.push_back({{"topic", name}, {"id", to_string(topic.id)}, {"partitions", topic.partitions.size()}});
     }
-    if (options_.json) fmt::print("{}\n", json.dump(2));
+    if (options_.json) fmt::print("{}\n", reports::json_text(json, 2));
     return {};
   }
 
@@ -97,7 +98,7 @@ class TopicCommand {
     for (const ConfigEntry& entry : configs) {
       if (!entry.is_default && entry.value.has_value()) json["overrides"][entry.name] = *entry.value;
     }
-    fmt::print("{}\n", json.dump(2));
+    fmt::print("{}\n", reports::json_text(json, 2));
   }
 
   ClientResult<> remove() {

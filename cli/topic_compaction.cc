@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "cli/table.h"
+#include "reports/json_text.h"
 
 namespace faultline::cli {
 namespace {
@@ -63,7 +64,7 @@ client::ClientResult<> print_compaction(const Administration& cluster, const std
   nlohmann::ordered_json rows = nlohmann::ordered_json::array();
   for (const auto& [replica, report] : reports) rows.push_back(compaction_row(replica.first, replica.second, report));
   if (json) {
-    fmt::print("{}\n", rows.dump(2));
+    fmt::print("{}\n", reports::json_text(rows, 2));
     return {};
   }
   Table table({"PARTITION", "BROKER", "STATE", "BYTES", "DIRTY-BYTES", "CLEAN-END", "LOG-END", "PASSES", "PERCENT", "FAILURE"});

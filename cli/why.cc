@@ -3,15 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <filesystem>
 #include <nlohmann/json.hpp>
 #include <thread>
 #include <utility>
 
+#include "campaign/files.h"
 #include "campaign/why.h"
 #include "cli/interruption.h"
 #include "cli/progress.h"
 #include "reports/explanation_text.h"
+#include "reports/json_text.h"
 #include "reports/page/summary.h"
 #include "trial/scenario_file.h"
 
@@ -61,15 +62,14 @@ std::string explained_json(const campaign::Failure& failure) {
                                     {"scenario", trial::write_scenario(failure.scenario)},
                                     {"seed", failure.seed},
                                     {"explanation", summary.at("explanation")}};
-  return json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
+  return reports::json_text(json, 2);
 }
 
 ExitCode why(const WhyOptions& options) {
   Result<campaign::Failure> asked = load_failure(options.failure);
   if (!asked) return give_up_why(asked.error().detail, ExitCode::usage);
-  std::error_code unwritable;
-  if (!options.out.empty()) std::filesystem::create_directories(options.out, unwritable);
-  if (unwritable) return give_up_why("--out " + options.out + ": " + unwritable.message(), ExitCode::usage);
+  if (const Result<> ready = options.out.empty() ? Result<>() : campaign::prepare_folder(options.out); !ready)
+    return give_up_why("--out " + ready.error().detail, ExitCode::usage);
   if (!options.rule.empty()) asked->rule = options.rule;
 
   // The reader of a page asks about the run that it shows.
@@ -93,6 +93,8 @@ ExitCode why(const WhyOptions& options) {
   // An artifact gets the explanation if it is of the same run, and poorer in nothing.
   const bool updates = explanation.complete && failure->build == reports::assets::build && options.rule.empty();
   const std::string folder = options.out.empty() && updates ? failure->folder : options.out;
+  if (folder.empty() && !asked->folder.empty())
+    fmt::print(stderr, "\nThe page in {} is unchanged; --out DIR writes a page with this explanation.\n", asked->folder);
   if (folder.empty()) return ExitCode::ok;
   if (const Result<> written = campaign::write_artifact(folder, *failure); !written)
     return give_up_why(written.error().detail, ExitCode::internal);

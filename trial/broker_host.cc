@@ -18,6 +18,8 @@ constexpr Duration operator_delay = 500ms;
 constexpr Duration patience_min = 500ms;
 constexpr Duration patience_max = 8s;
 
+constexpr TracePoint broker_gave_up{"broker.gave_up", TraceLevel::error};
+
 // How often the coordinators' logs are replayed, besides once at the end.
 constexpr Duration replay_interval = 3s;
 
@@ -44,6 +46,7 @@ void BrokerHost::run(Env& env) {
   if (!ended) {
     if (ended.error() == Errc::cancelled) return;
     judge_end(ended.error());
+    if (ended.error() == Errc::corrupt) env.trace.emit(broker_gave_up, {{"why", ended.error().detail}});
     if (ended.error() == Errc::corrupt && server_.config.process_roles == "controller") replace_disk();
   }
   state_.world.restart(node_, restart_after_);

@@ -68,7 +68,8 @@ std::vector<Problem> property_problems(const Scenario& scenario) {
 }
 
 std::optional<checkers::Finding> judge_samples(const Property& property, const std::vector<MeasureSample>& samples) {
-  const std::string name = (property.name.empty() ? "" : "'" + property.name + "': ") + std::string(name_of(property.measure));
+  std::string name = (property.name.empty() ? "" : "'" + property.name + "': ") + std::string(name_of(property.measure));
+  if (!property.topics.empty()) name += fmt::format(" of {}", fmt::join(property.topics, ", "));
   if (samples.empty()) {
     return checkers::Finding{.anomaly = std::string(checkers::anomaly::vacuous), .sentence = name + " had nothing to measure"};
   }

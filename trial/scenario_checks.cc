@@ -86,6 +86,7 @@ class Checker {
 
   void check_names() {
     if (scenario_.name.empty()) complain("name", "expected a name");
+    if (scenario_.name.find('/') != std::string::npos) complain("name", "expected a name without '/': files are called after it");
     std::set<std::string> topics;
     for (std::size_t i = 0; i < scenario_.topics.size(); ++i) {
       if (!topics.insert(scenario_.topics[i].name).second) {

@@ -7,6 +7,7 @@
 #include "campaign/artifact.h"
 #include "campaign/files.h"
 #include "campaign/index.h"
+#include "campaign/testimony.h"
 #include "trial/scenario_file.h"
 
 namespace faultline::hunt {
@@ -26,13 +27,25 @@ Result<> copy_folder(const fs::path& from, const fs::path& to) {
   return {};
 }
 
+Result<bool> fails_again(const fs::path& folder, const Cause& cause) {
+  const std::string page = TRY(campaign::load_text(folder / cause.folder / "report.html"));
+  const reports::Summary summary = TRY(reports::summary_in(page));
+  const trial::ReadScenario read = trial::read_scenario(summary.scenario, summary.name);
+  if (!read.problems.empty() || !summary.seed) return false;
+  return TRY(campaign::testimony_of(read.scenario, *summary.seed)).outcome.has(cause.rule);
+}
+
+Result<Tally> load_tally(const fs::path& folder) {
+  const std::string text = TRY(campaign::load_text(folder / "hunt.json"));
+  Result<Tally> tally = tally_from_json(text);
+  if (tally) return tally;
+  return Error(Errc::malformed, fmt::format("{}/hunt.json is not of a hunt: {}", folder.string(), tally.error().detail));
+}
+
 Result<> add_shard(Tally& sum, const fs::path& shard, const fs::path& folder) {
-  const std::string text = TRY(campaign::load_text(shard / "hunt.json"));
-  const Result<Tally> tally = tally_from_json(text);
-  if (!tally)
-    return Error(Errc::malformed, fmt::format("{}/hunt.json is not of a hunt: {}", shard.string(), tally.error().detail));
-  sum.add_figures(*tally);
-  for (const Cause& cause : tally->causes) {
+  const Tally tally = TRY(load_tally(shard));
+  sum.add_figures(tally);
+  for (const Cause& cause : tally.causes) {
     if (sum.add(cause) && !cause.folder.empty()) TRY(copy_folder(shard / cause.folder, folder / cause.folder));
   }
   std::error_code absent;
@@ -40,6 +53,19 @@ Result<> add_shard(Tally& sum, const fs::path& shard, const fs::path& folder) {
 }
 
 }  // namespace
+
+Tally inherited_tally(const fs::path& folder, std::span<const trial::Scenario> grounds) {
+  std::uint64_t hash = 0;
+  for (const trial::Scenario& ground : grounds) hash = hash_text(trial::write_scenario(ground), hash);
+  Tally tally;
+  tally.grounds = fmt::format("{:016x}", hash);
+  const Result<Tally> last = load_tally(folder);
+  if (!last || last->grounds != tally.grounds) return tally;
+  for (const Cause& cause : last->causes) {
+    if (const Result<bool> again = fails_again(folder, cause); again && *again) tally.causes.push_back(cause);
+  }
+  return tally;
+}
 
 Result<> report_cause(const fs::path& folder, const std::string& program, Cause& cause, const Attempt& failure,
                       campaign::WhyOptions why) {
@@ -57,15 +83,13 @@ Result<> report_cause(const fs::path& folder, const std::string& program, Cause&
   // First as it was found: the hunt may be killed while it shrinks.
   TRY(campaign::write_artifact(artifact, found));
   const Result<campaign::Diagnosis> diagnosis = campaign::diagnose(failure.scenario, failure.seed, why);
+  if (!diagnosis && diagnosis.error() == Errc::not_found) cause.sentence += "; the same run did NOT fail a second time";
   return diagnosis ? campaign::write_artifact(artifact, campaign::failure_of(diagnosis->shrunk, diagnosis->explanation, found))
                    : Result<>();
 }
 
 Result<> save_tally(const fs::path& folder, const Tally& tally) {
-  TRY(campaign::save_text(folder / "hunt.draft", tally_json(tally)));
-  std::error_code failure;
-  fs::rename(folder / "hunt.draft", folder / "hunt.json", failure);  // a merge may read it at any time
-  if (failure) return Error(Errc::io_error, (folder / "hunt.json").string() + ": " + failure.message());
+  TRY(campaign::save_text(folder / "hunt.json", tally_json(tally)));
   const std::vector<std::string> missed = tally.never_reached();
   return campaign::write_index(folder.string(),
                                {{"runs", fmt::format("{} in {:.0f} s", tally.runs, tally.seconds)},

@@ -16,6 +16,10 @@ namespace faultline::hunt {
 Result<> report_cause(const std::filesystem::path& folder, const std::string& program, Cause& cause, const Attempt& failure,
                       campaign::WhyOptions why);
 
+/// The tally with which a hunt in `grounds` begins. It has the causes of the folder's last hunt, if that had the same grounds and
+/// their pages still fail: a hunt that is started again must not pass for having missed a rare failure the second time.
+Tally inherited_tally(const std::filesystem::path& folder, std::span<const trial::Scenario> grounds);
+
 /// Writes hunt.json and index.html. Errors: io_error.
 Result<> save_tally(const std::filesystem::path& folder, const Tally& tally);
 

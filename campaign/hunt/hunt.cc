@@ -160,7 +160,7 @@ class Hunt {
   // Volatile.
   std::vector<Ground> grounds_;
   RandomStream random_;
-  Tally tally_;
+  Tally tally_ = options_.inherited;
 };
 
 }  // namespace

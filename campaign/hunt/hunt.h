@@ -24,6 +24,7 @@ inline constexpr std::array<std::string_view, 5> strategy_names{"mixed", "random
 
 struct Options {
   std::vector<trial::Scenario> grounds;  // each gets about the same share of the work
+  Tally inherited{};                     // causes that are known already are counted, and not reported again
   Strategy strategy = Strategy::mixed;
   Duration budget = 10min;  // of wall time, that of on_cause included
   std::uint64_t runs_max = UINT64_MAX;

@@ -43,7 +43,9 @@ std::string answer_of(const trial::RunResult& result, const Coverage& coverage) 
       harvest.rule = finding.anomaly;
       harvest.sentence = to_text(finding.sentence, result.history.names);
     }
-    std::string symptom = finding.anomaly == checkers::anomaly::surprise ? campaign::reason_of(finding) : finding.anomaly;
+    const bool is_general =
+        finding.anomaly == checkers::anomaly::surprise || finding.anomaly == checkers::anomaly::property_broken;
+    std::string symptom = is_general ? campaign::reason_of(finding) : finding.anomaly;
     if (std::ranges::count(harvest.symptoms, symptom) == 0) harvest.symptoms.push_back(std::move(symptom));
   }
   return nlohmann::json(harvest).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);

@@ -8,7 +8,7 @@
 namespace faultline::hunt {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Cause, symptoms, rule, sentence, ground, strategy, first_run, first_seconds, failures, folder)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Tally, runs, forked, hollow, seconds, simulated_seconds, states, marks, causes)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Tally, grounds, runs, forked, hollow, seconds, simulated_seconds, states, marks, causes)
 
 bool Cause::explains(const Cause& other) const {
   return std::ranges::count(symptoms, other.symptoms.front()) + std::ranges::count(other.symptoms, symptoms.front()) > 0;

@@ -17,7 +17,8 @@ inline constexpr std::string_view endless_run = "endless-run";
 
 /// Failures with one cause, as far as their findings tell.
 struct Cause {
-  /// Of the first failure: the rules that it broke, causes before their consequences. A crash or a surprise comes with its text.
+  /// Of the first failure: the rules that it broke, causes before their consequences. A crash, a surprise or a broken
+  /// property comes with its text.
   std::vector<std::string> symptoms;
   std::string rule;      // the first of them, by name alone
   std::string sentence;  // its finding
@@ -33,6 +34,7 @@ struct Cause {
 };
 
 struct Tally {
+  std::string grounds;  // a hash of what was hunted in, with its settings and planted mistakes
   std::uint64_t runs = 0;
   std::uint64_t forked = 0;  // of them: branches of a running world
   std::uint64_t hollow = 0;  // of them: those that proved nothing

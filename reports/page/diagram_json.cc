@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "reports/json_text.h"
 #include "reports/page/markup.h"
 #include "reports/page/plots.h"
 #include "reports/page/snapshots.h"
@@ -24,7 +25,7 @@ constexpr std::size_t max_idle_lanes = 300;
 
 double in_seconds(Duration time) { return std::chrono::duration<double>(time).count(); }
 double in_seconds(Time time) { return in_seconds(time.time_since_epoch()); }
-std::string embeddable(const Json& json) { return script_json(json.dump(-1, ' ', false, Json::error_handler_t::replace)); }
+std::string embeddable(const Json& json) { return script_json(json_text(json)); }
 
 // The nearest items that fit into `budget` bytes, in their own order. "reach": up to which distance none is missing.
 Json nearest(const std::vector<Duration>& distances, const std::function<Json(std::size_t)>& item, std::size_t budget) {

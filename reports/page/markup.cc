@@ -5,13 +5,14 @@
 #include <nlohmann/json.hpp>
 
 #include "base/check.h"
+#include "reports/json_text.h"
 
 namespace faultline::reports {
 namespace {
 
 std::string valid_utf8(std::string_view text) {
   using nlohmann::ordered_json;
-  return ordered_json::parse(ordered_json(text).dump(-1, ' ', false, ordered_json::error_handler_t::replace)).get<std::string>();
+  return ordered_json::parse(json_text(ordered_json(text))).get<std::string>();
 }
 
 }  // namespace
@@ -28,6 +29,7 @@ std::string markup(std::string_view text) {
       case '\t': result += c; break;
       default: result += static_cast<unsigned char>(c) < ' ' ? std::string_view("\uFFFD") : std::string_view(&c, 1);
     }
+    if (result.ends_with("\uFFFE") || result.ends_with("\uFFFF")) result.replace(result.size() - 3, 3, "\uFFFD");  // not in XML
   }
   return result;
 }

@@ -3,6 +3,7 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
+#include "reports/json_text.h"
 #include "reports/page/summary.h"
 
 namespace faultline::reports {
@@ -83,7 +84,7 @@ std::string summary_json(const Summary& summary) {
   Summary copy = summary;
   Fields{json, false}.carry(copy);
   json["findings"] = ordered_json::parse(summary.findings);
-  return json.dump(1, ' ', false, ordered_json::error_handler_t::replace) + "\n";
+  return json_text(json, 1) + "\n";
 }
 
 Result<Summary> read_summary(std::string_view text) {

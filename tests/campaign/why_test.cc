@@ -11,6 +11,7 @@
 #include "campaign/why_parts.h"
 #include "scenarios.h"
 #include "trial/chronicle/chronicle.h"
+#include "trial/chronicle/words.h"
 #include "trial/draw.h"
 
 using namespace faultline;
@@ -129,4 +130,27 @@ TEST_CASE("reason: a bound stays with the cluster of which it was promised") {
   ShrinkOptions options;
   options.run = [](const trial::Scenario&, std::uint64_t) { return RunOutcome{.failed = {"property-broken"}}; };
   CHECK(shrink(scenario, 1, options).value().needs == std::vector<std::string>{"3 brokers"});
+}
+
+TEST_CASE("reason: properties that differ only in digits are different reasons") {
+  const auto reason = [](const char* name, int samples) {
+    return reason_of(
+        {.anomaly = "property-broken", .sentence = checkers::say("'{}' was above 5ms in {} samples", name, samples)});
+  };
+  CHECK(reason("p50", 3) == reason("p50", 4));
+  CHECK(reason("p50", 3) != reason("p99", 3));
+}
+
+TEST_CASE("reason: a shrunk scenario that does too little to count is not failed for that") {
+  ShrinkOptions options;
+  options.run = [](const trial::Scenario&, std::uint64_t) { return RunOutcome{.failed = {"lost-write", "vacuous"}}; };
+  const Shrunk shrunk = shrink(unsynced_topic(), 1, options).value();
+  CHECK(trial::problems_of(shrunk.scenario).empty());
+  CHECK(outcome_of_trial(shrunk.scenario, 1).failed.empty());
+}
+
+TEST_CASE("why: a name inside a longer name is not mentioned") {
+  CHECK(trial::mentions("preorders-0 and orders-0: late", "orders-0"));
+  for (const char* text : {"preorders-0", "old-orders-0", "eu.orders-0", "orders-01"})
+    CHECK_FALSE(trial::mentions(text, "orders-0"));
 }

@@ -9,6 +9,7 @@ import sys
 import tempfile
 import time
 import unittest
+from xml.etree import ElementTree
 
 PROGRAM, ROOT = sys.argv[1], pathlib.Path(sys.argv[2])
 
@@ -55,10 +56,24 @@ class Hunt(unittest.TestCase):
         self.call(0, "hunt", "--focus", "disk", "--runs", "2")
         self.assertLessEqual(before, set(self.tally()["states"]))
 
+    def test_a_finding_is_kept_until_the_grounds_change_and_a_damaged_page_stops_nothing(self):
+        hunt = ["hunt", "--focus", "disk", "--first", "--budget", "12s"]
+        mistake = ["--exhibit", "sync-credited-with-later-writes"]
+        self.call(1, *hunt, *mistake)
+        (cause,) = self.tally()["causes"]
+        self.assertIn("still fails", self.call(1, *hunt, *mistake, "--junit", "hunt.xml"))
+        self.assertEqual(self.tally()["causes"], [cause])
+        self.assertEqual(ElementTree.parse(self.folder / "hunt.xml").find(".//failure").get("type"), cause["rule"])
+        self.call(0, "shrink", f"hunt/{cause['folder']}", "--tries", "1")
+        self.call(0, *hunt, "--runs", "4")
+        (self.folder / "hunt" / cause["folder"] / "report.html").write_text("<")
+        self.call(0, *hunt, "--runs", "4")
+        self.assertIn("damaged", (self.folder / "hunt/index.html").read_text())
+
     def test_mistakes_in_the_command_are_named(self):
         for option, value in [("--budget", "soon"), ("--shard", "3/2"), ("--shard", "7"), ("--strategy", "luck"),
                               ("--focus", "absent.toml"), ("--mutant", "raft_vots_twice"), ("--out", "/dev/null/x"),
-                              ("merge", "absent")]:
+                              ("--corpus", "/proc"), ("merge", "absent")]:
             self.assertIn(value, self.call(2, "hunt", option, value))
 
     def test_one_seed_says_what_it_drew_and_what_changes(self):

@@ -75,6 +75,7 @@ constexpr auto phrases = std::to_array<std::pair<std::string_view, std::string_v
     {"partition.not_stored", "could not store what it had fetched of {partition}: {why}"},
     {"quorum.failed", "left the quorum: {error}"},
     {"quorum.refused", "refused a message of the quorum: {why}"},
+    {"broker.gave_up", "refused to run on damaged data: {why}"},
     {"broker.disk_failed", "stopped, since its disk had failed"},
     {"consumer.log_truncated", "had read {partition} up to offset {position}, and found it cut back to {end}"},
     {"coordinator.loaded", "became the coordinator of {partition}, having read it up to offset {read} of {end}"},

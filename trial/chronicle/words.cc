@@ -72,8 +72,12 @@ std::string listed(const std::vector<std::string>& names) {
 }
 
 bool mentions(const std::string& text, const std::string& name) {
+  const auto is_of_name = [&](std::size_t at) {
+    return at < text.size() &&
+           (std::isalnum(static_cast<unsigned char>(text[at])) != 0 || text[at] == '-' || text[at] == '_' || text[at] == '.');
+  };
   for (std::size_t at = text.find(name); !name.empty() && at != std::string::npos; at = text.find(name, at + 1)) {
-    if (std::isalnum(static_cast<unsigned char>(text[at + name.size()])) == 0) return true;
+    if ((at == 0 || !is_of_name(at - 1)) && !is_of_name(at + name.size())) return true;
   }
   return false;
 }

@@ -18,7 +18,7 @@ std::string in_seconds(Duration time);
 std::string counted(std::int64_t count, std::string_view noun);
 /// "a, b and c".
 std::string listed(const std::vector<std::string>& names);
-/// Whether `text` has `name`, and not only as the beginning of a longer word or number.
+/// Whether `text` has `name`, and not only as a part of a longer name.
 bool mentions(const std::string& text, const std::string& name);
 /// The other end of a link, as a fault names it.
 std::string peer_text(const std::string& peer);
