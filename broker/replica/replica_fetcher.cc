@@ -30,7 +30,10 @@ void ReplicaFetcher::add(Partition& partition) {
   partitions_.insert_or_assign(partition.id(), partition.shared_from_this());
   news_.set();
   // After a failover, producers wait until this partition is fetched. It must not wait for the long poll of idle ones.
-  if (waiting_ == nullptr || waiting_->asked.contains(partition.id()) || partition.fetch_due(leader_) == no_deadline) return;
+  if (waiting_ == nullptr || partition.fetch_due(leader_) == no_deadline) return;
+  // Nor for a request of an older epoch: if the leader has lost power since, only a write shows that the connection is dead.
+  const auto asked = waiting_->asked.find(partition.id());
+  if (asked != waiting_->asked.end() && asked->second.position.leader_epoch == partition.leader_epoch()) return;
   waiting_ = nullptr;
   if (peers_.interrupt_fetch) peers_.interrupt_fetch(leader_);
 }
