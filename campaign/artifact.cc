@@ -174,9 +174,10 @@ Result<> write_crash(const std::filesystem::path& folder, const Failure& failure
 }  // namespace
 
 Failure failure_of(const Shrunk& shrunk, const reports::Explanation& explanation, const Failure& found) {
+  const std::string left = fmt::format(": {} of {} faults are left", shrunk.scenario.faults.size(), shrunk.faults_before);
   const std::string origin =
-      fmt::format("Shrunk from seed {} of {}: {} of {} faults are left{}.", found.seed, found.scenario.name,
-                  shrunk.scenario.faults.size(), shrunk.faults_before, shrunk.minimal ? "" : ", and the search was not finished");
+      fmt::format("Shrunk from seed {} of {}{}{}.", found.seed, found.scenario.name, shrunk.faults_before == 0 ? "" : left,
+                  shrunk.minimal ? "" : ", and the search was not finished");
   return {.scenario = shrunk.scenario,
           .seed = shrunk.seed,
           .rule = shrunk.rule,

@@ -193,8 +193,8 @@ std::string Campaign::time_text(double wall_seconds) const {
   double simulated = 0;
   for (const auto& [seed, report] : reports_) simulated += static_cast<double>(report.simulated_ns) * 1e-9;
   const double seconds = std::max(wall_seconds, 1e-3);
-  return fmt::format("simulated {:.0f} s in {:.1f} s, {:.0f} : 1; {:.1f} seeds/s", simulated, wall_seconds, simulated / seconds,
-                     static_cast<double>(reports_.size()) / seconds);
+  return fmt::format("simulated {:.0f} s in {:.1f} s, {:.0f} times real time; {:.1f} seeds/s", simulated, wall_seconds,
+                     simulated / seconds, static_cast<double>(reports_.size()) / seconds);
 }
 
 std::string Campaign::text(double wall_seconds) const {
@@ -222,8 +222,10 @@ std::string Campaign::text(double wall_seconds) const {
                         total.failure ? "" : ", tolerated", reports_.size() > 1 ? where_text(total) : "");
   }
   text += "\n" + reports::vacuity_text(tested()) + core_text();
-  text += fmt::format("recovered: {} starts of brokers, {} acknowledged records looked up after them\n", starts, looked_up);
-  text += "ordered  " + counts_text(ordered) + "came of it  " + counts_text(faults);
+  text +=
+      fmt::format("recovered: {} starts of brokers, {} acknowledged records looked up in recovered logs\n", starts, looked_up);
+  text += "faults that found a target: " + counts_text(ordered) +
+          "their effects, with the power loss that ends each run: " + counts_text(faults);
   return text + time_text(wall_seconds) + "\n" + expectation_text() + "\n";
 }
 

@@ -31,8 +31,9 @@ std::vector<std::string> fault_rates(const trial::Scenario& drawn) {
   for (const trial::FaultSpec& fault : drawn.faults) ++counts[trial::info_of(fault.kind).name];
   std::vector<std::string> rates;
   for (const auto& [kind, count] : counts)
-    rates.push_back(
-        fmt::format("{} {} (every {:.1f} s)", count, kind, std::chrono::duration<double>(drawn.duration / count).count()));
+    rates.push_back(count == 1 ? fmt::format("1 {}", kind)
+                               : fmt::format("{} {} (every {:.1f} s)", count, kind,
+                                             std::chrono::duration<double>(drawn.duration / count).count()));
   return rates;
 }
 
@@ -66,6 +67,9 @@ std::string seed_head(const trial::Scenario& scenario, std::uint64_t seed) {
         fmt::format("{} (partitions {}, replicas {})", topic.name, topic.partitions.low, trial::replication_of(drawn, topic)));
   std::vector<std::string> settings;
   for (const auto& [key, value] : drawn.cluster.config) settings.push_back(key + "=" + value.text);
+  for (const trial::Topic& topic : drawn.topics) {
+    for (const auto& [key, value] : topic.config) settings.push_back(topic.name + ": " + key + "=" + value.text);
+  }
   if (drawn.buggify) settings.emplace_back("buggify");
   if (drawn.random_schedule) settings.emplace_back("random_schedule");
   return fmt::format("seed {} of {} drew, for {}:\n", seed, drawn.name, trial::format_duration(drawn.duration)) +

@@ -57,8 +57,8 @@ reports::Facts covered_by(const trial::RunResult& result) {
   reports::Facts facts = reports::facts_in(reports::vacuity_text(result.log.vacuity));
   std::vector<std::string> kinds;
   for (const trial::FaultCount& fault : result.ordered) kinds.push_back(fmt::format("{} {}", fault.count, fault.kind));
-  if (!kinds.empty()) facts.emplace_back("ordered", fmt::to_string(fmt::join(kinds, ", ")));
-  facts.emplace_back("recovered", fmt::format("{} starts of servers, {} acknowledged records looked up after them",
+  if (!kinds.empty()) facts.emplace_back("struck", fmt::to_string(fmt::join(kinds, ", ")));
+  facts.emplace_back("recovered", fmt::format("{} starts of servers, {} acknowledged records looked up in recovered logs",
                                               result.broker_starts, result.records_looked_up));
   facts.emplace_back(
       "simulated", fmt::format("{} events in {:.1f} s", result.events, std::chrono::duration<double>(result.simulated).count()));

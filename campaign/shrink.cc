@@ -130,6 +130,18 @@ trial::Expect expectation_of(const RunOutcome& failures, const std::string& rule
   return expect;
 }
 
+// So little may be left that some seeds acknowledge no record, and the file has to pass once its mistake is repaired.
+void excuse_vacuity(trial::Scenario& scenario) {
+  std::erase(scenario.expect.also, checkers::anomaly::vacuous);
+  std::erase(scenario.checks.tolerate, checkers::anomaly::vacuous);
+  scenario.checks.tolerate.emplace_back(checkers::anomaly::vacuous);
+}
+
+// A bound is promised of one cluster under one load: with a single broker no failover is quick.
+bool has_same_setup(const trial::Scenario& one, const trial::Scenario& other) {
+  return one.cluster == other.cluster && one.producers == other.producers && one.pipelines == other.pipelines;
+}
+
 }  // namespace
 
 Result<Shrunk> shrink(const trial::Scenario& scenario, std::uint64_t seed, const ShrinkOptions& options) {
@@ -143,8 +155,7 @@ Result<Shrunk> shrink(const trial::Scenario& scenario, std::uint64_t seed, const
   const bool still_fails = runs.fails(tidy, seed);
   const std::vector<Remedy> remedies = remedies_of(drawn, seed, runs);
   const auto same_cause = [&](const Candidate& smaller) {
-    // A bound is promised of one cluster: with a single broker no failover is quick.
-    if (runs.rule() == checkers::anomaly::property_broken && smaller.scenario->cluster != drawn.cluster) return false;
+    if (runs.rule() == checkers::anomaly::property_broken && !has_same_setup(*smaller.scenario, drawn)) return false;
     const auto helps = [&](Remedy remedy) { return !runs.fails(remedy(*smaller.scenario), smaller.seed); };
     return std::ranges::all_of(remedies, helps) && !options.stop();
   };
@@ -162,9 +173,7 @@ Result<Shrunk> shrink(const trial::Scenario& scenario, std::uint64_t seed, const
   shrunk.needs = needs_of(smallest.scenario);
   shrunk.scenario = std::move(smallest.scenario);
   shrunk.scenario.expect = expectation_of(left, runs.rule());
-  // Too little may be left for a run to count, and the file has to pass once its mistake is repaired.
-  if (std::erase(shrunk.scenario.expect.also, checkers::anomaly::vacuous) > 0)
-    shrunk.scenario.checks.tolerate.emplace_back(checkers::anomaly::vacuous);
+  if (!shrunk.scenario.expect.finding.empty()) excuse_vacuity(shrunk.scenario);
   shrunk.seed = smallest.seed;
   shrunk.rule = runs.rule();
   shrunk.crash = runs.crash();

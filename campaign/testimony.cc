@@ -8,6 +8,7 @@
 #include "campaign/candidate_runs.h"
 #include "campaign/mailbox.h"
 #include "campaign/witness_facts.h"
+#include "reports/finding.h"
 #include "reports/json_text.h"
 #include "trial/chronicle/chronicle.h"
 #include "trial/chronicle/words.h"
@@ -50,7 +51,7 @@ Breach breach_of(const checkers::Finding& finding, const trial::RunResult& resul
   if (times.empty() || finding.anomaly == checkers::anomaly::unseen) times.push_back(end);
   const auto [from, at] = std::ranges::minmax(times);
   return {finding.anomaly,        finding.subject.name, breach_text(finding, result, at - from),
-          from - Time{},          at - Time{},          record_of(finding, result.history),
+          from - Time{},          at - Time{},          reports::record_of(finding, result.history),
           std::move(transactions)};
 }
 

@@ -100,10 +100,13 @@ CurvePlan curve_plan(const trial::Scenario& drawn, const std::vector<reports::Ca
   return plan;
 }
 
-void forget_needless(Testimony& testimony, const trial::Scenario& drawn, const std::vector<reports::PartTrial>& parts) {
+// A fault that makes the failure at least twice as likely stays in the chain, although a run can fail without it.
+void forget_needless(Testimony& testimony, const trial::Scenario& drawn, const reports::Explanation& explanation) {
+  const std::vector<reports::PartTrial>& parts = explanation.parts;
   for (const trial::FaultSpec& fault : drawn.faults) {
     const auto part = std::ranges::find(parts, fault_text(fault), &reports::PartTrial::part);
     if (part == parts.end() || part->need != reports::PartTrial::Need::needless) continue;
+    if (!explanation.curve.empty() && 2 * part->without.failed <= explanation.curve.front().as_planned.failed) continue;
     std::erase_if(testimony.facts,
                   [&](const trial::Fact& fact) { return fact.kind == trial::Fact::Kind::fault && fact.subject == fault.id; });
   }
@@ -130,7 +133,7 @@ Result<reports::Explanation> explain(const trial::Scenario& scenario, std::uint6
   experiments.turn_to("leaving out parts", started + options.budget);
   if (options.budget > Duration{})
     explanation.parts = try_parts(drawn, [&](const trial::Scenario& smaller) { return experiments.odds(smaller); });
-  if (experiments.complete()) forget_needless(testimony, drawn, explanation.parts);
+  if (experiments.complete()) forget_needless(testimony, drawn, explanation);
   explanation.chain = causal_chain(testimony, breach, explanation.decided);
   explanation.runs = experiments.runs();
   explanation.complete = experiments.complete();

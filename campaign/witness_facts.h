@@ -1,8 +1,6 @@
-// What the history of a run adds to the facts from inside the servers: the record that a finding is about, and what the clients
-// of its witness did.
+// What the history of a run adds to the facts from inside the servers: what the clients of a finding's witness did.
 #pragma once
 
-#include <cstdint>
 #include <vector>
 
 #include "checkers/history.h"
@@ -10,9 +8,6 @@
 #include "trial/chronicle/fact.h"
 
 namespace faultline::campaign {
-
-/// The offset of the record that the finding is about; else checkers::no_offset.
-std::int64_t record_of(const checkers::Finding& finding, const checkers::LogHistory& history);
 
 /// The operations of the witness. Where the finding names a group, also the last assignment and the last committed offsets that
 /// each of these clients had been given.

@@ -93,8 +93,8 @@ Result<hunt::Options> hunt_plan_of(const HuntOptions& options) {
 }
 
 void print_hunted_cause(const hunt::Cause& cause, const std::string& folder) {
-  fmt::print("\n{}: {}\n  found after {} runs and {:.1f} s, in {} by {}\n", cause.rule, cause.sentence, cause.first_run,
-             cause.first_seconds, cause.ground, cause.strategy);
+  fmt::print("\n{}: {}\n  found after {} runs and {:.1f} s, in {} by {}; this is the run before shrinking\n", cause.rule,
+             cause.sentence, cause.first_run, cause.first_seconds, cause.ground, cause.strategy);
   for (const auto& [symptom, count] : cause.failures) fmt::print("  {:>6} x {}\n", count, symptom);
   if (!cause.folder.empty()) fmt::print("  {}/{}/scenario.toml\n", folder, cause.folder);
   if (!cause.folder.empty() && cause.rule != hunt::endless_run) fmt::print("  {}/{}/report.html\n", folder, cause.folder);

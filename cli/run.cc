@@ -156,7 +156,7 @@ void show_seed(const RunOptions& options, const campaign::Failure& failure, cons
   std::optional<std::string> folder;
   if (!options.out.empty()) folder = make_artifact(options, failure);
   if (folder) {
-    std::fprintf(to, "\nreport: %s/report.html\nto repeat it, as an explicit scenario:\n  %s\n", folder->c_str(),
+    std::fprintf(to, "\nreport: %s/report.html\nto repeat the run of the report:\n  %s\n", folder->c_str(),
                  command_for(options, *folder + "/scenario.toml", report.seed, false).c_str());
   }
   std::fprintf(to, "\nto repeat it:\n%s\n", command_for(options, options.file, report.seed, true).c_str());

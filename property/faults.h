@@ -26,6 +26,8 @@ class Faults {
   void heal();
 
   const trial::Scenario& scenario() const { return scenario_; }
+  /// The faults that the world does not list. Requires: run() went well.
+  const std::vector<trial::Nemesis::Interval>& unlisted() const { return nemesis_->unlisted(); }
   /// Why no fault could strike; empty after a run() that went well.
   const std::string& misuse() const { return misuse_; }
 

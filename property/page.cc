@@ -1,7 +1,5 @@
 #include "property/page.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <optional>
 
@@ -9,6 +7,7 @@
 #include "campaign/files.h"
 #include "campaign/own_process.h"
 #include "reports/page/page.h"
+#include "trial/chronicle/words.h"
 #include "trial/draw.h"
 #include "trial/own_system.h"
 
@@ -21,9 +20,8 @@ reports::Explanation faults_and_complaint(const CheckResult& failed, Duration en
   reports::Explanation explanation{};
   std::vector<reports::Cause>& chain = explanation.chain;
   for (const trial::FaultSpec& fault : failed.counterexample->scenario.faults) {
-    const std::string text =
-        fmt::format("{} strikes {}{}", trial::info_of(fault.kind).name, fault.node.empty() ? "all nodes" : fault.node,
-                    fault.peer.empty() ? "" : " and " + fault.peer);
+    const std::string who = trial::info_of(fault.kind).takes_node ? fault.node + " " : "";
+    const std::string text = who + trial::suffered(fault, Duration::max());
     if (chain.size() < faults_told) chain.push_back({Kind::fault, fault.at.low, fault.node, "", text});
     end = std::max(end, fault.at.low);
   }
@@ -36,18 +34,26 @@ Result<> capture_and_write(const CheckResult& failed, const WorldPredicate& pred
   const campaign::Shrunk& small = *failed.counterexample;
   const trial::Scenario drawn = trial::draw(small.scenario, small.seed).scenario;
   std::optional<reports::Capture> capture;
-  Faults faults(drawn, small.seed,
-                [&](sim::World& world) { capture.emplace(world, reports::CaptureOptions{options.decoder, world.now()}); });
+  Time zero;
+  Faults faults(drawn, small.seed, [&](sim::World& world) {
+    zero = world.now();
+    capture.emplace(world, reports::CaptureOptions{options.decoder, zero});
+  });
   predicate(trial::world_options_of(drawn, small.seed), faults);
   reports::Diagram diagram = capture.value().take();
+  for (reports::Lane& lane : diagram.lanes) lane.client = lane.client && std::ranges::count(drawn.system.servers, lane.name) == 0;
+  for (const trial::Nemesis::Interval& fault : faults.unlisted())
+    diagram.faults.push_back(
+        {std::string(trial::info_of(fault.kind).name), fault.node, Time(fault.begin - zero), Time(fault.end - zero)});
+  diagram.end = std::max(diagram.end, Time(drawn.duration));  // the predicate judges at the end
   const reports::Summary summary{.name = drawn.name,
                                  .verdict = "property broken",
                                  .headline = failed.complaint,
                                  .explanation = faults_and_complaint(failed, diagram.end.time_since_epoch()),
                                  .details = failed.text,
                                  .seed = small.seed,
+                                 .origin = "To repeat it, give your test the scenario and the seed under \"All findings\".",
                                  .needs = small.needs};
-  diagram.end = Time(summary.explanation.chain.back().at);
   return campaign::save_text(options.out + "/report.html", page_html(summary, diagram));
 }
 

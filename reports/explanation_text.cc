@@ -26,10 +26,7 @@ std::string parts_text(const Explanation& explanation) {
     text += fmt::format("  {:<10} {:>3}/{:<3} {}\n", need, part.without.failed, part.without.runs, part.part);
     for (const std::string& other : part.others) text += fmt::format("{:23}or {}\n", "", other);
   }
-  if (explanation.curve.empty()) return text + "\n";
-  const Odds whole = explanation.curve.front().as_planned;
-  const char* doubt = whole.failed < 3 ? ": so rarely that a part may be necessary for the timing alone" : "";
-  return text + fmt::format("  With all parts, {} of {} fail{}.\n\n", whole.failed, whole.runs, doubt);
+  return text + (explanation.curve.empty() ? "" : "  " + baseline_text(explanation) + "\n") + "\n";
 }
 
 std::string curve_text(const Explanation& explanation) {
@@ -49,6 +46,13 @@ std::string curve_text(const Explanation& explanation) {
 }
 
 }  // namespace
+
+std::string baseline_text(const Explanation& explanation) {
+  if (explanation.curve.empty() || explanation.parts.empty()) return {};
+  const Odds whole = explanation.curve.front().as_planned;
+  const char* doubt = whole.failed < 3 ? ": so rarely that a part may be necessary for the timing alone" : "";
+  return fmt::format("With all parts, {} of {} fail{}.", whole.failed, whole.runs, doubt);
+}
 
 std::string chain_text(const Explanation& explanation) {
   std::string text;

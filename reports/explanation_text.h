@@ -12,4 +12,7 @@ std::string chain_text(const Explanation& explanation);
 /// What the experiments showed; it ends in the chain.
 std::string explanation_text(const Explanation& explanation);
 
+/// How often the whole scenario fails: the table of parts means little without it. Empty if either was not measured.
+std::string baseline_text(const Explanation& explanation);
+
 }  // namespace faultline::reports

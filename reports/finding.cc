@@ -57,4 +57,21 @@ Json finding_json(const checkers::Finding& finding, const checkers::LogHistory* 
   return json;
 }
 
+std::int64_t record_of(const checkers::Finding& finding, const checkers::LogHistory& history) {
+  const auto partition = history.find_partition(finding.subject.name);
+  std::vector<checkers::Part> parts = finding.sentence.parts();
+  if (finding.anomaly == checkers::anomaly::poll_skip || finding.anomaly == checkers::anomaly::int_poll_skip)
+    std::ranges::reverse(parts);  // the records that were read come before the skipped record
+  for (const checkers::Part& part : parts) {
+    if (const auto* place = std::get_if<checkers::part::Offset>(&part)) return place->offset;
+    const auto* named = std::get_if<checkers::part::Value>(&part);
+    if (named == nullptr) continue;
+    for (const checkers::LogRecord& record : history.records) {
+      if (record.value == named->value && record.partition == partition && record.offset != checkers::no_offset)
+        return record.offset;
+    }
+  }
+  return checkers::no_offset;
+}
+
 }  // namespace faultline::reports

@@ -17,4 +17,7 @@ std::string finding_text(const checkers::Finding& finding, const checkers::LogHi
 /// The fields of a finding and of the rule that it breaks.
 nlohmann::ordered_json finding_json(const checkers::Finding& finding, const checkers::LogHistory* history);
 
+/// The offset of the record that the finding is about; else checkers::no_offset.
+std::int64_t record_of(const checkers::Finding& finding, const checkers::LogHistory& history);
+
 }  // namespace faultline::reports

@@ -13,10 +13,6 @@
 namespace faultline::trial {
 namespace {
 
-bool measures_time(Measure measure) {
-  return measure == Measure::produce_latency || measure == Measure::end_to_end_latency || measure == Measure::time_without_leader;
-}
-
 // Nothing if it is not stated, or is no value of the measure.
 std::optional<std::int64_t> bound_of(Measure measure, const std::optional<ConfigText>& bound) {
   if (!bound) return std::nullopt;
@@ -39,6 +35,18 @@ std::string sample_text(Measure measure, std::int64_t value) {
 }
 
 }  // namespace
+
+bool measures_time(Measure measure) {
+  return measure == Measure::produce_latency || measure == Measure::end_to_end_latency || measure == Measure::time_without_leader;
+}
+
+Bounds::Bounds(const Property& property)
+    : most(bound_of(property.measure, property.at_most).value_or(MeasureSample::endless)),
+      least(bound_of(property.measure, property.at_least).value_or(0)) {}
+
+std::int64_t Bounds::excess(std::int64_t value) const {
+  return least == 0 ? value - most : std::max(value - most, least - value);
+}
 
 std::vector<Problem> property_problems(const Scenario& scenario) {
   std::vector<Problem> problems;
@@ -73,14 +81,13 @@ std::optional<checkers::Finding> judge_samples(const Property& property, const s
   if (samples.empty()) {
     return checkers::Finding{.anomaly = std::string(checkers::anomaly::vacuous), .sentence = name + " had nothing to measure"};
   }
-  const std::int64_t most = bound_of(property.measure, property.at_most).value_or(MeasureSample::endless);
-  const std::int64_t least = bound_of(property.measure, property.at_least).value_or(0);
-  const auto excess = [&](const MeasureSample& sample) { return std::max(sample.value - most, least - sample.value); };
+  const Bounds bounds(property);
+  const auto excess = [&](const MeasureSample& sample) { return bounds.excess(sample.value); };
   const auto beyond =
       static_cast<std::size_t>(std::ranges::count_if(samples, [&](const auto& sample) { return excess(sample) > 0; }));
   if ((samples.size() - beyond) * property.share.denominator >= samples.size() * property.share.numerator) return std::nullopt;
   const MeasureSample& worst = *std::ranges::max_element(samples, {}, excess);
-  const std::string bound = worst.value > most ? "above " + property.at_most->text : "below " + property.at_least->text;
+  const std::string bound = worst.value > bounds.most ? "above " + property.at_most->text : "below " + property.at_least->text;
   return checkers::Finding{.anomaly = std::string(checkers::anomaly::property_broken),
                            .subject = worst.partition,
                            .sentence = checkers::say("{} was {} in {} of {} samples, and the worst was {}", name, bound, beyond,

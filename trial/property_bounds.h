@@ -2,8 +2,10 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "checkers/verdict.h"
@@ -20,6 +22,22 @@ struct MeasureSample {
   std::int64_t value = 0;  // nanoseconds or records
   checkers::Subject partition{};
 };
+
+/// Else it counts records.
+bool measures_time(Measure measure);
+
+/// In the unit of the samples.
+struct Bounds {
+  explicit Bounds(const Property& property);
+  /// By how much `value` is beyond a bound; at most zero if it keeps both.
+  std::int64_t excess(std::int64_t value) const;
+
+  std::int64_t most;
+  std::int64_t least;
+};
+
+/// The samples of one property. Their times count from the start of the run.
+using OnSamples = std::function<void(const Property& property, std::span<const MeasureSample> samples)>;
 
 std::vector<Problem> property_problems(const Scenario& scenario);
 

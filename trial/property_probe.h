@@ -19,7 +19,7 @@ class PropertyProbe {
   /// The trial begins.
   void start();
   /// Adds its findings to those of the state. Requires: start().
-  void judge();
+  void judge(const OnSamples& on_samples);
 
  private:
   struct Watch {

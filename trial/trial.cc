@@ -454,7 +454,7 @@ class Trial {
     result.records_looked_up = probe_.records_looked_up() + cluster_probe_.records_looked_up();
     if (core_ && set_up) result.core = core_->report();
     add_faults(result);
-    if (set_up) properties_.judge();
+    if (set_up) properties_.judge(options_.on_samples);
     judge(result, state_,
           {.retention = retention_,
            .reads = reads_,

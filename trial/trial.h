@@ -20,6 +20,7 @@
 #include "checkers/history.h"
 #include "checkers/verdict.h"
 #include "sim/trace_log.h"
+#include "trial/property_bounds.h"
 #include "trial/scenario.h"
 
 namespace faultline {
@@ -64,6 +65,8 @@ struct TrialOptions {
   std::function<void(Duration at, Mark mark, const std::string& server)> on_mark{};
   /// Shown the cluster ten times a second, in the same span (trial/glance.h).
   std::function<void(const Glance&)> on_glance{};
+  /// Told at the end what was measured for each [[property]].
+  OnSamples on_samples{};
   /// At each of these instants of the trial, `on_branch_point` is asked with its place in the list whether the run takes that
   /// branch. RunResult::drawn has those that were taken. campaign/branching.h forks there.
   std::vector<Branch> branch_points{};

@@ -93,8 +93,8 @@ Result<> save_tally(const fs::path& folder, const Tally& tally) {
   const std::vector<std::string> missed = tally.never_reached();
   return campaign::write_index(folder.string(),
                                {{"runs", fmt::format("{} in {:.0f} s", tally.runs, tally.seconds)},
-                                {"states", std::to_string(tally.states.size())},
-                                {"marks never reached", missed.empty() ? "none" : fmt::format("{}", fmt::join(missed, ", "))}});
+                                {"states of the cluster", std::to_string(tally.states.size())},
+                                {"code never reached", missed.empty() ? "none" : fmt::format("{}", fmt::join(missed, ", "))}});
 }
 
 Result<Tally> merge(std::span<const std::string> shards, const fs::path& folder) {

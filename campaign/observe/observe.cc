@@ -2,10 +2,11 @@
 
 #include <algorithm>
 #include <optional>
-#include <variant>
 
 #include "broker/replica/partition_directories.h"
 #include "campaign/observe/cluster_observer.h"
+#include "campaign/observe/property_plot.h"
+#include "reports/finding.h"
 
 namespace faultline::campaign {
 namespace {
@@ -61,8 +62,11 @@ reports::Diagram observe(const trial::Scenario& scenario, const trial::RunResult
     capture.emplace(world, reports::CaptureOptions{kafka_decoder(observer.topics()), Time(run.set_up_time), keeps});
     observer.attach(world, std::move(broker_on));
   };
+  const auto plot = [&](const trial::Property& property, std::span<const trial::MeasureSample> samples) {
+    diagram.plots.push_back(property_plot(property, samples, Time(run.set_up_time)));
+  };
   // A second run that went otherwise would tell another story than the history does.
-  if (trial::run_trial(scenario, run.seed, {.on_built = attach}).hash != run.hash) return diagram;
+  if (trial::run_trial(scenario, run.seed, {.on_built = attach, .on_samples = plot}).hash != run.hash) return diagram;
 
   reports::Diagram events = capture->take();
   for (const reports::Lane& lane : events.lanes) {
@@ -73,9 +77,8 @@ reports::Diagram observe(const trial::Scenario& scenario, const trial::RunResult
   std::move(observer).add_to(diagram);
   const bool in_chain = std::ranges::count(chain, diagram.log.name, &reports::Cause::partition) > 0;
   if (finding.subject.partition || diagram.log.quorum || in_chain) diagram.subject = diagram.log.name;
-  for (const checkers::Part& part : finding.sentence.parts()) {
-    if (const auto* offset = std::get_if<checkers::part::Offset>(&part)) diagram.log.offsets.push_back(offset->offset);
-  }
+  if (const std::int64_t offset = reports::record_of(finding, run.history); offset != checkers::no_offset)
+    diagram.log.offsets = {offset};
   end_story(diagram, happenings, instants.back());
   return diagram;
 }

@@ -114,7 +114,7 @@ std::vector<Finding> CommitWatch::observe(const PartitionView& view, std::span<c
     if (!must_have_all(view, replica)) continue;
     if (replica.safe_end < committed.end) {
       add(findings, anomaly::member_lacks_committed, view.partition,
-          "everything below {} was {}, and {}, which {} in leader epoch {}, has only what is below {}",
+          "everything below offset {} was {}; yet {} {} in leader epoch {} with a log that is safe only below offset {}",
           part::Offset{committed.end},
           committed.node < 0 ? "acknowledged" : say("committed according to {}", part::Node{committed.node}),
           part::Node{replica.node}, leads_now(view, replica) ? "leads" : "could be elected", view.leader_epoch,

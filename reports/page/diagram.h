@@ -100,7 +100,7 @@ struct LogStory {
   bool quorum = false;  // epochs are Raft's terms, the watermark is the commit index, and there is no in-sync set
   std::vector<ReplicaState> states{};
   std::vector<Leadership> leaders{};
-  std::vector<std::int64_t> offsets{};  // that the finding names
+  std::vector<std::int64_t> offsets{};  // that the finding is about
 };
 
 struct Plot {

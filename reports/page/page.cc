@@ -5,6 +5,7 @@
 #include <array>
 #include <cctype>
 
+#include "reports/explanation_text.h"
 #include "reports/page/assets.h"
 #include "reports/page/diagram_json.h"
 #include "reports/page/markup.h"
@@ -31,13 +32,16 @@ std::string facts_html(const Facts& facts) {
 std::string chain_html(const Explanation& explanation, const Diagram& diagram) {
   constexpr std::array kinds{"fault", "reaction", "violation"};
   const std::optional<Decision>& decided = explanation.decided;
+  const Cause* decisive = nullptr;  // the last link of the step in the odds
+  for (const Cause& cause : explanation.chain) {
+    if (decided && cause.at >= decided->from && cause.at <= decided->until && cause.kind != Cause::Kind::violation)
+      decisive = &cause;
+  }
   std::string html;
   for (const Cause& cause : explanation.chain) {
-    const bool decisive =
-        decided && cause.at >= decided->from && cause.at <= decided->until && cause.kind != Cause::Kind::violation;
     html += fmt::format("<li class=\"{}\">{} <span>{}{}</span></li>\n", kinds.at(static_cast<std::size_t>(cause.kind)),
                         element("time", moment_text(diagram, Time(cause.at))), markup(cause.text),
-                        decisive ? " <mark>decided here</mark>" : "");
+                        &cause == decisive ? " <mark>decided here</mark>" : "");
   }
   return html;
 }
@@ -79,12 +83,14 @@ std::string entry_html(const IndexEntry& entry) {
   const Summary& summary = entry.summary;
   std::string chain;
   for (const Cause& cause : summary.explanation.chain) chain += element("li", cause.text);
+  std::string origin = summary.origin;
+  for (const std::string& mistake : summary.mistakes) origin += " Planted for this run: " + mistake + ".";
   return fmt::format(
       R"(<article class="card"><p class="facts"><b class="verdict {}">{}</b> {} {} {}</p>)"
       R"(<h2><a href="{}/report.html">{}</a></h2><ol>{}</ol><p class="aside">{}</p><pre class="command">{}</pre></article>)",
       tone_of(summary), markup(summary.verdict), element("code", summary.anomaly), element("span", summary.name),
       summary.seed ? fmt::format("<span>seed {}</span>", *summary.seed) : "", url_path(entry.folder), markup(summary.headline),
-      chain, markup(summary.origin), markup(summary.command));
+      chain, markup(origin), markup(summary.command));
 }
 
 }  // namespace
@@ -107,6 +113,7 @@ std::string page_html(const Summary& summary, const Diagram& diagram) {
                      {"settings", list_items(summary.settings)},
                      {"origin", shown(summary.origin)},
                      {"parts", parts_html(summary)},
+                     {"baseline", baseline_text(summary.explanation)},
                      {"scenario", shown(summary.scenario)},
                      {"command", shown(summary.command)},
                      {"picture", picture_svg(diagram, chain)},

@@ -124,12 +124,13 @@ TEST_CASE("reason: a failure that needs a planted mistake is not shrunk to one t
   CHECK(shrink(scenario, 1, options).value().needs == std::vector<std::string>{"exhibit kip-101", "producer writer"});
 }
 
-TEST_CASE("reason: a bound stays with the cluster of which it was promised") {
+TEST_CASE("reason: a bound stays with the cluster and the load of which it was promised") {
   trial::Scenario scenario = unsynced_topic();
   scenario.cluster.brokers = {3, 3};
   ShrinkOptions options;
   options.run = [](const trial::Scenario&, std::uint64_t) { return RunOutcome{.failed = {"property-broken"}}; };
-  CHECK(shrink(scenario, 1, options).value().needs == std::vector<std::string>{"3 brokers"});
+  CHECK(shrink(scenario, 1, options).value().needs ==
+        std::vector<std::string>{"value_bytes=2000 of writer", "producer writer", "3 brokers"});
 }
 
 TEST_CASE("reason: properties that differ only in digits are different reasons") {

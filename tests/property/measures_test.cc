@@ -45,7 +45,7 @@ TEST_CASE("measures: a share, a span and topics narrow what is promised") {
   CHECK_THAT(verdict_on(quick + "share = '95%'", stalled_disks), Catch::Contains("was above 100ms in "));
   CHECK(verdict_on(quick + "until = '900ms'", stalled_disks).empty());
   CHECK(verdict_on(quick + "from = '2500ms'", stalled_disks).empty());
-  CHECK(verdict_on(quick + "topics = ['idle']") == "vacuous: produce_latency had nothing to measure");
+  CHECK(verdict_on(quick + "topics = ['idle']") == "vacuous: produce_latency of idle had nothing to measure");
 }
 
 TEST_CASE("measures: a bound that cannot fail, or is of the wrong kind, is refused") {

@@ -43,7 +43,7 @@ class Chronicle {
       tell_({.kind = Fact::Kind::fault,
              .node = info_of(fault.kind).takes_node ? node : "",
              .subject = fault.id,
-             .text = suffered(fault)});
+             .text = suffered(fault, duration_ - (world_->now() - *began_))});
     };
     return options;
   }

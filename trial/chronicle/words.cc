@@ -87,7 +87,8 @@ std::string peer_text(const std::string& peer) {
   return peer == "servers" ? "all other servers" : peer;
 }
 
-std::string suffered(const FaultSpec& fault) {
+std::string suffered(const FaultSpec& fault, Duration left) {
+  if (fault.lasts && fault.lasts->low > left) return verb_of(fault) + " for the last " + in_seconds(left) + " of the trial";
   return verb_of(fault) + (fault.lasts ? " for " + in_seconds(fault.lasts->low) : "");
 }
 

@@ -23,6 +23,7 @@ bool mentions(const std::string& text, const std::string& name);
 /// The other end of a link, as a fault names it.
 std::string peer_text(const std::string& peer);
 /// What happened to the node that `fault` struck: "was cut off from broker-1 for 2 s". Requires: the fault was drawn.
-std::string suffered(const FaultSpec& fault);
+/// `left`: until the end of the trial.
+std::string suffered(const FaultSpec& fault, Duration left);
 
 }  // namespace faultline::trial

@@ -48,7 +48,8 @@ function faultFamily(fault) {
 }
 
 // To a reader who knows Kafka, a partition is something else.
-const faultName = fault => ({partition: "network cut", kill: "killed"}[fault.name] ?? fault.name.replaceAll("_", " "));
+const FAULT_NAMES = {partition: "network cut", kill: "killed", stall: "lost packet"};
+const faultName = fault => FAULT_NAMES[fault.name] ?? fault.name.replaceAll("_", " ");
 
 // The numbered circle of a link of the causal chain.
 function addBadge(parent, step, x, y) {

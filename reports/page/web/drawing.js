@@ -6,7 +6,7 @@ const GUTTER = 110;  // pixels for the names of lanes, and for the axes of plots
 class Drawing {
   // `shown`: what the filters leave: {lanes, messages, operations, marks, faults}.
   constructor(svg, scale, shown) {
-    Object.assign(this, {scale, shown, begin: scale.timeAt(0), end: scale.timeAt(1), taken: [], rows: new Map()});
+    Object.assign(this, {scale, shown, begin: scale.timeAt(0), end: scale.timeAt(1), taken: [], named: [], rows: new Map()});
     this.width = Math.max(svg.parentElement.clientWidth, 700);
     this.top = steps.length ? 92 : 4;
     this.bottom = this.top + 14;
@@ -108,7 +108,7 @@ class Drawing {
       const box = add(this.frame, "foreignObject", {x: left + 2, y: 0, width: Math.max(width - 4, 1), height: 70});
       const caption = box.appendChild(document.createElement("div"));
       caption.className = `caption ${step.kind}${step.decisive ? " decisive" : ""}`;
-      add(add(caption, "p"), "b", {}, `${step.number} `).after(step.text);
+      add(add(caption, "p"), "b", {}, `${step.number}: `).after(step.text);
       const y = this.rows.get(step.node) ?? this.top + 10;
       let x = this.x(step.at);
       while (!this.claim(x - 10, x + 10, y + 4)) x += 4;
@@ -129,7 +129,9 @@ class Drawing {
     for (const y of fault.lanes.length ? fault.lanes.map(lane => this.rows.get(lane)).filter(Boolean) : [this.top + 10]) {
       const box = {class: `band ${family}`, x, y: y - half, width: Math.max(width, 3), height: 2 * half, rx: 3};
       explainFault(add(this.back, "rect", box), fault);
-      if (labelled) this.label(faultName(fault), family, x + 13, [y + 4, y + 26, y - 19]);
+      if (!labelled || this.named.some(near => near.name === fault.name && near.y === y && Math.abs(near.x - x) < 120)) continue;
+      this.named.push({name: fault.name, x, y});
+      this.label(faultName(fault), family, x + 13, [y + 4, y + 26, y - 19]);
     }
   }
 

@@ -1,7 +1,7 @@
 
 // The whole run on one axis of time: faults, leaders and in-sync sets as strips, measures as plots by dygraphs.
 // A canvas does not follow the style sheet, so these colours are readable on light and on dark.
-const SERIES_COLOURS = ["#3f7fe8", "#1fa87a"];
+const SERIES_COLOURS = ["#3f7fe8", "#1fa87a", "#c8801e"];
 const FAULT_COLOURS = {process: "#8892a233", network: "#e8962e20", disk: "#a06ae033"};
 
 // What `faultline why` measured, if it has.
@@ -15,6 +15,7 @@ function probabilityPlots() {
     options: {valueRange: [0, 101], drawPoints: true, pointSize: 2.5, stepPlot: false, colors: ["#e5534b", "#8892a2"]},
     rows,
   };
+  plot.options.series = {[plot.series[0]]: {strokeWidth: 4, pointSize: 4}};  // it stays visible where the curves coincide
   return rows.length ? [plot] : [];
 }
 
@@ -29,7 +30,7 @@ class Plots {
     byId("over-time").hidden = !plots.length && !run.faults.items.length;
     this.faults = this.addStrip("faults", "Faults", "and the steps of the story");
     if (run.log.leaders.items.length) {
-      const hint = run.log.quorum ? "" : "thick: the leader and its epoch; thin: in the ISR; dotted: out of it";
+      const hint = run.log.quorum ? "" : "by the metadata. Thick: the leader and its epoch; thin: in the ISR; dotted: out of it";
       this.leaders = this.addStrip("leaders", `Leader ${run.log.quorum ? "" : "and in-sync replicas "}of ${run.log.name}`, hint);
     }
     this.graphs = plots.map(plot => this.addGraph(plot));

@@ -10,7 +10,7 @@ function offsetAxis(snapshots) {
   const replicas = snapshots.flatMap(snapshot => snapshot.replicas);
   const borders = replicas.flatMap(({start, end, durable, watermark, lostFrom, lostUntil}) => [
     start, end, durable, watermark, ...(lostUntil ? [lostFrom, lostUntil] : []),
-  ]).concat(run.log.offsets.slice(0, 1));
+  ]).concat(run.log.offsets);
   const epochStarts = distinct(replicas.flatMap(replica => replica.epochs.map(epoch => epoch.start)));
   const offsets = distinct([...borders, ...epochStarts]).sort((a, b) => a - b);
   const weight = offset => (borders.includes(offset) ? 1 : Math.min(1, 3 / epochStarts.length));  // a long run has many epochs
@@ -68,7 +68,7 @@ function drawSnapshot(snapshot, x, isLast) {
   const height = PANEL.top + PANEL.row * snapshot.replicas.length;
   const svg = add(figure, "svg", {viewBox: `0 0 ${PANEL.width} ${height + 8}`, role: "img"});
   svg.ariaLabel = snapshot.replicas.map(replica => `${replica.node}, ${replica.role}: ${replicaText(replica)}`).join(". ");
-  for (const offset of run.log.offsets.slice(0, 1)) {
+  for (const offset of run.log.offsets) {
     add(svg, "path", {class: "thread violation", d: `M${x(offset)} 6V${height - 6}`});
     add(svg, "text", {class: "inside offending", x: x(offset), y: height + 4}, `${logWords.offset} ${offset}`);
   }
@@ -96,7 +96,7 @@ function drawReplicas() {
   const x = offsetAxis(snapshots);
   for (const snapshot of snapshots) drawSnapshot(snapshot, x, snapshot === snapshots.at(-1));
   const legend = section.querySelector(".legend");
-  const keys = {watermark: logWords.watermark, unsynced: "not synced yet", truncated: "last loss since the panel before"};
+  const keys = {watermark: logWords.watermark, unsynced: "not synced yet", truncated: "cut off or lost since the step before"};
   for (const [key, text] of Object.entries(keys)) add(legend, "span", {class: `key ${key}`}, text);
   add(legend, "span", {}, "The number after a log is its end. Lengths are not to scale.");
 }
