@@ -1,6 +1,7 @@
 #include "broker/client/coordinator.h"
 
 #include <fmt/format.h>
+#include <utility>
 
 #include "base/reachable.h"
 #include "broker/protocol/find_coordinator.h"
@@ -24,7 +25,7 @@ ClientResult<std::int32_t> Coordinator::find(Time deadline) {
   }
   const auto take = [this](const auto& found) -> ClientResult<std::int32_t> {
     if (found.error_code != ErrorCode::none) return ClientError(found.error_code, "FindCoordinator for " + key_);
-    if (found.node_id < 0 || found.port <= 0 || found.port > UINT16_MAX) {
+    if (std::cmp_less(found.node_id, 0) || found.port <= 0 || found.port > UINT16_MAX) {
       return Error(Errc::malformed, "FindCoordinator names no broker");
     }
     cluster_.add_broker(found.node_id, {found.host, static_cast<std::uint16_t>(found.port)});
