@@ -1,6 +1,14 @@
 
 const GUTTER = 110;  // pixels for the names of lanes, and for the axes of plots
 
+const isLate = message => message.arrived - message.sent > 30 * typicalTime;
+
+// A message that was held up, and reached a node just before a step of the chain there.
+function isLateCause(message) {
+  const follows = step => step.node === message.to && step.at >= message.arrived && step.at - message.arrived < 10 * typicalTime;
+  return isLate(message) && message.tone !== "routine" && steps.some(follows);
+}
+
 // One drawing of the space-time diagram. Positions come from time and lane. Labels are placed in the order of their importance,
 // and one that finds no free place is left to the tooltip.
 class Drawing {
@@ -35,6 +43,7 @@ class Drawing {
     operations.forEach(operation => operation.offending && this.drawOperation(operation));
     operations.forEach(operation => operation.offending || this.drawOperation(operation));
     marks.forEach(mark => mark.kind === "phase" && this.drawPhase(mark));
+    this.shown.messages.filter(isLateCause).forEach(message => this.drawLateCause(message));
     pieces.forEach(piece => this.drawTraffic(piece));
     this.drawOmissions();
   }
@@ -176,7 +185,7 @@ class Drawing {
   drawTraffic({gap, begin, end, width}) {
     const within = at => at >= begin && at < end;
     const enters = message => begin === this.begin && message.sent < begin && message.arrived > begin;
-    const all = this.shown.messages.filter(message => within(message.sent) || enters(message));
+    const all = this.shown.messages.filter(message => (within(message.sent) || enters(message)) && !isLateCause(message));
     const room = gap && width < 200 ? 0 : width / 4;
     const tones = ["offending", "error", "plain", "routine"];
     while (tones.length > 1 && all.filter(message => tones.includes(message.tone)).length > room) tones.pop();
@@ -193,13 +202,22 @@ class Drawing {
     if (events.length <= room) events.forEach(mark => this.drawMark(mark, true));
   }
 
+  // It is drawn also if it was sent in compressed time, and is named where it arrives.
+  drawLateCause(message) {
+    const {to, sent, arrived, kind} = message;
+    if (!this.sees(sent, arrived)) return;
+    this.drawMessage(message, false);
+    const y = this.rows.get(to);
+    this.label(`${kind}, sent ${durationText(arrived - sent)} before`, "minor error", this.x(arrived), [y - 19, y + 28]);
+  }
+
   // A message that never arrived ends halfway, in a cross. One that a fault held up is dotted.
   drawMessage(message, labelled) {
     const {from, to, sent, arrived, kind, gist, tone, text} = message;
     const lost = arrived === undefined;
     const [x0, y0] = [this.x(sent), this.rows.get(from)];
     const [x1, y1] = lost ? [x0 + 10, y0 + Math.sign(this.rows.get(to) - y0) * 32] : [this.x(arrived), this.rows.get(to)];
-    const late = arrived - sent > 30 * typicalTime;
+    const late = isLate(message);
     const arrow = add(this.middle, "g", {class: `message ${tone}${lost ? " lost" : late ? " late" : ""}`});
     const d = from === to ? `M${x0} ${y0}Q${(x0 + x1) / 2} ${y0 - 24} ${x1} ${y1}` : `M${x0} ${y0}L${x1} ${y1}`;
     const angle = from === to ? 70 : (Math.atan2(y1 - y0, x1 - x0) * 180) / Math.PI;
