@@ -103,7 +103,7 @@ class Search {
     return step(std::move(smaller)).has_value();
   }
 
-  // campaign/shrink_walk.h. Before the times are shortened, which makes a rare failure rarer.
+  // The random walk of campaign/shrink_walk.h. The search walks before it shortens times, which makes a rare failure rarer.
   void walk() {
     if (options_.max_tries == 1 || walk_patience() == 0 || fails_with_new_seeds(best_.scenario)) return;
     end_sooner();

@@ -23,7 +23,7 @@ struct MeasureSample {
   checkers::Subject partition{};
 };
 
-/// Else it counts records.
+/// Whether the samples of `measure` are nanoseconds. Other measures count records.
 bool measures_time(Measure measure);
 
 /// In the unit of the samples.

@@ -31,7 +31,7 @@ void ReplicaFetcher::add(Partition& partition) {
   news_.set();
   // After a failover, producers wait until this partition is fetched. It must not wait for the long poll of idle ones.
   if (waiting_ == nullptr || partition.fetch_due(leader_) == no_deadline) return;
-  // Nor for a request of an older epoch: if the leader has lost power since, only a write shows that the connection is dead.
+  // The fetcher also interrupts a request of an older epoch: only a write shows that a power loss has ended the connection.
   const auto asked = waiting_->asked.find(partition.id());
   if (asked != waiting_->asked.end() && asked->second.position.leader_epoch == partition.leader_epoch()) return;
   waiting_ = nullptr;

@@ -202,7 +202,7 @@ class Drawing {
     if (events.length <= room) events.forEach(mark => this.drawMark(mark, true));
   }
 
-  // It is drawn also if it was sent in compressed time, and is named where it arrives.
+  // A late cause is drawn also if it was sent in compressed time, and is named where it arrives.
   drawLateCause(message) {
     const {to, sent, arrived, kind} = message;
     if (!this.sees(sent, arrived)) return;
