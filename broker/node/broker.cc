@@ -334,6 +334,8 @@ Result<> Broker::wait_ready(Time deadline) {
   return lifecycle_->wait_active(deadline);
 }
 
+Result<> Broker::wait_caught_up(Time deadline) { return lifecycle_->wait_caught_up(deadline); }
+
 Result<> Broker::wait_metadata(std::int64_t applied, Time deadline) { return replicas_->wait_applied(applied, deadline); }
 
 void Broker::leave(Duration patience) {

@@ -54,6 +54,9 @@ class Broker {
   /// A process without the role of a broker is ready at once. Errors: timed_out, cancelled; invalid_argument (the cluster refuses
   /// this broker).
   Result<> wait_ready(Time deadline);
+  /// Suspends until image() has all that was committed when this process began. Requires: the role of a broker.
+  /// Errors: timed_out, cancelled.
+  Result<> wait_caught_up(Time deadline);
   /// Suspends until this broker has carried out the first `applied` metadata records. Requires: the role of a broker.
   /// Errors: timed_out, cancelled.
   Result<> wait_metadata(std::int64_t applied, Time deadline);

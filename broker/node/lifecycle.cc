@@ -50,6 +50,7 @@ Result<> Lifecycle::run(const std::vector<ListenerConfig>& listeners, const std:
   for (;;) {
     TRY(register_broker(listeners));
     on_epoch(epoch_);
+    if (caught_up(reports_.applied())) has_caught_up_.set();
     while (TRY(heartbeat())) {
     }
     // An operator has unregistered this broker.
@@ -141,7 +142,9 @@ Result<bool> Lifecycle::heartbeat() {
 }
 
 void Lifecycle::carried_out(std::int64_t applied) {
-  if (fenced_ && !caught_up(told_applied_) && caught_up(applied)) hurry_.set();
+  if (!caught_up(applied)) return;
+  has_caught_up_.set();
+  if (fenced_ && !caught_up(told_applied_)) hurry_.set();
 }
 
 void Lifecycle::follow_term(raft::Term term) {

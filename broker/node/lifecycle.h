@@ -71,12 +71,14 @@ class Lifecycle {
 
   metadata::BrokerEpoch epoch() const { return epoch_; }
   bool fenced() const { return fenced_; }
+  /// Suspends until this incarnation has carried out the metadata up to its first registration. Errors: timed_out, cancelled.
+  Result<> wait_caught_up(Time deadline) { return has_caught_up_.wait(deadline); }
   /// Suspends until the controller has unfenced this incarnation. Errors: timed_out, cancelled.
   Result<> wait_active(Time deadline) { return active_.wait(deadline); }
 
  private:
   /// Whether metadata that contain this incarnation's registration are carried out.
-  bool caught_up(std::int64_t applied) const { return applied > epoch_; }
+  bool caught_up(std::int64_t applied) const { return epoch_ != metadata::no_broker_epoch && applied > epoch_; }
   Result<> register_broker(const std::vector<ListenerConfig>& listeners);
   Result<bool> heartbeat();
   Result<> wait_for_next(Duration pause);
@@ -97,6 +99,7 @@ class Lifecycle {
   std::int64_t told_applied_ = 0;  // by the last heartbeat
   std::vector<TopicIdPartition> log_ends_wanted_;
   Event hurry_;  // the next heartbeat has news that cannot wait
+  Event has_caught_up_;
   Event active_;
   Event may_go_;
 };

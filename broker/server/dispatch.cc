@@ -145,9 +145,22 @@ Result<FinishRequest> start_versions(BrokerCall call) {
   });
 }
 
+bool asks_for_versions(const Slice& frame, const Caller& caller) {
+  protocol::Reader reader(frame, caller.elements_max);
+  const Result<protocol::RequestHeader> header = protocol::decode_request_header(reader);
+  return header && header->api_key == ApiKey::api_versions;
+}
+
 }  // namespace
 
+// A broker that starts has old metadata or none, and would deny topics that exist. ApiVersions is answered all the same: some
+// clients take a broker that closes the connection instead for a very old one.
 Result<FinishRequest> Dispatcher::start(const Slice& frame, Caller& caller) {
+  constexpr Duration patience_at_start = 1s;  // then the client does better to ask another broker
+  if (!caught_up_ && !asks_for_versions(frame, caller)) {
+    TRY(broker_.wait_caught_up(after(env_.clock.now(), patience_at_start)));
+    caught_up_ = true;
+  }
   return start_call(broker_apis, HandlerContext{env_, broker_, forwarding_, caller}, frame);
 }
 

@@ -12,13 +12,15 @@ class Dispatcher : public RequestStarter {
 
   quorum::Authenticator& authenticator() override { return broker_.quorum().authenticator(); }
   bool trusts_all_peers() const override { return broker_.config().trusts_all_peers(); }
-  /// Errors: unsupported (an API or version that is not served), malformed, truncated: the connection is to be closed.
+  /// Errors: unsupported (an API or version that is not served), malformed, truncated, timed_out (the broker has not
+  /// caught up with the metadata since its start): the connection is to be closed.
   Result<FinishRequest> start(const Slice& frame, Caller& caller) override;
 
  private:
   Env& env_;
   Broker& broker_;
   Semaphore forwarding_{8};
+  bool caught_up_ = false;
 };
 
 }  // namespace faultline

@@ -98,5 +98,30 @@ TEST_CASE("failover: no broker is fenced for a pause that is shorter than its se
   CHECK(pauses_change_metadata(1, session + 500ms, session + 1s));
 }
 
+TEST_CASE("failover: a broker that starts never denies a topic, and serves no client until it has heard a controller") {
+  const bool has_quorum = GENERATE(true, false);
+  ClusterWorld cluster(brokers);
+  cluster.crash(3);
+  cluster.world.run_for(5s);
+  cluster.as_client([&](Env& env) {
+    RawClient any(env, ClusterWorld::address(1));
+    REQUIRE(create_topic(any, "t", 1) == ErrorCode::none);
+  });
+  if (!has_quorum) {
+    cluster.crash(1);
+    cluster.crash(2);
+  }
+  cluster.world.restart(cluster.node(3), Duration{});
+  cluster.as_client([&](Env& env) {
+    while (!env.network.connect(ClusterWorld::address(3), env.clock.now() + 10ms))
+      static_cast<void>(sleep_until(env.clock.now() + 1ms));
+    RawClient early(env, ClusterWorld::address(3));
+    early.call(protocol::ApiVersionsRequest{}, 0);
+    const auto all_topics = early.try_call(protocol::MetadataRequest{.topics = std::nullopt}, 12);
+    REQUIRE(all_topics.has_value() == has_quorum);
+    if (has_quorum) CHECK(all_topics->topics.size() == 1);
+  });
+}
+
 }  // namespace
 }  // namespace faultline
