@@ -51,7 +51,10 @@ Outcome<> GroupMachine::check_committer(Group& group, Turn& turn, const Commit& 
 }
 
 Outcome<> GroupMachine::store(Group& group, Turn& turn, Commit& commit) {
+  // Each record repeats the group's id, which the request has once. Kafka refuses a commit that exceeds one batch of this size.
+  constexpr std::size_t repeated_bytes_max = 1 << 20;
   TRY(check_committer(group, turn, commit));
+  if (turn.group_id.size() * commit.offsets.size() > repeated_bytes_max) return Refusal(ErrorCode::invalid_commit_offset_size);
   std::size_t before = 0;
   std::size_t after = 0;
   for (const auto& [partition, value] : commit.offsets) {

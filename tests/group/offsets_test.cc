@@ -87,6 +87,16 @@ TEST_CASE_METHOD(Rig, "offsets: an admin deletes only what no member uses") {
   CHECK(memory.bytes_used == 0);
 }
 
+TEST_CASE_METHOD(Rig, "offsets: a small commit cannot write a long group id a thousand times") {
+  const int count = GENERATE(32, 33);
+  add_partitions("wide", count);
+  protocol::OffsetCommitRequest request{std::string(32'000, 'g'), -1, "", {}, -1, {{"wide", {}}}};
+  for (int index = 0; index < count; ++index) request.topics[0].partitions.push_back({index, 1, -1, ""});
+  const auto answer = step([&](Step& taken) { return machine->commit(taken, request, 9); });
+  CHECK(answer.topics.at(0).partitions.at(0).error_code ==
+        (count == 32 ? ErrorCode::none : ErrorCode::invalid_commit_offset_size));
+}
+
 TEST_CASE_METHOD(Rig, "memory: a flood of groups is refused while a group at work still grows") {
   memory.bytes_max = 1 << 20;
   const auto [a, b] = classic_pair();
