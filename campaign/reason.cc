@@ -19,11 +19,9 @@ void add_once(std::vector<std::string>& all, std::string one) {
   if (std::ranges::find(all, one) == all.end()) all.push_back(std::move(one));
 }
 
-// The sentence of a [[property]] begins with its name, measure and bound. Their digits tell one property from another.
-std::string promise_in(const checkers::Finding& finding) {
-  std::string text = checkers::to_text(finding.sentence.parts().front(), checkers::Names());
+std::string on_one_line(std::string text) {
   std::ranges::replace(text, '\n', ' ');
-  return text.substr(0, text.rfind(" in "));
+  return text;
 }
 
 std::string list_of(const std::vector<std::string>& rules) { return fmt::format("{}", fmt::join(rules, ", ")); }
@@ -56,7 +54,7 @@ Result<std::string> choose_rule(const RunOutcome& outcome, const trial::Expect& 
 }  // namespace
 
 std::string reason_of(const checkers::Finding& finding) {
-  if (finding.anomaly == checkers::anomaly::property_broken) return finding.anomaly + ": " + promise_in(finding);
+  if (!finding.bound.empty()) return finding.anomaly + ": " + on_one_line(finding.bound);
   std::stringstream words;
   for (const checkers::Part& part : finding.sentence.parts()) {
     if (const auto* text = std::get_if<std::string>(&part)) words << *text << ' ';

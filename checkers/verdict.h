@@ -35,6 +35,8 @@ struct Finding {
   std::vector<std::uint32_t> witness{};  // the operations that suffice to see it: indices into LogHistory::operations
   Sentence sentence{};                   // what is wrong. The offsets, values, clients and nodes of a finding are its parts
   std::optional<Sighting> seen{};        // of one that no operation shows
+  std::optional<std::int64_t> record{};  // the offset of the offending record, if the sentence begins with other records
+  std::string bound{};                   // of a [[property]]: its name, its measure and the bound that was missed
 };
 
 /// How often an anomaly occurred; the findings list only the first few of each.

@@ -58,11 +58,9 @@ Json finding_json(const checkers::Finding& finding, const checkers::LogHistory* 
 }
 
 std::int64_t record_of(const checkers::Finding& finding, const checkers::LogHistory& history) {
+  if (finding.record) return *finding.record;
   const auto partition = history.find_partition(finding.subject.name);
-  std::vector<checkers::Part> parts = finding.sentence.parts();
-  if (finding.anomaly == checkers::anomaly::poll_skip || finding.anomaly == checkers::anomaly::int_poll_skip)
-    std::ranges::reverse(parts);  // the records that were read come before the skipped record
-  for (const checkers::Part& part : parts) {
+  for (const checkers::Part& part : finding.sentence.parts()) {
     if (const auto* place = std::get_if<checkers::part::Offset>(&part)) return place->offset;
     const auto* named = std::get_if<checkers::part::Value>(&part);
     if (named == nullptr) continue;

@@ -92,7 +92,8 @@ std::optional<checkers::Finding> judge_samples(const Property& property, const s
                            .subject = worst.partition,
                            .sentence = checkers::say("{} was {} in {} of {} samples, and the worst was {}", name, bound, beyond,
                                                      samples.size(), sample_text(property.measure, worst.value)),
-                           .seen = checkers::Sighting{worst.from, worst.until}};
+                           .seen = checkers::Sighting{worst.from, worst.until},
+                           .bound = name + " " + bound};
 }
 
 }  // namespace faultline::trial

@@ -329,7 +329,8 @@ class OrderCheck {
                       .witness = witness_of(from, to),
                       .sentence = say("{}; it was not given value {} at offset {}, known from {}", walk("polled", from, to),
                                       part::Value{model_.values[skipped.value_row].value}, part::Offset{skipped.offset},
-                                      part::Operation{skipped.operation})};
+                                      part::Operation{skipped.operation}),
+                      .record = skipped.offset};
       if (std::find(finding.witness.begin(), finding.witness.end(), skipped.operation) == finding.witness.end()) {
         finding.witness.push_back(skipped.operation);
       }

@@ -135,8 +135,9 @@ TEST_CASE("reason: a bound stays with the cluster and the load of which it was p
 
 TEST_CASE("reason: properties that differ only in digits are different reasons") {
   const auto reason = [](const char* name, int samples) {
-    return reason_of(
-        {.anomaly = "property-broken", .sentence = checkers::say("'{}' was above 5ms in {} samples", name, samples)});
+    return reason_of({.anomaly = "property-broken",
+                      .sentence = checkers::say("'{}' was above 5ms in {} samples", name, samples),
+                      .bound = name});
   };
   CHECK(reason("p50", 3) == reason("p50", 4));
   CHECK(reason("p50", 3) != reason("p99", 3));
