@@ -3,6 +3,7 @@
 import json
 import os
 import pathlib
+import select
 import signal
 import subprocess
 import sys
@@ -55,6 +56,20 @@ class Hunt(unittest.TestCase):
         (next(self.folder.glob("hunt/corpus/*")) / "damaged.toml").write_text("# seed [")
         self.call(0, "hunt", "--focus", "disk", "--runs", "2")
         self.assertLessEqual(before, set(self.tally()["states"]))
+
+    def test_workers_end_with_a_parent_that_is_killed(self):
+        endless = ["run", ROOT / "scenarios/power-loss.toml", "--set", "duration=10h", "--seeds", "1..2", "--jobs", "2"]
+        with subprocess.Popen([PROGRAM, *endless], cwd=self.folder, start_new_session=True, stderr=subprocess.DEVNULL) as parent:
+            children = pathlib.Path(f"/proc/{parent.pid}/task/{parent.pid}/children")
+            while len(children.read_text().split()) < 2:
+                self.assertIsNone(parent.poll())
+                time.sleep(0.05)
+            time.sleep(0.5)  # a worker without work would end by itself
+            workers = [os.pidfd_open(int(pid)) for pid in children.read_text().split()]
+            parent.kill()
+        if not all(select.select([worker], [], [], 5)[0] for worker in workers):
+            os.killpg(parent.pid, signal.SIGKILL)
+            self.fail("a worker has outlived its parent")
 
     def test_a_finding_is_kept_until_the_grounds_change_and_a_damaged_page_stops_nothing(self):
         hunt = ["hunt", "--focus", "disk", "--first", "--budget", "12s"]

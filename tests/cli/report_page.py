@@ -152,6 +152,18 @@ def histories_of_other_systems_get_the_same_page():
     assert len(browser.visible("article a")) == len(names)
 
 
+def a_broken_property_is_plotted():
+    call("report", sources / "scenarios/promises.toml", "--set", "fault[0].kind=power_loss", "--out", "promise.html")
+    browser.open("promise.html")
+    assert any("failover is quick" in title for title in browser.visible(".plot", "element.ariaLabel"))
+
+
+def a_late_message_that_causes_a_step_stands_out():
+    call("run", sources / "scenarios/museum/kafka-17754.toml", "--seeds", "1..40", "--no-shrink", "--out", "late", status=1)
+    browser.open(next(pathlib.Path("late").glob("*/report.html")))
+    assert any("EndTxn" in arrow for arrow in browser.visible("#diagram .message.cause", "element.describe()[0]"))
+
+
 def a_million_events_open_in_three_seconds():
     call("report", UNCLEAN, "--set", "duration=520s", "--set", "chaos={}", "--out", "long.html")
     browser.open("long.html")
@@ -170,6 +182,7 @@ with tempfile.TemporaryDirectory() as scratch, Browser() as browser:
     for test in (everything_is_visible, without_scripts_the_story_is_there, zoom_and_pan_move_the_view,
                  filters_take_away_what_they_name, a_message_is_decoded_on_hover, the_keyboard_is_enough,
                  light_dark_and_paper_are_readable, histories_of_other_systems_get_the_same_page,
+                 a_broken_property_is_plotted, a_late_message_that_causes_a_step_stands_out,
                  a_million_events_open_in_three_seconds):
         test()
         assert not browser.problems(), browser.problems()

@@ -219,6 +219,7 @@ class Drawing {
     const [x1, y1] = lost ? [x0 + 10, y0 + Math.sign(this.rows.get(to) - y0) * 32] : [this.x(arrived), this.rows.get(to)];
     const late = isLate(message);
     const arrow = add(this.middle, "g", {class: `message ${tone}${lost ? " lost" : late ? " late" : ""}`});
+    if (isLateCause(message)) arrow.classList.add("cause", "error");
     const d = from === to ? `M${x0} ${y0}Q${(x0 + x1) / 2} ${y0 - 24} ${x1} ${y1}` : `M${x0} ${y0}L${x1} ${y1}`;
     const angle = from === to ? 70 : (Math.atan2(y1 - y0, x1 - x0) * 180) / Math.PI;
     const transform = `translate(${x1} ${y1}) rotate(${angle})`;
