@@ -9,6 +9,14 @@ function isLateCause(message) {
   return isLate(message) && message.tone !== "routine" && steps.some(follows);
 }
 
+// The reader's font may be a wide one: then the name is narrowed to the gutter.
+function addLaneName(parent, name, style, y) {
+  const room = GUTTER - 10;
+  const place = {x: room, y: y + 4, lengthAdjust: "spacingAndGlyphs"};
+  const text = add(parent, "text", {class: `lane ${style}`, ...place}, clipped(name, 15));
+  if (text.getComputedTextLength() > room) text.setAttribute("textLength", room);
+}
+
 // One drawing of the space-time diagram. Positions come from time and lane. Labels are placed in the order of their importance,
 // and one that finds no free place is left to the tooltip.
 class Drawing {
@@ -103,7 +111,7 @@ class Drawing {
 
   drawLane({name, client}) {
     const y = this.rows.get(name);
-    add(this.frame, "text", {class: `lane ${client ? "client" : "server"}`, x: GUTTER - 10, y: y + 4}, clipped(name, 15));
+    addLaneName(this.frame, name, client ? "client" : "server", y);
     add(this.frame, "path", {class: "life", d: `M${GUTTER} ${y}H${this.width}`});
   }
 

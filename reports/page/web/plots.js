@@ -116,7 +116,7 @@ class Plots {
     svg.replaceChildren();
     svg.setAttribute("viewBox", `0 0 ${this.width} ${22 * names.length + 9}`);
     for (const name of names.filter(Boolean)) {
-      add(svg, "text", {class: "lane client", x: GUTTER - 10, y: y(name) + 4}, clipped(name, 15));
+      addLaneName(svg, name, "client", y(name));
       add(svg, "path", {class: "phase", d: `M${GUTTER} ${y(name)}H${this.width}`});
     }
     return y;
