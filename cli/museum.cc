@@ -105,19 +105,13 @@ class Guide {
     for (std::uint64_t first = 1; first <= options_.seeds && !visit.seed; first += portion) {
       portion = first == 1 ? first_portion : std::min(portion * 2, largest_portion);
       for (const campaign::SeedReport& report : run(scenario, {first, std::min(first + portion - 1, options_.seeds)})) {
-        if (!shows(report, scenario.expect)) continue;
+        if (!report.failed(scenario.expect.finding)) continue;
         visit.seed = report.seed;
         visit.seen = sightings(report);
         break;
       }
     }
     visit.seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - started).count();
-  }
-
-  // A mistake shows in several ways, and which of them comes first is a matter of the seed.
-  static bool shows(const campaign::SeedReport& report, const trial::Expect& expect) {
-    return report.failed(expect.finding) ||
-           std::any_of(expect.also.begin(), expect.also.end(), [&](const std::string& name) { return report.failed(name); });
   }
 
   static std::vector<std::string> sightings(const campaign::SeedReport& report) {

@@ -45,6 +45,7 @@ def everything_is_visible():
                     "#snapshots .truncated", "#snapshots .watermark", "#leaders rect", "#faults .band")
     assert len(browser.visible("#diagram .badge")) == len(browser.visible("#chain li"))
     assert {"broker-0", "broker-1", "final-reader"} <= set(browser.visible("#diagram .lane"))
+    assert min(browser.visible("#diagram .lane", "element.getBBox().x")) > -2
     assert not browser.evaluate("run.messages.items.filter(message => message.kind === 'Unreadable')")
     titles = browser.visible(".plot", "element.ariaLabel.split(',')[0]")
     assert titles == ["Probability of the violation", "Throughput", "Latency", "Unavailability", "Replication lag"], titles
@@ -159,7 +160,7 @@ def a_broken_property_is_plotted():
 
 
 def a_late_message_that_causes_a_step_stands_out():
-    call("run", sources / "scenarios/museum/kafka-17754.toml", "--seeds", "1..40", "--no-shrink", "--out", "late", status=1)
+    call("run", sources / "scenarios/museum/kafka-17754.toml", "--seeds", "1..40", "--no-shrink", "--out", "late")
     browser.open(next(pathlib.Path("late").glob("*/report.html")))
     assert any("EndTxn" in arrow for arrow in browser.visible("#diagram .message.cause", "element.describe()[0]"))
 
