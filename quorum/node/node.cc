@@ -18,6 +18,7 @@ StoreOptions store_options(const NodeConfig& config) {
   options.directory = config.directory;
   options.self = config.self;
   options.io_timeout = config.io_timeout;
+  options.has_peers = std::ranges::any_of(config.bootstrap, [&](const auto& node) { return node.first != config.self.node; });
   return options;
 }
 

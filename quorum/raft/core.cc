@@ -35,6 +35,7 @@ Recovered Recovered::bootstrap(VoterSet voters) {
 Core::Core(Config config, ReplicaKey self, Recovered recovered, RandomStream random, Time now)
     : config_(std::move(config)),
       self_(self),
+      lost_end_(recovered.lost_end),
       hard_state_(recovered.hard_state),
       snapshot_(std::move(recovered.snapshot)),
       voters_(snapshot_.last.index, snapshot_.voters),

@@ -17,8 +17,8 @@
 //   3. Feeds Tick when next_deadline() is reached. It changes with every step.
 //   4. Applies `reset`, then `apply`, in order; they are committed, even if not durable here yet.
 //   5. After a failed or timed-out write or sync: destroys the core, and recovers from the disk. Nothing is retried.
-//   6. Gives a directory a new DirectoryId when recovery finds that anything that had been synced is missing or damaged. Under
-//      its old id the directory has made promises (votes, acknowledged entries) that it cannot keep any more. With a new id the
+//   6. Sets Recovered::lost_end when recovery finds that durable entries are missing or damaged. If it is not known where the log
+//      ended, or what the node has voted, the directory cannot keep its promises, and needs a new DirectoryId. With a new id the
 //      node is an observer, which can be made a voter.
 //   7. May lose, repeat, delay and reorder messages.
 //
@@ -51,6 +51,7 @@ struct Recovered {
   HardState hard_state;
   SnapshotMeta snapshot;       // default: none
   std::vector<Entry> entries;  // consecutive; may begin before the snapshot's end
+  Position lost_end{};         // where the log ended before the disk lost entries of it; default: it has lost none
 
   /// The disk of a first voter of a new cluster: all of them start with the same first entry, which names them, in term 0. An
   /// observer, and a voter that joins later, starts with a Recovered{}.
@@ -105,7 +106,10 @@ class Core {
   bool is_voter() const { return voters().contains(self_); }
   /// Whether this node may stand for election: as a voter, or as a removed voter whose removal is not known to be committed. It
   /// may be the only node that has the entry with its removal (thesis 4.2.2). Its own vote does not count then.
-  bool may_lead() const { return !config_.votes_only && voters_.named_since(commit_, self_); }
+  bool may_lead() const { return !config_.votes_only && !lacks_lost_entries() && voters_.named_since(commit_, self_); }
+  /// Whether the disk has lost entries that may be committed, and no leader has replaced them yet. Until then this node does not
+  /// stand for election, and votes as if it still had them (Alagappan et al., FAST 2018, section 3.4).
+  bool lacks_lost_entries() const { return log_.last() < lost_end_; }
   const SnapshotMeta& snapshot() const { return snapshot_; }
   const std::optional<Incoming>& incoming() const { return incoming_; }
   const Config& config() const { return config_; }
@@ -231,6 +235,7 @@ class Core {
   // Constant after construction.
   const Config config_;
   const ReplicaKey self_;
+  const Position lost_end_;
 
   // Durable, or about to be; durability_ knows which.
   HardState hard_state_;

@@ -194,6 +194,7 @@ std::optional<ReplicaKey> Core::leader_heard() const {
 }
 
 bool Core::grants(const ReplicaKey& candidate, const VoteRequest& request) const {
+  if (request.last < lost_end_ && lacks_lost_entries()) return false;
   const bool up_to_date = request.last >= log_.last() || config_.exhibits.on(Mutant::raft_vote_ignores_log);  // section 5.4.1
   if (config_.exhibits.on(Mutant::raft_vote_for_longer_log) && !hard_state_.vote && request.last.index > log_.last().index)
     return !leader_heard();

@@ -83,6 +83,37 @@ bool was_durable(const Slice& file, std::size_t from, raft::Index index) {
 
 std::int64_t as_signed(std::uint64_t bits) { return static_cast<std::int64_t>(bits); }
 
+bool is_term(std::int64_t number) { return number >= 0 && number <= std::numeric_limits<std::int32_t>::max(); }
+
+std::string lines_of(const raft::HardState& state) {
+  std::string text = fmt::format("term {}\n", state.term.value());
+  if (state.vote) {
+    text += fmt::format("vote {} {} {}\n", state.vote->node.value(), as_signed(state.vote->directory.high),
+                        as_signed(state.vote->directory.low));
+  }
+  return text;
+}
+
+Result<raft::HardState> hard_state_in(const codec::CheckpointLines& lines) {
+  raft::HardState state;
+  bool has_term = false;
+  for (const codec::CheckpointLine& line : lines) {
+    const std::vector<std::int64_t>& numbers = line.numbers;
+    if (line.key == "term" && numbers.size() == 1) {
+      if (!is_term(numbers[0])) return Error(Errc::corrupt, "vote: no such term");
+      state.term = raft::Term(static_cast<std::int32_t>(numbers[0]));
+      has_term = true;
+    } else if (line.key == "vote" && numbers.size() == 3) {
+      state.vote = raft::ReplicaKey{raft::NodeId(static_cast<std::int32_t>(numbers[0])),
+                                    {static_cast<std::uint64_t>(numbers[1]), static_cast<std::uint64_t>(numbers[2])}};
+    } else {
+      return Error(Errc::corrupt, "vote: unknown line " + line.key);
+    }
+  }
+  if (!has_term) return Error(Errc::corrupt, "vote: no term");
+  return state;
+}
+
 }  // namespace
 
 Slice encode_record(const raft::ReplicaKey& self, raft::Term term, const LogRecord& record) {
@@ -125,35 +156,26 @@ Result<DecodedLog> decode_log(const Slice& file) {
   return log;
 }
 
-Slice encode_vote(const raft::HardState& state) {
-  std::string text = fmt::format("term {}\n", state.term.value());
-  if (state.vote) {
-    text += fmt::format("vote {} {} {}\n", state.vote->node.value(), as_signed(state.vote->directory.high),
-                        as_signed(state.vote->directory.low));
-  }
-  return codec::seal_checkpoint(text);
+Slice encode_vote(const raft::HardState& state) { return codec::seal_checkpoint(lines_of(state)); }
+
+Result<raft::HardState> decode_vote(Bytes file) { return hard_state_in(TRY(codec::open_checkpoint(file))); }
+
+Slice encode_promises(const Promises& promises) {
+  const raft::Position& end = promises.log_end;
+  const std::string lines = lines_of(promises.hard_state) + fmt::format("log-end {} {}\n", end.term.value(), end.index.value());
+  std::string sector(as_text(codec::seal_checkpoint(lines)));
+  sector.resize(sector_bytes, '\0');
+  return Slice::copy_of(sector);
 }
 
-Result<raft::HardState> decode_vote(Bytes file) {
-  const codec::CheckpointLines lines = TRY(codec::open_checkpoint(file));
-  raft::HardState state;
-  bool has_term = false;
-  for (const codec::CheckpointLine& line : lines) {
-    const std::vector<std::int64_t>& numbers = line.numbers;
-    if (line.key == "term" && numbers.size() == 1) {
-      if (numbers[0] < 0 || numbers[0] > std::numeric_limits<std::int32_t>::max())
-        return Error(Errc::corrupt, "vote: no such term");
-      state.term = raft::Term(static_cast<std::int32_t>(numbers[0]));
-      has_term = true;
-    } else if (line.key == "vote" && numbers.size() == 3) {
-      state.vote = raft::ReplicaKey{raft::NodeId(static_cast<std::int32_t>(numbers[0])),
-                                    {static_cast<std::uint64_t>(numbers[1]), static_cast<std::uint64_t>(numbers[2])}};
-    } else {
-      return Error(Errc::corrupt, "vote: unknown line " + line.key);
-    }
-  }
-  if (!has_term) return Error(Errc::corrupt, "vote: no term");
-  return state;
+Result<Promises> decode_promises(Bytes file) {
+  const std::string_view text = as_text(file);
+  codec::CheckpointLines lines = TRY(codec::open_checkpoint(as_bytes(text.substr(0, text.find('\0')))));
+  if (lines.empty() || lines.back().key != "log-end") return Error(Errc::corrupt, "promises: no log end");
+  const std::vector<std::int64_t> end = lines.back().numbers;
+  if (end.size() != 2 || !is_term(end[0]) || end[1] < 0) return Error(Errc::corrupt, "promises: no such log end");
+  lines.pop_back();
+  return Promises{TRY(hard_state_in(lines)), {raft::Term(static_cast<std::int32_t>(end[0])), raft::Index(end[1])}};
 }
 
 Slice encode_snapshot_end(const raft::ReplicaKey& self, const raft::SnapshotMeta& snapshot, std::uint32_t data_crc) {

@@ -1,4 +1,4 @@
-// The bytes of a quorum's files: records of its log, its vote, the end of a snapshot. Pure; the grammar is in
+// The bytes of a quorum's files: records of its log, its vote, its promises, the end of a snapshot. Pure; the grammar is in
 // docs/formats/quorum-store.md.
 //
 // A record of the log has the entries that one step has appended, in the frame of an append message, so that it is read with the
@@ -46,6 +46,19 @@ Result<DecodedLog> decode_log(const Slice& file);
 
 Slice encode_vote(const raft::HardState& state);
 Result<raft::HardState> decode_vote(Bytes file);
+
+/// All that a node has told other nodes to be durable.
+struct Promises {
+  raft::HardState hard_state;
+  raft::Position log_end;
+
+  bool operator==(const Promises&) const = default;
+};
+
+/// One sector, so that the file can be overwritten in place.
+Slice encode_promises(const Promises& promises);
+/// Errors: corrupt.
+Result<Promises> decode_promises(Bytes file);
 
 /// The end of a snapshot file, after its data.
 Slice encode_snapshot_end(const raft::ReplicaKey& self, const raft::SnapshotMeta& snapshot, std::uint32_t data_crc);

@@ -1,15 +1,19 @@
-// Opening: reads the files and makes them durable once more, or refuses them.
+// Opening: reads the files and makes them durable once more, sets damaged ones aside, or refuses them.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>
 
 #include "quorum/store/store.h"
+#include "runtime/small_files.h"
 
 namespace faultline::quorum {
 
 namespace {
 
+constexpr TracePoint file_damaged{"quorum.damaged", TraceLevel::warning};
+
+constexpr std::string_view damaged_suffix = ".damaged";
 constexpr std::string_view snapshot_prefix = "snapshot-";
 constexpr std::size_t index_digits = 20;
 constexpr std::size_t term_digits = 10;
@@ -34,6 +38,8 @@ std::optional<raft::Position> position_in(std::string_view name) {
 Result<> Store::format(Env& env, const StoreOptions& options, const raft::Recovered& first) {
   const Time deadline = after(env.clock.now(), options.io_timeout);
   TRY(create_directories(env.disk, options.directory, deadline));
+  if (env.disk.open(options.directory + "/promises", OpenMode::read, deadline))
+    return Error(Errc::corrupt, "a node has run on this directory, but its identity is gone; restore it, or empty the directory");
   const raft::Term term = first.entries.empty() ? raft::Term() : first.entries.back().at.term;
   const Slice log = encode_record(options.self, term, {{}, first.entries, {}});
   // The vote first: if a directory has a vote of term 0 and no log, a crash has interrupted this, and it can be formatted again.
@@ -65,29 +71,41 @@ Result<> Store::remove_unfinished() {
   return {};
 }
 
-Result<raft::Recovered> Store::recover() {
-  raft::Recovered recovered;
-  const Result<Slice> vote = read_file(path("vote"));
-  if (!vote) {
-    const bool lost = vote.error() == Errc::not_found && env_.disk.open(path("log"), OpenMode::read, deadline()).has_value();
-    return lost ? Error(Errc::corrupt, "the quorum's vote is gone") : vote.error();
-  }
-  TRY(remove_unfinished());
-  recovered.hard_state = TRY(decode_vote(vote->bytes()));
-  term_ = recovered.hard_state.term;
-  const std::vector<raft::Position> snapshots = TRY(list_snapshots());
-  if (!snapshots.empty()) {
-    const Slice file = TRY(read_file(snapshot_path(snapshots.back())));
-    recovered.snapshot = TRY(decode_snapshot(file));
-    if (recovered.snapshot.last != snapshots.back()) return Error(Errc::corrupt, "a snapshot under the name of another");
-    TRY(replace_file(env_.disk, snapshot_path(snapshots.back()), file, deadline()));
-  }
-  TRY(recover_log(recovered));
-  TRY(replace_file(env_.disk, path("vote"), encode_vote(recovered.hard_state), deadline()));
-  return recovered;
+Result<Slice> Store::read_file(const std::string& name) {
+  return read_with_retries(env_.disk, env_.clock, name, SIZE_MAX, options_.io_timeout);
 }
 
-Result<> Store::recover_log(raft::Recovered& recovered) {
+/// Returns: nothing if the file is damaged, or not there yet. The other files are believed then, if they are whole.
+Result<std::optional<Promises>> Store::read_promises() {
+  const Result<Slice> file = read_file(path("promises"));
+  const Result<Promises> promises = file ? decode_promises(*file) : file.error();
+  if (promises) return std::optional(*promises);
+  if (!content_is_lost(promises.error())) return promises.error();
+  if (promises.error() != Errc::not_found)
+    env_.trace.emit(file_damaged, {{"file", "promises"}, {"detail", to_string(promises.error())}, {"remedy", "written again"}});
+  return std::optional<Promises>();
+}
+
+Result<raft::HardState> Store::recover_vote(const std::optional<Promises>& promises) {
+  const Result<Slice> file = read_file(path("vote"));
+  Result<raft::HardState> vote = file ? decode_vote(*file) : file.error();
+  if (vote) return vote;
+  if (promises && content_is_lost(vote.error())) {
+    env_.trace.emit(file_damaged, {{"file", "vote"}, {"detail", to_string(vote.error())}, {"remedy", "restored from its copy"}});
+    return promises->hard_state;
+  }
+  const bool lost = vote.error() == Errc::not_found && env_.disk.open(path("log"), OpenMode::read, deadline()).has_value();
+  return lost ? Error(Errc::corrupt, "the quorum's vote is gone") : vote.error();
+}
+
+/// Reads the newest snapshot and the log, and changes nothing on the disk. `log_file` is the log without its torn end.
+Result<> Store::read_entries(raft::Recovered& recovered, Slice& snapshot_file, Slice& log_file) {
+  const std::vector<raft::Position> snapshots = TRY(list_snapshots());
+  if (!snapshots.empty()) {
+    snapshot_file = TRY(read_file(snapshot_path(snapshots.back())));
+    recovered.snapshot = TRY(decode_snapshot(snapshot_file));
+    if (recovered.snapshot.last != snapshots.back()) return Error(Errc::corrupt, "a snapshot under the name of another");
+  }
   const Result<Slice> file = read_file(path("log"));
   if (!file) {
     const bool unfinished = recovered.hard_state == raft::HardState() && recovered.snapshot == raft::SnapshotMeta();
@@ -100,18 +118,60 @@ Result<> Store::recover_log(raft::Recovered& recovered) {
     return Error(Errc::corrupt,
                  fmt::format("the log begins behind entry {}, and there is no snapshot up to there", log.base.index.value()));
   }
-  if (log.entries.empty()) {
-    TRY(empty_log(recovered.snapshot.last));
-  } else {
-    // If the log ends before the snapshot, or contradicts it, the core's first writes reset it.
-    TRY(replace_log(file->part(0, log.end_bytes)));
-    records_ = std::move(log.records);
-    log_end_ = log.entries.back().at;
-  }
-  durable_ = log_end_.index;
-  term_ = std::max(term_, log_end_.term);
+  log_file = file->part(0, log.end_bytes);
+  records_ = std::move(log.records);
   recovered.entries = std::move(log.entries);
   return {};
+}
+
+/// The files stay for an operator: if a majority is damaged, the leader cannot replace them. The log goes first, so that a crash
+/// in between leaves a directory that still looks damaged.
+Result<> Store::set_entries_aside() {
+  std::vector<std::string> files{path("log")};
+  for (const raft::Position& last : TRY(list_snapshots())) files.push_back(snapshot_path(last));
+  for (const std::string& file : files) {
+    const Result<> renamed = env_.disk.rename(file, file + std::string(damaged_suffix), deadline());
+    if (!renamed && renamed.error() != Errc::not_found) return renamed;
+    TRY(env_.disk.sync_dir(options_.directory, deadline()));
+  }
+  return {};
+}
+
+Result<raft::Recovered> Store::recover() {
+  const std::optional<Promises> promises = TRY(read_promises());
+  hard_state_ = TRY(recover_vote(promises));
+  term_ = hard_state_.term;
+  TRY(remove_unfinished());
+
+  raft::Recovered recovered;
+  recovered.hard_state = hard_state_;
+  Slice snapshot_file;
+  Slice log_file;
+  if (const Result<> read = read_entries(recovered, snapshot_file, log_file); !read) {
+    if (!promises || !options_.has_peers || !content_is_lost(read.error())) return read.error();
+    env_.trace.emit(file_damaged, {{"file", "log or snapshot"}, {"detail", to_string(read.error())}, {"remedy", "set aside"}});
+    TRY(set_entries_aside());
+    recovered.snapshot = {};
+    snapshot_file = {};
+  }
+  log_end_ = recovered.entries.empty() ? recovered.snapshot.last : recovered.entries.back().at;
+  if (promises && std::max(log_end_, recovered.snapshot.last) < promises->log_end) {
+    const std::string loss = fmt::format("the quorum's log has lost its entries up to {}", promises->log_end.index.value());
+    if (!options_.has_peers) return Error(Errc::corrupt, loss + "; to go on without them, remove " + path("promises"));
+    env_.trace.emit(file_damaged, {{"file", "log"}, {"detail", loss}, {"remedy", "the leader sends them again"}});
+    recovered.lost_end = lost_end_ = promises->log_end;
+  }
+
+  if (!snapshot_file.empty()) TRY(replace_file(env_.disk, snapshot_path(recovered.snapshot.last), snapshot_file, deadline()));
+  // If the log ends before the snapshot, or contradicts it, the core's first writes reset it.
+  TRY(recovered.entries.empty() ? empty_log(log_end_) : replace_log(log_file));
+  durable_ = log_end_.index;
+  term_ = std::max(term_, log_end_.term);
+  TRY(replace_file(env_.disk, path("vote"), encode_vote(hard_state_), deadline()));
+  promises_ = {hard_state_, std::max(log_end_, lost_end_)};
+  TRY(replace_file(env_.disk, path("promises"), encode_promises(promises_), deadline()));
+  promises_file_ = TRY(env_.disk.open(path("promises"), OpenMode::write, deadline()));
+  return recovered;
 }
 
 }  // namespace faultline::quorum

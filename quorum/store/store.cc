@@ -36,6 +36,8 @@ void Store::write_queued() {
       TRY(log_->sync(deadline()));
       TRY(log_->check_in_place());
       durable_ = end;
+      if (log_end_ >= lost_end_) lost_end_ = {};
+      TRY(promise({hard_state_, std::max(log_end_, lost_end_)}));
       for (const raft::Writes& writes : group) {
         if (writes.discard_to) TRY(discard_to(*writes.discard_to));
       }
@@ -54,8 +56,11 @@ void Store::write_queued() {
 Result<> Store::make(const raft::Writes& writes) {
   if (writes.hard_state) {
     TRY(replace_file(env_.disk, path("vote"), encode_vote(*writes.hard_state), deadline()));
-    term_ = writes.hard_state->term;
+    hard_state_ = *writes.hard_state;
+    term_ = hard_state_.term;
   }
+  // The promises must never name a log end that the log has given up.
+  if (writes.install || writes.reset_log || writes.truncate_to) TRY(promise({promises_.hard_state, lost_end_}));
   if (writes.chunk) TRY(write_chunk(*writes.chunk));
   if (writes.install) TRY(install(*writes.install));
   if (writes.reset_log) {
@@ -64,6 +69,16 @@ Result<> Store::make(const raft::Writes& writes) {
   }
   if (writes.truncate_to) TRY(truncate_to(*writes.truncate_to));
   if (!writes.append.empty()) TRY(append(writes));
+  return {};
+}
+
+/// Requires: what is promised is durable.
+Result<> Store::promise(const Promises& promises) {
+  if (promises == promises_) return {};
+  const std::vector<Slice> pieces{encode_promises(promises)};
+  TRY(promises_file_->write_at(0, pieces, deadline()));
+  TRY(promises_file_->sync(deadline()));
+  promises_ = promises;
   return {};
 }
 

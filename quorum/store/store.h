@@ -2,12 +2,16 @@
 //
 //   vote                           term and vote; replaced as a whole
 //   log                            records, one per step that appended; replaced as a whole to remove entries
+//   promises                       term, vote and log end as they were last reported durable; overwritten in place
 //   snapshot-INDEX-TERM            data, then its description and checksum
 //   incoming                       a snapshot that is being received
 //
 // begin() takes over the writes of a step and does not wait. One fiber carries out, in order, all writes that have gathered while
 // it was busy. Then it syncs the log once and reports the last sequence number: a sync covers only writes that were complete
 // before it was issued. After a failure it writes and reports nothing more, and the node has to be opened again (the fsync trap).
+//
+// Any one of these files may be damaged. `promises` is the second copy of the vote, and tells a log that has lost entries from one
+// whose last write was interrupted. Lost entries come back from the leader (docs/FAULT_MODEL.md).
 //
 // open() writes everything that it has read again and syncs it before it returns: data that a killed process has left in the page
 // cache may never have been durable.
@@ -17,6 +21,7 @@
 #include <deque>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <utility>
@@ -34,6 +39,7 @@ struct StoreOptions {
   std::string directory = "quorum";
   raft::ReplicaKey self;
   Duration io_timeout{10s};
+  bool has_peers = false;  // other nodes may have the entries that this disk loses
 };
 
 class Store {
@@ -42,8 +48,8 @@ class Store {
   static Result<> format(Env& env, const StoreOptions& options, const raft::Recovered& first);
 
   struct Opened;
-  /// Suspends. Errors: not_found (never formatted); corrupt (durable data are missing or damaged: the directory must not be used
-  /// again under its id); else as the disk.
+  /// Suspends. Errors: not_found (never formatted); corrupt (durable data are missing or damaged, and cannot be got back: the
+  /// directory must not be used again under its id); else as the disk.
   static Result<Opened> open(Env& env, const StoreOptions& options);
 
   ~Store() = default;
@@ -74,10 +80,14 @@ class Store {
   std::string snapshot_path(const raft::Position& last) const;
   Result<std::vector<raft::Position>> list_snapshots();
   /// Without a limit of size: a node must be able to read back whatever it has written.
-  Result<Slice> read_file(const std::string& name) { return read_whole(env_.disk, name, SIZE_MAX, deadline()); }
+  Result<Slice> read_file(const std::string& name);
   Result<> remove_unfinished();
   Result<raft::Recovered> recover();
-  Result<> recover_log(raft::Recovered& recovered);
+  Result<std::optional<Promises>> read_promises();
+  Result<raft::HardState> recover_vote(const std::optional<Promises>& promises);
+  Result<> read_entries(raft::Recovered& recovered, Slice& snapshot_file, Slice& log_file);
+  Result<> set_entries_aside();
+  Result<> promise(const Promises& promises);
   void write_queued();
   Result<> make(const raft::Writes& writes);
   Result<> write_chunk(const raft::ChunkWrite& chunk);
@@ -97,7 +107,11 @@ class Store {
   std::vector<std::pair<std::size_t, raft::Index>> records_;  // where each begins in the log, and its last entry
   std::size_t log_bytes_ = 0;
   raft::Position log_end_;
-  raft::Term term_;
+  raft::HardState hard_state_;
+  raft::Term term_;  // of the hard state, or of the log if that is later
+  std::unique_ptr<File> promises_file_;
+  Promises promises_;
+  raft::Position lost_end_;  // see raft::Recovered; until the log has reached it again
 
   // Volatile.
   raft::Index durable_;

@@ -332,6 +332,8 @@ TEST_CASE("quorum store: damage to what was durable is told from a torn tail") {
                const auto file = env.disk.open("quorum/log", OpenMode::write, no_deadline).value();
                const std::uint64_t size = file->size().value();
                REQUIRE(file->truncate(size - 3, no_deadline).has_value());
+               CHECK(opening(env) == Errc::corrupt);  // the promises say that the last entry was durable
+               REQUIRE(env.disk.remove("quorum/promises", no_deadline).has_value());
              },
              [](Env& env) {
                const Store::Opened opened = Store::open(env, options_of_store()).value();
@@ -370,10 +372,11 @@ TEST_CASE("quorum store: a snapshot that has rotted while the node runs is not h
 
 TEST_CASE("quorum store: a vote or a log that is gone is damage, a directory without both was never formatted") {
   run_lives({[](Env& env) { CHECK(opening(env) == Errc::not_found); }});
-  run_lives({write_some, [](Env& env) { REQUIRE(env.disk.remove("quorum/vote", no_deadline).has_value()); },
+  const auto lose_promises = [](Env& env) { damage(env, "quorum/promises", 5); };
+  run_lives({write_some, lose_promises, [](Env& env) { REQUIRE(env.disk.remove("quorum/vote", no_deadline).has_value()); },
              [](Env& env) { CHECK(opening(env) == Errc::corrupt); }});
-  run_lives(
-      {write_some, [](Env& env) { damage(env, "quorum/vote", 5); }, [](Env& env) { CHECK(opening(env) == Errc::corrupt); }});
+  run_lives({write_some, lose_promises, [](Env& env) { damage(env, "quorum/vote", 5); },
+             [](Env& env) { CHECK(opening(env) == Errc::corrupt); }});
   run_lives({write_some,
              [](Env& env) {
                raft::Writes writes;
@@ -382,6 +385,41 @@ TEST_CASE("quorum store: a vote or a log that is gone is damage, a directory wit
                REQUIRE(env.disk.remove("quorum/log", no_deadline).has_value());
              },
              [](Env& env) { CHECK(opening(env) == Errc::corrupt); }});
+}
+
+TEST_CASE("quorum store: either copy of the vote is restored from the other") {
+  static const raft::HardState voted{Term(4), self};
+  const auto vote = [](Env& env) {
+    raft::Writes writes;
+    writes.hard_state = voted;
+    write_durably(*Store::open(env, options_of_store()).value().store, std::move(writes));
+  };
+  const auto survives = [](std::string_view file) {
+    return [file](Env& env) {
+      damage(env, file, 25);
+      CHECK(Store::open(env, options_of_store()).value().recovered.hard_state == voted);
+    };
+  };
+  run_lives({write_some, vote, survives("quorum/vote"), survives("quorum/promises"), survives("quorum/vote")});
+}
+
+TEST_CASE("quorum store: a node with peers starts without the entries that it has lost, and knows their end until it has them") {
+  const auto open = [](Env& env) {
+    StoreOptions options = options_of_store();
+    options.has_peers = true;
+    return Store::open(env, options).value();
+  };
+  const Position end{Term(0), Index(5)};
+  const Index lost = GENERATE(Index(3), Index(5));  // in the middle, and where it looks torn
+  run_lives({write_some, [&](Env& env) { lose_record_of(env, lost); },
+             [&](Env& env) { CHECK(open(env).recovered.lost_end == end); },
+             [&](Env& env) {
+               const Store::Opened opened = open(env);
+               CHECK(opened.recovered.lost_end == end);
+               for (auto index = static_cast<int>(opened.recovered.entries.size()) + 1; index <= 5; ++index)
+                 append(*opened.store, index);
+             },
+             [&](Env& env) { CHECK(open(env).recovered.lost_end == Position()); }});
 }
 
 TEST_CASE("quorum store: a whole record, vote and snapshot survive their bytes; cut or changed anywhere they do not") {

@@ -508,3 +508,19 @@ TEST_CASE("raft 7: a snapshot leaves the entries that follow it, and brings its 
   install(at(1, 9), voters({1, 2, 4}));
   CHECK(talk.core().voters().contains(key(4)));
 }
+
+TEST_CASE("raft: a voter whose disk has lost entries votes as if it had them, and stands only when it has them again") {
+  Talk talk(2, {1}, {}, at(2, 3));
+  talk.hear(2, 2, vote(at(1, 9), VoteKind::pre));
+  CHECK_FALSE(talk.said<VoteReply>().granted);
+  talk.hear(2, 2, vote(at(2, 2)));
+  CHECK_FALSE(talk.said<VoteReply>().granted);
+  talk.hear(2, 2, vote(at(2, 3), VoteKind::pre));
+  CHECK(talk.said<VoteReply>().granted);
+  talk.pass(60s);
+  CHECK_FALSE(std::holds_alternative<Candidate>(talk.core().role()));
+  talk.hear(3, 2, append(at(1, 2), {entry(2, 3)}));
+  talk.synced();
+  talk.pass(60s);
+  CHECK(std::holds_alternative<Candidate>(talk.core().role()));
+}

@@ -40,8 +40,9 @@ inline Config config_with(Exhibits exhibits) {
 /// Voter 1 of three, and all that it said since it was last listened to.
 class Talk {
  public:
-  Talk(int term, std::initializer_list<int> terms, const Config& config = {})
-      : core_(config, key(1), {.hard_state = {Term(term), std::nullopt}, .snapshot = {}, .entries = entries(terms)},
+  Talk(int term, std::initializer_list<int> terms, const Config& config = {}, Position lost_end = {})
+      : core_(config, key(1),
+              {.hard_state = {Term(term), std::nullopt}, .snapshot = {}, .entries = entries(terms), .lost_end = lost_end},
               RandomSource(1).stream("core"), now_) {
     take(core_.start());
   }
