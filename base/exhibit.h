@@ -62,6 +62,7 @@ enum class Exhibit : std::uint8_t {
   aborted_record_supersedes,
   follower_misses_tombstone,
   compaction_forgets_producer,
+  damage_taken_for_torn,
 };
 
 /// What is known about an exhibit: its name on the command line, and the rule that is broken while it is on.
@@ -157,6 +158,9 @@ inline constexpr std::array exhibit_cards{
                 "a follower that was away goes on behind purged tombstones", "it copies the log anew"},
     ExhibitCard{Exhibit::compaction_forgets_producer, "compaction-forgets-producer",
                 "compaction removes the last batches of a producer", "their headers stay"},
+    ExhibitCard{Exhibit::damage_taken_for_torn, "damage-taken-for-torn",
+                "recent damage is cut off as if it were an interrupted write, and the replica stays eligible",
+                "a replica that may have lost a record does not lead before the others were asked"},
 };
 
 /// Listed in base/mutant.h.

@@ -41,6 +41,8 @@
   X(log_truncated, "a follower begins to cut records off its log") \
   X(log_starts_over, "a follower begins to replace its whole log") \
   X(producers_read_back, "a truncation has to read the state of producers from the segments") \
+  X(damaged_log_mended, "a segment was written anew with batches of another replica, and its log is not yet open") \
+  X(damaged_log_cut, "a damaged log is about to be cut at its first bad batch") \
   X(log_start_raised, "a log has saved a new start, and has not yet removed the segments below it") \
   X(write_taken_back, "a log takes back batches for which the disk has no room") \
   X(segment_begins, "a batch is the first of its segment") \

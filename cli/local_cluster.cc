@@ -240,7 +240,8 @@ bool LocalCluster::has_said_ready(std::int32_t id) const {
 
 // A directory is also new if it was emptied since the node last ran.
 Result<> LocalCluster::give_key_if_new(const std::string& data) const {
-  if (std::filesystem::exists(std::filesystem::path(data) / meta_file)) return {};
+  const auto has = [&](std::string_view file) { return std::filesystem::exists(std::filesystem::path(data) / file); };
+  if (has(meta_file) || has(meta_copy_file)) return {};
   const Result<ClusterKey> key = read_key_file(key_file_in(directory_));
   if (!key)
     return Error(key.error().code, key.error().detail + "; a new node needs the cluster's key: see `faultline key --help`");

@@ -153,7 +153,7 @@ class Controller {
                           const PartitionRecord& partition) const;
   void notice_time(Time now);
   void end_session(BrokerId id);
-  std::optional<LogEnd> reported_end(const TopicIdPartition& partition, BrokerId broker) const;
+  std::optional<LogState> reported_state(const TopicIdPartition& partition, BrokerId broker) const;
   BrokerId longest_log(const TopicIdPartition& partition, const std::vector<BrokerId>& candidates) const;
   void update_broker(metadata::BrokerRecord broker);
   void fence(metadata::BrokerRecord broker);
@@ -207,7 +207,7 @@ class Controller {
   Time noticed_{};  // when the driver was last here
   std::map<BrokerId, std::int64_t>
       shut_downs_;  // brokers that want to leave, and may when all have applied the metadata up to here
-  std::map<TopicIdPartition, std::map<BrokerId, std::pair<BrokerEpoch, LogEnd>>> log_ends_;
+  std::map<TopicIdPartition, std::map<BrokerId, std::pair<BrokerEpoch, LogState>>> log_ends_;
   Time next_balance_ = no_deadline;
 };
 

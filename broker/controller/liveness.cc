@@ -5,6 +5,7 @@
 
 #include "base/mutant.h"
 #include "base/reachable.h"
+#include "broker/controller/log_comparison.h"
 #include "broker/controller/partition_changes.h"
 
 namespace faultline::controller {
@@ -93,7 +94,8 @@ std::vector<TopicIdPartition> Controller::log_ends_wanted(BrokerId broker) const
       // best.
       const TopicIdPartition id = id_of(partition);
       const bool decides = needs_log_ends(partition) && contains(partition.last_known_elr, broker);
-      const bool helps = image_.active(broker) && !reported_end(id, broker);
+      const std::optional<LogState> known = reported_state(id, broker);
+      const bool helps = image_.active(broker) && (!known || known->former_end);  // a damaged log may be mended
       if (decides || helps) wanted.push_back(id);
     }
   }
@@ -107,20 +109,15 @@ Outcome<> Controller::report_log_end(const LogEndReport& report) {
   const PartitionRecord* partition = image_.partition(report.partition.topic_id, report.partition.partition);
   if (partition == nullptr) return Refusal(ErrorCode::unknown_topic_id);
   if (partition->leader != no_broker || !contains(partition->replicas, report.broker_id)) return {};
-  const bool has_no_log = report.end.offset < 0;
-  // An operator may still restore this log, so the controller does not elect without it.
-  if (has_no_log && contains(partition->last_known_elr, report.broker_id)) return {};
-  log_ends_[report.partition][report.broker_id] = {report.broker_epoch, report.end};
+  log_ends_[report.partition][report.broker_id] = {report.broker_epoch, report.log};
   if (!needs_log_ends(*partition)) return {};
-  // The log of a replica that had all records may have been replaced, and be shorter by now than that of a replica that had
-  // fallen behind.
-  const bool all_known = std::ranges::all_of(partition->replicas, [&](BrokerId replica) {
-    const bool had_everything = contains(partition->last_known_elr, replica);
-    const std::optional<LogEnd> end = reported_end(report.partition, replica);
-    // The report that there is no log may be older than the question.
-    return had_everything ? end && end->offset >= 0 : end || !image_.active(replica);
-  });
-  if (!all_known && !config_.exhibits.on(Mutant::controller_elects_unheard)) return {};
+  LogReports reports;
+  for (const BrokerId replica : partition->replicas) {
+    if (image_.active(replica)) reports.active.push_back(replica);
+    if (const std::optional<LogState> state = reported_state(report.partition, replica)) reports.states.emplace(replica, *state);
+    reports.acknowledges_unsynced = reports.acknowledges_unsynced || flush_messages(partition->topic_id, replica) > 1;
+  }
+  if (!logs_may_be_compared(*partition, reports) && !config_.exhibits.on(Mutant::controller_elects_unheard)) return {};
   std::vector<BrokerId> candidates = partition->last_known_elr;  // of equals, one of these
   candidates.insert(candidates.end(), partition->replicas.begin(), partition->replicas.end());
   PartitionChange elected;
@@ -129,8 +126,8 @@ Outcome<> Controller::report_log_end(const LogEndReport& report) {
   return {};
 }
 
-/// The end of an active broker's log, if its present incarnation has reported it.
-std::optional<LogEnd> Controller::reported_end(const TopicIdPartition& partition, BrokerId broker) const {
+/// The state of an active broker's log, if its present incarnation has reported it.
+std::optional<LogState> Controller::reported_state(const TopicIdPartition& partition, BrokerId broker) const {
   const auto ends = log_ends_.find(partition);
   if (ends == log_ends_.end() || !image_.active(broker)) return std::nullopt;
   const auto end = ends->second.find(broker);
@@ -147,7 +144,7 @@ BrokerId Controller::longest_log(const TopicIdPartition& partition, const std::v
   std::optional<LogEnd> most;
   for (const BrokerId candidate : candidates) {
     if (!image_.active(candidate)) continue;
-    const LogEnd end = reported_end(partition, candidate).value_or(unasked);
+    const LogEnd end = reported_state(partition, candidate).value_or(LogState{unasked}).end;
     if (end.offset < 0 || (most && end <= *most)) continue;
     longest = candidate;
     most = end;

@@ -114,13 +114,14 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
   return record.broker_epoch;
 }
 
-// If a log acknowledges only synced records, an interrupted write at its end does not cost any of them. Every other failure
-// between two incarnations may.
+// An interrupted write costs no acknowledged record, but the end of a log that looks like one may have been damaged. That matters
+// only if another replica could have the records.
 bool Controller::may_have_lost_data(const Registration& request, const BrokerRecord& before,
                                     const PartitionRecord& partition) const {
   const TopicIdPartition id{partition.topic_id, partition.partition};
   if (std::find(request.damaged.begin(), request.damaged.end(), id) != request.damaged.end())
     return !config_.exhibits.on(Mutant::controller_trusts_damaged);
+  if (partition.replicas.size() > 1 && std::ranges::find(request.torn, id) != request.torn.end()) return true;
   const bool clean = request.previous_epoch == before.broker_epoch || config_.exhibits.on(Mutant::controller_trusts_page_cache);
   const bool acknowledges_unsynced = flush_messages(partition.topic_id, request.broker_id) > 1;
   return acknowledges_unsynced && !clean;

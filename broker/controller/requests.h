@@ -25,9 +25,10 @@ struct Registration {
   std::vector<metadata::FeatureRange> features;
   /// The epoch of the previous incarnation, if it was shut down in order: it has synced everything, and then noted its epoch.
   BrokerEpoch previous_epoch = metadata::no_broker_epoch;
-  /// Logs that may lack acknowledged records: a sync has failed, a bad batch was found before good ones, or the log ends below
-  /// its noted high watermark. Not logs of which recovery has only cut off an interrupted write.
+  /// Logs that may lack acknowledged records: they cannot be opened, a sync has failed, or they end below their noted watermark.
   std::vector<TopicIdPartition> damaged;
+  /// Logs of which recovery has cut off an end that looked like an interrupted write. Damage can look the same.
+  std::vector<TopicIdPartition> torn{};
 };
 
 /// The last controller, as the present one has followed it.
@@ -60,11 +61,20 @@ struct LogEnd {
   auto operator<=>(const LogEnd&) const = default;
 };
 
+inline constexpr LogEnd no_log{.offset = -1};
+
+/// What a replica says of its log while the partition has no leader.
+struct LogState {
+  LogEnd end;
+  bool torn = false;                   // see Registration::torn
+  std::optional<LogEnd> former_end{};  // only of a log that is closed because it is damaged
+};
+
 struct LogEndReport {
   BrokerId broker_id = metadata::no_broker;
   BrokerEpoch broker_epoch = metadata::no_broker_epoch;
   TopicIdPartition partition;
-  LogEnd end;
+  LogState log;
 };
 
 struct IsrMember {

@@ -32,9 +32,10 @@ bool changes_nothing(const BrokerHeartbeatResponse& response) {
 
 void report_log_ends(Controller& controller, const BrokerHeartbeatRequest& request) {
   for (const auto& end : request.log_ends) {
+    controller::LogState log{.end = {end.leader_epoch, end.end_offset}, .torn = end.torn};
+    if (end.former_end_offset >= 0) log.former_end = controller::LogEnd{end.former_leader_epoch, end.former_end_offset};
     // A topic that is gone meanwhile needs no answer.
-    static_cast<void>(controller.report_log_end(
-        {request.broker_id, request.broker_epoch, {end.topic_id, end.partition}, {end.leader_epoch, end.end_offset}}));
+    static_cast<void>(controller.report_log_end({request.broker_id, request.broker_epoch, {end.topic_id, end.partition}, log}));
   }
 }
 

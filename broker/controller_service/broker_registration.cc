@@ -33,6 +33,7 @@ Outcome<controller::Registration> parse(const BrokerRegistrationRequest& request
     registration.features.push_back({feature.name, feature.min_supported_version, feature.max_supported_version});
   }
   for (const auto& log : request.damaged) registration.damaged.push_back({log.topic_id, log.partition});
+  for (const auto& log : request.torn) registration.torn.push_back({log.topic_id, log.partition});
   return registration;
 }
 

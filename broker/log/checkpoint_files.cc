@@ -59,15 +59,8 @@ Result<> CheckpointFiles::replace(std::string_view name, const Slice& content, c
   return synced ? context_.disk.sync_dir(directory_, deadline) : Result<>();
 }
 
-Result<bool> CheckpointFiles::mark_damaged() {
-  const auto file = context_.disk.open(path_of(damage_file), OpenMode::create_new, deadline());
-  if (!file && !(file.error() == Errc::already_exists)) return file.error();
-  TRY(context_.disk.sync_dir(directory_, deadline()));
-  return file.has_value();
-}
-
-Result<> CheckpointFiles::unmark_damaged() {
-  const Result<> removed = context_.disk.remove(path_of(damage_file), deadline());
+Result<> CheckpointFiles::remove_note(std::string_view note) {
+  const Result<> removed = context_.disk.remove(path_of(note), deadline());
   if (!removed && removed.error() == Errc::not_found) return {};
   TRY(removed);
   return context_.disk.sync_dir(directory_, deadline());

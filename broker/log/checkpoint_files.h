@@ -4,7 +4,7 @@
 //   leader-epoch-checkpoint   which leader epoch starts at which offset
 //   producer-state            the producers as of an offset (producer_checkpoint.h)
 //   compaction-checkpoint     how far the log is compacted (compaction_checkpoint.h)
-//   damaged                   empty; there while the log may lack acknowledged records and the cluster may not know it
+//   damaged, torn, salvaged   empty notes: the log may lack acknowledged records (log_checkpoint.h)
 //
 // A file is replaced as a whole: its new content is written and synced beside it, and renamed over it. If that fails at the
 // rename, the disk may hold the old or the new content. The content then counts as unknown, and the next save writes the file
@@ -60,9 +60,9 @@ class CheckpointFiles {
   }
 
   /// Creates the file `damaged`, durably. Returns: whether it was not there before. Suspends. Errors: as the disk.
-  Result<bool> mark_damaged();
-  /// Removes it. Suspends. Errors: as the disk.
-  Result<> unmark_damaged();
+  Result<bool> mark_damaged() { return leave_note(context_.disk, directory_, damage_file, deadline()); }
+  /// Removes one of the notes of log_checkpoint.h, if it is there. Suspends. Errors: as the disk.
+  Result<> remove_note(std::string_view note);
 
  private:
   Result<> replace(std::string_view name, const Slice& content, const std::function<void()>& unsure, bool synced = true);

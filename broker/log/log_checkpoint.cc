@@ -26,4 +26,11 @@ Result<LogCheckpoint> LogCheckpoint::decode(Bytes bytes) {
   return checkpoint;
 }
 
+Result<bool> leave_note(Disk& disk, const std::string& directory, std::string_view note, Time deadline) {
+  const auto file = disk.open(directory + "/" + std::string(note), OpenMode::create_new, deadline);
+  if (!file && file.error() != Errc::already_exists) return file.error();
+  TRY(disk.sync_dir(directory, deadline));
+  return file.has_value();
+}
+
 }  // namespace faultline

@@ -52,6 +52,7 @@ Result<ReadResult> PartitionLog::read(std::int64_t offset, const ReadLimits& ask
       continue;
     }
     if (!result && result.error() == Errc::corrupt) segment->suspects.insert(offset);
+    if (!result && (result.error() == Errc::io_error || result.error() == Errc::not_found)) segment->read_failed_at = offset;
     if (result.has_value()) {
       if (const Result<> sound = check_epochs(*segment, *result); !sound) result = sound.error();
     }

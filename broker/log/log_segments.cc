@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <utility>
 
 #include "base/check.h"
 #include "base/mutant.h"
@@ -194,12 +195,17 @@ std::optional<LogDamage> LogSegments::take_damage(std::int64_t log_start) {
                        .end = run.next_offset,
                        .bytes = static_cast<std::size_t>(run.bytes)};
     }
+    const std::optional<std::int64_t> failed = std::exchange(segment->read_failed_at, std::nullopt);
+    const std::int64_t begin = std::max(failed.value_or(segment->next_offset), log_start);
+    if (begin < segment->next_offset)
+      return LogDamage{.begin = begin, .met_at = begin, .end = segment->next_offset, .unreadable = true};
   }
   return std::nullopt;
 }
 
 bool LogSegments::has_damage() const {
-  return std::ranges::any_of(segments_, [](const SegmentPtr& segment) { return !segment->suspects.empty(); });
+  return std::ranges::any_of(segments_,
+                             [](const SegmentPtr& segment) { return !segment->suspects.empty() || segment->read_failed_at; });
 }
 
 std::optional<std::string> LogSegments::check_invariants(std::int64_t log_start, std::int64_t durable_end,

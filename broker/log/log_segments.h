@@ -25,12 +25,13 @@ namespace faultline {
 
 using SegmentPtr = std::shared_ptr<Segment>;  // shared with the reads that are under way
 
-/// A stretch of the log in which a read has found other bytes than were written.
+/// A stretch of the log in which a read has found other bytes than were written, or none.
 struct LogDamage {
   std::int64_t begin = 0;   // where a batch begins, or the log start
   std::int64_t met_at = 0;  // the damage is here or soon after
   std::int64_t end = 0;     // where a batch begins, or the log end
   std::size_t bytes = 0;    // of all batches in the stretch, at most
+  bool unreadable = false;  // the disk has failed a read somewhere in the stretch, which cannot be repaired in place
 };
 
 class LogSegments {

@@ -46,11 +46,12 @@ PartitionLog::PartitionLog(const LogContext& context, std::string directory, con
 PartitionLog::~PartitionLog() = default;
 
 Result<std::unique_ptr<PartitionLog>> PartitionLog::open(const LogContext& context, std::string directory, LogOpen mode,
-                                                         const LogConfig& config, RecoveryReport& report) {
+                                                         const LogConfig& config, RecoveryReport& report,
+                                                         const std::optional<DurableExtent>& known) {
   TRY(config.validate());
   const DiskPatience patience{context.clock, config.io_timeout()};
   if (mode == LogOpen::create) TRY(create_directories(context.disk, directory, patience.deadline()));
-  Result<RecoveredLog> recovered = recover_log(context, directory, mode, config, report);
+  Result<RecoveredLog> recovered = recover_log(context, directory, mode, config, report, known);
   context.trace.emit(report.verdict == RecoveryReport::Verdict::corrupt ? trace_log_refused : trace_log_opened,
                      {{"log", directory},
                       {"verdict", to_string(report.verdict)},
@@ -60,12 +61,13 @@ Result<std::unique_ptr<PartitionLog>> PartitionLog::open(const LogContext& conte
                       {"cut_bytes", report.cut_bytes},
                       {"detail", report.detail}});
   if (!recovered) return recovered.error();
+  const bool has_checkpoint = recovered->has_checkpoint;
   std::unique_ptr<PartitionLog> log(new PartitionLog(context, std::move(directory), config, std::move(*recovered)));
   // A new log needs its checkpoint: without one, a log counts as having lost its files. After a repair the checkpoint only saves
   // the next opening some work, so that a full disk must not keep a sound log from being served.
   if (report.verdict == RecoveryReport::Verdict::created) {
     TRY(log->save_checkpoint(Closing::no));
-  } else if (report.checked_bytes + report.cut_bytes != 0) {
+  } else if (report.checked_bytes + report.cut_bytes != 0 || !has_checkpoint) {
     (void)log->save_checkpoint(Closing::no);
   }
   // Records must not be acknowledged before their sync if that cannot be noted. Until configure() succeeds, the log syncs first.
@@ -165,7 +167,8 @@ Result<> PartitionLog::note_damage() {
 Result<> PartitionLog::forget_damage() {
   const Mutex::Guard segments_stay = TRY(segments_.lock());
   TRY(write_checkpoint());  // the old one may have a high watermark above the log's end, which counts as damage
-  return checkpoints_.unmark_damaged();
+  for (const std::string_view note : {salvage_file, torn_file, damage_file}) TRY(checkpoints_.remove_note(note));
+  return {};
 }
 
 Result<> PartitionLog::close() {

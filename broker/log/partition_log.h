@@ -74,9 +74,10 @@ class PartitionLog {
  public:
   /// Opens and recovers the log in `directory`; see recovery.h. `report` tells what was found, also on an error.
   /// Suspends: as long as recovery takes.
-  /// Errors: corrupt (the partition must stay offline: a repair would drop acknowledged records); else as the disk.
+  /// Errors: corrupt (the log is refused: see damaged_log.h); else as the disk.
   static Result<std::unique_ptr<PartitionLog>> open(const LogContext& context, std::string directory, LogOpen mode,
-                                                    const LogConfig& config, RecoveryReport& report);
+                                                    const LogConfig& config, RecoveryReport& report,
+                                                    const std::optional<DurableExtent>& known = std::nullopt);
   /// Cancels all work without a sync: call close() first. May suspend.
   ~PartitionLog();
   PartitionLog(const PartitionLog&) = delete;
@@ -247,7 +248,7 @@ class PartitionLog {
   /// Notes on the disk, if that is possible, that this log may lack records that it acknowledged: the next opening reports it as
   /// damaged. Suspends.
   Result<> note_damage();
-  /// Removes that note, as the cluster knows of the damage. Suspends. Errors: as the disk.
+  /// Removes all notes of that kind, as the cluster has chosen a leader with them in mind. Suspends. Errors: as the disk.
   Result<> forget_damage();
 
   // --- life ---

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "broker/log/resync.h"
+#include "broker/log/bad_batch.h"
 
 namespace faultline {
 
@@ -12,41 +12,41 @@ namespace {
 
 class Recovery {
  public:
-  Recovery(const LogContext& context, std::string_view directory, LogOpen mode, const LogConfig& config, RecoveryReport& report)
+  Recovery(const LogContext& context, std::string_view directory, LogOpen mode, const LogConfig& config, RecoveryReport& report,
+           const std::optional<DurableExtent>& known)
       : context_(context),
         directory_(directory),
         mode_(mode),
         config_(config),
         patience_{context.clock, config.io_timeout()},
+        known_(known),
         report_(report) {}
 
   Result<RecoveredLog> run();
 
  private:
-  struct Found : SegmentName {
-    std::uint64_t bytes;
-  };
-
-  Result<> read_checkpoints();
+  Result<> read_files();
   Result<> read_producers();
-  Result<> read_compaction();
-  Result<> list_directory();
-  Result<> find_segments(std::vector<SegmentName> names);
   Result<> drop_half_dropped();
   Result<> walk_all();
   Result<> close_walked(Segment& segment);
   Result<bool> walk_segment(Segment& segment, std::uint64_t file_bytes, std::int64_t must_end_at);
   Result<> check_batch(const BatchHeader& header, std::int64_t expected) const;
   void note_producer(const BatchHeader& header);
-  Result<> look_behind(File& file, std::uint64_t from, std::uint64_t to);
+  Result<bool> is_damage(File& file, std::uint64_t position, std::uint64_t file_bytes) const;
+  Result<> check_appendable();
   Result<> note_damage();
+  Result<> note_torn();
   Duration age_of(const BatchHeader& first) const;
   Result<> cut(std::size_t first_removed);
   Result<> drop_all();
   Result<> make_durable();
   /// Whether the checkpoint promises any records: those below the log start do not count.
   bool promises() const { return log_.checkpoint.recovery_point > log_.checkpoint.log_start; }
+  /// Whether the log is known to have had records from `end_` on.
+  bool lacks_durable() const;
   Error corrupt(std::string detail);
+  Error read_failure(const Error& error);
   std::shared_ptr<Segment> make_segment(std::int64_t base_offset) const {
     const auto interval = static_cast<std::uint64_t>(config_.index_interval_bytes);
     return std::make_shared<Segment>(directory_, base_offset, interval, context_.clock.now());
@@ -59,12 +59,12 @@ class Recovery {
   const LogOpen mode_;
   const LogConfig config_;
   const DiskPatience patience_;
+  const std::optional<DurableExtent> known_;
   // Volatile.
   RecoveryReport& report_;
-  std::vector<std::string> leftovers_;
-  std::vector<Found> found_;
+  LogFiles files_;
   RecoveredLog log_;
-  EpochCache saved_epochs_;              // log_.saved_epochs, to look offsets up in
+  bool producers_lost_ = false;          // their file is damaged
   ProducerStates producers_;             // by the batches alone
   ProducerStates producers_since_save_;  // by the file, and the batches behind its end
   std::int64_t end_ = 0;                 // of the good prefix so far
@@ -78,43 +78,43 @@ Error Recovery::corrupt(std::string detail) {
   return Error(Errc::corrupt, directory_ + ": " + std::move(detail));
 }
 
-// For files whose content can be restored from the batches: a missing or much too large file is no failure of the disk.
-bool can_do_without(const Error& error) { return error == Errc::not_found || error == Errc::too_large; }
-
-Result<> Recovery::read_checkpoints() {
-  Result<Slice> bytes = read_whole(context_.disk, path_of(checkpoint_file), checkpoint_bytes_max, patience_.deadline());
-  if (bytes.has_value()) {
-    const Result<LogCheckpoint> checkpoint = LogCheckpoint::decode(*bytes);
-    if (!checkpoint) return corrupt(checkpoint.error().detail);
-    log_.checkpoint = *checkpoint;
-    log_.has_checkpoint = true;
-  } else if (!(bytes.error() == Errc::not_found)) {
-    return bytes.error();
-  }
-  report_.log_start = log_.checkpoint.log_start;
-  report_.recovery_point = log_.checkpoint.recovery_point;
-
-  bytes = read_whole(context_.disk, path_of(epoch_file), checkpoint_bytes_max, patience_.deadline());
-  if (bytes.has_value()) {
-    // A damaged epoch file is ignored: the batches have their epochs.
-    if (Result<EpochCache> epochs = decode_epochs(*bytes)) {
-      log_.saved_epochs = epochs->entries();
-      saved_epochs_ = std::move(*epochs);
-    }
-  } else if (!can_do_without(bytes.error())) {
-    return bytes.error();
-  }
-  return read_producers();
+// A sector that cannot be read is damage. So is a passing failure, until the next attempt shows what it was.
+Error Recovery::read_failure(const Error& error) {
+  if (error != Errc::io_error) return error;
+  report_.unreadable = true;
+  Error refusal = corrupt(to_string(error));
+  refusal.injected = error.injected;
+  return refusal;
 }
 
-// A damaged producer file is ignored: the batches name their producers.
+bool Recovery::lacks_durable() const {
+  // The mistake: only the checkpoint tells what was durable, and it may be minutes old.
+  const bool knows_more = known_ && !config_.exhibits.on(Exhibit::damage_taken_for_torn);
+  const std::int64_t durable_end = std::max(log_.checkpoint.recovery_point, knows_more ? known_->end : 0);
+  return std::max(end_, log_.checkpoint.log_start) < durable_end;
+}
+
+Result<> Recovery::read_files() {
+  files_ = TRY(LogFiles::read(context_.disk, patience_, directory_, known_));
+  log_.checkpoint = files_.checkpoint;
+  log_.has_checkpoint = files_.checkpoint_state == LogFiles::Checkpoint::read;
+  log_.saved_epochs = files_.epochs.entries();
+  log_.compaction = files_.compaction;
+  report_.log_start = report_.damaged_segment = log_.checkpoint.log_start;
+  report_.recovery_point = log_.checkpoint.recovery_point;
+  report_.segments_removed = files_.segments_below_start;
+  report_.damaged = files_.has(damage_file);
+  report_.torn = files_.has(torn_file);
+  report_.salvaged = files_.has(salvage_file);
+  return files_.has(producer_file) ? read_producers() : Result<>();
+}
+
+// A damaged producer file is removed: the batches name their producers.
 Result<> Recovery::read_producers() {
-  Result<Slice> bytes = read_whole(context_.disk, path_of(producer_file), checkpoint_bytes_max, patience_.deadline());
-  if (bytes.has_value()) {
-    if (Result<ProducerCheckpoint> producers = ProducerCheckpoint::decode(*bytes)) log_.saved_producers = std::move(*producers);
-  } else if (!can_do_without(bytes.error())) {
-    return bytes.error();
-  }
+  const std::optional<Slice> bytes = TRY(read_log_file(context_.disk, patience_, path_of(producer_file)));
+  Result<ProducerCheckpoint> producers = ProducerCheckpoint::decode(bytes.value_or(Slice()));
+  producers_lost_ = !producers;
+  if (producers) log_.saved_producers = std::move(*producers);
   producers_since_save_.restore(log_.saved_producers.entries, {}, log_.saved_producers.ended);
   return {};
 }
@@ -129,59 +129,6 @@ void Recovery::note_producer(const BatchHeader& header) {
   producers_since_save_.transactions().watermark_reached(log_.checkpoint.high_watermark);
 }
 
-Result<> Recovery::list_directory() {
-  const std::vector<DirectoryEntry> entries = TRY(context_.disk.list(directory_, patience_.deadline()));
-  std::vector<SegmentName> names;
-  for (const DirectoryEntry& entry : entries) {
-    if (entry.is_directory) continue;
-    if (const std::optional<SegmentName> name = SegmentName::parse(entry.name)) {
-      names.push_back(*name);
-    } else if (entry.name == compaction_file) {
-      TRY(read_compaction());
-    } else if (entry.name == damage_file) {
-      report_.damaged = true;
-    } else if (entry.name.ends_with(".tmp") || entry.name.ends_with(deleted_suffix)) {
-      leftovers_.push_back(entry.name);
-    }
-  }
-  return find_segments(std::move(names));
-}
-
-Result<> Recovery::read_compaction() {
-  const Result<Slice> bytes = read_whole(context_.disk, path_of(compaction_file), checkpoint_bytes_max, patience_.deadline());
-  if (!bytes) return can_do_without(bytes.error()) ? Result<>() : Result<>(bytes.error());
-  if (const Result<CompactionCheckpoint> compaction = CompactionCheckpoint::decode(*bytes)) log_.compaction = *compaction;
-  return {};
-}
-
-Result<> Recovery::find_segments(std::vector<SegmentName> names) {
-  for (const SegmentName& replaced : take_replaced(names)) leftovers_.push_back(replaced.text());
-  for (const SegmentName& name : names) {
-    const auto file = TRY(context_.disk.open(path_of(name.text()), OpenMode::read, patience_.deadline()));
-    const std::uint64_t bytes = TRY(file->size());
-    found_.push_back({name, bytes});
-    log_.compaction.reach = std::max(log_.compaction.reach, name.next_offset);
-  }
-  // An empty segment in the middle is a leftover, or has lost its content. The offsets of the next segment show which.
-  for (std::size_t i = 0; i + 1 < found_.size();) {
-    if (found_[i].bytes != 0) {
-      ++i;
-      continue;
-    }
-    leftovers_.push_back(found_[i].text());
-    found_.erase(found_.begin() + static_cast<std::ptrdiff_t>(i));
-  }
-  // Segments below the log start: their removal was undone by the crash, or was still to come.
-  const auto below_start = [&](std::size_t i) {
-    return i + 1 < found_.size() && found_[i + 1].base_offset <= log_.checkpoint.log_start;
-  };
-  std::size_t dead = 0;
-  while (below_start(dead)) leftovers_.push_back(found_[dead++].text());
-  report_.segments_removed += static_cast<std::uint32_t>(dead);
-  found_.erase(found_.begin(), found_.begin() + static_cast<std::ptrdiff_t>(dead));
-  return {};
-}
-
 Result<> Recovery::check_batch(const BatchHeader& header, std::int64_t expected) const {
   if (header.base_offset != expected) {
     return Error(Errc::corrupt, fmt::format("offset {} where {} was expected", header.base_offset, expected));
@@ -193,7 +140,7 @@ Result<> Recovery::check_batch(const BatchHeader& header, std::int64_t expected)
   if (header.leader_epoch < 0 || (latest.has_value() && header.leader_epoch < *latest)) {
     return Error(Errc::corrupt, fmt::format("leader epoch {} at offset {}", header.leader_epoch, expected));
   }
-  const std::optional<std::int32_t> saved = saved_epochs_.epoch_at(expected);
+  const std::optional<std::int32_t> saved = files_.epochs.epoch_at(expected);
   if (saved.has_value() && *saved != header.leader_epoch) {
     return Error(Errc::corrupt,
                  fmt::format("leader epoch {} at offset {}, where the epoch file has {}", header.leader_epoch, expected, *saved));
@@ -217,9 +164,11 @@ Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes, 
   for (;;) {
     const bool durable = end_ < must_end_at;
     const std::uint64_t position = walker.position();
+    // A damaged header must not say who the producers are.
+    const bool is_believed = durable && !producers_lost_;
     const Result<std::optional<BatchHeader>> next =
-        walker.next(durable ? BatchWalker::Depth::headers : BatchWalker::Depth::checksums);
-    if (!next && !(next.error() == Errc::corrupt)) return next.error();
+        walker.next(is_believed ? BatchWalker::Depth::headers : BatchWalker::Depth::checksums);
+    if (!next && !(next.error() == Errc::corrupt)) return read_failure(next.error());
     Result<> sound = next.has_value() ? Result<>() : Result<>(next.error());
     if (next.has_value() && next->has_value()) sound = check_batch(**next, end_);
     const bool crosses = next.has_value() && next->has_value() && durable && (*next)->next_offset() > must_end_at;
@@ -236,8 +185,9 @@ Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes, 
     if (at_end) sound = Error(Errc::corrupt, "the file ends before the recovery point");
     if (!sound) {
       report_.detail = fmt::format("{} at {}: {}", segment.path, position, sound.error().detail);
-      if (durable && promises()) return corrupt(report_.detail);
-      TRY(look_behind(*file, position, file_bytes));
+      const Result<bool> damaged = is_damage(*file, position, file_bytes);
+      if (!damaged) return read_failure(damaged.error());
+      if (*damaged) return corrupt(report_.detail);
       return false;
     }
     if (!durable) {
@@ -254,19 +204,34 @@ Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes, 
   }
 }
 
-// Looks for a whole batch after the bad one. If there is one, the bad batch is not just an interrupted write at the end of the
-// log.
-Result<> Recovery::look_behind(File& file, std::uint64_t from, std::uint64_t to) {
-  report_.valid_after_cut = TRY(has_later_batch(file, patience_, from, to, end_));
-  return report_.valid_after_cut ? note_damage() : Result<>();
+Result<bool> Recovery::is_damage(File& file, std::uint64_t position, std::uint64_t file_bytes) const {
+  if (lacks_durable()) return true;
+  if (config_.exhibits.on(Exhibit::damage_taken_for_torn)) return false;
+  return was_written_whole(file, patience_, position, file_bytes);
+}
+
+// A disk cannot add bytes to a sector that it cannot read. A walk by headers may have skipped the last one.
+Result<> Recovery::check_appendable() {
+  if (log_.segments.empty() || log_.segments.back()->written_bytes == 0) return {};
+  Segment& last = *log_.segments.back();
+  const std::shared_ptr<File> file = TRY(last.file(context_.disk, patience_));
+  const Result<Slice> last_byte = file->read_at(last.written_bytes - 1, 1, patience_.deadline());
+  return last_byte ? Result<>() : read_failure(last_byte.error());
 }
 
 // Durable before the repair: if another crash comes before the cluster knows, the repaired log shows no damage any more.
 Result<> Recovery::note_damage() {
-  if (report_.damaged) return {};
-  TRY(context_.disk.open(path_of(damage_file), OpenMode::create, patience_.deadline()));
-  TRY(context_.disk.sync_dir(directory_, patience_.deadline()));
+  if (!report_.damaged) TRY(leave_note(context_.disk, directory_, damage_file, patience_.deadline()));
   report_.damaged = true;
+  return {};
+}
+
+// A full disk is a usual reason for a torn end. It must not keep the log from being opened.
+Result<> Recovery::note_torn() {
+  if (report_.torn || config_.exhibits.on(Exhibit::damage_taken_for_torn)) return {};
+  const Result<bool> noted = leave_note(context_.disk, directory_, torn_file, patience_.deadline());
+  if (!noted && noted.error() != Errc::no_space) return noted.error();
+  report_.torn = true;
   return {};
 }
 
@@ -285,31 +250,31 @@ Result<> Recovery::close_walked(Segment& segment) {
 
 Result<> Recovery::walk_all() {
   const LogCheckpoint& checkpoint = log_.checkpoint;
-  end_ = found_.empty() ? checkpoint.log_start : found_.front().base_offset;
-  if (!found_.empty() && found_.front().base_offset > checkpoint.log_start) {
+  end_ = files_.segments.empty() ? checkpoint.log_start : files_.segments.front().base_offset;
+  if (!files_.segments.empty() && files_.segments.front().base_offset > checkpoint.log_start) {
     // Below the recovery point nothing may be missing. Above it, the first file can be a leftover of an undone truncation.
-    if (checkpoint.recovery_point > checkpoint.log_start) return corrupt("the first segment is missing");
     end_ = checkpoint.log_start;
+    if (lacks_durable()) return corrupt("the first segment is missing");
   }
   std::size_t index = 0;
-  for (bool goes_on = true; goes_on && index < found_.size(); ++index) {
-    const Found& found = found_[index];
+  for (bool goes_on = true; goes_on && index < files_.segments.size(); ++index) {
+    const LogFiles::SegmentFile& found = files_.segments[index];
     if (found.base_offset != end_) {
-      if (promises() && end_ < checkpoint.recovery_point) return corrupt(fmt::format("no segment starts at {}", end_));
+      if (lacks_durable()) return corrupt(fmt::format("no segment starts at {}", end_));
       break;
     }
     if (!log_.segments.empty()) TRY(close_walked(*log_.segments.back()));
+    report_.damaged_segment = found.base_offset;
     auto segment = make_segment(found.base_offset);
     segment->path = path_of(found.text());
     segment->generation = found.generation;
-    const bool last = index + 1 == found_.size();
-    const std::int64_t limit = last ? INT64_MAX : found_[index + 1].base_offset;
+    const bool last = index + 1 == files_.segments.size();
+    const std::int64_t limit = last ? INT64_MAX : files_.segments[index + 1].base_offset;
     goes_on = TRY(walk_segment(*segment, found.bytes, std::min(checkpoint.recovery_point, limit)));
     log_.segments.push_back(std::move(segment));
   }
-  if (promises() && end_ < checkpoint.recovery_point) {
-    return corrupt(fmt::format("the log ends at {}, before its recovery point", end_));
-  }
+  if (lacks_durable()) return corrupt(fmt::format("the log ends at {}, and has had more on its disk", end_));
+  TRY(check_appendable());
   TRY(cut(index));
   if (end_ < log_.compaction.reach) TRY(drop_half_dropped());
   return end_ < checkpoint.log_start ? drop_all() : Result<>();
@@ -319,8 +284,8 @@ Result<> Recovery::walk_all() {
 Result<> Recovery::drop_half_dropped() {
   if (promises()) return corrupt(fmt::format("the log ends at {}, and was compacted up to {}", end_, log_.compaction.reach));
   if (end_ > log_.checkpoint.log_start) TRY(note_damage());
-  leftovers_.emplace_back(compaction_file);
-  leftovers_.emplace_back(producer_file);
+  files_.leftovers.emplace_back(compaction_file);
+  files_.leftovers.emplace_back(producer_file);
   log_.compaction = {};
   log_.saved_producers = {};
   producers_ = producers_since_save_ = ProducerStates();
@@ -342,34 +307,32 @@ Result<> Recovery::drop_all() {
 
 // Cuts the last good segment behind its last good batch and marks the files from `first_removed` on for removal.
 Result<> Recovery::cut(std::size_t first_removed) {
-  for (std::size_t i = found_.size(); i > first_removed; --i) {
-    report_.cut_bytes += found_[i - 1].bytes;
-    if (found_[i - 1].bytes != 0) {
-      report_.valid_after_cut = true;
-      TRY(note_damage());
-    }
+  for (std::size_t i = files_.segments.size(); i > first_removed; --i) {
+    report_.cut_bytes += files_.segments[i - 1].bytes;
+    if (files_.segments[i - 1].bytes != 0) TRY(note_torn());
     ++report_.segments_removed;
-    TRY(context_.disk.remove(path_of(found_[i - 1].text()), patience_.deadline()));
+    TRY(context_.disk.remove(path_of(files_.segments[i - 1].text()), patience_.deadline()));
   }
   if (log_.segments.empty()) return {};
   Segment& last = *log_.segments.back();
   if (last.written_bytes == tail_file_bytes_) return {};
   report_.cut_bytes += tail_file_bytes_ - last.written_bytes;
+  TRY(note_torn());
   const std::shared_ptr<File> file = TRY(last.writable_file(context_.disk, patience_));
   return file->truncate(last.written_bytes, patience_.deadline());
 }
 
 Result<> Recovery::make_durable() {
   // A process may have been killed between the rename of a rewritten segment and the sync of its name.
-  if (log_.compaction.reach != 0 && !leftovers_.empty()) TRY(context_.disk.sync_dir(directory_, patience_.deadline()));
-  for (const std::string& name : leftovers_) {
+  if (log_.compaction.reach != 0 && !files_.leftovers.empty()) TRY(context_.disk.sync_dir(directory_, patience_.deadline()));
+  for (const std::string& name : files_.leftovers) {
     // Not found: an operation of a killed process may have removed the file meanwhile.
     const Result<> removed = context_.disk.remove(path_of(name), patience_.deadline());
     if (!removed && !(removed.error() == Errc::not_found)) return removed.error();
   }
   // An empty last segment may have been created after the close, by a process that was killed before it wrote anything.
   const bool may_be_new = !log_.segments.empty() && log_.segments.back()->written_bytes == 0;
-  const bool untouched = report_.verdict == RecoveryReport::Verdict::clean && leftovers_.empty() && !may_be_new;
+  const bool untouched = report_.verdict == RecoveryReport::Verdict::clean && files_.leftovers.empty() && !may_be_new;
   for (const auto& segment : log_.segments) {
     const bool above_recovery_point = segment->next_offset > log_.checkpoint.recovery_point || segment == log_.segments.back();
     const bool believed = config_.exhibits.on(Exhibit::kafka_10101);  // the mistake: batches that could be read count as synced
@@ -388,11 +351,12 @@ Result<> Recovery::make_durable() {
 }
 
 Result<RecoveredLog> Recovery::run() {
-  TRY(read_checkpoints());
-  TRY(list_directory());
+  TRY(read_files());
   // The checkpoint is written before the first segment: without it this is no log, or one that has lost files.
-  if (!log_.has_checkpoint && !found_.empty()) return corrupt("segments without a checkpoint");
-  if (!log_.has_checkpoint && mode_ == LogOpen::existing) return corrupt("no checkpoint");
+  const bool is_new = files_.checkpoint_state == LogFiles::Checkpoint::missing;
+  if (files_.checkpoint_state == LogFiles::Checkpoint::damaged) return corrupt("the checkpoint is damaged");
+  if (is_new && !files_.segments.empty()) return corrupt("segments without a checkpoint");
+  if (is_new && mode_ == LogOpen::existing) return corrupt("no checkpoint");
   TRY(walk_all());
 
   log_.log_end = end_;
@@ -400,15 +364,15 @@ Result<RecoveredLog> Recovery::run() {
   if (end_ < log_.checkpoint.high_watermark || log_.checkpoint.page_cache) TRY(note_damage());
   const bool closed_here = log_.checkpoint.clean && end_ == log_.checkpoint.recovery_point;
   using Verdict = RecoveryReport::Verdict;
-  report_.verdict = !log_.has_checkpoint     ? Verdict::created
+  report_.verdict = is_new                   ? Verdict::created
                     : report_.cut_bytes != 0 ? Verdict::torn_tail
                     : closed_here            ? Verdict::clean
                                              : Verdict::recovered;
   // If the producer file is newer than the log's end, the log has lost batches since. The file is removed, or recovery would
   // believe it once the log is as long again.
-  const bool file_fits = log_.saved_producers.end_offset <= end_;
+  const bool file_fits = !producers_lost_ && log_.saved_producers.end_offset <= end_;
   if (!file_fits) {
-    leftovers_.emplace_back(producer_file);
+    files_.leftovers.emplace_back(producer_file);
     log_.saved_producers = {};
   }
   TRY(make_durable());
@@ -446,9 +410,9 @@ std::string_view to_string(RecoveryReport::Verdict verdict) {
 }
 
 Result<RecoveredLog> recover_log(const LogContext& context, std::string_view directory, LogOpen mode, const LogConfig& config,
-                                 RecoveryReport& report) {
+                                 RecoveryReport& report, const std::optional<DurableExtent>& known) {
   report = RecoveryReport();
-  return Recovery(context, directory, mode, config, report).run();
+  return Recovery(context, directory, mode, config, report, known).run();
 }
 
 }  // namespace faultline

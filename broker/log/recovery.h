@@ -2,12 +2,15 @@
 //
 // What may be there (runtime/disk.h): a torn or zero-filled stretch anywhere above the last sync, a file longer or shorter than
 // its data, batches of an undone truncation behind newer ones, names that came back or never became durable, temporary files.
-// What must be there: everything below the recovery point of the checkpoint. So
+// What must be there: everything below the recovery point of the checkpoint, and below the end of the DurableExtent. So
 //
-//   below the recovery point   headers are walked. Anything wrong is corruption: the log is refused, since cutting would drop
-//                              data that was acknowledged. (The checksums of these batches are checked whenever they are read.)
-//   from there on              every checksum is verified, offsets must go on without a gap and epochs must not fall. At the
-//                              first batch for which that fails the log ends; the rest is an interrupted write and is cut off.
+//   below the recovery point   headers are walked. (The checksums of these batches are checked whenever they are read.)
+//   from there on              every checksum is verified, offsets must go on without a gap and epochs must not fall.
+//
+// The first batch that fails is *damaged* if it must be there, if all of it was written, or if the disk cannot read it. Then the
+// log is refused and stays as it is, since cutting would drop acknowledged records; damaged_log.h repairs it. Otherwise the batch
+// looks *torn*, and is cut off with all behind it. Damage can look the same, so the log keeps a note of the cut, and the replica
+// does not lead before the others were asked (docs/FAULT_MODEL.md; Alagappan et al., FAST 2018, section 3.3).
 //
 // Batches that are kept above the recovery point are written once more in place and synced: after a failed sync the page cache
 // can show bytes that the disk does not have and that a later sync does not write (the fsync trap). The log is not served before
@@ -16,6 +19,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -25,6 +29,7 @@
 #include "broker/log/context.h"
 #include "broker/log/epoch_checkpoint.h"
 #include "broker/log/log_checkpoint.h"
+#include "broker/log/log_files.h"
 #include "broker/log/producer_checkpoint.h"
 #include "broker/log/segment.h"
 
@@ -37,7 +42,7 @@ struct RecoveryReport {
     clean,      // closed in order; nothing had to be checked
     recovered,  // not closed in order; everything that was there is whole
     torn_tail,  // an interrupted write was cut off above the recovery point
-    corrupt,    // damage below the recovery point: the log was not opened
+    corrupt,    // damage: the log was not opened
   };
 
   Verdict verdict = Verdict::corrupt;
@@ -47,12 +52,15 @@ struct RecoveryReport {
   std::uint64_t checked_bytes = 0;  // whose checksums were verified
   std::uint64_t cut_bytes = 0;
   std::uint32_t segments_removed = 0;  // behind the cut, or below the log start
-  bool damaged = false;  // may lack acknowledged records: a sync had failed, whole batches lay behind a bad one, the end is
-                         // below the noted watermark, or records were acknowledged before their sync. Noted on the disk
-                         // before anything is repaired
-  bool valid_after_cut = false;  // whole batches lay behind the first bad one: an interrupted write of several, or bit rot
-                                 // in data that was newer than the checkpoint
-  std::string detail;            // what was wrong, and where
+  // The log may lack acknowledged records. Each of these is noted on the disk before anything is repaired.
+  bool damaged =
+      false;          // a sync had failed, the end is below the noted watermark, or records were acknowledged before their sync
+  bool torn = false;  // an end was cut off, now or at an earlier opening
+  bool salvaged = false;  // an operator has given up damaged batches
+  // Of a log that is refused.
+  std::int64_t damaged_segment = 0;  // the base offset of the segment that has the damage, or should be there
+  bool unreadable = false;           // the disk has failed to read it, which may pass
+  std::string detail;                // what was wrong, and where
 };
 
 std::string_view to_string(RecoveryReport::Verdict verdict);
@@ -61,8 +69,8 @@ std::string_view to_string(RecoveryReport::Verdict verdict);
 struct RecoveredLog {
   std::vector<std::shared_ptr<Segment>> segments;  // at least one; all durable
   EpochCache epochs;
-  LogCheckpoint checkpoint;  // as it is on the disk
-  bool has_checkpoint = false;
+  LogCheckpoint checkpoint;     // as it is on the disk
+  bool has_checkpoint = false;  // false: none is on the disk that can be read
   CompactionCheckpoint compaction;
   std::vector<EpochStart> saved_epochs;  // as they are on the disk
   ProducerEntries producers;
@@ -79,6 +87,6 @@ enum class LogOpen : std::uint8_t {
 /// Suspends: many reads, some writes.
 /// Errors: corrupt (damage that cutting must not hide; nothing was changed); not_found (no such directory); else as the disk.
 Result<RecoveredLog> recover_log(const LogContext& context, std::string_view directory, LogOpen mode, const LogConfig& config,
-                                 RecoveryReport& report);
+                                 RecoveryReport& report, const std::optional<DurableExtent>& known = std::nullopt);
 
 }  // namespace faultline

@@ -25,9 +25,9 @@ Result<bool> PartitionLog::repair_locked(const Slice& batches) {
   const RepairPlace place = TRY(repair_place(batches, segments_, epochs_, written_end_, directory_));
   Segment& segment = *place.segment;
   const std::shared_ptr<File> readable = TRY(segment.file(context_.disk, patience()));
-  const Result<Slice> old = readable->read_at(place.position, batches.size(), patience().deadline());
-  if (!old && old.error() == Errc::cancelled) return old.error();
-  if (old.has_value() && std::ranges::equal(old->bytes(), batches.bytes())) return false;
+  // A write to a part of a sector that cannot be read would fail, and fence the log.
+  const Slice old = TRY(readable->read_at(place.position, batches.size(), patience().deadline()));
+  if (std::ranges::equal(old.bytes(), batches.bytes())) return false;
 
   const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, patience()));
   const Result<> written = file->write_at(place.position, std::span<const Slice>(&batches, 1), patience().deadline());
@@ -47,7 +47,7 @@ Result<bool> PartitionLog::repair_locked(const Slice& batches) {
   segment.suspects.erase(segment.suspects.lower_bound(place.begin), segment.suspects.lower_bound(place.end));
   // If the damage is older than this opening, the index was made from damaged batches. It stays as it is if there is more damage
   // in the segment.
-  if (!old || misleads_index(*old, batches)) static_cast<void>(segment.index_again(context_.disk, patience()));
+  if (misleads_index(old, batches)) static_cast<void>(segment.index_again(context_.disk, patience()));
   segments_.close_file(place.segment);
   return true;
 }
@@ -62,7 +62,7 @@ Result<std::int64_t> PartitionLog::scrub(std::int64_t offset, std::size_t bytes)
   if (found.has_value()) return found->next_offset;
   // Damage, a sector that cannot be read, or retention has removed the segment meanwhile: what follows may be sound.
   const Error& why = found.error();
-  if (why == Errc::corrupt || why == Errc::io_error || why == Errc::invalid_argument) return behind;
+  if (why == Errc::corrupt || why == Errc::io_error || why == Errc::not_found || why == Errc::invalid_argument) return behind;
   return why;
 }
 

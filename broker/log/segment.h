@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -54,7 +55,8 @@ class Segment {
   Time first_append;     // by the monotonic clock; after a restart, by the timestamp of the first batch
   Time last_append;
   SparseIndex index;
-  std::set<std::int64_t> suspects;  // offsets at or near which a read has found other bytes than were written
+  std::set<std::int64_t> suspects;             // offsets at or near which a read has found other bytes than were written
+  std::optional<std::int64_t> read_failed_at;  // the offset of a read that the disk has failed
 
   /// Adds a batch whose write has completed.
   void add(const BatchHeader& header);

@@ -124,7 +124,7 @@ Result<> PartitionLog::start_over(std::int64_t offset) {
   reachable(Mark::log_starts_over);
   Result<> started = begin_anew();
   // If the mark cannot be removed, the next opening reports damage where there is none. That costs no more than a new copy.
-  if (marked && (started || files == Files::whole)) static_cast<void>(checkpoints_.unmark_damaged());
+  if (marked && (started || files == Files::whole)) static_cast<void>(checkpoints_.remove_note(damage_file));
   const bool try_again = !started && started.error() == Errc::no_space && files != Files::half_dropped;
   if (!started && !try_again && !(started.error() == Errc::cancelled)) {
     fence(started.error());

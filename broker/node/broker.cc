@@ -257,7 +257,7 @@ Result<> Broker::open_replicas() {
   open_transactions();
   lifecycle_ = std::make_unique<Lifecycle>(env_, *channel_, identity(), reports(), heartbeat_times(config_));
   replicas_->on_applied([this](std::int64_t applied) { lifecycle_->carried_out(applied); });
-  replicas_->on_disk_failure([this] { lifecycle_->disk_failed(); });
+  replicas_->on_failure([this] { lifecycle_->report_failure(); });
   return {};
 }
 
@@ -289,14 +289,20 @@ BrokerIdentity Broker::identity() {
           .directory_id = directory_->directory_id(),
           .rack = config_.rack,
           .previous_epoch = previous_epoch_,
-          .damaged = replicas_->damaged(),
           .features = metadata::supported_features(config_.metadata_version_max)};
 }
 
 BrokerReports Broker::reports() {
+  const auto add_losses = [this](protocol::BrokerRegistrationRequest& request) {
+    const Replicas::Losses& losses = replicas_->begin_registration();
+    for (const TopicIdPartition& log : losses.damaged) request.damaged.push_back({log.topic_id, log.partition});
+    for (const TopicIdPartition& log : losses.torn) request.torn.push_back({log.topic_id, log.partition});
+  };
   return {.applied = [this] { return replicas_->applied(); },
           .disk_failure = [this] { return replicas_->disk_failure(); },
-          .log_end = [this](const TopicIdPartition& partition) { return replicas_->log_end(partition); }};
+          .log_state = [this](const TopicIdPartition& partition) { return replicas_->log_state(partition); },
+          .add_losses = add_losses,
+          .must_register = [this] { return replicas_->must_register(); }};
 }
 
 /// Called after each step of the quorum that has changed the image, and when this incarnation has got its broker epoch.

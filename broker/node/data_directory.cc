@@ -1,16 +1,38 @@
 #include "broker/node/data_directory.h"
 
+#include <algorithm>
 #include <map>
 
 #include "broker/config/properties.h"
 #include "broker/node/format.h"
+#include "codec/text_checkpoint.h"
+#include "runtime/small_files.h"
 
 namespace faultline {
 namespace {
 
+constexpr TracePoint meta_restored{"node.identity_restored", TraceLevel::warning};
+
 constexpr std::size_t meta_bytes_max = 64 * 1024;
 
 Error bad_meta(const std::string& what) { return Error(Errc::corrupt, std::string(meta_file) + ": " + what); }
+
+// The copy has each line of the file behind a key, and a checksum.
+Slice seal_meta(std::string_view text) {
+  std::string lines;
+  for (std::size_t begin = 0; begin < text.size();) {
+    const std::size_t end = std::min(text.find('\n', begin), text.size());
+    lines += "line " + std::string(text.substr(begin, end - begin)) + "\n";
+    begin = end + 1;
+  }
+  return codec::seal_checkpoint(lines);
+}
+
+Result<Slice> unseal_meta(const Slice& copy) {
+  std::string text;
+  for (const codec::CheckpointLine& line : TRY(codec::open_checkpoint(copy))) text += line.value + "\n";
+  return Slice::copy_of(text);
+}
 
 }  // namespace
 
@@ -24,8 +46,30 @@ Result<std::unique_ptr<DataDirectory>> DataDirectory::open(Env& env, std::int32_
   return directory;
 }
 
+// meta.properties has Kafka's form, and so no checksum. If the sealed copy is whole, that is believed. A failure to write either
+// of them again is no reason not to start.
 Result<> DataDirectory::load_identity(Env& env, std::int32_t node_id, Duration disk_timeout) {
-  const Slice bytes = TRY(read_whole(env.disk, meta_file, meta_bytes_max, after(env.clock.now(), disk_timeout)));
+  const auto read = [&](std::string_view name) {
+    return read_with_retries(env.disk, env.clock, name, meta_bytes_max, disk_timeout);
+  };
+  const auto write = [&](std::string_view name, const Slice& content) {
+    static_cast<void>(replace_file(env.disk, name, content, after(env.clock.now(), disk_timeout)));
+  };
+  const Result<Slice> plain = read(meta_file);
+  const Result<Slice> sealed = read(meta_copy_file);
+  const Result<Slice> copy = sealed ? unseal_meta(*sealed) : sealed;
+  if (!copy && !content_is_lost(copy.error())) return copy.error();
+  TRY(parse_identity(copy ? *copy : TRY(plain), node_id));
+  if (!copy) {
+    write(meta_copy_file, seal_meta(as_text(*plain)));
+  } else if (!plain || as_text(*plain) != as_text(*copy)) {
+    env.trace.emit(meta_restored, {{"file", meta_file}, {"from", meta_copy_file}});
+    write(meta_file, *copy);
+  }
+  return {};
+}
+
+Result<> DataDirectory::parse_identity(const Slice& bytes, std::int32_t node_id) {
   std::map<std::string, std::string> values;
   const Result<> parsed =
       parse_properties(meta_file, as_text(bytes), [&](std::string_view key, std::string_view value) -> Result<> {

@@ -1,6 +1,7 @@
 // DataDirectory: the lock and the identity of a node's data directory.
 //
 //   meta.properties            cluster id, node id and directory id, written once (format.h)
+//   meta.copy                  the same with a checksum, from the first start on
 //   cluster.key                the cluster's key (cli/key_file.h)
 //   quorum/                    the metadata quorum's (quorum/store)
 //   TOPIC-INDEX/, deleted~ID/  the logs of partitions (broker/replica/partition_directories.h)
@@ -34,6 +35,7 @@ class DataDirectory {
   DataDirectory(Env& env, Duration disk_timeout, std::unique_ptr<DirectoryLock> lock);
 
   Result<> load_identity(Env& env, std::int32_t node_id, Duration disk_timeout);
+  Result<> parse_identity(const Slice& bytes, std::int32_t node_id);
 
   // Constant after construction.
   const std::unique_ptr<DirectoryLock> lock_;

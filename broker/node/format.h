@@ -16,6 +16,7 @@ namespace faultline {
 
 /// The file with the identity of a data directory. A directory without it was never formatted.
 inline constexpr std::string_view meta_file = "meta.properties";
+inline constexpr std::string_view meta_copy_file = "meta.copy";
 
 struct StorageFormat {
   std::int32_t node_id = 0;

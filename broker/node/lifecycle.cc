@@ -53,8 +53,17 @@ Result<> Lifecycle::run(const std::vector<ListenerConfig>& listeners, const std:
     if (caught_up(reports_.applied())) has_caught_up_.set();
     while (TRY(heartbeat())) {
     }
-    // An operator has unregistered this broker.
+    // An operator has unregistered this broker, or it has damage to report.
+    begin_incarnation();
   }
+}
+
+// The least id that is greater than the present one: the next process begins with a later time.
+void Lifecycle::begin_incarnation() {
+  for (auto byte = incarnation_.bytes.rbegin(); byte != incarnation_.bytes.rend() && ++*byte == 0; ++byte) {
+  }
+  fenced_ = true;
+  active_.reset();
 }
 
 Result<> Lifecycle::register_broker(const std::vector<ListenerConfig>& listeners) {
@@ -70,9 +79,9 @@ Result<> Lifecycle::register_broker(const std::vector<ListenerConfig>& listeners
     request.features.push_back(
         {.name = std::string(feature.name), .min_supported_version = feature.min, .max_supported_version = feature.max});
   request.log_dirs = {identity_.directory_id};
-  request.previous_broker_epoch = identity_.previous_epoch;
-  for (const TopicIdPartition& damaged : identity_.damaged)
-    request.damaged.push_back({.topic_id = damaged.topic_id, .partition = damaged.partition});
+  // A process that registers again has lost nothing of what it had in the page cache.
+  request.previous_broker_epoch = epoch_ == metadata::no_broker_epoch ? identity_.previous_epoch : epoch_;
+  reports_.add_losses(request);
   for (;;) {
     const Result<BrokerRegistrationResponse> answer = channel_.call(request, after(env_.clock.now(), times_.patience));
     if (answer && answer->error_code == ErrorCode::none) {
@@ -95,6 +104,7 @@ Result<> Lifecycle::register_broker(const std::vector<ListenerConfig>& listeners
 /// Returns: false if this incarnation has to register again.
 Result<bool> Lifecycle::heartbeat() {
   const std::optional<Error> failure = reports_.disk_failure();
+  if (reports_.must_register() && !failure && !leaving_) return false;
   BrokerHeartbeatRequest request;
   request.broker_id = identity_.broker_id;
   request.broker_epoch = epoch_;
@@ -103,9 +113,15 @@ Result<bool> Lifecycle::heartbeat() {
   request.want_fence = failure.has_value();
   request.want_shut_down = leaving_ && !failure;
   for (const TopicIdPartition& wanted : log_ends_wanted_) {
-    const controller::LogEnd end = reports_.log_end(wanted).value_or(controller::LogEnd{.offset = -1});
-    request.log_ends.push_back(
-        {.topic_id = wanted.topic_id, .partition = wanted.partition, .leader_epoch = end.leader_epoch, .end_offset = end.offset});
+    const controller::LogState log = reports_.log_state(wanted).value_or(controller::LogState{controller::no_log});
+    const controller::LogEnd former = log.former_end.value_or(controller::no_log);
+    request.log_ends.push_back({.topic_id = wanted.topic_id,
+                                .partition = wanted.partition,
+                                .leader_epoch = log.end.leader_epoch,
+                                .end_offset = log.end.offset,
+                                .torn = log.torn,
+                                .former_leader_epoch = former.leader_epoch,
+                                .former_end_offset = former.offset});
   }
   const Time deadline = after(env_.clock.now(), failure ? resignation_patience : times_.patience);
   const Result<BrokerHeartbeatResponse> answer = channel_.call(request, deadline);
@@ -133,9 +149,11 @@ Result<bool> Lifecycle::heartbeat() {
   if (leaving_ && answer->should_shut_down) may_go_.set();
   log_ends_wanted_.clear();
   for (const auto& wanted : answer->log_ends_wanted) log_ends_wanted_.push_back({wanted.topic_id, wanted.partition});
-  // The controller may go on asking for the end of a log that this broker does not have.
-  const bool can_tell =
-      std::ranges::any_of(log_ends_wanted_, [&](const auto& name) { return reports_.log_end(name).has_value(); });
+  // The controller may go on asking for the end of a log that this broker does not have, or cannot open.
+  const bool can_tell = std::ranges::any_of(log_ends_wanted_, [&](const auto& name) {
+    const std::optional<controller::LogState> log = reports_.log_state(name);
+    return log && !log->former_end;
+  });
   const bool eager = fenced_ || can_tell || (leaving_ && !may_go_.is_set());
   TRY(wait_for_next(eager ? std::min(eager_pause, times_.interval) : times_.interval));
   return true;

@@ -5,6 +5,8 @@
 //   fenced        has an epoch; leads and replicates nothing until it has carried out the metadata up to its own registration
 //   active        unfenced
 //   leaving       has asked to leave: other brokers take its leaderships, then the controller lets it go
+//
+// A broker that closes a damaged log registers again, as a new incarnation of the same process.
 #pragma once
 
 #include <cstdint>
@@ -34,15 +36,16 @@ struct BrokerIdentity {
   Uuid directory_id;
   std::string rack;
   metadata::BrokerEpoch previous_epoch = metadata::no_broker_epoch;  // of a clean shutdown
-  std::vector<TopicIdPartition> damaged;
   std::vector<metadata::FeatureRange> features = metadata::supported_features();
 };
 
-/// What a broker reports with its heartbeats.
+/// What a broker reports with its registration and its heartbeats.
 struct BrokerReports {
   std::function<std::int64_t()> applied;  // metadata records that are carried out
   std::function<std::optional<Error>()> disk_failure;
-  std::function<std::optional<controller::LogEnd>(const TopicIdPartition&)> log_end;
+  std::function<std::optional<controller::LogState>(const TopicIdPartition&)> log_state;
+  std::function<void(protocol::BrokerRegistrationRequest&)> add_losses;  // the logs that may lack acknowledged records
+  std::function<bool()> must_register;                                   // there are more of them than were reported
 };
 
 struct HeartbeatTimes {
@@ -61,8 +64,8 @@ class Lifecycle {
 
   /// BrokerReports::applied has moved. If the controller waits for it before it unfences this broker, it is told at once.
   void carried_out(std::int64_t applied);
-  /// BrokerReports::disk_failure has an error. The controller is told at once, so that other brokers lead soon.
-  void disk_failed() { hurry_.set(); }
+  /// BrokerReports::disk_failure has an error, or must_register holds. The controller is told at once, so that others lead soon.
+  void report_failure() { hurry_.set(); }
   /// The quorum is in this term. The controller of a new term gets a heartbeat at once.
   void follow_term(raft::Term term);
   /// Asks to leave, and waits until the controller agrees, the deadline passes, or no controller has answered for `unheard`.
@@ -79,6 +82,7 @@ class Lifecycle {
  private:
   /// Whether metadata that contain this incarnation's registration are carried out.
   bool caught_up(std::int64_t applied) const { return epoch_ != metadata::no_broker_epoch && applied > epoch_; }
+  void begin_incarnation();
   Result<> register_broker(const std::vector<ListenerConfig>& listeners);
   Result<bool> heartbeat();
   Result<> wait_for_next(Duration pause);
@@ -89,8 +93,8 @@ class Lifecycle {
   const BrokerIdentity identity_;
   const BrokerReports reports_;
   const HeartbeatTimes times_;
-  Uuid incarnation_;
   // Volatile.
+  Uuid incarnation_;
   metadata::BrokerEpoch epoch_ = metadata::no_broker_epoch;
   raft::Term term_;
   bool fenced_ = true;

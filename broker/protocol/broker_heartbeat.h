@@ -23,13 +23,20 @@ struct BrokerHeartbeatRequest {
     std::int32_t partition = 0;
     std::int32_t leader_epoch = -1;  // of its last batch
     std::int64_t end_offset = 0;     // -1: there is no log that could be opened
+    bool torn = false;               // recovery has cut off an end
+    // Where a log ended that is closed because it is damaged; -1 for all others.
+    std::int32_t former_leader_epoch = -1;
+    std::int64_t former_end_offset = -1;
 
     bool operator==(const LogEnd&) const = default;
 
     template <class Self>
     static constexpr auto fields() {
       return std::tuple(field("topic_id", &Self::topic_id), field("partition", &Self::partition),
-                        field("leader_epoch", &Self::leader_epoch), field("end_offset", &Self::end_offset));
+                        field("leader_epoch", &Self::leader_epoch), field("end_offset", &Self::end_offset),
+                        field("torn", &Self::torn, tagged(0, 0)),
+                        field("former_leader_epoch", &Self::former_leader_epoch, tagged(1, 0)),
+                        field("former_end_offset", &Self::former_end_offset, tagged(2, 0)));
     }
   };
 

@@ -72,6 +72,7 @@ struct BrokerRegistrationRequest {
   std::vector<Uuid> log_dirs;
   std::int64_t previous_broker_epoch = -1;  // proof of a clean shutdown: the epoch of the incarnation that made it
   std::vector<DamagedLog> damaged;
+  std::vector<DamagedLog> torn;  // recovery has cut off an end that looked like an interrupted write
 
   bool operator==(const BrokerRegistrationRequest&) const = default;
 
@@ -82,7 +83,7 @@ struct BrokerRegistrationRequest {
         field("incarnation_id", &Self::incarnation_id), field("listeners", &Self::listeners), field("features", &Self::features),
         field("rack", &Self::rack), field("is_migrating_zk_broker", &Self::is_migrating_zk_broker, since(1)),
         field("log_dirs", &Self::log_dirs, since(2)), field("previous_broker_epoch", &Self::previous_broker_epoch, since(3)),
-        field("damaged", &Self::damaged, tagged(own_tags, 0)));
+        field("damaged", &Self::damaged, tagged(own_tags, 0)), field("torn", &Self::torn, tagged(own_tags + 1, 0)));
   }
 };
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/config/value_text.h"
+#include "broker/replica/durable_extents.h"
 #include "broker/replica/trace_points.h"
 
 namespace faultline {
@@ -47,6 +48,7 @@ Partition::Partition(PartitionHost& host, Uuid topic_id, TopicPartition name, co
       tasks_(host.env.tasks) {
   log_->on_progress([this] { on_log_progress(); });
   log_->on_written([this] { on_log_written(); });
+  note_extent();
 }
 
 // The log may still move while the tasks end: it must not call this any more.
@@ -88,7 +90,9 @@ std::int64_t Partition::high_watermark() const {
 }
 
 Outcome<> Partition::check_leader_epoch(std::int32_t leader_epoch, ReadFrom from) const {
-  const bool serves = from == ReadFrom::leader ? leads() : !std::holds_alternative<Idle>(role_);
+  const bool serves = from == ReadFrom::leader        ? leads()
+                      : from == ReadFrom::any_replica ? !std::holds_alternative<Idle>(role_)
+                                                      : !retired_ && !being_cut_;
   if (!serves) return Refusal(ErrorCode::not_leader_or_follower);
   switch (replication::check_epoch(leader_epoch, this->leader_epoch())) {
     case replication::EpochCheck::current: return {};
@@ -108,7 +112,15 @@ replication::FollowerLog Partition::follower_log() const {
   return {.start = log_->log_start(), .end = log_->log_end(), .epochs = log_->epochs()};
 }
 
+void Partition::note_extent() {
+  const std::int64_t end = log_->durable_end();
+  if (host_.extents == nullptr || end == 0 || being_cut_ || retired_ || log_->fenced()) return;
+  const std::int64_t start = log_->log_start();
+  host_.extents->note(id(), {start, end, log_->epochs().last_written(start, end).value_or(replication::no_epoch)});
+}
+
 void Partition::on_log_progress() {
+  note_extent();
   if (log_->fenced() && !failure_told_) {
     failure_told_ = true;
     host_.log_failed(*this);

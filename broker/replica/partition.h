@@ -54,6 +54,7 @@ using replication::BrokerId;
 
 class Compactor;
 struct CompactorBudget;
+class DurableExtents;
 class Partition;
 
 /// Names a leader's append, for wait_committed().
@@ -116,8 +117,12 @@ struct ReplicaRead {
   protocol::Records records;
 };
 
-/// Which replicas answer a read: only the leader, or followers too, up to the high watermark that they know (KIP-392).
-enum class ReadFrom : std::uint8_t { leader, any_replica };
+/// Which replicas answer a read.
+enum class ReadFrom : std::uint8_t {
+  leader,
+  any_replica,  // followers too, up to the high watermark that they know (KIP-392)
+  any_log,      // also replicas without a role, and with all that they have: for a broker that repairs its own log
+};
 
 /// What a read does when it meets damaged batches.
 enum class OnDamage : std::uint8_t {
@@ -150,6 +155,7 @@ struct PartitionHost {
   /// The log has met damage, which PartitionLog::take_damage() reports. The repair reports to Partition::repairs().
   std::function<void(Partition&)> repair;
   std::size_t producers_max = SIZE_MAX;  // of one partition
+  DurableExtents* extents = nullptr;     // none for a partition that is on its own
   BatchChecker batches{};
   Condition changed{};  // see Replicas::wait_for_change()
   Mutex searching{};    // a search by time keeps a whole batch in memory, decompressed
@@ -358,6 +364,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   // partition.cc
   void on_log_progress();
   void on_log_written();
+  void note_extent();
   void plan_flush();
   replication::LeaderLog leader_log() const;
   replication::FollowerLog follower_log() const;

@@ -27,7 +27,7 @@ Compactor Partition::compactor() {
 
 Result<> Partition::compact(const CompactorBudget& budget) {
   Result<> done = compactor().run(budget, compaction_progress_);
-  if (!done && done.error() == Errc::corrupt) repairs_.start();
+  if (!done && log_->has_damage()) repairs_.start();
   return done;
 }
 

@@ -5,11 +5,13 @@
 
 #include "broker/metadata/topic_name.h"
 #include "codec/text_checkpoint.h"
+#include "runtime/small_files.h"
 
 namespace faultline {
 namespace {
 
 constexpr TracePoint log_refused{"node.log_refused", TraceLevel::error};
+constexpr TracePoint topic_id_restored{"node.topic_id_restored", TraceLevel::warning};
 constexpr TracePoint leftover_removed{"node.leftover_removed", TraceLevel::info};
 constexpr TracePoint directory_ignored{"node.directory_ignored", TraceLevel::warning};
 constexpr TracePoint removal_failed{"node.removal_failed", TraceLevel::warning};
@@ -46,7 +48,11 @@ std::optional<TopicPartition> parse_partition_directory(std::string_view directo
 }
 
 PartitionDirectories::PartitionDirectories(Env& env, Duration disk_timeout)
-    : env_(env), disk_timeout_(disk_timeout), ids_(env.random.stream("directory ids")), removals_(env.tasks) {}
+    : env_(env),
+      disk_timeout_(disk_timeout),
+      extents_(env, disk_timeout),
+      ids_(env.random.stream("directory ids")),
+      removals_(env.tasks) {}
 
 Uuid PartitionDirectories::draw_id() {
   const std::uint64_t high = ids_.next();
@@ -55,6 +61,7 @@ Uuid PartitionDirectories::draw_id() {
 }
 
 Result<std::vector<PartitionDirectories::FoundDirectory>> PartitionDirectories::find_logs() {
+  TRY(extents_.load());
   std::vector<FoundDirectory> found;
   for (const DirectoryEntry& entry : TRY(env_.disk.list("", deadline()))) {
     if (!entry.is_directory) continue;
@@ -64,21 +71,47 @@ Result<std::vector<PartitionDirectories::FoundDirectory>> PartitionDirectories::
     }
     std::optional<TopicPartition> name = parse_partition_directory(entry.name);
     if (!name) continue;
-    const std::string path = entry.name + "/" + std::string(partition_file);
-    const Result<Slice> bytes = read_whole(env_.disk, path, partition_file_bytes_max, deadline());
-    if (!bytes && bytes.error() == Errc::not_found) {
-      TRY(remove_half_made(entry.name));
-      continue;
-    }
-    const Result<Uuid> topic_id = decode_partition_metadata(TRY(bytes));
-    if (!topic_id) return Error(Errc::corrupt, path + ": " + topic_id.error().detail);
-    if (TRY(was_never_finished(entry.name))) {
+    const std::vector<DirectoryEntry> files = TRY(env_.disk.list(entry.name, deadline()));
+    const std::optional<Uuid> topic_id = TRY(read_topic_id(entry.name, files));
+    if (!topic_id) {
+      TRY(remove_half_made(entry.name, files));
+    } else if (TRY(was_never_finished(entry.name, files))) {
       TRY(remove_leftover(entry.name));
-      continue;
+    } else {
+      found.push_back({std::move(*name), *topic_id});
     }
-    found.push_back({std::move(*name), *topic_id});
   }
   return found;
+}
+
+/// Restores either copy of the id from the other. Returns: nothing if the directory has neither. Errors: corrupt; as the disk.
+Result<std::optional<Uuid>> PartitionDirectories::read_topic_id(const std::string& directory,
+                                                                const std::vector<DirectoryEntry>& entries) {
+  std::optional<Uuid> named;
+  const std::string prefix = std::string(partition_file) + ".";
+  for (const DirectoryEntry& entry : entries) {
+    const Result<Uuid> id = parse_uuid(entry.name.starts_with(prefix) ? entry.name.substr(prefix.size()) : "");
+    if (id) named = *id;
+  }
+  const std::string path = directory + "/" + std::string(partition_file);
+  const Result<Slice> bytes = read_with_retries(env_.disk, env_.clock, path, partition_file_bytes_max, disk_timeout_);
+  const Result<Uuid> written = bytes ? decode_partition_metadata(*bytes) : bytes.error();
+  if (!written && !named) {
+    if (written.error() == Errc::not_found) return std::optional<Uuid>();
+    return bytes ? Error(Errc::corrupt, path + ": " + written.error().detail) : bytes.error();
+  }
+  if (!written && !content_is_lost(written.error())) return written.error();
+  if (!written) env_.trace.emit(topic_id_restored, {{"file", path}, {"detail", to_string(written.error())}});
+  const Uuid topic_id = written ? *written : *named;
+  // One copy is enough to go on with, and the disk may be full.
+  if (!written || !named) static_cast<void>(write_topic_id(directory, topic_id));
+  return std::optional(topic_id);
+}
+
+Result<> PartitionDirectories::write_topic_id(const std::string& directory, const Uuid& topic_id) {
+  const std::string path = directory + "/" + std::string(partition_file);
+  TRY(env_.disk.open(path + "." + to_string(topic_id), OpenMode::create, deadline()));
+  return replace_file(env_.disk, path, encode_partition_metadata(topic_id), deadline());
 }
 
 Result<> PartitionDirectories::remove_leftover(const std::string& directory) {
@@ -89,8 +122,8 @@ Result<> PartitionDirectories::remove_leftover(const std::string& directory) {
 
 // partition.metadata is the first file of a directory. If there is a log without it, the file was lost, and the log must not be
 // removed. If there are other files, the directory is not a partition's and only has such a name.
-Result<> PartitionDirectories::remove_half_made(const std::string& directory) {
-  for (const DirectoryEntry& entry : TRY(env_.disk.list(directory, deadline()))) {
+Result<> PartitionDirectories::remove_half_made(const std::string& directory, const std::vector<DirectoryEntry>& entries) {
+  for (const DirectoryEntry& entry : entries) {
     if (entry.name == checkpoint_file || SegmentName::parse(entry.name)) {
       return Error(Errc::corrupt, directory + " holds a log, but no " + std::string(partition_file));
     }
@@ -104,8 +137,8 @@ Result<> PartitionDirectories::remove_half_made(const std::string& directory) {
 
 // The checkpoint is the last file of a new log, and nothing is appended before it. If a log has records but no checkpoint, the
 // checkpoint was lost.
-Result<bool> PartitionDirectories::was_never_finished(const std::string& directory) {
-  for (const DirectoryEntry& entry : TRY(env_.disk.list(directory, deadline()))) {
+Result<bool> PartitionDirectories::was_never_finished(const std::string& directory, const std::vector<DirectoryEntry>& entries) {
+  for (const DirectoryEntry& entry : entries) {
     if (entry.name == checkpoint_file) return false;
     if (!SegmentName::parse(entry.name)) continue;
     const std::unique_ptr<File> segment = TRY(env_.disk.open(directory + "/" + entry.name, OpenMode::read, deadline()));
@@ -115,20 +148,32 @@ Result<bool> PartitionDirectories::was_never_finished(const std::string& directo
 }
 
 Result<PartitionDirectories::FoundLog> PartitionDirectories::open_log(const FoundDirectory& found, const LogConfig& config) {
-  RecoveryReport report;
+  FoundLog opened;
+  const RecoveryReport& report = opened.report;
   const std::string directory = to_string(found.name);
   Result<std::unique_ptr<PartitionLog>> log =
-      PartitionLog::open(LogContext::of(env_, &commons_), directory, LogOpen::existing, config, report);
-  if (log) return FoundLog{found.name, found.topic_id, std::move(*log), false, report.damaged};
+      PartitionLog::open(LogContext::of(env_, &commons_), directory, LogOpen::existing, config, opened.report,
+                         extents_.of({found.topic_id, found.name.partition}));
+  if (log) {
+    opened.log = std::move(*log);
+    return opened;
+  }
   if (log.error() == Errc::cancelled) return log.error();
   env_.trace.emit(
       log_refused,
       {{"log", directory}, {"verdict", to_string(report.verdict)}, {"end", report.log_end}, {"detail", report.detail}});
-  return FoundLog{found.name, found.topic_id, nullptr, log.error() == Errc::corrupt, true};
+  opened.refused = log.error() == Errc::corrupt;
+  return opened;
+}
+
+Result<DamagedLog> PartitionDirectories::open_damaged(const FoundDirectory& found) {
+  return DamagedLog::open(env_.disk, {env_.clock, disk_timeout_}, to_string(found.name),
+                          extents_.of({found.topic_id, found.name.partition}));
 }
 
 Result<std::unique_ptr<PartitionLog>> PartitionDirectories::create_log(const TopicPartition& name, const Uuid& topic_id,
                                                                        const LogConfig& config) {
+  TRY(extents_.withdraw({topic_id, name.partition}));  // of an earlier log of the same partition
   const std::string directory = to_string(name);
   Result<> made = env_.disk.create_directory(directory, deadline());
   if (!made && made.error() == Errc::already_exists) {
@@ -137,8 +182,7 @@ Result<std::unique_ptr<PartitionLog>> PartitionDirectories::create_log(const Top
   }
   TRY(made);
   TRY(env_.disk.sync_dir("", deadline()));
-  const std::string path = directory + "/" + std::string(partition_file);
-  TRY(replace_file(env_.disk, path, encode_partition_metadata(topic_id), deadline()));
+  TRY(write_topic_id(directory, topic_id));
   RecoveryReport report;
   return PartitionLog::open(LogContext::of(env_, &commons_), directory, LogOpen::create, config, report);
 }

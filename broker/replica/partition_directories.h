@@ -2,7 +2,9 @@
 //
 //   TOPIC-INDEX/               one partition's log
 //     partition.metadata       the topic's id. Written, durably, before all other files of the directory
+//     partition.metadata.ID    empty; its name is the second copy of the id
 //   deleted~ID/                a log that is being removed
+//   durable-extents            how far each log is durable (durable_extents.h)
 //
 // The metadata say which partitions there should be; this class only finds the ones that are there. If a directory has no
 // partition.metadata, a crash has interrupted its creation, and it has never had a record. To remove a directory, it is first
@@ -19,7 +21,9 @@
 #include "base/result.h"
 #include "base/topic_partition.h"
 #include "base/uuid.h"
+#include "broker/log/damaged_log.h"
 #include "broker/log/partition_log.h"
+#include "broker/replica/durable_extents.h"
 #include "runtime/env.h"
 #include "runtime/sync.h"
 
@@ -36,13 +40,14 @@ class PartitionDirectories {
   /// Of all logs that are opened or created here; without limits until they are set.
   LogCommons& commons() { return commons_; }
 
+  /// Requires: find_logs() has succeeded.
+  DurableExtents& extents() { return extents_; }
+
   /// The log of a partition that was here before.
   struct FoundLog {
-    TopicPartition name;
-    Uuid topic_id;
     std::unique_ptr<PartitionLog> log;  // nullptr: it cannot be opened
-    bool refused = false;               // because of its content, and not because of an error that may pass
-    bool damaged = false;               // it may lack acknowledged records
+    bool refused = false;               // because it is damaged, and not because the disk has failed to change it
+    RecoveryReport report;
   };
   /// Every partition's directory. Removes directories that a crash has left unfinished. Suspends. Errors: as the disk.
   struct FoundDirectory {
@@ -53,6 +58,8 @@ class PartitionDirectories {
   /// Recovers a log that is here. Suspends. If the log cannot be opened, that is no error, but FoundLog::log is nullptr. Errors:
   /// cancelled.
   Result<FoundLog> open_log(const FoundDirectory& found, const LogConfig& config);
+  /// Requires: the log is not open. Suspends. Errors: as the disk.
+  Result<DamagedLog> open_damaged(const FoundDirectory& found);
   /// Creates an empty log, durably. Requires: no log of that name is in use. A leftover directory of that name is moved away
   /// first.
   Result<std::unique_ptr<PartitionLog>> create_log(const TopicPartition& name, const Uuid& topic_id, const LogConfig& config);
@@ -60,9 +67,11 @@ class PartitionDirectories {
   Result<> delete_log(const TopicPartition& name);
 
  private:
+  Result<std::optional<Uuid>> read_topic_id(const std::string& directory, const std::vector<DirectoryEntry>& entries);
+  Result<> write_topic_id(const std::string& directory, const Uuid& topic_id);
   Result<> remove_leftover(const std::string& directory);
-  Result<> remove_half_made(const std::string& directory);
-  Result<bool> was_never_finished(const std::string& directory);
+  Result<> remove_half_made(const std::string& directory, const std::vector<DirectoryEntry>& entries);
+  Result<bool> was_never_finished(const std::string& directory, const std::vector<DirectoryEntry>& entries);
   Result<> put_away(const std::string& directory);
   void remove_in_background(const std::string& away);
   Uuid draw_id();
@@ -73,6 +82,7 @@ class PartitionDirectories {
   const Duration disk_timeout_;
   // Volatile.
   LogCommons commons_;
+  DurableExtents extents_;
   RandomStream ids_;
   Mutex removing_;
   TaskGroup removals_;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/endian.h"
+#include "broker/replica/durable_extents.h"
 #include "broker/replica/partition.h"
 
 namespace faultline {
@@ -142,7 +143,8 @@ Result<> Partition::cut_log(std::int64_t offset, bool start_over, std::int32_t e
   if (leader_epoch() != epoch || leads()) return {};
   being_cut_ = true;
   const std::int64_t before = log_->log_end();
-  const Result<> done = start_over ? log_->start_over_at(offset) : log_->truncate_to(offset);
+  const Result<> withdrawn = host_.extents == nullptr ? Result<>() : host_.extents->withdraw(id());
+  const Result<> done = !withdrawn ? withdrawn : start_over ? log_->start_over_at(offset) : log_->truncate_to(offset);
   if (done && replication::notes_epoch_after_cut(follower_log(), host_.exhibits)) {
     // If there is no space for it on the disk, memory keeps the epoch until a checkpoint succeeds.
     static_cast<void>(log_->begin_epoch(epoch));
@@ -151,7 +153,8 @@ Result<> Partition::cut_log(std::int64_t offset, bool start_over, std::int32_t e
   // The log may refuse the cut, because its start has risen or the disk is full, and stay as it was: the next fetch shows what to
   // do. After any other failure it is cut half-way, and the next fetch or the next start goes on with it.
   const bool refused = !done && (done.error() == Errc::invalid_argument || done.error() == Errc::no_space) && end == before;
-  if (done || refused) being_cut_ = false;
+  if (done || refused || !withdrawn) being_cut_ = false;
+  note_extent();
   high_watermark_ = std::min(high_watermark_, end);
   auto* role = std::get_if<FollowerRole>(&role_);
   if (role == nullptr || role->rules().leader_epoch() != epoch) return done;

@@ -57,7 +57,10 @@ std::invoke_result_t<Read> Partition::read_repaired(Read&& read) {
     const std::uint64_t times_repaired = repairs_.times_progressed();
     auto found = read();
     const bool is_damaged = !found && found.error().code == ErrorCode::corrupt_message;
-    if (!is_damaged) return found;
+    if (!is_damaged) {
+      if (!found && found.error().code == ErrorCode::kafka_storage_error && log_->has_damage()) repairs_.start();
+      return found;
+    }
     const bool is_repaired = repairs_.wait(times_repaired, give_up, [&] { return leader_epoch() != epoch; });
     // The client's epoch was checked before the repair, which may have taken long.
     if (leader_epoch() != epoch) return Refusal(ErrorCode::not_leader_or_follower, "the leader epoch has ended meanwhile");
@@ -84,7 +87,7 @@ Outcome<PartitionRead> Partition::read_once(std::int64_t offset, std::size_t max
     return Refusal(ErrorCode::offset_out_of_range, "the log holds " + std::to_string(read.log_start_offset) + " to " +
                                                        std::to_string(read.high_watermark) + ", not " + std::to_string(offset));
   }
-  const std::int64_t end = end_for(reader);
+  const std::int64_t end = from == ReadFrom::any_log ? log_->acknowledgeable_end() : end_for(reader);
   if (offset >= end) return read;
   const ReadLimits limits{.upper_bound = end, .max_bytes = max_bytes, .min_one_batch = at_least_one};
   // A broker that repairs its log needs the empty batches too.
@@ -150,7 +153,7 @@ ReplicaRead Partition::read_for_replica(const ReplicaFetch& fetch) {
   put_bounds();
   if (!found) {
     answer.error_code = read_error_code(found.error());
-    if (found.error() == Errc::corrupt) repairs_.start();
+    if (log_->has_damage()) repairs_.start();
     return answer;
   }
   if (!found->batches.empty()) log_->shared_up_to(found->next_offset);

@@ -24,8 +24,12 @@ class ReadRepair {
   /// The repair has written good copies over some of the damage.
   void progressed() {
     ++times_progressed_;
+    last_failure_ = -1;
     changed_.notify_all();
   }
+  /// The damage that begins at `offset` could not be repaired.
+  void failed_at(std::int64_t offset) { last_failure_ = offset; }
+  std::int64_t last_failure() const { return last_failure_; }
   /// The repair can do no more about the damage that is known.
   void ended() {
     runs_ = false;
@@ -49,6 +53,7 @@ class ReadRepair {
   Condition& changed_;
   bool runs_ = false;
   std::uint64_t times_progressed_ = 0;
+  std::int64_t last_failure_ = -1;
 };
 
 }  // namespace faultline

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/replica/repair.h"
 #include "broker/replica/replicas.h"
 #include "runtime/held_permits.h"
 
@@ -12,7 +11,6 @@ namespace faultline {
 namespace {
 
 constexpr TracePoint step_failed{"replicas.step_failed", TraceLevel::warning};
-constexpr TracePoint log_dropped{"replicas.log_dropped", TraceLevel::warning};
 constexpr TracePoint log_removed{"replicas.log_removed", TraceLevel::info};
 
 // A step that failed, for want of space for instance, is tried again.
@@ -45,8 +43,8 @@ void Replicas::follow_metadata() {
   while (news_.wait()) {
     news_.reset();
     compare();
-    for (const TopicIdPartition& id : std::exchange(new_jobs_, {})) {
-      jobs_.spawn("replicas.change", [this, id, since = compared_before_] { work_on(id, since); });
+    for (const auto& job : std::exchange(new_jobs_, {})) {
+      jobs_.spawn("replicas.change", [this, job] { work_on(job.first, job.second); });
       give_way();
     }
     give_way();
@@ -64,7 +62,6 @@ void Replicas::compare() {
       if (slot.partition != nullptr) slot.partition->end_role();
     }
   } else {
-    if (!std::exchange(damage_reported_, true)) forget_damage();
     follower_throttle_.forget_lists();
     leader_throttle_.forget_lists();
     for (const auto& [id, topic] : image_->topics()) compare_topic(topic, brokers_changed);
@@ -72,6 +69,7 @@ void Replicas::compare() {
       const metadata::PartitionRecord* record = image_->partition(id.topic_id, id.partition);
       if (record == nullptr || !replication::contains(record->replicas, config_.broker_id)) aim(id, slot, std::nullopt);
     }
+    note_reports_done();
   }
   move_applied();
 }
@@ -138,7 +136,7 @@ void Replicas::aim(const TopicIdPartition& id, Slot& slot, std::optional<Target>
   }
   slot.target = std::move(target);
   ++slot.version;
-  if (!slot.target) slot_freed_.notify_all();  // it waits for the name of another in vain
+  if (slot.job_runs) slots_changed_.notify_all();
   if (!slot.job_runs && !carried_out(slot)) start_job(id, slot);
 }
 
@@ -152,25 +150,17 @@ bool Replicas::carried_out(const Slot& slot) {
   return partition.leader_epoch() == state.leader_epoch && partition.leader() == state.leader;
 }
 
-/// Whether a refused log can be deleted and fetched again from another broker that leads. A log that could not be opened because
-/// of a disk error stays: operations of that attempt may still change files under its name.
-bool Replicas::replaceable(const Slot& slot) const {
-  if (!slot.refused || !slot.target) return false;
-  const BrokerId leader = slot.target->state.leader;
-  return leader != replication::no_broker && leader != config_.broker_id;
-}
-
-/// Whether another attempt cannot help: a failed disk stays failed, and a refused log stays refused, until an operator acts or
-/// the target changes.
-bool Replicas::hopeless(const Slot& slot) const {
+/// Whether another attempt cannot help: a failed disk stays failed until the broker starts again. A log that could not be opened
+/// because of a disk error stays as it is: operations of that attempt may still change files under its name.
+bool Replicas::hopeless(const Slot& slot) {
   if (!slot.target) return false;  // what is not wanted any more goes, sooner or later
-  return (slot.bad_log && !replaceable(slot)) || (slot.partition != nullptr && slot.partition->log().fenced());
+  return (slot.bad_log && !slot.damage) || (slot.partition != nullptr && slot.partition->log().fenced());
 }
 
 void Replicas::start_job(const TopicIdPartition& id, Slot& slot) {
   slot.job_runs = true;
   under_way_.insert(compared_before_);
-  new_jobs_.push_back(id);
+  new_jobs_.emplace_back(id, compared_before_);
 }
 
 void Replicas::work_on(const TopicIdPartition& id, std::int64_t since) {
@@ -185,7 +175,7 @@ void Replicas::work_on(const TopicIdPartition& id, std::int64_t since) {
     Slot& slot = slots_.at(id);  // stays where it is while its job runs
     if (slot.bad_log) tried();
     const std::uint64_t version = slot.version;
-    const Result<> done = slot.target ? step(id, slot) : remove(slot);
+    const Result<> done = slot.target ? step(id, slot) : remove(id, slot);
     if (!done && done.error() == Errc::cancelled) return;
     if (!done) {
       const std::string name = to_string(slot.name);
@@ -201,7 +191,7 @@ void Replicas::work_on(const TopicIdPartition& id, std::int64_t since) {
     }
     slot.job_runs = false;
     if (done && !slot.target) slots_.erase(id);
-    slot_freed_.notify_all();
+    slots_changed_.notify_all();
     return;
   }
 }
@@ -209,15 +199,17 @@ void Replicas::work_on(const TopicIdPartition& id, std::int64_t since) {
 /// One partition's way to its target. Suspends; the target may be another one afterwards.
 Result<> Replicas::step(const TopicIdPartition& id, Slot& slot) {
   const Target target = *slot.target;
-  if (slot.bad_log) {
-    if (!replaceable(slot)) return Error(Errc::corrupt, "its log cannot be opened");
-    // Until its session ends, the metadata name a leader that may be dead, and its disk lost. Then this log could be the only
-    // copy.
-    TRY(confirm_leader(peers_, id, target.state, self_epoch_, after(env_.clock.now(), config_.fetch_timeout)));
-    if (!slot.target || *slot.target != target) return {};
-    env_.trace.emit(log_dropped, {{"partition", to_string(slot.name)}, {"leader", target.state.leader}});
-    TRY(directory_.delete_log(slot.name));
-    slot.bad_log = false;
+  retire_leaving(slot);
+  if (slot.damage) {
+    TRY(restore(id, slot, target));
+    ++slot.version;  // the next step begins with the target as it is by then
+    return {};
+  }
+  if (slot.bad_log) return Error(Errc::corrupt, "its log cannot be opened");
+  const bool follows = target.state.leader != replication::no_broker && target.state.leader != config_.broker_id;
+  if (slot.salvaged && follows) {
+    close_damaged(*slot.partition, -1);  // the leader may have the records that an operator has given up here
+    return {};
   }
   if (slot.partition == nullptr) TRY(make(id, slot, target));
   if (slot.partition == nullptr) return {};
@@ -229,13 +221,14 @@ Result<> Replicas::step(const TopicIdPartition& id, Slot& slot) {
     partition->learn(target.state, target.config.min_insync_replicas);
     return {};
   }
-  return target.state.leader == config_.broker_id ? partition->begin_leading(target.state)
-                                                  : partition->begin_following(target.state);
+  TRY(follows ? partition->begin_following(target.state) : partition->begin_leading(target.state));
+  forget_notes(slot);
+  return {};
 }
 
 Result<> Replicas::make(const TopicIdPartition& id, Slot& slot, const Target& target) {
   // A topic of the same name that is on its way out still has the directory.
-  TRY(slot_freed_.wait_until([&] { return !slot.target || slot.name == target.name || !names_.contains(target.name); }));
+  TRY(slots_changed_.wait_until([&] { return !slot.target || slot.name == target.name || !names_.contains(target.name); }));
   if (!slot.target) return {};
   // The controller goes by its own limit, which may be higher.
   if (slot.name != target.name && names_.size() >= config_.partitions_max)
@@ -250,32 +243,35 @@ Result<> Replicas::make(const TopicIdPartition& id, Slot& slot, const Target& ta
   return slot.partition->configure(target.config);
 }
 
-Result<> Replicas::remove(Slot& slot) {
-  if (slot.partition != nullptr) {
-    // The slot keeps the partition, and not this fiber: a crash drops the youngest fiber first, and other fibers may still use
-    // the log.
-    slot.leaving = std::exchange(slot.partition, nullptr);
-    slot.leaving->retire();
-    slot.leaving = nullptr;
+// The slot keeps the partition, and not this fiber: a crash drops the youngest fiber first, and other fibers may still use the log.
+void Replicas::retire_leaving(Slot& slot) {
+  if (slot.leaving == nullptr) return;
+  slot.leaving->retire();
+  slot.leaving = nullptr;
+}
+
+Result<> Replicas::remove(const TopicIdPartition& id, Slot& slot) {
+  if (slot.partition != nullptr) slot.leaving = std::exchange(slot.partition, nullptr);
+  retire_leaving(slot);
+  if (slot.name != TopicPartition{}) {
+    TRY(directory_changes_.acquire());
+    const HeldPermits place(directory_changes_, 1);
+    TRY(directory_.delete_log(slot.name));
+    env_.trace.emit(log_removed, {{"partition", to_string(slot.name)}});
+    names_.erase(std::exchange(slot.name, {}));
   }
-  if (slot.name == TopicPartition{}) return {};  // it was never made
-  TRY(directory_changes_.acquire());
-  const HeldPermits place(directory_changes_, 1);
-  TRY(directory_.delete_log(slot.name));
-  env_.trace.emit(log_removed, {{"partition", to_string(slot.name)}});
-  names_.erase(slot.name);
-  slot.name = {};
-  slot.bad_log = false;
+  slot.damage.reset();
+  slot.bad_log = slot.damaged = slot.torn = slot.salvaged = false;
+  // An entry that stays only makes the next start look for a log which the metadata do not want.
+  static_cast<void>(directory_.extents().withdraw(id));
   return {};
 }
 
-// The controller has been told, and what it decided upon that is in the metadata.
-void Replicas::forget_damage() {
-  for (const TopicIdPartition& id : damaged_) {
-    const std::shared_ptr<Partition> partition = slots_.at(id).partition;
-    if (partition == nullptr) continue;
-    jobs_.spawn("replicas.damage", [partition] { static_cast<void>(partition->log().forget_damage()); });
-  }
+/// Errors: cancelled.
+Result<> Replicas::wait_for_other_target(const Slot& slot, Duration longest) {
+  const std::uint64_t version = slot.version;
+  const Result<> woken = slots_changed_.wait_until([&] { return slot.version != version; }, after(env_.clock.now(), longest));
+  return !woken && woken.error() == Errc::cancelled ? woken : Result<>();
 }
 
 void Replicas::move_applied() {

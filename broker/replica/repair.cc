@@ -1,12 +1,14 @@
 #include "broker/replica/repair.h"
 
 #include <algorithm>
-#include <limits>
 #include <set>
 #include <utility>
 
 #include "broker/log/batch_header.h"
+#include "broker/replica/peer_read.h"
 #include "broker/replica/recopy.h"
+#include "broker/replica/salvage.h"
+#include "runtime/small_files.h"
 
 namespace faultline {
 namespace {
@@ -15,34 +17,7 @@ constexpr TracePoint repair_began{"repair.began", TraceLevel::warning};
 constexpr TracePoint repair_done{"repair.done", TraceLevel::warning};
 constexpr TracePoint repair_failed{"repair.failed", TraceLevel::error};
 
-using ReadAnswer = protocol::FetchResponse::Topic::Partition;
-
-/// What another replica answers to a read that takes no part in replication there. See Fetcher::repairs().
-struct PeerRead {
-  TopicIdPartition partition;
-  metadata::BrokerEpoch self_epoch = metadata::no_broker_epoch;
-  std::int32_t leader_epoch = replication::no_epoch;  // in which it has to be a replica; none: any will do
-  std::int64_t offset = 0;
-  std::int32_t bytes_max = 0;
-  bool committed = false;  // read_committed
-};
-
-Result<ReadAnswer> ask(const Peers& peers, BrokerId replica, const PeerRead& read, Time deadline) {
-  protocol::FetchRequest request;
-  request.replica_state = {replication::no_broker, read.self_epoch};
-  request.max_bytes = read.bytes_max;
-  request.isolation_level = read.committed ? 1 : 0;
-  auto& topic = request.topics.emplace_back();
-  topic.topic_id = read.partition.topic_id;
-  auto& wanted = topic.partitions.emplace_back();
-  wanted.partition = read.partition.partition;
-  wanted.current_leader_epoch = read.leader_epoch;
-  wanted.fetch_offset = read.offset;
-  wanted.partition_max_bytes = read.bytes_max;
-  protocol::FetchResponse response = TRY(peers.read(replica, request, deadline));
-  if (response.responses.empty() || response.responses.front().partitions.empty()) return Error(Errc::malformed, "no answer");
-  return std::move(response.responses.front().partitions.front());
-}
+constexpr Duration second_chance = 1s;
 
 // The topic may have been compacted under an earlier policy.
 bool may_be_compacted(const PartitionLog& log) {
@@ -51,38 +26,83 @@ bool may_be_compacted(const PartitionLog& log) {
 
 }  // namespace
 
-// By asking for what no log has: a leader knows that it has not, while a follower may just be behind.
-Result<> confirm_leader(const Peers& peers, const TopicIdPartition& partition, const replication::PartitionState& state,
-                        metadata::BrokerEpoch self_epoch, Time deadline) {
-  const PeerRead read{.partition = partition,
-                      .self_epoch = self_epoch,
-                      .leader_epoch = state.leader_epoch,
-                      .offset = std::numeric_limits<std::int64_t>::max()};
-  const ReadAnswer answer = TRY(ask(peers, state.leader, read, deadline));
-  if (answer.error_code == ErrorCode::offset_out_of_range) return {};
-  return Error(Errc::not_found, "the leader answers " + std::string(to_string(answer.error_code)));
-}
-
 Repair::Repair(Env& env, const Peers& peers, Partition& partition, RepairConfig config)
     : env_(env), peers_(peers), partition_(partition), config_(std::move(config)) {}
 
-void Repair::run() {
-  const std::string name = partition_.name();
+std::optional<std::int64_t> Repair::run() {
+  std::optional<std::int64_t> beyond_repair;
   std::set<std::int64_t> given_up;  // others that read here may meet the same again and again, while they are asked
-  while (const std::optional<LogDamage> damage = partition_.log().take_damage()) {
+  while (const std::optional<LogDamage> damage = beyond_repair ? std::nullopt : partition_.log().take_damage()) {
     if (given_up.contains(damage->begin)) continue;
-    env_.trace.emit(repair_began, {{"partition", name}, {"begin", damage->begin}, {"end", damage->end}});
-    const Result<BrokerId> from = repair(*damage);
-    if (from) {
-      env_.trace.emit(repair_done, {{"partition", name}, {"begin", damage->begin}, {"from", *from}});
-      partition_.repairs().progressed();
-    } else {
-      given_up.insert(damage->begin);
-      const std::string why = to_string(from.error());
-      env_.trace.emit(repair_failed, {{"partition", name}, {"begin", damage->begin}, {"why", why}});
+    Result<> repaired = attempt(*damage);
+    // Replicas that are catching up, and disks that fail for a moment, get a second chance.
+    if (!repaired && calls_for_closing(*damage) && sleep_until(after(env_.clock.now(), second_chance))) {
+      repaired = attempt(*damage);
+      if (!repaired) beyond_repair = calls_for_closing(*damage);
     }
+    if (repaired) continue;
+    given_up.insert(damage->begin);
+    if (!beyond_repair) report_failure(*damage, repaired.error());
   }
   partition_.repairs().ended();
+  return beyond_repair;
+}
+
+Result<> Repair::attempt(const LogDamage& damage) {
+  if (damage.unreadable) return Error(Errc::io_error, "the disk has failed a read");
+  if (partition_.repairs().last_failure() != damage.begin)
+    env_.trace.emit(repair_began, {{"partition", partition_.name()}, {"begin", damage.begin}, {"end", damage.end}});
+  const BrokerId from = TRY(repair(damage));
+  env_.trace.emit(repair_done, {{"partition", partition_.name()}, {"begin", damage.begin}, {"from", from}});
+  partition_.repairs().progressed();
+  return {};
+}
+
+/// Logs damage that is still there, and only once, however often readers meet it.
+void Repair::report_failure(const LogDamage& damage, const Error& cause) {
+  if (partition_.repairs().last_failure() == damage.begin) return;
+  const std::optional<std::int64_t> offset = first_unreadable(damage);
+  if (!offset) return;
+  const std::string why = to_string(cause);
+  env_.trace.emit(repair_failed,
+                  {{"partition", partition_.name()}, {"offset", *offset}, {"why", why}, {"remedy", salvage_remedy}});
+  partition_.repairs().failed_at(damage.begin);
+}
+
+/// The first offset of the stretch that still cannot be read.
+std::optional<std::int64_t> Repair::first_unreadable(const LogDamage& damage) {
+  constexpr std::size_t read_bytes = 1 << 20;
+  PartitionLog& log = partition_.log();
+  for (std::int64_t offset = damage.begin; offset < std::min(damage.end, log.written_end());) {
+    const Result<ReadResult> found =
+        log.read(offset, {.upper_bound = INT64_MAX, .max_bytes = read_bytes, .min_one_batch = true, .from_disk = true});
+    if (!found) return content_is_lost(found.error()) ? std::optional(offset) : std::nullopt;
+    if (found->batches.empty()) break;
+    offset = found->next_offset;
+  }
+  return std::nullopt;
+}
+
+// Closing helps if a replica that can lead has the batch, or has deleted it by retention. It also helps if a leader holds up its
+// followers with a batch that is not committed.
+// A leader that alone has a committed batch stays: it can serve all other records.
+/// Returns: the offset of the damage, if the log should be closed.
+std::optional<std::int64_t> Repair::calls_for_closing(const LogDamage& damage) {
+  const std::optional<std::int64_t> offset = config_.others.empty() ? std::nullopt : first_unreadable(damage);
+  if (!offset) return std::nullopt;
+  bool any_answers = false;
+  for (const BrokerId other : config_.others) {
+    const PeerRead wanted{.partition = partition_.id(), .self_epoch = config_.self_epoch, .offset = *offset, .bytes_max = 1};
+    const Result<PeerAnswer> answer = read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.patience));
+    any_answers = any_answers || answer.has_value();
+    const replication::Leader* rules = partition_.leading();
+    const bool can_lead =
+        rules == nullptr ? other == partition_.leader() : replication::contains(rules->isr().committed().isr, other);
+    if (!can_lead || !answer) continue;
+    const bool has_deleted_it = rules != nullptr && answer->error_code == ErrorCode::offset_out_of_range;
+    if (!answer->records.empty() || has_deleted_it) return offset;
+  }
+  return any_answers && partition_.leads() && *offset >= partition_.high_watermark() ? offset : std::nullopt;
 }
 
 /// Returns: who had a good copy. Errors: those of the last that was asked.
@@ -91,8 +111,7 @@ Result<BrokerId> Repair::repair(const LogDamage& damage) {
   bool does_not_fit = false;
   for (const BrokerId other : config_.others) {
     const Time deadline = after(env_.clock.now(), config_.patience);
-    // Either will do if it is whole. But one may be damaged too, in front of this place, or not know yet that all behind it is
-    // committed.
+    // Either will do if it is whole. But one may be damaged too, in front of this place, or not have all behind it.
     for (const std::int64_t begin : {damage.met_at, damage.begin}) {
       const Result<Slice> copy = copy_from(other, begin, damage, deadline);
       const Result<bool> repaired = copy ? partition_.log().repair(*copy) : Result<bool>(copy.error());
@@ -109,13 +128,13 @@ Result<BrokerId> Repair::copy_segments(const LogDamage& damage) {
   constexpr std::int32_t read_bytes = 1 << 20;
   Result<> copied;
   for (const BrokerId other : config_.others) {
-    copied = recopy(partition_, damage.met_at, [&](std::int64_t offset) -> Result<ReadAnswer> {
+    copied = recopy(partition_, damage.met_at, [&](std::int64_t offset) -> Result<PeerAnswer> {
       const PeerRead wanted{.partition = partition_.id(),
                             .self_epoch = config_.self_epoch,
                             .offset = offset,
                             .bytes_max = read_bytes,
                             .committed = true};
-      ReadAnswer answer = TRY(ask(peers_, other, wanted, after(env_.clock.now(), config_.patience)));
+      PeerAnswer answer = TRY(read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.patience)));
       if (answer.error_code != ErrorCode::none) return Error(Errc::not_found, std::string(to_string(answer.error_code)));
       return answer;
     });
@@ -124,7 +143,7 @@ Result<BrokerId> Repair::copy_segments(const LogDamage& damage) {
   return copied.error();
 }
 
-/// What `other` holds from `begin` to the end of the stretch, as far as it can be read and is known there to be committed.
+/// What `other` holds from `begin` to the end of the stretch, as far as it can be read.
 Result<Slice> Repair::copy_from(BrokerId other, std::int64_t begin, const LogDamage& damage, Time deadline) {
   std::vector<Slice> batches;
   for (std::int64_t offset = begin; offset < damage.end;) {
@@ -141,7 +160,7 @@ Result<Slice> Repair::copy_from(BrokerId other, std::int64_t begin, const LogDam
       offset = header.next_offset();
     }
   }
-  if (batches.empty()) return Error(Errc::not_found, "nothing of it is known to be committed");
+  if (batches.empty()) return Error(Errc::not_found, "the other replica does not have it");
   return concatenate(batches);
 }
 
@@ -150,7 +169,7 @@ Result<protocol::Records> Repair::read(BrokerId other, std::int64_t offset, std:
                       .self_epoch = config_.self_epoch,
                       .offset = offset,
                       .bytes_max = static_cast<std::int32_t>(std::min<std::size_t>(bytes, INT32_MAX))};
-  ReadAnswer answer = TRY(ask(peers_, other, read, deadline));
+  PeerAnswer answer = TRY(read_from_peer(peers_, other, read, deadline));
   if (answer.error_code != ErrorCode::none) return Error(Errc::not_found, std::string(to_string(answer.error_code)));
   return std::move(answer.records);
 }

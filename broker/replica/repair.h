@@ -3,12 +3,15 @@
 //
 //   a read meets damage -> Partition -> Repair -> Peers::read, replica by replica -> PartitionLog::repair -> the read goes on
 //
-// The others are read from as consumers read (KIP-392): any replica will do, and gives only what it knows to be committed.
-// Whether what they give is what was here is judged by the log. Two replicas can be damaged in the same place and ask each other.
+// Any replica will do, with or without a role, and gives all that it has. Whether that is what was here is judged by the log. Two replicas can be damaged in the same place and ask each other.
 // So a read for a repair never starts another repair, which could wait for this one (OnDamage::refuse).
+//
+// What cannot be repaired in place (a sector that cannot be read, a batch that no other replica has) is repaired while the log is
+// closed: restore.cc.
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "broker/metadata/records.h"
@@ -24,18 +27,19 @@ struct RepairConfig {
   Duration patience{};  // with each of them
 };
 
-/// Whether `leader` itself says that it leads the partition in that epoch. Suspends. Errors: whatever else comes of asking.
-Result<> confirm_leader(const Peers& peers, const TopicIdPartition& partition, const replication::PartitionState& state,
-                        metadata::BrokerEpoch self_epoch, Time deadline);
-
 class Repair {
  public:
   Repair(Env& env, const Peers& peers, Partition& partition, RepairConfig config);
 
   /// Works off what the partition's log has met of damage, and tells the partition. Suspends.
-  void run();
+  /// Returns: an offset whose damage calls for closing the log.
+  std::optional<std::int64_t> run();
 
  private:
+  Result<> attempt(const LogDamage& damage);
+  void report_failure(const LogDamage& damage, const Error& cause);
+  std::optional<std::int64_t> first_unreadable(const LogDamage& damage);
+  std::optional<std::int64_t> calls_for_closing(const LogDamage& damage);
   Result<BrokerId> repair(const LogDamage& damage);
   /// Requires: there are others.
   Result<BrokerId> copy_segments(const LogDamage& damage);

@@ -10,6 +10,7 @@ namespace faultline {
 namespace {
 
 constexpr TracePoint partition_offline{"replicas.offline", TraceLevel::error};
+constexpr TracePoint log_missing{"replicas.log_missing", TraceLevel::warning};
 constexpr TracePoint partition_damaged{"replicas.damaged", TraceLevel::warning};
 
 // Leaders look for followers that have fallen behind this often in the time after which they count as behind.
@@ -43,7 +44,8 @@ Replicas::Replicas(Env& env, PartitionDirectories& directory, const ReplicasConf
             .may_fetch = [this](Partition& partition, BrokerId leader) { fetcher_of(leader).add(partition); },
             .log_failed = [this](Partition& partition) { note_failure(partition); },
             .repair = [this](Partition& partition) { repair(partition); },
-            .producers_max = config.producers_max},
+            .producers_max = config.producers_max,
+            .extents = &directory.extents()},
       follower_throttle_(config.broker_id, config.follower_bytes_per_second),
       leader_throttle_(config.broker_id, config.leader_bytes_per_second),
       isr_updates_(env, peers_, config.broker_id),
@@ -72,41 +74,78 @@ Result<> Replicas::open_logs() {
   TaskGroup openings(env_.tasks);
   for (const PartitionDirectories::FoundDirectory& directory : found) {
     TRY(places.acquire());
-    openings.spawn("replicas.open", [&] {
-      const Result<> one = open_one(directory);
+    const TopicIdPartition id{directory.topic_id, directory.name.partition};
+    slots_[id].name = directory.name;
+    names_.insert(directory.name);
+    openings.spawn("replicas.open", [&, id] {
+      const Result<> one = open_one(id, slots_.at(id));
       if (opened && !one) opened = one;
       places.release();
     });
   }
   openings.join();
+  add_missing_logs();
   return opened;
 }
 
-// Topics' settings are not known yet: what matters for reading what is there has no settings, and what is known is applied later.
-Result<> Replicas::open_one(const PartitionDirectories::FoundDirectory& found) {
+// The topic's settings are applied later: what matters for reading what is there has no settings.
+Result<> Replicas::open_one(const TopicIdPartition& id, Slot& slot) {
   const TopicConfig& settings = config_.topic_defaults;
-  PartitionDirectories::FoundLog log =
+  const PartitionDirectories::FoundDirectory found{slot.name, id.topic_id};
+  PartitionDirectories::FoundLog opened =
       TRY(directory_.open_log(found, log_config_of(settings, config_.disk_timeout, config_.exhibits)));
-  const TopicIdPartition id{log.topic_id, log.name.partition};
-  const std::string name = to_string(log.name);
-  if (log.damaged) {
-    damaged_.insert(id);
-    env_.trace.emit(partition_damaged, {{"partition", name}});
+  const std::string name = to_string(slot.name);
+  if (opened.refused && !slot.damage) {
+    const Result<DamagedLog> log = directory_.open_damaged(found);
+    const Result<DurableExtent> former = log ? log->former_extent() : log.error();
+    constexpr controller::LogEnd unknown{INT32_MAX, INT64_MAX};
+    slot.damage = Damage{.offset = {}, .former_end = former ? controller::LogEnd{former->leader_epoch, former->end} : unknown};
   }
-  Slot& slot = slots_[id];
-  slot.name = log.name;
-  names_.insert(log.name);
-  slot.bad_log = log.log == nullptr;
-  slot.refused = log.refused;
+  if (opened.refused) {
+    slot.damage->offset = opened.report.damaged_segment;
+    slot.damage->may_pass = opened.report.unreadable;
+  } else {
+    slot.damage.reset();
+  }
+  slot.bad_log = opened.log == nullptr;
+  slot.damaged = opened.report.damaged;
+  slot.torn = opened.report.torn;
+  slot.salvaged = opened.report.salvaged;
+  if (slot.bad_log || slot.damaged) env_.trace.emit(partition_damaged, {{"partition", name}});
   if (slot.bad_log) {
     env_.trace.emit(partition_offline, {{"partition", name}});
-    return {};
+  } else {
+    slot.partition = std::make_shared<Partition>(host_, id.topic_id, slot.name, settings, std::move(opened.log));
   }
-  slot.partition = std::make_shared<Partition>(host_, log.topic_id, log.name, settings, std::move(log.log));
   return {};
 }
 
-std::vector<TopicIdPartition> Replicas::damaged() const { return {damaged_.begin(), damaged_.end()}; }
+// An empty log must not take the place of one whose directory is gone, and lead.
+void Replicas::add_missing_logs() {
+  for (const TopicIdPartition& id : directory_.extents().logs()) {
+    const auto [missing, is_new] = slots_.try_emplace(id);
+    if (!is_new) continue;
+    const DurableExtent former = *directory_.extents().of(id);
+    missing->second.bad_log = true;
+    missing->second.damage = Damage{.offset = {}, .former_end = {former.leader_epoch, former.end}};
+    env_.trace.emit(log_missing, {{"topic_id", to_string(id.topic_id)}, {"index", id.partition}, {"end", former.end}});
+  }
+}
+
+const Replicas::Losses& Replicas::begin_registration() {
+  reported_ = {};
+  for (auto& [id, slot] : slots_) {
+    if (slot.bad_log || slot.damaged || slot.salvaged) {
+      reported_.damaged.push_back(id);
+    } else if (slot.torn) {
+      reported_.torn.push_back(id);
+    }
+    if (slot.report == Report::due) slot.report = Report::sent;
+  }
+  epoch_before_report_ = self_epoch_;
+  must_register_ = false;
+  return reported_;
+}
 
 // These messages are repeated for each partition of a request, so they do not contain names, which may be long.
 Outcome<std::shared_ptr<Partition>> Replicas::in_slot(const metadata::TopicImage& topic, std::int32_t index) const {
@@ -144,7 +183,7 @@ std::vector<std::shared_ptr<Partition>> Replicas::partitions() const {
 std::vector<TopicIdPartition> Replicas::refused() const {
   std::vector<TopicIdPartition> names;
   for (const auto& [id, slot] : slots_) {
-    if (slot.refused) names.push_back(id);
+    if (slot.damage && !slot.damage->may_pass) names.push_back(id);
   }
   return names;
 }
@@ -157,17 +196,22 @@ std::vector<TopicIdPartition> Replicas::offline() const {
   return names;
 }
 
-std::optional<controller::LogEnd> Replicas::log_end(const TopicIdPartition& id) const {
+std::optional<controller::LogState> Replicas::log_state(const TopicIdPartition& id) const {
   const auto found = slots_.find(id);
-  if (found == slots_.end() || found->second.partition == nullptr) return std::nullopt;
-  const PartitionLog& log = found->second.partition->log();
-  if (log.fenced()) return std::nullopt;
+  if (found == slots_.end()) return std::nullopt;
+  const Slot& slot = found->second;
+  if (slot.damage) return controller::LogState{.end = controller::no_log, .former_end = slot.damage->former_end};
+  if (slot.partition == nullptr || slot.partition->log().fenced()) return std::nullopt;
+  const PartitionLog& log = slot.partition->log();
   const replication::FollowerLog held{log.log_start(), log.log_end(), log.epochs()};
-  return controller::LogEnd{replication::epoch_held(held, log.noted_high_watermark()), log.log_end()};
+  return controller::LogState{.end = {replication::epoch_held(held, log.noted_high_watermark()), log.log_end()},
+                              .torn = slot.torn || slot.salvaged};
 }
 
 // Also notes the damage on the disk, if that still works: after a failed sync the log may lack acknowledged records.
 void Replicas::note_failure(Partition& partition) {
+  // A cut has met damage. The disk works, and the other logs are well.
+  if (partition.log().fence_reason() == Errc::corrupt) return close_damaged(partition, partition.log_end_offset());
   jobs_.spawn("replicas.damage", [kept = partition.shared_from_this()] { static_cast<void>(kept->log().note_damage()); });
   if (disk_failure_) return;
   disk_failure_ = partition.log().fence_reason();
@@ -185,14 +229,15 @@ void Replicas::tick_leaders() {
 void Replicas::repair(Partition& partition) {
   jobs_.spawn("replicas.repair", [this, kept = partition.shared_from_this()] {
     // Half of the time that a read waits, so that there is time for a second broker if the first does not answer.
-    Repair(env_, peers_, *kept, {others_with(*kept), self_epoch_, config_.fetch_timeout / 2}).run();
+    Repair in_place(env_, peers_, *kept, {others_with(kept->id()), self_epoch_, config_.fetch_timeout / 2});
+    if (const std::optional<std::int64_t> offset = in_place.run()) close_damaged(*kept, *offset);
   });
 }
 
 /// Brokers that may have the batches that this one has lost. The best come first: the leader, then the members of the ISR.
-std::vector<BrokerId> Replicas::others_with(const Partition& partition) const {
+std::vector<BrokerId> Replicas::others_with(const TopicIdPartition& partition) const {
   const metadata::PartitionRecord* record =
-      image_ == nullptr ? nullptr : image_->partition(partition.topic_id(), partition.id().partition);
+      image_ == nullptr ? nullptr : image_->partition(partition.topic_id, partition.partition);
   if (record == nullptr) return {};
   std::vector<BrokerId> others = record->replicas;
   std::erase_if(others, [&](BrokerId id) {

@@ -64,8 +64,17 @@ class Replicas {
   Replicas(const Replicas&) = delete;
   Replicas& operator=(const Replicas&) = delete;
 
-  /// Logs that may lack acknowledged records, for the registration.
-  std::vector<TopicIdPartition> damaged() const;
+  /// Call it for each registration. Returns: the logs that may lack acknowledged records.
+  struct Losses {
+    std::vector<TopicIdPartition> damaged;
+    std::vector<TopicIdPartition> torn;  // of which only an end was cut off that looked like an interrupted write
+  };
+  const Losses& begin_registration();
+  /// As of the last begin_registration().
+  const std::vector<TopicIdPartition>& damaged() const { return reported_.damaged; }
+  /// Whether a log was closed for damage since then. A new registration takes the broker out of all in-sync sets, and makes every
+  /// request void that was sent before. Only then the log may be changed.
+  bool must_register() const { return must_register_; }
 
   /// Notes that there are newer metadata. `image` is also read later: it outlives this object or the next call, and never changes
   /// during a call that does not suspend. `self_epoch` is that of this incarnation, or -1 before it is registered. Does not
@@ -92,19 +101,19 @@ class Replicas {
   std::vector<std::shared_ptr<Partition>> partitions() const;
   /// Those whose log cannot be opened.
   std::vector<TopicIdPartition> offline() const;
-  /// Those whose logs were read, and are not believed.
+  /// Those whose logs were read, and are damaged.
   std::vector<TopicIdPartition> refused() const;
 
   CatchUpThrottle& follower_throttle() { return follower_throttle_; }
   CatchUpThrottle& leader_throttle() { return leader_throttle_; }
 
-  /// Where the log of a partition ends, for the choice of the longest. Nothing if it is not here or cannot be read.
-  std::optional<controller::LogEnd> log_end(const TopicIdPartition& id) const;
+  /// Where the log of a partition ends, for the choice of the longest. Nothing if it is not here, or its disk has failed.
+  std::optional<controller::LogState> log_state(const TopicIdPartition& id) const;
 
   /// What has failed under a log, if anything has: this broker must give up what it leads, and be started again.
   const std::optional<Error>& disk_failure() const { return disk_failure_; }
-  /// Called when that happens; must not suspend.
-  void on_disk_failure(std::function<void()> listener) { failure_listener_ = std::move(listener); }
+  /// Called when that happens, and when must_register() begins to hold; must not suspend.
+  void on_failure(std::function<void()> listener) { failure_listener_ = std::move(listener); }
 
   /// Ends all roles for good: who waits for an append is told NOT_LEADER_OR_FOLLOWER. Suspends.
   void resign();
@@ -120,16 +129,31 @@ class Replicas {
 
     bool operator==(const Target&) const = default;
   };
+  /// Why a log is not open, although its disk works.
+  struct Damage {
+    std::optional<std::int64_t> offset;      // in the segment that has it; none: nothing of the log is worth keeping
+    controller::LogEnd former_end;           // of the log before it was damaged
+    std::int64_t committed_end = INT64_MAX;  // no record from here on is committed
+    bool may_pass = false;                   // the disk has failed a read at the opening
+    int attempts = 0;                        // to restore the log
+  };
+  /// Whether the controller knows that the log was closed.
+  enum class Report : std::uint8_t { done, due, sent };
   /// A partition that is here, comes or goes.
   struct Slot {
     std::shared_ptr<Partition>
         partition;  // shared with requests under way; nullptr while it is created, and if its log cannot be opened
     std::shared_ptr<Partition>
-        leaving;  // while it is removed: fibers that are older than the one that removes it may still write to its log
+        leaving;  // while it is closed or removed: fibers that are older than the one that removes it may still write to its log
     TopicPartition name;
     std::optional<Target> target;  // none: it is to go
     bool bad_log = false;          // the log could not be opened; its files are kept
-    bool refused = false;          // because of what is in it
+    std::optional<Damage> damage;  // because of what is in it
+    Report report = Report::done;
+    // The notes of the log (log_checkpoint.h).
+    bool damaged = false;
+    bool torn = false;
+    bool salvaged = false;
     bool job_runs = false;
     std::uint64_t version = 0;  // of the target
   };
@@ -138,12 +162,22 @@ class Replicas {
 
   // replicas.cc
   Result<> open_logs();
-  Result<> open_one(const PartitionDirectories::FoundDirectory& found);
+  Result<> open_one(const TopicIdPartition& id, Slot& slot);
+  void add_missing_logs();
   Outcome<std::shared_ptr<Partition>> in_slot(const metadata::TopicImage& topic, std::int32_t index) const;
   void note_failure(Partition& partition);
   void tick_leaders();
   void repair(Partition& partition);
-  std::vector<BrokerId> others_with(const Partition& partition) const;
+  std::vector<BrokerId> others_with(const TopicIdPartition& partition) const;
+
+  // restore.cc
+  void close_damaged(Partition& partition, std::int64_t offset);
+  void note_reports_done();
+  Result<> restore(const TopicIdPartition& id, Slot& slot, const Target& target);
+  Result<> mend(const TopicIdPartition& id, const DamagedLog& log, const SegmentSurvey& survey, bool compacted);
+  bool other_leads(const TopicIdPartition& id, const Slot& slot, const Target& target);
+  Result<> drop_damaged(const TopicIdPartition& id, Slot& slot);
+  void forget_notes(Slot& slot);
 
   // reconcile.cc
   void follow_metadata();
@@ -154,14 +188,14 @@ class Replicas {
   TopicConfig take_throttle_lists(const Uuid& topic, TopicConfig config);
   void aim(const TopicIdPartition& id, Slot& slot, std::optional<Target> target);
   static bool carried_out(const Slot& slot);
-  bool replaceable(const Slot& slot) const;
-  bool hopeless(const Slot& slot) const;
+  static bool hopeless(const Slot& slot);
   void start_job(const TopicIdPartition& id, Slot& slot);
   void work_on(const TopicIdPartition& id, std::int64_t since);
   Result<> step(const TopicIdPartition& id, Slot& slot);
   Result<> make(const TopicIdPartition& id, Slot& slot, const Target& target);
-  Result<> remove(Slot& slot);
-  void forget_damage();
+  Result<> remove(const TopicIdPartition& id, Slot& slot);
+  static void retire_leaving(Slot& slot);
+  Result<> wait_for_other_target(const Slot& slot, Duration longest);
   void move_applied();
   ReplicaFetcher& fetcher_of(BrokerId leader);
 
@@ -174,14 +208,15 @@ class Replicas {
   PartitionHost host_;
   std::int64_t brokers_as_of_ = 0;  // of the image that host_ was taken from
   std::map<TopicIdPartition, Slot> slots_;
-  std::set<TopicIdPartition> damaged_;
-  std::set<TopicPartition> names_;          // of the slots that have one
-  std::vector<TopicIdPartition> new_jobs_;  // of the last comparison, which have no fiber yet
+  Losses reported_;
+  std::set<TopicPartition> names_;                                   // of the slots that have one
+  std::vector<std::pair<TopicIdPartition, std::int64_t>> new_jobs_;  // without a fiber yet, with their entries in under_way_
   // To make or remove a directory takes several syncs. Thousands at once would keep those of records and metadata waiting.
   Semaphore directory_changes_{12};
   const metadata::ClusterImage* image_ = nullptr;
   metadata::BrokerEpoch self_epoch_ = metadata::no_broker_epoch;
-  bool damage_reported_ = false;
+  metadata::BrokerEpoch epoch_before_report_ = metadata::no_broker_epoch;
+  bool must_register_ = false;
   std::int64_t compared_ = 0;              // records that the last comparison knew
   std::int64_t compared_before_ = 0;       // and the one before
   std::multiset<std::int64_t> under_way_;  // what had been compared before each job began
@@ -191,7 +226,7 @@ class Replicas {
   std::function<void()> failure_listener_;
   Event news_;
   Condition applied_moved_;
-  Condition slot_freed_;
+  Condition slots_changed_;  // a name is free again, or a target is another
   CatchUpThrottle follower_throttle_;
   CatchUpThrottle leader_throttle_;
   IsrUpdates isr_updates_;

@@ -13,7 +13,7 @@ TEST_CASE("exhibits: each one has its own card in its own place, and a name that
     CHECK(exhibit_named(card.name) == card.exhibit);
     CHECK(names.insert(card.name).second);
   }
-  CHECK(exhibit_cards.back().exhibit == Exhibit::compaction_forgets_producer);
+  CHECK(exhibit_cards.back().exhibit == Exhibit::damage_taken_for_torn);
   CHECK_FALSE(exhibit_named("kip-102").has_value());
 }
 

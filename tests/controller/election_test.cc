@@ -102,13 +102,13 @@ TEST_CASE("controller: when no replica is known to have everything, the longest 
   CHECK(cluster.at(orders).leader == no_broker);
   REQUIRE(cluster.beat(1)->log_ends_wanted.size() == 1);
 
-  REQUIRE(cluster.controller.report_log_end({3, cluster.epochs[3], orders, {3, 900}}).has_value());
-  REQUIRE(cluster.controller.report_log_end({1, cluster.epochs[1], orders, {4, 80}}).has_value());
+  REQUIRE(cluster.controller.report_log_end({3, cluster.epochs[3], orders, {{3, 900}}}).has_value());
+  REQUIRE(cluster.controller.report_log_end({1, cluster.epochs[1], orders, {{4, 80}}}).has_value());
   cluster.commit();
   CHECK(cluster.at(orders).leader == no_broker);
-  CHECK(cluster.controller.report_log_end({2, cluster.epochs[2] - 1, orders, {5, 99}}).error().code ==
+  CHECK(cluster.controller.report_log_end({2, cluster.epochs[2] - 1, orders, {{5, 99}}}).error().code ==
         ErrorCode::stale_broker_epoch);
-  REQUIRE(cluster.controller.report_log_end({2, cluster.epochs[2], orders, {5, 70}}).has_value());  // the later epoch counts
+  REQUIRE(cluster.controller.report_log_end({2, cluster.epochs[2], orders, {{5, 70}}}).has_value());  // the later epoch counts
   cluster.commit();
   CHECK(cluster.at(orders).leader == 2);
   CHECK(cluster.at(orders).isr == Ids{2});
@@ -126,7 +126,7 @@ TEST_CASE("controller: a replica that was left behind is elected if the replicas
   cluster.come_back(1, [](Registration& request) { request.directories = {Uuid::of(3, 1)}; });
   REQUIRE(cluster.at(orders).last_known_elr == Ids{2});
   const auto report = [&](BrokerId id, const LogEnd& end) {
-    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, end}).has_value());
+    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {end}}).has_value());
     cluster.commit();
   };
   report(2, {4, 10});  // its log was refused, and it had begun to fetch another
@@ -144,7 +144,7 @@ TEST_CASE("controller: where a log ended before it was to decide is asked again"
   const auto damaged = [&](Registration& request) { request.damaged = {orders}; };
   cluster.come_back(2, damaged);
   const auto report = [&](BrokerId id, const LogEnd& end) {
-    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, end}).has_value());
+    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {end}}).has_value());
     cluster.commit();
   };
   report(2, {4, 99});  // and then the leader that it still follows cuts it
@@ -172,11 +172,11 @@ TEST_CASE("controller: a damaged log is remembered, so that an empty one is not 
   CHECK(cluster.at(orders).leader == no_broker);
   CHECK(cluster.beat(2)->log_ends_wanted == std::vector<TopicIdPartition>{orders});
   for (const BrokerId id : {1, 3}) {
-    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {3, 900}}).has_value());
+    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {{3, 900}}}).has_value());
   }
   cluster.commit();
   CHECK(cluster.at(orders).leader == no_broker);  // the one that had everything has not said what it kept
-  REQUIRE(cluster.controller.report_log_end({2, cluster.epochs[2], orders, {4, 80}}).has_value());
+  REQUIRE(cluster.controller.report_log_end({2, cluster.epochs[2], orders, {{4, 80}}}).has_value());
   cluster.commit();
   CHECK(cluster.at(orders).leader == 2);
   CHECK(cluster.at(orders).recovering);
@@ -214,7 +214,7 @@ TEST_CASE("controller: when all replicas that had everything have lost their dis
   const std::map<BrokerId, LogEnd> ends{{1, {-1, 0}}, {2, {3, 30}}, {3, {3, 20}}};
   for (const auto& [id, end] : ends) {
     CHECK(cluster.at(orders).leader == no_broker);
-    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, end}).has_value());
+    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {end}}).has_value());
     cluster.commit();
   }
   CHECK(cluster.at(orders).leader == 2);
@@ -226,7 +226,7 @@ TEST_CASE("controller: log ends that were reported before an election are asked 
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3});
   std::uint64_t disks = 0;
   const auto report = [&](BrokerId id, LogEnd end) {
-    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, end}).has_value());
+    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {end}}).has_value());
     cluster.commit();
   };
   const auto lose_the_disk_of = [&](BrokerId id) {
@@ -256,7 +256,7 @@ TEST_CASE("controller: an unclean election that does not wait for all log ends t
   cluster.fall_silent(1);
   cluster.come_back(1, [](Registration& request) { request.directories = {Uuid::of(3, 1)}; });
   const auto report = [&](BrokerId id, LogEnd end) {
-    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, end}).has_value());
+    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {end}}).has_value());
   };
   BrokerId expected = 1;  // nothing is known of any
   SECTION("none") {}
@@ -282,7 +282,7 @@ TEST_CASE("controller: an unclean election while the eligible replica is down ta
   REQUIRE(cluster.at(orders).elr == Ids{1});
   for (const BrokerId id : {2, 3}) {
     CHECK(cluster.beat(id)->log_ends_wanted == std::vector<TopicIdPartition>{orders});
-    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {4, 10 * id}}).has_value());
+    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {{4, 10 * id}}}).has_value());
     CHECK(cluster.beat(id)->log_ends_wanted.empty());  // it is known, until the next leader is elected
   }
   cluster.commit();
@@ -299,7 +299,7 @@ TEST_CASE("controller: where the log of an earlier incarnation ended does not co
   for (const BrokerId id : {2, 1}) cluster.fall_silent(id);
   for (const BrokerId id : {2, 1}) cluster.come_back(id, damaged);
   const auto report = [&](BrokerId id, LogEnd end) {
-    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, end}).has_value());
+    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {end}}).has_value());
     cluster.commit();
   };
   report(1, {4, 80});
@@ -325,7 +325,7 @@ TEST_CASE("controller: one that was unregistered may come back with nothing: all
   for (const BrokerId id : {1, 2, 3}) {
     CHECK(cluster.at(orders).leader == no_broker);
     const LogEnd end = id == 1 ? LogEnd{} : LogEnd{3, 10 * id};
-    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, end}).has_value());
+    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {end}}).has_value());
     cluster.commit();
   }
   CHECK(cluster.at(orders).leader == 3);
@@ -336,7 +336,7 @@ TEST_CASE("controller: a replica that reported no log is waited for all the same
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3});
   REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());
   const auto report = [&](BrokerId id, LogEnd end) {
-    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, end}).has_value());
+    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {end}}).has_value());
     cluster.commit();
   };
   cluster.fall_silent(1);
@@ -416,7 +416,7 @@ TEST_CASE("controller: of those that are not only being added the longest log wi
   cluster.commit();
   cluster.fall_silent(1);
   for (const auto& [id, end] : std::map<BrokerId, std::int64_t>{{2, 10}, {3, 90}, {4, 95}}) {
-    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {4, end}}).has_value());
+    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {{4, end}}}).has_value());
   }
   REQUIRE(cluster.controller.alter_config(ConfigScope::topic, "orders", {{"unclean.leader.election.enable", "true"}}, false)
               .has_value());
@@ -432,7 +432,7 @@ TEST_CASE("controller: where the log of a replica ended is forgotten with the re
   cluster.commit();
   cluster.fall_silent(1);
   const auto report = [&](BrokerId id, std::int64_t end) {
-    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {4, end}}).has_value());
+    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {{4, end}}}).has_value());
   };
   report(2, 500);
   report(3, 400);
@@ -591,3 +591,17 @@ TEST_CASE("controller: the preferred leader gets its partitions back") {
 
 }  // namespace
 }  // namespace faultline::controller::testing
+
+TEST_CASE("controller: a replica with a torn log leaves the ELR, unless it is the only replica") {
+  Cluster cluster = three_brokers();
+  const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3}, two_in_sync);
+  const TopicIdPartition alone = cluster.topic("alone", {1});
+  for (const BrokerId id : {3, 2, 1}) cluster.fall_silent(id);
+  cluster.come_back(1, [&](Registration& request) { request.torn = {orders, alone}; });
+  CHECK(cluster.at(orders).leader == no_broker);
+  CHECK(cluster.at(alone).leader == 1);
+  CHECK_FALSE(cluster.at(alone).recovering);
+  cluster.come_back(2);
+  CHECK(cluster.at(orders).leader == 2);
+  CHECK_FALSE(cluster.at(orders).recovering);
+}

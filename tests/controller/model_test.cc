@@ -212,7 +212,7 @@ class Model {
         const Ghost& ghost = ghosts_[name == ghosts_[0].name ? 0 : 1];
         const auto log = ghost.logs.find(id);
         const auto end = log == ghost.logs.end() ? 0 : static_cast<std::int64_t>(log->second.size());
-        (void)cluster_.controller.report_log_end({id, cluster_.epochs[id], name, {0, end}});
+        (void)cluster_.controller.report_log_end({id, cluster_.epochs[id], name, {{0, end}}});
         take();
       }
     }

@@ -197,6 +197,7 @@ class Cluster(unittest.TestCase):
     def test_one_broken_node_does_not_keep_the_others_from_serving_again(self):
         self.run_command("up", "--brokers", "3")
         self.run_command("down")
+        os.remove(os.path.join(self.folder, "node-1", "data", "meta.copy"))
         with open(os.path.join(self.folder, "node-1", "data", "meta.properties"), "w") as file:
             file.write("version=7\n")
         self.assertIn("node 1 has ended", self.run_command("up", status=FAILED))
@@ -222,6 +223,7 @@ class Cluster(unittest.TestCase):
     def test_a_node_that_ends_at_its_start_is_reported_with_what_it_printed_last(self):
         self.up()
         self.run_command("down")
+        os.remove(os.path.join(self.folder, "node-1", "data", "meta.copy"))
         with open(os.path.join(self.folder, "node-1", "data", "meta.properties"), "w") as file:
             file.write("version=7\n")
         said = self.run_command("up", status=FAILED)

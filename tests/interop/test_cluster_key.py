@@ -48,6 +48,7 @@ class ClusterKey(unittest.TestCase):
             for node in NODES:  # as it was formatted before clusters had keys
                 data = folder_of(cluster, node) / "data"
                 (data / "cluster.key").unlink()
+                (data / "meta.copy").unlink()
                 meta = data / "meta.properties"
                 meta.write_text(meta.read_text().replace("needs.cluster.key=true\n", ""))
             address = cluster.run("up").strip()

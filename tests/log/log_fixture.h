@@ -81,6 +81,7 @@ struct LogFixture {
   HandWorld world{stacks};
   LogConfig config;
   RecoveryReport report;
+  std::optional<DurableExtent> known;  // what open() is told
   LogContext context{disk, clock, world, trace, buggify};
   std::unique_ptr<PartitionLog> log;
 
@@ -109,7 +110,7 @@ struct LogFixture {
   Result<> open(LogOpen mode = LogOpen::create) {
     Result<> outcome;
     in_fiber([&] {
-      auto opened = PartitionLog::open(context, "t-0", mode, config, report);
+      auto opened = PartitionLog::open(context, "t-0", mode, config, report, known);
       if (opened.has_value()) {
         log = std::move(*opened);
       } else {

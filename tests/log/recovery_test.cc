@@ -119,13 +119,13 @@ TEST_CASE_METHOD(LogFixture, "recovery: a torn tail is cut at the last whole bat
   REQUIRE(whole.size() == 3 * 81);
   for (std::size_t length = 0; length <= whole.size(); ++length) {
     bytes.assign(whole.begin(), whole.begin() + static_cast<std::ptrdiff_t>(length));
-    if (length % 2 == 0) bytes.resize(whole.size() + 50);  // lost pages read as zeros
+    const bool has_zeros = length % 2 == 0 && length % 81 != 80;  // one zero is the usual end of a whole batch
+    if (has_zeros) bytes.resize(whole.size() + 50);               // lost pages read as zeros
     REQUIRE(open(LogOpen::existing).has_value());
     // The checkpoint that a repair writes says that what is left is durable: from here on it may not get shorter.
     CHECK(log->log_end() == static_cast<std::int64_t>(length / 81));
     CHECK(bytes.size() == length / 81 * 81);
-    CHECK((report.verdict == Verdict::torn_tail) == (length % 81 != 0 || length % 2 == 0));
-    CHECK_FALSE(report.valid_after_cut);
+    CHECK((report.verdict == Verdict::torn_tail) == (length % 81 != 0 || has_zeros));
     REQUIRE(append_stable(make_batch(1, 20, today)).has_value());
     CHECK(offsets_from(0).size() == length / 81 + 1);
     crash();
@@ -136,29 +136,61 @@ TEST_CASE_METHOD(LogFixture, "recovery: a torn tail is cut at the last whole bat
   }
 }
 
-TEST_CASE_METHOD(LogFixture, "recovery: a bad batch with good ones behind it is told apart from a torn end") {
+TEST_CASE_METHOD(LogFixture, "recovery: a batch that was written whole and has a wrong checksum is damaged, also the last one") {
   REQUIRE(open().has_value());
   for (int i = 0; i < 3; ++i) REQUIRE(append_stable(make_batch()).has_value());
   crash();
-  disk.bytes_of(first_segment)[81 + 70] ^= 1;
+  disk.bytes_of(first_segment)[GENERATE(as<std::size_t>(), 1, 2) * 81 + 70] ^= 1;
+  const std::vector<std::uint8_t> damaged = disk.bytes_of(first_segment);
+  CHECK(open(LogOpen::existing).error() == Errc::corrupt);
+  CHECK(disk.bytes_of(first_segment) == damaged);
+}
+
+TEST_CASE_METHOD(LogFixture, "recovery: an end that looks torn is damage if the log is known to have had it") {
+  REQUIRE(open().has_value());
+  for (int i = 0; i < 3; ++i) REQUIRE(append_stable(make_batch()).has_value());
+  crash();
+  std::vector<std::uint8_t>& bytes = disk.bytes_of(first_segment);
+  SECTION("zeros") { std::fill(bytes.begin() + 2 * 81, bytes.end(), 0); }
+  SECTION("a length that reaches beyond the file") { bytes[2 * 81 + 9] ^= 1; }
+  SECTION("a file that ends before the batch") { bytes.resize(std::size_t{2} * 81); }
+  known = DurableExtent{.end = 3};
+  CHECK(open(LogOpen::existing).error() == Errc::corrupt);
+  known = DurableExtent{.end = 2};
   REQUIRE(open(LogOpen::existing).has_value());
-  CHECK(report.verdict == Verdict::torn_tail);
-  CHECK(report.valid_after_cut);
-  CHECK(log->log_end() == 1);
+  CHECK(log->log_end() == 2);
+}
+
+TEST_CASE_METHOD(LogFixture, "recovery: a damaged checkpoint is made again from the extent, and the log counts as damaged") {
+  REQUIRE(open().has_value());
+  for (int i = 0; i < 3; ++i) REQUIRE(append_stable(make_batch()).has_value());
+  crash();
+  disk.bytes_of("t-0/log-checkpoint")[30] ^= 1;
+  known = DurableExtent{.log_start = 1, .end = 3};
+  REQUIRE(open(LogOpen::existing).has_value());
+  CHECK(report.damaged);
+  known.reset();
+  REQUIRE(reopen_after_power_loss().has_value());
+  CHECK(offsets_from(log->log_start()) == std::vector<std::int64_t>{1, 2});
 }
 
 TEST_CASE_METHOD(LogFixture,
-                 "recovery: that a log is damaged is on the disk before the repair, of which nothing can be seen afterwards") {
+                 "recovery: that an end was torn is on the disk before the cut, of which nothing can be seen afterwards") {
   REQUIRE(open().has_value());
   for (int i = 0; i < 3; ++i) REQUIRE(append_stable(make_batch()).has_value());
   crash();
-  disk.bytes_of(first_segment)[81 + 70] ^= 1;
+  disk.bytes_of(first_segment).resize(200);
   disk.settle();
   disk.fail_next(DiskCall::sync_dir, Errc::io_error);
   REQUIRE(open(LogOpen::existing).has_error());
   disk.lose_power();
   REQUIRE(open(LogOpen::existing).has_value());
-  CHECK(report.damaged);
+  CHECK(report.torn);
+  REQUIRE(reopen_after_power_loss().has_value());
+  CHECK(report.torn);
+  in_fiber([&] { REQUIRE(log->forget_damage().has_value()); });
+  REQUIRE(reopen_after_power_loss().has_value());
+  CHECK_FALSE(report.torn);
 }
 
 TEST_CASE_METHOD(LogFixture, "recovery: damage below the recovery point refuses the log instead of cutting it") {

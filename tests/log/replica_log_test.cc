@@ -283,21 +283,6 @@ TEST_CASE_METHOD(ReplicaLogFixture, "log: that it is damaged is noted so that a 
   CHECK(report.damaged);
 }
 
-TEST_CASE_METHOD(ReplicaLogFixture, "log: a torn end is no damage, a bad batch in front of a good one is") {
-  const bool behind = GENERATE(false, true);
-  REQUIRE(open().has_value());
-  for (std::int64_t i = 0; i < 3; ++i) REQUIRE(follow(led(i)).has_value());
-  crash();
-  for (const std::string& path : disk.paths()) {
-    if (path.ends_with(".log")) disk.bytes_of(path)[behind ? 100 : disk.bytes_of(path).size() - 1] ^= 1;
-  }
-  REQUIRE(open(LogOpen::existing).has_value());
-  CHECK(report.damaged == behind);
-  crash();
-  REQUIRE(open(LogOpen::existing).has_value());
-  CHECK(report.damaged == behind);
-}
-
 TEST_CASE_METHOD(ReplicaLogFixture,
                  "log: what others were given is not taken back when the disk is full, the log fails instead") {
   const bool shared = GENERATE(false, true);

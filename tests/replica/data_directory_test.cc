@@ -36,6 +36,9 @@ TEST_CASE("data directory: what was not finished is cleared away, a log that doe
     REQUIRE(env.disk.remove("orders-0/log-checkpoint", no_deadline).has_value());
     REQUIRE(directory->partitions().find_logs()->size() == 1);
     REQUIRE(env.disk.remove("orders-0/partition.metadata", no_deadline).has_value());
+    CHECK(directory->partitions().find_logs()->front().topic_id == Uuid::of(1, 1));  // restored from its second copy
+    for (const std::string& copy : {std::string(), "." + to_string(Uuid::of(1, 1))})
+      REQUIRE(env.disk.remove("orders-0/partition.metadata" + copy, no_deadline).has_value());
     CHECK(directory->partitions().find_logs().error() == Errc::corrupt);
     CHECK(env.disk.list("orders-0", no_deadline).has_value());
   });

@@ -17,6 +17,12 @@ bool leads(ReplicaCluster& cluster, BrokerId id, const TopicIdPartition& name) {
   return cluster.has(id, name) && cluster.partition(id, name)->leads();
 }
 
+/// Damages the checkpoint of orders-0, and the extent that could stand in for it. Requires: the broker is down.
+void lose_checkpoint(ReplicaCluster& cluster, BrokerId id) {
+  REQUIRE(cluster.world().rot(cluster.node(id), "orders-0/log-checkpoint"));
+  for (int i = 0; i < 20; ++i) cluster.world().rot(cluster.node(id), extents_file);
+}
+
 }  // namespace
 
 TEST_CASE("failover: what only the old leader had is cut off, what was acknowledged by all stays") {
@@ -120,7 +126,7 @@ TEST_CASE("failover: a log that is refused is kept, and dropped once another rep
   const TopicIdPartition name = cluster.topic("orders", {1, 2});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
   cluster.stop_in_order(1);
-  REQUIRE(cluster.world().rot(cluster.node(1), "orders-0/log-checkpoint"));
+  lose_checkpoint(cluster, 1);
   cluster.cut_from_controller(1);
   cluster.start(1);
   REQUIRE(cluster.run_until([&] { return cluster.up(1); }));
@@ -140,7 +146,7 @@ TEST_CASE("failover: a log that is refused is kept while the leader that the met
   cluster.start(1);
   REQUIRE(cluster.run_until([&] { return cluster.settled(name); }));
   for (const BrokerId id : {1, 2}) cluster.world().crash(cluster.node(id));
-  REQUIRE(cluster.world().rot(cluster.node(1), "orders-0/log-checkpoint"));
+  lose_checkpoint(cluster, 1);
   cluster.start(1);
   REQUIRE(cluster.run_until([&] { return cluster.image().active(1); }));
   REQUIRE(cluster.at(name).leader == 2);  // it has a session still
@@ -174,12 +180,12 @@ TEST_CASE("failover: the only replica of a partition stays offline if its log is
   const TopicIdPartition name = cluster.topic("orders", {1});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
   cluster.stop_in_order(1);
-  REQUIRE(cluster.world().rot(cluster.node(1), "orders-0/log-checkpoint"));
+  lose_checkpoint(cluster, 1);
   cluster.start(1);
   REQUIRE(cluster.run_until([&] { return cluster.image().active(1); }));
   cluster.run_for(5s);
   CHECK(cluster.replicas(1).partition("orders", 0).error().code == ErrorCode::kafka_storage_error);
-  CHECK_FALSE(cluster.replicas(1).log_end(name).has_value());
+  CHECK(cluster.replicas(1).log_state(name)->end == controller::no_log);
 }
 
 TEST_CASE("failover: a disk that fails takes its broker out, and nothing that was acknowledged with it") {
@@ -190,7 +196,7 @@ TEST_CASE("failover: a disk that fails takes its broker out, and nothing that wa
   CHECK(cluster.produce_now(1, name, "b") != ErrorCode::none);
   REQUIRE(cluster.run_until([&] { return cluster.replicas(1).disk_failure().has_value(); }));
   CHECK(cluster.replicas(1).disk_failure()->injected);
-  CHECK_FALSE(cluster.replicas(1).log_end(name).has_value());  // what the disk holds is unknown
+  CHECK_FALSE(cluster.replicas(1).log_state(name).has_value());  // what the disk holds is unknown
   wait_until_fenced(cluster, 1);
   const BrokerId leader = cluster.at(name).leader;
   REQUIRE(cluster.run_until([&] { return leads(cluster, leader, name); }));

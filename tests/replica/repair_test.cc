@@ -90,6 +90,40 @@ TEST_CASE("repair: a follower gets from its leader what has rotted there") {
   CHECK(cluster.log_of(3, name) == Values{"a", "b", "c", "d"});
 }
 
+TEST_CASE("repair: a leader that cannot read a record which is not committed gives it up, and the followers catch up") {
+  RottenCluster cluster;
+  const TopicIdPartition name = cluster.filled_topic({1, 2, 3});
+  cluster.set_config("orders", "min.insync.replicas", "2");
+  cluster.run_for(100ms);
+  cluster.forget_tail(1, name);
+  for (const BrokerId id : {2, 3}) cluster.world().crash(cluster.node(id));
+  REQUIRE(cluster.run_until([&] { return cluster.at(name).isr.size() == 1; }));
+  REQUIRE(cluster.produce_now(1, name, "d", 1) == ErrorCode::none);
+  cluster.rot(1, name, 3);
+  const bool eligible_one_has_lost_its_disk = GENERATE(false, true);
+  if (eligible_one_has_lost_its_disk) cluster.wipe(cluster.at(name).elr.front());
+  for (const BrokerId id : {2, 3}) cluster.start(id);
+  REQUIRE(cluster.run_until([&] { return cluster.up(2) && cluster.up(3) && cluster.settled(name); }));
+  CHECK(cluster.log_of(1, name) == Values{"a", "b", "c"});
+}
+
+TEST_CASE("repair: the last replica in sync gets a damaged batch from one that fell behind, and keeps what only it has") {
+  RottenCluster cluster;
+  const TopicIdPartition name = cluster.filled_topic({1, 2});
+  cluster.world().crash(cluster.node(2));
+  REQUIRE(cluster.produce_now(1, name, "d") == ErrorCode::none);
+  const std::int64_t damaged = GENERATE(1, 3);
+  cluster.rot(1, name, damaged);
+  cluster.power_loss(1, 10ms);
+  cluster.run_for(5s);
+  CHECK(cluster.at(name).leader == replication::no_broker);
+  cluster.start(2);
+  cluster.run_for(10s);
+  if (damaged == 1) CHECK(cluster.log_of(2, name) == Values{"a", "b", "c", "d"});
+  // A committed record of which no copy is left: an operator decides.
+  if (damaged == 3) CHECK(cluster.at(name).leader == replication::no_broker);
+}
+
 TEST_CASE("repair: two replicas that are damaged in different places repair each other") {
   RottenCluster cluster;
   const TopicIdPartition name = cluster.filled_topic({1, 2});

@@ -182,18 +182,30 @@ void ReplicaCluster::register_and_heartbeat(BrokerId id, Env& env, Replicas& rep
   controller::Registration request;
   request.broker_id = id;
   request.cluster_id = options_.controller.cluster_id;
-  request.incarnation = Uuid::of(static_cast<std::uint64_t>(id), ++member.incarnation);
   request.endpoints = {{"PLAINTEXT", "broker-" + std::to_string(id), 9092}};
   if (const auto rack = options_.racks.find(id); rack != options_.racks.end()) request.rack = rack->second;
   request.directories = {Uuid::of(2, member.directory)};
   request.previous_epoch = std::exchange(member.previous_epoch, metadata::no_broker_epoch);
-  request.damaged = replicas.damaged();
+  const auto begin_incarnation = [&] {
+    request.incarnation = Uuid::of(static_cast<std::uint64_t>(id), ++member.incarnation);
+    const Replicas::Losses& losses = replicas.begin_registration();
+    request.damaged = losses.damaged;
+    request.torn = losses.torn;
+  };
+  begin_incarnation();
+  bool registered = false;
   request.features = metadata::supported_features();
   std::vector<TopicIdPartition> wanted;
   do {
-    if (!member.cut_off && member.epoch == metadata::no_broker_epoch) {
+    if (registered && replicas.must_register()) {
+      registered = false;
+      request.previous_epoch = member.epoch;
+      begin_incarnation();
+    }
+    if (!member.cut_off && !registered) {
       const Outcome<metadata::BrokerEpoch> epoch = controller_.register_broker(world_.now(), request);
       if (epoch) {
+        registered = true;
         member.epoch = *epoch;
         commit();
         replicas.learn(member.image, member.epoch);
@@ -206,7 +218,7 @@ void ReplicaCluster::register_and_heartbeat(BrokerId id, Env& env, Replicas& rep
         wanted = answer->log_ends_wanted;
       }
       for (const TopicIdPartition& name : wanted) {
-        if (const auto end = replicas.log_end(name)) {
+        if (const auto end = replicas.log_state(name)) {
           static_cast<void>(controller_.report_log_end({id, member.epoch, name, *end}));
         }
       }
@@ -323,9 +335,10 @@ FetchResponse ReplicaCluster::serve_fetch(BrokerId id, Env& env, const FetchRequ
         if (request.replica_state.replica_id == replication::no_broker) {
           ++repair_reads;
           const auto max_bytes = static_cast<std::size_t>(wanted.partition_max_bytes);
-          const Outcome<> epoch = (*found)->check_leader_epoch(wanted.current_leader_epoch, ReadFrom::any_replica);
+          const ReadFrom from = request.isolation_level == 0 ? ReadFrom::any_log : ReadFrom::any_replica;
+          const Outcome<> epoch = (*found)->check_leader_epoch(wanted.current_leader_epoch, from);
           Outcome<PartitionRead> read =
-              epoch ? (*found)->read(wanted.fetch_offset, max_bytes, true, ReadFrom::any_replica, OnDamage::refuse,
+              epoch ? (*found)->read(wanted.fetch_offset, max_bytes, true, from, OnDamage::refuse,
                                      request.isolation_level == 0 ? Reader::consumer : Reader::committed_consumer)
                     : Outcome<PartitionRead>(epoch.error());
           if (read) answer.aborted_transactions = read->aborted;

@@ -177,10 +177,10 @@ TEST_CASE("topics: a log of which everything was deleted still says in which epo
   const TopicIdPartition name = cluster.topic("orders", {1});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
   const controller::LogEnd end{cluster.partition(1, name)->leader_epoch(), 1};
-  CHECK(cluster.replicas(1).log_end(name) == end);
+  CHECK(cluster.replicas(1).log_state(name)->end == end);
   cluster.on(1, [&] { static_cast<void>(cluster.partition(1, name)->delete_records_before(1)); });
   REQUIRE(cluster.run_until([&] { return cluster.partition(1, name)->log_start_offset() == 1; }));
-  CHECK(cluster.replicas(1).log_end(name) == end);
+  CHECK(cluster.replicas(1).log_state(name)->end == end);
 }
 
 TEST_CASE("topics: many partitions are made side by side, and cost little while nothing happens") {

@@ -148,8 +148,11 @@ Result<FetchAnswer> handle_consumer_fetch(HandlerContext context, const FetchReq
   FetchAnswer answer;
   std::vector<FetchTarget> targets = find_targets(context, request, version, answer.response);
   const Time deadline = poll_deadline(context, request);
-  const ReadFrom from = version >= racks_since ? ReadFrom::any_replica : ReadFrom::leader;
   const Reader reader = consumer_with(request.isolation_level);
+  const bool repairs = fetcher_of(request, version).repairs();
+  const ReadFrom from = repairs && reader == Reader::consumer ? ReadFrom::any_log
+                        : version >= racks_since              ? ReadFrom::any_replica
+                                                              : ReadFrom::leader;
   refuse_unreadable(targets, from);
   if (version < zstd_readers_since) refuse_zstd_topics(targets);
   const bool diverged = answer_diverged(targets);
@@ -165,7 +168,6 @@ Result<FetchAnswer> handle_consumer_fetch(HandlerContext context, const FetchReq
   }
   // A consumer's fetch holds its memory while the batches that it asks for are repaired. The fetches of that repair are a
   // member's, and so do not wait for that memory.
-  const bool repairs = fetcher_of(request, version).repairs();
   most = std::min(most, share_of(context.caller.memory.records.pool()));
   const std::size_t charged = answer_bytes_max(targets, most);
   most = std::min(most, charged);

@@ -1,0 +1,32 @@
+// ZeroFillingFile: a file for reading only, in which the pages that the disk cannot read are zeros. Checksums then show which
+// batches these pages belong to.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "runtime/disk.h"
+
+namespace faultline {
+
+class ZeroFillingFile final : public File {
+ public:
+  /// A file that is not there is empty. Suspends. Errors: as Disk::open.
+  static Result<std::unique_ptr<ZeroFillingFile>> open(Disk& disk, const std::string& path, Time deadline);
+
+  Result<Slice> read_at(std::uint64_t offset, std::size_t count, Time deadline) override;
+  Result<> write_at(std::uint64_t, std::span<const Slice>, Time) override { return Error(Errc::read_only); }
+  Result<> sync(Time) override { return Error(Errc::read_only); }
+  Result<> truncate(std::uint64_t, Time) override { return Error(Errc::read_only); }
+  Result<std::uint64_t> size() override { return bytes_; }
+
+  /// Whether a read has returned such zeros.
+  bool has_filled() const { return has_filled_; }
+
+ private:
+  std::unique_ptr<File> file_;
+  std::uint64_t bytes_ = 0;
+  bool has_filled_ = false;
+};
+
+}  // namespace faultline

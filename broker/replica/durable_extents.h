@@ -1,0 +1,70 @@
+// DurableExtents: one file that says how far each log of this broker is durable.
+//
+// A log cannot show by itself that its end, its last segment or its whole directory is missing: what is left looks like a shorter
+// log. So this record is kept apart from the logs, as the persist records of protocol-aware recovery are (Alagappan et al., FAST
+// 2018, section 3.3.3). No acknowledgement waits for it. The file is written within 10 ms of a log's sync, which is what counts after
+// `kill -9`, and synced within a second, which is what counts after a power loss.
+//
+// An entry may be older than its log, but must never claim more. So it is withdrawn, durably, before the log is cut. A damaged
+// entry is ignored. Format: docs/formats/partition.md.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string_view>
+#include <vector>
+
+#include "base/topic_partition.h"
+#include "broker/log/log_files.h"
+#include "runtime/env.h"
+#include "runtime/sync.h"
+
+namespace faultline {
+
+inline constexpr std::string_view extents_file = "durable-extents";
+
+class DurableExtents {
+ public:
+  DurableExtents(Env& env, Duration disk_timeout) : env_(env), disk_timeout_(disk_timeout), tasks_(env.tasks) {}
+
+  /// Reads the file, if there is one. Call it first. Suspends. Errors: as the disk.
+  Result<> load();
+
+  std::optional<DurableExtent> of(const TopicIdPartition& log) const;
+  std::vector<TopicIdPartition> logs() const;
+
+  /// The log has this extent on its disk. Does not suspend: the file is written in the background.
+  void note(const TopicIdPartition& log, const DurableExtent& extent);
+  /// Removes the log's entry, durably. Suspends. Errors: as the disk; the entry may still be in the file then.
+  Result<> withdraw(const TopicIdPartition& log);
+
+ private:
+  struct Entry {
+    TopicIdPartition log;
+    DurableExtent extent;
+  };
+
+  void write_in_background();
+  Result<> write_changed();
+  Result<> write_slots(std::size_t first, std::size_t end);
+  Time deadline() const { return after(env_.clock.now(), disk_timeout_); }
+
+  // Constant after construction.
+  Env& env_;
+  const Duration disk_timeout_;
+  // Volatile.
+  std::vector<std::optional<Entry>> slots_;  // as in the file
+  std::map<TopicIdPartition, std::size_t> slot_of_;
+  std::set<std::size_t> free_slots_;
+  std::set<std::size_t> changed_slots_;  // since they were written
+  std::unique_ptr<File> file_;
+  bool writer_runs_ = false;
+  Event news_;
+  Mutex writing_;
+  TaskGroup tasks_;  // last: its fiber uses all of the above
+};
+
+}  // namespace faultline

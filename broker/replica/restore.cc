@@ -1,0 +1,158 @@
+// Restoring a log that is closed because it is damaged. The controller knows of the damage by now, so the replica is in no in-sync
+// set, and is not eligible. The ways, from the one that gives up least:
+//
+//   open again   the disk has only failed for a moment
+//   mend         other replicas have the damaged batches. They need no leader for it, and may lack the records behind
+//   cut          another replica leads and has all that is committed, or the damaged batches were never committed
+//   drop         another replica leads, and the log cannot be cut
+//   wait         for another replica to come back, or for an operator (salvage.h)
+#include <algorithm>
+#include <utility>
+
+#include "base/reachable.h"
+#include "broker/replica/peer_read.h"
+#include "broker/replica/replicas.h"
+#include "broker/replica/salvage.h"
+
+namespace faultline {
+namespace {
+
+constexpr TracePoint log_closed{"replicas.log_closed", TraceLevel::warning};
+constexpr TracePoint log_mended{"replicas.log_mended", TraceLevel::warning};
+constexpr TracePoint log_cut{"replicas.log_cut", TraceLevel::warning};
+constexpr TracePoint log_dropped{"replicas.log_dropped", TraceLevel::warning};
+constexpr TracePoint log_waits{"replicas.log_waits", TraceLevel::error};
+
+constexpr Duration restore_pause = 1s;
+// An attempt reads a whole segment. While a log waits, that takes at most a tenth of the time.
+constexpr int pause_per_survey = 10;
+// Nothing is given up for a read that has failed at fewer attempts. From then on the operator is told.
+constexpr int patient_attempts = 3;
+
+}  // namespace
+
+/// `offset`: where the damage is; -1: none of the log is to be kept. Does not suspend.
+void Replicas::close_damaged(Partition& partition, std::int64_t offset) {
+  const auto found = slots_.find(partition.id());
+  if (found == slots_.end() || found->second.partition.get() != &partition) return;
+  Slot& slot = found->second;
+  const PartitionLog& log = partition.log();
+  Damage damage{.offset = offset < 0 ? std::nullopt : std::optional(offset),
+                .former_end = {log.epochs().last_written(log.log_start(), log.written_end()).value_or(-1), log.written_end()}};
+  if (partition.leads() && partition.leading()->latest_offset_known()) damage.committed_end = partition.high_watermark();
+  env_.trace.emit(log_closed, {{"partition", partition.name()}, {"offset", offset}});
+  partition.end_role();
+  slot.leaving = std::exchange(slot.partition, nullptr);
+  slot.bad_log = true;
+  slot.damage = damage;
+  ++slot.version;
+  if (!slot.job_runs) start_job(found->first, slot);
+  news_.set();
+  if (offset < 0) return;  // a salvaged log was reported with the registration
+  slot.report = Report::due;
+  must_register_ = true;
+  if (failure_listener_) failure_listener_();
+}
+
+/// Requires: the targets are those of metadata that have this broker's registration.
+void Replicas::note_reports_done() {
+  if (self_epoch_ == epoch_before_report_) return;
+  epoch_before_report_ = self_epoch_;
+  for (auto& [id, slot] : slots_) {
+    if (slot.report != Report::sent) continue;
+    slot.report = Report::done;
+    ++slot.version;
+  }
+  slots_changed_.notify_all();
+}
+
+/// One attempt, and the pause after it if the log is still closed.
+Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target& target) {
+  if (slot.report != Report::done || !is_registered()) return wait_for_other_target(slot, restore_pause);
+  const Damage damage = *slot.damage;
+  ++slot.damage->attempts;
+  // Returns: whether the log is open, or refused for another segment.
+  const auto reopen = [&](std::int64_t segment) -> Result<bool> {
+    TRY(open_one(id, slot));
+    return !slot.damage || (!slot.damage->may_pass && slot.damage->offset != segment);
+  };
+  if (damage.may_pass && TRY(reopen(*damage.offset))) return {};
+  const bool may_give_up = !damage.may_pass || damage.attempts >= patient_attempts;
+
+  Duration pause = restore_pause;
+  if (damage.offset) {
+    const Time began = env_.clock.now();
+    const DamagedLog log = TRY(directory_.open_damaged({slot.name, id.topic_id}));
+    const SegmentSurvey survey = TRY(log.survey(*damage.offset));
+    const bool compacted = target.config.compacts() || log.files().compaction.reach != 0;
+    pause = std::max(pause, pause_per_survey * (env_.clock.now() - began));
+    const Result<> mended = mend(id, log, survey, compacted);
+    if (!mended && mended.error() != Errc::not_found) return mended;
+    if (mended && TRY(reopen(survey.file.base_offset))) return {};
+
+    const bool can_cut = !mended && may_give_up && log.can_cut(survey);
+    if (can_cut && (survey.gaps.front().begin >= damage.committed_end || other_leads(id, slot, target))) {
+      reachable(Mark::damaged_log_cut);
+      env_.trace.emit(log_cut, {{"partition", to_string(slot.name)}, {"offset", survey.gaps.front().begin}});
+      TRY(directory_.extents().withdraw(id));
+      TRY(log.cut(survey));
+      if (TRY(reopen(survey.file.base_offset))) return {};
+    }
+  }
+  // A segment that was mended is no reason to drop the log, if it is another one that cannot be read now.
+  const bool is_other_damage = slot.damage->may_pass && (!damage.may_pass || slot.damage->offset != damage.offset);
+  if (is_other_damage) slot.damage->attempts = 0;
+  if (may_give_up && !is_other_damage && other_leads(id, slot, target)) return drop_damaged(id, slot);
+  if (damage.attempts == patient_attempts) {
+    env_.trace.emit(log_waits, {{"partition", to_string(target.name)},
+                                {"why", "the log is damaged, and no other replica has what it lacks"},
+                                {"remedy", salvage_remedy}});
+  }
+  return wait_for_other_target(slot, pause);
+}
+
+/// Errors: not_found (no other replica has given the batches of a gap); as the disk.
+Result<> Replicas::mend(const TopicIdPartition& id, const DamagedLog& log, const SegmentSurvey& survey, bool compacted) {
+  if (survey.is_whole()) return {};
+  const DamagedLog::Source copy = [&](const LogGap& gap, std::int64_t offset) -> Result<Slice> {
+    const PeerRead wanted{.partition = id, .self_epoch = self_epoch_, .offset = offset, .bytes_max = config_.partition_bytes_max};
+    for (const BrokerId other : others_with(id)) {
+      const Result<PeerAnswer> answer = read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.fetch_timeout / 2));
+      if (!answer && answer.error() == Errc::cancelled) return answer.error();
+      if (!answer) continue;
+      if (Result<Slice> batches = log.originals(gap, offset, answer->records.joined())) return batches;
+    }
+    return Error(Errc::not_found, "no other replica has offset " + std::to_string(offset));
+  };
+  // A segment is not copied in vain.
+  for (const LogGap& gap : survey.gaps) {
+    if (gap.end > log.files().checkpoint.log_start) TRY(copy(gap, std::max(gap.begin, log.files().checkpoint.log_start)));
+  }
+  TRY(log.rewrite(survey, copy, compacted));
+  reachable(Mark::damaged_log_mended);
+  env_.trace.emit(log_mended,
+                  {{"partition", to_string(slots_.at(id).name)}, {"segment", survey.file.text()}, {"gaps", survey.gaps.size()}});
+  return {};
+}
+
+// Until its session ends, the metadata name a leader that may be dead, and its disk lost. Then this log could be the only copy.
+bool Replicas::other_leads(const TopicIdPartition& id, const Slot& slot, const Target& target) {
+  if (target.state.leader == replication::no_broker || target.state.leader == config_.broker_id) return false;
+  const Result<> confirmed =
+      confirm_leader(peers_, id, target.state, self_epoch_, after(env_.clock.now(), config_.fetch_timeout));
+  return confirmed && slot.target == target;
+}
+
+Result<> Replicas::drop_damaged(const TopicIdPartition& id, Slot& slot) {
+  env_.trace.emit(log_dropped, {{"partition", to_string(slot.target->name)}, {"leader", slot.target->state.leader}});
+  return remove(id, slot);
+}
+
+// The controller has chosen a leader, and has known what this log may lack.
+void Replicas::forget_notes(Slot& slot) {
+  if (slot.partition == nullptr || !(slot.damaged || slot.torn || slot.salvaged)) return;
+  slot.damaged = slot.torn = slot.salvaged = false;
+  jobs_.spawn("replicas.damage", [partition = slot.partition] { static_cast<void>(partition->log().forget_damage()); });
+}
+
+}  // namespace faultline

@@ -1,0 +1,113 @@
+// A log that recovery has refused: its gaps are found, and filled with another replica's batches or with empty ones.
+#include "broker/log/damaged_log.h"
+
+#include <catch2/catch.hpp>
+
+#include "log_fixture.h"
+
+using namespace faultline;
+using namespace faultline::testing;
+
+namespace {
+
+/// Nine batches of two records in three segments; leader epoch 2 begins at offset 8.
+struct RefusedLog : LogFixture {
+  static constexpr std::size_t batch_bytes = 81;
+  const std::string second_segment = "t-0/00000000000000000006.log";
+  std::vector<Slice> batches;
+
+  RefusedLog() {
+    config.segment_bytes = 3 * batch_bytes;
+    REQUIRE(lead(1).has_value());
+    for (std::uint8_t i = 0; i < 9; ++i) {
+      batches.push_back(make_batch(2, 20, 1000, static_cast<std::uint8_t>(i + 1)));
+      REQUIRE(append_stable(batches.back(), i < 4 ? 1 : 2).has_value());
+    }
+    crash();
+    known = DurableExtent{.end = 18, .leader_epoch = 2};
+  }
+
+  /// Calls `work` with the survey of the segment for which the log is refused.
+  void with_survey(const std::function<void(const DamagedLog&, const SegmentSurvey&)>& work) {
+    REQUIRE(open(LogOpen::existing).error() == Errc::corrupt);
+    in_fiber([&] {
+      const DamagedLog damaged = DamagedLog::open(disk, {clock, 1s}, "t-0", known).value();
+      work(damaged, damaged.survey(report.damaged_segment).value());
+    });
+  }
+
+  Result<> mend(const DamagedLog& damaged, const SegmentSurvey& survey) const {
+    const auto copy = [&](const LogGap& gap, std::int64_t offset) {
+      return damaged.originals(gap, offset, concatenate(std::span(batches).subspan(static_cast<std::size_t>(offset / 2))));
+    };
+    return damaged.rewrite(survey, copy, false);
+  }
+
+  std::vector<std::uint8_t> all_bytes() {
+    std::vector<std::uint8_t> bytes;
+    for (const std::string& path : disk.paths()) {
+      if (path.ends_with(".log")) bytes.insert(bytes.end(), disk.bytes_of(path).begin(), disk.bytes_of(path).end());
+    }
+    return bytes;
+  }
+};
+
+}  // namespace
+
+TEST_CASE_METHOD(RefusedLog, "damaged log: whichever byte has rotted, another replica's batches make the files what they were") {
+  const std::vector<std::uint8_t> good = all_bytes();
+  const std::size_t byte = GENERATE(range<std::size_t>(0, 9 * batch_bytes, 7));
+  disk.bytes_of("t-0/" + segment_file_name(static_cast<std::int64_t>(byte / (3 * batch_bytes) * 6)))[byte % (3 * batch_bytes)] ^=
+      16;
+  with_survey([&](const DamagedLog& damaged, const SegmentSurvey& survey) {
+    REQUIRE(survey.gaps.size() == 1);
+    CHECK(survey.gaps[0].begin == static_cast<std::int64_t>(byte / batch_bytes * 2));
+    CHECK(survey.gaps[0].end == survey.gaps[0].begin + 2);
+    CHECK(damaged.former_extent().value() == *known);
+    REQUIRE(mend(damaged, survey).has_value());
+  });
+  CHECK(all_bytes() == good);
+  CHECK(reopen_after_power_loss().has_value());
+}
+
+TEST_CASE_METHOD(RefusedLog, "damaged log: a segment that is short or gone is copied") {
+  const std::vector<std::uint8_t> good = all_bytes();
+  const std::string path = "t-0/" + segment_file_name(GENERATE(0, 6, 12));
+  const int left = GENERATE(-1, 0, 81, 100);
+  if (left < 0) REQUIRE(disk.remove(path, no_deadline).has_value());
+  if (left >= 0) disk.bytes_of(path).resize(static_cast<std::size_t>(left));
+  with_survey([&](const DamagedLog& damaged, const SegmentSurvey& survey) { REQUIRE(mend(damaged, survey).has_value()); });
+  REQUIRE(open(LogOpen::existing).has_value());
+  CHECK(all_bytes() == good);
+}
+
+TEST_CASE_METHOD(RefusedLog, "damaged log: a batch of another leader epoch does not fill a gap") {
+  disk.bytes_of(second_segment)[batch_bytes + 70] ^= 1;
+  protocol::BatchView::parse(batches[4])->stamp(8, 1);
+  with_survey(
+      [&](const DamagedLog& damaged, const SegmentSurvey& survey) { CHECK(mend(damaged, survey).error() == Errc::not_found); });
+  CHECK_FALSE(disk.exists(second_segment + ".tmp"));
+}
+
+TEST_CASE_METHOD(RefusedLog, "damaged log: empty batches keep the offsets and the epochs of what is given up") {
+  std::fill_n(disk.bytes_of(second_segment).begin(), 2 * batch_bytes, 0);
+  with_survey([&](const DamagedLog& damaged, const SegmentSurvey& survey) {
+    const auto fillers = [&](const LogGap& gap, std::int64_t offset) -> Result<Slice> { return damaged.fillers(gap, offset); };
+    REQUIRE(damaged.rewrite(survey, fillers, false).has_value());
+  });
+  REQUIRE(open(LogOpen::existing).has_value());
+  CHECK(offsets_from(0).size() == 9);
+  CHECK(log->epoch_starts() == std::vector<EpochStart>{{1, 0}, {2, 8}});
+}
+
+TEST_CASE_METHOD(RefusedLog, "damaged log: a cut keeps what lies before the first gap, and leaves a note") {
+  disk.bytes_of(second_segment)[batch_bytes + 70] ^= 1;
+  with_survey([&](const DamagedLog& damaged, const SegmentSurvey& survey) {
+    REQUIRE(damaged.can_cut(survey));
+    REQUIRE(damaged.cut(survey).has_value());
+  });
+  known.reset();
+  REQUIRE(reopen_after_power_loss().has_value());
+  CHECK(log->log_end() == 8);
+  CHECK(report.torn);
+}
