@@ -64,7 +64,7 @@ Result<BrokerConfig> configure(const BrokerOptions& options) {
   if (!options.listen.empty()) config.listeners = options.listen;
   config.host_name = machine_name();
   config.log_dirs = TRY(data_path(options, config));
-  const Result<ClusterKey> key = read_key_file(key_file_in(config.log_dirs));
+  const Result<ClusterKey> key = read_node_key(config.log_dirs);
   if (key || key.error() != Errc::not_found) config.cluster_key = TRY(key);
   TRY(config.validate());
   return config;

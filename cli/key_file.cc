@@ -14,6 +14,7 @@
 #include <system_error>
 
 #include "base/check.h"
+#include "base/crc32c.h"
 
 namespace faultline::cli {
 namespace {
@@ -32,6 +33,8 @@ bool parse_secret(std::string_view line, ClusterKey& key) {
   }
   return true;
 }
+
+std::string checksum_line(const ClusterKey& key) { return fmt::format("crc32c={:08x}", crc32c(Bytes(key.secret))); }
 
 bool sync_and_close(int descriptor) {
   if (descriptor < 0) return false;
@@ -54,16 +57,32 @@ Result<ClusterKey> read_key_file(const std::string& path) {
   if (!file) return key_file_error(errno == ENOENT || errno == ENOTDIR ? Errc::not_found : Errc::io_error, path);
   std::string secret;
   std::string required;
-  file >> std::setw(key_line_bytes_max) >> secret >> std::setw(key_line_bytes_max) >> required;
+  std::string checksum;  // a file that an operator has written has none
+  for (std::string* line : {&secret, &required, &checksum}) file >> std::setw(key_line_bytes_max) >> *line;
   ClusterKey key;
   key.required = required == "required=true";
-  if (!parse_secret(secret, key) || (!key.required && required != "required=false"))
+  if (!parse_secret(secret, key) || (!key.required && required != "required=false") ||
+      (!checksum.empty() && checksum != checksum_line(key)))
     return Error(Errc::malformed, path + " is not a cluster key; take the cluster.key of another node");
   return key;
 }
 
+// A failure to write either file is no reason not to start.
+Result<ClusterKey> read_node_key(const std::string& directory) {
+  const std::string path = key_file_in(directory);
+  Result<ClusterKey> key = read_key_file(path);
+  Result<ClusterKey> copy = read_key_file(path + ".copy");
+  if (key && (!copy || copy->secret != key->secret || copy->required != key->required))
+    static_cast<void>(write_key_file(path + ".copy", *key));
+  if (key || !copy || key.error() == Errc::not_found) return key;
+  fmt::print(stderr, "faultline broker: {} is damaged, and is restored from its copy\n", path);
+  static_cast<void>(write_key_file(path, *copy));
+  return copy;
+}
+
 Result<> write_key_file(const std::string& path, const ClusterKey& key) {
-  const std::string text = fmt::format("{}{:02x}\nrequired={}\n", secret_prefix, fmt::join(key.secret, ""), key.required);
+  const std::string text =
+      fmt::format("{}{:02x}\nrequired={}\n{}\n", secret_prefix, fmt::join(key.secret, ""), key.required, checksum_line(key));
   std::string temporary = path + ".XXXXXX";
   const int file = ::mkstemp(temporary.data());  // with mode 0600
   if (file < 0) return key_file_error(Errc::io_error, path);

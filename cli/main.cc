@@ -26,6 +26,7 @@
 #include "cli/produce.h"
 #include "cli/report.h"
 #include "cli/run.h"
+#include "cli/salvage.h"
 #include "cli/shrink.h"
 #include "cli/why.h"
 #include "reports/exit_code.h"
@@ -301,6 +302,19 @@ void add_broker(CLI::App& app, BrokerOptions& options, Command& command) {
   sub->callback([&] { command = [&] { return broker(options); }; });
 }
 
+void add_salvage(CLI::App& app, SalvageOptions& options, Command& command) {
+  CLI::App* sub = app.add_subcommand("salvage", "List the damage in a stopped broker's logs; give up what no replica has");
+  sub->add_option("--data", options.data, "The data directory")->required()->type_name("DIR");
+  sub->add_option("--give-up", options.give_up,
+                  "Replace the damaged batches of these logs by empty ones; default: only list them")
+      ->type_name("LOG");
+  sub->add_flag("--json", options.json, "Report as JSON on stdout");
+  sub->footer(
+      "A broker repairs a log by itself if another replica has the records. Guide: docs/FAULT_MODEL.md\n"
+      "Exit status: 0 nothing is damaged, or it was given up, 1 damage is listed, 2 bad usage, 5 the disk failed.");
+  sub->callback([&] { command = [&] { return salvage(options); }; });
+}
+
 void add_format(CLI::App& app, FormatOptions& options, Command& command) {
   CLI::App* sub =
       app.add_subcommand("format", "Give a data directory its identity, before a broker of a cluster first starts on it");
@@ -444,6 +458,8 @@ int main_of(int argc, char** argv) {
   add_broker(app, broker_options, command);
   FormatOptions format_options;
   add_format(app, format_options, command);
+  SalvageOptions salvage_options;
+  add_salvage(app, salvage_options, command);
   KeyOptions key_options;
   add_key(app, key_options, command);
   AdminOptions admin_options;

@@ -56,7 +56,8 @@ class TopicCommand {
 
   ClientResult<> describe() {
     const TopicState state = TRY(admin_.topic_state(options_.topic, deadline()));
-    const std::vector<ConfigEntry> configs = TRY(admin_.describe_configs({ResourceType::topic, options_.topic}, deadline()));
+    const std::vector<client::ConfigEntry> configs =
+        TRY(admin_.describe_configs({ResourceType::topic, options_.topic}, deadline()));
     if (options_.json) {
       print_json(state, configs);
     } else {
@@ -65,7 +66,7 @@ class TopicCommand {
     return {};
   }
 
-  void print(const TopicState& state, const std::vector<ConfigEntry>& configs) {
+  void print(const TopicState& state, const std::vector<client::ConfigEntry>& configs) {
     const TopicMetadata& topic = state.metadata;
     fmt::print("topic {} id {} partitions {}\n", options_.topic, to_string(topic.id), topic.partitions.size());
     for (const auto& [index, partition] : topic.partitions) {
@@ -74,13 +75,13 @@ class TopicCommand {
                  partition.leader_epoch, fmt::join(partition.replicas, ","), fmt::join(partition.isr, ","),
                  offsets == state.offsets.end() ? "?..?" : fmt::format("{}..{}", offsets->second.start, offsets->second.end));
     }
-    for (const ConfigEntry& entry : configs) {
+    for (const client::ConfigEntry& entry : configs) {
       fmt::print("  {}={}{}\n", entry.name, entry.sensitive ? "(hidden)" : entry.value.value_or("(none)"),
                  entry.is_default ? "" : " *");
     }
   }
 
-  void print_json(const TopicState& state, const std::vector<ConfigEntry>& configs) {
+  void print_json(const TopicState& state, const std::vector<client::ConfigEntry>& configs) {
     const TopicMetadata& topic = state.metadata;
     ordered_json json{{"topic", options_.topic}, {"id", to_string(topic.id)}, {"internal", topic.is_internal}};
     for (const auto& [index, partition] : topic.partitions) {
@@ -95,7 +96,7 @@ class TopicCommand {
                                     {"start", known ? ordered_json(offsets->second.start) : ordered_json()},
                                     {"end", known ? ordered_json(offsets->second.end) : ordered_json()}});
     }
-    for (const ConfigEntry& entry : configs) {
+    for (const client::ConfigEntry& entry : configs) {
       if (!entry.is_default && entry.value.has_value()) json["overrides"][entry.name] = *entry.value;
     }
     fmt::print("{}\n", reports::json_text(json, 2));

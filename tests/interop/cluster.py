@@ -13,16 +13,17 @@ COMMAND_SECONDS = 60
 class Cluster:
     """Up when entered, down when left."""
 
-    def __init__(self, brokers, *settings, program=FAULTLINE):
+    def __init__(self, brokers, *settings, program=FAULTLINE, options=()):
         self.program = program  # of the nodes that are started from now on
         self.brokers = brokers
         self.settings = settings
+        self.options = options  # of `cluster up`
         self.directory = tempfile.mkdtemp(prefix="faultline-cluster-")
 
     def __enter__(self):
         options = [option for setting in self.settings for option in ("--config", setting)]
         try:
-            self.run("up", "--brokers", str(self.brokers), *options)
+            self.run("up", "--brokers", str(self.brokers), *options, *self.options)
         except BaseException:
             self.__exit__()
             raise

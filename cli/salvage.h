@@ -1,0 +1,19 @@
+// `faultline salvage`: lists the damage in the logs of a stopped broker, and gives up the damaged batches of the logs that are named.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "reports/exit_code.h"
+
+namespace faultline::cli {
+
+struct SalvageOptions {
+  std::string data;
+  std::vector<std::string> give_up;  // names of logs, as the listing has them; none: nothing is changed
+  bool json = false;
+};
+
+ExitCode salvage(const SalvageOptions& options);
+
+}  // namespace faultline::cli
