@@ -254,7 +254,7 @@ std::int64_t promised_copies(const Scenario& scenario, const trial::Topic& topic
 // Whether a fault takes records of the topic from a disk that has acknowledged them.
 bool is_endangered(const Scenario& scenario, const trial::Topic& topic) {
   return std::ranges::any_of(scenario.faults, [&](const FaultSpec& fault) {
-    return trial::endangers_data(fault.kind, fault) ||
+    return trial::endangers_data(scenario, fault.kind, fault) ||
            (fault.kind == trial::FaultKind::power_loss && !trial::syncs(scenario, topic.name));
   });
 }

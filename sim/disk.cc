@@ -279,7 +279,8 @@ bool SimDisk::rot(std::string_view path) {
   const std::uint64_t offset = random_.rot.below(inode.cache.size());
   const auto page = static_cast<std::uint32_t>(offset / page_bytes);
   const auto bit = static_cast<unsigned>(random_.rot.below(8));
-  if (!inode.cache.is_clean(page) || !damage_allowed(inode, page) || !inode.cache.flip_bit(offset, bit)) return false;
+  if (!inode.cache.is_clean(page) || !damage_allowed(inode, FaultKind::bit_rot) || !inode.cache.flip_bit(offset, bit))
+    return false;
   kernel_.fault(FaultKind::bit_rot, host_.id, no_node, kernel_.now, inode.path + " at byte " + std::to_string(offset));
   return true;
 }
@@ -289,8 +290,8 @@ std::uint64_t SimDisk::free_bytes() const {
   return options_.capacity_bytes > *used_ ? options_.capacity_bytes - *used_ : 0;
 }
 
-bool SimDisk::damage_allowed(const Inode& inode, std::uint32_t page) const {
-  return may_damage_ == nullptr || may_damage_(host_.id, inode.path, std::uint64_t{page} * page_bytes);
+bool SimDisk::damage_allowed(const Inode& inode, FaultKind kind) const {
+  return may_damage_ == nullptr || may_damage_(host_.id, inode.path, kind);
 }
 
 }  // namespace faultline::sim

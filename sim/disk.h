@@ -20,8 +20,8 @@ namespace faultline::sim {
 
 struct Host;
 
-/// Is asked before the disk silently destroys data; returns false to spare it. The offset is that of a page.
-using DamageFilter = std::function<bool(NodeId node, std::string_view path, std::uint64_t offset)>;
+/// Is asked before the disk silently destroys data; returns false to spare it.
+using DamageFilter = std::function<bool(NodeId node, std::string_view path, FaultKind kind)>;
 
 class SimDisk final : public Disk {
  public:
@@ -130,7 +130,7 @@ class SimDisk final : public Disk {
   void fail(Operation& operation, Errc code, FaultKind kind, std::string_view detail);
   bool fails(Ratio ratio, RandomStream& random) { return ratio.numerator != 0 && random.chance(ratio); }
   std::uint64_t free_bytes() const;
-  bool damage_allowed(const Inode& inode, std::uint32_t page) const;
+  bool damage_allowed(const Inode& inode, FaultKind kind) const;
   void interrupt(Operation& operation);
 
   // Constant after construction.

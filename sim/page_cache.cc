@@ -101,6 +101,7 @@ void PageCache::truncate(std::uint64_t size) {
 
 void PageCache::zero_from(std::uint32_t index, std::size_t at) {
   Page& page = pages_[index];
+  if (at == 0) page.unreadable = false;  // the file gives the page back
   if (at >= page.filled) return;
   if (at == 0) {
     page.undo.push_back({version_, 0, page_bytes, std::move(page.content)});
@@ -153,6 +154,7 @@ void PageCache::settle_page(std::uint32_t index, std::uint64_t version) {
       std::find_if(page.undo.begin(), page.undo.end(), [version](const Undo& undo) { return undo.version > version; });
   page.undo.erase(page.undo.begin(), newer);
   page.dirty = !page.undo.empty();
+  page.unreadable = false;  // the disk maps a sector that is written whole to a spare one
 }
 
 void PageCache::sweep() {

@@ -27,7 +27,7 @@
 namespace faultline::sim {
 
 using Program = std::function<void(Env& env)>;
-using DamageFilter = std::function<bool(NodeId node, std::string_view path, std::uint64_t offset)>;
+using DamageFilter = std::function<bool(NodeId node, std::string_view path, FaultKind kind)>;
 using NetworkPartition = Strong<struct NetworkPartitionTag, std::size_t>;
 
 enum class Direction : std::uint8_t {

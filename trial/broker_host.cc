@@ -39,6 +39,7 @@ void BrokerHost::run(Env& env) {
   };
   const Leave leave{*this};
   ++incarnation_;
+  opened_ = false;
   restart_after_ = operator_delay;
   stop_ = &stop;
   Result<> ended = format(env);
@@ -47,7 +48,8 @@ void BrokerHost::run(Env& env) {
     if (ended.error() == Errc::cancelled) return;
     judge_end(ended.error());
     if (ended.error() == Errc::corrupt) env.trace.emit(broker_gave_up, {{"why", ended.error().detail}});
-    if (ended.error() == Errc::corrupt && server_.config.process_roles == "controller") replace_disk();
+    const bool did_not_start = ended.error() == Errc::corrupt && !opened_;
+    if (did_not_start && server_.config.process_roles == "controller") replace_disk();
   }
   state_.world.restart(node_, restart_after_);
 }
@@ -71,6 +73,7 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
   BrokerWatch watch;
   watch.on_opened = [&](Broker& broker) {
     broker_ = &broker;
+    opened_ = true;
     look_ = &look;
     broker.quorum().on_refusal([this, told = false](const Error& why) mutable {
       if (!std::exchange(told, true)) state_.surprise(name(), "a member of the quorum is faulty: " + to_string(why));
@@ -116,9 +119,9 @@ void BrokerHost::replace_disk() {
 // where something in this run can have damaged them: a fault, or a planted mistake. Anything else it had no reason for.
 void BrokerHost::judge_end(const Error& error) {
   const Scenario& scenario = state_.scenario;
-  const bool damaged = !scenario.exhibits.empty() || std::ranges::any_of(scenario.faults, [](const FaultSpec& fault) {
-    return endangers_data(fault.kind, fault);
-  });
+  const auto endangers = [&](const FaultSpec& fault) { return endangers_data(scenario, fault.kind, fault); };
+  const bool damaged =
+      !scenario.exhibits.empty() || state_.damage.struck_quorum(node_id()) || std::ranges::any_of(scenario.faults, endangers);
   if (error.injected || (damaged && error == Errc::corrupt)) return;
   state_.surprise(name(), "the broker ended: " + to_string(error));
 }

@@ -77,6 +77,7 @@ class BrokerHost {
   std::uint64_t incarnation_ = 0;
   std::uint64_t moves_ = 0;
   Broker* broker_ = nullptr;  // while there is one
+  bool opened_ = false;       // the present or last process has opened its disk
   bool ready_ = false;
   Event* stop_ = nullptr;  // of the present process
   Event* look_ = nullptr;  // of the present broker; set while a look is taken

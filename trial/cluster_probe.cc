@@ -225,6 +225,7 @@ void ClusterProbe::look_at_quorum(std::span<const RunningServer> servers) {
     // A node that lost its directory is another one.
     QuorumMark& before = quorum_[server.name + " " + to_string(server.broker->directory_id())];
     if (before.snapshot.incarnation != 0) {
+      if (state_.damage.struck_quorum(server.broker->node_id())) before.durable_index = 0;  // its log may be lost
       if (before.snapshot.incarnation != server.incarnation) forget_volatile(before);
       state_.report(checkers::check_quorum_progress(before.snapshot, nodes.back()));
     }
@@ -255,10 +256,6 @@ bool ClusterProbe::knows_what_is_committed(const TopicIdPartition& key, std::int
 }
 
 void ClusterProbe::judge_recovered(const LogProbe::RecoveredLogs& recovered) {
-  for (const sim::FaultEvent& event : state_.world.faults().events()) {
-    const bool lied = event.kind >= sim::FaultKind::lying_sync && event.kind <= sim::FaultKind::bit_rot;
-    if (lied) forgetful_.insert(server_id(state_.world.name_of(event.node)));
-  }
   for (const auto& [key, watermarks] : watermarks_) judge_partition(key, recovered);
 }
 
@@ -273,6 +270,8 @@ void ClusterProbe::judge_partition(const TopicIdPartition& key, const LogProbe::
   for (const auto& [node, log] : logs->second) {
     const auto watermark = watermarks_.at(key).find(node);
     if (watermark == watermarks_.at(key).end()) continue;
+    // The last start has found latent damage, and the replica is about to get the records back.
+    if (log.log_end < watermark->second && state_.damage.struck_log(*view->second.partition.partition, node)) continue;
     checkers::ReplicaSnapshot& replica = replicas.emplace_back();
     replica.node = node;
     replica.log_start = log.log_start;
@@ -289,7 +288,6 @@ void ClusterProbe::judge_partition(const TopicIdPartition& key, const LogProbe::
   records_looked_up_ += acknowledged->second.size();
   std::int64_t highest = 0;
   for (const auto& [node, watermark] : watermarks_.at(key)) highest = std::max(highest, watermark);
-  std::erase_if(replicas, [&](const checkers::ReplicaSnapshot& replica) { return forgetful_.contains(replica.node); });
   state_.report(checkers::check_acknowledged_committed(view->second, highest, replicas, acknowledged->second));
 }
 
@@ -323,7 +321,7 @@ const metadata::ClusterImage* newest_image(std::span<const RunningServer> server
   return newest;
 }
 
-std::vector<std::int32_t> ids_of(const Target& target, std::span<const RunningServer> servers) {
+std::vector<std::int32_t> ids_of(const Target& target, std::span<const RunningServer> servers, const DamageLedger& damage) {
   const bool next = target.kind == Target::Kind::next_controller;
   if (next || target.kind == Target::Kind::active_controller) {
     const RunningServer* active = active_controller(servers);
@@ -334,7 +332,7 @@ std::vector<std::int32_t> ids_of(const Target& target, std::span<const RunningSe
   if (image == nullptr) return {};
   if (!target.key.empty()) return coordinator_of(target, *image);
   if (target.kind == Target::Kind::replaceable_broker) {
-    const std::vector<std::int32_t> all = replaceable_brokers(*image, servers);
+    const std::vector<std::int32_t> all = replaceable_brokers(*image, servers, damage);
     // Not always the first.
     return all.empty() ? all : std::vector{all[static_cast<std::size_t>(image->applied()) % all.size()]};
   }

@@ -72,8 +72,6 @@ class ClusterProbe {
   std::int64_t applied_ = -1;                                                    // by the newest image that was looked at
   std::map<TopicIdPartition, std::map<std::int32_t, std::int64_t>> watermarks_;  // before the power loss, by node
   std::map<std::string, QuorumMark> quorum_;                                     // as last seen, by name and directory
-  // Whose disk did not keep what it had confirmed: no witness for what was acknowledged.
-  std::set<std::int32_t> forgetful_;
   // Before the power loss, where a leader knew what was committed.
   std::map<TopicIdPartition, std::vector<checkers::RecordAt>> acknowledged_;
   CommitProbe commits_;
@@ -89,7 +87,7 @@ class ClusterProbe {
 const metadata::ClusterImage* newest_image(std::span<const RunningServer> servers);
 
 /// The nodes that a target means now, by their ids; it may be none.
-std::vector<std::int32_t> ids_of(const Target& target, std::span<const RunningServer> servers);
+std::vector<std::int32_t> ids_of(const Target& target, std::span<const RunningServer> servers, const DamageLedger& damage);
 
 /// What still keeps those replicas of the partitions that count from being all in sync, in a sentence; empty if nothing does.
 std::string not_converged(std::span<const TopicPartition> partitions, std::span<const RunningServer> servers,

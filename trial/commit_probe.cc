@@ -52,8 +52,8 @@ void learn(checkers::PartitionView& view, const Partition& partition) {
 // Of the faults that take away what was written those from `mildest` on count.
 bool none_breaks_promises(const Scenario& scenario, FaultKind mildest) {
   return std::none_of(scenario.faults.begin(), scenario.faults.end(), [&](const FaultSpec& fault) {
-    return (fault.kind == FaultKind::wipe && !is_cluster(scenario) && endangers_data(fault.kind, fault)) ||
-           (fault.kind >= mildest && fault.kind <= FaultKind::lying_flush);
+    const bool counts = fault.kind == FaultKind::wipe ? !is_cluster(scenario) : fault.kind >= mildest;
+    return counts && endangers_data(scenario, fault.kind, fault);
   });
 }
 

@@ -46,6 +46,9 @@ std::string excuse_of(const TrialState& state, const Core& core, const std::stri
   const bool unclean = state.allows_unclean_election(topic);
   if (!any_in_core(record.isr) && !any_in_core(record.elr) && !(unclean && any_in_core(controller::replicas_before_move(record))))
     return "all replicas that certainly have every committed record (ISR, ELR) are frozen";
+  const auto is_damaged = [&](std::int32_t id) { return in_core(id) && state.damage.struck_log({topic, record.partition}, id); };
+  if (std::ranges::any_of(record.replicas, is_damaged) && !std::ranges::all_of(record.replicas, in_core))
+    return "a replica of the majority is damaged, and the good copy may be frozen";
   const auto there = static_cast<std::size_t>(std::count_if(record.replicas.begin(), record.replicas.end(), in_core));
   const std::size_t needed = replication::effective_min_isr(state.min_insync_replicas(topic), record.replicas.size());
   if (there >= needed) return {};

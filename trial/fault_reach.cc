@@ -11,6 +11,7 @@
 #include "broker/log/segment.h"
 #include "broker/metadata/topic_name.h"
 #include "broker/node/format.h"
+#include "broker/replica/durable_extents.h"
 #include "trial/cluster_plan.h"
 #include "trial/field_reader.h"
 #include "trial/own_system.h"
@@ -191,7 +192,14 @@ std::optional<Miss> FaultReach::miss_of_path(const std::string& path) const {
       std::string(checkpoint_file), std::string(epoch_file),
       std::string(damage_file),     std::string(producer_file),
       std::string(compaction_file), SegmentName{0, 1, 1}.text() + std::string(draft_suffix)};
-  std::vector<std::string> files{"quorum/vote", "quorum/log", "quorum/snapshot-0-0", std::string(meta_file)};
+  std::vector<std::string> files{"quorum/vote",
+                                 "quorum/log",
+                                 "quorum/promises",
+                                 "quorum/snapshot-0-0",
+                                 std::string(meta_file),
+                                 std::string(meta_copy_file),
+                                 std::string(extents_file)};
+  const std::vector<std::string> of_servers = files;
   for (const std::string& directory : directories) {
     for (const std::string& file : of_partitions) files.push_back(directory + "/" + file);
   }
@@ -201,7 +209,7 @@ std::optional<Miss> FaultReach::miss_of_path(const std::string& path) const {
   std::vector<std::string_view> known{".log"};
   known.insert(known.end(), directories.begin(), directories.end());
   known.insert(known.end(), of_partitions.begin() + 1, of_partitions.end());
-  known.insert(known.end(), files.begin(), files.begin() + 4);
+  known.insert(known.end(), of_servers.begin(), of_servers.end());
   return Miss{"path", "no file of a server has it in its path: " + unknown_word("path", path, known)};
 }
 

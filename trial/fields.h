@@ -56,6 +56,7 @@ void describe(V& v, std::type_identity<DiskModel>) {
   v("write_latency", &DiskModel::write_latency);
   v("sync_latency", &DiskModel::sync_latency);
   v("capacity_bytes", &DiskModel::capacity_bytes);
+  v("spare_last_copy", &DiskModel::spare_last_copy);
 }
 
 template <class V>

@@ -110,11 +110,12 @@ void LogProbe::look_at_all(std::uint64_t incarnation, Broker& broker) {
     // Only now: the batches of a compacted log follow each other like any others.
     now.compacted = compacts(state_.scenario, partition.topic_partition().topic);
     Recovered& log = recovered_[partition.topic_id()][partition.id().partition][node];
-    log = {.log_start = now.log_start, .records = std::move(contents.records)};
+    log = {.log_start = now.log_start, .log_end = now.log_end, .records = std::move(contents.records)};
     if (now.compacted) log.compacted = compacted_replica(node, partition.log(), contents.views);
     judge_acknowledged(partition, now, log);
     compare_producers(node, partition, contents);
-    if (!state_.taken_away.contains({now.partition, node})) compare(std::move(now));
+    const bool was_copied_anew = is_cluster(state_.scenario) && state_.damage.struck_log(partition.topic_partition(), node);
+    if (!state_.taken_away.contains({now.partition, node}) && !was_copied_anew) compare(std::move(now));
     ++looks_;
   });
 }

@@ -53,6 +53,7 @@ class LogProbe {
   /// What a replica held when it was last recovered, in full: by topic, partition and node id.
   struct Recovered {
     std::int64_t log_start = 0;
+    std::int64_t log_end = 0;
     std::vector<checkers::RecordAt> records;
     std::optional<checkers::CompactedReplica> compacted{};
   };

@@ -8,10 +8,12 @@ namespace {
 
 class Copies {
  public:
-  Copies(const metadata::ClusterImage& image, std::span<const RunningServer> servers) : image_(image), servers_(servers) {}
+  Copies(const metadata::ClusterImage& image, std::span<const RunningServer> servers, const DamageLedger& damage)
+      : image_(image), servers_(servers), damage_(damage) {}
 
   bool can_spare(const RunningServer& server) const {
     if (!is_let_in(server) || votes(server)) return false;
+    if (!server.broker->replicas().offline().empty()) return false;  // it is unknown what these logs hold
     return std::ranges::all_of(server.broker->replicas().partitions(),
                                [&](const std::shared_ptr<Partition>& partition) { return is_elsewhere(server, *partition); });
   }
@@ -38,6 +40,7 @@ class Copies {
     if (record == nullptr) return true;                                 // it was deleted
     if (partition.leader_epoch() > record->leader_epoch) return false;  // a server that is down has newer metadata
     return std::ranges::any_of(servers_, [&](const RunningServer& other) {
+      if (damage_.struck_log(partition.topic_partition(), other.broker->node_id())) return false;
       return other.broker != server.broker && is_let_in(other) && has_all(other, *record) && leader_counts(other, *record);
     });
   }
@@ -64,12 +67,14 @@ class Copies {
 
   const metadata::ClusterImage& image_;
   const std::span<const RunningServer> servers_;
+  const DamageLedger& damage_;
 };
 
 }  // namespace
 
-std::vector<std::int32_t> replaceable_brokers(const metadata::ClusterImage& image, std::span<const RunningServer> servers) {
-  const Copies copies(image, servers);
+std::vector<std::int32_t> replaceable_brokers(const metadata::ClusterImage& image, std::span<const RunningServer> servers,
+                                              const DamageLedger& damage) {
+  const Copies copies(image, servers, damage);
   std::vector<std::int32_t> ids;
   for (const RunningServer& server : servers) {
     if (server.broker->config().has_broker_role() && copies.can_spare(server)) ids.push_back(server.broker->node_id());

@@ -26,7 +26,7 @@ std::string gist_of(const std::string& line, std::size_t differs_at) {
 }
 
 void look_at_shard(TrialState& state, std::int32_t node, coordinator::Shard& shard) {
-  const Outcome<std::unique_ptr<coordinator::StateMachine>> replayed = shard.replayed();
+  const auto replayed = shard.replayed();
   if (!replayed) return;  // the shard is over, or its disk fails
   const std::vector<std::string> held = sorted_state(shard.machine<coordinator::StateMachine>());
   const std::vector<std::string> logged = sorted_state(**replayed);

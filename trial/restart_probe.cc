@@ -36,7 +36,7 @@ std::vector<checkers::Finding> RestartProbe::look_at_recovered(Broker& broker) {
     const auto found = ended.mapped().find(key);
     // A replica that was taken away meanwhile, and given back, is another log.
     const bool same = found != ended.mapped().end() && !state_.taken_away.contains({found->second.partition, node});
-    return same ? &found->second : nullptr;
+    return same && !state_.damage.struck_log(*found->second.partition.partition, node) ? &found->second : nullptr;
   };
   for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) {
     const Ended* log = before(partition->id());

@@ -61,6 +61,7 @@ struct DiskModel {
   Range<Duration> write_latency{20us, 100us};
   Range<Duration> sync_latency{200us, 2ms};
   std::int64_t capacity_bytes = 0;  // 0: unlimited
+  bool spare_last_copy = false;     // damage strikes only data of which a good copy remains (trial/damage_guard.h)
 
   bool operator==(const DiskModel&) const = default;
 };

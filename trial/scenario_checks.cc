@@ -352,7 +352,7 @@ class Checker {
   }
 
   void check_against_core(FaultKind kind, const FaultParameters& fault) {
-    if (!endangers_data(kind, fault)) return;
+    if (!endangers_data(scenario_, kind, fault)) return;
     complain("liveness.core",
              "'" + std::string(info_of(kind).name) + "' takes from a voter what it has promised: only \"all\" goes with it");
   }

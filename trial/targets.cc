@@ -42,10 +42,10 @@ bool waits_for_target(const FaultParameters& fault) {
   return fault.when || (target && target->kind == Kind::next_controller);
 }
 
-bool endangers_data(FaultKind kind, const FaultParameters& fault) {
+bool endangers_data(const Scenario& scenario, FaultKind kind, const FaultParameters& fault) {
+  if (kind != FaultKind::wipe) return destroys_data(kind) && (kind == FaultKind::lying_flush || !scenario.disk.spare_last_copy);
   const std::optional<Target> target = parse_target(fault.node);
-  const bool has_copies = kind == FaultKind::wipe && target && target->kind == Kind::replaceable_broker;
-  return destroys_data(kind) && !has_copies;
+  return !target || target->kind != Kind::replaceable_broker;
 }
 
 std::vector<std::string_view> target_words() {

@@ -45,7 +45,7 @@ std::optional<Target> parse_target(std::string_view text);
 bool waits_for_target(const FaultParameters& fault);
 
 /// Whether a fault can take from the cluster what it has promised to keep.
-bool endangers_data(FaultKind kind, const FaultParameters& fault);
+bool endangers_data(const Scenario& scenario, FaultKind kind, const FaultParameters& fault);
 
 /// How they are written, for messages.
 std::vector<std::string_view> target_words();

@@ -18,6 +18,7 @@
 #include "trial/cluster_probe.h"
 #include "trial/consumer_load.h"
 #include "trial/core_proof.h"
+#include "trial/damage_guard.h"
 #include "trial/draw.h"
 #include "trial/glance.h"
 #include "trial/group_load.h"
@@ -102,6 +103,9 @@ class Trial {
     }
     add_servers();
     add_clients();
+    world_.set_damage_filter([this](sim::NodeId node, std::string_view path, sim::FaultKind kind) {
+      return damage_guard_.allows(*hosts_.at(node.value()), path, kind);
+    });
     nemesis_ = std::make_unique<Nemesis>(world_, drawn_.scenario, seed, nodes_);
     nemesis_->set_find_target([this](const Target& target) { return find(target); });
     nemesis_->set_on_strike(options.on_strike);
@@ -181,7 +185,7 @@ class Trial {
       default: break;
     }
     std::vector<std::string> names;
-    std::vector<std::int32_t> ids = ids_of(target, running_servers(hosts_));
+    std::vector<std::int32_t> ids = ids_of(target, running_servers(hosts_), state_.damage);
     // No fault takes the disk of a server that is just being made a voter: of two voters, both are needed to take one out again.
     if (target.kind == Target::Kind::replaceable_broker) {
       std::erase_if(ids, [this](std::int32_t id) {
@@ -510,6 +514,7 @@ class Trial {
   TransactionProbe transactions_;
   Hosts hosts_;
   PropertyProbe properties_{state_, hosts_};
+  DamageGuard damage_guard_{state_, hosts_};
   std::vector<std::unique_ptr<Client>> clients_;
   std::map<std::string, sim::NodeId> nodes_;
   std::unique_ptr<Nemesis> nemesis_;

@@ -23,6 +23,7 @@
 #include "checkers/history.h"
 #include "checkers/invariants/log_invariants.h"
 #include "sim/world.h"
+#include "trial/damage_ledger.h"
 #include "trial/group_ledger.h"
 #include "trial/remade_topics.h"
 #include "trial/scenario.h"
@@ -114,6 +115,7 @@ struct TrialState {
   std::map<TopicPartition, std::int64_t> gone_below;
   SettingChanges settings;
   GroupLedger groups;
+  DamageLedger damage;
   /// When an admin last asked for a server to become a voter, by its id. It may become one for as long as the request may be on
   /// its way.
   std::map<std::int32_t, Time> asked_to_vote;

@@ -435,7 +435,7 @@ TEST_CASE("disk: a timeout is a staged fault if the caller had the patience for 
 TEST_CASE("disk: data that the damage filter guards is spared") {
   sim::World world({.seed = 1});
   std::vector<std::string> asked;
-  world.set_damage_filter([&](sim::NodeId, std::string_view path, std::uint64_t) {
+  world.set_damage_filter([&](sim::NodeId, std::string_view path, sim::FaultKind) {
     asked.emplace_back(path);
     return false;
   });

@@ -26,7 +26,7 @@ client::ClusterConfig config_of_client() {
 bool is_replaceable(ClusterWorld& cluster) {
   std::vector<RunningServer> servers;
   for (std::int32_t id = 1; id <= cluster.count(); ++id) servers.push_back({std::to_string(id), 1, &cluster.broker(id)});
-  return std::ranges::count(replaceable_brokers(*newest_image(servers), servers), observer) > 0;
+  return std::ranges::count(replaceable_brokers(*newest_image(servers), servers, {}), observer) > 0;
 }
 
 // Moves the partition to those brokers, and waits until it is there.
