@@ -19,7 +19,7 @@ class Reader;
 /// Errors:   truncated, malformed (also when bytes are left over), too_large; the detail is the path of the field.
 template <class M>
 Result<M> decode(const Slice& body, Version version);
-/// The same for what is left in `reader`, within that reader's limits.
+/// The same for what is left in `reader`, within that reader's limits, and as leniently as it reads.
 template <class M>
 Result<M> decode(Reader& reader, Version version);
 

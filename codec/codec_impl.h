@@ -55,13 +55,13 @@ Length read_length(Reader& reader, Format format, std::size_t& length) {
   if (format.flexible) {
     std::uint32_t raw = 0;
     if (!reader.uvarint(raw)) return Length::failed;
-    if (raw == 0) return Length::null;
+    if (raw == 0 || (raw - 1 > INT32_MAX && reader.lenient())) return Length::null;
     length = raw - 1;
     return Length::present;
   }
   Fixed raw = 0;
   if (!reader.integer(raw)) return Length::failed;
-  if (raw == -1) return Length::null;
+  if (raw == -1 || (raw < 0 && reader.lenient())) return Length::null;
   if (raw < 0) {
     reader.fail(Errc::malformed, "negative length");
     return Length::failed;
@@ -386,7 +386,8 @@ Result<M> decode(Reader& reader, Version version) {
   const codec::Format format = format_of<M>(version);
   M message;
   if (!read(reader, message, format)) return reader.error();
-  if (reader.remaining() != 0) return Error(Errc::malformed, fmt::format("{} bytes after the message", reader.remaining()));
+  if (reader.remaining() != 0 && !reader.lenient())
+    return Error(Errc::malformed, fmt::format("{} bytes after the message", reader.remaining()));
   return message;
 }
 

@@ -7,7 +7,7 @@ bool Reader::long_uvarint(std::uint32_t& value) {
   for (unsigned shift = 0; shift < 35; shift += 7) {
     if (at_ == end_) return fail(Errc::truncated);
     const std::uint8_t byte = *at_++;
-    if (shift == 28 && byte > 0x0f) return fail(Errc::malformed, "varint over 32 bits");
+    if (shift == 28 && byte > 0x0f && !lenient_) return fail(Errc::malformed, "varint over 32 bits");
     result |= static_cast<std::uint32_t>(byte & 0x7f) << shift;
     if (byte < 0x80) {
       value = result;
@@ -60,6 +60,7 @@ bool Reader::begin_array(std::size_t count, std::size_t element_bytes_min) {
 }
 
 bool Reader::begin_scope(std::size_t count, Scope& scope) {
+  if (lenient_) return true;
   if (remaining() < count) return fail(Errc::truncated);
   scope.outer_end = end_;
   end_ = at_ + count;
@@ -67,6 +68,7 @@ bool Reader::begin_scope(std::size_t count, Scope& scope) {
 }
 
 bool Reader::end_scope(Scope scope) {
+  if (lenient_) return true;
   if (at_ != end_) return fail(Errc::malformed, "tagged field longer than its value");
   end_ = scope.outer_end;
   return true;

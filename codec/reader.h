@@ -8,6 +8,9 @@
 // `max_array_elements` in all its arrays: a decoded element can be fifty times as large as its bytes, and without that limit
 // a 100 MiB frame of empty strings would become gigabytes. Code that reads what this program has written can lift that limit.
 // Tagged fields count as elements. The bytes of all strings, which are copied, can be limited too.
+//
+// A reader is strict, unless it is told that the bytes come from one of Kafka's clients: those are tested against Kafka's decoder
+// only, and some depend on what it lets pass.
 #pragma once
 
 #include <concepts>
@@ -34,6 +37,11 @@ class Reader {
   Reader(const Reader&) = delete;
   Reader& operator=(const Reader&) = delete;
 
+  /// From now on the reader accepts what Kafka's decoder accepts: bytes behind a message, any negative length for null, bits
+  /// beyond the 32nd in a varint, and a wrong size of a tagged field that is known.
+  void be_lenient() { lenient_ = true; }
+  bool lenient() const { return lenient_; }
+
   std::size_t remaining() const { return static_cast<std::size_t>(end_ - at_); }
   std::size_t elements_left() const { return elements_left_; }
   std::size_t text_bytes_left() const { return text_bytes_left_; }
@@ -47,7 +55,7 @@ class Reader {
     return true;
   }
 
-  /// LEB128 of at most 32 bits: 5 bytes, the last at most 0x0f.
+  /// LEB128 of at most 32 bits: 5 bytes, the last at most 0x0f unless the reader is lenient.
   bool uvarint(std::uint32_t& value) {
     if (at_ != end_ && *at_ < 0x80) [[likely]] {
       value = *at_++;
@@ -92,7 +100,7 @@ class Reader {
   /// Charges `count` elements of at least `element_bytes_min` bytes each to this message.
   bool begin_array(std::size_t count, std::size_t element_bytes_min);
 
-  /// Until end_scope, the end of the input lies `count` bytes ahead.
+  /// Until end_scope, the end of the input lies `count` bytes ahead. A lenient reader ignores scopes.
   struct Scope {
     const std::uint8_t* outer_end = nullptr;
   };
@@ -118,6 +126,7 @@ class Reader {
   const std::uint8_t* end_;
   std::size_t elements_left_;
   std::size_t text_bytes_left_;
+  bool lenient_ = false;
   Errc code_ = Errc::none;
   std::string what_;
   std::string path_;

@@ -11,7 +11,9 @@ using namespace faultline::protocol;
 
 template <class M>
 void check_message(const Slice& body, Version version) {
-  const Result<M> message = decode<M>(body, version);
+  Reader reader(body);
+  reader.be_lenient();  // as a broker reads; the second decoding is strict
+  const Result<M> message = decode<M>(reader, version);
   if (message.has_error()) {
     ENSURE(message.error() == Errc::truncated || message.error() == Errc::malformed || message.error() == Errc::too_large);
     return;

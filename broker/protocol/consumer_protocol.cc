@@ -9,15 +9,17 @@ namespace faultline::protocol {
 namespace {
 
 template <class Message>
-Result<Message> decode_embedded(Bytes bytes) {
+Result<Message> decode_embedded(const Slice& bytes, Version version_max) {
   constexpr std::size_t elements_max = 100'000;
-  codec::Reader reader(Slice::copy_of(bytes), elements_max);
+  codec::Reader reader(bytes, elements_max);
+  reader.be_lenient();
   Message message;
   if (!reader.integer(message.version)) return reader.error();
-  if (message.version < 0) return Error(Errc::malformed, "negative version");
-  message.version = std::min(message.version, consumer_protocol_version);
-  if (!codec::read(reader, message, {message.version, false})) return reader.error();
-  return message;
+  message.version = std::clamp(message.version, Version{0}, version_max);
+  if (codec::read(reader, message, {message.version, false})) return message;
+  // Some clients state a version whose fields they do not write. Kafka's coordinator reads only those of version 0.
+  if (message.version == 0 || reader.error() == Errc::too_large) return reader.error();
+  return decode_embedded<Message>(bytes, static_cast<Version>(message.version - 1));
 }
 
 template <class Message>
@@ -31,12 +33,12 @@ Blob encode_embedded(const Message& message) {
 }  // namespace
 
 Result<ConsumerProtocolSubscription> decode_subscription(Bytes bytes) {
-  return decode_embedded<ConsumerProtocolSubscription>(bytes);
+  return decode_embedded<ConsumerProtocolSubscription>(Slice::copy_of(bytes), consumer_protocol_version);
 }
 
 Result<ConsumerProtocolAssignment> decode_assignment(Bytes bytes) {
   if (bytes.empty()) return ConsumerProtocolAssignment();
-  return decode_embedded<ConsumerProtocolAssignment>(bytes);
+  return decode_embedded<ConsumerProtocolAssignment>(Slice::copy_of(bytes), consumer_protocol_version);
 }
 
 Blob encode_subscription(const ConsumerProtocolSubscription& subscription) { return encode_embedded(subscription); }

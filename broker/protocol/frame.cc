@@ -12,8 +12,7 @@ bool response_header_is_flexible(ApiKey key, Version version) {
 bool read_client_id(Reader& reader, std::optional<std::string>& client_id) {
   std::int16_t length = 0;
   if (!reader.integer(length)) return false;
-  if (length == -1) return true;
-  if (length < 0) return reader.fail(Errc::malformed, "negative length");
+  if (length < 0) return true;
   Bytes text;
   if (!reader.view(static_cast<std::size_t>(length), text)) return false;
   client_id.emplace(as_text(text));
@@ -37,7 +36,7 @@ Result<RequestHeader> decode_request_header(Reader& reader) {
   const ApiInfo* api = find_api(header.api_key);
   if (api == nullptr) return Error(Errc::unsupported, fmt::format("api key {}", key));
   if (!api->has(header.api_version)) {
-    if (header.api_key == ApiKey::api_versions && header.api_version > api->max_version) return header;
+    if (header.api_key == ApiKey::api_versions) return header;
     return Error(Errc::unsupported, fmt::format("{} version {}", api->name, header.api_version));
   }
   if (!read_client_id(reader, header.client_id)) return header_error(reader, "client_id");

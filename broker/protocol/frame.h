@@ -32,7 +32,7 @@ struct RequestHeader {
 
 /// Reads a request's header and leaves `reader` at the message.
 ///
-/// Returns: also an ApiVersions header of a version above ours: such a client wants a version 0 answer with UNSUPPORTED_VERSION,
+/// Returns: also an ApiVersions header of an unknown version: such a client wants a version 0 answer with UNSUPPORTED_VERSION,
 ///          and the rest of its frame is not to be read. Check with find_api(ApiKey::api_versions)->has(version).
 /// Errors:  unsupported for any other key or version that is not in `apis`; truncated; malformed.
 Result<RequestHeader> decode_request_header(codec::Reader& reader);

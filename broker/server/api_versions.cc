@@ -39,7 +39,8 @@ Result<FinishRequest> start_api_versions(const protocol::RequestHeader& header, 
     });
   }
   return FinishRequest([header, body, served = std::move(served), &caller, &image]() -> Result<Reply> {
-    TRY(decode_charged<protocol::ApiVersionsRequest>(body, header.api_version, caller, image));
+    const auto request = decode_charged<protocol::ApiVersionsRequest>(body, header.api_version, caller, image);
+    if (!request) return error_in(header, request.error());
     return reply_to(header, describe(served, image, header.api_version));
   });
 }

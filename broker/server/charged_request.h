@@ -36,6 +36,7 @@ Result<Charged<Request>> decode_charged(const Slice& body, protocol::Version ver
   for (bool charged = false;; charged = true) {
     if (!appends) give_way_to_clients(std::min(body.size(), caller.elements_max));
     protocol::Reader reader(body, caller.elements_max, text_bytes_max);
+    reader.be_lenient();
     Request request = TRY(protocol::decode<Request>(reader, version));
     const std::size_t elements = caller.elements_max - reader.elements_left();
     const std::size_t bytes = elements * bytes_per_element + (text_bytes_max - reader.text_bytes_left()) * copies_of_text +

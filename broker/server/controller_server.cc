@@ -57,7 +57,9 @@ Result<FinishRequest> start_decision(ControllerCall call) {
     Event made;
   };
   const auto decision = std::make_shared<Decision>();  // shared with the connection, which may be gone before the decision
-  decision->request = TRY(protocol::decode<Request>(call.body, call.header.api_version));
+  protocol::Reader reader(call.body);
+  reader.be_lenient();  // in a cluster without a key, clients count as members
+  decision->request = TRY(protocol::decode<Request>(reader, call.header.api_version));
   call.context.decisions.spawn("decision", [decision, &service = *call.context.broker.controller_service()] {
     if (!control::may_be_repeated<Request>) give_way_before(control::usual_decision_time);  // a client's, passed on
     decision->answer = service.handle(decision->request);

@@ -32,9 +32,20 @@ struct ServedApi {
   StartCall<Context> start;
 };
 
+/// `error`, with the request and its client in front of the detail: the broker's log is the only place that tells of it.
+inline Error error_in(const protocol::RequestHeader& header, const Error& error) {
+  constexpr std::size_t client_id_bytes_max = 100;
+  return Error(error.code, std::string(to_string(header.api_key)) + " version " + std::to_string(header.api_version) +
+                               " of client '" + header.client_id.value_or("").substr(0, client_id_bytes_max) +
+                               "': " + error.detail);
+}
+
 template <class Request, class Context>
 Result<Charged<Request>> decode_call(const Call<Context>& call) {
-  return decode_charged<Request>(call.body, call.header.api_version, call.context.caller, call.context.broker.image());
+  const protocol::Version version = call.header.api_version;
+  auto decoded = decode_charged<Request>(call.body, version, call.context.caller, call.context.broker.image());
+  if (!decoded) return error_in(call.header, decoded.error());
+  return decoded;
 }
 
 /// May suspend. `memory`: what was charged for the answer.
@@ -70,6 +81,7 @@ std::vector<protocol::ApiKey> keys_of(std::span<const ServedApi<Context>> served
 template <class Context>
 Result<FinishRequest> start_call(std::span<const ServedApi<Context>> served, Context context, const Slice& frame) {
   protocol::Reader reader(frame, context.caller.elements_max);
+  reader.be_lenient();
   protocol::RequestHeader header = TRY(protocol::decode_request_header(reader));
   for (const ServedApi<Context>& api : served) {
     if (api.key == header.api_key) return api.start({context, std::move(header), reader.rest()});

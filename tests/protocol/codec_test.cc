@@ -52,7 +52,7 @@ TEST_CASE("frame: unknown keys and versions are unsupported, but an ApiVersions 
   Reader future_metadata(text("\x00\x03\x00\x63\x00\x00\x00\x01\xff\xff"sv));
   CHECK(decode_request_header(future_metadata).error() == Errc::unsupported);
   Reader negative(text("\x00\x12\xff\xff\x00\x00\x00\x01\xff\xff"sv));
-  CHECK(decode_request_header(negative).error() == Errc::unsupported);
+  CHECK(decode_request_header(negative).value().api_version == -1);
   Reader future(text("\x00\x12\x00\x63\x00\x00\x00\x09garbage"sv));
   const RequestHeader header = decode_request_header(future).value();
   CHECK(header.api_version == 99);

@@ -56,8 +56,8 @@ TEST_CASE("connection: the largest request that is allowed is served") {
     store_be(request.data(), std::int32_t{2'000'000});
     request.resize(protocol::frame_length_bytes + 2'000'000);
     client.send_bytes(request);
-    // It is received whole; that ApiVersions has no body of this size is found out only then.
-    client.end();
+    const Result<Slice> answer = client.next_frame();  // the bytes behind ApiVersions are ignored
+    REQUIRE(answer.has_value());
     RawClient other(env);
     REQUIRE(answers(other));
   });
