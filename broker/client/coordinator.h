@@ -55,7 +55,10 @@ class Coordinator {
   /// One attempt. `error_of(answer)` says which error the answer holds; any but NONE becomes the error of the call. Suspends.
   /// Errors: indefinite if the coordinator may have written the request's records before it failed.
   template <class Request, class ErrorOf = TopLevelError>
-  ClientResult<Answer<Request>> call(const Request& request, const CallOptions& options, ErrorOf error_of = {}) {
+  ClientResult<Answer<Request>> call(const Request& request, CallOptions options, ErrorOf error_of = {}) {
+    // This client keeps offsets by the names of their topics.
+    if constexpr (requires { Request::last_version_by_name; })
+      options.version_max = std::min(options.version_max, Request::last_version_by_name);
     const std::int32_t broker = TRY(find(options.deadline));
     mark_call(Request::api_key, broker);
     // An answer that the coordinator holds back, as it does that of JoinGroup, must not delay others.

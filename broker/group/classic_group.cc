@@ -157,10 +157,9 @@ std::optional<std::set<std::string>> ClassicGroup::subscribed_topics() const {
 void ClassicGroup::describe(protocol::DescribeGroupsResponse::Group& description) const {
   if (state_ == State::stable) description.protocol_data = protocol_;
   for (const auto& [id, member] : members_) {
-    description.members.push_back({id, member.instance_id, member.client_id, member.client_host, {}, {}});
+    description.members.push_back({id, member.instance_id, member.client_id, member.client_host, {}, member.assignment});
     if (state_ != State::stable) continue;
     description.members.back().member_metadata = find_protocol(member.terms.protocols, protocol_)->metadata;
-    description.members.back().member_assignment = member.assignment;
   }
 }
 

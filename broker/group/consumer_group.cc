@@ -135,7 +135,7 @@ Outcome<> ConsumerGroup::leave(Turn& turn, const std::string& member_id, const I
 // A commit may cross the heartbeat that brings a new epoch. It is good for partitions that the member has had since (KIP-1251).
 Outcome<> ConsumerGroup::check_commit(const Claim& claim, const Partitions& partitions, bool transactional, bool knows_epochs) {
   const ConsumerMember& member = *TRY(members_.identify(claim.member_id, std::nullopt));
-  const bool as_generation = transactional || member.profile.classic;
+  const bool as_generation = (transactional && !knows_epochs) || member.profile.classic;
   if (!as_generation && !knows_epochs) return Refusal(ErrorCode::unsupported_version);
   const auto owned_then = [&](const TopicIdPartition& partition) {
     return member.holding.owned_since(partition).value_or(INT32_MAX) <= claim.generation;

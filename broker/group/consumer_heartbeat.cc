@@ -17,7 +17,9 @@ constexpr Duration quickest_interval = 20ms;
 
 /// Returns: what is wrong with the request; empty if nothing is.
 std::string_view flaw_of(const ConsumerGroupHeartbeatRequest& request, codec::Version version) {
-  const auto is_name = [](const std::string& text) { return !text.empty() && text.size() <= name_bytes_max; };
+  const auto is_name = [](const std::string& text) {
+    return text.find_first_not_of(' ') != std::string::npos && text.size() <= name_bytes_max;
+  };
   const bool joins = request.member_epoch == joining_epoch;
   if (!is_name(request.group_id)) return "the group id is empty or too long";
   if (!is_name(request.member_id) && !(request.member_id.empty() && joins && version == 0))

@@ -25,6 +25,10 @@
 
 namespace faultline::group {
 
+/// Kafka holds offset.metadata.max.bytes against the length of a Java string, in units of UTF-16. Each takes at most
+/// so many bytes of UTF-8.
+inline constexpr std::size_t bytes_per_character_max = 3;
+
 class GroupMachine final : public coordinator::StateMachine {
  public:
   /// Both outlive this.
@@ -56,7 +60,7 @@ class GroupMachine final : public coordinator::StateMachine {
   // Offsets: machine_offsets.cc. Requires: group ids of at most name_bytes_max.
   protocol::OffsetCommitResponse commit(Step& step, const protocol::OffsetCommitRequest& request, codec::Version version);
   /// Requires: the partition is in the producer's transaction.
-  protocol::TxnOffsetCommitResponse commit(Step& step, const protocol::TxnOffsetCommitRequest& request);
+  protocol::TxnOffsetCommitResponse commit(Step& step, const protocol::TxnOffsetCommitRequest& request, codec::Version version);
   protocol::OffsetFetchResponse::Group fetch(const Step& step, const protocol::OffsetFetchRequest::Group& request,
                                              bool require_stable) const;
   protocol::OffsetDeleteResponse delete_offsets(Step& step, const protocol::OffsetDeleteRequest& request);

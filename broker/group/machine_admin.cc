@@ -54,7 +54,9 @@ protocol::ConsumerGroupDescribeResponse::Group GroupMachine::describe_consumer(c
                                                                                const std::string& group_id) const {
   protocol::ConsumerGroupDescribeResponse::Group description;
   description.group_id = group_id;
-  if (const Group* group = find(group_id); group != nullptr && group->consumer) {
+  if (group_id.empty()) {
+    description.error_code = ErrorCode::invalid_group_id;
+  } else if (const Group* group = find(group_id); group != nullptr && group->consumer) {
     group->consumer->describe(config_, step.image, description);
   } else {
     description.error_code = ErrorCode::group_id_not_found;
@@ -97,7 +99,8 @@ std::size_t GroupMachine::fetch_bytes(const protocol::OffsetFetchRequest::Group&
   if (!request.topics) return group->offsets.bytes();
   std::size_t partitions = 0;
   for (const auto& topic : *request.topics) partitions += topic.partition_indexes.size();
-  return std::min(group->offsets.bytes(), partitions * static_cast<std::size_t>(config_.offset_metadata_max_bytes));
+  return std::min(group->offsets.bytes(),
+                  partitions * bytes_per_character_max * static_cast<std::size_t>(config_.offset_metadata_max_bytes));
 }
 
 std::size_t GroupMachine::list_bytes() const {

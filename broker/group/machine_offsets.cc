@@ -15,6 +15,24 @@ const metadata::TopicImage* topic_with(const metadata::ClusterImage& image, cons
   return topic != nullptr && index >= 0 && index < std::ssize(topic->partitions) ? topic : nullptr;
 }
 
+bool is_too_long(const std::string& text, std::size_t characters_max) {
+  if (text.size() > std::min<std::size_t>(bytes_per_character_max * characters_max, INT16_MAX)) return true;
+  std::size_t characters = 0;
+  for (const std::uint8_t byte : as_bytes(text)) {
+    const bool begins_one = (byte & 0xC0) != 0x80;
+    characters += byte >= 0xF0 ? 2 : std::size_t{begins_one};
+  }
+  return characters > characters_max;
+}
+
+/// The name of a topic that a request gives by its name or by its id. Nothing for an unknown id.
+template <class Topic>
+const std::string* name_in(const metadata::ClusterImage& image, const Topic& wanted) {
+  if (wanted.topic_id.is_zero()) return &wanted.name;
+  const metadata::TopicImage* topic = image.topic(wanted.topic_id);
+  return topic == nullptr ? nullptr : &topic->name;
+}
+
 protocol::OffsetFetchResponse::Topic::Partition fetched(const TopicPartition& partition, const Offsets::Entry* entry,
                                                         const metadata::ClusterImage& image, bool require_stable) {
   if (entry != nullptr && require_stable && !entry->pending.empty())
@@ -29,6 +47,7 @@ protocol::OffsetFetchResponse::Topic::Partition fetched(const TopicPartition& pa
 struct GroupMachine::Commit {
   Claim claim;
   bool knows_epochs = false;
+  bool by_id = false;
   std::int64_t producer_id = no_transaction;
   std::int64_t expire_ms = -1;
   std::map<TopicPartition, OffsetValue> offsets = {};
@@ -75,16 +94,20 @@ Outcome<> GroupMachine::store(Group& group, Turn& turn, Commit& commit) {
 template <class Response, class Request>
 Response GroupMachine::commit_all(Step& step, const Request& request, Commit commit) {
   Response response;
-  for (const auto& [name, partitions] : request.topics) {
-    response.topics.push_back({name, {}});
-    for (const auto& [index, offset, leader_epoch, text] : partitions) {
+  for (const auto& wanted : request.topics) {
+    response.topics.push_back({wanted.name, {}, wanted.topic_id});
+    const metadata::TopicImage* topic = commit.by_id ? step.image.topic(wanted.topic_id) : step.image.topic(wanted.name);
+    for (const auto& [index, offset, leader_epoch, text] : wanted.partitions) {
       ErrorCode error = ErrorCode::none;
-      if (const metadata::TopicImage* topic = topic_with(step.image, name, index); topic == nullptr) {
+      if (topic == nullptr && commit.by_id) {
+        error = ErrorCode::unknown_topic_id;
+      } else if (topic == nullptr || index < 0 || index >= std::ssize(topic->partitions)) {
         error = ErrorCode::unknown_topic_or_partition;
-      } else if (text && std::ssize(*text) > config_.offset_metadata_max_bytes) {
+      } else if (text && is_too_long(*text, static_cast<std::size_t>(config_.offset_metadata_max_bytes))) {
         error = ErrorCode::offset_metadata_too_large;
       } else {
-        commit.offsets[{name, index}] = {offset, leader_epoch, text.value_or(""), step.wall_ms, commit.expire_ms, topic->id};
+        commit.offsets[{topic->name, index}] = {offset,       leader_epoch,     text.value_or(""),
+                                                step.wall_ms, commit.expire_ms, topic->id};
       }
       response.topics.back().partitions.push_back({index, error});
     }
@@ -105,15 +128,19 @@ protocol::OffsetCommitResponse GroupMachine::commit(Step& step, const protocol::
   const Claim claim{request.member_id, request.group_instance_id, request.generation_id_or_member_epoch};
   const std::int64_t expire_ms =
       request.retention_time_ms < 0 ? -1 : step.wall_ms + std::min(request.retention_time_ms, INT64_MAX / 2);
-  return commit_all<protocol::OffsetCommitResponse>(step, request,
-                                                    {.claim = claim, .knows_epochs = version >= 9, .expire_ms = expire_ms});
+  const bool by_id = version > protocol::OffsetCommitRequest::last_version_by_name;
+  return commit_all<protocol::OffsetCommitResponse>(
+      step, request, {.claim = claim, .knows_epochs = version >= 9, .by_id = by_id, .expire_ms = expire_ms});
 }
 
-protocol::TxnOffsetCommitResponse GroupMachine::commit(Step& step, const protocol::TxnOffsetCommitRequest& request) {
+protocol::TxnOffsetCommitResponse GroupMachine::commit(Step& step, const protocol::TxnOffsetCommitRequest& request,
+                                                       codec::Version version) {
   step.producer_id = request.producer_id;
   step.producer_epoch = request.producer_epoch;
   const Claim claim{request.member_id, request.group_instance_id, request.generation_id_or_member_epoch};
-  return commit_all<protocol::TxnOffsetCommitResponse>(step, request, {.claim = claim, .producer_id = request.producer_id});
+  const bool by_id = version > protocol::TxnOffsetCommitRequest::last_version_by_name;
+  return commit_all<protocol::TxnOffsetCommitResponse>(
+      step, request, {.claim = claim, .knows_epochs = by_id, .by_id = by_id, .producer_id = request.producer_id});
 }
 
 protocol::OffsetFetchResponse::Group GroupMachine::fetch(const Step& step, const protocol::OffsetFetchRequest::Group& request,
@@ -129,20 +156,27 @@ protocol::OffsetFetchResponse::Group GroupMachine::fetch(const Step& step, const
   if (request.topics) {
     // A partition that is asked for twice is answered once: its metadata can be far larger than the question.
     std::set<std::pair<std::string_view, std::int32_t>> answered;
-    for (const auto& [name, indexes] : *request.topics) {
-      answer.topics.push_back({name, {}});
-      TopicPartition partition{name};
-      for (const std::int32_t index : indexes) {
+    for (const auto& wanted : *request.topics) {
+      answer.topics.push_back({wanted.name, {}, wanted.topic_id});
+      const std::string* name = name_in(step.image, wanted);
+      if (name == nullptr) {
+        for (const std::int32_t index : wanted.partition_indexes)
+          answer.topics.back().partitions.push_back({index, -1, -1, "", ErrorCode::unknown_topic_id});
+        continue;
+      }
+      TopicPartition partition{*name};
+      for (const std::int32_t index : wanted.partition_indexes) {
         partition.partition = index;
         const Offsets::Entry* entry = group == nullptr ? nullptr : group->offsets.find(partition);
-        if (entry == nullptr || answered.emplace(name, index).second)
+        if (entry == nullptr || answered.emplace(*name, index).second)
           answer.topics.back().partitions.push_back(fetched(partition, entry, step.image, require_stable));
       }
     }
   } else if (group != nullptr) {
     for (const auto& [partition, entry] : group->offsets.entries()) {
       if (!entry.committed || !topic_lives(partition.topic, *entry.committed, step.image)) continue;
-      if (answer.topics.empty() || answer.topics.back().name != partition.topic) answer.topics.push_back({partition.topic, {}});
+      if (answer.topics.empty() || answer.topics.back().name != partition.topic)
+        answer.topics.push_back({partition.topic, {}, step.image.topic(partition.topic)->id});
       answer.topics.back().partitions.push_back(fetched(partition, &entry, step.image, require_stable));
     }
   }

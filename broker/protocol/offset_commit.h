@@ -1,4 +1,5 @@
 // OffsetCommit: a group stores the offsets from which its members go on reading. Version 9 is for members of KIP-848 groups.
+// Version 10 names topics by their ids.
 #pragma once
 
 #include <cstdint>
@@ -7,6 +8,7 @@
 #include <tuple>
 #include <vector>
 
+#include "base/uuid.h"
 #include "broker/protocol/api.h"
 #include "broker/protocol/error_code.h"
 #include "codec/codec.h"
@@ -16,6 +18,7 @@ namespace faultline::protocol {
 
 struct OffsetCommitRequest {
   static constexpr ApiKey api_key = ApiKey::offset_commit;
+  static constexpr Version last_version_by_name = 9;
 
   struct Topic {
     struct Partition {
@@ -36,12 +39,14 @@ struct OffsetCommitRequest {
 
     std::string name;
     std::vector<Partition> partitions;
+    Uuid topic_id = {};
 
     bool operator==(const Topic&) const = default;
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("partitions", &Self::partitions));
+      return std::tuple(field("name", &Self::name, until(9)), field("topic_id", &Self::topic_id, since(10)),
+                        field("partitions", &Self::partitions));
     }
   };
 
@@ -81,12 +86,14 @@ struct OffsetCommitResponse {
 
     std::string name;
     std::vector<Partition> partitions;
+    Uuid topic_id = {};
 
     bool operator==(const Topic&) const = default;
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("partitions", &Self::partitions));
+      return std::tuple(field("name", &Self::name, until(9)), field("topic_id", &Self::topic_id, since(10)),
+                        field("partitions", &Self::partitions));
     }
   };
 

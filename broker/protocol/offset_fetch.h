@@ -1,5 +1,5 @@
 // OffsetFetch: the committed offsets of a group. Version 7 can wait for open transactions (KIP-447); version 8 asks for several
-// groups.
+// groups, and version 10 names topics by their ids.
 #pragma once
 
 #include <cstdint>
@@ -8,6 +8,7 @@
 #include <tuple>
 #include <vector>
 
+#include "base/uuid.h"
 #include "broker/protocol/api.h"
 #include "broker/protocol/error_code.h"
 #include "codec/codec.h"
@@ -17,16 +18,19 @@ namespace faultline::protocol {
 
 struct OffsetFetchRequest {
   static constexpr ApiKey api_key = ApiKey::offset_fetch;
+  static constexpr Version last_version_by_name = 9;
 
   struct Topic {
     std::string name;
     std::vector<std::int32_t> partition_indexes;
+    Uuid topic_id = {};
 
     bool operator==(const Topic&) const = default;
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("partition_indexes", &Self::partition_indexes));
+      return std::tuple(field("name", &Self::name, until(9)), field("topic_id", &Self::topic_id, since(10)),
+                        field("partition_indexes", &Self::partition_indexes));
     }
   };
 
@@ -82,12 +86,14 @@ struct OffsetFetchResponse {
 
     std::string name;
     std::vector<Partition> partitions;
+    Uuid topic_id = {};
 
     bool operator==(const Topic&) const = default;
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("partitions", &Self::partitions));
+      return std::tuple(field("name", &Self::name, until(9)), field("topic_id", &Self::topic_id, since(10)),
+                        field("partitions", &Self::partitions));
     }
   };
 

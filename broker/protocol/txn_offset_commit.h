@@ -1,4 +1,5 @@
 // TxnOffsetCommit: offsets that count when the producer's transaction commits. Version 5 needs no AddOffsetsToTxn (KIP-890).
+// Version 6 names topics by their ids, and has the errors of KIP-848 groups (KIP-1319).
 #pragma once
 
 #include <cstdint>
@@ -7,6 +8,7 @@
 #include <tuple>
 #include <vector>
 
+#include "base/uuid.h"
 #include "broker/protocol/api.h"
 #include "broker/protocol/error_code.h"
 #include "codec/codec.h"
@@ -16,6 +18,7 @@ namespace faultline::protocol {
 
 struct TxnOffsetCommitRequest {
   static constexpr ApiKey api_key = ApiKey::txn_offset_commit;
+  static constexpr Version last_version_by_name = 5;
 
   struct Topic {
     struct Partition {
@@ -36,12 +39,14 @@ struct TxnOffsetCommitRequest {
 
     std::string name;
     std::vector<Partition> partitions;
+    Uuid topic_id = {};
 
     bool operator==(const Topic&) const = default;
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("partitions", &Self::partitions));
+      return std::tuple(field("name", &Self::name, until(5)), field("topic_id", &Self::topic_id, since(6)),
+                        field("partitions", &Self::partitions));
     }
   };
 
@@ -84,12 +89,14 @@ struct TxnOffsetCommitResponse {
 
     std::string name;
     std::vector<Partition> partitions;
+    Uuid topic_id = {};
 
     bool operator==(const Topic&) const = default;
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("partitions", &Self::partitions));
+      return std::tuple(field("name", &Self::name, until(5)), field("topic_id", &Self::topic_id, since(6)),
+                        field("partitions", &Self::partitions));
     }
   };
 

@@ -78,7 +78,7 @@ Outcome<> Transactions::add(Step& step, const std::string& id, Producer producer
   const Transaction* present = TRY(held_by(id, producer));
   std::ranges::sort(partitions);
   partitions.erase(std::unique(partitions.begin(), partitions.end()), partitions.end());
-  if (std::ranges::includes(present->partitions, partitions)) return {};
+  if (present->state == State::ongoing && std::ranges::includes(present->partitions, partitions)) return {};
   Transaction next = *present;
   next.partitions.clear();
   std::ranges::set_union(present->partitions, partitions, std::back_inserter(next.partitions));

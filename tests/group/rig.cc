@@ -156,7 +156,7 @@ ErrorCode Rig::commit(const Committer& by, std::int64_t offset, const TopicParti
     }
     const protocol::TxnOffsetCommitRequest request{
         "tx", by.group, by.producer_id, 0, by.generation, by.id, {}, {{topic, {{index, offset, 7, by.metadata}}}}};
-    return machine->commit(taken, request).topics.at(0).partitions.at(0).error_code;
+    return machine->commit(taken, request, 5).topics.at(0).partitions.at(0).error_code;
   });
 }
 

@@ -103,8 +103,9 @@ TEST_CASE("golden: every message of another implementation, in every version, is
   }
   for (const ApiInfo& api : apis) {
     INFO(api.name);
-    const int lines_per_version = 4;  // request and response, without nulls and with
-    CHECK(versions[std::string(api.name)] == lines_per_version * (api.max_version - api.min_version + 1));
+    const int lines_per_version = 4;                                          // request and response, without nulls and with
+    const int newer_than_kio = api.key == ApiKey::txn_offset_commit ? 1 : 0;  // the differential test sends that version
+    CHECK(versions[std::string(api.name)] == lines_per_version * (api.max_version - api.min_version + 1 - newer_than_kio));
   }
 }
 

@@ -15,8 +15,8 @@ using protocol::OffsetFetchResponse;
 template <class Response, class Request>
 Response refuse_commit(const Request& request, ErrorCode error) {
   Response response;
-  for (const auto& [name, partitions] : request.topics) {
-    response.topics.push_back({name, {}});
+  for (const auto& [name, partitions, topic_id] : request.topics) {
+    response.topics.push_back({name, {}, topic_id});
     for (const auto& partition : partitions) response.topics.back().partitions.push_back({partition.partition_index, error});
   }
   return response;
@@ -32,7 +32,8 @@ Outcome<protocol::TxnOffsetCommitResponse> commit_in_transaction(GroupCall& call
   // Nothing suspends between the check of the guard and the append.
   TRY(shard->check_serving());
   TRY(shard->partition().check_guard(guard));
-  return shard->decide<GroupMachine>([&](GroupMachine& machine, Step& step) { return machine.commit(step, request); });
+  return shard->decide<GroupMachine>(
+      [&](GroupMachine& machine, Step& step) { return machine.commit(step, request, call.header.api_version); });
 }
 
 std::vector<OffsetFetchResponse::Group> fetch_offsets(GroupCall& call, const std::vector<OffsetFetchRequest::Group>& wanted,
@@ -87,7 +88,7 @@ OffsetFetchResponse handle(GroupCall& call, const OffsetFetchRequest& request) {
   response.error_code = answers.front().error_code;
   if (response.error_code == ErrorCode::none || call.header.api_version >= 2 || !request.topics) return response;
   // Version 1 has errors of partitions only.
-  for (const auto& [name, indexes] : *request.topics) {
+  for (const auto& [name, indexes, no_id] : *request.topics) {
     response.topics.push_back({name, {}});
     for (const std::int32_t index : indexes)
       response.topics.back().partitions.push_back({index, -1, -1, "", response.error_code});

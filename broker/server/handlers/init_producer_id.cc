@@ -7,11 +7,11 @@ namespace faultline {
 namespace {
 
 Outcome<txn::Producer> init_producer(Broker& broker, const protocol::InitProducerIdRequest& request) {
+  if ((request.producer_id == -1) != (request.producer_epoch == -1)) return Refusal(ErrorCode::invalid_request);
   if (!request.transactional_id) {
     const std::int64_t id = TRY(broker.new_producer_id());
     return txn::Producer{id, 0};
   }
-  if ((request.producer_id == -1) != (request.producer_epoch == -1)) return Refusal(ErrorCode::invalid_request);
   return broker.transactions().init(*request.transactional_id, request.transaction_timeout_ms,
                                     {request.producer_id, request.producer_epoch});
 }

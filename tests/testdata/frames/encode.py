@@ -19,6 +19,8 @@ from kio.serial._introspect import classify_field, get_schema_field_type, is_opt
 
 from served import NAMES, RANGES
 
+NEWEST_OF_KIO = {"TxnOffsetCommit": 5}
+
 
 def primitive(kind, number):
     if kind == "string":
@@ -69,6 +71,7 @@ def encoded(api, version, kind, with_nulls):
 
 with open("encoded.txt", "w") as out:
     for key, (low, high) in RANGES.items():
+        high = min(high, NEWEST_OF_KIO.get(NAMES[key], high))
         for kind, version in itertools.product(("Request", "Response"), range(low, high + 1)):
             for with_nulls in (False, True):
                 print(NAMES[key] + kind, version, encoded(NAMES[key], version, kind, with_nulls), file=out)
