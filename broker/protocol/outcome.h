@@ -3,8 +3,11 @@
 #pragma once
 
 #include <boost/system/result.hpp>
+#include <cstdint>
 #include <string>
+#include <string_view>
 #include <utility>
+#include <vector>
 
 #include "base/result.h"
 #include "broker/protocol/error_code.h"
@@ -13,9 +16,16 @@ namespace faultline {
 
 using protocol::ErrorCode;
 
+/// A record for which its batch is refused (KIP-467).
+struct BadRecord {
+  std::int32_t index = 0;  // in the batch
+  std::string_view why;    // a literal
+};
+
 struct Refusal {
   ErrorCode code = ErrorCode::unknown_server_error;
   std::string message;
+  std::vector<BadRecord> bad_records;
 
   Refusal() = default;
   Refusal(ErrorCode error_code, std::string text = {}) : code(error_code), message(std::move(text)) {}

@@ -41,9 +41,16 @@ Result<> check_headers(RawRecord& record, Pause pause) {
   return {};
 }
 
+/// As in Kafka, one bad timestamp makes the error that of timestamps.
+void note_bad_record(std::optional<Refusal>& refusal, ErrorCode code, BadRecord record) {
+  if (!refusal) refusal.emplace(code, "record " + std::to_string(record.index) + ": " + std::string(record.why));
+  if (code == ErrorCode::invalid_timestamp) refusal->code = code;
+  if (refusal->bad_records.size() < bad_records_max) refusal->bad_records.push_back(record);
+}
+
 Result<ProducedBatch> check_records(const BatchView& batch, Bytes records, const ProduceRules& rules) {
   std::int64_t max_timestamp = INT64_MIN;
-  std::int64_t min_timestamp = INT64_MAX;
+  std::optional<Refusal> refusal;
   const std::size_t record_bytes_max = batch.codec() == Codec::none ? SIZE_MAX : rules.compressed_record_bytes_max;
   RawRecord record;  // reused: clearing it for each record would cost more than reading it
   const std::int32_t count = batch.count();
@@ -55,15 +62,19 @@ Result<ProducedBatch> check_records(const BatchView& batch, Bytes records, const
     if (bytes_before - records.size() > record_bytes_max) return invalid("a record exceeds max.decompressed.message.bytes");
     if (record.offset_delta != i)
       return invalid("record " + std::to_string(i) + " has offset delta " + std::to_string(record.offset_delta));
-    if (rules.keys_required && !record.key.has_value())
-      return invalid("record " + std::to_string(i) + " has no key in a compacted topic");
     if (record.header_count > 0) TRY(check_headers(record, rules.pause));
     const std::int64_t timestamp = wrapping_sum(base_timestamp, record.timestamp_delta);
     max_timestamp = std::max(max_timestamp, timestamp);
-    if (timestamp != no_timestamp) min_timestamp = std::min(min_timestamp, timestamp);
+    if (rules.keys_required && !record.key.has_value()) {
+      note_bad_record(refusal, ErrorCode::invalid_record, {i, "a compacted topic needs a key"});
+    } else if (timestamp > rules.timestamp_max) {
+      note_bad_record(refusal, ErrorCode::invalid_timestamp, {i, "the timestamp is beyond message.timestamp.after.max.ms"});
+    } else if (timestamp < rules.timestamp_min && timestamp != no_timestamp) {
+      note_bad_record(refusal, ErrorCode::invalid_timestamp, {i, "the timestamp is beyond message.timestamp.before.max.ms"});
+    }
   }
   if (!records.empty()) return invalid("bytes after the last record");
-  return ProducedBatch{batch, max_timestamp, min_timestamp};
+  return ProducedBatch{batch, max_timestamp, std::move(refusal)};
 }
 
 /// `batch`, whose decompressed records are `plain`, with the topic's codec. One pass over `plain`, with pauses.
@@ -84,7 +95,10 @@ Result<ProducedBatch> check_produced(const Slice& records, const ProduceRules& r
   Result<BatchView> parsed = BatchView::parse(records);
   if (parsed.has_error()) return invalid(parsed.error().detail);
   const BatchView& batch = *parsed;
-  if (batch.size() != records.size()) return invalid("more than one batch for a partition");
+  if (batch.size() != records.size()) {
+    const Result<std::size_t> next = claimed_batch_size(records.bytes().subspan(batch.size()));
+    if (next && *next <= records.size() - batch.size()) return invalid("more than one batch for a partition");
+  }
   TRY(check_header(batch, rules));
   Slice plain = batch.records();
   if (batch.codec() != Codec::none) plain = TRY(decompress(batch.codec(), plain, rules.decompressed_bytes_max, rules.pause));

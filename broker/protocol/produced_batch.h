@@ -9,17 +9,23 @@
 #include "base/result.h"
 #include "base/slice.h"
 #include "broker/protocol/error_code.h"
+#include "broker/protocol/outcome.h"
 #include "broker/protocol/record.h"
 #include "broker/protocol/record_batch.h"
 
 namespace faultline::protocol {
+
+/// So many bad records of a batch are named, at most.
+inline constexpr std::size_t bad_records_max = 10'000;
 
 struct ProduceRules {
   std::size_t batch_bytes_max = 1048588;               // max.message.bytes, of the batch as stored
   std::optional<Codec> stored_as = std::nullopt;       // compression.type; nothing: as it comes
   std::size_t compressed_record_bytes_max = SIZE_MAX;  // max.decompressed.message.bytes
   bool keys_required = false;                          // of a compacted topic
-  bool zstd_allowed = true;                            // from version 7 of Produce on
+  std::int64_t timestamp_min = INT64_MIN;              // of each record that has a timestamp
+  std::int64_t timestamp_max = INT64_MAX;
+  bool zstd_allowed = true;  // from version 7 of Produce on
   std::size_t decompressed_bytes_max = decompressed_bytes_max_default;
   Pause pause = no_pause;
 };
@@ -27,11 +33,14 @@ struct ProduceRules {
 struct ProducedBatch {
   BatchView batch;             // as it is to be stored
   std::int64_t max_timestamp;  // of the records; the one in the header may be wrong
-  std::int64_t min_timestamp;  // of the records that have one; INT64_MAX if none has
+  /// If records lack a required key or have a timestamp out of bounds. The caller still has to answer a duplicate as it has
+  /// answered the original, since clock and settings may have changed since.
+  std::optional<Refusal> refusal;
 };
 
-/// Checks the `records` of one partition in a produce request: exactly one batch of version 2, its checksum, no control batch, a
-/// sequence if there is a producer id, as many records as it says with offsets 0, 1, 2, ..., and the rules.
+/// Checks the `records` of one partition in a produce request: exactly one whole batch of version 2, its checksum, no control
+/// batch, a sequence if there is a producer id, as many records as it says with offsets 0, 1, 2, ..., and the rules.
+/// Bytes behind the batch are dropped, as Kafka does, unless they are another batch.
 ///
 /// Errors: produce_error_code says what each becomes. malformed: not a batch, or one that no client may send; corrupt: checksum;
 ///         too_large: the batch, or what it is decompressed or recompressed to; unsupported: its compression.

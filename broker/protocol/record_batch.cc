@@ -55,6 +55,15 @@ BatchView BatchView::with_records(Codec stored_as, Bytes stored) const {
   return BatchView(std::move(buffer).freeze());
 }
 
+Slice BatchView::header_without(unsigned attribute_bits) const {
+  Buffer header(batch_header_bytes);
+  std::copy_n(bytes_.data(), batch_header_bytes, header.data());
+  store_be(header.data() + attributes_at, static_cast<std::uint16_t>(attributes() & ~attribute_bits));
+  const std::uint32_t of_header = crc32c(Bytes(header.data(), header.size()).subspan(attributes_at));
+  store_be(header.data() + crc_at, crc32c(bytes_.bytes().subspan(batch_header_bytes), of_header));
+  return std::move(header).freeze();
+}
+
 void BatchView::stamp(std::int64_t base_offset, std::int32_t leader_epoch) const {
   std::uint8_t* header = bytes_.writable().data();
   store_be(header, base_offset);

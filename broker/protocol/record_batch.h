@@ -85,6 +85,8 @@ class BatchView {
 
   /// A new batch with this header and `stored` for its records, which are compressed with `stored_as`.
   BatchView with_records(Codec stored_as, Bytes stored) const;
+  /// A header for the same records, with these bits of the attributes cleared.
+  Slice header_without(unsigned attribute_bits) const;
 
   // What the leader writes before it appends. Requires: no other code reads these bytes yet.
 

@@ -29,7 +29,7 @@ Refusal producer_refusal(const replication::ProducerBatch& batch, replication::P
 
 Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::int16_t acks, protocol::Version produce_version,
                                          const TransactionGuard* guard) {
-  const protocol::ProduceRules produce_rules = produce_rules_of(config_, produce_version);
+  const protocol::ProduceRules produce_rules = produce_rules_of(config_, produce_version, to_unix_ms(host_.env.clock.wall_now()));
   const Result<protocol::ProducedBatch> checked = host_.batches.check(records.joined(), produce_rules);
   const NoSuspend decision;
   const replication::Leader* rules = leading();
@@ -47,12 +47,11 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
     return *original;
   }
 
-  const std::int64_t now_ms = to_unix_ms(host_.env.clock.wall_now());
-  TRY(check_new_batch(config_, *checked, now_ms));
+  TRY(check_new_batch(config_, *checked));
   if (batch.is_transactional()) TRY(admit_to_transaction(batch, produce_version, guard));
   AppendedBatch appended;
   if (append_time) {
-    appended.log_append_time_ms = now_ms;
+    appended.log_append_time_ms = to_unix_ms(host_.env.clock.wall_now());
     batch.set_timestamps(protocol::TimestampType::log_append_time, appended.log_append_time_ms);
   } else {
     // The greatest timestamp comes from the records, not from the client's header: searches by time and retention depend on it.

@@ -19,39 +19,34 @@ std::optional<protocol::Codec> codec_of(std::string_view compression_type) {
   return Codec::none;
 }
 
-/// Whether `later` - `earlier` > `limit`, for any timestamps. The greatest limit is none.
-bool too_far_apart(std::int64_t earlier, std::int64_t later, std::int64_t limit) {
-  const std::uint64_t distance = static_cast<std::uint64_t>(later) - static_cast<std::uint64_t>(earlier);
-  return limit != INT64_MAX && later > earlier && distance > static_cast<std::uint64_t>(limit);
-}
-
-Refusal bad_timestamp(std::int64_t timestamp, std::int64_t now_ms, const std::string& key) {
-  return Refusal(ErrorCode::invalid_timestamp, "timestamp " + std::to_string(timestamp) + " is further from the broker's time " +
-                                                   std::to_string(now_ms) + " than " + key + " allows");
+/// `time_ms` + `distance_ms`. The greatest distance in either direction is no limit, nor is a sum that overflows.
+std::int64_t bound_of(std::int64_t time_ms, std::int64_t distance_ms) {
+  std::int64_t sum = 0;
+  const bool unlimited =
+      distance_ms == INT64_MAX || distance_ms == -INT64_MAX || __builtin_add_overflow(time_ms, distance_ms, &sum);
+  if (!unlimited) return sum;
+  return distance_ms > 0 ? INT64_MAX : INT64_MIN;
 }
 
 }  // namespace
 
-protocol::ProduceRules produce_rules_of(const TopicConfig& config, codec::Version produce_version) {
+protocol::ProduceRules produce_rules_of(const TopicConfig& config, codec::Version produce_version, std::int64_t now_ms) {
+  const bool stamps = config.message_timestamp_type == "LogAppendTime";
   return {.batch_bytes_max = static_cast<std::size_t>(config.max_message_bytes),
           .stored_as = codec_of(config.compression_type),
           .compressed_record_bytes_max = static_cast<std::size_t>(config.max_decompressed_message_bytes),
           .keys_required = config.compacts(),
+          .timestamp_min = stamps ? INT64_MIN : bound_of(now_ms, -config.message_timestamp_before_max_ms),
+          .timestamp_max = stamps ? INT64_MAX : bound_of(now_ms, config.message_timestamp_after_max_ms),
           .zstd_allowed = produce_version >= zstd_since};
 }
 
-Outcome<> check_new_batch(const TopicConfig& config, const protocol::ProducedBatch& produced, std::int64_t now_ms) {
+Outcome<> check_new_batch(const TopicConfig& config, const protocol::ProducedBatch& produced) {
   if (produced.batch.size() > static_cast<std::size_t>(config.segment_bytes)) {
     return Refusal(ErrorCode::record_list_too_large, "batch of " + std::to_string(produced.batch.size()) +
                                                          " bytes, and segment.bytes is " + std::to_string(config.segment_bytes));
   }
-  if (config.message_timestamp_type == "LogAppendTime") return {};
-  if (too_far_apart(now_ms, produced.max_timestamp, config.message_timestamp_after_max_ms)) {
-    return bad_timestamp(produced.max_timestamp, now_ms, "message.timestamp.after.max.ms");
-  }
-  if (too_far_apart(produced.min_timestamp, now_ms, config.message_timestamp_before_max_ms)) {
-    return bad_timestamp(produced.min_timestamp, now_ms, "message.timestamp.before.max.ms");
-  }
+  if (produced.refusal) return *produced.refusal;
   return {};
 }
 

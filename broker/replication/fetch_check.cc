@@ -3,7 +3,7 @@
 namespace faultline::replication {
 
 EpochCheck check_epoch(std::int32_t asked, std::int32_t leader_epoch) {
-  if (asked == no_epoch || asked == leader_epoch) return EpochCheck::current;
+  if (asked <= no_epoch || asked == leader_epoch) return EpochCheck::current;
   return asked < leader_epoch ? EpochCheck::fenced : EpochCheck::unknown;
 }
 

@@ -1,4 +1,7 @@
 // Transactions on the wire: what each version of the requests is told, and what consumers see.
+#include "broker/compaction/thinned_batch.h"
+#include "broker/protocol/client_batches.h"
+#include "broker/protocol/marker.h"
 #include "cluster_world.h"
 #include "requests.h"
 
@@ -116,6 +119,50 @@ TEST_CASE("transactions: below Produce 12 a write is accepted only between AddPa
     CHECK(producer.end(true, 4) == ErrorCode::none);
     producer.rest();
     CHECK(producer.write(1, 11) == ErrorCode::transaction_abortable);
+  });
+}
+
+TEST_CASE("transactions: a consumer gets Kafka's marker, and the log keeps the offset of the decision") {
+  ClusterWorld cluster(1, [](BrokerConfig& config) {
+    with_one_coordinator(config);
+    config.transaction_state_log_replication_factor = config.transaction_state_log_min_isr = 1;
+  });
+  cluster.as_client([&](Env& env) {
+    Transactor producer(env, ClusterWorld::address(1));
+    REQUIRE(producer.add({0}).at(0) == ErrorCode::none);
+    REQUIRE(producer.write(0, 11) == ErrorCode::none);
+    REQUIRE(producer.end(true, 4) == ErrorCode::none);
+    const auto seen = protocol::BatchView::parse(producer.read_committed(1).records.joined()).value();
+    CHECK(seen.size() == 78);
+    CHECK(seen.crc_matches());
+    CHECK(seen.base_offset() == 1);
+    CHECK(protocol::read_marker(seen) == protocol::MarkerRecord{.commit = true, .coordinator_epoch = 0});
+
+    protocol::FetchRequest repair = fetch_request("t", 0, 1);
+    repair.topics.at(0).topic_id = metadata_of(producer.client, {"t"}).topics.at(0).topic_id;
+    repair.replica_state = {-1, 1};
+    RawClient member(ClusterWorld::connect_as_member(env, 1));
+    const auto stored = protocol::BatchView::parse(only(member.call(repair, 15)).records.joined()).value();
+    CHECK(protocol::read_marker(stored).value().decision_offset >= 0);
+  });
+}
+
+TEST_CASE("transactions: a consumer does not see where compaction has purged, and damage keeps its wrong checksum") {
+  const auto seen = [](const protocol::BatchView& stored) { return protocol::as_clients_see(stored.bytes()).joined(); };
+  CHECK(as_text(seen(compaction::filler(3, 9, 1, true))) == as_text(compaction::filler(3, 9, 1, false).bytes()));
+  const protocol::BatchView marker = protocol::marker_batch(7, 0, {true, 2, 55}, 1000);
+  CHECK(as_text(seen(marker)) == as_text(protocol::marker_batch(7, 0, {true, 2, -1}, 1000).bytes()));
+  marker.bytes().writable()[marker.size() - 1] ^= 1;
+  CHECK(!protocol::BatchView::parse(seen(marker)).value().crc_matches());
+}
+
+TEST_CASE("transactions: one without partitions can be committed, and a batch of one needs the transactional id") {
+  on_one_broker([](Transactor& producer) {
+    CHECK(producer.add({}).empty());
+    CHECK(producer.end(true, 3) == ErrorCode::none);
+    protocol::ProduceRequest unnamed = producer.request(0);
+    unnamed.transactional_id.reset();
+    CHECK(only(producer.client.call(unnamed, 9)).error_code == ErrorCode::transactional_id_authorization_failed);
   });
 }
 

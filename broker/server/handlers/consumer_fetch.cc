@@ -5,6 +5,7 @@
 // replica serves it up to the high watermark that it knows.
 #include <algorithm>
 
+#include "broker/protocol/client_batches.h"
 #include "broker/server/handlers/fetch_targets.h"
 
 namespace faultline {
@@ -142,6 +143,14 @@ void read_targets(const std::vector<FetchTarget>& targets, std::size_t budget, R
   }
 }
 
+void hide_own_data(const std::vector<FetchTarget>& targets) {
+  for (const FetchTarget& target : targets) {
+    if (target.answer->records.empty()) continue;
+    target.answer->records = protocol::as_clients_see(std::move(target.answer->records));
+    give_way();
+  }
+}
+
 }  // namespace
 
 Result<FetchAnswer> handle_consumer_fetch(HandlerContext context, const FetchRequest& request, protocol::Version version) {
@@ -178,6 +187,7 @@ Result<FetchAnswer> handle_consumer_fetch(HandlerContext context, const FetchReq
   read_targets(targets, most, from, repairs ? OnDamage::refuse : OnDamage::repair, reader);
   hint_leaders(context, answer.response);
   answer.memory.correct_to(record_bytes(answer.response));
+  if (!repairs) hide_own_data(targets);
   return answer;
 }
 

@@ -26,6 +26,7 @@ constexpr Reader consumer_with(std::int8_t isolation_level) {
 }
 
 // In alphabetical order. Errors are codes inside the response; no handler fails as a whole.
+protocol::AlterConfigsResponse handle(HandlerContext context, const protocol::AlterConfigsRequest& request);
 protocol::AlterReplicaLogDirsResponse handle(HandlerContext context, const protocol::AlterReplicaLogDirsRequest& request);
 protocol::CreateTopicsResponse handle(HandlerContext context, const protocol::CreateTopicsRequest& request);
 protocol::DeleteRecordsResponse handle(HandlerContext context, const protocol::DeleteRecordsRequest& request);
@@ -55,7 +56,7 @@ Result<FetchAnswer> handle_fetch(HandlerContext context, const protocol::FetchRe
 
 /// Checks and appends the records. Returns: a function that waits until they are as safe as the request asks, and gives the
 /// response. It keeps `memory`. Topics of `request` that go by their ids get their names.
-/// Errors of that function: closed, with acks=0: there is no response to carry an error, so the connection has to be closed.
+/// Errors of that function: invalid_argument, with acks=0: no response can carry an error, so the connection has to be closed.
 using FinishProduce = std::function<Result<protocol::ProduceResponse>()>;
 FinishProduce start_produce(HandlerContext context, protocol::ProduceRequest& request, protocol::Version version,
                             MemoryCharge memory);

@@ -1,7 +1,11 @@
 // Produce: batches are checked and appended in the order in which requests arrive. Then the answer waits until the records are as
 // safe as acks asks: with -1 until the high watermark has passed them, with 1 until they are durable on this broker. With 0 there
 // is no answer.
+#include <algorithm>
+#include <span>
+
 #include "broker/metadata/topic_name.h"
+#include "broker/protocol/produced_batch.h"
 #include "broker/protocol/record_batch.h"
 #include "broker/server/handlers/cluster_view.h"
 #include "broker/server/handlers/handler.h"
@@ -27,7 +31,8 @@ struct Started {
   ProduceResponse response;
   std::vector<Appended> appended;
   Time deadline;
-  bool failed = false;
+  ErrorCode failure = ErrorCode::none;  // of any of the partitions
+  std::size_t bad_records_left = protocol::bad_records_max;
   MemoryCharge memory;
 };
 
@@ -36,6 +41,16 @@ void refuse(ProducedPartition& answer, const Refusal& refusal) {
   answer.base_offset = -1;
   answer.log_append_time_ms = -1;
   if (!refusal.message.empty()) answer.error_message = refusal.message;
+}
+
+/// A few compressed bytes can be thousands of bad records. They stay unnamed if there is no memory for that.
+void name_bad_records(ProducedPartition& answer, const Refusal& refusal, Started& started) {
+  constexpr std::size_t bytes_per_record = 256;
+  const std::size_t count = std::min(refusal.bad_records.size(), started.bad_records_left);
+  if (count == 0 || !started.memory.try_grow(count * bytes_per_record)) return;
+  started.bad_records_left -= count;
+  for (const BadRecord& record : std::span(refusal.bad_records).first(count))
+    answer.record_errors.push_back({record.index, std::string(record.why)});
 }
 
 void name_topics(const metadata::ClusterImage& image, ProduceRequest& request) {
@@ -83,6 +98,7 @@ ProducedPartition append_one(HandlerContext context, Started& started, const Pro
   answer.log_start_offset = partition->log_start_offset();
   if (!appended) {
     refuse(answer, appended.error());
+    name_bad_records(answer, appended.error(), started);
     return answer;
   }
   answer.base_offset = appended->base_offset;
@@ -108,10 +124,11 @@ Result<ProduceResponse> finish(HandlerContext context, Started& started, std::in
     // log whose disk hangs is fenced after disk.timeout.ms.
     for (const Appended& appended : started.appended) {
       const Result<> written = appended.partition->log().wait_written(appended.ticket.append, no_deadline);
-      started.failed |= !written;
+      if (!written) started.failure = ErrorCode::kafka_storage_error;
     }
     // As in Kafka: to close the connection is the only way to tell such a client of an error.
-    if (started.failed) return Error(Errc::closed, "a produce with acks=0 failed");
+    if (started.failure != ErrorCode::none)
+      return Error(Errc::invalid_argument, "a Produce with acks=0 has failed with " + std::string(to_string(started.failure)));
     return std::move(started.response);
   }
   for (const Appended& appended : started.appended) {
@@ -139,7 +156,7 @@ FinishProduce start_produce(HandlerContext context, ProduceRequest& request, pro
     for (const auto& wanted : request.topic_data[t].partition_data) {
       topic.partition_responses.push_back(
           append_one(context, *started, request, t, wanted, topic.partition_responses.size(), version, transaction));
-      started->failed |= topic.partition_responses.back().error_code != ErrorCode::none;
+      if (const ErrorCode code = topic.partition_responses.back().error_code; code != ErrorCode::none) started->failure = code;
       give_way();
     }
     started->response.responses.push_back(std::move(topic));

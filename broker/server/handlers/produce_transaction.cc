@@ -73,8 +73,10 @@ Outcome<TransactionGuard> ProduceTransaction::guard_for(const Partition& partiti
 
 Outcome<AppendedBatch> ProduceTransaction::append(Partition& partition, const protocol::Records& records,
                                                   std::int16_t acks) const {
-  const std::optional<protocol::BatchView> batch = has_id_ ? transactional_batch(records) : std::nullopt;
+  const std::optional<protocol::BatchView> batch = transactional_batch(records);
   if (!batch) return partition.append(records, acks, version_);
+  if (!has_id_)
+    return Refusal(ErrorCode::transactional_id_authorization_failed, "a transactional batch without a transactional id");
   const Outcome<TransactionGuard> guard = guard_for(partition, *batch);
   Outcome<AppendedBatch> appended = guard ? partition.append(records, acks, version_, &*guard) : guard.error();
   if (!appended && is_sent_again_after(appended.error().code)) partition.expect_again(*batch);
