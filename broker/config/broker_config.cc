@@ -281,18 +281,17 @@ Result<> set_topic_default(BrokerConfig& config, const TopicDefaultKey& alias, s
   return topic_config_table().set(config.topic_defaults, alias.topic_key, std::to_string(units < 0 ? -1 : units * alias.scale));
 }
 
-/// Nothing if the key is neither a broker's nor a topic default.
-std::optional<bool> has_effect(std::string_view name) {
+}  // namespace
+
+const ConfigTable<BrokerConfig>& broker_config_table() { return broker_table; }
+std::span<const TopicDefaultKey> topic_default_keys() { return topic_defaults; }
+
+std::optional<bool> broker_key_has_effect(std::string_view name) {
   if (const BrokerKey* key = broker_table.find(name)) return key->has_effect;
   const auto* alias = std::ranges::find(topic_defaults, name, &TopicDefaultKey::broker_key);
   if (alias == topic_defaults.end()) return std::nullopt;
   return topic_config_table().find(alias->topic_key)->has_effect;
 }
-
-}  // namespace
-
-const ConfigTable<BrokerConfig>& broker_config_table() { return broker_table; }
-std::span<const TopicDefaultKey> topic_default_keys() { return topic_defaults; }
 
 Result<> BrokerConfig::validate() const {
   if (has_broker_role()) TRY(client_listeners(*this));
@@ -368,7 +367,7 @@ Result<> set_broker_config(BrokerConfig& config, std::string_view key, std::stri
 Result<> set_property(BrokerConfig& config, std::string_view key, std::string_view value) {
   TRY(refuse_protection(key, value));
   const std::string_view name = usual_key(key);
-  const std::optional<bool> effect = has_effect(name);
+  const std::optional<bool> effect = broker_key_has_effect(name);
   const bool is_foreign = !effect.has_value() && std::ranges::count(other_kafka_keys(), name) > 0;
   if (!is_foreign) TRY(set_broker_config(config, name, value));
   if (!effect.value_or(false)) config.keys_without_effect.emplace(key);

@@ -144,6 +144,9 @@ struct TopicDefaultKey {
 };
 std::span<const TopicDefaultKey> topic_default_keys();
 
+/// Nothing if the key is neither in the broker's table nor a topic default.
+std::optional<bool> broker_key_has_effect(std::string_view name);
+
 /// Sets one key, of the broker or a topic default. Errors: invalid_argument, with a suggestion for an unknown key.
 Result<> set_broker_config(BrokerConfig& config, std::string_view key, std::string_view value);
 

@@ -10,8 +10,7 @@
 
 namespace faultline {
 
-/// The settings of this broker, with its defaults for topics. Settings that this build does not know are left out: only
-/// a controller of a later one can have accepted them.
+/// The settings of this broker, with its defaults for topics. Settings that this build does not know are left out.
 BrokerConfig effective_broker_config(const BrokerConfig& config, const metadata::ClusterImage& image);
 
 /// `defaults` with `overrides`, by topic keys, on top.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 #include "broker/config/broker_config.h"
@@ -13,6 +14,11 @@ namespace faultline {
 struct GroupConfig {
   std::int32_t session_timeout_ms = 0;
   std::int32_t heartbeat_interval_ms = 0;
+  // The settings without effect share these: their values are only checked for their type.
+  bool unused_flag = false;
+  std::int32_t unused_number = 0;
+  std::int64_t unused_wide = 0;
+  std::string unused_text = {};
 };
 
 const ConfigTable<GroupConfig>& group_config_table();

@@ -88,11 +88,44 @@ constexpr std::string_view kafka_key_list =
     "ssl.truststore.certificates, ssl.truststore.location, ssl.truststore.password, ssl.truststore.type, telemetry.max.bytes,"
     "transaction.abort.timed.out.transaction.cleanup.interval.ms, "
     "transaction.remove.expired.transaction.cleanup.interval.ms, transaction.state.log.load.buffer.size,"
-    "transaction.two.phase.commit.enable";
+    "transaction.two.phase.commit.enable, group.consumer.assignor.offload.enable, group.share.assignor.offload.enable,"
+    "group.streams.assignor.offload.enable";
+
+// Those of them that Kafka changes while it runs. It takes keystores and truststores only with the name of a listener in front.
+constexpr std::string_view dynamic_key_list =
+    "config.providers, cordoned.log.dirs, errors.deadletterqueue.auto.create.topics.enable,"
+    "errors.deadletterqueue.topic.name.prefix, follower.fetch.last.tiered.offset.enable, group.consumer.assignment.interval.ms,"
+    "group.consumer.assignor.offload.enable, group.coordinator.cached.buffer.max.bytes, group.share.assignment.interval.ms,"
+    "group.share.assignor.offload.enable, group.streams.assignment.interval.ms, group.streams.assignor.offload.enable,"
+    "max.connection.creation.rate, max.connections.per.ip.overrides, metric.reporters, principal.builder.class,"
+    "remote.fetch.max.wait.ms, remote.list.offsets.request.timeout.ms, remote.log.index.file.cache.total.size.bytes,"
+    "remote.log.manager.copier.thread.pool.size, remote.log.manager.copy.max.bytes.per.second,"
+    "remote.log.manager.expiration.thread.pool.size, remote.log.manager.fetch.max.bytes.per.second,"
+    "remote.log.manager.follower.thread.pool.size, remote.log.reader.threads, sasl.enabled.mechanisms, sasl.jaas.config,"
+    "sasl.kerberos.kinit.cmd, sasl.kerberos.min.time.before.relogin, sasl.kerberos.principal.to.local.rules,"
+    "sasl.kerberos.service.name, sasl.kerberos.ticket.renew.jitter, sasl.kerberos.ticket.renew.window.factor,"
+    "sasl.login.refresh.buffer.seconds, sasl.login.refresh.min.period.seconds, sasl.login.refresh.window.factor,"
+    "sasl.login.refresh.window.jitter, sasl.mechanism.inter.broker.protocol, share.coordinator.cached.buffer.max.bytes,"
+    "ssl.cipher.suites, ssl.client.auth, ssl.enabled.protocols, ssl.endpoint.identification.algorithm,"
+    "ssl.engine.factory.class, ssl.keymanager.algorithm, ssl.protocol, ssl.provider, ssl.secure.random.implementation,"
+    "ssl.trustmanager.algorithm";
+
+bool is_in_list(std::string_view list, std::string_view key) {
+  if (key.empty() || key.find_first_of(", ") != std::string_view::npos) return false;
+  for (std::size_t at = list.find(key); at != std::string_view::npos; at = list.find(key, at + 1)) {
+    const std::size_t end = at + key.size();
+    if ((at == 0 || list[at - 1] == ',' || list[at - 1] == ' ') && (end == list.size() || list[end] == ',')) return true;
+  }
+  return false;
+}
 
 }  // namespace
 
 std::vector<std::string_view> other_kafka_keys() { return list_items(kafka_key_list); }
+
+bool is_static_kafka_key(std::string_view key) { return is_in_list(kafka_key_list, key) && !is_in_list(dynamic_key_list, key); }
+
+bool may_be_secret(std::string_view key) { return key == "sasl.jaas.config" || !is_in_list(dynamic_key_list, key); }
 
 std::string_view usual_key(std::string_view key) {
   if (key == "broker.id") return "node.id";

@@ -55,7 +55,7 @@ constexpr std::array topic_keys{
     TopicKey{"min.insync.replicas", &TopicConfig::min_insync_replicas, "With acks=all, fewer replicas in sync refuse the write.",
              1},
     TopicKey{"retention.bytes", &TopicConfig::retention_bytes,
-             "Oldest segments go while the partition is larger than this; -1: no limit.", -1},
+             "Oldest segments go while the partition is larger than this; negative: no limit."},
     TopicKey{"retention.ms", &TopicConfig::retention_ms, "Segments whose newest record is older than this go; -1: no limit.", -1},
     TopicKey{"segment.bytes", &TopicConfig::segment_bytes,
              "A segment is closed before it grows beyond this. A larger batch is refused.", segment_bytes_min},

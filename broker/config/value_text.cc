@@ -13,6 +13,16 @@ std::string_view without_blanks(std::string_view text) {
   return text.substr(first, text.find_last_not_of(blanks) - first + 1);
 }
 
+std::string plain_value(std::string_view text) {
+  text = without_blanks(text);
+  const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; };
+  for (const std::string_view word : {"true", "false"}) {
+    if (std::ranges::equal(text, word, {}, lower)) return std::string(word);
+  }
+  if (text.starts_with('+') && !text.starts_with("+-") && decimal_value(text.substr(1))) text.remove_prefix(1);
+  return std::string(text);
+}
+
 std::vector<std::string_view> list_items(std::string_view list) {
   std::vector<std::string_view> items;
   for (list = without_blanks(list); !list.empty();) {

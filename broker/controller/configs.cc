@@ -5,6 +5,7 @@
 
 #include "broker/controller/controller.h"
 #include "broker/controller/reassignment.h"
+#include "broker/metadata/topic_name.h"
 
 namespace faultline::controller {
 
@@ -28,6 +29,7 @@ bool same_value(std::string_view key, const ConfigValues& a, const ConfigValues&
 Outcome<> check_place(const metadata::ClusterImage& image, ConfigScope scope, const std::string& name) {
   if (scope == ConfigScope::topic) {
     if (image.topic(name) != nullptr) return {};
+    TRY(metadata::check_topic_name(name));
     return Refusal(ErrorCode::unknown_topic_or_partition, fmt::format("there is no topic '{}'", name));
   }
   if (scope == ConfigScope::group) {

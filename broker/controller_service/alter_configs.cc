@@ -1,6 +1,7 @@
 // AlterConfigs on the wire and as the controller has it: what is not named goes back to its default.
 #include "broker/protocol/alter_configs.h"
 
+#include "broker/config/value_text.h"
 #include "broker/controller_service/config_resources.h"
 
 namespace faultline::control {
@@ -17,7 +18,7 @@ Outcome<> alter(Controller& controller, const AlterConfigsRequest::Resource& res
   for (const auto& [key, value] : controller.image().config(scope, resource.resource_name)) edits.push_back({key, std::nullopt});
   for (const auto& config : resource.configs) {
     if (!config.value) return Refusal(ErrorCode::invalid_request, "null value for configuration key " + config.name);
-    edits.push_back({config.name, config.value});
+    edits.push_back({config.name, plain_value(*config.value)});
   }
   return controller.alter_config(scope, resource.resource_name, edits, validate_only);
 }

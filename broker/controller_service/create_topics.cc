@@ -4,6 +4,7 @@
 
 #include <cstddef>
 
+#include "broker/config/value_text.h"
 #include "broker/controller_service/decisions.h"
 #include "broker/controller_service/repeats.h"
 
@@ -38,7 +39,7 @@ Outcome<controller::NewTopic> parse(const CreateTopicsRequest::Topic& wanted) {
   TRY(check_keys_differ(wanted.configs));
   for (const auto& config : wanted.configs) {
     if (!config.value) return Refusal(ErrorCode::invalid_config, "null value for configuration key " + config.name);
-    topic.config.push_back({config.name, config.value});
+    topic.config.push_back({config.name, plain_value(*config.value)});
   }
   return topic;
 }

@@ -32,7 +32,7 @@ Outcome<std::optional<std::string>> value_after(const Resource::Config& change, 
     return Refusal(ErrorCode::invalid_request, "null value for configuration key " + change.name);
   }
   switch (operation) {
-    case ConfigOperation::set: return change.value;
+    case ConfigOperation::set: return std::optional(plain_value(*change.value));
     case ConfigOperation::remove: return std::optional<std::string>();
     case ConfigOperation::append: return std::optional(list_with(TRY(list_before(change, present)), *change.value));
     case ConfigOperation::subtract: return std::optional(list_without(TRY(list_before(change, present)), *change.value));

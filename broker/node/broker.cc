@@ -7,6 +7,7 @@
 #include "broker/config/budgets.h"
 #include "broker/config/effective_config.h"
 #include "broker/config/group_config.h"
+#include "broker/config/kafka_keys.h"
 #include "broker/coordinator/group_coordinator.h"
 #include "broker/coordinator/transaction_coordinator.h"
 #include "broker/metadata/features.h"
@@ -54,7 +55,8 @@ Uuid draw_id(RandomStream& ids) {
   return Uuid::of(high, low);
 }
 
-/// Whether there is such a setting, and it can be changed while a broker runs.
+/// Whether there is such a setting, and it can be changed while a broker runs. Like Kafka, a broker takes any key that it does
+/// not know: plugins have keys of their own.
 Outcome<> check_config_key(metadata::ConfigScope scope, std::string_view key) {
   if (scope == metadata::ConfigScope::topic) {
     if (topic_config_table().find(key) != nullptr) return {};
@@ -64,14 +66,11 @@ Outcome<> check_config_key(metadata::ConfigScope scope, std::string_view key) {
     if (group_config_table().find(key) != nullptr) return {};
     return Refusal(ErrorCode::invalid_config, config_detail::unknown_key(key, group_config_table().names()).detail);
   }
-  const auto keys = topic_default_keys();
-  if (std::ranges::any_of(keys, [&](const TopicDefaultKey& alias) { return alias.broker_key == key; })) return {};
-  if (const auto* own = broker_config_table().find(key)) {
-    if (own->is_dynamic) return {};
-    return Refusal(ErrorCode::invalid_config, std::string(key) + " cannot be changed while the broker runs");
-  }
-  BrokerConfig unused;
-  return Refusal(ErrorCode::invalid_config, set_broker_config(unused, key, "").error().detail);
+  constexpr std::size_t key_bytes_max = 256;
+  if (key.size() > key_bytes_max) return Refusal(ErrorCode::invalid_request, "the key of a setting is too long");
+  const auto* own = broker_config_table().find(usual_key(key));
+  if (own != nullptr ? own->is_dynamic : !is_static_kafka_key(key)) return {};
+  return Refusal(ErrorCode::invalid_request, std::string(key) + " cannot be changed while the broker runs");
 }
 
 /// Whether these settings are legal together: they are all that would be set for the resource.
@@ -80,13 +79,19 @@ Outcome<> check_config(const BrokerConfig& own, metadata::ConfigScope scope, con
     const Result<GroupConfig> checked = group_config_of(own, values);
     return checked ? Outcome<>() : Refusal(ErrorCode::invalid_config, checked.error().detail);
   }
+  constexpr std::size_t unknown_keys_max = 100;  // each broker reads them again after each change of the metadata
+  const bool of_topic = scope == metadata::ConfigScope::topic;
   TopicConfig topic;
   BrokerConfig broker;
+  std::size_t unknown_keys = 0;
   for (const auto& [key, value] : values) {
     TRY(check_config_key(scope, key));
-    const Result<> set = scope == metadata::ConfigScope::topic ? topic_config_table().set(topic, key, value)
-                                                               : set_broker_config(broker, key, value);
-    if (!set) return Refusal(ErrorCode::invalid_config, set.error().detail);
+    if (!of_topic && !broker_key_has_effect(key).has_value()) {
+      if (++unknown_keys <= unknown_keys_max) continue;
+      return Refusal(ErrorCode::invalid_request, "a broker keeps at most 100 settings that it does not know");
+    }
+    const Result<> set = of_topic ? topic_config_table().set(topic, key, value) : set_broker_config(broker, key, value);
+    if (!set) return Refusal(of_topic ? ErrorCode::invalid_config : ErrorCode::invalid_request, set.error().detail);
   }
   if (topic.min_compaction_lag_ms > topic.max_compaction_lag_ms) {
     return Refusal(ErrorCode::invalid_config, "min.compaction.lag.ms is greater than max.compaction.lag.ms");

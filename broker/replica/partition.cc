@@ -17,7 +17,7 @@ LogConfig log_config_of(const TopicConfig& config, Duration disk_timeout, Exhibi
   log.segment_ms = time(config.segment_ms);
   log.index_interval_bytes = config.index_interval_bytes;
   log.retention_ms = time(config.retention_ms);
-  log.retention_bytes = config.retention_bytes;
+  log.retention_bytes = std::max<std::int64_t>(config.retention_bytes, -1);
   log.flush_messages = config.flush_messages;
   log.max_message_bytes = config.max_message_bytes;
   log.file_delete_delay_ms = time(config.file_delete_delay_ms);

@@ -4,8 +4,10 @@
 
 #include "broker/config/config_sources.h"
 #include "broker/config/effective_config.h"
+#include "broker/config/value_text.h"
 #include "broker/server/handlers/forward.h"
 #include "broker/server/handlers/handler.h"
+#include "broker/server/handlers/idle_settings.h"
 
 namespace faultline {
 namespace {
@@ -16,7 +18,7 @@ using protocol::CreateTopicsResponse;
 metadata::ConfigValues overrides_of(const CreateTopicsRequest::Topic& topic) {
   metadata::ConfigValues overrides;
   for (const auto& config : topic.configs) {
-    if (config.value) overrides[config.name] = *config.value;
+    if (config.value) overrides[config.name] = plain_value(*config.value);
   }
   return overrides;
 }
@@ -41,7 +43,10 @@ CreateTopicsResponse handle(HandlerContext context, const CreateTopicsRequest& r
   for (CreateTopicsResponse::Topic& answer : response.topics) {
     give_way();
     const auto found = wanted.find(answer.name);
-    if (answer.error_code == ErrorCode::none && found != wanted.end()) describe_configs(sources, *found->second, answer);
+    if (answer.error_code != ErrorCode::none || found == wanted.end()) continue;
+    describe_configs(sources, *found->second, answer);
+    for (const auto& config : found->second->configs)
+      tell_if_idle(context.env.trace, metadata::ConfigScope::topic, answer.name, config.name);
   }
   return response;
 }

@@ -5,6 +5,8 @@
 
 #include "broker/config/config_sources.h"
 #include "broker/config/group_config.h"
+#include "broker/config/kafka_keys.h"
+#include "broker/metadata/topic_name.h"
 #include "broker/server/handlers/handler.h"
 #include "broker/server/handlers/own_resources.h"
 
@@ -43,6 +45,18 @@ class Describer {
       description.synonyms.push_back({value.key, value.text, static_cast<std::int8_t>(value.source)});
   }
 
+  /// For a setting of brokers that is kept without being known.
+  void add_unknown(const std::string& name, const std::string& value, ConfigSource source) {
+    if (!is_wanted(name)) return;
+    Description& description = descriptions_.emplace_back();
+    description.name = name;
+    description.is_sensitive = may_be_secret(name);
+    if (!description.is_sensitive) description.value = value;
+    description.config_source = static_cast<std::int8_t>(source);
+    if (request_.include_documentation) description.documentation = "No effect here.";
+    if (request_.include_synonyms) description.synonyms.push_back({name, description.value, description.config_source});
+  }
+
   void add_logger(const std::string& name, const std::string& level) {
     if (!is_wanted(name)) return;
     Description& description = descriptions_.emplace_back();
@@ -65,7 +79,10 @@ class Describer {
 };
 
 Outcome<> describe_topic(Broker& broker, const std::string& name, Describer& describer) {
-  if (broker.image().topic(name) == nullptr) return Refusal(ErrorCode::unknown_topic_or_partition, "no topic '" + name + "'");
+  if (broker.image().topic(name) == nullptr) {
+    TRY(metadata::check_topic_name(name));
+    return Refusal(ErrorCode::unknown_topic_or_partition, "no topic '" + name + "'");
+  }
   const ConfigSources sources(broker.config(), broker.image());
   const metadata::ConfigValues& overrides = broker.image().config(metadata::ConfigScope::topic, name);
   for (const auto& key : topic_config_table().keys())
@@ -77,6 +94,18 @@ Outcome<> describe_topic(Broker& broker, const std::string& name, Describer& des
 /// second alias of the same setting is described.
 const ConfigKey<TopicConfig>* key_of(const TopicDefaultKey& alias) {
   return alias.scale == 1 ? topic_config_table().find(alias.topic_key) : nullptr;
+}
+
+void describe_unknown(const metadata::ClusterImage& image, const std::string& broker, Describer& describer) {
+  const metadata::ConfigValues& own = image.config(metadata::ConfigScope::broker, broker);
+  for (const auto& [key, value] : own) {
+    if (!broker_key_has_effect(key).has_value())
+      describer.add_unknown(key, value, broker.empty() ? ConfigSource::all_brokers : ConfigSource::this_broker);
+  }
+  for (const auto& [key, value] : image.config(metadata::ConfigScope::broker, "")) {
+    if (!broker_key_has_effect(key).has_value() && !own.contains(key))
+      describer.add_unknown(key, value, ConfigSource::all_brokers);
+  }
 }
 
 Outcome<> describe_broker(Broker& broker, const std::string& name, Describer& describer) {
@@ -99,6 +128,7 @@ Outcome<> describe_broker(Broker& broker, const std::string& name, Describer& de
       describer.add(key, key.name, {*value}, /*read_only=*/false);
     }
   }
+  describe_unknown(broker.image(), name, describer);
   return {};
 }
 
@@ -107,10 +137,11 @@ Outcome<> describe_group(Broker& broker, const std::string& name, Describer& des
   const ConfigSources sources(broker.config(), broker.image());
   const metadata::ConfigValues& overrides = broker.image().config(metadata::ConfigScope::group, name);
   for (const auto& key : group_config_table().keys()) {
-    Values values = sources.of_broker_key(*broker_config_table().find("group." + std::string(key.name)));
+    Values values;  // a setting without effect has no default
+    if (key.has_effect) values = sources.of_broker_key(*broker_config_table().find("group." + std::string(key.name)));
     if (const auto own = overrides.find(key.name); own != overrides.end())
       values.insert(values.begin(), {own->first, own->second, ConfigSource::group});
-    describer.add(key, key.name, values, /*read_only=*/false);
+    if (!values.empty()) describer.add(key, key.name, values, /*read_only=*/false);
   }
   return {};
 }

@@ -2,6 +2,7 @@
 #include "broker/controller_service/config_resources.h"
 #include "broker/server/handlers/forward.h"
 #include "broker/server/handlers/handler.h"
+#include "broker/server/handlers/idle_settings.h"
 #include "broker/server/handlers/own_resources.h"
 
 namespace faultline {
@@ -43,6 +44,7 @@ IncrementalAlterConfigsResponse handle(HandlerContext context, const Incremental
       loggers, [&](const auto& resource) { return alter_loggers(context.broker, resource, request.validate_only); });
   if (others.resources.empty()) return response;
   for (auto& answer : forward(context, others).responses) response.responses.push_back(std::move(answer));
+  tell_idle_settings(context.env.trace, others, response);
   return response;
 }
 

@@ -1,0 +1,13 @@
+// AlterConfigs: the controller decides.
+#include "broker/server/handlers/forward.h"
+#include "broker/server/handlers/idle_settings.h"
+
+namespace faultline {
+
+protocol::AlterConfigsResponse handle(HandlerContext context, const protocol::AlterConfigsRequest& request) {
+  protocol::AlterConfigsResponse response = forward(context, request);
+  tell_idle_settings(context.env.trace, request, response);
+  return response;
+}
+
+}  // namespace faultline
