@@ -10,9 +10,24 @@ namespace {
 
 constexpr TracePoint connection_closed{"server.connection_closed", TraceLevel::debug};
 constexpr TracePoint request_refused{"server.request_refused", TraceLevel::warning};
+constexpr TracePoint connection_dropped{"server.connection_dropped", TraceLevel::warning};
 
 // Enough for a handshake.
 constexpr FrameLimits probation_limits{.frame_bytes_max = 1024, .idle_timeout = 1s, .receive_timeout = 1s};
+
+/// The event for a connection that ends with this error. None if the peer has ended it, or the broker stops.
+const TracePoint* event_of_end(Errc code) {
+  switch (code) {
+    case Errc::cancelled:
+    case Errc::closed:
+    case Errc::connection_reset: return nullptr;
+    case Errc::malformed:
+    case Errc::truncated:
+    case Errc::too_large:
+    case Errc::unsupported: return &request_refused;
+    default: return &connection_dropped;
+  }
+}
 
 }  // namespace
 
@@ -126,7 +141,10 @@ Result<> Connection::answer_requests() {
     if (reply.frame.empty()) continue;
     if (!caller_.member) give_way();
     TRY(send(reply));
-    if (caller_.dismissed) return {};
+    if (!caller_.dismissed) continue;
+    env_.trace.emit(request_refused,
+                    {{"peer", to_string(stream_->peer())}, {"why", "only members of the cluster may send this request"}});
+    return {};
   }
 }
 
@@ -138,9 +156,12 @@ Result<> Connection::send(const Reply& reply) {
   for (Time look = after(begin, limits_.contended_timeout);; look = after(look, limits_.contended_timeout)) {
     const std::uint64_t before = rest.written();
     const Result<> sent = rest.write_all(*stream_, std::min(look, end));
-    if (sent || !(sent.error() == Errc::timed_out) || look >= end) return sent;
+    if (sent || !(sent.error() == Errc::timed_out)) return sent;
+    if (look >= end) return Error(Errc::timed_out, "the peer has not read its answer within connections.max.idle.ms");
     const bool takes_too_long = rest.written() == before || look >= after(begin, limits_.contended_send_timeout);
-    if (stopping_ || (takes_too_long && caller_.memory.contended())) return sent;
+    if (stopping_) return Error(Errc::timed_out, "the peer does not read its answer, and the broker stops");
+    if (takes_too_long && caller_.memory.contended())
+      return Error(Errc::timed_out, "the peer reads its answer too slowly, and other requests need the memory");
   }
 }
 
@@ -156,8 +177,9 @@ void Connection::linger() {
 }
 
 void Connection::trace_end(std::string_view side, const Result<>& ended) {
-  if (!ended && ended.error() == Errc::too_large && !seat_.on_probation())
-    env_.trace.emit(request_refused, {{"peer", stream_->peer().host}, {"why", ended.error().detail}});
+  // The seat tells of a connection that ends on probation.
+  if (const TracePoint* event = ended || seat_.on_probation() ? nullptr : event_of_end(ended.error().code))
+    env_.trace.emit(*event, {{"peer", to_string(stream_->peer())}, {"why", to_string(ended.error())}});
   if (!env_.trace.enabled(connection_closed.level)) return;
   const std::string peer = to_string(stream_->peer());
   env_.trace.emit(connection_closed,

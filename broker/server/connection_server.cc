@@ -6,6 +6,7 @@ namespace faultline {
 namespace {
 
 constexpr TracePoint listening{"server.listening", TraceLevel::info};
+constexpr TracePoint closing_all{"server.stopping", TraceLevel::info};
 constexpr TracePoint accept_failed{"server.accept_failed", TraceLevel::warning};
 
 // So many requests of a connection can be started and not yet answered. More requests wait in the socket.
@@ -40,6 +41,7 @@ Result<> ConnectionServer::run() {
   const Result<> waited = acceptors.wait();
   const Result<> ended = acceptors.end();
   stop();
+  env_.trace.emit(closing_all, {{"connections", connections_.size()}});
   for (const auto& [number, connection] : connections_) connection->stop_reading();
   serving_.join();
   return waited ? ended : waited;

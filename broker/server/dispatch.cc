@@ -2,8 +2,10 @@
 
 #include <array>
 
+#include "base/endian.h"
 #include "broker/server/dispatch_table.h"
 #include "broker/server/groups/handlers.h"
+#include "broker/server/handlers/cluster_view.h"
 #include "broker/server/handlers/forward.h"
 #include "broker/server/handlers/transaction_handlers.h"
 
@@ -105,7 +107,7 @@ constexpr std::array broker_rows{
     ServedApi<HandlerContext>{ApiKey::write_txn_markers, start_handled<protocol::WriteTxnMarkersRequest>},
     ServedApi<HandlerContext>{ApiKey::txn_offset_commit, start_for_group<protocol::TxnOffsetCommitRequest>},
     ServedApi<HandlerContext>{ApiKey::describe_configs, start_handled<protocol::DescribeConfigsRequest>},
-    ServedApi<HandlerContext>{ApiKey::alter_configs, start_forwarded<protocol::AlterConfigsRequest>},
+    ServedApi<HandlerContext>{ApiKey::alter_configs, start_handled<protocol::AlterConfigsRequest>},
     ServedApi<HandlerContext>{ApiKey::alter_replica_log_dirs, start_handled<protocol::AlterReplicaLogDirsRequest>},
     ServedApi<HandlerContext>{ApiKey::describe_log_dirs, start_handled<protocol::DescribeLogDirsRequest>},
     ServedApi<HandlerContext>{ApiKey::create_partitions, start_forwarded<protocol::CreatePartitionsRequest>},
@@ -145,23 +147,38 @@ Result<FinishRequest> start_versions(BrokerCall call) {
   });
 }
 
-bool asks_for_versions(const Slice& frame, const Caller& caller) {
-  protocol::Reader reader(frame, caller.elements_max);
-  const Result<protocol::RequestHeader> header = protocol::decode_request_header(reader);
-  return header && header->api_key == ApiKey::api_versions;
+bool asks_for(ApiKey key, const Slice& frame) {
+  return frame.size() >= sizeof key && load_be<std::int16_t>(frame.data()) == static_cast<std::int16_t>(key);
+}
+
+Result<> with_reason(const Result<>& waited, std::string_view reason) {
+  if (!waited && waited.error() == Errc::timed_out) return Error(Errc::timed_out, std::string(reason));
+  return waited;
 }
 
 }  // namespace
 
 // A broker that starts has old metadata or none, and would deny topics that exist. ApiVersions is answered all the same: some
 // clients take a broker that closes the connection instead for a very old one.
+//
+// Clients keep the list of brokers that they get, and some do not ask again after an empty one. So the first list has this broker
+// in it, as in Kafka, and no list is empty.
 Result<FinishRequest> Dispatcher::start(const Slice& frame, Caller& caller) {
-  constexpr Duration patience_at_start = 1s;  // then the client does better to ask another broker
-  if (!caught_up_ && !asks_for_versions(frame, caller)) {
-    TRY(broker_.wait_caught_up(after(env_.clock.now(), patience_at_start)));
+  constexpr Duration patience = 1s;  // then the client does better to ask another broker
+  const HandlerContext context{env_, broker_, forwarding_, caller};
+  if (!caught_up_ && !asks_for(ApiKey::api_versions, frame)) {
+    TRY(with_reason(broker_.wait_caught_up(after(env_.clock.now(), patience)),
+                    "the broker has not caught up with the metadata yet"));
     caught_up_ = true;
   }
-  return start_call(broker_apis, HandlerContext{env_, broker_, forwarding_, caller}, frame);
+  if (asks_for(ApiKey::metadata, frame) || asks_for(ApiKey::describe_cluster, frame)) {
+    const auto can_list = [&] {
+      was_active_ = was_active_ || is_alive(broker_.image(), broker_.node_id(), caller.listener);
+      return was_active_ && controller_for_clients(broker_, caller.listener) != metadata::no_broker;
+    };
+    TRY(with_reason(wait_for_metadata(context, can_list, after(env_.clock.now(), patience)), "the broker is fenced"));
+  }
+  return start_call(broker_apis, context, frame);
 }
 
 }  // namespace faultline

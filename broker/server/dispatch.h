@@ -13,7 +13,7 @@ class Dispatcher : public RequestStarter {
   quorum::Authenticator& authenticator() override { return broker_.quorum().authenticator(); }
   bool trusts_all_peers() const override { return broker_.config().trusts_all_peers(); }
   /// Errors: unsupported (an API or version that is not served), malformed, truncated, timed_out (the broker has not
-  /// caught up with the metadata since its start): the connection is to be closed.
+  /// caught up with the metadata since its start, or cannot name a broker): the connection is to be closed.
   Result<FinishRequest> start(const Slice& frame, Caller& caller) override;
 
  private:
@@ -21,6 +21,7 @@ class Dispatcher : public RequestStarter {
   Broker& broker_;
   Semaphore forwarding_{8};
   bool caught_up_ = false;
+  bool was_active_ = false;
 };
 
 }  // namespace faultline

@@ -26,7 +26,10 @@ Result<bool> RequestReader::fill_at_least(std::size_t count, Time first_byte_dea
       begin_ = 0;
     }
     const bool first = buffered() == 0;
-    const std::size_t got = TRY(stream_.read_some(MutableBytes(buffer_).subspan(end_), deadline));
+    const Result<std::size_t> read = stream_.read_some(MutableBytes(buffer_).subspan(end_), deadline);
+    if (!read && read.error() == Errc::timed_out)
+      return Error(Errc::timed_out, first ? "no request within connections.max.idle.ms" : "a request arrives too slowly");
+    const std::size_t got = TRY(read);
     if (got == 0) {
       if (first) return false;
       return Error(Errc::truncated, "end of stream inside the length of a request");

@@ -18,6 +18,7 @@ class Kcat(unittest.TestCase):
         cls.broker.__exit__()
 
     def produce(self, topic, lines, *options):
+        kcat(self.broker, "-L", "-t", topic)  # creates it: a producer that finds no topic asks again only after a second
         kcat(self.broker, "-P", "-t", topic, *options, stdin="".join(f"{line}\n" for line in lines).encode())
 
     def consume(self, topic, *options, offset="beginning"):

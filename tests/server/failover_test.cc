@@ -98,6 +98,24 @@ TEST_CASE("failover: no broker is fenced for a pause that is shorter than its se
   CHECK(pauses_change_metadata(1, session + 500ms, session + 1s));
 }
 
+TEST_CASE("failover: when a whole cluster starts, the first Metadata of a broker names that broker and a controller") {
+  const std::int32_t count = GENERATE(1, brokers);
+  ClusterWorld cluster(count);
+  for (std::int32_t id = 1; id <= count; ++id) cluster.crash(id);
+  for (std::int32_t id = 1; id <= count; ++id) cluster.world.restart(cluster.node(id), Duration{});
+  cluster.as_client([&](Env& env) {
+    std::optional<protocol::MetadataResponse> first;
+    while (!first) {
+      Result<std::unique_ptr<Stream>> stream = env.network.connect(ClusterWorld::address(1), env.clock.now() + 10ms);
+      if (stream) first = RawClient(std::move(*stream)).try_call(protocol::MetadataRequest{}, 12);
+      static_cast<void>(sleep_until(env.clock.now() + 1ms));
+    }
+    REQUIRE(!first->brokers.empty());
+    CHECK(first->brokers.front().node_id == 1);
+    CHECK(first->controller_id > 0);
+  });
+}
+
 TEST_CASE("failover: a broker that starts never denies a topic, and serves no client until it has heard a controller") {
   const bool has_quorum = GENERATE(true, false);
   ClusterWorld cluster(brokers);

@@ -58,15 +58,18 @@ TEST_CASE("metadata: version 0 asks for all topics with an empty list, later one
   });
 }
 
-TEST_CASE("metadata: a missing topic is created below version 4, later only if the client agrees") {
+TEST_CASE("metadata: a missing topic is created below version 4, later only if the client agrees, and listed the next time") {
   BrokerConfig config = test_config();
   config.num_partitions = 2;
   BrokerWorld broker(config);
   broker.as_client([&](Env& env) {
     RawClient client(env);
     REQUIRE(client.call(about("refused", false), 4).topics.at(0).error_code == ErrorCode::unknown_topic_or_partition);
+    const auto first = client.call(about("agreed", true), 4).topics.at(0);
+    REQUIRE(first.error_code == ErrorCode::unknown_topic_or_partition);
+    REQUIRE(first.partitions.empty());
     REQUIRE(client.call(about("agreed", true), 4).topics.at(0).partitions.size() == 2);
-    REQUIRE(client.call(about("old", false), 3).topics.at(0).error_code == ErrorCode::none);
+    REQUIRE(client.call(about("old", false), 3).topics.at(0).error_code == ErrorCode::unknown_topic_or_partition);
     REQUIRE(client.call(about("not/legal", true), 12).topics.at(0).error_code == ErrorCode::invalid_topic_exception);
     REQUIRE(names_in(client.call(protocol::MetadataRequest{}, 12)) == std::vector<std::string>{"agreed", "old"});
   });
@@ -124,15 +127,17 @@ TEST_CASE("metadata: the answer has authorized operations only if the request as
   });
 }
 
-TEST_CASE("metadata: two clients that ask for a missing topic at once both get it") {
+TEST_CASE("metadata: two clients that ask for a missing topic at once both get it when they ask again") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient one(env);
     RawClient two(env);
     one.send(about("t", true), 12);
     two.send(about("t", true), 12);
-    const auto first = one.receive<protocol::MetadataResponse>(12);
-    const auto second = two.receive<protocol::MetadataResponse>(12);
+    one.receive<protocol::MetadataResponse>(12);
+    two.receive<protocol::MetadataResponse>(12);
+    const auto first = one.call(about("t", false), 12);
+    const auto second = two.call(about("t", false), 12);
     REQUIRE(first.topics.at(0).error_code == ErrorCode::none);
     REQUIRE(second.topics.at(0).error_code == ErrorCode::none);
     REQUIRE(first.topics.at(0).topic_id == second.topics.at(0).topic_id);

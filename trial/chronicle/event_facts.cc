@@ -95,6 +95,9 @@ constexpr auto phrases = std::to_array<std::pair<std::string_view, std::string_v
     {"txn.completed", ""},
     {"broker.registration_refused", ""},
     {"node.log_refused", ""},
+    {"node.setting_without_effect", ""},
+    {"server.connection_dropped", ""},
+    {"server.request_refused", ""},
     {"replicas.offline", ""},
     {"replicas.step_failed", ""},
 });

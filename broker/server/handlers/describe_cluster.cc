@@ -7,12 +7,14 @@ namespace faultline {
 
 protocol::DescribeClusterResponse handle(HandlerContext context, const protocol::DescribeClusterRequest& request) {
   constexpr std::int8_t brokers_endpoint = 1;
+  constexpr std::int8_t controllers_endpoint = 2;
   Broker& broker = context.broker;
   protocol::DescribeClusterResponse response;
-  response.endpoint_type = request.endpoint_type;
+  response.endpoint_type = brokers_endpoint;
   if (request.endpoint_type != brokers_endpoint) {
-    response.error_code = ErrorCode::mismatched_endpoint_type;
-    response.error_message = "this listener serves brokers, not controllers";
+    response.error_code = request.endpoint_type == controllers_endpoint ? ErrorCode::mismatched_endpoint_type
+                                                                        : ErrorCode::unsupported_endpoint_type;
+    response.error_message = "this listener serves the endpoints of brokers only";
     return response;
   }
   if (request.include_cluster_authorized_operations) response.cluster_authorized_operations = all_cluster_operations;

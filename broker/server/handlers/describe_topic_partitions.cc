@@ -73,6 +73,7 @@ PageResponse describe_page(Broker& broker, const PageRequest& request, std::stri
     }
     PageResponse::Topic& answer = response.topics.emplace_back();
     answer.name = name;
+    answer.topic_authorized_operations = all_topic_operations;
     const metadata::TopicImage* topic = image.topic(name);
     if (topic == nullptr) {
       const Outcome<> legal = metadata::check_topic_name(name);
@@ -81,7 +82,6 @@ PageResponse describe_page(Broker& broker, const PageRequest& request, std::stri
     }
     answer.topic_id = topic->id;
     answer.is_internal = metadata::is_internal_topic(name);
-    answer.topic_authorized_operations = all_topic_operations;
     const std::size_t first = first_in_page(request, name);
     for (std::size_t i = first; i < topic->partitions.size() && room > 0; ++i, --room)
       answer.partitions.push_back(described_in_page(broker, topic->partitions[i], offline, listener));

@@ -2,6 +2,8 @@
 //
 // Version 0 asks for all topics with an empty list, later versions with null. A missing topic that a request names is created if
 // this broker's configuration allows it and, from version 4 on, the client agrees too. A request for all topics creates nothing.
+// As in Kafka, the answer says that such a topic is unknown, and the client asks again: a client that has just deleted the topic
+// would otherwise conclude that it is still there.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -118,7 +120,7 @@ void describe_wanted(HandlerContext context, const std::vector<MetadataRequest::
         goes_by_name(topic) ? std::pair(std::string_view(*topic.name), Uuid()) : std::pair(std::string_view(), topic.topic_id);
     if (!answered.insert(key).second) continue;
     const TopicImage* found = goes_by_name(topic) ? image.topic(*topic.name) : image.topic(topic.topic_id);
-    if (found != nullptr) {
+    if (found != nullptr && !(goes_by_name(topic) && missing.contains(*topic.name))) {
       response.topics.push_back(describe_topic(context, *found, offline));
     } else if (!goes_by_name(topic)) {
       response.topics.push_back(describe_missing(topic, ErrorCode::unknown_topic_id));
@@ -127,9 +129,7 @@ void describe_wanted(HandlerContext context, const std::vector<MetadataRequest::
     } else if (const Outcome<> legal = metadata::check_topic_name(*topic.name); !legal) {
       response.topics.push_back(describe_missing(topic, legal.error().code));
     } else {
-      // The topic may still be on its way: LEADER_NOT_AVAILABLE makes the client ask again.
-      response.topics.push_back(
-          describe_missing(topic, may_create ? ErrorCode::leader_not_available : ErrorCode::unknown_topic_or_partition));
+      response.topics.push_back(describe_missing(topic, ErrorCode::unknown_topic_or_partition));
     }
   }
 }
@@ -163,7 +163,7 @@ MetadataResponse handle(HandlerContext context, const MetadataRequest& request, 
   if (request.include_cluster_authorized_operations) response.cluster_authorized_operations = all_cluster_operations;
   if (request.include_topic_authorized_operations) {
     for (MetadataResponse::Topic& topic : response.topics) {
-      if (topic.error_code == ErrorCode::none) topic.topic_authorized_operations = all_topic_operations;
+      if (topic.error_code != ErrorCode::unknown_topic_id) topic.topic_authorized_operations = all_topic_operations;
     }
   }
   response.cluster_id = broker.cluster_id();
