@@ -19,12 +19,12 @@ SYSTEMS = {"faultline": "Faultline", "kafka": f"Apache Kafka {KAFKA_VERSION}"}
 PASSED, FAILED, NOT_RUN = "passed", "FAILED", "not run"
 
 
-def make_cluster(system, program, folder, settings):
-    settings = ("default.replication.factor=3", *settings)
+def make_cluster(system, program, folder, judge):
+    settings = (f"default.replication.factor={len(judge.nodes)}", *judge.settings)
     if system == "faultline":
-        return Faultline(program, folder, settings)
+        return Faultline(program, folder, settings, judge.nodes)
     # Flink asks for transactions of an hour, which Faultline allows by default.
-    return Kafka(program, folder, fetch_jars(), ("transaction.max.timeout.ms=3600000", *settings), OPTIONS)
+    return Kafka(program, folder, fetch_jars(), ("transaction.max.timeout.ms=3600000", *settings), OPTIONS, judge.nodes)
 
 
 def hear(judge, system, program, folder):
@@ -32,7 +32,7 @@ def hear(judge, system, program, folder):
     data = folder / "cluster"
     data.mkdir(parents=True)
     try:
-        with contextlib.closing(make_cluster(system, program, data, judge.settings)) as cluster:
+        with contextlib.closing(make_cluster(system, program, data, judge)) as cluster:
             cluster.start()
             cluster.wait_until_all_answer()
             with contextlib.closing(Hearing(cluster, folder)) as hearing:

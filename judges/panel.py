@@ -4,7 +4,9 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 
+from bench.versus.clusters import NODES
 from judges import admin_tools, frameworks, streams, suites, system_tests
+from judges.differential import judge as differential
 
 
 @dataclass
@@ -12,9 +14,14 @@ class Judge:
     run: Callable
     checks: str
     settings: tuple = ()  # of the brokers, the same for both systems
+    nodes: tuple = NODES
 
 
 JUDGES = {
+    "differential": Judge(
+        differential.differential,
+        "requests at the edges of the protocol get Kafka's answers, or the difference is [listed](DIFFERENCES.md)",
+        differential.SETTINGS, nodes=(1,)),
     "franz-go-groups": Judge(
         partial(suites.franz_go, "-test.run=^TestGroupETL$"),
         f"franz-go {suites.FRANZ_GO}, TestGroupETL: chains of groups (range, cooperative, KIP-848, static) "

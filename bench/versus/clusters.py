@@ -45,9 +45,9 @@ def wait_for(what, attempt, interval=0.05):
 class Cluster:
     """A subclass has start(), start_again(node) and close(), and keeps `addresses` and `pids`, both by node."""
 
-    def __init__(self, program, directory, settings=()):
+    def __init__(self, program, directory, settings=(), nodes=NODES):
         """`settings` are KEY=VALUE, for all nodes."""
-        self.program, self.directory, self.settings = program, Path(directory), settings
+        self.program, self.directory, self.settings, self.nodes = program, Path(directory), settings, nodes
         self.addresses, self.pids = {}, {}
 
     def bootstrap(self, without=None):
@@ -64,7 +64,7 @@ class Cluster:
         return json.loads(wait_for("a leader of the quorum", lambda: self.admin("quorum", "describe", "--json")))["leader"]
 
     def create_topic(self, topic):
-        self.admin("topic", "create", topic, "--partitions", PARTITIONS, "--replication-factor", len(NODES),
+        self.admin("topic", "create", topic, "--partitions", PARTITIONS, "--replication-factor", len(self.nodes),
                    "--config", "min.insync.replicas=2")
         self.settle(topic)
 
@@ -74,7 +74,7 @@ class Cluster:
         def leaders():
             for address in self.addresses.values():
                 partitions = json.loads(self.admin("topic", "describe", topic, "--json", through=address))["partitions"]
-                if any(len(each["isr"]) < len(NODES) or each["end"] is None for each in partitions):
+                if any(len(each["isr"]) < len(self.nodes) or each["end"] is None for each in partitions):
                     return None
                 if any(each["leader"] != each["replicas"][0] for each in partitions):
                     self.admin("leaders", "elect", topic)
@@ -96,7 +96,7 @@ class Cluster:
 
 class Faultline(Cluster):
     def start(self):
-        self._command("up", "--brokers", len(NODES), *(f"--config={setting}" for setting in self.settings))
+        self._command("up", "--brokers", len(self.nodes), *(f"--config={setting}" for setting in self.settings))
         self._find_processes()
 
     def start_again(self, node):
@@ -104,7 +104,7 @@ class Faultline(Cluster):
         self._find_processes()
 
     def close(self):
-        for node in NODES:
+        for node in self.nodes:
             with contextlib.suppress(Failed):  # it does not run
                 self._command("kill", node)
 
@@ -127,18 +127,18 @@ class Kafka(Cluster):
     JVM = ["-Xms1G", "-Xmx1G", "-server", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-XX:InitiatingHeapOccupancyPercent=35",
            "-XX:+ExplicitGCInvokesConcurrent", "-XX:MaxInlineLevel=15"]
 
-    def __init__(self, program, directory, jars, settings=(), jvm=JVM):
+    def __init__(self, program, directory, jars, settings=(), jvm=JVM, nodes=NODES):
         """Formats the data directories, so that start() does not pay for three more virtual machines."""
-        super().__init__(program, directory, settings)
+        super().__init__(program, directory, settings, nodes)
         self.jars, self.jvm, self.processes = jars, jvm, {}
-        addresses = free_addresses(2 * len(NODES))
-        self.addresses = dict(zip(NODES, addresses))
-        controllers = dict(zip(NODES, addresses[len(NODES):]))
-        for node in NODES:
+        addresses = free_addresses(2 * len(self.nodes))
+        self.addresses = dict(zip(self.nodes, addresses))
+        controllers = dict(zip(self.nodes, addresses[len(self.nodes):]))
+        for node in self.nodes:
             self._format(node, controllers)
 
     def start(self):
-        for node in NODES:
+        for node in self.nodes:
             self._launch(node)
 
     def start_again(self, node):

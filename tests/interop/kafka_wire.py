@@ -34,12 +34,14 @@ def write_field(field, value, flexible):
         return struct.pack(">" + field, value)
     if field == "u":
         return value
+    if field == "s" and value is not None:
+        value = value.encode()
     count = -1 if value is None else len(value)
     length = write_varint(count + 1) if flexible else struct.pack(">h" if field == "s" else ">i", count)
     if value is None:
         return length
     if field in "sy":
-        return length + (value.encode() if field == "s" else value)
+        return length + value
     return length + b"".join((write if field[0] == "[" else write_field)(field[1:-1], item, flexible) for item in value)
 
 
