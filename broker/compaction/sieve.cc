@@ -14,6 +14,12 @@ bool Sieve::is_aborted(const BatchView& batch) const {
   return batch.is_transactional() && transactions_.aborted_at(batch.producer_id(), batch.last_offset()) != nullptr;
 }
 
+// Many clients commit the offset behind the last record that they were given, which is not the marker that follows it.
+bool Sieve::is_last(const BatchView& batch) const {
+  const bool is_committed_data = batch.is_transactional() && !batch.is_control() && !is_aborted(batch);
+  return batch.next_offset() == config_.stable_end || (is_committed_data && batch.next_offset() + 1 == config_.stable_end);
+}
+
 // An earlier pass may have given the batch another base timestamp. A record of seven bytes then grows by up to nine.
 Result<protocol::RecordIterator> Sieve::records_of(const BatchView& batch) const {
   return protocol::RecordIterator::open(batch, 3 * protocol::decompressed_bytes_max_default, config_.pause);
@@ -69,12 +75,13 @@ std::optional<std::int64_t> Sieve::own_horizon(const BatchView& batch) const {
 bool Sieve::is_purge_due(const BatchView& batch, const Moment& moment) const {
   // The mistake: the pass that removes the older records removes the tombstone too.
   if (config_.exhibits.on(Exhibit::tombstone_dropped_early)) return batch.next_offset() <= mapped_end_;
-  return moment.may_purge && own_horizon(batch).value_or(INT64_MAX) <= moment.now_ms;
+  return moment.may_purge && !is_last(batch) && own_horizon(batch).value_or(INT64_MAX) <= moment.now_ms;
 }
 
 std::int64_t Sieve::keep_until(const BatchView& batch, const Moment& moment) {
   const std::int64_t horizon_ms = own_horizon(batch).value_or(moment.now_ms + config_.delete_retention_ms);
-  last_horizon_ms_ = std::max(last_horizon_ms_, horizon_ms);
+  // No pass is due for the last batch: it could not purge it.
+  if (!is_last(batch)) last_horizon_ms_ = std::max(last_horizon_ms_, horizon_ms);
   return horizon_ms;
 }
 
@@ -86,7 +93,12 @@ BatchView Sieve::without_records(const BatchView& batch, bool purged) const {
 Result<BatchView> Sieve::sift(const BatchView& batch, const Moment& moment) {
   if (batch.base_offset() >= mapped_end_ || is_filler(batch)) return batch;
   if (batch.is_control()) return sift_marker(batch, moment);
-  Result<BatchView> kept = is_aborted(batch) ? without_records(batch, false) : sift_records(batch, moment);
+  Result<BatchView> kept = batch;
+  if (!is_aborted(batch)) {
+    kept = sift_records(batch, moment);
+  } else if (!is_last(batch)) {
+    kept = without_records(batch, false);
+  }
   if (kept && kept->is_transactional()) needs_marker_.insert(batch.producer_id());
   return kept;
 }
@@ -114,7 +126,7 @@ Result<BatchView> Sieve::sift_records(const BatchView& batch, const Moment& mome
   for (protocol::RawRecord record; TRY(records.next(record));) {
     const std::int64_t offset = records.offset_of(record);
     const std::int64_t newest = record.key ? std::max(keys_.newest(*record.key), offset) : -1;
-    const bool is_newest = newest == offset;
+    const bool is_newest = newest == offset || offset + 1 == config_.stable_end;
     if (is_newest) ++(record.value ? values : tombstones);
     thinning.keeps.push_back(is_newest && (record.value || !purges));
     if (config_.on_removed && record.key && !thinning.keeps.back()) config_.on_removed(offset, newest);

@@ -6,6 +6,8 @@
 //   a marker       the same, from the pass on in which no batch of its transaction is left
 //   a producer     that the log remembers keeps its last five batches, if need be empty, and its last marker: a replica that
 //                  copies the log must come to the same producer state
+//   the last batch below the last stable offset keeps its last record, whatever that is: many clients move their position only
+//                  with a record, and would never reach the end of the log. If it is a marker, the record before it stays too
 //
 // Sources: Kafka's documentation on log compaction; KIP-98 for producers and markers; KIP-534 for the delete horizon.
 #pragma once
@@ -25,7 +27,8 @@
 namespace faultline::compaction {
 
 struct SieveConfig {
-  std::int64_t clean_end = 0;  // earlier passes have mapped the keys below it
+  std::int64_t clean_end = 0;           // earlier passes have mapped the keys below it
+  std::int64_t stable_end = INT64_MAX;  // the last stable offset when the pass began
   std::int64_t delete_retention_ms = 0;
   KeyMapConfig map{};
   Pause pause = no_pause;
@@ -54,7 +57,7 @@ class Sieve {
 
   /// What takes the batch's place: itself, a thinned one or a filler. Errors: as RecordIterator and compress().
   Result<BatchView> sift(const BatchView& batch, const Moment& moment);
-  /// The latest delete horizon of the mapped batches that were kept; -1 if none has one.
+  /// The latest delete horizon of the mapped batches that were kept, but for the last batch of the log; -1 if none has one.
   std::int64_t last_horizon_ms() const { return last_horizon_ms_; }
   /// Tombstones and markers, so far.
   std::int64_t purged_count() const { return purged_count_; }
@@ -68,6 +71,7 @@ class Sieve {
 
   void note_producer(const BatchView& batch);
   bool holds_producer_state(const BatchView& batch) const;
+  bool is_last(const BatchView& batch) const;
   bool is_aborted(const BatchView& batch) const;
   Result<protocol::RecordIterator> records_of(const BatchView& batch) const;
   std::optional<std::int64_t> own_horizon(const BatchView& batch) const;

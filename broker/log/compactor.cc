@@ -30,6 +30,7 @@ class Compactor::Pass {
         read_bytes_(std::min(budget.buffer_bytes / 2, pass_read_bytes_max)),
         progress_(progress),
         sieve_({.clean_end = compactor.clean_end(),
+                .stable_end = compactor.host_.stable_end(),
                 .delete_retention_ms = log_.config().compaction->delete_retention_ms,
                 .map = budget.map,
                 .pause = give_way,

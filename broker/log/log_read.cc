@@ -63,15 +63,23 @@ Result<ReadResult> PartitionLog::read(std::int64_t offset, const ReadLimits& ask
   }
 }
 
+// kafka-go 0.4 panics on two empty batches in a row. On an answer that has only empty ones, kafka-python 2.0 fails, kafka-go goes
+// back to offset 1, and kafkajs 2.2 skips all records up to the high watermark.
 Result<ReadResult> PartitionLog::read_records(std::int64_t offset, const ReadLimits& limits) {
-  constexpr int reads_max = 64;
   const auto is_empty = [](const Slice& batch) { return batch.size() == batch_header_bytes; };
-  Result<ReadResult> found = read(offset, limits);
-  for (int reads = 1; reads < reads_max && found && found->bytes != 0 && std::ranges::all_of(found->batches, is_empty); ++reads) {
-    Result<ReadResult> next = read(found->next_offset, limits);
-    if (!next || (next->batches.empty() && found->next_offset >= limits.upper_bound)) break;
+  const ReadLimits ahead{.upper_bound = limits.upper_bound, .max_bytes = 64 << 10, .min_one_batch = true};
+  ReadResult found = TRY(read(offset, limits));
+  while (!found.batches.empty() && std::ranges::all_of(found.batches, is_empty)) {
+    give_way();
+    ReadResult next = TRY(read(found.next_offset, ahead));
+    if (next.batches.empty()) return ReadResult{{found.batches.back()}, batch_header_bytes, found.next_offset};
+    if (const auto first = std::ranges::find_if_not(next.batches, is_empty); first != next.batches.end()) {
+      const BatchHeader header = TRY(read_batch_header(*first));
+      next = TRY(read(header.base_offset, limits));
+    }
     found = std::move(next);
   }
+  found.bytes -= batch_header_bytes * std::erase_if(found.batches, is_empty);
   return found;
 }
 

@@ -127,8 +127,8 @@ class PartitionLog {
   /// disk does not hold what was written: no bytes of it are returned); else as File::read_at.
   Result<ReadResult> read(std::int64_t offset, const ReadLimits& limits);
 
-  /// The same, but goes on behind batches that compaction has emptied, if it finds no others: some clients fail on an answer
-  /// without any record.
+  /// The same for consumers: it leaves empty batches out, and goes on behind any number of them. Only if no record follows below
+  /// the upper bound does it return an empty batch, the last one, from which a client can learn its position.
   Result<ReadResult> read_records(std::int64_t offset, const ReadLimits& limits);
 
   /// A follower has been sent the records below `end`, durable here or not. From then on they cannot be taken back: their offsets

@@ -165,3 +165,32 @@ TEST_CASE("compaction: of segment files that share offsets the newest counts") {
     CHECK(!SegmentName::parse(text));
   }
 }
+
+TEST_CASE_METHOD(SievedLog, "compaction: the last record below the last stable offset stays, whatever it is") {
+  add(keyed_batch("a=1"));
+  std::string last;
+  SECTION("a tombstone") {
+    add(keyed_batch("b=1 b"));
+    last = "2:b";
+  }
+  SECTION("a record without a key") {
+    add(keyed_batch("=1 =2"));
+    last = "2:=2";
+  }
+  SECTION("a tombstone and the marker that commits it") {
+    transaction("b", true);
+    last = "1:b 2:marker";
+  }
+  SECTION("the marker of a producer that has expired") {
+    add(protocol::marker_batch(7, 0, {.commit = false}, 0));
+    producers = {};
+    last = "1:marker";
+  }
+  SECTION("an aborted record whose marker lies behind an open transaction") {
+    transaction("b=1", false);
+    batches.pop_back();
+    last = "1:b=1";
+  }
+  config.stable_end = batches.back().next_offset();
+  for (const std::int64_t now_ms : {0, 1000, 2000}) CHECK(pass(now_ms) == "0:a=1 " + last);
+}

@@ -114,7 +114,7 @@ TEST_CASE("compactor: whichever call of the disk fails, or is the last before a 
       REQUIRE(node.compact().has_value());
       CHECK(node.segment_file_bytes() == node.log->size_bytes());
       node.restart(true);
-      REQUIRE(shown(node.batches()) == "11:k5=1 13:k6=1 15:k7=1 17:k8=1 19:k0=1 21:k1=1 26:a=13");
+      REQUIRE(shown(node.batches()) == "11:k5=1 13:k6=1 15:k7=1 17:k8=1 19:k0=1 21:k1=1 26:a=13 27:k4");
     }
   }
 }
@@ -158,6 +158,43 @@ TEST_CASE_METHOD(CompactedLog, "compactor: consumers and searches by time step o
     CHECK(log->find_max_timestamp(3).value()->batch_offset == 2);
     CHECK(!log->find_timestamp(3000, 3).value());
   });
+}
+
+TEST_CASE_METHOD(CompactedLog, "compactor: a consumer gets no empty batch, however many follow each other") {
+  for (std::int64_t producer = 0; producer < 100; ++producer) {
+    const protocol::BatchOptions options{.producer_id = producer, .producer_epoch = 0, .base_sequence = 0};
+    REQUIRE(append_stable(keyed_batch(producer == 0 ? "first=1" : "a=1", options).bytes()).has_value());
+  }
+  write("a=2");
+  REQUIRE(compact().has_value());
+  REQUIRE(batches().size() == 101);
+  in_fiber([&] {
+    for (const std::size_t max_bytes : {1u, 200u, 1u << 20}) {
+      std::vector<protocol::BatchView> got;
+      for (std::int64_t offset = 0; offset < 101; offset = got.back().next_offset()) {
+        const ReadResult found = log->read_records(offset, {101, max_bytes}).value();
+        for (const Slice& bytes : found.batches) got.push_back(protocol::BatchView::parse(bytes).value());
+      }
+      CHECK(got.size() == 2);
+      CHECK(shown(got) == "0:first=1 100:a=2");
+      const ReadResult without_records = log->read_records(1, {100, max_bytes}).value();
+      CHECK(without_records.batches.size() == 1);
+      CHECK(without_records.next_offset == 100);
+    }
+  });
+}
+
+TEST_CASE_METHOD(CompactedLog, "compactor: a tombstone at the end of the log stays until a record follows, and causes no pass") {
+  write("a=1");
+  write("b=1");
+  write("b");
+  REQUIRE(compact().has_value());
+  pass(1s);
+  CHECK(compactor().plan().reason == compaction::Reason::none);
+  CHECK(shown(batches()) == "0:a=1 2:b");
+  write("c=1");
+  REQUIRE(compact().has_value());
+  CHECK(shown(batches()) == "0:a=1 3:c=1");
 }
 
 TEST_CASE_METHOD(CompactedLog, "compactor: damage ends the pass, and is reported instead of being copied") {
@@ -221,6 +258,8 @@ TEST_CASE("compactor: random writes, transactions, failing passes and crashes en
       REQUIRE(node.table() == committed);
     }
     node.budget = {};
+    node.write("end=1");  // the tombstones and markers at the end of a log stay
+    committed["end"] = "1";
     node.log->note_high_watermark(node.log->log_end());
     node.log->expire_producers(0s);
     REQUIRE(node.compact().has_value());
