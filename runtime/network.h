@@ -41,6 +41,9 @@ class Stream {
   /// Breaks the connection: both directions end now, the peer sees connection_reset. Suspended calls return `closed`.
   virtual void reset() = 0;
 
+  /// Whether the peer's end-of-stream or reset has arrived, also if bytes before it are still unread. Does not suspend.
+  virtual bool peer_has_ended() = 0;
+
   virtual const Endpoint& local() const = 0;
   virtual const Endpoint& peer() const = 0;
 };

@@ -51,6 +51,11 @@ Result<std::size_t> SimStream::read_some(MutableBytes buffer, Time deadline) {
   }
 }
 
+bool SimStream::peer_has_ended() {
+  const Half& half = connection_.half[side_];
+  return half.aborted || half.broken || connection_.pipe[1 - side_].ended;
+}
+
 Result<std::size_t> SimStream::write_some(std::span<const Bytes> pieces, Time deadline) {
   ENSURE(total_bytes(pieces) > 0);
   if (refused(host_)) [[unlikely]]

@@ -20,6 +20,7 @@ class SimStream final : public Stream {
   Result<std::size_t> write_some(std::span<const Bytes> pieces, Time deadline) override;
   Result<> shutdown_write() override;
   void reset() override;
+  bool peer_has_ended() override;
   const Endpoint& local() const override { return connection_.half[side_].local; }
   const Endpoint& peer() const override { return connection_.half[1 - side_].local; }
 

@@ -9,6 +9,7 @@
 // flight for the next socket.
 #pragma once
 
+#include <poll.h>
 #include <sys/socket.h>
 #include <sys/uio.h>
 
@@ -98,6 +99,11 @@ class AsioStream final : public Stream {
     setsockopt(descriptor(), SOL_SOCKET, SO_LINGER, &abort, sizeof(abort));
     cancel();
     if (operations_ == 0) close();
+  }
+
+  bool peer_has_ended() override {
+    pollfd wanted{.fd = descriptor(), .events = POLLRDHUP, .revents = 0};
+    return closed_ || broken_ || poll(&wanted, 1, 0) > 0;
   }
 
   const Endpoint& local() const override { return local_; }

@@ -55,6 +55,25 @@ TEST_CASE("stream: after the peer ended its side, what it sent is read, then the
   });
 }
 
+TEST_CASE("stream: the peer's end or reset is known before its last bytes are read") {
+  for (const bool resets : {false, true}) {
+    in_every_world([resets](Nodes& nodes) {
+      Connection c = connect(nodes);
+      send(nodes.a, *c.client, "ab");
+      CHECK(receive(nodes.b, *c.server, 1) == "a");
+      CHECK_FALSE(c.server->peer_has_ended());
+      if (resets) {
+        c.client->reset();
+      } else {
+        need(c.client->shutdown_write());
+      }
+      for (const Time end = patience(nodes.b); !c.server->peer_has_ended() && nodes.b.clock.now() < end;)
+        need(sleep_until(nodes.b.clock.now() + 1ms));
+      CHECK(c.server->peer_has_ended());
+    });
+  }
+}
+
 TEST_CASE("stream: writing after shutdown_write fails with closed") {
   in_every_world([](Nodes& nodes) {
     Connection c = connect(nodes);
