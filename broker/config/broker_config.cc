@@ -321,6 +321,10 @@ Result<> BrokerConfig::validate() const {
   return {};
 }
 
+std::size_t BrokerConfig::coordinator_record_bytes_max() const {
+  return static_cast<std::size_t>(std::max(topic_defaults.max_message_bytes, 1 << 20));
+}
+
 bool BrokerConfig::is_alone() const { return controller_quorum_bootstrap_servers.empty() || is_its_own_quorum(*this); }
 
 Result<Endpoint> BrokerConfig::controller_listen_endpoint() const {

@@ -124,6 +124,8 @@ struct BrokerConfig {
   Result<> validate() const;
   bool has_broker_role() const { return process_roles != "controller"; }
   bool has_controller_role() const { return process_roles != "broker"; }
+  /// The most that a coordinator writes of a group or a transaction in one piece: message.max.bytes, or 1 MiB if that is more.
+  std::size_t coordinator_record_bytes_max() const;
   /// Whether this process is a cluster by itself.
   bool is_alone() const;
   /// Whether peers count as members without a proof: in a cluster from before there were keys, until it requires one.

@@ -24,10 +24,6 @@ AdditionResult result_of(const Addition& addition, const Judge& judge) {
   return result;
 }
 
-AdditionResult same_for_all(const Addition& addition, const Outcome<>& outcome) {
-  return result_of(addition, [&](const std::string&, std::int32_t) { return outcome; });
-}
-
 bool has_code(const AdditionResult& result, ErrorCode code) {
   return std::ranges::any_of(result.topic_results, [&](const auto& topic) {
     return std::ranges::any_of(topic.results_by_partition, [&](const auto& one) { return one.partition_error_code == code; });
@@ -78,6 +74,16 @@ Outcome<> wait_until_certain(Shard& shard, const AdditionResult& result, Time de
 }
 
 }  // namespace
+
+AdditionResult same_for_all(const Addition& addition, const Outcome<>& outcome) {
+  return result_of(addition, [&](const std::string&, std::int32_t) { return outcome; });
+}
+
+std::size_t TransactionCoordinator::record_bytes(const std::string& id) const {
+  const Outcome<std::shared_ptr<Shard>> shard = shard_of(id);
+  const txn::Transactions::Entry* entry = shard ? (*shard)->machine<txn::Transactions>().find(id) : nullptr;
+  return entry == nullptr ? 0 : txn::record_bytes(id, entry->transaction);
+}
 
 std::vector<AdditionResult> TransactionCoordinator::add(std::span<const Addition> additions) {
   std::vector<AdditionResult> results;

@@ -24,6 +24,7 @@ TransactionCoordinator::TransactionCoordinator(TransactionHost host, const Broke
       commons_{.timeout_max = std::chrono::milliseconds(config.transaction_max_timeout_ms),
                .id_expiration = std::chrono::milliseconds(config.transactional_id_expiration_ms),
                .bytes_max = config.transaction_coordinator_max_bytes,
+               .record_bytes_max = config.coordinator_record_bytes_max(),
                .exhibits = config.exhibits},
       shards_(host_, {.topic = metadata::transactions_topic,
                       .make_machine = [this] { return std::make_unique<txn::Transactions>(commons_); },

@@ -21,6 +21,9 @@
 
 namespace faultline::coordinator {
 
+/// The result that gives each partition of `addition` the same code.
+AdditionResult same_for_all(const Addition& addition, const Outcome<>& outcome);
+
 class TransactionCoordinator {
  public:
   TransactionCoordinator(TransactionHost host, const BrokerConfig& config);
@@ -38,6 +41,8 @@ class TransactionCoordinator {
   Outcome<txn::Producer> end(const std::string& id, const txn::Ending& ending);
   /// Adds or verifies the partitions of several transactions side by side (additions.cc).
   std::vector<AdditionResult> add(std::span<const Addition> additions);
+  /// About what a change of the id's transaction writes; 0 if this broker does not know the id. Does not suspend.
+  std::size_t record_bytes(const std::string& id) const;
 
   /// Enlister::enlist() for a partition of __consumer_offsets, with errors that fit TxnOffsetCommit.
   Outcome<TransactionGuard> enlist(const TransactionClaim& claim, Partition& offsets);

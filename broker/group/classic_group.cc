@@ -12,6 +12,13 @@ std::size_t ClassicMember::bytes() const {
          assignment.size();
 }
 
+std::size_t ClassicMember::record_bytes() const {
+  std::size_t offer_bytes = 0;
+  for (const auto& [name, metadata] : terms.protocols) offer_bytes = std::max(offer_bytes, name.size() + metadata.size());
+  return 24 + id.size() + (instance_id ? instance_id->size() : 0) + client_id.size() + client_host.size() + offer_bytes +
+         assignment.size();
+}
+
 ClassicGroup::ClassicGroup(Turn& turn, ClassicValue stored)
     : protocol_type_(stored.protocol_type),
       generation_(stored.generation),
@@ -76,12 +83,14 @@ void ClassicGroup::dissolve(Turn& turn) {
 ClassicMember& ClassicGroup::add(ClassicMember member) {
   support_.add(member.terms.protocols);
   member_bytes_ += member.bytes();
+  record_bytes_ += member.record_bytes();
   return members_.add(std::move(member));
 }
 
 ClassicMember ClassicGroup::take(ClassicMember& member) {
   support_.remove(member.terms.protocols);
   member_bytes_ -= member.bytes();
+  record_bytes_ -= member.record_bytes();
   return members_.take(member);
 }
 

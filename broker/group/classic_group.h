@@ -34,6 +34,8 @@ struct ClassicMember {
   bool synced = true;  // in this generation
 
   std::size_t bytes() const;
+  /// Its part of the group's record, whichever protocol is chosen.
+  std::size_t record_bytes() const;
 };
 
 class ClassicGroup {
@@ -85,6 +87,7 @@ class ClassicGroup {
 
   // classic_rebalance.cc
   Outcome<> admit(Turn& turn, const Join& join, ClassicMember* known);
+  Outcome<> check_record(Turn& turn, std::size_t removed, std::size_t added) const;
   bool can_return_quietly(const Turn& turn, const ClassicMember& known, const Join& join) const;
   void store_member_id(Turn& turn, const ClassicMember& member);
   void prepare_rebalance(Turn& turn);
@@ -111,6 +114,7 @@ class ClassicGroup {
   Time phase_ends_ = no_deadline;      // for members that have not joined, or not synced
   std::optional<Time> gathers_until_;  // the first rebalance waits for more members
   std::size_t member_bytes_ = 0;
+  std::size_t record_bytes_ = 0;  // of the members
   std::size_t stored_bytes_ = 0;
 };
 

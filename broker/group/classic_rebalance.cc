@@ -59,7 +59,9 @@ Outcome<> ClassicGroup::admit(Turn& turn, const Join& join, ClassicMember* known
                       join.rebalance_timeout_ms,
                       {request.session_timeout_ms, join.protocols},
                       known == nullptr ? Blob() : known->assignment};
-  TRY(turn.grow(known == nullptr ? 0 : 2 * known->bytes(), 2 * fresh.bytes()));
+  TRY(check_record(turn, known == nullptr ? 0 : known->record_bytes(), fresh.record_bytes()));
+  TRY(turn.grow(2 * (protocol_type_.size() + (known == nullptr ? 0 : known->bytes())),
+                2 * (request.protocol_type.size() + fresh.bytes())));
   turn.promised.remove(fresh.id);
   protocol_type_ = request.protocol_type;
 
@@ -90,6 +92,12 @@ Outcome<> ClassicGroup::admit(Turn& turn, const Join& join, ClassicMember* known
   if (is_new) member.expires = turn.timer(first_join_timeout_ms);
   advance(turn);
   return {};
+}
+
+/// Each return of a static member writes the whole group again. A group that was loaded above the bound goes on without growing.
+Outcome<> ClassicGroup::check_record(Turn& turn, std::size_t removed, std::size_t added) const {
+  if (added <= removed) return {};
+  return turn.check_write(turn.group_id.size() + record_bytes_ - removed + added, "the group's record");
 }
 
 /// Whether a static member that has restarted can go on with the assignment that it had.
@@ -215,16 +223,20 @@ Outcome<> ClassicGroup::sync(Turn& turn, const protocol::SyncGroupRequest& reque
 Outcome<> ClassicGroup::complete_sync(Turn& turn, const protocol::SyncGroupRequest& request) {
   std::map<std::string_view, const Blob*> assignments;
   for (const auto& [id, assignment] : request.assignments) assignments[id] = &assignment;
-  std::size_t bytes = member_bytes_;
+  std::size_t removed = 0;
+  std::size_t added = 0;
   for (const auto& [id, member] : members_) {
-    bytes -= member.assignment.size();
-    if (const Blob* assignment = assignments[id]) bytes += assignment->size();
+    removed += member.assignment.size();
+    if (const Blob* assignment = assignments[id]) added += assignment->size();
   }
-  if (Outcome<> grown = turn.grow(2 * member_bytes_, 2 * bytes); !grown) {
+  Outcome<> grown = check_record(turn, removed, added);
+  if (grown) grown = turn.grow(2 * removed, 2 * added);
+  if (!grown) {
     prepare_rebalance(turn);
     return grown;
   }
-  member_bytes_ = bytes;
+  member_bytes_ = member_bytes_ - removed + added;
+  record_bytes_ = record_bytes_ - removed + added;
   for (auto& [id, member] : members_) {
     const Blob* assignment = assignments[id];
     member.assignment = assignment == nullptr ? Blob() : Blob(*assignment);

@@ -9,11 +9,13 @@
 namespace faultline::group {
 namespace {
 
+std::size_t key_bytes(const Turn& turn, const ConsumerMember& member) { return turn.group_id.size() + member.id.size(); }
+
 /// Both ids are in the keys of three records.
 std::size_t member_bytes(const Turn& turn, const ConsumerMember& member) {
   const Profile& profile = member.profile;
-  return 640 + 3 * (turn.group_id.size() + member.id.size()) + 2 * bytes_of(member.instance_id) + bytes_of(profile.rack_id) +
-         profile.client_id.size() + profile.client_host.size() + (profile.classic ? 2 * bytes_of(profile.classic->protocols) : 0);
+  return 3 * key_bytes(turn, member) + 2 * bytes_of(member.instance_id) + bytes_of(profile.rack_id) + profile.client_id.size() +
+         profile.client_host.size() + (profile.classic ? 2 * bytes_of(profile.classic->protocols) : 0);
 }
 
 }  // namespace
@@ -51,6 +53,7 @@ bool ConsumerGroup::restore(Turn& turn, const Key& key, Value value) {
 ConsumerMember& ConsumerGroup::add(const Turn& turn, ConsumerMember member, Subscription subscription) {
   member.subscription = subscriptions_.add(turn, std::move(subscription));
   member_bytes_ += member_bytes(turn, member);
+  key_bytes_ += key_bytes(turn, member);
   if (member.profile.classic) classic_support_.add(member.profile.classic->protocols);
   return members_.add(std::move(member));
 }
@@ -58,6 +61,7 @@ ConsumerMember& ConsumerGroup::add(const Turn& turn, ConsumerMember member, Subs
 /// The member's subscription and partitions still count.
 ConsumerMember ConsumerGroup::take(Turn& turn, ConsumerMember& member) {
   member_bytes_ -= member_bytes(turn, member);
+  key_bytes_ -= key_bytes(turn, member);
   if (member.profile.classic) classic_support_.remove(member.profile.classic->protocols);
   return members_.take(member);
 }
@@ -70,8 +74,9 @@ Outcome<ConsumerMember*> ConsumerGroup::enrol(Turn& turn, ConsumerMember fresh, 
   }
   const bool same_id = known != nullptr && known->id == fresh.id;
   if (same_id && known->profile == fresh.profile && known->subscription->first == subscription) return known;
-  TRY(turn.grow(known == nullptr ? 0 : member_bytes(turn, *known),
-                member_bytes(turn, fresh) + subscriptions_.bytes_to_add(turn, subscription)));
+  TRY(check_records(turn, fresh, subscription, known));
+  TRY(turn.grow(known == nullptr ? 0 : bare_member_bytes + member_bytes(turn, *known),
+                bare_member_bytes + member_bytes(turn, fresh) + subscriptions_.bytes_to_add(turn, subscription)));
 
   if (known != nullptr && !same_id) erase_records(turn, *known);
   ConsumerMember before = known == nullptr ? ConsumerMember() : take(turn, *known);
@@ -88,6 +93,17 @@ Outcome<ConsumerMember*> ConsumerGroup::enrol(Turn& turn, ConsumerMember fresh, 
   if (member.subscription != before.subscription || member.profile.assignor != before.profile.assignor) raise_epoch(turn);
   if (before.subscription != nullptr) subscriptions_.remove(turn, before.subscription);
   return &member;
+}
+
+/// A heartbeat that changes one field writes the member's whole record again, and may change the target of every member.
+Outcome<> ConsumerGroup::check_records(Turn& turn, const ConsumerMember& fresh, const Subscription& subscription,
+                                       const ConsumerMember* known) const {
+  TRY(turn.check_write(member_bytes(turn, fresh) + record_bytes(subscription.topics) + subscription.pattern.size(),
+                       "the member's record"));
+  const std::size_t replaced = known == nullptr ? 0 : key_bytes(turn, *known);
+  if (key_bytes(turn, fresh) <= replaced) return {};
+  // The keys get half of the room: the other half is for the partitions.
+  return turn.check_write(2 * (key_bytes_ - replaced + key_bytes(turn, fresh)), "the targets of all members");
 }
 
 void ConsumerGroup::remove(Turn& turn, ConsumerMember& member) {
@@ -183,7 +199,8 @@ std::vector<Record> ConsumerGroup::records(const std::string& group_id) const {
 }
 
 std::size_t ConsumerGroup::bytes() const {
-  return 512 + member_bytes_ + subscriptions_.bytes() + partition_bytes * std::max(target_count_, ownership_.size());
+  return 512 + bare_member_bytes * members_.size() + member_bytes_ + subscriptions_.bytes() +
+         partition_bytes * std::max(target_count_, ownership_.size());
 }
 
 std::string_view ConsumerGroup::state_name() const {

@@ -99,10 +99,14 @@ class ConsumerGroup {
  private:
   /// For a partition in a target, a holding and the ownership.
   static constexpr std::size_t partition_bytes = 192;
+  /// For a member, apart from its texts.
+  static constexpr std::size_t bare_member_bytes = 640;
 
   ConsumerMember& add(const Turn& turn, ConsumerMember member, Subscription subscription);
   ConsumerMember take(Turn& turn, ConsumerMember& member);
   Outcome<ConsumerMember*> enrol(Turn& turn, ConsumerMember fresh, Subscription subscription, ConsumerMember* known);
+  Outcome<> check_records(Turn& turn, const ConsumerMember& fresh, const Subscription& subscription,
+                          const ConsumerMember* known) const;
   void remove(Turn& turn, ConsumerMember& member);
   static void erase_records(Turn& turn, const ConsumerMember& member);
   void renew(Turn& turn, ConsumerMember& member);
@@ -138,7 +142,8 @@ class ConsumerGroup {
   std::int64_t topics_as_of_ = -1;  // when the hash of the topics was last compared
   Time rests_until_ = Time::min();  // no target is computed before
   std::size_t target_count_ = 0;
-  std::size_t member_bytes_ = 0;
+  std::size_t member_bytes_ = 0;  // of the members' texts
+  std::size_t key_bytes_ = 0;     // of one record for each member
 };
 
 }  // namespace faultline::group

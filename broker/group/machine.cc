@@ -7,12 +7,18 @@
 namespace faultline::group {
 
 GroupMachine::~GroupMachine() {
-  for (const auto& [id, group] : groups_) memory_.bytes_used -= group.charged_bytes;
+  for (const auto& [id, group] : groups_) memory_.resize(group.charged_bytes, 0);
 }
 
 const Group* GroupMachine::find(const std::string& group_id) const {
   const auto found = groups_.find(group_id);
   return found == groups_.end() ? nullptr : &found->second;
+}
+
+/// The id of a new group is a part of its first growth.
+std::size_t GroupMachine::room_for(const std::string& group_id, const Group& group) const {
+  const std::size_t room = memory_.room_for(group.charged_bytes);
+  return group.charged_bytes > 0 ? room : room - std::min(room, group_id.size());
 }
 
 void GroupMachine::end_turn(Groups::iterator at, Turn& turn) {
@@ -33,8 +39,8 @@ void GroupMachine::settle(Groups::iterator at, Time wakes) {
     timers_.erase({std::exchange(group.wakes, wakes), id});
     if (wakes != no_deadline) timers_.emplace(wakes, id);
   }
-  memory_.bytes_used -= std::exchange(group.charged_bytes, blank ? 0 : id.size() + group.bytes());
-  memory_.bytes_used += group.charged_bytes;
+  const std::size_t bytes = blank ? 0 : id.size() + group.bytes();
+  memory_.resize(std::exchange(group.charged_bytes, bytes), bytes);
   if (blank) groups_.erase(at);
 }
 

@@ -88,7 +88,7 @@ class GroupMachine final : public coordinator::StateMachine {
   Outcome<> with_group(Step& step, const std::string& group_id, Action action) {
     const auto at = find_or_add(group_id);
     Group& group = at->second;
-    Turn turn{step, config_, held_, notes_, at->first, group.promised, memory_.room_for(group.charged_bytes), group.wakes};
+    Turn turn{step, config_, held_, notes_, at->first, group.promised, room_for(group_id, group), group.wakes};
     Outcome<> outcome;
     if constexpr (std::is_void_v<decltype(action(group, turn))>) {
       action(group, turn);
@@ -98,6 +98,7 @@ class GroupMachine final : public coordinator::StateMachine {
     end_turn(at, turn);
     return outcome;
   }
+  std::size_t room_for(const std::string& group_id, const Group& group) const;
   void end_turn(Groups::iterator at, Turn& turn);
   void settle(Groups::iterator at, Time wakes);
   void restore(Group& group, Turn& turn);

@@ -70,17 +70,17 @@ Outcome<> GroupMachine::check_committer(Group& group, Turn& turn, const Commit& 
 }
 
 Outcome<> GroupMachine::store(Group& group, Turn& turn, Commit& commit) {
-  // Each record repeats the group's id, which the request has once. Kafka refuses a commit that exceeds one batch of this size.
-  constexpr std::size_t repeated_bytes_max = 1 << 20;
   TRY(check_committer(group, turn, commit));
-  if (turn.group_id.size() * commit.offsets.size() > repeated_bytes_max) return Refusal(ErrorCode::invalid_commit_offset_size);
+  std::size_t repeated = 0;  // each record has the group's id and the topic's name, which the request has once
   std::size_t before = 0;
   std::size_t after = 0;
   for (const auto& [partition, value] : commit.offsets) {
+    repeated += turn.group_id.size() + partition.topic.size();
     before += group.offsets.bytes_replaced(partition, commit.producer_id);
     after += group.offsets.bytes_of(partition, value, commit.producer_id);
   }
-  if (!turn.grow(before, after)) return Refusal(ErrorCode::invalid_commit_offset_size);
+  if (!turn.check_write(repeated, "the keys of a commit") || !turn.grow(before, after))
+    return Refusal(ErrorCode::invalid_commit_offset_size);
   for (auto& [partition, value] : commit.offsets) {
     turn.step.write(encode({{turn.group_id, RecordType::offset, partition.topic, partition.partition}, value}));
     const bool at_once = config_.exhibits.on(Mutant::group_commits_before_marker);

@@ -2,13 +2,16 @@
 //
 // Groups estimate their size from above: memory, and the records that would remove them. So the bound on one group is also the
 // bound on the batch of one step. As the budget runs out, new groups are refused first, then the growth of large ones, so that a
-// flood of groups does not stop the ones that are at work. What is loaded from a log is always taken.
+// flood of groups does not stop the ones that are at work. Large groups together get about half of the budget (excess.h), so that
+// they do not stop new ones. What is loaded from a log is always taken.
 #pragma once
 
 #include <algorithm>
 #include <cstddef>
 #include <optional>
 #include <string>
+
+#include "broker/coordinator/machine/excess.h"
 
 namespace faultline::group {
 
@@ -19,6 +22,14 @@ inline constexpr std::size_t topic_names_max = 1'000'000;
 struct GroupMemory {
   std::size_t bytes_max = 0;
   std::size_t bytes_used = 0;
+  coordinator::Excess excess{16 << 10};  // an ordinary group has some 60 offsets, or 10 members
+
+  /// A group has changed its size. One that does not exist has size 0.
+  void resize(std::size_t before, std::size_t after) {
+    bytes_used = bytes_used - before + after;
+    excess.remove(before);
+    excess.add(after);
+  }
 
   /// By how much a group of that size may grow; a new group has size 0.
   std::size_t room_for(std::size_t group_bytes) const {
@@ -26,8 +37,10 @@ struct GroupMemory {
     const auto room = [&](std::size_t of_group, std::size_t of_all) {
       return std::min(of_group - std::min(of_group, group_bytes), of_all - std::min(of_all, bytes_used));
     };
-    if (group_bytes == 0) return room(group_bytes_max, bytes_max / 4 * 3);
-    return std::max(room(group_bytes_max, bytes_max / 8 * 7), room(small_group_bytes, bytes_max));
+    const std::size_t by_use = group_bytes == 0
+                                   ? room(group_bytes_max, bytes_max / 4 * 3)
+                                   : std::max(room(group_bytes_max, bytes_max / 8 * 7), room(small_group_bytes, bytes_max));
+    return std::min(by_use, excess.room_for(group_bytes, bytes_max));
   }
 };
 

@@ -120,8 +120,15 @@ Outcome<std::unique_ptr<ConsumerGroup>> ConsumerGroup::upgraded(Turn& turn, cons
   auto group = std::make_unique<ConsumerGroup>(turn);
   group->group_.epoch = group->target_epoch_ = classic.generation();
   TRY(group->adopt(turn, classic));
+  std::vector<coordinator::StateRecord> records;
+  std::size_t bytes = 0;
+  for (const Record& record : group->records(turn.group_id)) {
+    const auto& [key, value, header] = records.emplace_back(encode(record));
+    bytes += key.size() + (value ? value->size() : 0);
+  }
+  if (!turn.check_write(bytes, "the converted group")) return stays_classic("its records would exceed message.max.bytes");
   TRY(turn.grow(classic.unused() ? 0 : classic.bytes(), group->bytes()));
-  for (const Record& record : group->records(turn.group_id)) turn.step.write(encode(record));
+  for (coordinator::StateRecord& record : records) turn.step.write(std::move(record));
   if (!group->empty()) group->raise_epoch(turn);
   return group;
 }
@@ -163,6 +170,7 @@ Outcome<> ConsumerGroup::adopt(Turn& turn, const ClassicGroup& classic) {
 
 bool ConsumerGroup::should_downgrade(const BrokerConfig& config) const {
   if (members_.empty() || classic_support_.members() != members_.size()) return false;
+  if (member_bytes_ > config.coordinator_record_bytes_max()) return false;  // the broker goes on assigning for such a group
   return policy_allows(config, "downgrade") && std::ssize(members_) <= config.group_max_size &&
          classic_support_.first_common(members_.begin()->second.profile.classic->protocols) != nullptr;
 }

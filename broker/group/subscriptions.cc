@@ -68,6 +68,12 @@ class TopicNumbering {
 
 }  // namespace
 
+std::size_t record_bytes(const std::vector<std::string>& topics) {
+  std::size_t bytes = 0;
+  for (const std::string& name : topics) bytes += 2 + name.size();
+  return bytes;
+}
+
 Subscription Subscription::of(std::vector<std::string> topics, std::string pattern) {
   std::sort(topics.begin(), topics.end());
   topics.erase(std::unique(topics.begin(), topics.end()), topics.end());
@@ -122,6 +128,10 @@ Outcome<Subscriptions::Match> Subscriptions::match(Turn& turn, const std::string
   if (pattern.next_topic) return Match::unfinished;
 
   std::vector<std::string> found = std::exchange(pattern.found, {});
+  if (const Outcome<> fits = turn.check_write(record_bytes(found), "the topics of a regular expression"); !fits) {
+    bytes_ -= names_bytes(found);
+    return fits.error();
+  }
   if (pattern.matched) {
     bytes_ -= names_bytes(pattern.matched->topics);
     if (found == pattern.matched->topics) return Match::unchanged;

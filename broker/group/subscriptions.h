@@ -23,6 +23,9 @@ struct Subscription {
   static Subscription of(std::vector<std::string> topics, std::string pattern);
 };
 
+/// About what a list of topics takes in a record.
+std::size_t record_bytes(const std::vector<std::string>& topics);
+
 /// The subscribed topics that exist, in the numbers of the assignors.
 struct NumberedTopics {
   AssignmentProblem problem;  // without members

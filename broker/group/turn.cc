@@ -41,6 +41,13 @@ Outcome<> Turn::grow(std::size_t before, std::size_t after) {
   return {};
 }
 
+Outcome<> Turn::check_write(std::size_t bytes, std::string_view what) {
+  if (bytes <= config.coordinator_record_bytes_max()) return {};
+  note(Note::too_large, static_cast<std::int64_t>(bytes), what);
+  return Refusal(ErrorCode::group_max_size_reached, fmt::format("{} would take {} bytes and may have {}: see message.max.bytes",
+                                                                what, bytes, config.coordinator_record_bytes_max()));
+}
+
 protocol::JoinGroupResponse refused_join(ErrorCode code, const std::string& member_id) {
   auto response = refused<protocol::JoinGroupResponse>(code);
   response.member_id = member_id;

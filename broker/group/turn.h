@@ -39,7 +39,7 @@ struct Claim {
 
 /// What an operator should learn from the broker's log.
 struct Note {
-  enum Kind : std::uint8_t { rebalanced, expelled, migrated, out_of_room };
+  enum Kind : std::uint8_t { rebalanced, expelled, migrated, out_of_room, too_large };
   Kind kind = rebalanced;
   std::string group_id;
   std::int64_t number = 0;
@@ -70,6 +70,8 @@ struct Turn {
 
   /// Takes the room for something that grows from `before` to `after` bytes. Errors: GROUP_MAX_SIZE_REACHED.
   Outcome<> grow(std::size_t before, std::size_t after);
+  /// For something that a short request can make the group write again in one piece. Errors: GROUP_MAX_SIZE_REACHED.
+  Outcome<> check_write(std::size_t bytes, std::string_view what);
 };
 
 /// Of generations too.

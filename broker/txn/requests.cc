@@ -57,6 +57,7 @@ Outcome<Producer> Transactions::init(Step& step, const std::string& id, std::int
     if (!repeated && next.producer.epoch < exhausted_epoch && !commons_.exhibits.on(Mutant::txn_init_keeps_epoch))
       ++next.producer.epoch;
   } else {
+    TRY(check_excess(id, next));
     TRY(make_room_for_id(step));
   }
   const bool needs_id = next.producer == Producer() || next.producer.epoch == exhausted_epoch;
@@ -83,6 +84,8 @@ Outcome<> Transactions::add(Step& step, const std::string& id, Producer producer
   next.partitions.clear();
   std::ranges::set_union(present->partitions, partitions, std::back_inserter(next.partitions));
   if (commons_.exhibits.on(Mutant::txn_forgets_partitions)) next.partitions = partitions;
+  if (record_bytes(id, next) > commons_.record_bytes_max) return Refusal(ErrorCode::policy_violation);
+  TRY(check_excess(id, next));
   // Wide transactions leave an eighth of the memory to the usual ones.
   constexpr std::size_t usual_partitions_max = 64;
   const std::int64_t limit = next.partitions.size() > usual_partitions_max ? commons_.bytes_max / 8 * 7 : commons_.bytes_max;

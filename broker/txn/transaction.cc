@@ -111,6 +111,16 @@ Blob encode_value(const Transaction& transaction) {
   return std::move(encoder).finish_blob();
 }
 
+std::size_t record_bytes(const std::string& transactional_id, const Transaction& transaction) {
+  std::size_t bytes = 80 + transactional_id.size();
+  std::string_view topic;
+  for (const TopicPartition& partition : transaction.partitions) {
+    bytes += sizeof(partition.partition) + (partition.topic == topic ? 0 : 6 + partition.topic.size());
+    topic = partition.topic;
+  }
+  return bytes;
+}
+
 Result<Transaction> decode_value(Bytes bytes) {
   codec::Reader reader(Slice::copy_of(bytes));
   codec::Version version = 0;

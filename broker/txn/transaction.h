@@ -55,6 +55,8 @@ struct Transaction {
 /// Requires: at most transactional_id_bytes_max.
 Blob encode_key(const std::string& transactional_id);
 Blob encode_value(const Transaction& transaction);
+/// About the size of key and value together.
+std::size_t record_bytes(const std::string& transactional_id, const Transaction& transaction);
 /// Errors: truncated, malformed, too_large, unsupported (a later type or version).
 Result<std::string> decode_key(Bytes key);
 Result<Transaction> decode_value(Bytes value);

@@ -15,9 +15,9 @@ namespace {
 using std::chrono::milliseconds;
 
 // With the copies that the sender of markers makes.
-std::int64_t bytes_of(const std::string& id, const Transaction& transaction) {
-  std::int64_t bytes = 512 + 2 * std::ssize(id);
-  for (const TopicPartition& partition : transaction.partitions) bytes += 128 + 2 * std::ssize(partition.topic);
+std::size_t bytes_of(const std::string& id, const Transaction& transaction) {
+  std::size_t bytes = 512 + 2 * id.size();
+  for (const TopicPartition& partition : transaction.partitions) bytes += 128 + 2 * partition.topic.size();
   return bytes;
 }
 
@@ -36,6 +36,11 @@ Transaction completed(Transaction transaction) {
 
 }  // namespace
 
+Transactions::~Transactions() {
+  commons_.bytes -= bytes_;
+  for (const auto& [id, entry] : entries_) commons_.excess.remove(bytes_of(id, entry.transaction));
+}
+
 const Transactions::Entry* Transactions::find(std::string_view id) const {
   const auto found = entries_.find(id);
   return found == entries_.end() ? nullptr : &found->second;
@@ -43,7 +48,13 @@ const Transactions::Entry* Transactions::find(std::string_view id) const {
 
 void Transactions::track(const Entries::value_type& item, bool present) {
   const auto& [id, entry] = item;
-  const std::int64_t bytes = (present ? 1 : -1) * bytes_of(id, entry.transaction);
+  const std::size_t size = bytes_of(id, entry.transaction);
+  if (present) {
+    commons_.excess.add(size);
+  } else {
+    commons_.excess.remove(size);
+  }
+  const std::int64_t bytes = (present ? 1 : -1) * static_cast<std::int64_t>(size);
   bytes_ += bytes;
   commons_.bytes += bytes;
   if (entry.transaction.is_prepared()) return;
@@ -115,6 +126,13 @@ Outcome<> Transactions::make_room_for_id(Step& step) {
     expire_oldest(step);
   }
   return {};
+}
+
+Outcome<> Transactions::check_excess(const std::string& id, const Transaction& next) const {
+  const Entry* entry = find(id);
+  const std::size_t before = entry == nullptr ? 0 : bytes_of(id, entry->transaction);
+  if (bytes_of(id, next) <= before + commons_.excess.room_for(before, static_cast<std::size_t>(commons_.bytes_max))) return {};
+  return Refusal(ErrorCode::throttling_quota_exceeded);
 }
 
 Result<> Transactions::replay(const coordinator::LoggedRecord& record) {

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "base/exhibit.h"
+#include "broker/coordinator/machine/excess.h"
 #include "broker/coordinator/machine/state_machine.h"
 #include "broker/protocol/outcome.h"
 #include "broker/txn/transaction.h"
@@ -31,8 +32,10 @@ struct Commons {
   Duration timeout_max{};              // transaction.max.timeout.ms
   Duration id_expiration{};            // transactional.id.expiration.ms
   std::int64_t bytes_max = INT64_MAX;  // transaction.coordinator.max.bytes
+  std::size_t record_bytes_max = SIZE_MAX;
   Exhibits exhibits{};
   std::int64_t bytes = 0;
+  coordinator::Excess excess{4 << 10};  // an ordinary id has a transaction of some 20 partitions
 };
 
 /// A prepared transaction, whose markers are due once its record is committed.
@@ -65,7 +68,7 @@ class Transactions final : public coordinator::StateMachine {
 
   /// `commons` outlives this.
   explicit Transactions(Commons& commons) : commons_(commons) {}
-  ~Transactions() override { commons_.bytes -= bytes_; }
+  ~Transactions() override;
   Transactions(const Transactions&) = delete;
   Transactions& operator=(const Transactions&) = delete;
 
@@ -77,7 +80,7 @@ class Transactions final : public coordinator::StateMachine {
   /// a new epoch (KIP-360). Errors: INVALID_TRANSACTION_TIMEOUT, PRODUCER_FENCED, THROTTLING_QUOTA_EXCEEDED (no memory).
   Outcome<Producer> init(Step& step, const std::string& id, std::int32_t timeout_ms, Producer expected, FreshId fresh);
   /// Adds all of `partitions` or none. Requires: they pass check_partition().
-  /// Errors: INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED, THROTTLING_QUOTA_EXCEEDED.
+  /// Errors: INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED, THROTTLING_QUOTA_EXCEEDED, POLICY_VIOLATION (too large a record).
   Outcome<> add(Step& step, const std::string& id, Producer producer, std::vector<TopicPartition> partitions);
   /// Errors: TRANSACTION_ABORTABLE (the partition is not in an ongoing transaction); as add().
   Outcome<> verify(std::string_view id, Producer producer, const TopicPartition& partition) const;
@@ -119,6 +122,7 @@ class Transactions final : public coordinator::StateMachine {
   void erase(const std::string& id);
   void expire_oldest(Step& step);
   Outcome<> make_room_for_id(Step& step);
+  Outcome<> check_excess(const std::string& id, const Transaction& next) const;
   void track(const Entries::value_type& item, bool present);
 
   Commons& commons_;

@@ -150,6 +150,35 @@ TEST_CASE_METHOD(Desk, "txn: a flood of ids is refused at the bound, known ids w
   CHECK(init().has_value());
 }
 
+TEST_CASE_METHOD(Desk, "txn: long ids and wide transactions leave room for ordinary ones, also under the next coordinator") {
+  commons.bytes_max = 16 << 20;
+  const bool wide = GENERATE(false, true);
+  int refused = 0;
+  for (int i = 0; i < 300; ++i) {
+    id = std::to_string(i) + std::string(wide ? 0 : 32'000, 'x');
+    const Outcome<Producer> producer = init();
+    std::vector<TopicPartition> partitions;
+    for (std::int32_t index = 0; wide && index < 100; ++index) partitions.push_back({std::string(249, 't'), index});
+    if (!producer || !machine->add(step, id, *producer, partitions)) ++refused;
+  }
+  CHECK(refused > 100);
+  load();
+  id = "honest";
+  const Producer honest = begin();
+  for (std::int32_t index = 1; index < 20; ++index) CHECK(add(honest, index) == ErrorCode::none);
+}
+
+TEST_CASE_METHOD(Desk, "txn: a transaction does not grow beyond the bound of its record") {
+  commons.record_bytes_max = 1000;
+  const Producer producer = begin();
+  ErrorCode last = ErrorCode::none;
+  for (std::int32_t index = 1; index < 300; ++index) last = add(producer, index);
+  CHECK(last == ErrorCode::policy_violation);
+  CHECK(end(producer, true, 2).has_value());
+  CHECK(step.records.back().value->size() <= 1000);
+  CHECK(step.records.back().value->size() > 900);
+}
+
 TEST_CASE("txn: records have the layout of Kafka's TransactionLogKey and TransactionLogValue") {
   CHECK(encode_key("ab") == Blob{0, 0, 0, 2, 'a', 'b'});
   const Transaction transaction{.producer = {7, 3},

@@ -1,0 +1,35 @@
+// Excess: what the large keys of a coordinator (groups, transactional ids) take beyond the size of an ordinary one.
+//
+// Clients have no credentials, so a coordinator cannot share its budget by client. It shares it by size: the excess of all keys
+// together gets half of the budget at most. To use up the rest takes thousands of requests, because each adds one ordinary key.
+// The last part of that half is given out in shrinking shares, so a few huge keys leave room for many that are merely large.
+// Source: Choudhury and Hahne, "Dynamic queue length thresholds for shared-memory packet switches" (1998).
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+
+namespace faultline::coordinator {
+
+class Excess {
+ public:
+  explicit Excess(std::size_t ordinary_bytes) : ordinary_bytes_(ordinary_bytes) {}
+
+  void add(std::size_t key_bytes) { bytes_ += left(key_bytes, ordinary_bytes_); }
+  void remove(std::size_t key_bytes) { bytes_ -= left(key_bytes, ordinary_bytes_); }
+
+  /// By how much a key of that size may grow. A new key has size 0.
+  std::size_t room_for(std::size_t key_bytes, std::size_t budget_bytes) const {
+    constexpr std::size_t shares = 256;
+    const std::size_t of_any_size = left(ordinary_bytes_, key_bytes) + left(budget_bytes / 8 * 3, bytes_);
+    return std::max(of_any_size, left(ordinary_bytes_ + left(budget_bytes / 2, bytes_) / shares, key_bytes));
+  }
+
+ private:
+  static std::size_t left(std::size_t all, std::size_t taken) { return all - std::min(all, taken); }
+
+  std::size_t ordinary_bytes_;
+  std::size_t bytes_ = 0;
+};
+
+}  // namespace faultline::coordinator
