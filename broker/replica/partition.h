@@ -67,6 +67,7 @@ struct AppendedBatch {
   std::int64_t base_offset = 0;
   std::int64_t log_append_time_ms = -1;  // -1 unless the broker stamps records
   CommitTicket ticket;
+  std::size_t stored_bytes = 0;  // of a client's batch, in the topic's codec; 0 for a duplicate
 };
 
 /// From this version on a produce request adds its partitions to the transaction (KIP-890).
@@ -377,6 +378,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   static Refusal append_failure(const Error& error);
 
   // partition_transactions.cc
+  Outcome<> admit_in_order(const protocol::BatchView& batch);
   Outcome<> admit_to_transaction(const protocol::BatchView& batch, protocol::Version produce_version,
                                  const TransactionGuard* guard);
 

@@ -49,6 +49,7 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
 
   TRY(check_new_batch(config_, *checked));
   if (batch.is_transactional()) TRY(admit_to_transaction(batch, produce_version, guard));
+  TRY(admit_in_order(batch));
   AppendedBatch appended;
   if (append_time) {
     appended.log_append_time_ms = to_unix_ms(host_.env.clock.wall_now());
@@ -62,6 +63,7 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
     return Refusal(info.error() == Errc::too_large ? ErrorCode::message_too_large : ErrorCode::kafka_storage_error,
                    info.error().detail);
   appended.base_offset = info->base_offset;
+  appended.stored_bytes = batch.size();
   appended.ticket = {info->ticket, rules->leader_epoch()};
   return appended;
 }

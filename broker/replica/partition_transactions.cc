@@ -62,14 +62,19 @@ Outcome<> Partition::admit_to_transaction(const protocol::BatchView& batch, prot
     return Refusal(ErrorCode::not_enough_replicas, holds.error().message);  // every client tries again after this code
   }
   if (log_->producers().find(batch.producer_id()) != nullptr) return {};
-  const auto expected = std::ranges::find(expected_, batch.producer_id(), &Expected::producer_id);
-  const bool overtakes =
-      expected != expected_.end() && expected->epoch == batch.producer_epoch() && batch.base_sequence() > expected->sequence;
   // With an epoch for each transaction, the first batch of one has sequence 0.
-  if (overtakes || (produce_version >= produce_enlists_since && batch.base_sequence() != 0)) {
+  if (produce_version >= produce_enlists_since && batch.base_sequence() != 0)
     return Refusal(ErrorCode::out_of_order_sequence_number, "an earlier batch of the transaction is missing");
-  }
-  if (expected != expected_.end()) expected_.erase(expected);
+  return {};
+}
+
+// The first batch of a producer that is new here may have any sequence, unless expect_again() has noted an earlier one.
+Outcome<> Partition::admit_in_order(const protocol::BatchView& batch) {
+  const auto expected = std::ranges::find(expected_, batch.producer_id(), &Expected::producer_id);
+  if (expected == expected_.end() || log_->producers().find(batch.producer_id()) != nullptr) return {};
+  if (expected->epoch == batch.producer_epoch() && batch.base_sequence() > expected->sequence)
+    return Refusal(ErrorCode::out_of_order_sequence_number, "an earlier batch of the producer is missing");
+  expected_.erase(expected);
   return {};
 }
 

@@ -38,7 +38,7 @@ Connection::Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter&
       starter_(starter),
       limits_(limits),
       seat_(admission, *stream_),
-      caller_(admission.client_pools(), limits.request_elements_max),
+      caller_(*stream_, admission.client_pools(), limits.request_elements_max),
       frames_(*stream_, env.clock, caller_.memory.requests, seat_.on_probation() ? probation_limits : limits.frame),
       in_flight_(limits.requests_in_flight_max),
       readers_(env.tasks) {

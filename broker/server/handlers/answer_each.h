@@ -1,6 +1,7 @@
 // answer_each: the loop of the handlers that ask each partition of a request for one thing.
 #pragma once
 
+#include "broker/server/handlers/long_work.h"
 #include "runtime/sync.h"
 
 namespace faultline {
@@ -29,7 +30,8 @@ auto& index_of(Numbered& partition) {
 /// An answer for every partition of the request, in its order. It starts as `blank`. `ask(topic_name, wanted)` returns an
 /// Outcome: `fill(answer, value)` puts its value into the answer; an error only sets the answer's error code.
 template <class Response, class Request, class Ask, class Fill>
-Response answer_each(const Request& request, Ask ask, Fill fill, const typename Response::Topic::Partition& blank = {}) {
+Response answer_each(LongWork work, const Request& request, Ask ask, Fill fill,
+                     const typename Response::Topic::Partition& blank = {}) {
   using answer_each_detail::index_of;
   using answer_each_detail::name_of;
   Response response;
@@ -40,7 +42,9 @@ Response answer_each(const Request& request, Ask ask, Fill fill, const typename 
       typename Response::Topic::Partition& answer = answers.partitions.emplace_back(blank);
       give_way();
       index_of(answer) = index_of(wanted);
-      if (const auto found = ask(name_of(topic), wanted)) {
+      if (const Outcome<> still = work.check_wanted(); !still) {
+        answer.error_code = still.error().code;
+      } else if (const auto found = ask(name_of(topic), wanted)) {
         fill(answer, *found);
       } else {
         answer.error_code = found.error().code;

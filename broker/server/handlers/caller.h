@@ -6,12 +6,15 @@
 
 #include "broker/server/handlers/long_polls.h"
 #include "broker/server/handlers/peer_memory.h"
+#include "runtime/network.h"
 
 namespace faultline {
 
 struct Caller {
-  Caller(PeerPools& pools, std::size_t request_elements_max) : memory(pools), elements_max(request_elements_max) {}
+  Caller(Stream& own_stream, PeerPools& pools, std::size_t request_elements_max)
+      : stream(own_stream), memory(pools), elements_max(request_elements_max) {}
 
+  Stream& stream;  // handlers only ask it whether the peer is still there
   PeerMemory memory;
   std::size_t elements_max;  // in the arrays of one request
   /// The last producer id of this connection that was found to be given out.

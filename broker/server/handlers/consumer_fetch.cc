@@ -7,6 +7,7 @@
 
 #include "broker/protocol/client_batches.h"
 #include "broker/server/handlers/fetch_targets.h"
+#include "broker/server/handlers/long_work.h"
 
 namespace faultline {
 namespace {
@@ -116,13 +117,15 @@ bool send_elsewhere(std::vector<FetchTarget>& targets, std::string_view rack) {
   return sent > 0;
 }
 
-void read_targets(const std::vector<FetchTarget>& targets, std::size_t budget, ReadFrom from, OnDamage on_damage, Reader reader) {
+void read_targets(const std::vector<FetchTarget>& targets, std::size_t budget, ReadFrom from, OnDamage on_damage, Reader reader,
+                  LongWork work) {
   bool nothing_yet = true;
   std::size_t batches = 0;
   for (const FetchTarget& target : targets) {
     const std::size_t most = std::min(budget, wanted_bytes(target));
     give_way();
     const auto check_and_read = [&]() -> Outcome<PartitionRead> {
+      TRY(work.check_wanted());
       // The read of an earlier partition may have waited for a repair, and the epoch of this one changed meanwhile.
       TRY(target.partition->check_leader_epoch(target.wanted->current_leader_epoch, from));
       return target.partition->read(target.wanted->fetch_offset, most, nothing_yet, from, on_damage, reader);
@@ -184,7 +187,7 @@ Result<FetchAnswer> handle_consumer_fetch(HandlerContext context, const FetchReq
   TRY(answer.memory.grow(charged));
   refuse_unreadable(targets, from);  // the epoch that the client believes in may have ended while it waited
   answer_diverged(targets);
-  read_targets(targets, most, from, repairs ? OnDamage::refuse : OnDamage::repair, reader);
+  read_targets(targets, most, from, repairs ? OnDamage::refuse : OnDamage::repair, reader, {context.env.clock, context.caller});
   hint_leaders(context, answer.response);
   answer.memory.correct_to(record_bytes(answer.response));
   if (!repairs) hide_own_data(targets);

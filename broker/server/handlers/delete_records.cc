@@ -28,7 +28,8 @@ protocol::DeleteRecordsResponse handle(HandlerContext context, const protocol::D
   Response::Topic::Partition blank;
   blank.low_watermark = -1;
   auto response = answer_each<Response>(
-      request, remove, [](Response::Topic::Partition& answer, std::int64_t deleted) { answer.low_watermark = deleted; }, blank);
+      {context.env.clock, context.caller}, request, remove,
+      [](Response::Topic::Partition& answer, std::int64_t deleted) { answer.low_watermark = deleted; }, blank);
   const Time deadline = after(context.env.clock.now(), std::chrono::milliseconds(std::max(request.timeout_ms, 0)));
   for (Response::Topic& topic : response.topics) {
     for (Response::Topic::Partition& answer : topic.partitions) {

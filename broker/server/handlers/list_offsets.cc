@@ -44,11 +44,12 @@ protocol::ListOffsetsResponse handle(HandlerContext context, const protocol::Lis
     if (!found) return Refusal(known_to_version(found.error().code, version), found.error().message);
     return found;
   };
-  return answer_each<Response>(request, find, [](Response::Topic::Partition& answer, const OffsetAndTimestamp& found) {
-    answer.offset = found.offset;
-    answer.timestamp = found.timestamp_ms;
-    answer.leader_epoch = found.leader_epoch;
-  });
+  return answer_each<Response>({context.env.clock, context.caller}, request, find,
+                               [](Response::Topic::Partition& answer, const OffsetAndTimestamp& found) {
+                                 answer.offset = found.offset;
+                                 answer.timestamp = found.timestamp_ms;
+                                 answer.leader_epoch = found.leader_epoch;
+                               });
 }
 
 }  // namespace faultline

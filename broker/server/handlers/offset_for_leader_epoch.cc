@@ -12,10 +12,11 @@ protocol::OffsetForLeaderEpochResponse handle(HandlerContext context, const prot
     TRY(partition->check_leader_epoch(wanted.current_leader_epoch));
     return partition->end_of_epoch(wanted.leader_epoch);
   };
-  return answer_each<Response>(request, find, [](Response::Topic::Partition& answer, const EpochEnd& found) {
-    answer.leader_epoch = found.epoch;
-    answer.end_offset = found.end_offset;
-  });
+  return answer_each<Response>({context.env.clock, context.caller}, request, find,
+                               [](Response::Topic::Partition& answer, const EpochEnd& found) {
+                                 answer.leader_epoch = found.epoch;
+                                 answer.end_offset = found.end_offset;
+                               });
 }
 
 }  // namespace faultline

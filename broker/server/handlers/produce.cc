@@ -9,6 +9,7 @@
 #include "broker/protocol/record_batch.h"
 #include "broker/server/handlers/cluster_view.h"
 #include "broker/server/handlers/handler.h"
+#include "broker/server/handlers/long_work.h"
 #include "broker/server/handlers/produce_transaction.h"
 
 namespace faultline {
@@ -34,7 +35,19 @@ struct Started {
   ErrorCode failure = ErrorCode::none;  // of any of the partitions
   std::size_t bad_records_left = protocol::bad_records_max;
   MemoryCharge memory;
+  std::size_t sent_bytes = 0;  // of the batches that were appended
+  std::size_t stored_bytes = 0;
 };
+
+/// A topic's compression.type can make a batch many thousand times larger. The client sends the refused batches again.
+Outcome<> check_effort(const Started& started, LongWork& work) {
+  constexpr std::size_t free_bytes = 512 << 10;
+  constexpr std::size_t factor_max = 64;
+  TRY(work.check_wanted());
+  if (started.stored_bytes <= free_bytes + factor_max * started.sent_bytes) return {};
+  return Refusal(ErrorCode::throttling_quota_exceeded,
+                 "with compression.type of their topics the request's batches grow too much");
+}
 
 void refuse(ProducedPartition& answer, const Refusal& refusal) {
   answer.error_code = refusal.code;
@@ -70,7 +83,7 @@ bool has_made_up_producer(HandlerContext context, const protocol::Records& recor
 
 ProducedPartition append_one(HandlerContext context, Started& started, const ProduceRequest& request, std::size_t topic_index,
                              const ProduceRequest::Topic::Partition& wanted, std::size_t answer_index, protocol::Version version,
-                             const ProduceTransaction& transaction) {
+                             const ProduceTransaction& transaction, LongWork& work) {
   ProducedPartition answer;
   answer.index = wanted.index;
   if (!known_acks(request.acks)) {
@@ -94,6 +107,12 @@ ProducedPartition append_one(HandlerContext context, Started& started, const Pro
     return answer;
   }
   const std::shared_ptr<Partition> partition = std::move(*found);
+  if (const Outcome<> allowed = check_effort(started, work); !allowed) {
+    const Result<protocol::BatchView> batch = protocol::BatchView::parse(wanted.records.joined());
+    if (batch && batch->has_producer_id()) partition->expect_again(*batch);
+    refuse(answer, allowed.error());
+    return answer;
+  }
   const Outcome<AppendedBatch> appended = transaction.append(*partition, wanted.records, request.acks);
   answer.log_start_offset = partition->log_start_offset();
   if (!appended) {
@@ -103,6 +122,8 @@ ProducedPartition append_one(HandlerContext context, Started& started, const Pro
   }
   answer.base_offset = appended->base_offset;
   answer.log_append_time_ms = appended->log_append_time_ms;
+  started.sent_bytes += wanted.records.size();
+  started.stored_bytes += appended->stored_bytes;
   started.appended.push_back({partition, topic_index, answer_index, appended->ticket});
   return answer;
 }
@@ -149,13 +170,14 @@ FinishProduce start_produce(HandlerContext context, ProduceRequest& request, pro
   started->memory = std::move(memory);
   started->deadline = after(context.env.clock.now(), std::chrono::milliseconds(std::max(request.timeout_ms, 0)));
   const ProduceTransaction transaction(context.broker, request, version);
+  LongWork work(context.env.clock, context.caller);
   for (std::size_t t = 0; t < request.topic_data.size(); ++t) {
     ProduceResponse::Topic topic;
     topic.name = request.topic_data[t].name;
     topic.topic_id = request.topic_data[t].topic_id;
     for (const auto& wanted : request.topic_data[t].partition_data) {
       topic.partition_responses.push_back(
-          append_one(context, *started, request, t, wanted, topic.partition_responses.size(), version, transaction));
+          append_one(context, *started, request, t, wanted, topic.partition_responses.size(), version, transaction, work));
       if (const ErrorCode code = topic.partition_responses.back().error_code; code != ErrorCode::none) started->failure = code;
       give_way();
     }

@@ -4,6 +4,7 @@
 #include "broker/coordinator/marker_writer.h"
 #include "broker/coordinator/transaction_coordinator.h"
 #include "broker/metadata/topic_name.h"
+#include "broker/server/handlers/long_work.h"
 #include "broker/server/handlers/transaction_handlers.h"
 
 namespace faultline {
@@ -21,6 +22,26 @@ auto add_for_client(HandlerContext context, const coordinator::Addition& additio
     }
   }
   return topics;
+}
+
+// Each addition writes its whole transaction again, so a short request with many of them could write gigabytes.
+auto add_each_for_client(HandlerContext context, const std::vector<coordinator::Addition>& additions, protocol::Version version) {
+  constexpr std::size_t rewritten_bytes_max = 256 << 10;
+  std::vector<coordinator::AdditionResult> results;
+  std::size_t rewritten_bytes = 0;
+  LongWork work(context.env.clock, context.caller);
+  for (const coordinator::Addition& addition : additions) {
+    Outcome<> allowed = work.check_wanted();
+    if (rewritten_bytes > rewritten_bytes_max) allowed = Refusal(ErrorCode::concurrent_transactions);  // clients ask again
+    if (allowed) {
+      results.push_back({addition.transactional_id, add_for_client(context, addition, version)});
+      rewritten_bytes += context.broker.transactions().record_bytes(addition.transactional_id);
+    } else {
+      results.push_back(coordinator::same_for_all(addition, allowed));
+    }
+    give_way();
+  }
+  return results;
 }
 
 // A producer may name a group before any client has asked for a group's coordinator, which is what creates the topic.
@@ -43,10 +64,7 @@ protocol::AddPartitionsToTxnResponse handle(HandlerContext context, const protoc
     response.results_by_transaction = context.broker.transactions().add(request.transactions);
   } else {
     // Some clients send the highest version that a broker offers. It lets them do nothing that the lower ones do not.
-    for (const coordinator::Addition& addition : request.transactions) {
-      response.results_by_transaction.push_back({addition.transactional_id, add_for_client(context, addition, version)});
-      give_way();
-    }
+    response.results_by_transaction = add_each_for_client(context, request.transactions, version);
   }
   return response;
 }

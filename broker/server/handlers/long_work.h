@@ -1,0 +1,35 @@
+// LongWork: ends a request of many costly parts when its client has gone.
+//
+// A client that has only shut its sending side looks the same as one that has gone, and a producer with acks=0 may close its
+// connection at once. So the first seconds of a request are always granted.
+#pragma once
+
+#include "broker/protocol/outcome.h"
+#include "broker/server/handlers/caller.h"
+#include "runtime/clock.h"
+
+namespace faultline {
+
+class LongWork {
+ public:
+  /// Both outlive this.
+  LongWork(const Clock& clock, const Caller& caller) : clock_(clock), caller_(caller), next_look_(after(clock.now(), granted)) {}
+
+  /// A handler calls this before each part. Does not suspend. Errors: REQUEST_TIMED_OUT, for this part and all later ones.
+  Outcome<> check_wanted() {
+    if (clock_.now() < next_look_) return {};
+    if (caller_.stream.peer_has_ended()) return Refusal(ErrorCode::request_timed_out);
+    next_look_ = after(clock_.now(), look_interval);
+    return {};
+  }
+
+ private:
+  static constexpr Duration granted = 2s;
+  static constexpr Duration look_interval = 100ms;
+
+  const Clock& clock_;
+  const Caller& caller_;
+  Time next_look_;
+};
+
+}  // namespace faultline
