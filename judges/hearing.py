@@ -80,9 +80,10 @@ class Hearing:
     def properties(self, name, settings):
         return self.file(f"{name}.properties", (f"{key}={value}" for key, value in settings.items()))
 
-    def create(self, *topics, partitions=3):
+    def create(self, *topics, partitions=3, settings=()):
+        options = [f"--config={setting}" for setting in ("min.insync.replicas=2", *settings)]
         for topic in topics:
-            self.cluster.admin("topic", "create", topic, "--partitions", partitions, "--config", "min.insync.replicas=2")
+            self.cluster.admin("topic", "create", topic, "--partitions", partitions, *options)
         self.cluster.settle(topics[-1])
 
     def write(self, topic, values, partition=-1):

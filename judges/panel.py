@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from functools import partial
 
 from bench.versus.clusters import NODES
-from judges import admin_tools, frameworks, streams, suites, system_tests
+from judges import admin_tools, clients, frameworks, streams, suites, system_tests
 from judges.differential import judge as differential
 
 
@@ -36,6 +36,23 @@ JUDGES = {
         suites.kafka_python,
         f"the integration tests of kafka-python {suites.KAFKA_PYTHON}: admin calls, consumers, producers",
         ("num.partitions=4", "group.min.session.timeout.ms=1000")),
+    "sarama": Judge(
+        partial(clients.write_and_read, clients.sarama, clients.sarama),
+        f"sarama {clients.SARAMA} writes a plain, a compacted and a transactional topic, and one that is both; "
+        "a group reads each to its end",
+        clients.SETTINGS),
+    "kafka-go": Judge(
+        partial(clients.write_and_read, clients.kafka_go, clients.sarama, hides_aborted=False),
+        f"the same with segmentio/kafka-go {clients.KAFKA_GO}; sarama writes what needs a producer id",
+        clients.SETTINGS),
+    "kafkajs": Judge(
+        partial(clients.write_and_read, clients.kafkajs, clients.kafkajs),
+        f"the same with kafkajs {clients.KAFKAJS}",
+        clients.SETTINGS),
+    "aiokafka": Judge(
+        partial(clients.write_and_read, clients.aiokafka, clients.aiokafka),
+        f"the same with aiokafka {clients.AIOKAFKA}",
+        clients.SETTINGS),
     "copier": Judge(
         system_tests.copier,
         "TransactionalMessageCopier with random aborts: the copy has each record once, in order"),
