@@ -139,7 +139,9 @@ class Guide {
                report.outcome = campaign::SeedReport::Outcome::internal;
                report.crash = std::move(how);
              },
-         .on_tick = [] {}});
+         .on_tick = [] {},
+         // A planted mistake may well break an assertion. Without one, a broken assertion is news.
+         .quiet = !scenario.exhibits.empty()});
     std::sort(reports.begin(), reports.end(),
               [](const campaign::SeedReport& a, const campaign::SeedReport& b) { return a.seed < b.seed; });
     return reports;
