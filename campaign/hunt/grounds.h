@@ -14,4 +14,11 @@ std::vector<trial::Scenario> built_in_grounds();
 /// Whether it bounds a time or a rate during its faults. That holds for the stated faults only, so a hunt adds none.
 bool promises_timing(const trial::Scenario& ground);
 
+/// Whether any run of it can have a fault.
+bool has_faults(const trial::Scenario& scenario);
+
+/// A ground made of a scenario without faults. It gets the families of scenarios/random.toml that suit any cluster, aimed at its
+/// own first topic, group and pipeline. It loses its bounds on times and rates, which were stated for a calm run.
+trial::Scenario with_usual_faults(trial::Scenario scenario);
+
 }  // namespace faultline::hunt

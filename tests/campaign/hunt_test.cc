@@ -44,6 +44,20 @@ TEST_CASE("hunt: every strategy makes scenarios that are valid files, in every g
   }
 }
 
+TEST_CASE("hunt: a scenario without faults gets the usual ones that suit it, and none that destroys data") {
+  for (const char* more : {"", "group = [{ name = 'readers' }]\nliveness.write_stall = '1s'"}) {
+    const trial::Scenario calm = small_ground(more);
+    REQUIRE_FALSE(has_faults(calm));
+    const trial::Scenario ground = with_usual_faults(calm);
+    CHECK(trial::scenario_from(trial::write_scenario(ground)) == ground);
+    CHECK_FALSE(promises_timing(ground));
+    CHECK(ground.chaos.families.contains("kill_coordinator") == !calm.groups.empty());
+    const std::vector<trial::FaultSpec> faults = draw_random(ground, 1).scenario.faults;
+    CHECK_FALSE(faults.empty());
+    CHECK(std::ranges::none_of(faults, trial::destroys_data, &trial::FaultSpec::kind));
+  }
+}
+
 TEST_CASE("hunt: mutations keep a stated fault single and in its range, and families in their time and on their node") {
   const trial::Scenario ground = small_ground(R"(
     fault = [{ at = ["100ms", "200ms"], kind = "power_loss" }]
