@@ -1,4 +1,6 @@
 // The bridge from what was read to the checker of its model.
+#include <algorithm>
+#include <map>
 #include <variant>
 
 #include "base/check.h"
@@ -44,6 +46,30 @@ lin::Result check_model(const ReadOperations& read, const lin::Options& options)
 }  // namespace
 
 checkers::Names names_of(const ReadOperations& read) { return {.keys = read.keys, .texts = read.values.texts()}; }
+
+std::vector<std::string> unread_sets(const ReadOperations& read) {
+  if (read.model != Model::set) return {};
+  struct Events {
+    std::uint32_t first_add = lin::no_event;  // begins
+    std::uint32_t last_look = 0;              // ends
+  };
+  std::map<lin::Key, Events> sets;
+  for (const lin::SetOperation& operation : operations_of<lin::SetOperation>(read)) {
+    if (!operation.ok()) continue;
+    using Answer = lin::SetOutput::Answer;
+    Events& events = sets[operation.input.key];
+    if (operation.input.kind == lin::SetInput::Kind::add && operation.output.answer != Answer::no) {
+      events.first_add = std::min(events.first_add, operation.invoke_index);
+    } else if (operation.input.kind == lin::SetInput::Kind::read || operation.output.answer != Answer::not_told) {
+      events.last_look = std::max(events.last_look, operation.completion_index);
+    }
+  }
+  std::vector<std::string> names;
+  for (const auto& [key, events] : sets) {
+    if (events.first_add != lin::no_event && events.last_look <= events.first_add) names.push_back(read.keys[key]);
+  }
+  return names;
+}
 
 lin::Result check(const ReadOperations& read, lin::Options options) {
   options.names = names_of(read);

@@ -58,6 +58,10 @@ checkers::Names names_of(const ReadOperations& read);
 /// Whether they are linearizable, by the model they were read for. Texts of the result name values and objects as the file does.
 linearizability::Result check(const ReadOperations& read, linearizability::Options options);
 
+/// The names of the sets to which an element was added, and at which no read has looked since. They are linearizable whatever
+/// has become of their elements.
+std::vector<std::string> unread_sets(const ReadOperations& read);
+
 class OperationConverter {
  public:
   explicit OperationConverter(Model model, InitialValues initial = {});
