@@ -111,7 +111,8 @@ std::string action_text(const LogHistory& history, std::uint32_t index) {
     text += fmt::format(", end of {} at {}", history.partition_name(operation.end_partition), operation.end_offset);
   }
   text += group_text(history, operation);
-  text += fmt::format(": {}", to_string(operation.outcome));
+  if (operation.acks != Acks::all) text += fmt::format(", acks={}", static_cast<int>(operation.acks));
+  text += fmt::format(": {}", to_string(operation.told()));
   if (operation.error != 0) text += fmt::format(" ({})", history.errors[operation.error]);
   return text;
 }
@@ -232,8 +233,10 @@ void HistoryRecorder::fill_in_offsets(const LogOperation& operation, std::span<c
 
 void HistoryRecorder::complete_send(OperationId id, Time now, Outcome outcome, std::span<const std::int64_t> offsets,
                                     std::string_view error) {
-  const LogOperation& operation = finish(id, now, outcome, error);
+  LogOperation& operation = finish(id, now, outcome, error);
   ENSURE(operation.kind == OperationKind::send);
+  operation.unpromised_ok = outcome == Outcome::ok && operation.acks != Acks::all;
+  if (operation.unpromised_ok) operation.outcome = Outcome::indefinite;
   fill_in_offsets(operation, offsets);
 }
 
@@ -283,6 +286,13 @@ void HistoryRecorder::set_exact_end(OperationId id, PartitionIndex partition, st
   ENSURE(operation.kind == OperationKind::poll || operation.kind == OperationKind::txn);
   operation.end_partition = partition;
   operation.end_offset = end_offset;
+}
+
+void HistoryRecorder::set_acks(OperationId id, Acks acks) {
+  LogOperation& operation = history_.operations[id.value()];
+  ENSURE(operation.kind == OperationKind::send);
+  ENSURE(operation.completion_index == no_event);
+  operation.acks = acks;
 }
 
 void HistoryRecorder::set_rebalanced(OperationId id) { history_.operations[id.value()].rebalanced = true; }

@@ -54,6 +54,9 @@ enum class OperationKind : std::uint8_t {
 
 enum class Outcome : std::uint8_t { ok, fail, indefinite };
 
+/// What a send waits for, numbered as on Kafka's wire. Only `all` comes with the promise that its records stay.
+enum class Acks : std::int8_t { all = -1, none = 0, leader = 1 };
+
 std::string_view to_string(OperationKind kind);
 std::string_view to_string(Outcome outcome);
 
@@ -102,6 +105,10 @@ struct LogOperation {
   bool rebalanced : 1 = false;      // a poll in the middle of which partitions changed hands: positions before it mean nothing
   bool final_read : 1 = false;      // a poll made after all sends, to see what is left
   bool read_committed : 1 = false;  // its polls return what is committed, up to the last stable offset
+  /// A send with acks=1 or acks=0 that ended well. Its `outcome` is indefinite, because the log need not keep its records, and
+  /// its offsets are only where the leader of that moment put them.
+  bool unpromised_ok : 1 = false;
+  Acks acks = Acks::all;  // of a send
   std::int32_t process = 0;
   std::uint32_t invoke_index = 0;
   std::uint32_t completion_index = no_event;
@@ -119,6 +126,9 @@ struct LogOperation {
   std::int64_t end_offset = no_offset;
   std::uint32_t error = 0;    // into LogHistory::errors; 0 is the empty one
   std::uint32_t details = 0;  // into LogHistory::details; 0 is the empty one
+
+  /// The outcome as the client saw it. Figures and reports go by this one, and rules about the log by `outcome`.
+  Outcome told() const { return unpromised_ok ? Outcome::ok : outcome; }
 };
 static_assert(sizeof(LogOperation) == 64);  // a cache line
 
@@ -249,6 +259,8 @@ class HistoryRecorder {
   /// The exact end of a poll (see LogOperation::end_offset). Before or after its completion.
   void set_exact_end(OperationId id, PartitionIndex partition, std::int64_t end_offset);
   void add_found_empty(OperationId id, PartitionIndex partition) { details_of(id).found_empty.push_back(partition); }
+  /// Requires: a send that is not completed yet.
+  void set_acks(OperationId id, Acks acks);
   void set_rebalanced(OperationId id);
   void set_read_committed(OperationId id);
   /// The operation belongs to `group`, whose generation its process believes to be `generation` (-1: it has none yet).

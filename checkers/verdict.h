@@ -13,6 +13,7 @@
 
 #include "base/random.h"
 #include "base/time.h"
+#include "checkers/harm.h"
 #include "checkers/rules.h"
 #include "checkers/sentence.h"
 #include "checkers/subject.h"
@@ -54,8 +55,10 @@ struct Vacuity {
   std::uint64_t ok = 0;
   std::uint64_t failed = 0;
   std::uint64_t indefinite = 0;
-  std::uint64_t acknowledged = 0;       // records in acknowledged sends
+  std::uint64_t acknowledged = 0;       // records in acknowledged sends, those with acks=1 included
   std::uint64_t acknowledged_read = 0;  // ... of which some ok poll returned the value
+  std::uint64_t sent_acks_0 = 0;        // records that were sent with acks=0
+  std::uint64_t sent_acks_0_read = 0;   // ... of which some ok poll returned the value
   std::uint64_t records_read = 0;       // records returned by ok polls, repetitions included
   std::uint64_t ok_polls = 0;
   std::uint64_t faults = 0;
@@ -73,6 +76,7 @@ struct Verdict {
   std::vector<Finding> findings;     // causes before their consequences, failures first; at most a few of each anomaly
   std::vector<AnomalyCount> counts;  // every anomaly that occurred, in the same order
   Vacuity vacuity;
+  Harm harm;  // of the history of a log
 
   /// How often `name` occurred.
   std::uint64_t count(std::string_view name) const;

@@ -87,7 +87,7 @@ class Writer {
     field(R"(,"op":)", event.operation);
     field(R"(,"process":)", operation.process);
     part(R"(,"type":")");
-    part(event.completion ? to_string(operation.outcome) : "invoke");
+    part(event.completion ? to_string(operation.told()) : "invoke");
     part(R"(","f":")");
     part(to_string(operation.kind));
     part("\"");
@@ -109,6 +109,7 @@ class Writer {
       case OperationKind::offset_fetch: break;
       default: write_records(R"(,"value":[)", all(operation), {.values = false}); break;
     }
+    if (operation.acks != checkers::Acks::all) field(R"(,"acks":)", static_cast<std::int64_t>(operation.acks));
     if (operation.final_read) part(R"(,"final":true)");
     if (operation.read_committed) part(R"(,"read_committed":true)");
     if (operation.kind != OperationKind::rebalance || operation.completion_index == no_event) write_group(operation);

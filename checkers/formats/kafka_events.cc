@@ -107,6 +107,7 @@ bool KafkaEvents::next_fault(Event& event) {
 
 Result<> KafkaEvents::check(const LogOperation& operation) {
   if (operation.end_offset != no_offset) TRY(lose("exact ends of polls"));
+  if (operation.acks != checkers::Acks::all) TRY(lose("acknowledgements under acks=1 and acks=0"));
   if (operation.kind == OperationKind::poll && operation.final_read != (operation.invoke_index > last_send_))
     TRY(lose("final polls other than those after all sends"));
   const checkers::OperationDetails& details = history_.details_of(operation);
@@ -155,7 +156,7 @@ void KafkaEvents::write(const LogOperation& operation, bool completion, Event& e
   std::vector<Value> fields;
   if (numbered_) fields = {Value::text("op"), Value::integer(operation_)};
   if (has_values(operation.kind)) {
-    add_sends(operation, completion, items);
+    add_sends(operation, completion && operation.acks == checkers::Acks::all, items);
     add_polls(operation, completion, items);
     add_consumer_fields(operation, completion, fields);
   } else {

@@ -46,11 +46,12 @@ enum Field : std::size_t {
   generation,
   decided,
   read_committed,
-  found_empty
+  found_empty,
+  acks
 };
-constexpr std::array<std::string_view, 17> field_names{"index", "time",       "op",      "process",        "type", "f",
-                                                       "value", "error",      "final",   "rebalanced",     "end",  "polled",
-                                                       "group", "generation", "decided", "read_committed", "empty"};
+constexpr std::array<std::string_view, 18> field_names{"index", "time",       "op",      "process",        "type",  "f",
+                                                       "value", "error",      "final",   "rebalanced",     "end",   "polled",
+                                                       "group", "generation", "decided", "read_committed", "empty", "acks"};
 
 struct Fields {
   std::bitset<field_names.size()> present;
@@ -221,6 +222,11 @@ class OwnConverter final : public LogConverter {
         return fail(read_committed, "\"read_committed\" belongs to a poll or a txn");
       recorder.set_read_committed(id);
     }
+    if (kind != OperationKind::send) TRY(forbid({acks}, "belongs to a send"));
+    if (fields_.has(acks)) {
+      const std::int64_t asked = TRY(integer(acks, -1, 1));
+      recorder.set_acks(id, static_cast<checkers::Acks>(asked));
+    }
     return read_details(id);
   }
 
@@ -258,7 +264,7 @@ class OwnConverter final : public LogConverter {
     if (operation.process != *event_->process) {
       return fail(process, fmt::format("the operation was invoked by process {}", operation.process));
     }
-    TRY(forbid({final, read_committed}, "belongs to the invocation"));
+    TRY(forbid({final, read_committed, acks}, "belongs to the invocation"));
     if (kind != OperationKind::poll && kind != OperationKind::txn) TRY(forbid({end, found_empty}, "belongs to a poll"));
     if (!has_values(kind)) TRY(forbid({rebalanced}, "belongs to a send, a poll or a txn"));
     if (TRY(flag(rebalanced))) builder_.recorder().set_rebalanced(id);

@@ -3,6 +3,9 @@
 // The time runs while sends to a partition are under way, or have ended in vain: from the invocation of the first of them, or
 // from the last acknowledgement if one was under way then. An acknowledgement ends it. A partition without sends owes
 // nothing, and a send of which no end is known says nothing about how long it would have taken.
+//
+// Sends with acks=1 have a time of their own, because a leader without followers acknowledges them while it takes no other write.
+// Sends with acks=0 wait for nothing.
 #include <optional>
 #include <vector>
 
@@ -15,19 +18,21 @@ namespace {
 class Availability {
  public:
   explicit Availability(const LogCheck& check)
-      : check_(check), bound_(*check.promises.write_bound), waits_(check.history.partitions.size()) {}
+      : check_(check), bound_(*check.promises.write_bound), waits_(check.history.partitions.size()), acks_1_waits_(waits_) {}
 
   void run() {
     for (const EventRef& event : events_in_order(check_.history)) {
       const LogOperation& operation = check_.history.operations[event.operation];
-      if (operation.kind != OperationKind::send) continue;
+      if (operation.kind != OperationKind::send || operation.acks == Acks::none) continue;
       for (const LogRecord& record : check_.history.records_of(operation)) {
         check_.step();
-        Wait& wait = waits_[record.partition.value()];
+        Wait& acks_1_wait = acks_1_waits_[record.partition.value()];
+        Wait& wait = operation.acks == Acks::all ? waits_[record.partition.value()] : acks_1_wait;
         if (!event.completion) {
           begin(wait, event.operation);
         } else {
           end(wait, event.operation, record.partition.value());
+          if (operation.outcome == Outcome::ok && acks_1_wait.under_way == 0) acks_1_wait.since.reset();
         }
       }
     }
@@ -53,7 +58,7 @@ class Availability {
       wait.reported = true;
       report(wait, index, partition);
     }
-    if (send.outcome != Outcome::ok) return;
+    if (send.told() != Outcome::ok) return;
     wait.since.reset();
     if (wait.under_way > 0) start(wait, send.completed, index);
   }
@@ -78,6 +83,7 @@ class Availability {
   const LogCheck& check_;
   const Duration bound_;
   std::vector<Wait> waits_;  // per partition
+  std::vector<Wait> acks_1_waits_;
 };
 
 }  // namespace

@@ -16,7 +16,8 @@ namespace {
 class Contents {
  public:
   explicit Contents(const LogCheck& check)
-      : history_(check.history),
+      : check_(check),
+        history_(check.history),
         promises_(check.promises),
         model_(check.model),
         owed_from_(check.owed_from),
@@ -187,6 +188,7 @@ class Contents {
   }
 
   void report_gone(const LogModel::Value& value, std::uint32_t read) {
+    check_.mark_lost(value);
     found_.add(loss_name(value, anomaly::lost_write), [&] {
       return Finding{.subject = history_.subject(value.partition),
                      .witness = {value.writer, value.first_ok_read, read},
@@ -197,6 +199,7 @@ class Contents {
   }
 
   void report_lost(const LogModel::Value& value, const LogModel::Value& bound) {
+    check_.mark_lost(value);
     found_.add(loss_name(value, anomaly::lost_write), [&] {
       return Finding{
           .subject = history_.subject(value.partition),
@@ -207,6 +210,7 @@ class Contents {
   }
 
   void report_unseen(const LogModel::Value& value, std::uint32_t last) {
+    check_.mark_lost(value);
     found_.add(loss_name(value, anomaly::unseen), [&] {
       const std::int64_t end = history_.operations[last].end_offset;
       const Sentence where = end == no_offset ? "polled that partition and did not get it"
@@ -325,6 +329,7 @@ class Contents {
     }
   }
 
+  const LogCheck& check_;
   const LogHistory& history_;
   const LogPromises& promises_;
   const LogModel& model_;

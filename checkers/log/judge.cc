@@ -49,8 +49,8 @@ Verdict judge_log(const LogHistory& history, const LogPromises& promises, std::s
   const LogModel model = build_log_model(history);
   Verdict verdict;
   verdict.vacuity = measure_vacuity(history, model);
-  if (rules.empty()) return verdict;
   if (model.flaw) {
+    if (rules.empty()) return verdict;
     verdict.outcome = Verdict::Outcome::unknown;
     verdict.reason = *model.flaw;
     return verdict;
@@ -60,8 +60,11 @@ Verdict judge_log(const LogHistory& history, const LogPromises& promises, std::s
   FindingList found(tolerated, promises.findings_per_anomaly);
   const std::vector<std::int64_t> owed_from = owed_offsets(history, promises);
   std::vector<std::string> doubts;
-  const LogCheck check{history, model, promises, owed_from, found, doubts};
+  std::vector<bool> lost(model.values.size(), false);
+  const LogCheck check{history, model, promises, owed_from, found, doubts, nullptr, &lost};
   for (const LogRule rule : rules) rule(check);
+  verdict.harm = count_harm(check);
+  if (rules.empty()) return verdict;
   if (found.has_failure()) {
     verdict.outcome = Verdict::Outcome::invalid;
   } else if (!doubts.empty()) {

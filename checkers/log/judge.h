@@ -71,7 +71,9 @@ struct LogPromises {
   /// a retry after an attempt of unknown fate may append a second time, so `duplicate` is allowed. `int-send-skip` is never a
   /// failure: another producer's records between two of one's own are no fault. Add `nonmonotonic-send` and
   /// `int-nonmonotonic-send` for a producer with several requests in flight and no idempotence, whose retries overtake.
-  std::vector<std::string> tolerated{std::string(anomaly::duplicate), std::string(anomaly::int_send_skip)};
+  /// A broker does not promise to keep what was sent with acks=1 or acks=0.
+  std::vector<std::string> tolerated{std::string(anomaly::duplicate), std::string(anomaly::int_send_skip),
+                                     std::string(anomaly::lost_acks_1), std::string(anomaly::lost_acks_0)};
   /// Processes that send with idempotence: a duplicate of theirs is a failure though `duplicate` is tolerated.
   std::vector<std::int32_t> idempotent_processes{};
   /// Partitions that are not listed owe everything.
@@ -127,7 +129,7 @@ struct LogCheck;
 /// Some of the rules (checkers/log/log_rules.h).
 using LogRule = void (*)(const LogCheck& check);
 
-/// The same by `rules` alone. Without any it only measures what was tested.
+/// The same by `rules` alone. Without any it only measures what was tested, and the harm.
 Verdict judge_log(const LogHistory& history, const LogPromises& promises, std::span<const LogRule> rules);
 
 }  // namespace faultline::checkers

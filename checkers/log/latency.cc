@@ -1,7 +1,8 @@
 // How long a send takes: 99 of 100 are acknowledged within a bound.
 //
 // By the times of the history, invocation to completion: what the client waited, its retries included. A send that was not
-// acknowledged counts as slower than any that was: a client that gives up early must not look quick.
+// acknowledged counts as slower than any that was: a client that gives up early must not look quick. A send with acks=0 asks for
+// no acknowledgement, and does not count.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -33,8 +34,8 @@ void find_slow_produce(const LogCheck& check) {
   std::vector<Wait> waits;
   for (std::uint32_t i = 0; i < check.history.operations.size(); ++i) {
     const LogOperation& operation = check.history.operations[i];
-    if (operation.kind != OperationKind::send) continue;
-    const bool acknowledged = operation.outcome == Outcome::ok;
+    if (operation.kind != OperationKind::send || operation.acks == Acks::none) continue;
+    const bool acknowledged = operation.told() == Outcome::ok;
     waits.push_back({acknowledged ? operation.completed - operation.invoked : never, i});
     check.step();
   }

@@ -309,11 +309,13 @@ class Builder {
     numbers.erase(std::unique(numbers.begin(), numbers.end()), numbers.end());
   }
 
-  // An indefinite send of which a value was read did happen: what it was told of offsets counts.
+  // An indefinite send of which a value was read did happen: what it was told of offsets counts. That does not hold for
+  // acks=1, where the next leader may give the offsets of its other records away.
   void place_late_sends() {
     sort_and_unite(late_);
     for (const std::uint32_t operation : late_) {
       model_.committed[operation] = true;
+      if (history_.operations[operation].acks != Acks::all) continue;
       const RecordRange sent = history_.sent_range(history_.operations[operation]);
       for (std::uint32_t r = sent.begin; r < sent.end; ++r) place_sent(r, operation);
     }

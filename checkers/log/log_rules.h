@@ -22,11 +22,15 @@ struct LogCheck {
   /// Per partition the offset below which it owes nothing; where it compacts, that is all of it.
   const std::vector<std::int64_t>& owed_from;
   FindingList& found;
-  std::vector<std::string>& doubts;  // what could not be decided, and why
-  std::uint64_t* steps = nullptr;    // counts what the rules that claim to be near linear look at, for the tests of that claim
+  std::vector<std::string>& doubts;   // what could not be decided, and why
+  std::uint64_t* steps = nullptr;     // counts what the rules that claim to be near linear look at, for the tests of that claim
+  std::vector<bool>* lost = nullptr;  // per value of the model: a rule has found that it is gone
 
   void step() const {
     if (steps != nullptr) ++*steps;
+  }
+  void mark_lost(const LogModel::Value& value) const {
+    if (lost != nullptr) (*lost)[static_cast<std::size_t>(&value - model.values.data())] = true;
   }
 };
 
@@ -50,5 +54,9 @@ void find_early_deletions(const LogCheck& check);
 void find_compaction_errors(const LogCheck& check);
 void find_cycles(const LogCheck& check);
 void check_linearizability(const LogCheck& check);
+
+/// Counts the records that are gone, and reports those that had no promise: lost-acks-1, lost-acks-0.
+/// Requires: the rules have run, and `check.lost` has what they found.
+Harm count_harm(const LogCheck& check);
 
 }  // namespace faultline::checkers

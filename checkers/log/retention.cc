@@ -113,8 +113,9 @@ class PartitionLog {
 
 void add(const LogCheck& check, std::string_view name, std::uint32_t partition, const Held& held, const PartitionLog& log,
          const Sentence& why) {
+  const LogModel::Value& value = check.model.values[held.value_row];
+  if (is_loss(name)) check.mark_lost(value);
   check.found.add(name, [&] {
-    const LogModel::Value& value = check.model.values[held.value_row];
     Finding finding{.subject = check.history.subject(partition),
                     .witness = {log.final_read()},
                     .sentence = say("value {} at offset {} of {} {}", part::Value{value.value}, part::Offset{held.offset},

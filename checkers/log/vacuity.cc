@@ -42,6 +42,21 @@ void count_operations(const HistorySurvey& survey, Vacuity& vacuity) {
   }
 }
 
+// The survey has them among the indefinite ones, as the rules do.
+void count_unpromised_sends(const LogHistory& history, const LogModel& model, Vacuity& vacuity) {
+  for (const LogOperation& operation : history.operations) {
+    if (!operation.unpromised_ok) continue;
+    --vacuity.indefinite;
+    ++vacuity.ok;
+    const bool acknowledged = operation.acks == Acks::leader;
+    for (auto [r, end] = history.sent_range(operation); r < end; ++r) {
+      ++(acknowledged ? vacuity.acknowledged : vacuity.sent_acks_0);
+      if (model.values[model.value_rows[r]].first_ok_read == no_row) continue;
+      ++(acknowledged ? vacuity.acknowledged_read : vacuity.sent_acks_0_read);
+    }
+  }
+}
+
 }  // namespace
 
 Vacuity measure_vacuity(const LogHistory& history, const LogModel& model) {
@@ -52,6 +67,7 @@ Vacuity measure_vacuity(const LogHistory& history, const LogModel& model) {
   if (!history.faults.empty()) vacuity.faults_overlapping = overlapping_faults(history);
   count_operations(model.survey, vacuity);
   vacuity.acknowledged_read = model.acknowledged_read;
+  if (vacuity.indefinite > 0) count_unpromised_sends(history, model, vacuity);
   for (std::size_t p = 0; p < history.partitions.size(); ++p) {
     if (!model.read_partitions[p]) vacuity.never_polled.push_back(history.partitions[p]);
     if (model.survey.partitions[p].final_read == no_row) vacuity.never_read_to_end.push_back(history.partitions[p]);

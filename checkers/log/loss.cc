@@ -1,0 +1,180 @@
+// How many records are gone, of those whose sends ended well: the harm of a history (checkers/harm.h).
+//
+// A record is gone if a rule has found so, or if the last read of its partition to the end had to return it and did not. The
+// rules judge only what was promised, so this file also reports the loss of what was sent with acks=1 or acks=0. What retention,
+// DeleteRecords or compaction may have removed is never counted. Definitions: docs/formats/history.md.
+#include <algorithm>
+#include <map>
+
+#include "checkers/log/final_polls.h"
+#include "checkers/log/log_rules.h"
+
+namespace faultline::checkers {
+
+namespace {
+
+class LossCount {
+ public:
+  explicit LossCount(const LogCheck& check)
+      : check_(check),
+        history_(check.history),
+        model_(check.model),
+        endings_(check.history.partitions.size()),
+        returned_(check.model.values.size(), false) {
+    for (const RetentionPolicy& policy : check.promises.retention) {
+      if (policy.compact) endings_[policy.partition.value()].compacted = true;
+    }
+    if (check.promises.final_polls_are_whole) final_polls_ = find_final_polls(history_);
+    find_passes();
+    follow_passes();
+  }
+
+  Harm run() const {
+    Harm harm;
+    for (const LogOperation& send : history_.operations) {
+      if (send.told() != Outcome::ok) continue;
+      Loss& loss = send.acks == Acks::all ? harm.acks_all : send.acks == Acks::leader ? harm.acks_1 : harm.acks_0;
+      for (auto [r, end] = history_.sent_range(send); r < end; ++r) count(send, r, loss);
+    }
+    return harm;
+  }
+
+ private:
+  // What is known of the end of a partition. Its last *pass* is what the final reader did since it last went to offset 0.
+  struct Ending {
+    bool compacted = false;
+    std::uint32_t pass_from = 0;          // the first operation of the pass
+    bool unsure = false;                  // a poll of the pass has no known answer
+    std::uint32_t latest_send = 0;        // the event at which the latest send began of which the pass returned a record
+    std::uint32_t owed_since = no_event;  // the event from which the log was known to reach beyond what may be deleted
+  };
+
+  std::uint32_t final_read_of(std::uint32_t partition) const { return model_.survey.partitions[partition].final_read; }
+
+  bool is_of_final_reader(std::uint32_t index, std::uint32_t partition) const {
+    const std::uint32_t read = final_read_of(partition);
+    return read != no_row && index <= read && history_.operations[index].process == history_.operations[read].process;
+  }
+
+  void find_passes() {
+    for (std::uint32_t i = 0; i < history_.operations.size(); ++i) {
+      const LogOperation& operation = history_.operations[i];
+      const bool ok = operation.outcome == Outcome::ok;
+      if (!history_.sent_by(operation).empty()) last_send_ = operation.invoke_index;
+      if (!ok && (operation.kind == OperationKind::poll || operation.kind == OperationKind::txn))
+        unanswered_[operation.process].push_back(i);
+      const bool positions = operation.kind == OperationKind::assign || operation.kind == OperationKind::seek;
+      if (!ok || !(positions || has_values(operation.kind))) continue;
+      for (const LogRecord& record : history_.records_of(operation)) {
+        const std::uint32_t p = record.partition.value();
+        if (positions && record.offset == 0 && is_of_final_reader(i, p)) endings_[p].pass_from = i;
+        if (!positions && record.offset >= check_.owed_from[p])
+          endings_[p].owed_since = std::min(endings_[p].owed_since, operation.completion_index);
+      }
+    }
+  }
+
+  void follow_passes() {
+    for (std::uint32_t p = 0; p < endings_.size(); ++p) {
+      if (final_read_of(p) == no_row) continue;
+      const std::vector<std::uint32_t>& polls = unanswered_[history_.operations[final_read_of(p)].process];
+      const auto first = std::ranges::lower_bound(polls, endings_[p].pass_from);
+      endings_[p].unsure = first != polls.end() && *first < final_read_of(p);
+    }
+    for (std::uint32_t i = 0; i < history_.operations.size(); ++i) {
+      for (auto [r, end] = history_.polled_range(history_.operations[i]); r < end; ++r) {
+        const std::uint32_t p = history_.records[r].partition.value();
+        if (i < endings_[p].pass_from || !is_of_final_reader(i, p)) continue;
+        returned_[model_.value_rows[r]] = true;
+        const std::uint32_t writer = model_.values[model_.value_rows[r]].writer;
+        if (writer == no_row) continue;
+        endings_[p].latest_send = std::max(endings_[p].latest_send, history_.operations[writer].invoke_index);
+      }
+    }
+  }
+
+  void count(const LogOperation& send, std::uint32_t record, Loss& loss) const {
+    check_.step();
+    ++loss.records;
+    const std::uint32_t row = model_.value_rows[record];
+    const LogModel::Value& value = model_.values[row];
+    if (!send.unpromised_ok && (*check_.lost)[row]) {
+      ++loss.gone;
+      return;
+    }
+    if (returned_[row] || endings_[value.partition].compacted) return;
+    std::uint32_t witness = missed_by(send, record);
+    if (witness == no_row && send.unpromised_ok) witness = replaced_by(record);
+    if (witness == no_row) {
+      if (value.first_ok_read == no_row) ++loss.unknown;
+      return;
+    }
+    ++loss.gone;
+    if (send.unpromised_ok) report(send, record, witness);
+  }
+
+  // The final read that had to return a record which its pass lacks; no_row if there is none.
+  std::uint32_t missed_by(const LogOperation& send, std::uint32_t record) const {
+    const LogModel::Value& value = model_.values[model_.value_rows[record]];
+    const Ending& ending = endings_[value.partition];
+    const std::int64_t offset =
+        value.last_index == no_row ? history_.records[record].offset : model_.at_index(value.partition, value.last_index).offset;
+    const std::int64_t owed_from = check_.owed_from[value.partition];
+    const bool owed = owed_from == 0 || (offset == no_offset ? send.invoke_index > ending.owed_since : offset >= owed_from);
+    const bool was_read = value.first_ok_read != no_row;
+    std::uint32_t index = final_read_of(value.partition);
+    if (index == no_row && !was_read && check_.promises.final_polls_are_whole)
+      index = final_polls_.last_of_partition[value.partition];
+    if (!owed || index == no_row || (was_read && ending.unsure)) return no_row;
+    const LogOperation& read = history_.operations[index];
+    if (read.invoke_index < send.completion_index) return no_row;
+    // Beyond the end of a read a record may still wait: behind an open transaction, or for its followers while producers work.
+    const bool may_wait = read.read_committed || (send.unpromised_ok && last_send_ > read.invoke_index);
+    const bool passed = (offset != no_offset && offset < read.end_offset) || ending.latest_send > send.completion_index;
+    return passed || !may_wait ? index : no_row;
+  }
+
+  // The operation that shows another value at the offset of a record that was never read; no_row if there is none.
+  std::uint32_t replaced_by(std::uint32_t record) const {
+    const LogModel::Value& value = model_.values[model_.value_rows[record]];
+    if (value.first_ok_read != no_row || value.offset_row != no_row) return no_row;
+    const std::int64_t offset = history_.records[record].offset;
+    const auto rows =
+        std::span(model_.by_index).subspan(model_.partition_base[value.partition], model_.index_count(value.partition));
+    const auto row = std::ranges::partition_point(rows, [&](std::uint32_t at) { return model_.offsets[at].offset < offset; });
+    return row != rows.end() && model_.offsets[*row].offset == offset ? model_.offsets[*row].operation : no_row;
+  }
+
+  void report(const LogOperation& send, std::uint32_t record, std::uint32_t witness) const {
+    const bool acknowledged = send.acks == Acks::leader;
+    check_.found.add(acknowledged ? anomaly::lost_acks_1 : anomaly::lost_acks_0, [&] {
+      const LogModel::Value& value = model_.values[model_.value_rows[record]];
+      const std::int64_t offset = history_.records[record].offset;
+      const Sentence place = offset == no_offset ? "" : say(" at offset {}", part::Offset{offset});
+      const Sentence proof = history_.operations[witness].final_read
+                                 ? say("the final read, {}, did not return it", part::Operation{witness})
+                                 : say("{} shows another value at that offset", part::Operation{witness});
+      return Finding{
+          .subject = history_.subject(value.partition),
+          .witness = {value.writer, witness},
+          .sentence = say("value {} of {}, {}{} by {} at {}, is gone: {}", part::Value{value.value},
+                          history_.partitions[value.partition], acknowledged ? "acknowledged with acks=1" : "sent with acks=0",
+                          place, part::Operation{value.writer}, part::Instant{send.completed}, proof)};
+    });
+  }
+
+  const LogCheck& check_;
+  const LogHistory& history_;
+  const LogModel& model_;
+  std::vector<Ending> endings_;                                    // per partition
+  std::vector<bool> returned_;                                     // per value: the last pass over its partition returned it
+  std::map<std::int32_t, std::vector<std::uint32_t>> unanswered_;  // per process: its polls that are not ok, ascending
+  FinalPolls final_polls_;                                         // that state no end
+  std::uint32_t last_send_ = 0;                                    // the event at which the last send began
+};
+
+}  // namespace
+
+Harm count_harm(const LogCheck& check) { return LossCount(check).run(); }
+
+}  // namespace faultline::checkers
