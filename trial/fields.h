@@ -216,6 +216,7 @@ void describe(V& v, std::type_identity<Checks>) {
   v("invariants", &Checks::invariants);
   v("produce_p99", &Checks::produce_p99, at_least_one);
   v("tolerate", &Checks::tolerate, finding_name);
+  v("forbid", &Checks::forbid, finding_name);
   v("min_deletions", &Checks::min_deletions);
   v("min_started_over", &Checks::min_started_over);
   v("min_recreated", &Checks::min_recreated);

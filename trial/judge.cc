@@ -7,6 +7,7 @@
 #include "checkers/log/judge.h"
 #include "trial/compacted_topics.h"
 #include "trial/text_values.h"
+#include "trial/tolerance.h"
 
 namespace faultline::trial {
 namespace {
@@ -16,24 +17,13 @@ using checkers::Finding;
 using checkers::say;
 using checkers::Severity;
 
-// What is counted and is no failure. A duplicate is a failure of those producers that are idempotent (promises_of).
-std::vector<std::string> tolerated(const Scenario& scenario) {
-  std::vector<std::string> names = scenario.checks.tolerate;
-  names.emplace_back(anomaly::int_send_skip);
-  return names;
-}
-
-bool tolerates(const Scenario& scenario, std::string_view anomaly) {
-  const std::vector<std::string> names = tolerated(scenario);
-  return std::ranges::find(names, anomaly) != names.end();
-}
-
 checkers::LogPromises promises_of(TrialState& state) {
   const Scenario& scenario = state.scenario;
   checkers::LogPromises promises;
   promises.tolerated = tolerated(scenario);
-  promises.indefinite_in_order = false;  // a send may be several batches, and what acks=0 or 1 may lose is recorded as indefinite
-  if (!tolerates(scenario, anomaly::duplicate)) {
+  promises.indefinite_in_order = false;  // a send may be several batches, and the rules take one with acks=0 or 1 as indefinite
+  // A duplicate is a failure of those producers that are idempotent, or of all if the scenario forbids it.
+  if (!tolerates(scenario, anomaly::duplicate) && std::ranges::count(scenario.checks.forbid, anomaly::duplicate) == 0) {
     promises.tolerated.emplace_back(anomaly::duplicate);
     promises.idempotent_processes = state.idempotent_processes;
   }

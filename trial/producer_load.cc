@@ -76,7 +76,7 @@ class ProducerLoad {
   bool idempotent() const { return spec_.idempotent && spec_.acks == Acks::all; }
 
   // What one of several replicas has alone may be gone with its leadership, acknowledged or not.
-  bool promises() const { return spec_.acks == Acks::all || !is_cluster(state_.scenario); }
+  bool promises() const { return spec_.acks == Acks::all || (spec_.acks == Acks::leader && !is_cluster(state_.scenario)); }
 
   void add_producer(Codec codec) {
     client::ProducerConfig config;
@@ -145,6 +145,7 @@ class ProducerLoad {
       if (compacted_) known.timestamp = state_.since_begin(state_.now());
     }
     const OperationId operation = state_.recorder.invoke_send(process_, state_.now(), records, attributes);
+    if (!promises()) state_.recorder.set_acks(operation, static_cast<checkers::Acks>(acks_of(spec_.acks)));
     std::vector<client::ClientResult<client::Delivery>> deliveries;
     for (const LogRecord& record : records) {
       const auto bytes = static_cast<std::size_t>(sizes_.between(spec_.value_bytes.low, spec_.value_bytes.high));
@@ -165,7 +166,8 @@ class ProducerLoad {
     return {operation, target, std::move(records), std::move(deliveries), life};
   }
 
-  // The operation is ok if all its records are acknowledged, failed if certainly none is in the log, else indefinite.
+  // The operation is ok if all its records are acknowledged, or with acks=0 sent; failed if certainly none is in the log; else
+  // indefinite.
   void complete(const Sent& sent) {
     const auto& [operation, target, records, deliveries, life] = sent;
     std::vector<std::int64_t> offsets;
@@ -175,14 +177,14 @@ class ProducerLoad {
     for (std::size_t i = 0; i < deliveries.size(); ++i) {
       const client::ClientResult<client::Acknowledgement> result = deliveries[i] ? deliveries[i]->wait() : deliveries[i].error();
       // It says in which log the record is if that was there all the time.
-      const bool kept = promises() && life.has_value() && state_.remade.life(target.topic) == life;
+      const bool kept = life.has_value() && state_.remade.life(target.topic) == life;
       offsets.push_back(result && kept ? result->offset : checkers::no_offset);
-      if (result && result->offset >= 0 && kept) {
+      if (result && result->offset >= 0 && kept && promises()) {
         state_.acknowledged[target][result->offset] = records[i].value;
         // Of several requests an earlier one may still be on its way.
         if (state_.remade.any() && result->attempts == 1) state_.sent_to.at(records[i].value).settled = true;
       }
-      all_ok = all_ok && kept && result && result->offset >= 0;
+      all_ok = all_ok && kept && result && (result->offset >= 0 || spec_.acks == Acks::none);
       none_possible = none_possible && !result && result.error().definite;
       if (result) continue;
       error = to_string(result.error());

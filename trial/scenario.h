@@ -213,6 +213,7 @@ struct Checks {
   bool invariants = true;                 // the logs of the brokers, from the inside
   std::optional<Duration> produce_p99{};  // 99 of 100 sends are acknowledged within it
   std::vector<std::string> tolerate;      // and duplicates, unless every producer is idempotent
+  std::vector<std::string> forbid;        // failures, although no promise of the broker rules them out
   std::int64_t min_deletions = 0;         // so often retention has shortened a log, or the run is vacuous
   std::int64_t min_started_over = 0;      // and so often a follower came back behind the start of its leader's log
   std::int64_t min_recreated = 0;         // and so often a topic of the scenario was made again

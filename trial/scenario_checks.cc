@@ -52,6 +52,7 @@ class Checker {
     check_clients("pipeline", scenario_.pipelines);
     if (topics_are_known_) check_groups(scenario_, std::bind_front(&Checker::complain, this));
     check_faults();
+    check_forbidden();
     check_expectation();
     check_liveness();
     check_recreation();
@@ -297,6 +298,18 @@ class Checker {
     known.insert(known.end(), more.begin(), more.end());
     known.insert(known.end(), nodes_.begin(), nodes_.end());
     complain(path, unknown_word("node", node, known));
+  }
+
+  void check_forbidden() {
+    const Checks& checks = scenario_.checks;
+    if (!checks.log && !checks.forbid.empty()) complain("checks.forbid", "it needs the judge that 'log = false' switches off");
+    for (const std::string& name : checks.forbid) {
+      if (std::ranges::count(checks.tolerate, name) > 0) complain("checks.forbid", "'" + name + "' is also in 'tolerate'");
+    }
+    const std::string& expected = scenario_.expect.finding;
+    const bool unpromised = expected == checkers::anomaly::lost_acks_1 || expected == checkers::anomaly::lost_acks_0;
+    if (unpromised && was_read("checks.forbid") && std::ranges::count(checks.forbid, expected) == 0)
+      complain("expect.finding", "'" + expected + "' is a failure only if 'checks.forbid' lists it");
   }
 
   void check_expectation() {

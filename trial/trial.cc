@@ -67,11 +67,11 @@ sim::Options world_options(const Scenario& scenario, std::uint64_t seed, const T
   return world;
 }
 
-/// Whether a client had a record acknowledged, or read one.
+/// Whether a client had a record acknowledged, sent one with acks=0, or read one.
 bool achieved_anything(const checkers::LogHistory& history) {
   return std::ranges::any_of(history.operations, [](const checkers::LogOperation& operation) {
     const bool moves_records = operation.kind == checkers::OperationKind::send || operation.kind == checkers::OperationKind::poll;
-    return moves_records && operation.outcome == checkers::Outcome::ok && operation.record_count > 0;
+    return moves_records && operation.told() == checkers::Outcome::ok && operation.record_count > 0;
   });
 }
 
