@@ -21,6 +21,7 @@
 #include "reports/page/page.h"
 #include "reports/spacetime.h"
 #include "reports/timeline.h"
+#include "trial/tolerance.h"
 #include "trial/trial.h"
 
 namespace faultline::campaign {
@@ -145,7 +146,9 @@ Result<> run_and_write(const std::filesystem::path& folder, Failure failure) {
                                              .on_begin = [&](Duration set_up_time) { notes.begin(set_up_time); }});
   const Finding finding = finding_to_report(failure, result);
   if (failure.explanation.chain.empty() && !finding.anomaly.empty()) {
-    const Result<reports::Explanation> known = explain(failure.scenario, failure.seed, {.rule = finding.anomaly, .budget = {}});
+    const Result<reports::Explanation> known =
+        explain(finding.failure ? failure.scenario : trial::forbidding_loss(failure.scenario), failure.seed,
+                {.rule = finding.anomaly, .budget = {}});
     if (known) failure.explanation = *known;
   }
   const reports::Summary summary = summary_of(failure, result);
@@ -185,7 +188,8 @@ Failure failure_of(const Shrunk& shrunk, const reports::Explanation& explanation
           .settings = found.settings,
           .origin = found.origin.empty() ? origin : found.origin + " " + origin,
           .needs = shrunk.needs,
-          .explanation = explanation};
+          .explanation = explanation,
+          .harm_as_found = found.harm_as_found.value_or(shrunk.harm_before)};
 }
 
 Result<> write_artifact(const std::string& folder, const Failure& asked) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -25,6 +26,7 @@ struct Failure {
   std::string origin{};                 // in a sentence
   std::vector<std::string> needs{};
   reports::Explanation explanation{};
+  std::optional<checkers::Harm> harm_as_found{};  // of the run from which this one was shrunk
   // Only a failure that was read from a page has the following.
   std::string folder{};  // of the artifact; empty for a page by itself
   std::string build{};

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "reports/harm_json.h"
 #include "reports/text.h"
 
 namespace faultline::campaign {
@@ -125,6 +126,7 @@ ExitCode Campaign::exit_code() const {
     if (ended(code, false)) return code;
   }
   if (ended(ExitCode::hollow, true)) return ExitCode::hollow;
+  if (seeds_left_ > 0) return ExitCode::interrupted;
   return found_enough() ? ExitCode::ok : ExitCode::safety_violated;
 }
 
@@ -135,7 +137,34 @@ const SeedReport* Campaign::seed_to_show() const {
   for (const auto& [seed, report] : reports_) {
     if (report.failed(scenario_.expect.finding)) return &report;
   }
+  for (const auto& [seed, report] : reports_) {
+    if (report.harm.any()) return &report;
+  }
   return nullptr;
+}
+
+checkers::Harm Campaign::harm() const {
+  checkers::Harm sum;
+  for (const auto& [seed, report] : reports_) sum += report.harm;
+  return sum;
+}
+
+std::string Campaign::headline() const {
+  const auto harmed = std::ranges::count_if(reports_, [](const auto& entry) { return entry.second.harm.any(); });
+  if (harmed == 0) return {};
+  return harm_text(harm()) + (size() == 1 ? "" : fmt::format(", in {} of {}", harmed, seeds_text(size())));
+}
+
+std::string Campaign::interruption_text() const {
+  constexpr std::size_t shown = 20;
+  if (seeds_left_ == 0) return {};
+  std::vector<std::uint64_t> failing;
+  for (const auto& [seed, report] : reports_) {
+    if (exit_code_of(report) != ExitCode::ok && failing.size() < shown) failing.push_back(seed);
+  }
+  const std::string text = fmt::format("interrupted after {} of {}", size(), seeds_text(size() + seeds_left_));
+  if (failing.empty()) return text + "\n";
+  return fmt::format("{}; failing seeds: {}{}\n", text, fmt::join(failing, " "), violations_ > shown ? " ..." : "");
 }
 
 checkers::Vacuity Campaign::tested() const {
@@ -150,6 +179,8 @@ checkers::Vacuity Campaign::tested() const {
     sum.indefinite += one.indefinite;
     sum.acknowledged += one.acknowledged;
     sum.acknowledged_read += one.acknowledged_read;
+    sum.sent_acks_0 += one.sent_acks_0;
+    sum.sent_acks_0_read += one.sent_acks_0_read;
     sum.records_read += one.records_read;
     sum.ok_polls += one.ok_polls;
     sum.faults += one.faults;
@@ -183,9 +214,12 @@ std::string Campaign::core_text() const {
 std::string Campaign::expectation_text() const {
   const std::string& finding = scenario_.expect.finding;
   if (violations_ > 0) return fmt::format("NOT as expected: {} of {}", violations_, seeds_text(reports_.size()));
-  if (finding.empty()) return "as expected: valid";
+  const std::string so_far = seeds_left_ > 0 ? "so far " : "";
+  if (reports_.empty()) return "no seed has ended";
+  if (finding.empty()) return so_far + "as expected: " + verdict_text("valid", harm());
   const std::string figures = fmt::format("{} found in {} of {}", finding, found(), seeds_text(reports_.size()));
-  if (found_enough()) return "as expected: " + figures;
+  if (found_enough()) return so_far + "as expected: " + figures;
+  if (seeds_left_ > 0) return so_far + figures;
   return fmt::format("NOT as expected: {}, at least {} expected", figures, must_be_found());
 }
 
@@ -204,7 +238,7 @@ std::string Campaign::text(double wall_seconds) const {
   std::uint64_t starts = 0;
   std::uint64_t looked_up = 0;
   for (const auto& [seed, report] : reports_) {
-    ++verdicts[report.crash.empty() ? std::string(to_string(report.outcome)) : "crashed"];
+    ++verdicts[report.crash.empty() ? verdict_text(to_string(report.outcome), report.harm) : "crashed"];
     if (!report.divergence.empty()) ++verdicts["not deterministic"];
     for (const trial::FaultCount& fault : report.ordered) ordered[fault.kind] += fault.count;
     for (const trial::FaultCount& fault : report.faults) faults[fault.kind] += fault.count;
@@ -226,7 +260,7 @@ std::string Campaign::text(double wall_seconds) const {
       fmt::format("recovered: {} starts of brokers, {} acknowledged records looked up in recovered logs\n", starts, looked_up);
   text += "faults that found a target: " + counts_text(ordered) +
           "their effects, with the power loss that ends each run: " + counts_text(faults);
-  return text + time_text(wall_seconds) + "\n" + expectation_text() + "\n";
+  return text + time_text(wall_seconds) + "\n" + interruption_text() + expectation_text() + "\n";
 }
 
 nlohmann::ordered_json Campaign::json(double wall_seconds) const {
@@ -235,6 +269,9 @@ nlohmann::ordered_json Campaign::json(double wall_seconds) const {
                               {"as_expected", exit_code() == ExitCode::ok},
                               {"exit_code", static_cast<int>(exit_code())},
                               {"expectation", expectation_text()},
+                              {"headline", headline()},
+                              {"harm", harm()},
+                              {"seeds_not_run", seeds_left_},
                               {"wall_seconds", wall_seconds},
                               {"seeds", nlohmann::ordered_json::array()}};
   for (const auto& [seed, report] : reports_) json["seeds"].push_back(public_json(report));
@@ -248,16 +285,29 @@ std::vector<reports::TestCase> Campaign::test_cases(const std::string& file,
   for (const auto& [seed, report] : reports_) {
     cases.push_back({.name = fmt::format("seed {}", seed), .file = file});
     const ExitCode code = exit_code_of(report);
-    if (code == ExitCode::ok) continue;
     reports::TestCase& test = cases.back();
+    const std::string harm = harm_text(report.harm);
+    if (code == ExitCode::ok) {
+      // A loss that the scenario expects is what it is there to show.
+      if (harm.empty() || report.outcome != SeedReport::Outcome::valid) continue;
+      test.status = Status::harmed;
+      test.message = harm;
+      test.details = "to repeat it: " + command(seed);
+      continue;
+    }
     test.status = code == ExitCode::internal || code == ExitCode::not_deterministic ? Status::error : Status::failure;
     std::tie(test.type, test.message) = complaint_about(report, scenario_.expect);
+    if (!harm.empty()) test.message = harm + "; " + test.message;
     test.details = fmt::format("to repeat it: {}\n{}\n{}", command(seed), report.divergence, report.details);
   }
   if (const std::string& finding = scenario_.expect.finding; !finding.empty()) {
-    cases.push_back({"finds " + finding, file, found_enough() ? Status::passed : Status::failure, "not-found",
+    const Status missing = seeds_left_ > 0 ? Status::skipped : Status::failure;
+    cases.push_back({"finds " + finding, file, found_enough() ? Status::passed : missing, "not-found",
                      fmt::format("{} found in {}, at least {} expected", finding, seeds_text(found()), must_be_found())});
   }
+  if (seeds_left_ > 0)
+    cases.push_back(
+        {"the remaining seeds", file, Status::skipped, "", "interrupted with " + seeds_text(seeds_left_) + " not run"});
   return cases;
 }
 

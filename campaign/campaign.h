@@ -20,13 +20,19 @@ class Campaign {
 
   void add(SeedReport report);
 
+  /// The campaign was stopped with so many seeds not run.
+  void interrupt(std::uint64_t seeds_left) { seeds_left_ = seeds_left; }
+
   std::size_t size() const { return reports_.size(); }
   /// Seeds that are not as expected.
   std::size_t violations() const { return violations_; }
   ExitCode exit_code() const;
-  /// The seed to show: the first that is not as expected, or else the first with the expected finding; nullptr if there is none.
+  /// The seed to show: the first that is not as expected, or else the first with the expected finding, or else the first that
+  /// has lost records; nullptr if there is none.
   const SeedReport* seed_to_show() const;
 
+  /// The harm of all seeds in a line, with which the output begins; empty if there is none.
+  std::string headline() const;
   /// Verdicts, anomalies, what was tested and done; for a terminal. `wall_seconds`: how long it all took.
   std::string text(double wall_seconds) const;
   nlohmann::ordered_json json(double wall_seconds) const;
@@ -43,6 +49,8 @@ class Campaign {
   std::uint64_t must_be_found() const;
   bool found_enough() const;
   checkers::Vacuity tested() const;
+  checkers::Harm harm() const;
+  std::string interruption_text() const;
   std::string core_text() const;
   std::string expectation_text() const;
   std::string time_text(double wall_seconds) const;
@@ -50,6 +58,7 @@ class Campaign {
   const trial::Scenario& scenario_;
   std::map<std::uint64_t, SeedReport> reports_;  // by seed
   std::size_t violations_ = 0;
+  std::uint64_t seeds_left_ = 0;
 };
 
 }  // namespace faultline::campaign

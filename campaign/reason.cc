@@ -4,10 +4,12 @@
 
 #include <algorithm>
 #include <cctype>
+#include <nlohmann/json.hpp>
 #include <sstream>
 #include <utility>
 
 #include "base/suggest.h"
+#include "reports/harm_json.h"
 
 namespace faultline::campaign {
 namespace {
@@ -46,9 +48,10 @@ Result<std::string> choose_rule(const RunOutcome& outcome, const trial::Expect& 
   const auto is_expected = [&](const std::string& rule) {
     return rule == expect.finding || std::ranges::find(expect.also, rule) != expect.also.end();
   };
-  const auto surprising = std::ranges::find_if_not(rules, is_expected);
-  if (surprising != rules.end()) return *surprising;
-  return outcome.has(expect.finding) ? expect.finding : rules.front();
+  // A smaller run may break an invariant and lose nothing, so the loss is what has to stay.
+  const auto rank = [&](const std::string& rule) { return std::pair(is_expected(rule), !checkers::is_loss(rule)); };
+  const std::string& worst = *std::ranges::min_element(rules, {}, rank);
+  return is_expected(worst) && outcome.has(expect.finding) ? expect.finding : worst;
 }
 
 }  // namespace
@@ -74,7 +77,7 @@ std::string reason_of(const checkers::Finding& finding) {
 bool RunOutcome::has(std::string_view rule) const { return std::ranges::find(failed, rule) != failed.end(); }
 
 RunOutcome outcome_of(const trial::RunResult& result) {
-  RunOutcome outcome{.hash = result.hash};
+  RunOutcome outcome{.hash = result.hash, .harm = result.log.harm};
   for (const checkers::Finding& finding : result.findings) {
     add_once(outcome.failed, finding.anomaly);
     add_once(outcome.reasons, reason_of(finding));
@@ -89,13 +92,16 @@ RunOutcome outcome_of_trial(const trial::Scenario& scenario, std::uint64_t seed)
 RunOutcome outcome_of_crash(std::string how) { return {.failed = {std::string(failure::crash)}, .crash = std::move(how)}; }
 
 std::string to_lines(const RunOutcome& outcome) {
-  return fmt::format("{}\n{}", fmt::join(outcome.failed, "\n"), fmt::join(outcome.reasons, "\n"));
+  return fmt::format("{}\n{}\n{}", nlohmann::json(outcome.harm).dump(), fmt::join(outcome.failed, "\n"),
+                     fmt::join(outcome.reasons, "\n"));
 }
 
 RunOutcome outcome_from_lines(const std::string& lines) {
   RunOutcome outcome;
   std::istringstream input(lines);
-  for (std::string line; std::getline(input, line);) {
+  std::string line;
+  if (std::getline(input, line)) nlohmann::json::parse(line).get_to(outcome.harm);
+  while (std::getline(input, line)) {
     if (!line.empty()) (line.find(':') == std::string::npos ? outcome.failed : outcome.reasons).push_back(line);
   }
   return outcome;

@@ -33,6 +33,7 @@ struct RunOutcome {
   std::uint64_t hash = 0;              // of all that happened
   std::vector<std::string> reasons{};  // of its findings, each once
   std::string crash{};                 // how its process died; then there is no other rule
+  checkers::Harm harm{};
 
   bool has(std::string_view rule) const;
 };
@@ -53,7 +54,8 @@ struct Signature {
   bool matches(const RunOutcome& other) const;
 };
 
-/// `wanted`: the rule; empty: the first that `expect` does not name, or else the one that it does. Errors: not_found.
+/// `wanted`: the rule. Empty: of those that `expect` does not name the first loss, or else the first; or else the one that it
+/// names. Errors: not_found.
 Result<Signature> signature_of(const RunOutcome& outcome, const trial::Expect& expect, const std::string& wanted);
 
 }  // namespace faultline::campaign

@@ -69,17 +69,23 @@ reports::Facts covered_by(const trial::RunResult& result) {
 
 checkers::Finding finding_to_report(const Failure& failure, const trial::RunResult& result) {
   const trial::Expect& expect = failure.scenario.expect;
+  if (result.findings.empty()) {
+    const auto loss = std::ranges::find_if(result.log.findings, checkers::is_loss, &checkers::Finding::anomaly);
+    return loss == result.log.findings.end() ? checkers::Finding() : *loss;
+  }
   const auto rank = [&](const checkers::Finding& finding) {
     if (finding.anomaly == (failure.explanation.rule.empty() ? failure.rule : failure.explanation.rule)) return 0;
-    if (finding.anomaly == expect.finding) return 2;
-    return std::ranges::count(expect.also, finding.anomaly) == 0 ? 1 : 3;
+    if (finding.anomaly == expect.finding) return 3;
+    if (std::ranges::count(expect.also, finding.anomaly) > 0) return 4;
+    return checkers::is_loss(finding.anomaly) ? 1 : 2;
   };
-  return result.findings.empty() ? checkers::Finding() : *std::ranges::min_element(result.findings, {}, rank);
+  return *std::ranges::min_element(result.findings, {}, rank);
 }
 
 reports::Summary summary_of(const Failure& failure, const trial::RunResult& result) {
   const checkers::Finding finding = finding_to_report(failure, result);
-  reports::Summary summary = summary_of_setup(failure, result.drawn, expectation_from(finding.anomaly, result.counts));
+  reports::Summary summary =
+      summary_of_setup(failure, result.drawn, expectation_from(finding.failure ? finding.anomaly : "", result.counts));
   summary.verdict = to_string(result.outcome);
   summary.headline = "Every promise was kept in this run";
   if (failure.rule == campaign::failure::not_deterministic) {
@@ -92,6 +98,8 @@ reports::Summary summary_of(const Failure& failure, const trial::RunResult& resu
   } else if (!finding.anomaly.empty()) {
     set_finding(summary, finding, &result.history);
   }
+  if (!finding.failure) summary.promise = summary.source = "";
+  set_harm(summary, result.log.harm, failure.harm_as_found);
   summary.hash = fmt::format("0x{:016x}", result.hash);
   summary.details = details_of(result);
   summary.covered = covered_by(result);

@@ -9,7 +9,7 @@
 
 namespace faultline::campaign {
 
-/// The finding that the report is about; an empty one if there is none.
+/// The finding that the report is about; a tolerated loss if nothing fails; an empty one if there is neither.
 checkers::Finding finding_to_report(const Failure& failure, const trial::RunResult& result);
 
 reports::Summary summary_of(const Failure& failure, const trial::RunResult& result);

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "reports/finding.h"
+#include "reports/harm_json.h"
 #include "reports/json.h"
 #include "reports/json_text.h"
 #include "reports/text.h"
@@ -62,6 +63,9 @@ std::string exhibit_text(Exhibit exhibit) {
 std::string details_of(const trial::RunResult& result) {
   checkers::Verdict all = result.log;
   all.findings = result.findings;
+  for (const checkers::Finding& finding : result.log.findings) {
+    if (!finding.failure && checkers::is_loss(finding.anomaly)) all.findings.push_back(finding);
+  }
   all.counts = result.counts;
   std::string text;
   for (const Exhibit exhibit : result.drawn.exhibits) text += exhibit_text(exhibit);
@@ -87,13 +91,14 @@ SeedReport report_of(const trial::RunResult& result) {
   report.ordered = result.ordered;
   report.faults = result.faults;
   report.vacuity = result.log.vacuity;
+  report.harm = result.log.harm;
   report.hash = result.hash;
   report.events = result.events;
   report.simulated_ns = result.simulated.count();
   report.broker_starts = result.broker_starts;
   report.records_looked_up = result.records_looked_up;
   report.core = result.core;
-  if (!result.findings.empty()) report.details = details_of(result);
+  if (!result.findings.empty() || report.harm.any()) report.details = details_of(result);
   report.findings = reports::json_text(examples_of(result));
   return report;
 }
@@ -106,6 +111,7 @@ ordered_json public_json(const SeedReport& report) {
     return json;
   }
   json["verdict"] = to_string(report.outcome);
+  json["harm"] = report.harm;
   json["hash"] = fmt::format("0x{:016x}", report.hash);
   json["events"] = report.events;
   json["simulated_ns"] = report.simulated_ns;
@@ -157,6 +163,7 @@ SeedReport seed_report_from_json(const std::string& text) {
   for (const auto& [kind, count] : json.at("faults").items()) report.faults.push_back({kind, count});
   report.findings = reports::json_text(json.at("findings"));
   report.vacuity = reports::vacuity_from(json.at("tested"));
+  json.at("harm").get_to(report.harm);
   json.at("hash").get_to(report.hash);
   json.at("events").get_to(report.events);
   json.at("simulated_ns").get_to(report.simulated_ns);

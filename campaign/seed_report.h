@@ -22,6 +22,7 @@ struct SeedReport {
   std::vector<trial::FaultCount> ordered;
   std::vector<trial::FaultCount> faults;
   checkers::Vacuity vacuity;
+  checkers::Harm harm;
   std::uint64_t hash = 0;
   std::uint64_t events = 0;
   std::int64_t simulated_ns = 0;
@@ -29,7 +30,7 @@ struct SeedReport {
   std::uint64_t records_looked_up = 0;
   std::optional<trial::CoreReport> core;
   std::string findings;    // an example of each broken rule: a JSON array of what reports/finding.h makes
-  std::string details;     // findings in prose and the faults of the run, if there were findings
+  std::string details;     // findings in prose and the faults of the run, if there were findings or harm
   std::string divergence;  // of a second run, with --twice; empty if there was none
   std::string crash;       // how its worker died; everything else is unknown then
 

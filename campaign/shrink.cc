@@ -181,6 +181,8 @@ Result<Shrunk> shrink(const trial::Scenario& scenario, std::uint64_t seed, const
   shrunk.tries = smallest.tries;
   shrunk.runs = runs.count();
   shrunk.faults_before = drawn.faults.size();
+  shrunk.harm_before = failures.harm;
+  shrunk.harm = left.harm;
   return shrunk;
 }
 

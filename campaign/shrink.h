@@ -46,6 +46,8 @@ struct Shrunk {
   std::uint64_t tries = 0;         // seeds with which each smaller scenario was run
   std::uint64_t runs = 0;          // in all
   std::size_t faults_before = 0;
+  checkers::Harm harm_before{};  // of the run that was given
+  checkers::Harm harm{};
 };
 
 /// Requires: problems_of(scenario) is empty.

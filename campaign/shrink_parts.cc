@@ -64,7 +64,7 @@ Scenario without_items(Scenario scenario, const std::vector<bool>& out) {
 // Keys that are no settings: how things are called, how many there are, when and how often they happen, and what is judged.
 constexpr auto not_settings =
     std::to_array<std::string_view>({"every", "name", "brokers", "partitions", "count", "duration", "fault", "expect", "tolerate",
-                                     "log", "invariants", "branch", "property", "system"});
+                                     "forbid", "log", "invariants", "branch", "property", "system"});
 
 // Goes through the settings of a scenario, in the order of trial/fields.h, and takes out those that are to go.
 class SettingWalk {

@@ -21,12 +21,10 @@ enum LetterTag : std::uint8_t { fact_letter, breach_letter, span_letter };
 std::string breach_text(const checkers::Finding& finding, const trial::RunResult& result, Duration lasted) {
   if (finding.anomaly == checkers::anomaly::write_stall)
     return finding.subject.name + " took no write for " + trial::in_seconds(lasted);
-  if (finding.anomaly == checkers::anomaly::lost_write) {
-    const auto lost = static_cast<std::int64_t>(result.log.count(finding.anomaly));
-    // Records behind the last one that was read count as unseen, and may be gone too.
-    const char* bound = result.log.count(checkers::anomaly::unseen) > 0 ? "at least " : "";
-    return bound + trial::counted(lost, "acknowledged record") + (lost == 1 ? " is gone" : " are gone");
-  }
+  // The other rules of loss have sentences that say why the record had to stay.
+  const bool plain_loss = finding.anomaly == checkers::anomaly::lost_write || finding.anomaly == checkers::anomaly::lost_acks_1 ||
+                          finding.anomaly == checkers::anomaly::lost_acks_0;
+  if (plain_loss && result.log.harm.any()) return harm_text(result.log.harm);
   return to_text(finding.sentence, result.history.names);
 }
 

@@ -278,7 +278,7 @@ void print_text(const std::vector<Job>& jobs) {
     if (whole) {
       std::fprintf(to, "%s\n", job.report.text.c_str());
     } else {
-      std::printf("%s: %s\n", job.task.name().c_str(), std::string(to_string(job.report.outcome)).c_str());
+      std::printf("%s: %s\n", job.task.name().c_str(), outcome_text(job.report.outcome, job.report.harm).c_str());
     }
   }
   if (jobs.size() == 1 && !jobs.front().expected) return;
@@ -331,10 +331,11 @@ std::vector<reports::TestCase> test_cases_of(const std::vector<Job>& jobs) {
   std::vector<reports::TestCase> cases;
   for (const Job& job : jobs) {
     const FileReport& report = job.report;
-    const std::string found =
-        fmt::format("{}{}{}", to_string(report.outcome), report.failures.empty() ? "" : ": ", fmt::join(report.failures, ", "));
+    const std::string found = fmt::format("{}{}{}", outcome_text(report.outcome, report.harm),
+                                          report.failures.empty() ? "" : ": ", fmt::join(report.failures, ", "));
     const Status wrong = job.expected || report.outcome == Outcome::invalid ? Status::failure : Status::error;
-    cases.push_back({job.task.name(), job.task.paths.front(), is_wrong(job) ? wrong : Status::passed,
+    const Status right = report.harm.any() && !job.expected ? Status::harmed : Status::passed;
+    cases.push_back({job.task.name(), job.task.paths.front(), is_wrong(job) ? wrong : right,
                      report.failures.empty() ? found : report.failures.front(),
                      job.expected ? mismatch(*job.expected, report) : found, report.text});
   }

@@ -65,9 +65,10 @@ class Judge {
       return out_of_reach(name_,
                           fmt::format("the time of {} s was over while the file was read", task_.timeout_ns / 1'000'000'000));
     judgement_.unmet = unmet(task_.required, judgement_.verdict.vacuity);
-    if (judgement_.verdict.outcome == checkers::Verdict::Outcome::valid && judgement_.unmet.empty() && !anything_succeeded()) {
+    if (!anything_succeeded()) doubt_ = "no read and no write succeeded, so the history proves nothing";
+    if (judgement_.verdict.outcome == checkers::Verdict::Outcome::valid && judgement_.unmet.empty() && !doubt_.empty()) {
       judgement_.verdict.outcome = checkers::Verdict::Outcome::unknown;
-      judgement_.verdict.reason = "no read and no write succeeded, so the history proves nothing";
+      judgement_.verdict.reason = doubt_;
     }
     FileReport report = report_of(name_, judgement_, seconds());
     if (!task_.out.empty()) TRY(write_check_page(task_, judgement_, report, std::move(transcript_)));
@@ -86,7 +87,7 @@ class Judge {
     return std::ranges::any_of(judgement_.history->operations, [](const checkers::LogOperation& operation) {
       using Kind = checkers::OperationKind;
       const bool local = operation.kind == Kind::assign || operation.kind == Kind::seek || operation.kind == Kind::subscribe;
-      return operation.outcome == checkers::Outcome::ok && !local;
+      return operation.told() == checkers::Outcome::ok && !local;
     });
   }
 
@@ -186,6 +187,11 @@ class Judge {
     judgement_.verdict.vacuity = read.vacuity;
     judgement_.said.push_back(fmt::format("decided by    {}", result.algorithm));
     judgement_.extra["linearizability"] = reports::linearizability_json(result);
+    if (const std::vector<std::string> sets = formats::unread_sets(read); !sets.empty()) {
+      doubt_ = fmt::format("no read has looked at {}{} since elements were added, so it cannot be told whether they are there",
+                           sets.front().empty() ? "the set" : "set " + sets.front(),
+                           sets.size() == 1 ? "" : fmt::format(" and {} more", sets.size() - 1));
+    }
     if (result.outcome == checkers::Verdict::Outcome::valid) return {};
     if (result.witness.size() == 1 && has_initial_values(model) && read.initial.empty())
       judgement_.said.emplace_back("starts with   nothing; --initial VALUE says otherwise");
@@ -235,6 +241,7 @@ class Judge {
   const std::chrono::steady_clock::time_point started_;
   Judgement judgement_;
   Transcript transcript_;
+  std::string doubt_;  // why a history without a finding is not valid yet
   bool timed_out_ = false;
 };
 

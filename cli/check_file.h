@@ -45,11 +45,15 @@ struct FileReport {
   std::vector<std::string> failures;  // names of the anomalies that make it invalid
   std::string text;                   // for a terminal
   std::string json;                   // one object, for programs
-  std::string dot;                    // the picture of the first finding, if asked for
+  checkers::Harm harm;
+  std::string dot;  // the picture of the first finding, if asked for
 };
 
 /// "valid", "invalid", "unknown", "bad input", "crashed".
 std::string_view to_string(FileReport::Outcome outcome);
+
+/// The outcome for people, with the harm: "invalid: 3 of 10 acknowledged records are gone".
+std::string outcome_text(FileReport::Outcome outcome, const checkers::Harm& harm);
 
 /// Never fails: what is wrong with the file is a report.
 FileReport check_file(const FileTask& task);

@@ -98,6 +98,7 @@ Result<> write_check_page(const FileTask& task, const Judgement& judgement, cons
   if (!judgement.unmet.empty()) summary.headline = "Not enough was tested: " + judgement.unmet.front();
   if (report.outcome == FileReport::Outcome::unknown) summary.headline = "There is no verdict: " + verdict.reason;
   if (broken) set_finding(summary, finding, judgement.history ? &*judgement.history : nullptr);
+  set_harm(summary, verdict.harm);
   summary.explanation.chain = witness_chain(diagram);
   return campaign::save_text(task.out + "/report.html", page_html(summary, diagram));
 }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "reports/harm_json.h"
 #include "reports/json.h"
 #include "reports/json_text.h"
 #include "reports/text.h"
@@ -38,7 +39,7 @@ Outcome outcome_of(const Judgement& judgement) {
 
 std::string prose_of(const std::string& path, const Judgement& judgement, double seconds) {
   const checkers::Verdict& verdict = judgement.verdict;
-  std::string text = fmt::format("{}: {}\n", path, to_string(outcome_of(judgement)));
+  std::string text = fmt::format("{}: {}\n", path, outcome_text(outcome_of(judgement), verdict.harm));
   text += fmt::format("  judged as     {}, format {}{}\n", judgement.checker, judgement.format,
                       judgement.guessed.empty() ? "" : fmt::format(" (told from the file: {})", judgement.guessed));
   for (const std::string& line : judgement.said) text += fmt::format("  {}\n", line);
@@ -68,6 +69,10 @@ std::string_view to_string(Outcome outcome) {
   return "";
 }
 
+std::string outcome_text(Outcome outcome, const checkers::Harm& harm) {
+  return verdict_text(to_string(outcome), harm) + (harm.any() ? ": " + harm_text(harm) : "");
+}
+
 FileReport report_of(const std::string& path, const Judgement& judgement, double seconds) {
   FileReport report;
   report.outcome = outcome_of(judgement);
@@ -76,10 +81,12 @@ FileReport report_of(const std::string& path, const Judgement& judgement, double
   }
   report.text = prose_of(path, judgement, seconds);
   report.dot = judgement.dot;
+  report.harm = judgement.verdict.harm;
   ordered_json json{{"file", path}, {"format", judgement.format}, {"checker", judgement.checker}};
   if (!judgement.guessed.empty()) json["guessed_from"] = judgement.guessed;
   json.update(reports::verdict_json(judgement.verdict, judgement.history ? &*judgement.history : nullptr));
   json["verdict"] = to_string(report.outcome);
+  if (judgement.history) json["harm"] = report.harm;
   if (!judgement.unmet.empty()) json["unmet"] = judgement.unmet;
   json.update(judgement.extra);
   report.json = reports::json_text(json);
@@ -107,6 +114,7 @@ std::string to_message(const FileReport& report) {
                                          {"failures", report.failures},
                                          {"text", report.text},
                                          {"json", report.json},
+                                         {"harm", report.harm},
                                          {"dot", report.dot}});
 }
 
@@ -117,6 +125,7 @@ FileReport file_report_from(const std::string& message) {
   json.at("failures").get_to(report.failures);
   json.at("text").get_to(report.text);
   json.at("json").get_to(report.json);
+  json.at("harm").get_to(report.harm);
   json.at("dot").get_to(report.dot);
   return report;
 }

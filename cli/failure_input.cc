@@ -23,6 +23,7 @@ Result<campaign::Failure> failure_in_page(const FailureArgument& argument, const
   if (!keeps_run(argument, *summary)) return failure;
   failure.rule = summary->anomaly;
   failure.origin = summary->origin;
+  failure.harm_as_found = summary->harm_as_found;
   failure.needs = summary->needs;
   // Another build may make another run of the same seed.
   if (summary->build == reports::assets::build) failure.explanation = summary->explanation;

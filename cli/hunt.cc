@@ -57,7 +57,12 @@ Result<std::vector<trial::Scenario>> grounds_of(const HuntOptions& options) {
     if (!std::filesystem::exists(file, ignored))
       return Error(Errc::invalid_argument,
                    "--focus " + file + ": expected a scenario file, or one of `faultline hunt list grounds`");
-    grounds.push_back(TRY(load_scenario(file, settings)));
+    const trial::Scenario stated = TRY(load_scenario(file, settings));
+    grounds.push_back(hunt::has_faults(stated) ? stated : hunt::with_usual_faults(stated));
+    if (hunt::has_faults(stated)) continue;
+    fmt::print(stderr, "{} has no faults, so the hunt draws from {} usual families{}\n", file,
+               grounds.back().chaos.families.size(),
+               hunt::promises_timing(stated) ? "; its bounds on times and rates are not checked" : "");
   }
   for (trial::Scenario& ground : grounds) {
     TRY(add_exhibits(ground, options.exhibits));
@@ -92,15 +97,21 @@ Result<hunt::Options> hunt_plan_of(const HuntOptions& options) {
   return plan;
 }
 
+// What a run has cost comes before the rule that it broke.
+std::string after_harm(const hunt::Cause& cause, const std::string& text) {
+  return cause.harm.any() ? harm_text(cause.harm) + "; " + text : text;
+}
+
 void print_hunted_cause(const hunt::Cause& cause, const std::string& folder) {
-  fmt::print("\n{}: {}\n  found after {} runs and {:.1f} s, in {} by {}; this is the run before shrinking\n", cause.rule,
-             cause.sentence, cause.first_run, cause.first_seconds, cause.ground, cause.strategy);
+  fmt::print("\n{}: {}\n  found after {} runs and {:.1f} s, in {} by {}; this is the run before shrinking\n",
+             after_harm(cause, cause.rule), cause.sentence, cause.first_run, cause.first_seconds, cause.ground, cause.strategy);
   for (const auto& [symptom, count] : cause.failures) fmt::print("  {:>6} x {}\n", count, symptom);
   if (!cause.folder.empty()) fmt::print("  {}/{}/scenario.toml\n", folder, cause.folder);
   if (!cause.folder.empty() && cause.rule != hunt::endless_run) fmt::print("  {}/{}/report.html\n", folder, cause.folder);
 }
 
 void print_hunt(const hunt::Tally& tally, const std::string& folder, bool cut_short) {
+  if (tally.harm.any()) fmt::print("{}\n", tally.headline());
   fmt::print("{} runs in {:.0f} s ({} forked, {} proved nothing), {:.0f} s simulated; {} states, {} of {} marks\n", tally.runs,
              tally.seconds, tally.forked, tally.hollow, tally.simulated_seconds, tally.states.size(), tally.marks.size(),
              std::size(mark_cards));
@@ -120,13 +131,14 @@ std::vector<reports::TestCase> hunt_cases(const hunt::Tally& tally, const std::s
   using Status = reports::TestCase::Status;
   if (tally.causes.empty() && tally.runs == tally.hollow)
     return {{.name = "hunt", .status = Status::error, .message = "no run proved anything"}};
-  if (tally.causes.empty()) return {{.name = "hunt"}};
+  if (tally.causes.empty())
+    return {{.name = "hunt", .status = tally.harm.any() ? Status::harmed : Status::passed, .message = tally.headline()}};
   std::vector<reports::TestCase> cases;
   for (const hunt::Cause& cause : tally.causes) {
     cases.push_back({.name = cause.symptoms.front(),
                      .status = cause.rule == campaign::failure::crash ? Status::error : Status::failure,
                      .type = cause.rule,
-                     .message = cause.sentence,
+                     .message = after_harm(cause, cause.sentence),
                      .details = cause.folder.empty() ? "" : folder + "/" + cause.folder});
   }
   return cases;

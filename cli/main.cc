@@ -82,7 +82,7 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
   sub->add_flag("--check-only", options.check_only, "Read the file, say what is wrong with it, and stop");
   sub->footer(
       "Exit status: 0 as expected, 1 safety violated, expected finding not found or nothing proved, 2 bad usage or file,\n"
-      "3 liveness violated, 4 not deterministic, 5 internal error (a crash among them).");
+      "3 liveness violated, 4 not deterministic, 5 internal error (a crash among them), 130 interrupted with no failure so far.");
   sub->callback([&] { command = [&] { return run(options); }; });
 }
 
@@ -222,6 +222,7 @@ void add_check(CLI::App& app, CheckOptions& options, Command& command) {
                   "What a log promises beyond order: key-order, recency=TIME, writes=TIME, produce-p99=TIME,\n"
                   "ownership=TIME, exactly-once=GROUP, member-epochs=GROUP, linearizable,\n"
                   "rewind-on-abort (Jepsen's rule on positions after an aborted transaction),\n"
+                  "no-loss (also of what was sent with acks=1 or acks=0),\n"
                   "retention=PARTITION,log-start=N,retention.ms=N,... or retention=PARTITION,cleanup.policy=compact,...")
       ->allow_extra_args(false)
       ->type_name("WHAT");

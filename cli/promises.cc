@@ -103,6 +103,8 @@ Result<> add_promise(std::string_view text, GivenPromises& promises) {
     promises.of_all.linearizable.emplace();
   } else if (text == "rewind-on-abort") {
     promises.of_all.rewinds_on_abort = true;
+  } else if (text == "no-loss") {
+    std::erase_if(promises.of_all.tolerated, checkers::is_loss);
   } else if (name == "recency") {
     promises.of_all.recency_bound = TRY(time_of(value));
   } else if (name == "writes") {
@@ -122,7 +124,7 @@ Result<> add_promise(std::string_view text, GivenPromises& promises) {
   } else {
     return expected(
         "key-order, linearizable, recency=TIME, writes=TIME, produce-p99=TIME, ownership=TIME, exactly-once=GROUP, "
-        "member-epochs=GROUP, rewind-on-abort or retention=PARTITION,SETTING,...");
+        "member-epochs=GROUP, rewind-on-abort, no-loss or retention=PARTITION,SETTING,...");
   }
   promises.texts.emplace_back(text);
   return {};

@@ -18,6 +18,7 @@
 #include "campaign/seed_report.h"
 #include "campaign/worker_pool.h"
 #include "cli/failure_input.h"
+#include "cli/interruption.h"
 #include "cli/progress.h"
 #include "cli/shrink.h"
 #include "cli/why.h"
@@ -25,6 +26,7 @@
 #include "reports/json_text.h"
 #include "sim/trace_log.h"
 #include "trial/draw.h"
+#include "trial/tolerance.h"
 #include "trial/trial.h"
 
 namespace faultline::cli {
@@ -91,7 +93,8 @@ std::string artifact_folder(const RunOptions& options, const trial::Scenario& sc
 }
 
 // The failure of the seed that is shown, as small and as well explained as a few seconds make it.
-campaign::Failure failure_to_show(const RunOptions& options, campaign::Failure failure, const campaign::SeedReport& report) {
+campaign::Failure failure_to_show(const RunOptions& options, campaign::Failure failure, const campaign::SeedReport& report,
+                                  bool interrupted) {
   constexpr Duration budget = 4s;
   if (report.seed != failure.seed)
     failure = {.scenario = failure.scenario, .seed = report.seed, .program = failure.program, .settings = failure.settings};
@@ -99,12 +102,20 @@ campaign::Failure failure_to_show(const RunOptions& options, campaign::Failure f
   if (!report.divergence.empty()) failure.rule = campaign::failure::not_deterministic;
   // SIGKILL comes from the user, or from the kernel for lack of memory: neither wants the run again.
   if (!failure.explanation.chain.empty() || report.crash.starts_with("killed by signal 9 ")) return failure;
+  std::fflush(stdout);
+  if (report.outcome == campaign::SeedReport::Outcome::valid && report.divergence.empty()) {  // a tolerated loss stays as it is
+    const campaign::Failure loss =
+        at_first_sight({.scenario = trial::forbidding_loss(failure.scenario), .seed = failure.seed}, {}, options.jobs);
+    failure.rule = loss.rule;
+    failure.explanation = loss.explanation;
+    return failure;
+  }
   // A page, or the explicit scenario of an artifact, is run to see that very run.
   const trial::Scenario& scenario = failure.scenario;
   const bool repeats = !failure.build.empty() ||
                        (scenario.chaos.families.empty() && report.failed(scenario.expect.finding) && options.out.empty());
-  std::fflush(stdout);
-  return at_first_sight(std::move(failure), repeats || options.no_shrink || options.shrink ? Duration{} : budget, options.jobs);
+  const bool as_it_is = repeats || interrupted || options.no_shrink || options.shrink;
+  return at_first_sight(std::move(failure), as_it_is ? Duration{} : budget, options.jobs);
 }
 
 // Repeats the seed and writes the artifact. Returns: its folder, if it came to be.
@@ -203,7 +214,10 @@ ExitCode run(const RunOptions& options) {
   }
   if (!can_write_artifacts(options.out) || !prepare_ci(options.ci)) return ExitCode::usage;
 
-  if (seeds->size() == 1) print_at_once(options, campaign::seed_head(*scenario, seeds->first) + "\n");
+  const std::string head = seeds->size() == 1 ? campaign::seed_head(*scenario, seeds->first) + "\n" : "";
+  if (options.live) print_at_once(options, head);
+  std::optional<Interruption> interruption;
+  if (seeds->size() > 1) interruption.emplace();
   campaign::Campaign campaign(*scenario);
   double seconds = 0;
   bool started = false;
@@ -229,27 +243,36 @@ ExitCode run(const RunOptions& options) {
          .on_tick =
              [&] {
                if (!options.live) progress.show(campaign.size(), campaign.violations());
-             }});
+             },
+         .enough = [&] { return interruption && interruption->requested(); }});
     seconds = progress.seconds();
   }
-  if (!started || campaign.size() != seeds->size()) {
+  // After one signal the handler stays, because the same request may come once more, for the group of the process.
+  const bool interrupted = interruption && interruption->requested();
+  if (!interrupted) interruption.reset();
+  if (!started || (campaign.size() != seeds->size() && !interrupted)) {
     std::fprintf(stderr, "only %zu of %llu seeds were run: no processes to run them\n", campaign.size(),
                  static_cast<unsigned long long>(seeds->size()));
     return ExitCode::internal;
   }
+  campaign.interrupt(seeds->size() - campaign.size());
   std::FILE* prose = options.json ? stderr : stdout;
+  if (const std::string headline = campaign.headline(); !headline.empty())
+    fmt::print(prose, "{}\n{}", headline, head.empty() ? "" : "\n");
+  if (!options.live) print_at_once(options, head);
   if (!options.json) std::printf("%s", campaign.text(seconds).c_str());
-  if (!input->hash.empty()) compare_with_page(*input, campaign.report(input->seed), prose);
+  if (!input->hash.empty() && !interrupted) compare_with_page(*input, campaign.report(input->seed), prose);
   const campaign::SeedReport* shown = campaign.seed_to_show();
   // A seed that did what was expected is shown when the user asked for it alone, or for an artifact or a smaller scenario.
   const bool asked = seeds->size() == 1 || !options.out.empty() || options.shrink;
+  const bool failed = campaign.exit_code() != ExitCode::ok && campaign.exit_code() != ExitCode::interrupted;
   nlohmann::ordered_json json = options.json ? campaign.json(seconds) : nlohmann::ordered_json();
-  if (shown != nullptr && (campaign.exit_code() != ExitCode::ok || asked)) {
-    const campaign::Failure failure = failure_to_show(options, *input, *shown);
+  if (shown != nullptr && (failed || asked)) {
+    const campaign::Failure failure = failure_to_show(options, *input, *shown, interrupted);
     show_seed(options, failure, *shown, prose);
     if (options.json && !failure.explanation.chain.empty()) json["why"] = nlohmann::ordered_json::parse(explained_json(failure));
   }
-  if (shown != nullptr && options.shrink) {
+  if (shown != nullptr && options.shrink && !interrupted) {
     const Result<ShrunkFile> shrunk = shrink_seed(options, *scenario, *shown);
     std::fprintf(prose, "\n%s", shrunk ? shrunk_text(*shrunk).c_str() : ("not shrunk: " + shrunk.error().detail + "\n").c_str());
     if (shrunk) json["shrunk"] = shrunk_json(*shrunk);

@@ -14,8 +14,10 @@
 #include "base/shell_quote.h"
 #include "cli/interruption.h"
 #include "cli/progress.h"
+#include "reports/harm_json.h"
 #include "reports/json_text.h"
 #include "trial/scenario_file.h"
+#include "trial/tolerance.h"
 
 namespace faultline::cli {
 namespace {
@@ -79,13 +81,17 @@ Result<ShrunkFile> shrink_to_file(const trial::Scenario& scenario, std::uint64_t
       if (now.rule.empty()) return;
       progress.show(now.runs, fmt::format(", {}, {} faults left, leaving out {}", now.rule, now.faults, now.what));
     };
-    result.shrunk =
-        TRY(campaign::shrink(scenario, seed,
-                             {.rule = options.rule,
-                              .jobs = options.jobs != 0 ? options.jobs : std::max(1u, std::thread::hardware_concurrency()),
-                              .max_tries = options.tries,
-                              .on_progress = show,
-                              .stop = stop}));
+    const campaign::ShrinkOptions search{
+        .rule = options.rule,
+        .jobs = options.jobs != 0 ? options.jobs : std::max(1u, std::thread::hardware_concurrency()),
+        .max_tries = options.tries,
+        .on_progress = show,
+        .stop = stop};
+    Result<campaign::Shrunk> shrunk = campaign::shrink(scenario, seed, search);
+    // In a run that breaks no rule, the loss that it tolerates is what there is to shrink.
+    const trial::Scenario strict = trial::forbidding_loss(scenario);
+    if (!shrunk && shrunk.error() == Errc::not_found && strict != scenario) shrunk = campaign::shrink(strict, seed, search);
+    result.shrunk = TRY(std::move(shrunk));
     result.seconds = progress.seconds();
   }
   result.file = options.out;
@@ -98,9 +104,14 @@ Result<ShrunkFile> shrink_to_file(const trial::Scenario& scenario, std::uint64_t
 
 std::string shrunk_text(const ShrunkFile& result) {
   const campaign::Shrunk& shrunk = result.shrunk;
-  std::string text = fmt::format("{}: {} of {} faults are left after {} runs, {:.1f} s{}\n\n{}", failure_text(shrunk),
-                                 shrunk.scenario.faults.size(), shrunk.faults_before, shrunk.runs, result.seconds,
-                                 shrunk.minimal ? "" : "; stopped before the end", needs_text(shrunk));
+  std::string text;
+  if (shrunk.harm_before.any()) {
+    text = fmt::format("{}; after shrinking {}\n", harm_text(shrunk.harm_before),
+                       shrunk.harm.any() ? harm_text(shrunk.harm) : "none");
+  }
+  text += fmt::format("{}: {} of {} faults are left after {} runs, {:.1f} s{}\n\n{}", failure_text(shrunk),
+                      shrunk.scenario.faults.size(), shrunk.faults_before, shrunk.runs, result.seconds,
+                      shrunk.minimal ? "" : "; stopped before the end", needs_text(shrunk));
   if (shrunk.minimal) {
     text += fmt::format("Without any one of them it does not fail with {}.\n",
                         shrunk.tries == 1 ? "that seed" : fmt::format("any of {} seeds", shrunk.tries));
@@ -112,6 +123,8 @@ nlohmann::ordered_json shrunk_json(const ShrunkFile& result) {
   const campaign::Shrunk& shrunk = result.shrunk;
   nlohmann::ordered_json json{{"scenario", shrunk.scenario.name}, {"rule", shrunk.rule}};
   if (!shrunk.crash.empty()) json["crash"] = shrunk.crash;
+  json["harm_as_found"] = shrunk.harm_before;
+  json["harm"] = shrunk.harm;
   json["minimal"] = shrunk.minimal;
   json["needs"] = shrunk.needs;
   json["faults_before"] = shrunk.faults_before;

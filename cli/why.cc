@@ -12,9 +12,11 @@
 #include "cli/interruption.h"
 #include "cli/progress.h"
 #include "reports/explanation_text.h"
+#include "reports/harm_json.h"
 #include "reports/json_text.h"
 #include "reports/page/summary.h"
 #include "trial/scenario_file.h"
+#include "trial/tolerance.h"
 
 namespace faultline::cli {
 namespace {
@@ -37,6 +39,17 @@ Result<campaign::Failure> investigate(campaign::Failure failure, campaign::WhyOp
   return failure;
 }
 
+// In a run that breaks no rule, the loss that it tolerates is what there is to explain.
+Result<campaign::Failure> investigate_loss_too(campaign::Failure asked, const campaign::WhyOptions& options, bool shrinks) {
+  Result<campaign::Failure> failure = investigate(asked, options, shrinks);
+  const trial::Scenario strict = trial::forbidding_loss(asked.scenario);
+  if (failure || failure.error() != Errc::not_found || strict == asked.scenario) return failure;
+  asked.scenario = strict;
+  asked.folder.clear();  // its page keeps the verdict that it has
+  asked.command.clear();
+  return investigate(std::move(asked), options, shrinks);
+}
+
 ExitCode give_up_why(const std::string& message, ExitCode code) {
   fmt::print(stderr, "{}\n", message);
   return code;
@@ -57,11 +70,12 @@ std::string origin_text(const campaign::Failure& failure) {
 
 std::string explained_json(const campaign::Failure& failure) {
   const auto summary = nlohmann::ordered_json::parse(reports::summary_json({.explanation = failure.explanation}));
-  const nlohmann::ordered_json json{{"origin", failure.origin},
-                                    {"needs", failure.needs},
-                                    {"scenario", trial::write_scenario(failure.scenario)},
-                                    {"seed", failure.seed},
-                                    {"explanation", summary.at("explanation")}};
+  nlohmann::ordered_json json{{"origin", failure.origin},
+                              {"needs", failure.needs},
+                              {"scenario", trial::write_scenario(failure.scenario)},
+                              {"seed", failure.seed},
+                              {"explanation", summary.at("explanation")}};
+  if (failure.harm_as_found) json["harm_as_found"] = *failure.harm_as_found;
   return reports::json_text(json, 2);
 }
 
@@ -75,8 +89,8 @@ ExitCode why(const WhyOptions& options) {
   // The reader of a page asks about the run that it shows.
   const bool was_shrunk = !asked->needs.empty();
   const Result<campaign::Failure> failure =
-      investigate(*asked, {.jobs = options.jobs, .budget = Duration(options.budget_ns), .futures = options.futures},
-                  !options.no_shrink && !was_shrunk);
+      investigate_loss_too(*asked, {.jobs = options.jobs, .budget = Duration(options.budget_ns), .futures = options.futures},
+                           !options.no_shrink && !was_shrunk);
   if (!failure) {
     return give_up_why(fmt::format("seed {}: {}", asked->seed, failure.error().detail),
                        failure.error() == Errc::not_found ? ExitCode::failed : ExitCode::internal);
@@ -85,6 +99,8 @@ ExitCode why(const WhyOptions& options) {
   if (options.json) {
     fmt::print("{}\n", explained_json(*failure));
   } else {
+    if (const std::optional<checkers::Harm>& harm = failure->harm_as_found; harm && harm->any())
+      fmt::print("{}\n", harm_text(*harm));
     fmt::print("{}{} experiments with seed {}{}.\n\n{}",
                explanation.complete && !failure->origin.empty() ? failure->origin + "\n" : origin_text(*failure),
                explanation.runs, failure->seed, explanation.complete ? "" : "; stopped before the end (--budget)",

@@ -15,6 +15,7 @@ enum class ExitCode : int {
   unknown = 3,  // no history is invalid, but of one it is not known
   not_deterministic = 4,
   internal = 5,
+  interrupted = 130,  // `run` was stopped before its last seed, and no seed had failed
 };
 
 }  // namespace faultline

@@ -17,6 +17,8 @@ ordered_json vacuity_json(const checkers::Vacuity& did) {
           {"indefinite", did.indefinite},
           {"acknowledged", did.acknowledged},
           {"acknowledged_read", did.acknowledged_read},
+          {"sent_acks_0", did.sent_acks_0},
+          {"sent_acks_0_read", did.sent_acks_0_read},
           {"records_read", did.records_read},
           {"ok_polls", did.ok_polls},
           {"faults", did.faults},
@@ -36,6 +38,8 @@ checkers::Vacuity vacuity_from(const ordered_json& json) {
   json.at("indefinite").get_to(v.indefinite);
   json.at("acknowledged").get_to(v.acknowledged);
   json.at("acknowledged_read").get_to(v.acknowledged_read);
+  json.at("sent_acks_0").get_to(v.sent_acks_0);
+  json.at("sent_acks_0_read").get_to(v.sent_acks_0_read);
   json.at("records_read").get_to(v.records_read);
   json.at("ok_polls").get_to(v.ok_polls);
   json.at("faults").get_to(v.faults);

@@ -99,6 +99,10 @@ std::string vacuity_text(const Vacuity& did) {
                       did.sends, did.polls, did.ok, did.failed, did.indefinite, share(did.indefinite, did.operations));
   text += fmt::format("  acknowledged  {} records, {} of them read ({})\n", did.acknowledged, did.acknowledged_read,
                       share(did.acknowledged_read, did.acknowledged));
+  if (did.sent_acks_0 > 0) {
+    text += fmt::format("  sent, acks=0  {} records, {} of them read ({})\n", did.sent_acks_0, did.sent_acks_0_read,
+                        share(did.sent_acks_0_read, did.sent_acks_0));
+  }
   text += fmt::format("  read          {} records in {} polls\n", did.records_read, did.ok_polls);
   text += fmt::format("  faults        {}, {} of them during an operation\n", did.faults, did.faults_overlapping);
   if (!did.never_polled.empty()) text += wrapped(names(did.never_polled), "  never polled  ", std::string(16, ' '));

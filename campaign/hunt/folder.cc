@@ -91,10 +91,11 @@ Result<> report_cause(const fs::path& folder, const std::string& program, Cause&
 Result<> save_tally(const fs::path& folder, const Tally& tally) {
   TRY(campaign::save_text(folder / "hunt.json", tally_json(tally)));
   const std::vector<std::string> missed = tally.never_reached();
-  return campaign::write_index(folder.string(),
-                               {{"runs", fmt::format("{} in {:.0f} s", tally.runs, tally.seconds)},
-                                {"states of the cluster", std::to_string(tally.states.size())},
-                                {"code never reached", missed.empty() ? "none" : fmt::format("{}", fmt::join(missed, ", "))}});
+  reports::Facts facts{{"runs", fmt::format("{} in {:.0f} s", tally.runs, tally.seconds)},
+                       {"states of the cluster", std::to_string(tally.states.size())},
+                       {"code never reached", missed.empty() ? "none" : fmt::format("{}", fmt::join(missed, ", "))}};
+  if (tally.harm.any()) facts.emplace(facts.begin(), "lost", tally.headline());
+  return campaign::write_index(folder.string(), facts);
 }
 
 Result<Tally> merge(std::span<const std::string> shards, const fs::path& folder) {

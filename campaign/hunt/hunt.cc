@@ -124,6 +124,8 @@ class Hunt {
   Result<> take(Ground& ground, Strategy strategy, const Attempt& attempt, const Harvest& run) {
     ++tally_.runs;
     tally_.hollow += run.hollow ? 1 : 0;
+    tally_.harmed += run.harm.any() ? 1 : 0;
+    tally_.harm += run.harm;
     tally_.simulated_seconds += std::chrono::duration<double>(Duration(run.simulated_ns)).count();
     ++ground.finished;
     ground.events += run.events > 0 ? run.events : ground.guess();
@@ -149,7 +151,8 @@ class Hunt {
                                     .first_run = tally_.runs,
                                     .first_seconds = seconds(),
                                     .failures = {{run.symptoms.front(), 1}},
-                                    .folder = {}});
+                                    .folder = {},
+                                    .harm = run.harm});
     return is_new ? options_.on_cause(tally_.causes.back(), attempt) : Result<>();
   }
 

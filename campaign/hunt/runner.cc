@@ -12,10 +12,11 @@
 #include "campaign/hunt/tally.h"
 #include "campaign/reason.h"
 #include "checkers/rules.h"
+#include "reports/harm_json.h"
 
 namespace faultline::hunt {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Harvest, states, marks, events, simulated_ns, hollow, symptoms, rule, sentence)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Harvest, states, marks, events, simulated_ns, hollow, harm, symptoms, rule, sentence)
 
 namespace {
 
@@ -37,6 +38,7 @@ std::string answer_of(const trial::RunResult& result, const Coverage& coverage) 
   harvest.events = result.events;
   harvest.simulated_ns = result.simulated.count();
   harvest.hollow = result.outcome == trial::RunResult::Outcome::hollow;
+  harvest.harm = result.log.harm;
   for (const checkers::Finding& finding : result.findings) {
     if (checkers::rule_of(finding.anomaly).severity == checkers::Severity::hollow) continue;
     if (harvest.symptoms.empty()) {

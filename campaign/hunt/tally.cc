@@ -1,14 +1,19 @@
 #include "campaign/hunt/tally.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "base/reachable.h"
+#include "reports/harm_json.h"
 
 namespace faultline::hunt {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Cause, symptoms, rule, sentence, ground, strategy, first_run, first_seconds, failures, folder)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Tally, grounds, runs, forked, hollow, seconds, simulated_seconds, states, marks, causes)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Cause, symptoms, rule, sentence, ground, strategy, first_run, first_seconds, failures, folder,
+                                   harm)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Tally, grounds, runs, forked, hollow, harmed, harm, seconds, simulated_seconds, states, marks,
+                                   causes)
 
 bool Cause::explains(const Cause& other) const {
   return std::ranges::count(symptoms, other.symptoms.front()) + std::ranges::count(other.symptoms, symptoms.front()) > 0;
@@ -28,6 +33,8 @@ void Tally::add_figures(const Tally& other) {
   runs += other.runs;
   forked += other.forked;
   hollow += other.hollow;
+  harmed += other.harmed;
+  harm += other.harm;
   seconds += other.seconds;
   simulated_seconds += other.simulated_seconds;
   states.insert(other.states.begin(), other.states.end());
@@ -40,6 +47,10 @@ std::vector<std::string> Tally::never_reached() const {
     if (!marks.contains(std::string(card.name))) names.emplace_back(card.name);
   }
   return names;
+}
+
+std::string Tally::headline() const {
+  return harm.any() ? fmt::format("{}, in {} of {} runs", harm_text(harm), harmed, runs) : "";
 }
 
 std::string tally_json(const Tally& tally) {

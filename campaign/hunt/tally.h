@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "checkers/harm.h"
 
 namespace faultline::hunt {
 
@@ -28,6 +29,7 @@ struct Cause {
   double first_seconds = 0;
   std::map<std::string, std::uint64_t> failures;  // how many, by their first symptom
   std::string folder;                             // of its report, in that of the hunt; empty: there is none
+  checkers::Harm harm{};                          // of the first failure
 
   /// One mistake breaks now this rule first and now that. Two failures are taken for one if either shows the other's first symptom.
   bool explains(const Cause& other) const;
@@ -38,6 +40,8 @@ struct Tally {
   std::uint64_t runs = 0;
   std::uint64_t forked = 0;  // of them: branches of a running world
   std::uint64_t hollow = 0;  // of them: those that proved nothing
+  std::uint64_t harmed = 0;  // of them: those that lost records, with a finding or without
+  checkers::Harm harm;       // of all runs
   double seconds = 0;
   double simulated_seconds = 0;
   std::set<std::uint64_t> states;
@@ -49,6 +53,8 @@ struct Tally {
   /// Everything but the causes.
   void add_figures(const Tally& other);
   std::vector<std::string> never_reached() const;
+  /// The harm in a line; empty if there is none.
+  std::string headline() const;
 };
 
 std::string tally_json(const Tally& tally);

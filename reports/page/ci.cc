@@ -26,6 +26,10 @@ std::string case_xml(std::string_view suite, const TestCase& test) {
   const std::string open = fmt::format(R"(    <testcase classname="{}" name="{}")", markup(suite), markup(test.name)) +
                            (test.file.empty() ? "" : fmt::format(R"( file="{}")", markup(test.file)));
   if (test.status == Status::passed) return open + "/>\n";
+  if (test.status == Status::skipped)
+    return fmt::format("{}>\n      <skipped message=\"{}\"/>\n    </testcase>\n", open, markup(test.message));
+  if (test.status == Status::harmed)
+    return fmt::format("{}>\n      <system-out>{}</system-out>\n    </testcase>\n", open, markup(test.message));
   return fmt::format("{0}>\n      <{1} type=\"{2}\" message=\"{3}\">{4}</{1}>\n    </testcase>\n", open,
                      test.status == Status::failure ? "failure" : "error", markup(test.type), markup(test.message),
                      markup(test.details));
@@ -35,8 +39,9 @@ std::string case_xml(std::string_view suite, const TestCase& test) {
 
 TestCase test_case_of(const Summary& summary) {
   const bool untrusted = summary.verdict == "crashed" || summary.verdict == "internal error" || summary.verdict == "unknown";
+  const Status passes = summary.harm.any() ? Status::harmed : Status::passed;
   return {.name = summary.seed ? fmt::format("{}, seed {}", summary.name, *summary.seed) : summary.name,
-          .status = summary.verdict == "valid" ? Status::passed
+          .status = summary.verdict == "valid" ? passes
                     : untrusted                ? Status::error
                                                : Status::failure,
           .type = summary.anomaly,
@@ -49,7 +54,8 @@ std::string junit_xml(std::string_view suite, std::span<const TestCase> cases, d
                                        cases.size(), std::ranges::count(cases, Status::failure, &TestCase::status),
                                        std::ranges::count(cases, Status::error, &TestCase::status), seconds);
   std::string xml =
-      fmt::format("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites {0}>\n  <testsuite {0} skipped=\"0\">\n", sums);
+      fmt::format("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites {0}>\n  <testsuite {0} skipped=\"{1}\">\n", sums,
+                  std::ranges::count(cases, Status::skipped, &TestCase::status));
   for (const TestCase& test : cases) xml += case_xml(suite, test);
   return xml + "  </testsuite>\n</testsuites>\n";
 }
@@ -57,13 +63,16 @@ std::string junit_xml(std::string_view suite, std::span<const TestCase> cases, d
 std::string github_annotations(std::string_view suite, std::span<const TestCase> cases) {
   constexpr std::string_view in_property = "%\r\n:,";
   std::string lines;
-  std::size_t count = 0;
+  std::size_t errors = 0;
+  std::size_t warnings = 0;
   for (const TestCase& test : cases) {
-    if (test.status == Status::passed || ++count > max_annotations) continue;
-    lines +=
-        fmt::format("::error {}title={}::{}\n", test.file.empty() ? "" : "file=" + percent_escaped(test.file, in_property) + ",",
-                    percent_escaped(fmt::format("{}, {}", suite, test.name), in_property),
-                    percent_escaped(shortened(test.message + "\n" + test.details, max_annotation_bytes), "%\r\n"));
+    const bool warns = test.status == Status::harmed;
+    if (test.status == Status::passed || test.status == Status::skipped || ++(warns ? warnings : errors) > max_annotations)
+      continue;
+    lines += fmt::format("::{} {}title={}::{}\n", warns ? "warning" : "error",
+                         test.file.empty() ? "" : "file=" + percent_escaped(test.file, in_property) + ",",
+                         percent_escaped(fmt::format("{}, {}", suite, test.name), in_property),
+                         percent_escaped(shortened(test.message + "\n" + test.details, max_annotation_bytes), "%\r\n"));
   }
   return lines;
 }

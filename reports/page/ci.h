@@ -13,8 +13,8 @@
 namespace faultline::reports {
 
 struct TestCase {
-  /// error: there is no verdict, or it cannot be trusted.
-  enum class Status : std::uint8_t { passed, failure, error };
+  /// error: there is no verdict, or it cannot be trusted. harmed: it passes, and `message` says which records are gone.
+  enum class Status : std::uint8_t { passed, failure, error, harmed, skipped };
 
   std::string name{};
   std::string file{};  // that an annotation points at
@@ -29,7 +29,7 @@ TestCase test_case_of(const Summary& summary);
 /// `seconds`: of wall time, for all cases.
 std::string junit_xml(std::string_view suite, std::span<const TestCase> cases, double seconds = 0);
 
-/// A line for each of the first ten cases that did not pass: GitHub shows no more for one step.
+/// A line for each of the first ten errors, and of the first ten warnings of a loss: GitHub shows no more for one step.
 std::string github_annotations(std::string_view suite, std::span<const TestCase> cases);
 
 }  // namespace faultline::reports

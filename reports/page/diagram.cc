@@ -28,7 +28,7 @@ std::vector<std::string> lanes_among(const Diagram& diagram, std::string_view li
 std::string gist_of(const checkers::LogHistory& history, std::uint32_t index, std::size_t partitions) {
   const checkers::LogOperation& done = history.operations[index];
   const bool sends = done.kind == checkers::OperationKind::send;
-  if (partitions != 1 || done.outcome != checkers::Outcome::ok || (!sends && done.kind != checkers::OperationKind::poll))
+  if (partitions != 1 || done.told() != checkers::Outcome::ok || (!sends && done.kind != checkers::OperationKind::poll))
     return {};
   const std::span<const checkers::LogRecord> records = history.records_of(done);
   const auto jumps = [](const auto& one, const auto& next) { return next.offset <= one.offset || next.offset - 1 != one.offset; };
@@ -54,11 +54,13 @@ std::vector<Operation> operations_of(const checkers::LogHistory& history, bool h
                           .begin = has_clock ? done.invoked : Time(1s * done.invoke_index),
                           .end = has_clock ? end_of(done) : Time(1s * last_event),
                           .text = "op " + std::to_string(index) + ": " + checkers::action_text(history, index),
-                          .outcome = done.outcome,
+                          .outcome = done.told(),
                           .subjects = std::vector<std::string>(partitions.begin(), partitions.end()),
                           .writes = sent > 0,
                           .records = static_cast<std::uint32_t>(sent > 0 ? sent : history.polled_by(done).size()),
-                          .gist = gist_of(history, index, partitions.size())});
+                          .gist = gist_of(history, index, partitions.size()),
+                          .unanswered = done.acks == checkers::Acks::none,
+                          .final_read = done.final_read});
   }
   return operations;
 }

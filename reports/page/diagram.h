@@ -49,8 +49,10 @@ struct Operation {
   std::vector<std::string> subjects{};
   bool writes = false;
   std::uint32_t records = 1;
-  bool offending = false;  // part of the witness
-  std::string gist{};      // shorter than `text`, for a label; empty: `text` will do
+  bool offending = false;   // part of the witness
+  std::string gist{};       // shorter than `text`, for a label; empty: `text` will do
+  bool unanswered = false;  // a write that asks for no acknowledgement: acks=0
+  bool final_read = false;  // it reads a whole log once more, and is no part of the load
 };
 
 /// Something that happened on one lane in an instant.

@@ -77,20 +77,23 @@ std::string url_path(std::string_view path) {
   return url;
 }
 
-std::string_view tone_of(const Summary& summary) { return summary.verdict == "valid" ? "good" : "bad"; }
+std::string_view tone_of(const Summary& summary) {
+  if (summary.verdict != "valid") return "bad";
+  return summary.harm.any() ? "harmed" : "good";
+}
 
 std::string entry_html(const IndexEntry& entry) {
   const Summary& summary = entry.summary;
   std::string chain;
   for (const Cause& cause : summary.explanation.chain) chain += element("li", cause.text);
-  std::string origin = summary.origin;
+  std::string origin = summary.origin + (summary.caveat.empty() ? "" : " " + summary.caveat);
   for (const std::string& mistake : summary.mistakes) origin += " Planted for this run: " + mistake + ".";
   return fmt::format(
       R"(<article class="card"><p class="facts"><b class="verdict {}">{}</b> {} {} {}</p>)"
       R"(<h2><a href="{}/report.html">{}</a></h2><ol>{}</ol><p class="aside">{}</p><pre class="command">{}</pre></article>)",
-      tone_of(summary), markup(summary.verdict), element("code", summary.anomaly), element("span", summary.name),
-      summary.seed ? fmt::format("<span>seed {}</span>", *summary.seed) : "", url_path(entry.folder), markup(summary.headline),
-      chain, markup(origin), markup(summary.command));
+      tone_of(summary), markup(verdict_text(summary.verdict, summary.harm)), element("code", summary.anomaly),
+      element("span", summary.name), summary.seed ? fmt::format("<span>seed {}</span>", *summary.seed) : "",
+      url_path(entry.folder), markup(summary.headline), chain, markup(origin), markup(summary.command));
 }
 
 }  // namespace
@@ -100,12 +103,13 @@ std::string page_html(const Summary& summary, const Diagram& diagram) {
   const auto shown = [](std::string_view text) { return markup(shortened(text, max_shown_bytes)); };
   return fill_slots(assets::report_html,
                     {{"name", shown(summary.name)},
-                     {"verdict", shown(summary.verdict)},
+                     {"verdict", shown(verdict_text(summary.verdict, summary.harm))},
                      {"tone", std::string(tone_of(summary))},
                      {"anomaly", shown(summary.anomaly)},
                      {"seed", summary.seed ? std::to_string(*summary.seed) : ""},
                      {"headline", shown(summary.headline)},
                      {"sentence", summary.sentence.ends_with(summary.headline) ? "" : shown(summary.sentence)},
+                     {"caveat", shown(summary.caveat)},
                      {"chain", chain_html(summary.explanation, diagram)},
                      {"promise", shown(summary.promise)},
                      {"source", shown(summary.source)},

@@ -26,10 +26,13 @@ struct Steps {
 };
 
 Plot throughput(const Diagram& diagram, const Steps& steps) {
-  Plot plot = steps.filled({"Throughput", "records a second", {"written", "read"}}, 0);
+  std::vector<std::string> series{"written", "read"};
+  if (std::ranges::any_of(diagram.operations, &Operation::unanswered)) series.emplace_back("sent with acks=0");
+  Plot plot = steps.filled({"Throughput", "records a second", std::move(series)}, 0);
   for (const Operation& operation : diagram.operations) {
-    if (operation.outcome != checkers::Outcome::ok) continue;
-    plot.rows[steps.of(operation.end)].values[operation.writes ? 0 : 1] += operation.records * 1000.0 / in_ms(steps.width);
+    if (operation.outcome != checkers::Outcome::ok || operation.final_read) continue;
+    const std::size_t column = operation.unanswered ? 2 : operation.writes ? 0 : 1;
+    plot.rows[steps.of(operation.end)].values[column] += operation.records * 1000.0 / in_ms(steps.width);
   }
   return plot;
 }
@@ -39,7 +42,7 @@ Plot latency(const Diagram& diagram, const Steps& steps) {
                            std::numeric_limits<double>::quiet_NaN());
   std::map<std::size_t, std::vector<Duration>> times;
   for (const Operation& operation : diagram.operations) {
-    if (operation.writes && operation.outcome == checkers::Outcome::ok)
+    if (operation.writes && !operation.unanswered && operation.outcome == checkers::Outcome::ok)
       times[steps.of(operation.end)].push_back(operation.end - operation.begin);
   }
   for (auto& [step, all] : times) {
@@ -72,7 +75,7 @@ Plot unavailability(const Diagram& diagram, const Steps& steps) {
   Plot plot = steps.filled({"Unavailability", "ms that writers have gone without an acknowledgement", {"longest wait"}}, 0);
   std::map<std::string_view, std::vector<const Operation*>> writes;
   for (const Operation& operation : diagram.operations) {
-    if (!operation.writes) continue;
+    if (!operation.writes || operation.unanswered) continue;
     if (operation.subjects.empty()) writes[{}].push_back(&operation);
     for (const std::string& subject : operation.subjects) writes[subject].push_back(&operation);
   }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 
 #include "reports/finding.h"
 
@@ -18,6 +19,23 @@ void set_finding(Summary& summary, const checkers::Finding& finding, const check
   constexpr std::size_t max_headline_bytes = 120;
   const bool is_short = !chain.empty() && chain.back().text.size() <= max_headline_bytes;
   summary.headline = is_short ? chain.back().text : "A promise is broken: “" + summary.promise + "”";
+}
+
+void set_harm(Summary& summary, const checkers::Harm& harm, const std::optional<checkers::Harm>& as_found) {
+  summary.harm = harm;
+  summary.harm_as_found = as_found;
+  const checkers::Harm& whole = as_found && as_found->any() ? *as_found : harm;
+  if (!whole.any()) return;
+  if (summary.sentence.empty() && summary.verdict != "valid") summary.sentence = summary.headline;
+  summary.headline = harm_text(whole);
+  summary.headline.front() = static_cast<char>(std::toupper(summary.headline.front()));
+  if (whole != harm) {
+    summary.caveat =
+        fmt::format("That is the run as it was found. This report shows a smaller run of the same failure, in which {}.",
+                    harm.any() ? harm_text(harm) : "no record is gone yet");
+  } else if (summary.verdict == "valid" && harm.acks_all.gone == 0) {
+    summary.caveat = "No promise of the broker is broken: only acks=all promises that a record stays.";
+  }
 }
 
 Facts facts_in(std::string_view text) {
@@ -49,13 +67,13 @@ std::string head_text(const Summary& summary, std::string_view prefix) {
   row("version", summary.build);
   if (summary.seed) row("seed", std::to_string(*summary.seed));
   row("hash", summary.hash);
-  row("verdict", summary.verdict + (summary.anomaly.empty() ? "" : ": " + summary.anomaly));
+  row("verdict", verdict_text(summary.verdict, summary.harm) + (summary.anomaly.empty() ? "" : ": " + summary.anomaly));
   row("repeat", summary.command);
   return text + "\n";
 }
 
 std::string summary_text(const Summary& summary) {
-  std::string text = head_text(summary) + summary.headline + "\n\n";
+  std::string text = head_text(summary) + summary.headline + "\n" + (summary.caveat.empty() ? "\n" : summary.caveat + "\n\n");
   // The chain of a history is its witness, which the details list.
   if (summary.seed) {
     for (const Cause& cause : summary.explanation.chain)

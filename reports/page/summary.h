@@ -32,6 +32,9 @@ struct Summary {
   Explanation explanation{};
   std::string details{};        // all findings in prose
   std::string findings = "[]";  // a JSON array of what reports/finding.h makes
+  checkers::Harm harm{};
+  std::optional<checkers::Harm> harm_as_found{};  // of the run from which this one was shrunk
+  std::string caveat{};                           // what a reader has to know about the figures of the headline
   // What was run.
   std::string build{assets::build};
   std::string scenario{};  // the text of its file; empty: `faultline run` cannot repeat it
@@ -47,6 +50,9 @@ struct Summary {
 
 /// Makes `finding` the subject of the summary. `history`: as of finding_text().
 void set_finding(Summary& summary, const checkers::Finding& finding, const checkers::LogHistory* history);
+
+/// Puts the harm into the headline, if there is any. Call it last: a loss comes before every rule.
+void set_harm(Summary& summary, const checkers::Harm& harm, const std::optional<checkers::Harm>& as_found = {});
 
 /// The rows of a text in which two or more spaces part a name from its value, as in vacuity_text().
 Facts facts_in(std::string_view text);

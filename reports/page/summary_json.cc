@@ -3,6 +3,7 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
+#include "reports/harm_json.h"
 #include "reports/json_text.h"
 #include "reports/page/summary.h"
 
@@ -71,6 +72,7 @@ struct Fields {
   }
   void carry(Summary& it) const {
     (*this)("name", it.name)("verdict", it.verdict)("anomaly", it.anomaly)("headline", it.headline)("sentence", it.sentence);
+    (*this)("harm", it.harm)("harm_as_found", it.harm_as_found)("caveat", it.caveat);
     (*this)("promise", it.promise)("source", it.source)("command", it.command)("build", it.build)("seed", it.seed);
     (*this)("hash", it.hash)("settings", it.settings)("mistakes", it.mistakes)("origin", it.origin)("needs", it.needs);
     (*this)("explanation", it.explanation)("covered", it.covered)("details", it.details)("scenario", it.scenario);

@@ -124,6 +124,12 @@ TEST_CASE("shrink: two runs that differ are a failure like any other") {
   CHECK(shrunk->needs == std::vector<std::string>{"pause of broker-0 at 0 s for 0.001 s"});
 }
 
+TEST_CASE("shrink: a loss is followed before an invariant that broke earlier") {
+  const RunOutcome outcome{.failed = {"watermark-went-back", "lost-write"}};
+  CHECK(signature_of(outcome, {}, "")->rule == "lost-write");
+  CHECK(signature_of(outcome, {.finding = "lost-write", .share = {}, .also = {}}, "")->rule == "watermark-went-back");
+}
+
 TEST_CASE("shrink: what the scenario does not expect is followed first") {
   ShrinkOptions options = two_jobs();
   options.run = [](const Scenario&, std::uint64_t) -> RunOutcome { return {.failed = {"lost-write", "unseen"}, .hash = 0}; };

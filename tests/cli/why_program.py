@@ -83,7 +83,8 @@ def call(status, *arguments):
 
 with tempfile.TemporaryDirectory() as name:
     os.chdir(name)
-    failure = [MUSEUM / "kafka-7866.toml", "--set", "expect={}", "--set", "duration=5s"]
+    # The invariant needs one fault. The loss, which would be followed first, needs two.
+    failure = [MUSEUM / "kafka-7866.toml", "--set", "expect={}", "--set", "duration=5s", "--set", "checks.log=false"]
     assert "Shrunk" not in call(1, "run", *failure, "--no-shrink")
     said = call(1, "run", *failure, "--out", "found")
     assert re.search(r"(?s)Shrunk from seed 1 .*: 1 of \d+ faults.*Why .*had a full disk.*before shrinking", said), said

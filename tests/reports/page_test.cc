@@ -57,6 +57,25 @@ TEST_CASE("capture: a user's decoder cuts a stream into messages, and the run st
   CHECK(world.hash() == unobserved.hash());
 }
 
+TEST_CASE("plots: a write with acks=1 counts as acknowledged, and one with acks=0 as sent") {
+  checkers::HistoryRecorder recorder;
+  const checkers::LogRecord record{recorder.partition(std::string("t-0"))};
+  for (const checkers::Acks acks : {checkers::Acks::leader, checkers::Acks::none}) {
+    const Time at(acks == checkers::Acks::none ? 1s : 0s);
+    const checkers::OperationId id = recorder.invoke_send(1, at, std::span(&record, 1));
+    recorder.set_acks(id, acks);
+    recorder.complete_send(id, at + 1ms, checkers::Outcome::ok, {});
+  }
+  Diagram diagram;
+  set_operations(diagram, operations_of(recorder.history()), {});
+  const std::vector<Plot> plots = client_plots(diagram);
+  const std::vector<Plot::Row>& rates = plots.at(0).rows;
+  CHECK(rates.front().values.at(0) > 0);
+  CHECK(rates.back().values == std::vector<double>{0, 0, rates.front().values.at(0)});
+  CHECK(plots.at(1).rows.front().values.at(0) == 1);
+  CHECK(plots.at(2).rows.back().values.at(0) == 0);
+}
+
 TEST_CASE("page: it gives its summary back, and no text of it becomes markup") {
   const std::string hostile = "</script><img src=x> {{name}} <!-- \xff\x01";
   Summary summary{.name = hostile, .headline = hostile, .scenario = hostile, .seed = UINT64_MAX - 1};

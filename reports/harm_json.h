@@ -1,0 +1,34 @@
+// Harm as JSON and back, for both kinds of nlohmann's objects. Format: docs/REPORTS.md.
+//
+// The library finds these functions in the namespace of the type.
+#pragma once
+
+#include "checkers/harm.h"
+
+namespace faultline::checkers {
+
+template <class Json>
+void to_json(Json& json, const Loss& loss) {
+  json = Json{{"records", loss.records}, {"gone", loss.gone}, {"unknown", loss.unknown}};
+}
+
+template <class Json>
+void from_json(const Json& json, Loss& loss) {
+  json.at("records").get_to(loss.records);
+  json.at("gone").get_to(loss.gone);
+  json.at("unknown").get_to(loss.unknown);
+}
+
+template <class Json>
+void to_json(Json& json, const Harm& harm) {
+  json = Json{{"acks_all", harm.acks_all}, {"acks_1", harm.acks_1}, {"acks_0", harm.acks_0}};
+}
+
+template <class Json>
+void from_json(const Json& json, Harm& harm) {
+  json.at("acks_all").get_to(harm.acks_all);
+  json.at("acks_1").get_to(harm.acks_1);
+  json.at("acks_0").get_to(harm.acks_0);
+}
+
+}  // namespace faultline::checkers
