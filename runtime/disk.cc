@@ -2,6 +2,11 @@
 
 namespace faultline {
 
+Result<> File::allocate(std::uint64_t size, Time deadline) {
+  const std::uint64_t present = TRY(this->size());
+  return present < size ? truncate(size, deadline) : Result<>();
+}
+
 std::string_view parent_path(std::string_view path) {
   const std::size_t slash = path.rfind('/');
   return slash == std::string_view::npos ? std::string_view() : path.substr(0, slash);

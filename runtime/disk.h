@@ -41,8 +41,8 @@ struct DirectoryEntry {
 };
 
 struct DiskSpace {
-  std::uint64_t total_bytes = 0;
-  std::uint64_t free_bytes = 0;  // that this process may use
+  std::uint64_t total_bytes = 0;  // UINT64_MAX: the volume has no limit
+  std::uint64_t free_bytes = 0;   // that this process may use
 };
 
 class File {
@@ -63,6 +63,10 @@ class File {
 
   /// Cuts or extends (with zeros) the file. Errors: as write_at.
   virtual Result<> truncate(std::uint64_t size, Time deadline) = 0;
+
+  /// Extends the file with zeros to `size` bytes, if it is shorter, and takes the space for them from the volume: truncate() may
+  /// leave a hole, which takes none. The default is for disks that know no holes. Errors: as write_at.
+  virtual Result<> allocate(std::uint64_t size, Time deadline);
 
   /// The present size, durable or not. Errors: io_error, cancelled.
   virtual Result<std::uint64_t> size() = 0;

@@ -150,6 +150,16 @@ Result<> RealFile::truncate(std::uint64_t size, Time deadline) {
   });
 }
 
+// Where the file system cannot allocate, the C library writes a byte into each block.
+Result<> RealFile::allocate(std::uint64_t size, Time deadline) {
+  return perform(lanes_.changes, deadline, [change = Descriptor::Change(descriptor_), size]() -> Result<> {
+    int failure = size == 0 ? 0 : EINTR;
+    while (failure == EINTR) failure = posix_fallocate(change.file().number(), 0, static_cast<off_t>(size));
+    if (failure != 0) return file_error(failure, "allocate", change.file().path());
+    return {};
+  });
+}
+
 // Asks for no times: after that, Linux would update them with the next write.
 Result<> RealFile::check_in_place() {
   struct statx found{};

@@ -21,6 +21,7 @@ class RealFile final : public File {
   Result<> write_at(std::uint64_t offset, std::span<const Slice> pieces, Time deadline) override;
   Result<> sync(Time deadline) override;
   Result<> truncate(std::uint64_t size, Time deadline) override;
+  Result<> allocate(std::uint64_t size, Time deadline) override;
   Result<std::uint64_t> size() override;
   Result<> check_in_place() override;
 

@@ -61,6 +61,18 @@ TEST_CASE("file: a gap before a write reads as zeros") {
   });
 }
 
+TEST_CASE("file: allocating extends it with zeros, and never cuts or changes what it holds") {
+  in_every_world([](Nodes& nodes) {
+    const std::unique_ptr<File> file = create(nodes, "f");
+    need(file->allocate(0, no_deadline));
+    need(put(*file, 0, "start"));
+    need(file->allocate(5005, no_deadline));
+    CHECK(need(file->size()) == 5005);
+    need(file->allocate(3, no_deadline));
+    CHECK(get(*file, 0, 6000) == "start" + std::string(5000, '\0'));
+  });
+}
+
 TEST_CASE("file: a read is short only at the end of the file, and empty behind it") {
   in_every_world([](Nodes& nodes) {
     const std::unique_ptr<File> file = create(nodes, "f");
