@@ -1,4 +1,5 @@
 #include "cli/cluster_state.h"
+#include "cli/cluster_files.h"
 #include "reports/json_text.h"
 
 #include <fcntl.h>
@@ -8,7 +9,6 @@
 
 #include <cerrno>
 #include <cstring>
-#include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
 
@@ -82,15 +82,7 @@ Result<> ClusterState::save(const std::string& directory) const {
   ordered_json json{{"version", version},       {"cluster_id", cluster_id}, {"next_id", next_id},
                     {"first_port", first_port}, {"settings", settings},     {"nodes", ordered_json::array()}};
   for (const auto& [id, node] : nodes) json["nodes"].push_back(to_json(node));
-  const std::string path = file_of(directory);
-  std::ofstream file(path + ".new", std::ios::trunc);
-  file << reports::json_text(json, 2) << "\n";
-  file.close();
-  if (!file) return Error(Errc::io_error, "cannot write " + path + ".new");
-  std::error_code error;
-  std::filesystem::rename(path + ".new", path, error);
-  if (error) return Error(Errc::io_error, path + ": " + error.message());
-  return {};
+  return write_small_file(file_of(directory), reports::json_text(json, 2) + "\n");
 }
 
 Result<std::unique_ptr<ClusterLock>> ClusterLock::take(const std::string& directory) {

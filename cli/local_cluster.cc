@@ -12,6 +12,7 @@
 
 #include "base/uuid.h"
 #include "broker/config/broker_config.h"
+#include "cli/cluster_files.h"
 #include "cli/format.h"
 #include "cli/free_port.h"
 #include "cli/key_file.h"
@@ -213,10 +214,8 @@ Result<> LocalCluster::start_one(ClusterNode& node) {
   TRY(give_key_if_new(path + "/data"));
   TRY(format_once(node));
   const std::string properties = TRY(checked_properties_of(node));
-  std::ofstream file(path + "/server.properties", std::ios::trunc);
-  file << properties;
-  file.close();
-  if (!file) return Error(Errc::io_error, "cannot write " + path + "/server.properties");
+  TRY(write_small_file(path + "/server.properties", properties));
+  keep_room_in_log(log_of(node.id));
   std::error_code no_log_yet;
   const std::uintmax_t log_bytes = std::filesystem::file_size(log_of(node.id), no_log_yet);
   log_begins_[node.id] = no_log_yet ? 0 : log_bytes;
