@@ -224,6 +224,10 @@ constexpr std::array broker_keys{
         "A request that takes longer to arrive than this, from its first byte to its last, closes its connection. (Kafka has no "
         "such limit.)",
         1, ms_max},
+    BrokerKey{"disk.reserve.bytes", &BrokerConfig::disk_reserve_bytes,
+              "With less free space than this, Produce is refused. A file holds as much again, 16 MiB at most, for a disk that "
+              "other programs fill. -1: 1% of the disk, from 4 MiB to 1 GiB, and at most a tenth. 0: none. (Kafka keeps none.)",
+              -1, memory_bytes_max},
     BrokerKey{
         "disk.timeout.ms", &BrokerConfig::disk_timeout_ms,
         "A disk operation that takes longer than this counts as failed, and so takes its log offline. (Kafka has no such limit.)",

@@ -59,6 +59,7 @@ struct BrokerConfig {
   std::int64_t log_scrub_interval_ms = 604'800'000;
   std::int64_t request_receive_timeout_ms = 30'000;
   std::int64_t disk_timeout_ms = 30'000;
+  std::int64_t disk_reserve_bytes = -1;  // -1: by the size of the disk
   std::int64_t producer_id_expiration_ms = 86'400'000;
   std::int64_t controller_quorum_fetch_timeout_ms = 700;
   std::int64_t controller_quorum_fetch_max_bytes = 512 * 1024;

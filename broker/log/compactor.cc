@@ -110,7 +110,8 @@ class Compactor::Pass {
     const LogConfig& config = log_.config();
     const bool expires = config.deletes && config.retention_ms >= 0;
     const std::int64_t period_ms = expires ? std::clamp<std::int64_t>(config.retention_ms, 1, config.segment_ms) : INT64_MAX;
-    return may_join(compactor_.facts_of(*rewrite_.draft()), segment, config.segment_bytes, period_ms);
+    const std::int64_t bytes_max = std::min(config.segment_bytes, log_.context().disk_room().segment_bytes_max);
+    return may_join(compactor_.facts_of(*rewrite_.draft()), segment, bytes_max, period_ms);
   }
 
   Result<bool> sift(const protocol::BatchView& batch) {
@@ -173,7 +174,12 @@ compaction::Plan Compactor::plan() const {
 
 void Compactor::close_overdue_segment() {
   const std::optional<compaction::Policy>& policy = log_.config().compaction;
-  if (policy && is_overdue(facts_of(*log_.segments().active()), *policy, log_.wall_ms())) log_.close_active_segment();
+  if (!policy) return;
+  const compaction::SegmentFacts active = facts_of(*log_.segments().active());
+  // On a full disk no batch comes that would close the segment, and only closed ones are compacted.
+  const DiskRoom room = log_.context().disk_room();
+  const bool takes_room = room.full && active.bytes >= room.segment_bytes_max / 16;
+  if (takes_room || is_overdue(active, *policy, log_.wall_ms())) log_.close_active_segment();
 }
 
 Result<> Compactor::run(const CompactorBudget& budget, CompactionProgress& progress) {

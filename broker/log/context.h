@@ -14,6 +14,11 @@ struct LogContext {
   Buggify& buggify;
   LogCommons* commons = nullptr;  // outlives the log; none for a log that is on its own
 
+  DiskRoom disk_room() const { return commons == nullptr ? DiskRoom() : commons->disk; }
+  bool has_room_for(DiskUse use) const {
+    return commons == nullptr || commons->disk.suffices_for(use, commons->unwritten_bytes.count);
+  }
+
   /// The part of a node's world that its logs may use.
   static LogContext of(const Env& env, LogCommons* commons = nullptr) {
     return {env.disk, env.clock, env.tasks, env.trace, env.buggify, commons};

@@ -1,4 +1,5 @@
-// DeletedFiles: removes the files of segments that the log has given up, file.delete.delay.ms after they were renamed.
+// DeletedFiles: removes the files of segments that the log has given up, file.delete.delay.ms after they were renamed, or
+// at once if the disk is full.
 //
 // To remove a large file can block for long, so a fiber of its own does it and nothing waits for it. When the log closes, the
 // files that are left stay, and the next opening removes them.

@@ -68,7 +68,8 @@ bool LogSegments::must_roll(const BatchHeader& header) const {
   const LogCommons* commons = context_.commons;
   const bool too_many = commons != nullptr && (commons->segments.full() || commons->closing_segments.full());
   if (too_many && active.assigned_bytes < small_segment_bytes) return false;
-  if (active.assigned_bytes + header.bytes > static_cast<std::uint64_t>(config_.segment_bytes)) return true;
+  const std::int64_t bytes_max = std::min(config_.segment_bytes, context_.disk_room().segment_bytes_max);
+  if (active.assigned_bytes + header.bytes > static_cast<std::uint64_t>(bytes_max)) return true;
   if (context_.clock.now() - active.first_append >= std::chrono::milliseconds(config_.segment_ms)) return true;
   return context_.buggify.fires("log.tiny_segment");
 }

@@ -33,6 +33,9 @@ constexpr int heartbeats_per_timeout = 4;
 constexpr Duration patience_with_leavers = 1s;
 constexpr Duration last_words = 100ms;
 
+// While the disk is full, writes wait for retention.
+constexpr Duration full_disk_retention_pause = 1s;
+
 Duration milliseconds(std::int64_t count) { return std::chrono::milliseconds(count); }
 
 HeartbeatTimes heartbeat_times(const BrokerConfig& config) {
@@ -102,19 +105,27 @@ Outcome<> check_config(const BrokerConfig& own, metadata::ConfigScope scope, con
 }  // namespace
 
 Broker::Broker(Env& env, const BrokerConfig& config)
-    : env_(env), config_(config), in_force_(config), loggers_(env.trace), tasks_(env.tasks) {}
+    : reserve_(env, config.disk_reserve_bytes, milliseconds(config.disk_timeout_ms)),
+      disk_(env.disk, reserve_),
+      env_{env.clock, env.network, disk_, env.random, env.tasks, env.trace, env.buggify},
+      config_(config),
+      in_force_(config),
+      loggers_(env.trace),
+      tasks_(env.tasks) {}
 
 Broker::~Broker() noexcept(false) = default;
 
 Time Broker::disk_deadline() const { return after(env_.clock.now(), milliseconds(config_.disk_timeout_ms)); }
 
-Result<std::unique_ptr<Broker>> Broker::open(Env& env, const BrokerConfig& config) {
+Result<std::unique_ptr<Broker>> Broker::open(Env& env, const BrokerConfig& config, const Event& stop) {
   TRY(config.validate());
   std::unique_ptr<Broker> broker(new Broker(env, config));
   if (config.has_broker_role()) broker->listeners_ = TRY(client_listeners(config));
   TRY(broker->open_directory());
+  TRY(broker->reserve_.open(broker->directory_->partitions().commons().disk, stop));
   TRY(broker->join_quorum());
   if (config.has_broker_role()) TRY(broker->open_replicas());
+  broker->reserve_.node_started();
   return broker;
 }
 
@@ -325,6 +336,7 @@ void Broker::follow_metadata() {
 Result<> Broker::run() {
   Companions parts(env_.tasks);
   parts.start("quorum", [this] { return quorum_->run(); });
+  if (reserve_.is_kept()) parts.start("disk reserve", [this] { return reserve_.run(); });
   if (service_ != nullptr) parts.start("controller", [this] { return service_->run(); });
   if (replicas_ != nullptr) {
     metadata_.on_change([this] { follow_metadata(); });
@@ -393,7 +405,9 @@ void Broker::hand_over_quorum() {
 
 Result<> Broker::maintain() {
   for (;;) {
-    TRY(sleep_until(after(env_.clock.now(), milliseconds(config_.log_retention_check_interval_ms))));
+    const Time due = after(env_.clock.now(), milliseconds(config_.log_retention_check_interval_ms));
+    TRY(sleep_until(std::min(due, after(env_.clock.now(), full_disk_retention_pause))));
+    if (env_.clock.now() < due) TRY(reserve_.wait_until_full(due));
     for (const std::shared_ptr<Partition>& partition : replicas_->partitions()) {
       give_way();
       const Result<> tidied = partition->tidy(milliseconds(in_force_.producer_id_expiration_ms));

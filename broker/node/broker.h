@@ -6,6 +6,7 @@
 //   ControllerService  decides, while this node leads the quorum (role controller)
 //   Replicas           the partitions that the metadata give to this broker (role broker)
 //   Lifecycle          registration, heartbeats, leaving in good order (role broker)
+//   DiskReserve        room for all of them on a full disk
 #pragma once
 
 #include <cstdint>
@@ -22,10 +23,12 @@
 #include "broker/controller_service/controller_service.h"
 #include "broker/controller_service/metadata_log.h"
 #include "broker/node/data_directory.h"
+#include "broker/node/disk_reserve.h"
 #include "broker/node/lifecycle.h"
 #include "broker/node/loggers.h"
 #include "broker/node/peer_connections.h"
 #include "broker/node/producer_ids.h"
+#include "broker/node/reserving_disk.h"
 #include "broker/replica/replicas.h"
 #include "quorum/node/node.h"
 #include "runtime/env.h"
@@ -44,8 +47,9 @@ class Broker {
 
   /// Takes the data directory, recovers its logs and joins the quorum. A directory that was never formatted is formatted: as the
   /// only voter of a cluster of its own, or as a newcomer to the cluster that the configuration names.
+  /// On a full disk of whose reserve nothing is left, it waits for room until `stop` is set.
   /// Errors: locked (another broker runs on it), corrupt, io_error, no_space, invalid_argument (the configuration), cancelled.
-  static Result<std::unique_ptr<Broker>> open(Env& env, const BrokerConfig& config);
+  static Result<std::unique_ptr<Broker>> open(Env& env, const BrokerConfig& config, const Event& stop);
 
   /// Works until it is cancelled or fails: registers, sends heartbeats, follows the metadata, ticks the controller.
   /// Errors: of the quorum's disk or protocol; cancelled.
@@ -119,7 +123,9 @@ class Broker {
   Time disk_deadline() const;
 
   // Constant after construction.
-  Env& env_;
+  DiskReserve reserve_;
+  ReservingDisk disk_;
+  Env env_;  // with that disk
   const BrokerConfig config_;
   // Constant after open().
   std::unique_ptr<DataDirectory> directory_;

@@ -37,6 +37,7 @@ class FollowerRole {
 
   /// The next fetch waits a little. Every failure in a row doubles the pause, up to `longest`.
   void pause(Time now, Duration longest);
+  void pause_until(Time time) { not_before_ = time; }
 
   /// The leader's answer, which gave these bounds, is about to be stored.
   void answered(std::int64_t leader_watermark, std::int64_t leader_start);

@@ -175,6 +175,10 @@ Result<std::unique_ptr<PartitionLog>> PartitionDirectories::create_log(const Top
                                                                        const LogConfig& config) {
   TRY(extents_.withdraw({topic_id, name.partition}));  // of an earlier log of the same partition
   const std::string directory = to_string(name);
+  // Thousands of new logs would use up the reserve.
+  if (!metadata::is_internal_topic(name.topic) && !LogContext::of(env_, &commons_).has_room_for(DiskUse::urgent)) {
+    return Error(Errc::no_space, "the disk is too full for a new log");
+  }
   Result<> made = env_.disk.create_directory(directory, deadline());
   if (!made && made.error() == Errc::already_exists) {
     TRY(put_away(directory));

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/endian.h"
+#include "broker/metadata/topic_name.h"
 #include "broker/replica/durable_extents.h"
 #include "broker/replica/partition.h"
 
@@ -12,6 +13,9 @@ namespace {
 constexpr TracePoint not_stored{"partition.not_stored", TraceLevel::warning};
 constexpr TracePoint cut_failed{"partition.cut_failed", TraceLevel::warning};
 
+// Between fetches while the disk is full. They go on, because the answers say what the leader has deleted.
+constexpr Duration full_follower_pause = 500ms;
+
 using PartitionAnswer = protocol::FetchResponse::Topic::Partition;
 
 // A batch begins with its base offset.
@@ -19,6 +23,22 @@ std::optional<std::int64_t> first_offset(const protocol::Records& records) {
   const Slice& first = records.parts().front();
   if (first.size() < sizeof(std::int64_t)) return std::nullopt;
   return load_be<std::int64_t>(first.data());
+}
+
+bool holds_marker(const Slice& batches) {
+  for (std::size_t at = 0; at < batches.size();) {
+    const Result<BatchHeader> header = read_batch_header(batches.bytes().subspan(at));
+    if (!header) return false;
+    if (header->is_marker()) return true;
+    at += header->bytes;
+  }
+  return false;
+}
+
+// Groups and transactions go on when the disk is full.
+bool has_room_to_store(const LogContext& logs, std::string_view topic, const protocol::Records& records) {
+  if (logs.has_room_for(DiskUse::fetched) || metadata::is_internal_topic(topic)) return true;
+  return logs.has_room_for(DiskUse::urgent) && holds_marker(records.joined());
 }
 
 replication::FetchAnswer as_rules_see_it(const PartitionAnswer& answer) {
@@ -88,7 +108,9 @@ void Partition::fetched(const replication::FetchPosition& asked, const Partition
 void Partition::store(FollowerRole& role, const PartitionAnswer& answer) {
   role.answered(answer.high_watermark, answer.log_start_offset);
   std::int64_t end = log_->log_end();
-  if (!answer.records.empty()) {
+  if (!answer.records.empty() && !has_room_to_store(log_->context(), topic_partition_.topic, answer.records)) {
+    role.pause_until(after(host_.env.clock.now(), full_follower_pause));
+  } else if (!answer.records.empty()) {
     const Result<AppendInfo> appended = log_->append_as_follower(answer.records.joined());
     if (!appended) {
       const std::string why = to_string(appended.error());

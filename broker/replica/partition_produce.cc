@@ -25,6 +25,12 @@ Refusal producer_refusal(const replication::ProducerBatch& batch, replication::P
                  who + ": sequence " + std::to_string(batch.first_sequence) + " does not follow the last one");
 }
 
+// Clients try again after this code, so that their writes resume when there is room.
+Refusal disk_is_full(BrokerId broker) {
+  return Refusal(ErrorCode::kafka_storage_error,
+                 "the disk of broker " + std::to_string(broker) + " is full: no space for records");
+}
+
 }  // namespace
 
 Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::int16_t acks, protocol::Version produce_version,
@@ -48,6 +54,7 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
   }
 
   TRY(check_new_batch(config_, *checked));
+  if (!log_->context().has_room_for(DiskUse::produced)) return disk_is_full(host_.self);
   if (batch.is_transactional()) TRY(admit_to_transaction(batch, produce_version, guard));
   TRY(admit_in_order(batch));
   AppendedBatch appended;
@@ -59,6 +66,7 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
     batch.set_timestamps(protocol::TimestampType::create_time, checked->max_timestamp);
   }
   const Result<AppendInfo> info = log_->append(batch, rules->leader_epoch());
+  if (!info && info.error() == Errc::no_space) return disk_is_full(host_.self);
   if (!info)
     return Refusal(info.error() == Errc::too_large ? ErrorCode::message_too_large : ErrorCode::kafka_storage_error,
                    info.error().detail);

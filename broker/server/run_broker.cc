@@ -48,7 +48,7 @@ Result<> serve(Env& env, Broker& broker, Event& stop, const BrokerWatch& watch) 
 }  // namespace
 
 Result<> run_broker(Env& env, const BrokerConfig& config, Event& stop, const BrokerWatch& watch) {
-  const std::unique_ptr<Broker> broker = TRY(Broker::open(env, config));
+  const std::unique_ptr<Broker> broker = TRY(Broker::open(env, config, stop));
   struct Farewell {
     const BrokerWatch& watch;
     ~Farewell() {

@@ -244,7 +244,7 @@ TEST_CASE("failure: a full disk refuses records, and takes them again when there
   }
 }
 
-TEST_CASE("failure: a disk too full for the metadata's log ends the process, which goes on when there is room") {
+TEST_CASE("failure: without a reserve, a change of the metadata waits on a full disk, and is made when there is room") {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     CAPTURE(seed);
     sim::Options options;
@@ -259,18 +259,18 @@ TEST_CASE("failure: a disk too full for the metadata's log ends the process, whi
       auto& wanted = request.topics.emplace_back();
       wanted.name = "u";
       wanted.num_partitions = wanted.replication_factor = 1;
-      const auto answer = client.try_call(request, 7);
-      if (answer) REQUIRE(answer->topics.at(0).error_code != ErrorCode::none);
+      request.timeout_ms = 1000;
+      REQUIRE(client.call(request, 7).topics.at(0).error_code != ErrorCode::none);
     });
-    broker.run_until([&] { return broker.has_ended(); }, 120s);
-    REQUIRE(broker.ended().error() == Errc::no_space);
+    broker.world.run_for(60s);
+    REQUIRE_FALSE(broker.has_ended());
     broker.world.disk(broker.broker).capacity_bytes = 0;
-    broker.start();
+    broker.world.run_for(5s);
+    if (seed % 2 == 0) broker.crash_and_restart();
     broker.as_client([&](Env& env) {
       RawClient client(env);
       REQUIRE(values_of(client.call(fetch_request("t", 0, 0), fetch_by_name)) == std::vector<std::string>{"x"});
-      const ErrorCode code = create_topic(client, "u");
-      REQUIRE((code == ErrorCode::none || code == ErrorCode::topic_already_exists));
+      REQUIRE(create_topic(client, "u") == ErrorCode::topic_already_exists);
       REQUIRE(produce(client, "u", 0, batch_of({"x"})).error_code == ErrorCode::none);
     });
   }

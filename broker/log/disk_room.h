@@ -1,0 +1,38 @@
+// DiskRoom: how much room the disk under a broker's logs has, and which writes it is still enough for. The node's DiskReserve
+// (broker/node/disk_reserve.h) keeps the numbers up to date, so that a write only compares them. Without one all fits.
+//
+//   spare bytes    reserve + headroom      below it, clients' records are refused: the disk counts as full
+//                  reserve + headroom / 2  below it, followers store no more of them
+//                  reserve / 2             below it, clients' topics get no new logs, and their followers no markers
+//
+// Followers stop later than leaders, so that on disks of the same size they can store what the leaders have accepted.
+#pragma once
+
+#include <cstdint>
+
+namespace faultline {
+
+enum class DiskUse : std::uint8_t {
+  produced,  // records of a client
+  fetched,   // the same on a follower
+  urgent,    // a new log, or fetched records that end a transaction
+};
+
+struct DiskRoom {
+  std::int64_t spare_bytes = INT64_MAX;        // free on the volume, or held by the reserve's file
+  std::int64_t reserve_bytes = 0;              // that the reserve's file is to hold
+  std::int64_t headroom_bytes = 0;             // that are to stay free beside it
+  std::int64_t segment_bytes_max = INT64_MAX;  // only whole segments give room back, so a small disk needs small ones
+  bool full = false;                           // ends only well above the level at which it began
+
+  std::int64_t full_below() const { return reserve_bytes + headroom_bytes; }
+
+  /// `unwritten_bytes` were accepted before, and are not on the disk yet.
+  bool suffices_for(DiskUse use, std::int64_t unwritten_bytes) const {
+    const std::int64_t left = spare_bytes - unwritten_bytes;
+    if (use == DiskUse::produced) return !full && left >= full_below();
+    return left >= (use == DiskUse::fetched ? reserve_bytes + headroom_bytes / 2 : reserve_bytes / 2);
+  }
+};
+
+}  // namespace faultline

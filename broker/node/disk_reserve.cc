@@ -1,0 +1,223 @@
+#include "broker/node/disk_reserve.h"
+
+#include <string_view>
+#include <utility>
+
+namespace faultline {
+namespace {
+
+constexpr TracePoint disk_exhausted{"disk.exhausted", TraceLevel::error};
+constexpr TracePoint disk_wait_over{"disk.wait_over", TraceLevel::warning};
+
+constexpr std::string_view reserve_file = "reserve";
+
+constexpr Duration measure_pause = 1s;
+constexpr Duration full_disk_pause = 100ms;
+// The operation for which room was released must get it before the reserve takes it back.
+constexpr Duration refill_delay = 1s;
+
+// A write needs whole blocks, and the file system needs some for itself.
+constexpr std::int64_t few_blocks_bytes = 16 << 10;
+
+/// Sums of a few such numbers do not overflow.
+std::int64_t countable(std::uint64_t bytes) { return static_cast<std::int64_t>(std::min(bytes, std::uint64_t{1} << 60)); }
+
+/// For steps whose failure only leaves the reserve smaller until the next measurement.
+Result<> unless_cancelled(const Result<>& done) { return !done && done.error() == Errc::cancelled ? done : Result<>(); }
+
+}  // namespace
+
+DiskRoom plan_disk_room(std::uint64_t total_bytes, std::int64_t setting) {
+  constexpr std::int64_t headroom_min = 4 << 20;  // enough to create both internal topics
+  constexpr std::int64_t headroom_max = 1 << 30;  // enough to compact a segment of the default size
+  constexpr std::int64_t reserve_max = 16 << 20;
+  const std::int64_t total = countable(total_bytes);
+  const std::int64_t headroom =
+      setting >= 0 ? setting : std::min(total / 10, std::clamp(total / 100, headroom_min, headroom_max));
+  return {.spare_bytes = 0,
+          .reserve_bytes = std::min(headroom, reserve_max),
+          .headroom_bytes = headroom,
+          .segment_bytes_max = std::max(headroom, total / 100) / 2};
+}
+
+Result<> DiskReserve::open(DiskRoom& room, const Event& stop) {
+  room_ = &room;
+  stop_ = &stop;
+  const Result<DiskSpace> space = env_.disk.space(deadline());
+  if (!space) return unless_cancelled(space.error());
+  // Some file systems report a size of 0, since they do not know one.
+  if (space->total_bytes == 0 || space->total_bytes == UINT64_MAX) return {};
+  if (setting_ == 0) {
+    const Result<> removed = env_.disk.remove(reserve_file, deadline());
+    return unless_cancelled(removed ? env_.disk.sync_dir("", deadline()) : removed);
+  }
+  kept_ = true;
+  room = plan_disk_room(space->total_bytes, setting_);
+  base_bytes_ = room.reserve_bytes;
+  if (Result<std::unique_ptr<File>> file = env_.disk.open(reserve_file, OpenMode::write, deadline())) {
+    file_ = std::move(*file);
+    if (const Result<std::uint64_t> size = file_->size()) held_bytes_ = countable(*size);
+    // In a copy of a data directory the file may be a hole.
+    TRY(unless_cancelled(file_->allocate(static_cast<std::uint64_t>(held_bytes_), deadline())));
+  }
+  set_free(countable(space->free_bytes));
+  return measure();
+}
+
+Result<> DiskReserve::run() {
+  for (;;) {
+    TRY(unless_cancelled(measure_now_.wait(after(env_.clock.now(), room_->full ? full_disk_pause : measure_pause))));
+    measure_now_.reset();
+    TRY(measure());
+  }
+}
+
+Result<> DiskReserve::wait_until_full(Time deadline) { return unless_cancelled(full_.wait(deadline)); }
+
+// --- measuring ---
+
+void DiskReserve::set_free(std::int64_t bytes) {
+  free_bytes_ = std::max<std::int64_t>(bytes, 0);
+  room_->spare_bytes = free_bytes_ + held_bytes_;
+}
+
+void DiskReserve::note_written(std::uint64_t bytes) {
+  if (!kept_) return;
+  set_free(free_bytes_ - countable(bytes));
+  measure_after_bytes_ -= countable(bytes);
+  if (measure_after_bytes_ < 0) measure_now_.set();
+}
+
+void DiskReserve::note_no_space() {
+  if (!kept_) return;
+  set_free(0);
+  measure_now_.set();
+}
+
+void DiskReserve::note_quorum_file(std::uint64_t bytes) {
+  if (!kept_) return;
+  // In steps, because each growth of the file takes a sync. A quarter of the reserve is kept for small files in any case.
+  const std::int64_t step = std::max<std::int64_t>(base_bytes_ / 8, 1);
+  room_->reserve_bytes = std::max(room_->reserve_bytes, base_bytes_ + countable(bytes) / step * step);
+}
+
+Result<> DiskReserve::measure() {
+  const Result<DiskSpace> space = env_.disk.space(deadline());
+  if (!space) return unless_cancelled(space.error());
+  set_free(countable(space->free_bytes));
+  // Until the node has started, the part for the quorum's files is not known.
+  const bool too_large = stop_ == nullptr && held_bytes_ > room_->reserve_bytes;
+  TRY(unless_cancelled(too_large ? drop_surplus() : refill()));
+  // The node's own log may lie on this disk, and is about to get the line that says why.
+  if (!room_->full && free_bytes_ == 0) {
+    Need line{.claim = DiskClaim::notes, .bytes = 0, .releases_before = releases_};
+    TRY(release(line));
+  }
+  judge();
+  // Other nodes may write to the same volume. Eight of them together stay within what is left.
+  measure_after_bytes_ = std::max((room_->spare_bytes - room_->full_below()) / 8, room_->headroom_bytes / 16);
+  return {};
+}
+
+void DiskReserve::judge() {
+  const std::int64_t resumes_at = room_->full_below() + room_->headroom_bytes / 4;
+  const bool full = room_->spare_bytes < (room_->full ? resumes_at : room_->full_below());
+  if (std::exchange(room_->full, full) == full) return;
+  if (!full) {
+    full_.reset();
+    env_.trace.emit(trace_disk_has_room, {{"free_bytes", free_bytes_}, {"effect", "Produce is accepted again"}});
+    return;
+  }
+  full_.set();
+  env_.trace.emit(trace_disk_full,
+                  {{"free_bytes", free_bytes_},
+                   {"missing_bytes", resumes_at - room_->spare_bytes},
+                   {"effect", "Produce is refused, because the space that is left is kept by disk.reserve.bytes"},
+                   {"remedy", "delete topics, records or other files; writes resume by themselves"}});
+}
+
+// --- the file ---
+
+// It leaves some room free: that may be what another node on this volume has just released for itself.
+Result<> DiskReserve::refill() {
+  const std::int64_t more = std::min(room_->reserve_bytes - held_bytes_, free_bytes_ - base_bytes_ / 8);
+  if (more <= 0 || env_.clock.now() < refill_from_) return {};
+  Result<> extended = extend(more);
+  // A quota, or a lack of inodes, does not show in the measurement.
+  if (!extended && extended.error() == Errc::no_space) set_free(0);
+  TRY(extended);
+  TRY(file_->sync(deadline()));
+  return env_.disk.sync_dir("", deadline());
+}
+
+Result<> DiskReserve::extend(std::int64_t bytes) {
+  const Mutex::Guard guard = TRY(resizing_.lock());
+  if (file_ == nullptr) file_ = TRY(env_.disk.open(reserve_file, OpenMode::create, deadline()));
+  Result<> allocated = file_->allocate(static_cast<std::uint64_t>(held_bytes_ + bytes), deadline());
+  if (!allocated) {
+    // A part may have been allocated, and with it the last free block.
+    TRY(file_->truncate(static_cast<std::uint64_t>(held_bytes_), deadline()));
+    return allocated;
+  }
+  held_bytes_ += bytes;
+  set_free(free_bytes_ - bytes);
+  return {};
+}
+
+// The setting was lowered, or the quorum's files have become smaller.
+Result<> DiskReserve::drop_surplus() {
+  const Mutex::Guard guard = TRY(resizing_.lock());
+  return shorten(std::max<std::int64_t>(held_bytes_ - room_->reserve_bytes, 0));
+}
+
+// Requires: resizing_ is held.
+Result<> DiskReserve::shorten(std::int64_t bytes) {
+  TRY(file_->truncate(static_cast<std::uint64_t>(held_bytes_ - bytes), deadline()));
+  held_bytes_ -= bytes;
+  set_free(free_bytes_ + bytes);
+  return {};
+}
+
+/// Returns: whether another attempt may succeed.
+Result<bool> DiskReserve::release(Need& need) {
+  const Mutex::Guard guard = TRY(resizing_.lock());
+  if (releases_ != need.releases_before) return true;
+  std::int64_t available = held_bytes_;
+  if (need.claim == DiskClaim::records) {
+    // Markers, commits of groups and the writes of compaction are small. A log takes a large batch back instead.
+    available -= room_->reserve_bytes - base_bytes_ + base_bytes_ / 4;
+    if (need.bytes > std::min(available, std::max(base_bytes_ / 32, few_blocks_bytes))) return false;
+  }
+  if (available <= 0) return false;
+  // Little at first, since the program that has filled the disk may take what is left over.
+  need.extra_bytes = std::min(std::max(2 * need.extra_bytes, std::min(few_blocks_bytes, base_bytes_ / 16 + 1)), available);
+  if (const Result<> cut = shorten(std::min(need.bytes + need.extra_bytes, available)); !cut) {
+    TRY(unless_cancelled(cut));
+    return false;
+  }
+  ++releases_;
+  refill_from_ = after(env_.clock.now(), refill_delay);
+  return true;
+}
+
+// --- operations that find no space ---
+
+/// Returns: whether to try again.
+Result<bool> DiskReserve::make_room(Need& need) {
+  if (room_ == nullptr) return false;
+  note_no_space();
+  if (TRY(release(need))) return true;
+  const bool waits = stop_ == nullptr ? need.claim == DiskClaim::quorum : !stop_->is_set();
+  if (!waits) return false;
+  if (!std::exchange(need.has_waited, true)) {
+    env_.trace.emit(disk_exhausted, {{"effect", "the disk is full and no reserve is left: the node waits for space"},
+                                     {"remedy", "remove other files from the disk, or make it larger"}});
+  }
+  TRY(sleep_until(after(env_.clock.now(), full_disk_pause)));
+  deadline_after_wait_ = deadline();
+  return true;
+}
+
+void DiskReserve::note_wait_over() { env_.trace.emit(disk_wait_over); }
+
+}  // namespace faultline

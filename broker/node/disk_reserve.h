@@ -1,0 +1,112 @@
+// DiskReserve: keeps room on a node's disk for what has to go on when the disk is full (docs/decisions/0024-full-disks.md).
+//
+// It does so in two ways. It measures the volume, and tells the logs when to refuse clients' records (broker/log/disk_room.h):
+// that leaves headroom on a disk that records fill. And it holds a file, which it shortens when an operation finds no space:
+// that leaves room on a disk that another program fills. The file grows again when there is room.
+//
+// The volume is measured once a second, and sooner when a part of what was left has been written. A write only subtracts.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <memory>
+
+#include "broker/log/disk_room.h"
+#include "runtime/env.h"
+#include "runtime/sync.h"
+
+namespace faultline {
+
+// Both are warnings, so that a log which shows the beginning also shows the end.
+inline constexpr TracePoint trace_disk_full{"disk.full", TraceLevel::warning};
+inline constexpr TracePoint trace_disk_has_room{"disk.has_room", TraceLevel::warning};
+
+/// What an operation writes, which decides how much of the reserve it may take.
+enum class DiskClaim : std::uint8_t {
+  records,  // small writes only, and not the last quarter
+  notes,    // checkpoints and names, without which no record can be deleted: all of it
+  quorum,   // all of it, and then the operation waits for room
+};
+
+/// The numbers for a volume of that size, of which nothing is known to be free. `setting` is disk.reserve.bytes.
+DiskRoom plan_disk_room(std::uint64_t total_bytes, std::int64_t setting);
+
+class DiskReserve {
+ public:
+  /// Does nothing before open().
+  DiskReserve(Env& env, std::int64_t setting, Duration disk_timeout) : env_(env), setting_(setting), timeout_(disk_timeout) {}
+
+  /// Takes the reserve's file, and fills it if there is room. From now on `room` is kept up to date. Until node_started() every
+  /// operation waits for room, unless `stop` is set. Suspends. Requires: the data directory is locked. Errors: cancelled.
+  Result<> open(DiskRoom& room, const Event& stop);
+  void node_started() { stop_ = nullptr; }
+  /// Whether there is a reserve: not if it is set to 0, nor on a volume without a limit.
+  bool is_kept() const { return kept_; }
+  /// Measures the volume and refills the file, until it is cancelled. Requires: is_kept().
+  Result<> run();
+  /// Suspends until the disk is full, or until `deadline`. Errors: cancelled.
+  Result<> wait_until_full(Time deadline);
+
+  /// Calls `attempt(deadline)`, which needs about `bytes`, again for as long as it fails with no_space and room can be made.
+  template <class Attempt>
+  auto with_room(DiskClaim claim, std::uint64_t bytes, Time deadline, const Attempt& attempt) -> decltype(attempt(deadline)) {
+    for (Need need{claim, static_cast<std::int64_t>(bytes)};;) {
+      need.releases_before = releases_;
+      auto done = attempt(std::max(deadline, deadline_after_wait_));
+      if (done && need.has_waited) note_wait_over();
+      if (done || done.error() != Errc::no_space) return done;
+      if (!TRY(make_room(need))) return done;
+    }
+  }
+
+  /// So many bytes were written.
+  void note_written(std::uint64_t bytes);
+  /// An operation has found no space.
+  void note_no_space();
+  /// A file of the quorum has this size. The reserve grows by it, because a start writes those files anew.
+  void note_quorum_file(std::uint64_t bytes);
+
+ private:
+  struct Need {
+    DiskClaim claim;
+    std::int64_t bytes;
+    std::int64_t extra_bytes = 0;  // that were released on top of them the last time
+    std::uint64_t releases_before = 0;
+    bool has_waited = false;
+  };
+
+  Time deadline() const { return after(env_.clock.now(), timeout_); }
+  void set_free(std::int64_t bytes);
+  Result<> measure();
+  void judge();
+  Result<> refill();
+  Result<> extend(std::int64_t bytes);
+  Result<> drop_surplus();
+  Result<> shorten(std::int64_t bytes);
+  Result<bool> make_room(Need& need);
+  Result<bool> release(Need& need);
+  void note_wait_over();
+
+  // Constant after construction.
+  Env& env_;
+  const std::int64_t setting_;
+  const Duration timeout_;
+  // Constant after open().
+  DiskRoom* room_ = nullptr;
+  bool kept_ = false;
+  std::int64_t base_bytes_ = 0;  // the reserve without the part for the quorum's files
+  // Volatile.
+  const Event* stop_ = nullptr;  // while the node starts
+  std::unique_ptr<File> file_;   // none if there was no room to create it
+  std::int64_t held_bytes_ = 0;
+  std::int64_t free_bytes_ = 0;
+  std::int64_t measure_after_bytes_ = 0;
+  std::uint64_t releases_ = 0;
+  Time refill_from_{};
+  Time deadline_after_wait_{};  // several operations share a deadline, which a wait for room must not use up
+  Mutex resizing_;
+  Event measure_now_;
+  Event full_;
+};
+
+}  // namespace faultline

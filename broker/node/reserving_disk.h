@@ -1,0 +1,40 @@
+// ReservingDisk: the disk as all parts of a node see it. An operation that finds no space gets some from the node's DiskReserve
+// and is tried again, so that the quorum's store and the logs need not know of the reserve. The path says what an operation
+// claims: a file of the quorum, a segment, or anything else.
+//
+// Some file systems report a full disk only at the sync, and may have dropped the data by then (the fsync trap). So a file that
+// is no segment keeps what was written since its last sync, and writes that again before the next attempt.
+#pragma once
+
+#include <memory>
+#include <string_view>
+#include <vector>
+
+#include "broker/node/disk_reserve.h"
+#include "runtime/disk.h"
+
+namespace faultline {
+
+class ReservingDisk final : public Disk {
+ public:
+  /// Both outlive this, and all files that it opens.
+  ReservingDisk(Disk& disk, DiskReserve& reserve) : disk_(disk), reserve_(reserve) {}
+
+  Result<std::unique_ptr<File>> open(std::string_view path, OpenMode mode, Time deadline) override;
+  Result<> rename(std::string_view from, std::string_view to, Time deadline) override;
+  Result<> remove(std::string_view path, Time deadline) override;
+  Result<> create_directory(std::string_view path, Time deadline) override;
+  Result<> remove_directory(std::string_view path, Time deadline) override;
+  Result<> sync_dir(std::string_view path, Time deadline) override;
+  Result<std::vector<DirectoryEntry>> list(std::string_view path, Time deadline) override { return disk_.list(path, deadline); }
+  Result<DiskSpace> space(Time deadline) override { return disk_.space(deadline); }
+  Result<std::unique_ptr<DirectoryLock>> lock() override { return disk_.lock(); }
+
+ private:
+  Result<> change_name(Result<> (Disk::*change)(std::string_view, Time), std::string_view path, Time deadline);
+
+  Disk& disk_;
+  DiskReserve& reserve_;
+};
+
+}  // namespace faultline
