@@ -50,6 +50,8 @@ class Plan {
     }
     // A clock that a fault has set back by days stays there, and its broker would refuse every record until the end.
     config.topic_defaults.message_timestamp_after_max_ms = INT64_MAX;
+    // A disk without a limit has one while `disk_full` lasts, and a node that starts meanwhile would size its reserve by that.
+    if (scenario_.disk.capacity_bytes == 0) config.disk_reserve_bytes = 0;
     fit_coordinators(config);
     if (is_cluster(scenario_)) {
       for (const auto& [key, value] : quick) TRY(set_broker_config(config, key, value));

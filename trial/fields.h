@@ -221,6 +221,7 @@ void describe(V& v, std::type_identity<Checks>) {
   v("min_started_over", &Checks::min_started_over);
   v("min_recreated", &Checks::min_recreated);
   v("min_compactions", &Checks::min_compactions);
+  v("min_disks_freed", &Checks::min_disks_freed);
   v("min_assignments", &Checks::min_assignments);
   v("min_commits", &Checks::min_commits);
   v("min_transactions", &Checks::min_transactions);

@@ -161,6 +161,7 @@ void judge(RunResult& result, TrialState& state, const Evidence& evidence) {
   require_often(evidence.retention.deletions(), scenario.checks.min_deletions, "retention has deleted");
   require_often(evidence.retention.started_over(), scenario.checks.min_started_over, "followers have started over");
   require_often(evidence.retention.compactions(), scenario.checks.min_compactions, "logs were compacted");
+  require_often(evidence.retention.disks_freed(), scenario.checks.min_disks_freed, "full disks had room again");
   require_often(state.groups.assignments, scenario.checks.min_assignments, "members were given partitions");
   require_often(state.groups.commits, scenario.checks.min_commits, "offsets were committed");
   require_often(state.groups.transactions, scenario.checks.min_transactions, "transactions were committed");

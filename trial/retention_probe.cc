@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "broker/node/disk_reserve.h"
 #include "checkers/invariants/retention_invariants.h"
 #include "trial/news.h"
 
@@ -20,6 +21,7 @@ std::shared_ptr<Partition> find(Broker* broker, const std::string& directory) {
 
 void RetentionProbe::take_note(std::int32_t node, Broker* broker, const sim::News& news) {
   if (news.point == &trace_log_cleaned) ++compactions_;
+  if (news.point == &trace_disk_has_room) ++disks_freed_;
   if (const auto decided = event_in<RetentionDecided>(news)) judge(LogName(node, decided->directory), broker, *decided);
   if (const auto raised = event_in<LogStartRaised>(news)) {
     const LogName log(node, raised->directory);

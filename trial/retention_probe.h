@@ -31,6 +31,8 @@ class RetentionProbe {
   std::uint64_t started_over() const { return started_over_; }
   /// How many passes of compaction were completed.
   std::uint64_t compactions() const { return compactions_; }
+  /// How often a node whose disk was full had room again.
+  std::uint64_t disks_freed() const { return disks_freed_; }
 
  private:
   using LogName = std::pair<std::int32_t, std::string>;  // node and directory
@@ -43,6 +45,7 @@ class RetentionProbe {
   std::uint64_t deletions_ = 0;
   std::uint64_t started_over_ = 0;
   std::uint64_t compactions_ = 0;
+  std::uint64_t disks_freed_ = 0;
 };
 
 }  // namespace faultline::trial

@@ -218,6 +218,7 @@ struct Checks {
   std::int64_t min_started_over = 0;      // and so often a follower came back behind the start of its leader's log
   std::int64_t min_recreated = 0;         // and so often a topic of the scenario was made again
   std::int64_t min_compactions = 0;       // and so often a replica was compacted
+  std::int64_t min_disks_freed = 0;       // and so often a node whose disk was full had room again
   std::int64_t min_assignments = 0;       // and so often a member of a group was given partitions
   std::int64_t min_commits = 0;           // and so often offsets were committed
   std::int64_t min_transactions = 0;      // and so often a transaction

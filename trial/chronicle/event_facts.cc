@@ -69,6 +69,10 @@ std::optional<Fact> typed_fact(const sim::News& news) {
 constexpr auto phrases = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"log.fenced", "gave up its log of {log} ({cause}), synced up to offset {durable_end}"},
     {"log.no_space", "took back what it had appended to {log} from offset {kept} on, for lack of space"},
+    {"disk.full", "began to refuse records, with {free_bytes} bytes free on its disk"},
+    {"disk.has_room", "had room for records again"},
+    {"disk.exhausted", "waited for space on its disk"},
+    {"disk.wait_over", "got the space that it had waited for"},
     {"log.refused", "could not recover its log of {log}: {detail}"},
     {"log.corrupt_read", "found its log of {log} damaged at offset {offset}"},
     {"replicas.damaged", "reported that its copy of {partition} may lack records"},
