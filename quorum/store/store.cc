@@ -59,11 +59,10 @@ Result<> Store::make(const raft::Writes& writes) {
     hard_state_ = *writes.hard_state;
     term_ = hard_state_.term;
   }
-  // The promises must never name a log end that the log has given up.
-  if (writes.install || writes.reset_log || writes.truncate_to) TRY(promise({promises_.hard_state, lost_end_}));
   if (writes.chunk) TRY(write_chunk(*writes.chunk));
   if (writes.install) TRY(install(*writes.install));
   if (writes.reset_log) {
+    TRY(promise_no_more_than(*writes.reset_log));
     TRY(empty_log(*writes.reset_log));
     durable_ = log_end_.index;
   }
@@ -80,6 +79,11 @@ Result<> Store::promise(const Promises& promises) {
   TRY(promises_file_->sync(deadline()));
   promises_ = promises;
   return {};
+}
+
+/// The promises must never name a log end that the log has given up, and must go on naming what it keeps.
+Result<> Store::promise_no_more_than(const raft::Position& kept) {
+  return promise({promises_.hard_state, std::max(std::min(promises_.log_end, kept), lost_end_)});
 }
 
 Result<> Store::append(const raft::Writes& writes) {
@@ -107,6 +111,7 @@ Result<> Store::truncate_to(raft::Index index) {
   std::vector<Slice> pieces{bytes.part(0, at)};
   // The log is cut inside this record. The entries that stay were acknowledged, too.
   std::erase_if(record.entries, [&](const raft::Entry& entry) { return entry.at.index > index; });
+  TRY(promise_no_more_than(record.entries.empty() ? record.previous : record.entries.back().at));
   if (at == 0 && record.entries.empty()) return empty_log(record.previous);
   if (!record.entries.empty()) {
     pieces.push_back(encode_record(options_.self, term_, record));

@@ -88,6 +88,7 @@ class Store {
   Result<> read_entries(raft::Recovered& recovered, Slice& snapshot_file, Slice& log_file);
   Result<> set_entries_aside();
   Result<> promise(const Promises& promises);
+  Result<> promise_no_more_than(const raft::Position& kept);
   void write_queued();
   Result<> make(const raft::Writes& writes);
   Result<> write_chunk(const raft::ChunkWrite& chunk);

@@ -422,6 +422,23 @@ TEST_CASE("quorum store: a node with peers starts without the entries that it ha
              [&](Env& env) { CHECK(open(env).recovered.lost_end == Position()); }});
 }
 
+TEST_CASE("quorum store: at no moment of a truncation do the promises forget the entries that stay") {
+  const auto truncate = [](Env& env) {
+    const Store::Opened opened = Store::open(env, options_of_store()).value();
+    raft::Writes writes;
+    writes.truncate_to = Index(3);
+    opened.store->begin(std::move(writes));
+    Position promised;
+    for (const Time end = after(env.clock.now(), 100ms); env.clock.now() < end;) {
+      promised = decode_promises(read_whole(env.disk, "quorum/promises", 4096, no_deadline).value().bytes()).value().log_end;
+      REQUIRE(promised >= Position{Term(0), Index(3)});
+      REQUIRE(sleep_until(after(env.clock.now(), 100us)).has_value());
+    }
+    CHECK(promised == Position{Term(0), Index(3)});
+  };
+  run_lives({write_some, truncate});
+}
+
 TEST_CASE("quorum store: a whole record, vote and snapshot survive their bytes; cut or changed anywhere they do not") {
   const LogRecord record{{Term(1), Index(4)}, {entry_at({Term(1), Index(5)}), entry_at({Term(2), Index(6)})}, Index(3)};
   const Slice bytes = encode_record(self, Term(3), record);
