@@ -133,7 +133,9 @@ void BrokerHost::tick() {
   if (level_of(broker->image(), metadata::metadata_version) > broker->config().metadata_version_max) {
     state_.surprise(name(), "the cluster uses a level of metadata.version that this broker does not know");
   }
-  if (broker->replicas().offline().empty()) {
+  // The broker restores a damaged log by itself, and a restart would only interrupt it.
+  const auto is_being_restored = [&](const TopicIdPartition& log) { return broker->replicas().log_state(log).has_value(); };
+  if (std::ranges::all_of(broker->replicas().offline(), is_being_restored)) {
     offline_since_ = no_deadline;
     patience_ = patience_min;
     return;

@@ -33,6 +33,8 @@ bool DamageGuard::allows(const BrokerHost& host, std::string_view path, sim::Fau
   } else if (directory == "quorum") {
     if (guards && !(quorum_survives(host) && keeps_twin(host, "quorum", path.starts_with("quorum/promises")))) return false;
     state_.damage.quorum.insert(host.node_id());
+  } else if (path == extents_file) {
+    state_.damage.extents.insert(host.node_id());
   } else if (guards && (path.starts_with(meta_file) || path.starts_with(meta_copy_file))) {
     // The copy of a new disk may not be written yet.
     const bool has_both = state_.world.faults().count_of(sim::FaultKind::wipe) == 0;

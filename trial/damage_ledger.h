@@ -13,6 +13,7 @@ namespace faultline::trial {
 struct DamageLedger {
   std::map<TopicPartition, std::set<std::int32_t>> logs;  // node ids
   std::set<std::int32_t> quorum;                          // nodes with damage in the files of the quorum
+  std::set<std::int32_t> extents;                         // nodes whose DurableExtents may claim more than their logs have
 
   bool struck_log(const TopicPartition& partition, std::int32_t node) const {
     const auto found = logs.find(partition);

@@ -43,6 +43,7 @@ std::vector<checkers::Finding> RestartProbe::look_at_recovered(Broker& broker) {
     if (log == nullptr) continue;
     std::ranges::move(check_restart(node, log->partition, log->marks, marks_of(partition->log())), std::back_inserter(findings));
   }
+  if (state_.damage.extents.contains(node)) return findings;
   for (const TopicIdPartition& refused : broker.replicas().refused()) {
     if (const Ended* log = before({refused.topic_id, refused.partition}))
       findings.push_back(refused_log(node, log->partition, log->marks));

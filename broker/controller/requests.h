@@ -67,7 +67,7 @@ inline constexpr LogEnd no_log{.offset = -1};
 struct LogState {
   LogEnd end;
   bool torn = false;                   // see Registration::torn
-  std::optional<LogEnd> former_end{};  // only of a log that is closed because it is damaged
+  std::optional<LogEnd> former_end{};  // only of a log that is closed because it is damaged, or was cut or dropped for that
 };
 
 struct LogEndReport {

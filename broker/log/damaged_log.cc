@@ -28,8 +28,9 @@ std::int64_t DamagedLog::durable_end() const { return std::max(files_.checkpoint
 
 // The leader epoch of a batch lies outside its checksum.
 bool DamagedLog::has_right_epoch(const BatchHeader& header, std::int32_t epoch_before) const {
-  return header.leader_epoch >= std::max(epoch_before, 0) &&
-         files_.epochs.epoch_at(header.base_offset).value_or(header.leader_epoch) == header.leader_epoch;
+  if (header.leader_epoch < std::max(epoch_before, 0)) return false;
+  const std::optional<std::int32_t> saved = files_.epochs.epoch_at(header.base_offset);
+  return saved ? *saved == header.leader_epoch : !(known_ && known_->rules_out(header));
 }
 
 Result<SegmentSurvey> DamagedLog::survey(std::int64_t offset) const {
@@ -57,6 +58,8 @@ Result<SegmentSurvey> DamagedLog::survey(std::int64_t offset) const {
                            (has_bytes && file->has_filled()) ||
                            (has_bytes && TRY(was_written_whole(*file, patience_, survey.end_position, survey.file.bytes)));
     if (!is_damage) break;
+    const bool falls = header && *header && (*header)->base_offset == survey.end && (*header)->leader_epoch < survey.last_epoch;
+    if (falls && !files_.epochs.epoch_at(survey.end - 1)) survey.epoch_falls = true;
     const LogGap& gap = survey.gaps.emplace_back(TRY(gap_behind(survey, *file, next_segment)));
     survey.end = gap.end;
     survey.end_position += gap.bytes;

@@ -37,6 +37,7 @@ struct SegmentSurvey {
   std::int64_t end = 0;            // behind the last batch or gap
   std::uint64_t end_position = 0;  // the bytes from here on are torn, or do not belong to the segment
   std::int32_t last_epoch = -1;    // of the last good batch
+  bool epoch_falls = false;        // between two good batches, and nothing shows which of the two is right
   bool unreadable = false;         // the disk has failed to read a part of the file
 
   bool is_whole() const { return gaps.empty() && !unreadable && end_position == file.bytes; }
@@ -68,8 +69,11 @@ class DamagedLog {
 
   /// Whether the log can end at the first gap of the segment and keep what lies before it.
   bool can_cut(const SegmentSurvey& survey) const;
-  /// Requires: can_cut(); the DurableExtent was withdrawn.
-  Result<> cut(SegmentSurvey survey) const;
+  /// The first offset of the gaps that `source` does not have; the begin of the first gap if it has all. Requires: can_cut().
+  Result<std::int64_t> first_lacking(const SegmentSurvey& survey, const Source& source) const;
+  /// Ends the log at `end`, which lies in a gap, and fills what is missing before it.
+  /// Requires: can_cut(); the DurableExtent was withdrawn. Errors: as rewrite().
+  Result<> cut(SegmentSurvey survey, std::int64_t end, const Source& source) const;
   /// Writes LogFiles::checkpoint, in the place of one that is missing or damaged.
   Result<> replace_checkpoint() const;
   /// Leaves the note that an operator gives up records of this log.

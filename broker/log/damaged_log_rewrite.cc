@@ -4,6 +4,7 @@
 
 #include "broker/compaction/thinned_batch.h"
 #include "broker/log/damaged_log.h"
+#include "broker/log/producer_checkpoint.h"
 #include "broker/log/zero_filling_file.h"
 
 namespace faultline {
@@ -136,27 +137,50 @@ Result<> DamagedLog::rewrite(const SegmentSurvey& survey, const Source& source, 
   return disk_.sync_dir(directory_, patience_.deadline());
 }
 
-// A compacted log cannot be cut: records may be missing in favour of later ones.
+// A compacted log cannot be cut: records may be missing in favour of later ones. Nor may a log end with a wrong leader epoch.
 bool DamagedLog::can_cut(const SegmentSurvey& survey) const {
-  return files_.checkpoint_state == LogFiles::Checkpoint::read && !survey.gaps.empty() &&
+  return files_.checkpoint_state == LogFiles::Checkpoint::read && !survey.gaps.empty() && !survey.epoch_falls &&
          survey.gaps.front().begin >= std::max(files_.checkpoint.log_start, files_.compaction.reach);
 }
 
+Result<std::int64_t> DamagedLog::first_lacking(const SegmentSurvey& survey, const Source& source) const {
+  for (const LogGap& gap : survey.gaps) {
+    for (std::int64_t offset = gap.begin; offset < gap.end;) {
+      const Result<Slice> batches = source(gap, offset);
+      if (!batches) return batches.error() == Errc::not_found ? Result<std::int64_t>(offset) : batches.error();
+      for (Slice rest = *batches; !rest.empty();) {
+        const BatchHeader header = TRY(read_batch_header(rest));
+        offset = header.next_offset();
+        rest = rest.from(header.bytes);
+      }
+    }
+  }
+  return survey.gaps.front().begin;
+}
+
 // The checkpoint comes first, so that it never claims more than the log has.
-Result<> DamagedLog::cut(SegmentSurvey survey) const {
-  const LogGap gap = survey.gaps.front();
+Result<> DamagedLog::cut(SegmentSurvey survey, std::int64_t end, const Source& source) const {
   TRY(leave_note(disk_, directory_, torn_file, patience_.deadline()));
   LogCheckpoint lowered = files_.checkpoint;
-  lowered.recovery_point = std::min(lowered.recovery_point, gap.begin);
-  lowered.high_watermark = std::min(lowered.high_watermark, gap.begin);
+  lowered.recovery_point = std::min(lowered.recovery_point, end);
+  lowered.high_watermark = std::min(lowered.high_watermark, end);
   lowered.clean = false;
   TRY(replace_file(disk_, path_of(checkpoint_file), lowered.encode(), patience_.deadline()));
-  survey.gaps.clear();
-  survey.end_position = gap.position;
+  // Recovery does not verify the headers that the producer file covers, so that file must not cover more than the log.
+  const std::optional<Slice> saved = TRY(read_log_file(disk_, patience_, path_of(producer_file)));
+  if (const auto producers = ProducerCheckpoint::decode(saved.value_or(Slice())); producers && producers->end_offset > end) {
+    TRY(disk_.remove(path_of(producer_file), patience_.deadline()));
+  }
+  std::erase_if(survey.gaps, [&](const LogGap& gap) { return gap.begin > end; });
+  LogGap& last = survey.gaps.back();
+  last.end = end;
+  last.bytes = 0;
+  last.ends_log = false;
+  survey.end_position = last.position;
   for (auto later = files_.segments.rbegin(); later != files_.segments.rend() && later->base_offset > survey.file.base_offset;
        ++later)
     TRY(disk_.remove(path_of(later->text()), patience_.deadline()));
-  return rewrite(survey, {}, false);
+  return rewrite(survey, source, false);
 }
 
 Result<> DamagedLog::note_salvage() const {

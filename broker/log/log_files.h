@@ -23,6 +23,10 @@ struct DurableExtent {
   std::int64_t end = 0;
   std::int32_t leader_epoch = -1;  // of the last batch below `end`
 
+  /// Whether the batch lies in the extent, and has a higher epoch than the last one in it.
+  bool rules_out(const BatchHeader& header) const {
+    return leader_epoch >= 0 && header.next_offset() <= end && header.leader_epoch > leader_epoch;
+  }
   bool operator==(const DurableExtent&) const = default;
 };
 

@@ -30,6 +30,7 @@ class Recovery {
   Result<> drop_half_dropped();
   Result<> walk_all();
   Result<> close_walked(Segment& segment);
+  Result<std::optional<BatchHeader>> next_durable(BatchWalker& walker) const;
   Result<bool> walk_segment(Segment& segment, std::uint64_t file_bytes, std::int64_t must_end_at);
   Result<> check_batch(const BatchHeader& header, std::int64_t expected) const;
   void note_producer(const BatchHeader& header);
@@ -137,10 +138,10 @@ Result<> Recovery::check_batch(const BatchHeader& header, std::int64_t expected)
     return Error(Errc::corrupt, fmt::format("the marker at offset {} is damaged", header.base_offset));
   }
   const std::optional<std::int32_t> latest = log_.epochs.latest();
-  if (header.leader_epoch < 0 || (latest.has_value() && header.leader_epoch < *latest)) {
+  const std::optional<std::int32_t> saved = files_.epochs.epoch_at(expected);
+  if (header.leader_epoch < latest.value_or(0) || (!saved && known_ && known_->rules_out(header))) {
     return Error(Errc::corrupt, fmt::format("leader epoch {} at offset {}", header.leader_epoch, expected));
   }
-  const std::optional<std::int32_t> saved = files_.epochs.epoch_at(expected);
   if (saved.has_value() && *saved != header.leader_epoch) {
     return Error(Errc::corrupt,
                  fmt::format("leader epoch {} at offset {}, where the epoch file has {}", header.leader_epoch, expected, *saved));
@@ -156,6 +157,15 @@ Duration Recovery::age_of(const BatchHeader& first) const {
   return std::chrono::milliseconds(std::clamp(age_ms, std::int64_t{0}, config_.segment_ms));
 }
 
+// The header is enough, unless it is to say something new about a producer: a damaged one must not.
+Result<std::optional<BatchHeader>> Recovery::next_durable(BatchWalker& walker) const {
+  const std::uint64_t position = walker.position();
+  const std::optional<BatchHeader> header = TRY(walker.next(BatchWalker::Depth::headers));
+  if (!header || !header->has_producer() || header->next_offset() <= log_.saved_producers.end_offset) return header;
+  walker.seek(position);
+  return walker.next(BatchWalker::Depth::checksums);
+}
+
 // Walks one segment. Returns: whether the log goes on behind it. `must_end_at` is the recovery point as far as it lies in here.
 Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes, std::int64_t must_end_at) {
   const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, patience_));
@@ -164,10 +174,7 @@ Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes, 
   for (;;) {
     const bool durable = end_ < must_end_at;
     const std::uint64_t position = walker.position();
-    // A damaged header must not say who the producers are.
-    const bool is_believed = durable && !producers_lost_;
-    const Result<std::optional<BatchHeader>> next =
-        walker.next(is_believed ? BatchWalker::Depth::headers : BatchWalker::Depth::checksums);
+    const Result<std::optional<BatchHeader>> next = durable ? next_durable(walker) : walker.next(BatchWalker::Depth::checksums);
     if (!next && !(next.error() == Errc::corrupt)) return read_failure(next.error());
     Result<> sound = next.has_value() ? Result<>() : Result<>(next.error());
     if (next.has_value() && next->has_value()) sound = check_batch(**next, end_);

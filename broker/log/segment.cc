@@ -185,18 +185,22 @@ Result<ReadResult> Segment::read(Disk& disk, DiskPatience patience, std::int64_t
 }
 
 Result<std::int64_t> Segment::batch_at_timestamp(Disk& disk, DiskPatience patience, std::int64_t timestamp, std::int64_t from) {
-  if (index.max_timestamp() < timestamp) return next_offset;
+  if (index.max_timestamp() < timestamp || from >= next_offset) return next_offset;
   const SparseIndex::Entry* entry = index.before_timestamp(timestamp);
-  if (const SparseIndex::Entry* later = index.at_or_before(from);
-      later != nullptr && (entry == nullptr || later->offset > entry->offset)) {
-    entry = later;
+  std::uint64_t position = entry == nullptr ? 0 : entry->position;
+  std::int64_t expected = entry == nullptr ? base_offset : entry->offset;
+  // Batches below `from` may be deleted. No replica can repair them, so their checksums must not stop the search.
+  if (from > expected) {
+    const Place first = TRY(find(disk, patience, from));
+    position = first.position;
+    expected = first.header.base_offset;
   }
   std::int64_t found = next_offset;
   // Only its checksum shows that the timestamp of a batch is damaged, and the search would pass over that batch.
   TRY(walk(
-      disk, patience, entry == nullptr ? 0 : entry->position, entry == nullptr ? base_offset : entry->offset,
+      disk, patience, position, expected,
       [&](std::uint64_t, const BatchHeader& header) {
-        const bool here = header.next_offset() > from && header.newest_record_ms() >= timestamp;
+        const bool here = header.newest_record_ms() >= timestamp;
         if (here) found = header.base_offset;
         return !here;
       },

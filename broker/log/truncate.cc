@@ -193,10 +193,13 @@ Result<> PartitionLog::read_back_producers(const std::vector<replication::Produc
     const std::shared_ptr<File> file = TRY(segment->file(context_.disk, patience()));
     const SparseIndex::Entry* start = segment->index.at_or_before(from);
     BatchWalker walker(*file, patience(), start == nullptr ? 0 : start->position, segment->written_bytes);
-    for (;;) {
-      const std::optional<BatchHeader> header = TRY(walker.next(BatchWalker::Depth::headers));
+    for (std::int64_t reached = start == nullptr ? segment->base_offset : start->offset; reached < end;) {
+      // A damaged header must not say who the producers are.
+      const Result<std::optional<BatchHeader>> next = walker.next(BatchWalker::Depth::checksums);
+      if (!next && next.error() == Errc::corrupt) segment->suspects.insert(std::max(reached, log_start_));
+      const std::optional<BatchHeader> header = TRY(next);
       if (!header.has_value() || header->next_offset() > end) break;
-      if (header->damaged_marker) return Error(Errc::corrupt, segment->path + ": a marker is damaged");
+      reached = header->next_offset();
       const bool wanted = header->has_producer() && header->next_offset() > from &&
                           std::binary_search(lost.begin(), lost.end(), header->producer_id);
       if (wanted) found.appended(header->producer(), now);

@@ -79,20 +79,31 @@ void DurableExtents::note(const TopicIdPartition& log, const DurableExtent& exte
   const std::size_t slot = found->second;
   if (is_new && free_slots_.erase(slot) == 0) slots_.emplace_back();
   if (slots_[slot] && slots_[slot]->extent == extent) return;
+  // If the log's checkpoint is lost, only this entry keeps deleted records from coming back.
+  if (slots_[slot] && slots_[slot]->extent.log_start != extent.log_start) is_urgent_ = true;
   slots_[slot] = Entry{log, extent};
   changed_slots_.insert(slot);
   news_.set();
   if (!std::exchange(writer_runs_, true)) tasks_.spawn("replicas.extents", [this] { write_in_background(); });
 }
 
+void DurableExtents::sync_soon() {
+  is_urgent_ = true;
+  news_.set();
+}
+
+Result<> DurableExtents::withdraw(const TopicIdPartition& log) { return lower(log, std::nullopt); }
+
+Result<> DurableExtents::give_up(const TopicIdPartition& log) { return lower(log, Entry{log, {}}); }
+
 // The log keeps its slot until the file is known not to name it any more.
-Result<> DurableExtents::withdraw(const TopicIdPartition& log) {
+Result<> DurableExtents::lower(const TopicIdPartition& log, const std::optional<Entry>& entry) {
   if (!slot_of_.contains(log)) return {};
   const Mutex::Guard alone = TRY(writing_.lock());
   const auto found = slot_of_.find(log);
   if (found == slot_of_.end()) return {};
   const std::size_t slot = found->second;
-  slots_[slot].reset();
+  slots_[slot] = entry;
   if (file_ == nullptr) {
     Result<std::unique_ptr<File>> opened = env_.disk.open(extents_file, OpenMode::write, deadline());
     if (opened || opened.error() != Errc::not_found) file_ = TRY(std::move(opened));
@@ -108,23 +119,25 @@ Result<> DurableExtents::withdraw(const TopicIdPartition& log) {
   return {};
 }
 
-// After a failure the file says less than it could, which is safe. The next change leads to another attempt.
+// After a failure the file says less than it could, which is safe. All of it is written again a little later.
 void DurableExtents::write_in_background() {
   for (Time sync_due = no_deadline;;) {
     const Result<> woken = news_.wait(sync_due);
     if (!woken && woken.error() == Errc::cancelled) return;
     news_.reset();
-    if (const Result<Mutex::Guard> alone = writing_.lock(); alone && write_changed()) {
-      sync_due = std::min(sync_due, after(env_.clock.now(), extents_sync_interval));
-      if (env_.clock.now() >= sync_due) static_cast<void>(file_->sync(deadline()));
-    }
-    if (env_.clock.now() >= sync_due) sync_due = no_deadline;
+    const Time now = env_.clock.now();
+    const bool syncs = std::exchange(is_urgent_, false) || now >= sync_due;
+    const Result<> written = write_changed(syncs);
+    if (syncs) sync_due = no_deadline;
+    if (!syncs || !written) sync_due = std::min(sync_due, after(now, extents_sync_interval));
+    for (std::size_t slot = 0; !written && slot < slots_.size(); ++slot) changed_slots_.insert(slot);
     if (!sleep_until(after(env_.clock.now(), extents_write_interval))) return;
   }
 }
 
-/// One write for each page with changes. Requires: writing_ is held.
-Result<> DurableExtents::write_changed() {
+/// One write for each page with changes.
+Result<> DurableExtents::write_changed(bool syncs) {
+  const Mutex::Guard alone = TRY(writing_.lock());
   if (file_ == nullptr) {
     std::unique_ptr<File> opened = TRY(env_.disk.open(extents_file, OpenMode::create, deadline()));
     TRY(env_.disk.sync_dir("", deadline()));
@@ -138,7 +151,7 @@ Result<> DurableExtents::write_changed() {
     changed_slots_.erase(first, behind);
     TRY(write_slots(begin, next));
   }
-  return {};
+  return syncs ? file_->sync(deadline()) : Result<>();
 }
 
 // Without a deadline: a write that has timed out could still happen after a later one.

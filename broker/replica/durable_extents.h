@@ -38,8 +38,12 @@ class DurableExtents {
 
   /// The log has this extent on its disk. Does not suspend: the file is written in the background.
   void note(const TopicIdPartition& log, const DurableExtent& extent);
+  /// Syncs what has been noted without the usual delay. Does not suspend.
+  void sync_soon();
   /// Removes the log's entry, durably. Suspends. Errors: as the disk; the entry may still be in the file then.
   Result<> withdraw(const TopicIdPartition& log);
+  /// Like withdraw(), but leaves an empty extent, so that the broker still reports the loss of the log.
+  Result<> give_up(const TopicIdPartition& log);
 
  private:
   struct Entry {
@@ -48,7 +52,8 @@ class DurableExtents {
   };
 
   void write_in_background();
-  Result<> write_changed();
+  Result<> lower(const TopicIdPartition& log, const std::optional<Entry>& entry);
+  Result<> write_changed(bool syncs);
   Result<> write_slots(std::size_t first, std::size_t end);
   Time deadline() const { return after(env_.clock.now(), disk_timeout_); }
 
@@ -62,6 +67,7 @@ class DurableExtents {
   std::set<std::size_t> changed_slots_;  // since they were written
   std::unique_ptr<File> file_;
   bool writer_runs_ = false;
+  bool is_urgent_ = false;
   Event news_;
   Mutex writing_;
   TaskGroup tasks_;  // last: its fiber uses all of the above

@@ -166,6 +166,8 @@ void Partition::take(const replication::LeaderEffects& effects) {
     log_->note_high_watermark(high_watermark());
     emit_event(host_.env.trace, WatermarkMoved{log_->directory(), high_watermark()});
   }
+  // A smaller in-sync set may commit records of which this disk has the only copy.
+  if (effects.isr_changed && host_.extents != nullptr) host_.extents->sync_soon();
   if (effects.watermark_moved || effects.isr_changed) wake_all();
   if (effects.propose) host_.propose(*this, *effects.propose);
 }

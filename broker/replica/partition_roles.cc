@@ -4,6 +4,7 @@
 #include "base/mutant.h"
 #include "base/reachable.h"
 #include "broker/metadata/topic_name.h"
+#include "broker/replica/durable_extents.h"
 #include "broker/replica/partition.h"
 
 namespace faultline {
@@ -44,6 +45,7 @@ Result<> Partition::begin_leading(const replication::PartitionState& state) {
                                        {}});
   reachable(Mark::leader_begins);
   in_sync_ = true;
+  if (host_.extents != nullptr) host_.extents->sync_soon();  // as when the in-sync set changes
   host_.env.trace.emit(
       began_leading,
       {{"partition", name_}, {"epoch", state.leader_epoch}, {"end", log_->log_end()}, {"watermark", high_watermark()}});

@@ -217,6 +217,7 @@ Result<> Replicas::step(const TopicIdPartition& id, Slot& slot) {
   if (partition->leader_epoch() != target.state.leader_epoch) partition->end_role();
   if (!partition->configured() || partition->config() != target.config) TRY(partition->configure(target.config));
   if (target.state.leader == replication::no_broker || !slot.target || *slot.target != target) return {};
+  if (replication::contains(target.state.isr, config_.broker_id)) slot.former_end.reset();
   if (partition->leader_epoch() == target.state.leader_epoch) {
     partition->learn(target.state, target.config.min_insync_replicas);
     return {};

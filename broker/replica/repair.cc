@@ -71,24 +71,28 @@ void Repair::report_failure(const LogDamage& damage, const Error& cause) {
 
 /// The first offset of the stretch that still cannot be read.
 std::optional<std::int64_t> Repair::first_unreadable(const LogDamage& damage) {
-  constexpr std::size_t read_bytes = 1 << 20;
+  std::size_t read_bytes = 1 << 20;
   PartitionLog& log = partition_.log();
   for (std::int64_t offset = damage.begin; offset < std::min(damage.end, log.written_end());) {
     const Result<ReadResult> found =
         log.read(offset, {.upper_bound = INT64_MAX, .max_bytes = read_bytes, .min_one_batch = true, .from_disk = true});
-    if (!found) return content_is_lost(found.error()) ? std::optional(offset) : std::nullopt;
+    if (!found && !content_is_lost(found.error())) break;
+    if (!found && std::exchange(read_bytes, 1) == 1) return offset;
+    if (!found) continue;  // batch by batch: the read may have failed for a later one
     if (found->batches.empty()) break;
     offset = found->next_offset;
   }
   return std::nullopt;
 }
 
-// Closing helps if a replica that can lead has the batch, or has deleted it by retention. It also helps if a leader holds up its
-// followers with a batch that is not committed.
+// Closing helps if a replica that can lead has the batch, or has deleted it by retention. In a log that is not compacted, the same
+// batch of any replica will do. Closing also helps if a leader holds up its followers with a batch that is not committed.
 // A leader that alone has a committed batch stays: it can serve all other records.
 /// Returns: the offset of the damage, if the log should be closed.
 std::optional<std::int64_t> Repair::calls_for_closing(const LogDamage& damage) {
-  const std::optional<std::int64_t> offset = config_.others.empty() ? std::nullopt : first_unreadable(damage);
+  // In the exhibit, a leader goes on leading with a log that it cannot read, as Kafka's did.
+  if (config_.others.empty() || partition_.log().config().exhibits.on(Exhibit::kafka_8400)) return std::nullopt;
+  const std::optional<std::int64_t> offset = first_unreadable(damage);
   if (!offset) return std::nullopt;
   bool any_answers = false;
   for (const BrokerId other : config_.others) {
@@ -98,7 +102,11 @@ std::optional<std::int64_t> Repair::calls_for_closing(const LogDamage& damage) {
     const replication::Leader* rules = partition_.leading();
     const bool can_lead =
         rules == nullptr ? other == partition_.leader() : replication::contains(rules->isr().committed().isr, other);
-    if (!can_lead || !answer) continue;
+    if (!answer) continue;
+    const Result<BatchHeader> theirs = read_batch_header(answer->records.joined());
+    const bool is_same = theirs && theirs->leader_epoch == partition_.log().epochs().epoch_at(*offset);
+    if (is_same && !may_be_compacted(partition_.log())) return offset;
+    if (!can_lead) continue;
     const bool has_deleted_it = rules != nullptr && answer->error_code == ErrorCode::offset_out_of_range;
     if (!answer->records.empty() || has_deleted_it) return offset;
   }

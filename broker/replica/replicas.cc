@@ -204,14 +204,21 @@ std::optional<controller::LogState> Replicas::log_state(const TopicIdPartition& 
   if (slot.partition == nullptr || slot.partition->log().fenced()) return std::nullopt;
   const PartitionLog& log = slot.partition->log();
   const replication::FollowerLog held{log.log_start(), log.log_end(), log.epochs()};
-  return controller::LogState{.end = {replication::epoch_held(held, log.noted_high_watermark()), log.log_end()},
-                              .torn = slot.torn || slot.salvaged};
+  // A leader may have committed records of earlier epochs without writing any of its own. Its log must not lose to a stale one
+  // whose last batch has a higher epoch (Raft, section 5.4.2).
+  const bool was_reported = slot.torn || std::ranges::binary_search(reported_.damaged, id);
+  const std::int32_t written = replication::epoch_held(held, log.noted_high_watermark());
+  const std::int32_t epoch = was_reported && held.start < held.end ? log.epochs().latest().value_or(written) : written;
+  return controller::LogState{.end = {epoch, log.log_end()}, .torn = slot.torn || slot.salvaged, .former_end = slot.former_end};
 }
 
 // Also notes the damage on the disk, if that still works: after a failed sync the log may lack acknowledged records.
 void Replicas::note_failure(Partition& partition) {
   // A cut has met damage. The disk works, and the other logs are well.
-  if (partition.log().fence_reason() == Errc::corrupt) return close_damaged(partition, partition.log_end_offset());
+  if (partition.log().fence_reason() == Errc::corrupt) {
+    const std::optional<LogDamage> damage = partition.log().take_damage();
+    return close_damaged(partition, damage ? damage->met_at : partition.log_end_offset());
+  }
   jobs_.spawn("replicas.damage", [kept = partition.shared_from_this()] { static_cast<void>(kept->log().note_damage()); });
   if (disk_failure_) return;
   disk_failure_ = partition.log().fence_reason();

@@ -146,9 +146,10 @@ class Replicas {
     std::shared_ptr<Partition>
         leaving;  // while it is closed or removed: fibers that are older than the one that removes it may still write to its log
     TopicPartition name;
-    std::optional<Target> target;  // none: it is to go
-    bool bad_log = false;          // the log could not be opened; its files are kept
-    std::optional<Damage> damage;  // because of what is in it
+    std::optional<Target> target;                  // none: it is to go
+    bool bad_log = false;                          // the log could not be opened; its files are kept
+    std::optional<Damage> damage;                  // because of what is in it
+    std::optional<controller::LogEnd> former_end;  // of a log that was cut or dropped, until the replica is in sync again
     Report report = Report::done;
     // The notes of the log (log_checkpoint.h).
     bool damaged = false;
@@ -174,6 +175,7 @@ class Replicas {
   void close_damaged(Partition& partition, std::int64_t offset);
   void note_reports_done();
   Result<> restore(const TopicIdPartition& id, Slot& slot, const Target& target);
+  DamagedLog::Source batches_of_others(const TopicIdPartition& id, const DamagedLog& log);
   Result<> mend(const TopicIdPartition& id, const DamagedLog& log, const SegmentSurvey& survey, bool compacted);
   bool other_leads(const TopicIdPartition& id, const Slot& slot, const Target& target);
   Result<> drop_damaged(const TopicIdPartition& id, Slot& slot);

@@ -81,24 +81,31 @@ Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target&
 
   Duration pause = restore_pause;
   if (damage.offset) {
-    const Time began = env_.clock.now();
     const DamagedLog log = TRY(directory_.open_damaged({slot.name, id.topic_id}));
+    const Time began = env_.clock.now();
     const SegmentSurvey survey = TRY(log.survey(*damage.offset));
     const bool compacted = target.config.compacts() || log.files().compaction.reach != 0;
     pause = std::max(pause, pause_per_survey * (env_.clock.now() - began));
     const Result<> mended = mend(id, log, survey, compacted);
-    if (!mended && mended.error() != Errc::not_found) return mended;
+    if (!mended && mended.error() != Errc::not_found && mended.error() != Errc::no_space) return mended;
     if (mended && TRY(reopen(survey.file.base_offset))) return {};
 
-    const bool can_cut = !mended && may_give_up && log.can_cut(survey);
-    if (can_cut && (survey.gaps.front().begin >= damage.committed_end || other_leads(id, slot, target))) {
-      reachable(Mark::damaged_log_cut);
-      env_.trace.emit(log_cut, {{"partition", to_string(slot.name)}, {"offset", survey.gaps.front().begin}});
-      TRY(directory_.extents().withdraw(id));
-      TRY(log.cut(survey));
-      if (TRY(reopen(survey.file.base_offset))) return {};
+    if (!mended && mended.error() == Errc::not_found && may_give_up && log.can_cut(survey)) {
+      const DamagedLog::Source copy = batches_of_others(id, log);
+      const std::int64_t end = compacted ? survey.gaps.front().begin : TRY(log.first_lacking(survey, copy));
+      if (end >= damage.committed_end || other_leads(id, slot, target)) {
+        reachable(Mark::damaged_log_cut);
+        env_.trace.emit(log_cut, {{"partition", to_string(slot.name)}, {"offset", end}});
+        if (end < damage.committed_end) slot.former_end = damage.former_end;
+        TRY(directory_.extents().withdraw(id));
+        const Result<> cut = log.cut(survey, end, copy);
+        if (!cut && cut.error() != Errc::no_space) return cut;
+        if (cut && TRY(reopen(survey.file.base_offset))) return {};
+      }
     }
   }
+  const bool is_given_up = !damage.offset && damage.former_end.offset == 0;  // a lost directory, by an operator
+  if (is_given_up) return drop_damaged(id, slot);
   // A segment that was mended is no reason to drop the log, if it is another one that cannot be read now.
   const bool is_other_damage = slot.damage->may_pass && (!damage.may_pass || slot.damage->offset != damage.offset);
   if (is_other_damage) slot.damage->attempts = 0;
@@ -111,10 +118,8 @@ Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target&
   return wait_for_other_target(slot, pause);
 }
 
-/// Errors: not_found (no other replica has given the batches of a gap); as the disk.
-Result<> Replicas::mend(const TopicIdPartition& id, const DamagedLog& log, const SegmentSurvey& survey, bool compacted) {
-  if (survey.is_whole()) return {};
-  const DamagedLog::Source copy = [&](const LogGap& gap, std::int64_t offset) -> Result<Slice> {
+DamagedLog::Source Replicas::batches_of_others(const TopicIdPartition& id, const DamagedLog& log) {
+  return [this, id, &log](const LogGap& gap, std::int64_t offset) -> Result<Slice> {
     const PeerRead wanted{.partition = id, .self_epoch = self_epoch_, .offset = offset, .bytes_max = config_.partition_bytes_max};
     for (const BrokerId other : others_with(id)) {
       const Result<PeerAnswer> answer = read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.fetch_timeout / 2));
@@ -124,6 +129,12 @@ Result<> Replicas::mend(const TopicIdPartition& id, const DamagedLog& log, const
     }
     return Error(Errc::not_found, "no other replica has offset " + std::to_string(offset));
   };
+}
+
+/// Errors: not_found (no other replica has given the batches of a gap); as the disk.
+Result<> Replicas::mend(const TopicIdPartition& id, const DamagedLog& log, const SegmentSurvey& survey, bool compacted) {
+  if (survey.is_whole()) return {};
+  const DamagedLog::Source copy = batches_of_others(id, log);
   // A segment is not copied in vain.
   for (const LogGap& gap : survey.gaps) {
     if (gap.end > log.files().checkpoint.log_start) TRY(copy(gap, std::max(gap.begin, log.files().checkpoint.log_start)));
@@ -145,6 +156,7 @@ bool Replicas::other_leads(const TopicIdPartition& id, const Slot& slot, const T
 
 Result<> Replicas::drop_damaged(const TopicIdPartition& id, Slot& slot) {
   env_.trace.emit(log_dropped, {{"partition", to_string(slot.target->name)}, {"leader", slot.target->state.leader}});
+  slot.former_end = slot.damage->former_end;
   return remove(id, slot);
 }
 

@@ -46,13 +46,13 @@ Result<std::vector<LogDamageReport>> find_damaged_logs(PartitionDirectories& dir
   }
   for (const TopicIdPartition& id : directories.extents().logs()) {
     const DurableExtent extent = *directories.extents().of(id);
-    if (!present.contains(id)) reports.push_back({id, {}, {{extent.log_start, extent.end, {}, true}}, false});
+    if (!present.contains(id) && extent.end > 0) reports.push_back({id, {}, {{extent.log_start, extent.end, {}, true}}, false});
   }
   return reports;
 }
 
 Result<> salvage_log(PartitionDirectories& directories, const LogDamageReport& report) {
-  if (report.name.empty()) return directories.extents().withdraw(report.id);
+  if (report.name.empty()) return directories.extents().give_up(report.id);
   const DamagedLog log = TRY(directories.open_damaged({*parse_partition_directory(report.name), report.id.topic_id}));
   TRY(log.note_salvage());
   const DamagedLog::Source fillers = [&](const LogGap& gap, std::int64_t offset) -> Result<Slice> {

@@ -589,9 +589,6 @@ TEST_CASE("controller: the preferred leader gets its partitions back") {
   CHECK(cluster.at(orders).leader == 1);
 }
 
-}  // namespace
-}  // namespace faultline::controller::testing
-
 TEST_CASE("controller: a replica with a torn log leaves the ELR, unless it is the only replica") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3}, two_in_sync);
@@ -605,3 +602,6 @@ TEST_CASE("controller: a replica with a torn log leaves the ELR, unless it is th
   CHECK(cluster.at(orders).leader == 2);
   CHECK_FALSE(cluster.at(orders).recovering);
 }
+
+}  // namespace
+}  // namespace faultline::controller::testing

@@ -104,10 +104,32 @@ TEST_CASE_METHOD(RefusedLog, "damaged log: a cut keeps what lies before the firs
   disk.bytes_of(second_segment)[batch_bytes + 70] ^= 1;
   with_survey([&](const DamagedLog& damaged, const SegmentSurvey& survey) {
     REQUIRE(damaged.can_cut(survey));
-    REQUIRE(damaged.cut(survey).has_value());
+    REQUIRE(damaged.cut(survey, survey.gaps.front().begin, {}).has_value());
   });
   known.reset();
   REQUIRE(reopen_after_power_loss().has_value());
   CHECK(log->log_end() == 8);
   CHECK(report.torn);
+}
+
+TEST_CASE_METHOD(RefusedLog, "damaged log: a cut comes after the last batch that another replica can give") {
+  disk.bytes_of(second_segment)[70] ^= 1;
+  disk.bytes_of(second_segment)[GENERATE(1U, 2U) * batch_bytes + 70] ^= 1;
+  with_survey([&](const DamagedLog& damaged, const SegmentSurvey& survey) {
+    const auto first_four = [&](const LogGap& gap, std::int64_t offset) {
+      return damaged.originals(gap, offset, offset == 6 ? batches[3] : Slice());
+    };
+    const std::int64_t end = damaged.first_lacking(survey, first_four).value();
+    CHECK(end == (survey.gaps.size() == 1 ? 8 : 10));
+    REQUIRE(damaged.cut(survey, end, first_four).has_value());
+  });
+  known.reset();
+  REQUIRE(reopen_after_power_loss().has_value());
+  CHECK(static_cast<std::int64_t>(offsets_from(0).size()) == log->log_end() / 2);
+}
+
+TEST_CASE_METHOD(RefusedLog, "damaged log: it is not cut behind a batch whose leader epoch may have rotted") {
+  disk.bytes_of("t-0/leader-epoch-checkpoint").clear();
+  disk.bytes_of("t-0/" + segment_file_name(0))[batch_bytes + 15] = 2;  // it was 1, as in the next batch
+  with_survey([&](const DamagedLog& damaged, const SegmentSurvey& survey) { CHECK_FALSE(damaged.can_cut(survey)); });
 }

@@ -77,10 +77,10 @@ TEST_CASE_METHOD(ProducerFixture,
   append_ok(9, 0, 0);
   in_fiber([&] { REQUIRE(log->write_checkpoint().has_value()); });
   crash();
-  // The power went before the recovery point was written as well, and the second batch has rotted.
+  // The power went before the recovery point was written as well, and the second batch is cut short.
   const Slice start = LogCheckpoint{}.encode();
   disk.bytes_of("t-0/log-checkpoint").assign(start.data(), start.data() + start.size());
-  disk.bytes_of("t-0/00000000000000000000.log").back() ^= 1;
+  disk.bytes_of("t-0/00000000000000000000.log").pop_back();
   REQUIRE(open(LogOpen::existing).has_value());
   CHECK(log->log_end() == 2);
   CHECK(is_next(7, 0, 2));

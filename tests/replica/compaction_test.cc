@@ -75,17 +75,18 @@ TEST_CASE_METHOD(CompactingCluster, "compaction: a follower that was away starts
   const auto while_away = [&](const protocol::BatchView& batch) {
     take_away(2);
     write(batch);
+    write("z=1");  // the last record of a log is never purged
     compact_twice(1);
     run_for(40s);
     CHECK(at(name).isr.size() == 2);
     return on_disk(2);
   };
-  SECTION("values") { CHECK(while_away(keyed_batch("a=2 a=3")) == "0:a=1 1:b=1 3:a=3"); }
-  SECTION("a tombstone") { CHECK(while_away(keyed_batch("a")) == "1:b=1"); }
+  SECTION("values") { CHECK(while_away(keyed_batch("a=2 a=3")) == "0:a=1 1:b=1 3:a=3 4:z=1"); }
+  SECTION("a tombstone") { CHECK(while_away(keyed_batch("a")) == "1:b=1 3:z=1"); }
   SECTION("a marker") {
     write(keyed_batch("c=1", in_transaction));
-    CHECK(while_away(protocol::marker_batch(7, 0, {.commit = false}, 0)) == "0:a=1 1:b=1");
-    CHECK(partition(2, name)->last_stable_offset() == 4);
+    CHECK(while_away(protocol::marker_batch(7, 0, {.commit = false}, 0)) == "0:a=1 1:b=1 4:z=1");
+    CHECK(partition(2, name)->last_stable_offset() == 5);
   }
 }
 
@@ -116,14 +117,15 @@ TEST_CASE_METHOD(CompactingCluster, "compaction: a repair brings back neither a 
   write("a");
   write(keyed_batch("b=2", in_transaction));
   write(protocol::marker_batch(7, 0, {.commit = false}, 0));
+  write("z=1");
   compact_twice(1);
   SECTION("from a replica that is less compacted") {
     damage_and_scrub(1, 0);
-    CHECK(on_disk(1) == "0:a=1 1:b=1 2:a 4:marker");
+    CHECK(on_disk(1) == "0:a=1 1:b=1 2:a 4:marker 5:z=1");
   }
   SECTION("from one that is more") {
     damage_and_scrub(2, 2);
-    CHECK(on_disk(2) == "1:b=1");
+    CHECK(on_disk(2) == "1:b=1 5:z=1");
   }
 }
 

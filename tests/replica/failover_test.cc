@@ -17,7 +17,7 @@ bool leads(ReplicaCluster& cluster, BrokerId id, const TopicIdPartition& name) {
   return cluster.has(id, name) && cluster.partition(id, name)->leads();
 }
 
-/// Damages the checkpoint of orders-0, and the extent that could stand in for it. Requires: the broker is down.
+/// Damages the checkpoint of orders-0, and the extent that could stand in for it. Requires: the broker is down, and has synced both.
 void lose_checkpoint(ReplicaCluster& cluster, BrokerId id) {
   REQUIRE(cluster.world().rot(cluster.node(id), "orders-0/log-checkpoint"));
   for (int i = 0; i < 20; ++i) cluster.world().rot(cluster.node(id), extents_file);
@@ -125,6 +125,7 @@ TEST_CASE("failover: a log that is refused is kept, and dropped once another rep
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
+  cluster.run_for(2s);
   cluster.stop_in_order(1);
   lose_checkpoint(cluster, 1);
   cluster.cut_from_controller(1);
@@ -179,6 +180,7 @@ TEST_CASE("failover: the only replica of a partition stays offline if its log is
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
+  cluster.run_for(2s);
   cluster.stop_in_order(1);
   lose_checkpoint(cluster, 1);
   cluster.start(1);

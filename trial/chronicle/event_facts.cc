@@ -77,6 +77,7 @@ constexpr auto phrases = std::to_array<std::pair<std::string_view, std::string_v
     {"log.corrupt_read", "found its log of {log} damaged at offset {offset}"},
     {"replicas.damaged", "reported that its copy of {partition} may lack records"},
     {"repair.began", ""},
+    {"log.mended", ""},
     {"repair.done", "repaired its log of {partition} from offset {begin} on"},
     {"repair.failed", "could not repair its log of {partition} at offset {offset}"},
     {"replicas.log_closed", "closed its log of {partition}, which it could not repair at offset {offset}"},
