@@ -121,7 +121,8 @@ bool Controller::may_have_lost_data(const Registration& request, const BrokerRec
   const TopicIdPartition id{partition.topic_id, partition.partition};
   if (std::find(request.damaged.begin(), request.damaged.end(), id) != request.damaged.end())
     return !config_.exhibits.on(Mutant::controller_trusts_damaged);
-  if (partition.replicas.size() > 1 && std::ranges::find(request.torn, id) != request.torn.end()) return true;
+  const bool is_torn = request.all_torn || std::ranges::find(request.torn, id) != request.torn.end();
+  if (is_torn && partition.replicas.size() > 1) return true;
   const bool clean = request.previous_epoch == before.broker_epoch || config_.exhibits.on(Mutant::controller_trusts_page_cache);
   const bool acknowledges_unsynced = flush_messages(partition.topic_id, request.broker_id) > 1;
   return acknowledges_unsynced && !clean;

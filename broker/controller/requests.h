@@ -29,6 +29,8 @@ struct Registration {
   std::vector<TopicIdPartition> damaged;
   /// Logs of which recovery has cut off an end that looked like an interrupted write. Damage can look the same.
   std::vector<TopicIdPartition> torn{};
+  /// The broker has lost the record of how long its logs were, so any of them may have lost its end, or be gone.
+  bool all_torn = false;
 };
 
 /// The last controller, as the present one has followed it.

@@ -34,6 +34,7 @@ Outcome<controller::Registration> parse(const BrokerRegistrationRequest& request
   }
   for (const auto& log : request.damaged) registration.damaged.push_back({log.topic_id, log.partition});
   for (const auto& log : request.torn) registration.torn.push_back({log.topic_id, log.partition});
+  registration.all_torn = request.all_torn;
   return registration;
 }
 

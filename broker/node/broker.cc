@@ -313,6 +313,7 @@ BrokerReports Broker::reports() {
     const Replicas::Losses& losses = replicas_->begin_registration();
     for (const TopicIdPartition& log : losses.damaged) request.damaged.push_back({log.topic_id, log.partition});
     for (const TopicIdPartition& log : losses.torn) request.torn.push_back({log.topic_id, log.partition});
+    request.all_torn = losses.all_torn;
   };
   return {.applied = [this] { return replicas_->applied(); },
           .disk_failure = [this] { return replicas_->disk_failure(); },

@@ -73,6 +73,7 @@ struct BrokerRegistrationRequest {
   std::int64_t previous_broker_epoch = -1;  // proof of a clean shutdown: the epoch of the incarnation that made it
   std::vector<DamagedLog> damaged;
   std::vector<DamagedLog> torn;  // recovery has cut off an end that looked like an interrupted write
+  bool all_torn = false;         // nothing shows that any log is whole
 
   bool operator==(const BrokerRegistrationRequest&) const = default;
 
@@ -83,7 +84,8 @@ struct BrokerRegistrationRequest {
         field("incarnation_id", &Self::incarnation_id), field("listeners", &Self::listeners), field("features", &Self::features),
         field("rack", &Self::rack), field("is_migrating_zk_broker", &Self::is_migrating_zk_broker, since(1)),
         field("log_dirs", &Self::log_dirs, since(2)), field("previous_broker_epoch", &Self::previous_broker_epoch, since(3)),
-        field("damaged", &Self::damaged, tagged(own_tags, 0)), field("torn", &Self::torn, tagged(own_tags + 1, 0)));
+        field("damaged", &Self::damaged, tagged(own_tags, 0)), field("torn", &Self::torn, tagged(own_tags + 1, 0)),
+        field("all_torn", &Self::all_torn, tagged(own_tags + 2, 0)));
   }
 };
 

@@ -12,7 +12,7 @@ namespace {
 
 constexpr TracePoint extents_unreadable{"replicas.extents_unreadable", TraceLevel::warning};
 
-constexpr Duration extents_write_interval = 10ms;
+constexpr Duration extents_write_interval = 1ms;
 constexpr Duration extents_sync_interval = 1s;
 
 // A slot never lies across two sectors, so a power loss leaves its old or its new content.
@@ -31,6 +31,7 @@ constexpr std::size_t checksum_at = 40;
 
 Result<> DurableExtents::load() {
   const Result<Slice> file = read_with_retries(env_.disk, env_.clock, extents_file, extents_bytes_max, disk_timeout_);
+  is_incomplete_ = !file || file->empty() || file->size() % slot_bytes != 0;
   if (!file && file.error() == Errc::not_found) return {};
   if (!file) {
     if (!content_is_lost(file.error())) return file.error();
@@ -53,6 +54,7 @@ Result<> DurableExtents::load() {
       slots_[slot] = entry;
     } else {
       free_slots_.insert(slot);
+      is_incomplete_ = is_incomplete_ || std::any_of(at, at + slot_bytes, [](std::uint8_t byte) { return byte != 0; });
     }
     // The page cache may show what a failed sync has not written, so the first write covers all.
     changed_slots_.insert(slot);
@@ -83,13 +85,30 @@ void DurableExtents::note(const TopicIdPartition& log, const DurableExtent& exte
   if (slots_[slot] && slots_[slot]->extent.log_start != extent.log_start) is_urgent_ = true;
   slots_[slot] = Entry{log, extent};
   changed_slots_.insert(slot);
+  wake_writer();
+}
+
+void DurableExtents::note_loss_reported() {
+  if (!std::exchange(is_incomplete_, false)) return;
+  if (slots_.empty()) {  // an empty file would look damaged
+    slots_.emplace_back();
+    free_slots_.insert(0);
+    changed_slots_.insert(0);
+  }
+  is_urgent_ = true;
+  wake_writer();
+}
+
+// A damaged file stays as it is until the controller knows of it, or the next start would take it for whole.
+void DurableExtents::wake_writer() {
+  if (is_incomplete_) return;
   news_.set();
   if (!std::exchange(writer_runs_, true)) tasks_.spawn("replicas.extents", [this] { write_in_background(); });
 }
 
 void DurableExtents::sync_soon() {
   is_urgent_ = true;
-  news_.set();
+  if (writer_runs_) news_.set();
 }
 
 Result<> DurableExtents::withdraw(const TopicIdPartition& log) { return lower(log, std::nullopt); }

@@ -2,11 +2,11 @@
 //
 // A log cannot show by itself that its end, its last segment or its whole directory is missing: what is left looks like a shorter
 // log. So this record is kept apart from the logs, as the persist records of protocol-aware recovery are (Alagappan et al., FAST
-// 2018, section 3.3.3). No acknowledgement waits for it. The file is written within 10 ms of a log's sync, which is what counts after
+// 2018, section 3.3.3). No acknowledgement waits for it. The file is written within 1 ms of a log's sync, which is what counts after
 // `kill -9`, and synced within a second, which is what counts after a power loss.
 //
-// An entry may be older than its log, but must never claim more. So it is withdrawn, durably, before the log is cut. A damaged
-// entry is ignored. Format: docs/formats/partition.md.
+// An entry may be older than its log, but must never claim more. So it is withdrawn, durably, before the log is cut. Without the
+// whole file, no log is known to be whole. Format: docs/formats/partition.md.
 #pragma once
 
 #include <cstddef>
@@ -33,6 +33,10 @@ class DurableExtents {
   /// Reads the file, if there is one. Call it first. Suspends. Errors: as the disk.
   Result<> load();
 
+  /// Whether the file is gone or damaged, and the controller does not know yet.
+  bool is_incomplete() const { return is_incomplete_; }
+  void note_loss_reported();
+
   std::optional<DurableExtent> of(const TopicIdPartition& log) const;
   std::vector<TopicIdPartition> logs() const;
 
@@ -51,6 +55,7 @@ class DurableExtents {
     DurableExtent extent;
   };
 
+  void wake_writer();
   void write_in_background();
   Result<> lower(const TopicIdPartition& log, const std::optional<Entry>& entry);
   Result<> write_changed(bool syncs);
@@ -68,6 +73,7 @@ class DurableExtents {
   std::unique_ptr<File> file_;
   bool writer_runs_ = false;
   bool is_urgent_ = false;
+  bool is_incomplete_ = false;
   Event news_;
   Mutex writing_;
   TaskGroup tasks_;  // last: its fiber uses all of the above

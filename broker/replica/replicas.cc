@@ -133,7 +133,7 @@ void Replicas::add_missing_logs() {
 }
 
 const Replicas::Losses& Replicas::begin_registration() {
-  reported_ = {};
+  reported_ = {.damaged = {}, .torn = {}, .all_torn = directory_.extents().is_incomplete()};
   for (auto& [id, slot] : slots_) {
     if (slot.bad_log || slot.damaged || slot.salvaged) {
       reported_.damaged.push_back(id);
@@ -206,10 +206,11 @@ std::optional<controller::LogState> Replicas::log_state(const TopicIdPartition& 
   const replication::FollowerLog held{log.log_start(), log.log_end(), log.epochs()};
   // A leader may have committed records of earlier epochs without writing any of its own. Its log must not lose to a stale one
   // whose last batch has a higher epoch (Raft, section 5.4.2).
-  const bool was_reported = slot.torn || std::ranges::binary_search(reported_.damaged, id);
+  const bool torn = slot.torn || slot.salvaged || reported_.all_torn;
+  const bool was_reported = torn || std::ranges::binary_search(reported_.damaged, id);
   const std::int32_t written = replication::epoch_held(held, log.noted_high_watermark());
   const std::int32_t epoch = was_reported && held.start < held.end ? log.epochs().latest().value_or(written) : written;
-  return controller::LogState{.end = {epoch, log.log_end()}, .torn = slot.torn || slot.salvaged, .former_end = slot.former_end};
+  return controller::LogState{.end = {epoch, log.log_end()}, .torn = torn, .former_end = slot.former_end};
 }
 
 // Also notes the damage on the disk, if that still works: after a failed sync the log may lack acknowledged records.

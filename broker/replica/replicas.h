@@ -68,6 +68,7 @@ class Replicas {
   struct Losses {
     std::vector<TopicIdPartition> damaged;
     std::vector<TopicIdPartition> torn;  // of which only an end was cut off that looked like an interrupted write
+    bool all_torn = false;               // the DurableExtents are incomplete
   };
   const Losses& begin_registration();
   /// As of the last begin_registration().

@@ -58,6 +58,7 @@ void Replicas::close_damaged(Partition& partition, std::int64_t offset) {
 void Replicas::note_reports_done() {
   if (self_epoch_ == epoch_before_report_) return;
   epoch_before_report_ = self_epoch_;
+  directory_.extents().note_loss_reported();
   for (auto& [id, slot] : slots_) {
     if (slot.report != Report::sent) continue;
     slot.report = Report::done;
@@ -86,7 +87,7 @@ Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target&
     const SegmentSurvey survey = TRY(log.survey(*damage.offset));
     const bool compacted = target.config.compacts() || log.files().compaction.reach != 0;
     pause = std::max(pause, pause_per_survey * (env_.clock.now() - began));
-    const Result<> mended = mend(id, log, survey, compacted);
+    Result<> mended = mend(id, log, survey, compacted);
     if (!mended && mended.error() != Errc::not_found && mended.error() != Errc::no_space) return mended;
     if (mended && TRY(reopen(survey.file.base_offset))) return {};
 
@@ -98,7 +99,7 @@ Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target&
         env_.trace.emit(log_cut, {{"partition", to_string(slot.name)}, {"offset", end}});
         if (end < damage.committed_end) slot.former_end = damage.former_end;
         TRY(directory_.extents().withdraw(id));
-        const Result<> cut = log.cut(survey, end, copy);
+        Result<> cut = log.cut(survey, end, copy);
         if (!cut && cut.error() != Errc::no_space) return cut;
         if (cut && TRY(reopen(survey.file.base_offset))) return {};
       }
@@ -157,6 +158,7 @@ bool Replicas::other_leads(const TopicIdPartition& id, const Slot& slot, const T
 Result<> Replicas::drop_damaged(const TopicIdPartition& id, Slot& slot) {
   env_.trace.emit(log_dropped, {{"partition", to_string(slot.target->name)}, {"leader", slot.target->state.leader}});
   slot.former_end = slot.damage->former_end;
+  slot.damage = Damage{.offset = {}, .former_end = *slot.former_end};  // the files may be gone although the removal fails
   return remove(id, slot);
 }
 

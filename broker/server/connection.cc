@@ -155,7 +155,7 @@ Result<> Connection::send(const Reply& reply) {
   // Checks the peer after each timeout, so that requests that wait for this memory, or a broker that stops, do not wait longer.
   for (Time look = after(begin, limits_.contended_timeout);; look = after(look, limits_.contended_timeout)) {
     const std::uint64_t before = rest.written();
-    const Result<> sent = rest.write_all(*stream_, std::min(look, end));
+    Result<> sent = rest.write_all(*stream_, std::min(look, end));
     if (sent || !(sent.error() == Errc::timed_out)) return sent;
     if (look >= end) return Error(Errc::timed_out, "the peer has not read its answer within connections.max.idle.ms");
     const bool takes_too_long = rest.written() == before || look >= after(begin, limits_.contended_send_timeout);

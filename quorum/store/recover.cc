@@ -130,7 +130,7 @@ Result<> Store::set_entries_aside() {
   std::vector<std::string> files{path("log")};
   for (const raft::Position& last : TRY(list_snapshots())) files.push_back(snapshot_path(last));
   for (const std::string& file : files) {
-    const Result<> renamed = env_.disk.rename(file, file + std::string(damaged_suffix), deadline());
+    Result<> renamed = env_.disk.rename(file, file + std::string(damaged_suffix), deadline());
     if (!renamed && renamed.error() != Errc::not_found) return renamed;
     TRY(env_.disk.sync_dir(options_.directory, deadline()));
   }

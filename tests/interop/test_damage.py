@@ -50,12 +50,28 @@ def values_in(data):
     return re.findall(rb"acknowledged-\d", data or b"")
 
 
-def write(client, topic, value, sequence):
-    wait_until(lambda: client.produce(topic, batch(value, producer=(7, 0, sequence))) == 0, f"a write to {topic}")
+def idempotent_writer(address):
+    """Returns write(client, topic, value, sequence), which repeats a batch until it is acknowledged."""
+    def init_producer():
+        _, error, producer, epoch = Client(address).call(22, 1, "si", [None, 1000], "ihqh")
+        return None if error else (producer, epoch)
+
+    def write(client, topic, value, sequence):
+        wait_until(lambda: client.produce(topic, batch(value, producer=(*producer, sequence))) == 0, f"a write to {topic}")
+
+    wait_until(init_producer, "a producer id")
+    producer = init_producer()
+    return write
 
 
 def data_of(cluster, node):
     return pathlib.Path(cluster.directory) / f"node-{node}" / "data"
+
+
+def start_before_the_others(cluster, node):
+    """The command fails, because the node cannot be in sync without them."""
+    subprocess.run([FAULTLINE, "cluster", "restart", str(node), "--dir", cluster.directory, "--timeout", "1500"],
+                   capture_output=True, timeout=60)
 
 
 def leader_of(cluster_addresses, topic):
@@ -73,6 +89,7 @@ class Damage(unittest.TestCase):
         with Cluster(3, "log.retention.check.interval.ms=3600000", options=["--controllers", "1"]) as cluster:
             addresses = {node["node"]: node["address"] for node in cluster.status["nodes"]}
             leader = Client(addresses[1])
+            write = idempotent_writer(addresses[1])
             for topic, (*_, minimum) in topics.items():
                 self.assertEqual(leader.create(topic, [["min.insync.replicas", str(minimum)]], replicas=[1, 2, 3]), 0)
                 write(leader, topic, RECORDS[0], 0)
@@ -87,9 +104,8 @@ class Damage(unittest.TestCase):
             for topic, (file, kind, victim, _) in topics.items():
                 path = data_of(cluster, victim) / f"{topic}-0" / file
                 damage(path, kind) if file else shutil.rmtree(path)
-            for node in (1, 2):  # alone, it cannot be in sync
-                subprocess.run([FAULTLINE, "cluster", "restart", str(node), "--dir", cluster.directory, "--timeout", "1500"],
-                               capture_output=True, timeout=60)
+            for node in (1, 2):
+                start_before_the_others(cluster, node)
             cluster.run("up")
 
             for topic, (_, _, victim, _) in topics.items():
@@ -101,10 +117,28 @@ class Damage(unittest.TestCase):
                     segments = sorted((data_of(cluster, victim) / f"{topic}-0").glob("*.log"))
                     self.assertEqual(values_in(b"".join(segment.read_bytes() for segment in segments)), RECORDS)
 
+    def test_a_node_that_has_lost_a_log_and_the_record_of_its_length_does_not_lead(self):
+        with Cluster(3, options=["--controllers", "1"]) as cluster:
+            addresses = {node["node"]: node["address"] for node in cluster.status["nodes"]}
+            write = idempotent_writer(addresses[1])
+            self.assertEqual(Client(addresses[1]).create("t", replicas=[1, 2, 3]), 0)
+            for sequence, value in enumerate(RECORDS):
+                write(leader_of(addresses, "t"), "t", value, sequence)
+            for node in (3, 2):
+                cluster.run("kill", str(node))
+            wait_until(lambda: Client(addresses[1]).partition("t")["isr"] == [1], "the others to leave the in-sync set")
+            cluster.run("kill", "1")
+            shutil.rmtree(data_of(cluster, 1) / "t-0")
+            damage(data_of(cluster, 1) / "durable-extents", "gone")
+            start_before_the_others(cluster, 1)
+            cluster.run("up")
+            self.assertEqual(values_in(leader_of(addresses, "t").fetch("t")), RECORDS)
+
     def test_a_node_with_damaged_metadata_or_identity_starts_and_is_the_same_voter(self):
         with Cluster(3, "metadata.log.max.record.bytes.between.snapshots=1024") as cluster:
             addresses = {node["node"]: node["address"] for node in cluster.status["nodes"]}
             self.assertEqual(Client(addresses[1]).create("t", [["min.insync.replicas", "2"]], replication=3), 0)
+            write = idempotent_writer(addresses[1])
             for number in range(8):  # enough for a snapshot
                 self.assertEqual(Client(addresses[1]).create(f"other-{number}"), 0)
             for sequence, value in enumerate(RECORDS):
@@ -131,6 +165,7 @@ class Damage(unittest.TestCase):
 
         with Broker("offsets.topic.num.partitions=1") as broker:
             client = Client(broker.address)
+            write = idempotent_writer(broker.address)
             start_coordinators(broker.address)
             self.assertEqual(client.create("t"), 0)
             for sequence, value in enumerate(RECORDS):
