@@ -31,7 +31,9 @@ bool DamageGuard::allows(const BrokerHost& host, std::string_view path, sim::Fau
     if (guards && !has_other_copy(host, *partition)) return false;
     state_.damage.logs[*partition].insert(host.node_id());
   } else if (directory == "quorum") {
-    if (guards && !(quorum_survives(host) && keeps_twin(host, "quorum", path.starts_with("quorum/promises")))) return false;
+    const bool is_promises = path.starts_with("quorum/promises");
+    if (guards && !(quorum_survives(host) && (is_promises || has_promises(host)) && keeps_twin(host, "quorum", is_promises)))
+      return false;
     state_.damage.quorum.insert(host.node_id());
   } else if (path == extents_file) {
     state_.damage.extents.insert(host.node_id());
@@ -45,6 +47,13 @@ bool DamageGuard::allows(const BrokerHost& host, std::string_view path, sim::Fau
 
 bool DamageGuard::keeps_twin(const BrokerHost& host, std::string_view pair, bool first) {
   return twins_.try_emplace({host.node_id(), pair}, first).first->second == first;
+}
+
+// A new disk has no promises before its first start has ended, and a write that fails may tear them.
+bool DamageGuard::has_promises(const BrokerHost& host) const {
+  const auto fails_writes = [](const auto& family) { return family_kind(family.first, family.second) == FaultKind::write_error; };
+  const bool may_be_new = host.broker() == nullptr && state_.world.faults().count_of(sim::FaultKind::wipe) > 0;
+  return !may_be_new && std::ranges::none_of(state_.scenario.chaos.families, fails_writes);
 }
 
 // A voter that lacks entries may be needed for a bare majority, and a set of voters that changes may shrink to it.

@@ -29,6 +29,7 @@ class DamageGuard {
  private:
   bool has_other_copy(const BrokerHost& host, const TopicPartition& partition) const;
   bool commits_on_two(const std::string& topic) const;
+  bool has_promises(const BrokerHost& host) const;
   bool quorum_survives(const BrokerHost& host) const;
   bool keeps_twin(const BrokerHost& host, std::string_view pair, bool first);
 

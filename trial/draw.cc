@@ -145,6 +145,7 @@ class Drawing {
     RandomStream random = source.stream("controllers_apart");
     const bool apart = random.chance({1, 2});
     cluster.controllers_apart = {apart, apart};
+    if (!apart && cluster.voters.high > cluster.brokers.high) cluster.voters = cluster.brokers;
     drawn_.mask.push_back(apart ? "controllers apart" : "controllers are brokers");
   }
 

@@ -212,6 +212,7 @@ client::ClientResult<client::Places> Member::find_places(const client::Partition
 // a deposed leader also calls a position out of range that lies beyond its own end.
 void Member::recover(const client::PartitionError& failed) {
   state_.judge_error(life_.node, failed.error);
+  if (failed.error.code == ErrorCode::corrupt_message && state_.scenario.disk.spare_last_copy) return;  // it will be repaired
   std::int64_t next = failed.position + 1;
   if (failed.error.code != ErrorCode::corrupt_message) {
     const auto starts = consumer_->reader().beginning_offsets({failed.partition}, deadline());

@@ -174,7 +174,8 @@ class FinalReader {
       std::ranges::copy(polled->records, std::back_inserter(records));
       if (!polled->records.empty()) progress_by = after(env_.clock.now(), attempt_timeout);
       for (const client::PartitionError& error : polled->errors) {
-        if (error.position < 0 || error.error.code != protocol::ErrorCode::corrupt_message) return give_up(error.error);
+        const bool is_lost = error.error.code == protocol::ErrorCode::corrupt_message && !state_.scenario.disk.spare_last_copy;
+        if (error.position < 0 || !is_lost) return give_up(error.error);
         reads_.last_error = to_string(error.error);
         consumer_.seek(partition, client::Place::offset(error.position + 1));
         stepped_over = true;
