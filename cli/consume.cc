@@ -116,7 +116,12 @@ ExitCode print_records(ClientSession& session, RecordSource& source, const Print
       source.take_back();
       return session.fail("cannot write to stdout");
     }
-    if (!polled->errors.empty()) return session.fail(polled->errors.front().error);
+    if (!polled->errors.empty()) {
+      const PartitionError& failed = polled->errors.front();
+      if (failed.error.code != protocol::ErrorCode::corrupt_message) return session.fail(failed.error);
+      return session.fail(
+          fmt::format("{}, at offset {}; the broker's log says what is damaged", to_string(failed.error), failed.position));
+    }
     if (polled->retrying.has_value()) tell_retry(session, *polled->retrying, told);
   }
   return ExitCode::ok;
