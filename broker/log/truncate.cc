@@ -176,8 +176,8 @@ Result<> PartitionLog::move_empty_log(std::int64_t offset) {
   return saved;
 }
 
-// Reads the state of the producers `lost` as of `end`: from the saved state, if it is not newer, and the headers of the batches
-// after it; else from the headers of all batches. Requires: `lost` is sorted.
+// Reads the state of the producers `lost` as of `end`: from the saved state, if it is not newer, and the batches after it; else
+// from all batches. Requires: `lost` is sorted.
 Result<> PartitionLog::read_back_producers(const std::vector<replication::ProducerId>& lost, std::int64_t end) {
   reachable(Mark::producers_read_back);
   reading_back_producers_ = true;
@@ -195,7 +195,8 @@ Result<> PartitionLog::read_back_producers(const std::vector<replication::Produc
     BatchWalker walker(*file, patience(), start == nullptr ? 0 : start->position, segment->written_bytes);
     for (std::int64_t reached = start == nullptr ? segment->base_offset : start->offset; reached < end;) {
       // A damaged header must not say who the producers are.
-      const Result<std::optional<BatchHeader>> next = walker.next(BatchWalker::Depth::checksums);
+      Result<std::optional<BatchHeader>> next = walker.next(BatchWalker::Depth::checksums);
+      if (next && *next && (*next)->base_offset != reached) next = Error(Errc::corrupt, "not the batch that was written here");
       if (!next && next.error() == Errc::corrupt) segment->suspects.insert(std::max(reached, log_start_));
       const std::optional<BatchHeader> header = TRY(next);
       if (!header.has_value() || header->next_offset() > end) break;
