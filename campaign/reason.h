@@ -54,8 +54,8 @@ struct Signature {
   bool matches(const RunOutcome& other) const;
 };
 
-/// `wanted`: the rule. Empty: of those that `expect` does not name the first loss, or else the first; or else the one that it
-/// names. Errors: not_found.
+/// `wanted` names the rule. If it is empty, the function prefers findings that `expect` does not name: the first loss, or else the
+/// first finding. Without such findings it takes the rule that `expect` names. Errors: not_found.
 Result<Signature> signature_of(const RunOutcome& outcome, const trial::Expect& expect, const std::string& wanted);
 
 }  // namespace faultline::campaign

@@ -1,5 +1,5 @@
 // When the logs of a partition may be compared, so that the longest one leads. This is the last resort: no replica is in the ISR or
-// the ELR, because each one that had all committed records may have lost some since (`last_known_elr`, KIP-966).
+// the ELR, because each replica that had all committed records may have lost some since (`last_known_elr`, KIP-966).
 //
 // The replicas that lose the comparison cut their logs to the winner's. So it waits while a replica that has not reported may be
 // the only one with an acknowledged record (Alagappan et al., FAST 2018, section 3.4; docs/FAULT_MODEL.md):

@@ -56,7 +56,7 @@ class DamagedLog {
   /// Where the log ended before it was damaged, as far as that is known. Reads the last segment.
   Result<DurableExtent> former_extent() const;
 
-  /// Whole batches for a gap, from the one that holds `offset` on: at least one.
+  /// A source returns one or more whole batches for a gap. The first batch holds `offset`.
   using Source = std::function<Result<Slice>(const LogGap& gap, std::int64_t offset)>;
   /// Of another replica's batches from `offset` on, those that were in the gap. (leader epoch, offset) identifies a batch.
   /// Errors: not_found (none).
@@ -74,7 +74,7 @@ class DamagedLog {
   /// Ends the log at `end`, which lies in a gap, and fills what is missing before it.
   /// Requires: can_cut(); the DurableExtent was withdrawn. Errors: as rewrite().
   Result<> cut(SegmentSurvey survey, std::int64_t end, const Source& source) const;
-  /// Writes LogFiles::checkpoint, in the place of one that is missing or damaged.
+  /// Writes LogFiles::checkpoint, to replace a checkpoint file that is missing or damaged.
   Result<> replace_checkpoint() const;
   /// Leaves the note that an operator gives up records of this log.
   Result<> note_salvage() const;

@@ -1,5 +1,5 @@
 // Restoring a log that is closed because it is damaged. The controller knows of the damage by now, so the replica is in no in-sync
-// set, and is not eligible. The ways, from the one that gives up least:
+// set, and is not eligible. The broker tries these ways in order, and the first gives up least:
 //
 //   open again   the disk has only failed for a moment
 //   mend         other replicas have the damaged batches. They need no leader for it, and may lack the records behind
@@ -107,7 +107,7 @@ Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target&
   }
   const bool is_given_up = !damage.offset && damage.former_end.offset == 0;  // a lost directory, by an operator
   if (is_given_up) return drop_damaged(id, slot);
-  // A segment that was mended is no reason to drop the log, if it is another one that cannot be read now.
+  // If the broker has mended one segment and now fails to read another, it counts its attempts anew before it drops the log.
   const bool is_other_damage = slot.damage->may_pass && (!damage.may_pass || slot.damage->offset != damage.offset);
   if (is_other_damage) slot.damage->attempts = 0;
   if (may_give_up && !is_other_damage && other_leads(id, slot, target)) return drop_damaged(id, slot);

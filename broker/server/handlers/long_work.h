@@ -1,6 +1,6 @@
 // LongWork: ends a request of many costly parts when its client has gone.
 //
-// A client that has only shut its sending side looks the same as one that has gone, and a producer with acks=0 may close its
+// A client that has only shut its sending side looks like a client that has gone, and a producer with acks=0 may close its
 // connection at once. So the first seconds of a request are always granted.
 #pragma once
 
