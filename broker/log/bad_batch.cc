@@ -25,7 +25,7 @@ Result<bool> was_written_whole(File& file, DiskPatience patience, std::uint64_t 
 
 Result<std::optional<FoundBatch>> find_later_batch(File& file, DiskPatience patience, std::uint64_t position,
                                                    std::uint64_t file_bytes,
-                                                   const std::function<bool(const BatchHeader&)>& wanted) {
+                                                   const std::function<Result<bool>(const FoundBatch&)>& wanted) {
   constexpr std::size_t window_bytes = 128 << 10;
   constexpr std::size_t magic_at = 16;
   // Records may contain many byte sequences that look like headers of large batches. This limits the bytes whose checksum is
@@ -37,10 +37,12 @@ Result<std::optional<FoundBatch>> find_later_batch(File& file, DiskPatience pati
     for (std::size_t at = 0; at < window_bytes && at + batch_header_bytes <= window.size(); ++at) {
       if (window[at + magic_at] != 2) continue;
       const Result<BatchHeader> header = read_batch_header(window.bytes().subspan(at, batch_header_bytes));
-      if (!header || header->bytes > std::min(file_bytes - from - at, budget_bytes) || !wanted(*header)) continue;
+      if (!header || header->bytes > std::min(file_bytes - from - at, budget_bytes)) continue;
+      const FoundBatch found{from + at, *header};
+      if (!TRY(wanted(found))) continue;
       budget_bytes -= header->bytes;
       const Slice batch = TRY(file.read_at(from + at, header->bytes, patience.deadline()));
-      if (batch.size() == header->bytes && batch_checksum_matches(batch)) return std::optional(FoundBatch{from + at, *header});
+      if (batch.size() == header->bytes && batch_checksum_matches(batch)) return std::optional(found);
     }
   }
   return std::optional<FoundBatch>();

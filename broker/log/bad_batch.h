@@ -23,6 +23,6 @@ struct FoundBatch {
 /// cannot be trusted, so every byte is tried. Suspends. Errors: as File::read_at.
 Result<std::optional<FoundBatch>> find_later_batch(File& file, DiskPatience patience, std::uint64_t position,
                                                    std::uint64_t file_bytes,
-                                                   const std::function<bool(const BatchHeader&)>& wanted);
+                                                   const std::function<Result<bool>(const FoundBatch&)>& wanted);
 
 }  // namespace faultline

@@ -26,6 +26,10 @@ Result<DamagedLog> DamagedLog::open(Disk& disk, DiskPatience patience, std::stri
 /// All offsets below it have been on the disk.
 std::int64_t DamagedLog::durable_end() const { return std::max(files_.checkpoint.recovery_point, known_ ? known_->end : 0); }
 
+std::optional<std::int64_t> DamagedLog::noted_high_watermark() const {
+  return known_ ? std::optional(std::max(files_.checkpoint.high_watermark, known_->high_watermark)) : std::nullopt;
+}
+
 // The leader epoch of a batch lies outside its checksum.
 bool DamagedLog::has_right_epoch(const BatchHeader& header, std::int32_t epoch_before) const {
   if (header.leader_epoch < std::max(epoch_before, 0)) return false;
@@ -71,9 +75,27 @@ Result<SegmentSurvey> DamagedLog::survey(std::int64_t offset) const {
 /// The gap that begins where the survey has come to.
 Result<LogGap> DamagedLog::gap_behind(const SegmentSurvey& survey, File& file, std::int64_t next_segment) const {
   LogGap gap{.begin = survey.end, .position = survey.end_position, .epoch_before = std::max(survey.last_epoch, 0)};
-  const auto may_follow = [&](const BatchHeader& header) {
-    return header.base_offset > gap.begin && header.base_offset - gap.begin <= segment_offsets_max &&
-           header.next_offset() <= next_segment && has_right_epoch(header, survey.last_epoch);
+  const auto header_at = [&](std::uint64_t position) -> Result<std::optional<BatchHeader>> {
+    const Result<BatchHeader> header = read_batch_header(TRY(file.read_at(position, batch_header_bytes, patience_.deadline())));
+    return header ? std::optional(*header) : std::nullopt;
+  };
+  const std::optional<BatchHeader> bad = TRY(header_at(gap.position));
+  // The base offset lies outside the checksum, and a misdirected write leaves a good batch in a wrong place. So a neighbour has to
+  // confirm the offset: the bad batch, the next batch, or the known end of the segment.
+  const auto may_follow = [&](const FoundBatch& found) -> Result<bool> {
+    const BatchHeader& header = found.header;
+    if (header.base_offset < gap.begin || header.base_offset - gap.begin > segment_offsets_max ||
+        header.next_offset() > next_segment || !has_right_epoch(header, survey.last_epoch)) {
+      return false;
+    }
+    if (bad && gap.position + bad->bytes == found.position && gap.begin + bad->last_offset_delta + 1 == header.base_offset)
+      return true;
+    if (const std::optional<BatchHeader> next = TRY(header_at(found.position + header.bytes)))
+      if (next->base_offset == header.next_offset()) return true;
+    if (found.position + header.bytes != survey.file.bytes) return false;
+    if (next_segment != no_next_segment) return header.next_offset() == next_segment;
+    // After a power loss the known end may be out of date. Behind a lost write, nothing else could confirm the last batch.
+    return header.next_offset() == durable_end() || (!bad && header.next_offset() > durable_end());
   };
   const std::optional<FoundBatch> later = TRY(find_later_batch(file, patience_, gap.position, survey.file.bytes, may_follow));
   gap.bytes = (later ? later->position : survey.file.bytes) - gap.position;
@@ -86,8 +108,7 @@ Result<LogGap> DamagedLog::gap_behind(const SegmentSurvey& survey, File& file, s
   if (known_ && known_->end == gap.end) gap.epoch_after = known_->leader_epoch;
   if (gap.end > gap.begin) return gap;
   // Only the damaged batch itself says how many offsets it has.
-  const Result<BatchHeader> header = read_batch_header(TRY(file.read_at(gap.position, batch_header_bytes, patience_.deadline())));
-  gap.end = header && !header->thinned ? gap.begin + header->last_offset_delta + 1 : gap.begin + 1;
+  gap.end = bad && !bad->thinned ? gap.begin + bad->last_offset_delta + 1 : gap.begin + 1;
   return gap;
 }
 

@@ -20,7 +20,7 @@
 
 namespace faultline {
 
-/// Offsets whose batches a segment has lost.
+/// Offsets whose batches a segment has lost. There are none if the bad bytes lie between two batches that follow each other.
 struct LogGap {
   std::int64_t begin = 0;
   std::int64_t end = 0;
@@ -51,6 +51,8 @@ class DamagedLog {
                                  const std::optional<DurableExtent>& known);
 
   const LogFiles& files() const { return files_; }
+  /// The highest watermark that this replica has noted; nothing if its newest note is lost. Later records may be committed too.
+  std::optional<std::int64_t> noted_high_watermark() const;
   /// The segment that holds `offset`, or should.
   Result<SegmentSurvey> survey(std::int64_t offset) const;
   /// Where the log ended before it was damaged, as far as that is known. Reads the last segment.
@@ -74,6 +76,8 @@ class DamagedLog {
   /// Ends the log at `end`, which lies in a gap, and fills what is missing before it.
   /// Requires: can_cut(); the DurableExtent was withdrawn. Errors: as rewrite().
   Result<> cut(SegmentSurvey survey, std::int64_t end, const Source& source) const;
+  /// Deletes the records below `offset`, as retention does. Open the log anew afterwards. Requires: a batch begins there.
+  Result<> raise_start(std::int64_t offset) const;
   /// Writes LogFiles::checkpoint, to replace a checkpoint file that is missing or damaged.
   Result<> replace_checkpoint() const;
   /// Leaves the note that an operator gives up records of this log.

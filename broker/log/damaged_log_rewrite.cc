@@ -95,6 +95,7 @@ Slice DamagedLog::fillers(const LogGap& gap, std::int64_t offset) const {
 // Batches below the log start are deleted, and no replica has to have them. Empty ones keep their place.
 Result<> DamagedLog::fill(Draft& draft, const LogGap& gap, const Source& source) const {
   const std::int64_t start = files_.checkpoint.log_start;
+  if (gap.begin == gap.end) return {};
   if (gap.end <= start) return draft.add(fillers(gap, gap.begin));
   while (draft.end() < gap.end) {
     const Slice batches = TRY(source(gap, std::max(draft.end(), start)));
@@ -119,7 +120,7 @@ Result<> DamagedLog::rewrite(const SegmentSurvey& survey, const Source& source, 
       TRY(draft.copy(*old, position, gap.position));
       const std::uint64_t before = draft.bytes();
       TRY(fill(draft, gap, source));
-      const bool may_differ = !compacted || gap.ends_log || gap.end <= files_.checkpoint.log_start;
+      const bool may_differ = !compacted || gap.ends_log || gap.end <= std::max(gap.begin, files_.checkpoint.log_start);
       if (!may_differ && draft.bytes() - before != gap.bytes) return Error(Errc::not_found, "the batches here were compacted");
       position = gap.position + gap.bytes;
     }
@@ -181,6 +182,15 @@ Result<> DamagedLog::cut(SegmentSurvey survey, std::int64_t end, const Source& s
        ++later)
     TRY(disk_.remove(path_of(later->text()), patience_.deadline()));
   return rewrite(survey, source, false);
+}
+
+Result<> DamagedLog::raise_start(std::int64_t offset) const {
+  LogCheckpoint raised = files_.checkpoint;
+  raised.log_start = std::max(raised.log_start, offset);
+  raised.recovery_point = std::max(raised.recovery_point, offset);
+  raised.high_watermark = std::max(raised.high_watermark, offset);
+  raised.clean = false;
+  return replace_file(disk_, path_of(checkpoint_file), raised.encode(), patience_.deadline());
 }
 
 Result<> DamagedLog::note_salvage() const {

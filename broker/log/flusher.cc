@@ -54,6 +54,12 @@ Result<> PartitionLog::flush_here() {
       return synced;
     }
   }
+  if (const auto listener = synced_listener_) {  // a copy: it may be removed while it waits
+    if (const Result<> noted = listener(target); !noted) {
+      if (noted.error() != Errc::cancelled) fence(noted.error());
+      return noted;
+    }
+  }
   if (fence_.has_value()) return *fence_;  // the writer may have failed meanwhile
   durable_end_ = std::min(target, written_end_);
   // The mistake: batches that were written during the sync count as synced.

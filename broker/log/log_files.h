@@ -22,6 +22,7 @@ struct DurableExtent {
   std::int64_t log_start = 0;
   std::int64_t end = 0;
   std::int32_t leader_epoch = -1;  // of the last batch below `end`
+  std::int64_t high_watermark = 0;
 
   /// Whether the batch lies in the extent, and has a higher epoch than the last one in it.
   bool rules_out(const BatchHeader& header) const {

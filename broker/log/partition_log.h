@@ -116,6 +116,8 @@ class PartitionLog {
   /// Called whenever acknowledgeable_end(), durable_end() or log_start() has moved, and when the log is fenced. Must not suspend.
   /// One listener.
   void on_progress(std::function<void()> listener) { listener_ = std::move(listener); }
+  /// Called when the batches below `end` are synced, before durable_end() moves there. May suspend. An error fences the log.
+  void on_synced(std::function<Result<>(std::int64_t end)> listener) { synced_listener_ = std::move(listener); }
   /// Called whenever written_end() has risen. Must not suspend. One listener.
   void on_written(std::function<void()> listener) { written_listener_ = std::move(listener); }
 
@@ -410,6 +412,7 @@ class PartitionLog {
   bool cutter_runs_ = false;
   std::function<void()> listener_;
   std::function<void()> written_listener_;
+  std::function<Result<>(std::int64_t)> synced_listener_;
   Event closing_;               // close() or abandon() was called
   Condition progress_;          // the acknowledgeable or the durable end moved
   Condition written_progress_;  // the written end moved

@@ -12,7 +12,7 @@ namespace {
 
 constexpr TracePoint extents_unreadable{"replicas.extents_unreadable", TraceLevel::warning};
 
-constexpr Duration extents_write_interval = 1ms;
+constexpr Duration extents_write_interval = 1ms;  // between writes for which no log waits
 constexpr Duration extents_sync_interval = 1s;
 
 // A slot never lies across two sectors, so a power loss leaves its old or its new content.
@@ -25,7 +25,8 @@ constexpr std::size_t partition_at = 16;
 constexpr std::size_t leader_epoch_at = 20;
 constexpr std::size_t log_start_at = 24;
 constexpr std::size_t end_at = 32;
-constexpr std::size_t checksum_at = 40;
+constexpr std::size_t high_watermark_at = 40;
+constexpr std::size_t checksum_at = 48;
 
 }  // namespace
 
@@ -47,7 +48,8 @@ Result<> DurableExtents::load() {
     entry.log.partition = load_be<std::int32_t>(at + partition_at);
     entry.extent = {.log_start = load_be<std::int64_t>(at + log_start_at),
                     .end = load_be<std::int64_t>(at + end_at),
-                    .leader_epoch = load_be<std::int32_t>(at + leader_epoch_at)};
+                    .leader_epoch = load_be<std::int32_t>(at + leader_epoch_at),
+                    .high_watermark = load_be<std::int64_t>(at + high_watermark_at)};
     const bool is_sound = load_be<std::uint32_t>(at + checksum_at) == crc32c(Bytes(at, checksum_at)) &&
                           entry.extent.log_start >= 0 && entry.extent.log_start <= entry.extent.end;
     if (is_sound && slot_of_.try_emplace(entry.log, slot).second) {
@@ -82,7 +84,7 @@ void DurableExtents::note(const TopicIdPartition& log, const DurableExtent& exte
   if (is_new && free_slots_.erase(slot) == 0) slots_.emplace_back();
   if (slots_[slot] && slots_[slot]->extent == extent) return;
   // If the log's checkpoint is lost, only this entry keeps deleted records from coming back.
-  if (slots_[slot] && slots_[slot]->extent.log_start != extent.log_start) is_urgent_ = true;
+  if (slots_[slot] && slots_[slot]->extent.log_start != extent.log_start) sync_urgent_.set();
   slots_[slot] = Entry{log, extent};
   changed_slots_.insert(slot);
   wake_writer();
@@ -95,21 +97,27 @@ void DurableExtents::note_loss_reported() {
     free_slots_.insert(0);
     changed_slots_.insert(0);
   }
-  is_urgent_ = true;
+  sync_urgent_.set();
   wake_writer();
 }
 
 // A damaged file stays as it is until the controller knows of it, or the next start would take it for whole.
 void DurableExtents::wake_writer() {
   if (is_incomplete_) return;
-  news_.set();
-  if (!std::exchange(writer_runs_, true)) tasks_.spawn("replicas.extents", [this] { write_in_background(); });
+  ++changes_noted_;
+  changed_.set();
+  if (std::exchange(fibers_run_, true)) return;
+  tasks_.spawn("replicas.extents", [this] { write_in_background(); });
+  tasks_.spawn("replicas.extents_sync", [this] { sync_in_background(); });
 }
 
-void DurableExtents::sync_soon() {
-  is_urgent_ = true;
-  if (writer_runs_) news_.set();
+Result<> DurableExtents::wait_written() {
+  const std::uint64_t wanted = changes_noted_;
+  if (changes_written_ < wanted) write_awaited_.set();
+  return written_.wait_until([&] { return changes_written_ >= wanted; }, deadline());
 }
+
+void DurableExtents::sync_soon() { sync_urgent_.set(); }
 
 Result<> DurableExtents::withdraw(const TopicIdPartition& log) { return lower(log, std::nullopt); }
 
@@ -118,7 +126,8 @@ Result<> DurableExtents::give_up(const TopicIdPartition& log) { return lower(log
 // The log keeps its slot until the file is known not to name it any more.
 Result<> DurableExtents::lower(const TopicIdPartition& log, const std::optional<Entry>& entry) {
   if (!slot_of_.contains(log)) return {};
-  const Mutex::Guard alone = TRY(writing_.lock());
+  const Mutex::Guard syncing = TRY(syncing_.lock());
+  std::optional<Mutex::Guard> writing = TRY(writing_.lock());
   const auto found = slot_of_.find(log);
   if (found == slot_of_.end()) return {};
   const std::size_t slot = found->second;
@@ -130,6 +139,7 @@ Result<> DurableExtents::lower(const TopicIdPartition& log, const std::optional<
   // The file does not grow for this: the disk may be full.
   if (file_ != nullptr && (slot + 1) * slot_bytes <= TRY(file_->size())) {
     TRY(write_slots(slot, slot + 1));
+    writing.reset();  // the acknowledgements of other logs do not wait for this sync
     TRY(file_->sync(deadline()));
   }
   if (slots_[slot]) return {};
@@ -138,24 +148,44 @@ Result<> DurableExtents::lower(const TopicIdPartition& log, const std::optional<
   return {};
 }
 
-// After a failure the file says less than it could, which is safe. All of it is written again a little later.
 void DurableExtents::write_in_background() {
-  for (Time sync_due = no_deadline;;) {
-    const Result<> woken = news_.wait(sync_due);
-    if (!woken && woken.error() == Errc::cancelled) return;
-    news_.reset();
-    const Time now = env_.clock.now();
-    const bool syncs = std::exchange(is_urgent_, false) || now >= sync_due;
-    const Result<> written = write_changed(syncs);
-    if (syncs) sync_due = no_deadline;
-    if (!syncs || !written) sync_due = std::min(sync_due, after(now, extents_sync_interval));
-    for (std::size_t slot = 0; !written && slot < slots_.size(); ++slot) changed_slots_.insert(slot);
-    if (!sleep_until(after(env_.clock.now(), extents_write_interval))) return;
+  while (changed_.wait()) {
+    changed_.reset();
+    write_awaited_.reset();
+    const std::uint64_t changes = changes_noted_;
+    const Result<> written = write_changed();
+    if (!written && written.error() == Errc::cancelled) return;
+    changes_written_ = changes;
+    written_.notify_all();
+    unsynced_.set();
+    if (!written) rewrite_all();
+    const Result<> paused = write_awaited_.wait(after(env_.clock.now(), extents_write_interval));
+    if (!paused && paused.error() == Errc::cancelled) return;
   }
 }
 
+void DurableExtents::sync_in_background() {
+  while (unsynced_.wait()) {
+    const Result<> urged = sync_urgent_.wait(after(env_.clock.now(), extents_sync_interval));
+    if (!urged && urged.error() == Errc::cancelled) return;
+    sync_urgent_.reset();
+    if (!changed_slots_.empty()) wake_writer();
+    if (const Result<> written = wait_written(); !written && written.error() == Errc::cancelled) return;
+    unsynced_.reset();
+    const Result<Mutex::Guard> syncing = syncing_.lock();
+    if (!syncing) return;
+    if (file_ == nullptr || !file_->sync(deadline())) rewrite_all();
+    if (!changed_slots_.empty()) unsynced_.set();
+  }
+}
+
+// After a failure the file says less than it could, which is safe. All of it is written again, at the latest before the next sync.
+void DurableExtents::rewrite_all() {
+  for (std::size_t slot = 0; slot < slots_.size(); ++slot) changed_slots_.insert(slot);
+}
+
 /// One write for each page with changes.
-Result<> DurableExtents::write_changed(bool syncs) {
+Result<> DurableExtents::write_changed() {
   const Mutex::Guard alone = TRY(writing_.lock());
   if (file_ == nullptr) {
     std::unique_ptr<File> opened = TRY(env_.disk.open(extents_file, OpenMode::create, deadline()));
@@ -170,7 +200,7 @@ Result<> DurableExtents::write_changed(bool syncs) {
     changed_slots_.erase(first, behind);
     TRY(write_slots(begin, next));
   }
-  return syncs ? file_->sync(deadline()) : Result<>();
+  return {};
 }
 
 // Without a deadline: a write that has timed out could still happen after a later one.
@@ -186,6 +216,7 @@ Result<> DurableExtents::write_slots(std::size_t first, std::size_t end) {
     store_be<std::int32_t>(at + leader_epoch_at, entry.extent.leader_epoch);
     store_be<std::int64_t>(at + log_start_at, entry.extent.log_start);
     store_be<std::int64_t>(at + end_at, entry.extent.end);
+    store_be<std::int64_t>(at + high_watermark_at, entry.extent.high_watermark);
     store_be<std::uint32_t>(at + checksum_at, crc32c(Bytes(at, checksum_at)));
   }
   const std::vector<Slice> pieces{std::move(bytes).freeze()};

@@ -2,8 +2,8 @@
 //
 // A log cannot show by itself that its end, its last segment or its whole directory is missing: what is left looks like a shorter
 // log. So this record is kept apart from the logs, as the persist records of protocol-aware recovery are (Alagappan et al., FAST
-// 2018, section 3.3.3). No acknowledgement waits for it. The file is written within 1 ms of a log's sync, which is what counts after
-// `kill -9`, and synced within a second, which is what counts after a power loss.
+// 2018, section 3.3.3). An acknowledgement waits until the file is written, which is what counts after `kill -9`. It does not wait
+// for a second sync: the file is synced within a second, which is what counts after a power loss.
 //
 // An entry may be older than its log, but must never claim more. So it is withdrawn, durably, before the log is cut. Without the
 // whole file, no log is known to be whole. Format: docs/formats/partition.md.
@@ -42,6 +42,8 @@ class DurableExtents {
 
   /// The log has this extent on its disk. Does not suspend: the file is written in the background.
   void note(const TopicIdPartition& log, const DurableExtent& extent);
+  /// Waits until what has been noted is written, or its write has failed. Errors: timed_out (the disk hangs), cancelled.
+  Result<> wait_written();
   /// Syncs what has been noted without the usual delay. Does not suspend.
   void sync_soon();
   /// Removes the log's entry, durably. Suspends. Errors: as the disk; the entry may still be in the file then.
@@ -57,8 +59,10 @@ class DurableExtents {
 
   void wake_writer();
   void write_in_background();
+  void sync_in_background();
+  void rewrite_all();
   Result<> lower(const TopicIdPartition& log, const std::optional<Entry>& entry);
-  Result<> write_changed(bool syncs);
+  Result<> write_changed();
   Result<> write_slots(std::size_t first, std::size_t end);
   Time deadline() const { return after(env_.clock.now(), disk_timeout_); }
 
@@ -71,12 +75,18 @@ class DurableExtents {
   std::set<std::size_t> free_slots_;
   std::set<std::size_t> changed_slots_;  // since they were written
   std::unique_ptr<File> file_;
-  bool writer_runs_ = false;
-  bool is_urgent_ = false;
+  bool fibers_run_ = false;
   bool is_incomplete_ = false;
-  Event news_;
+  std::uint64_t changes_noted_ = 0;
+  std::uint64_t changes_written_ = 0;
+  Condition written_;
+  Event changed_;        // wakes the writer
+  Event write_awaited_;  // ends its pause
+  Event unsynced_;       // wakes the syncer
+  Event sync_urgent_;    // ends its pause
+  Mutex syncing_;        // a failed sync is reported only once, so syncs do not overlap. Taken before writing_
   Mutex writing_;
-  TaskGroup tasks_;  // last: its fiber uses all of the above
+  TaskGroup tasks_;  // last: its fibers use all of the above
 };
 
 }  // namespace faultline

@@ -48,6 +48,11 @@ Partition::Partition(PartitionHost& host, Uuid topic_id, TopicPartition name, co
       tasks_(host.env.tasks) {
   log_->on_progress([this] { on_log_progress(); });
   log_->on_written([this] { on_log_written(); });
+  log_->on_synced([this](std::int64_t end) {
+    synced_end_ = end;
+    note_extent();
+    return host_.extents == nullptr ? Result<>() : host_.extents->wait_written();
+  });
   note_extent();
 }
 
@@ -56,6 +61,7 @@ Partition::~Partition() {
   role_.emplace<Idle>();
   log_->on_progress({});
   log_->on_written({});
+  log_->on_synced({});
 }
 
 const replication::Leader* Partition::leading() const {
@@ -113,10 +119,11 @@ replication::FollowerLog Partition::follower_log() const {
 }
 
 void Partition::note_extent() {
-  const std::int64_t end = log_->durable_end();
+  const std::int64_t end = std::max(log_->durable_end(), synced_end_);
   if (host_.extents == nullptr || end == 0 || being_cut_ || retired_ || log_->fenced()) return;
   const std::int64_t start = log_->log_start();
-  host_.extents->note(id(), {start, end, log_->epochs().last_written(start, end).value_or(replication::no_epoch)});
+  const std::int32_t epoch = log_->epochs().last_written(start, end).value_or(replication::no_epoch);
+  host_.extents->note(id(), {start, end, epoch, log_->noted_high_watermark()});
 }
 
 void Partition::on_log_progress() {
@@ -164,6 +171,7 @@ void Partition::plan_flush() {
 void Partition::take(const replication::LeaderEffects& effects) {
   if (effects.watermark_moved) {
     log_->note_high_watermark(high_watermark());
+    note_extent();
     emit_event(host_.env.trace, WatermarkMoved{log_->directory(), high_watermark()});
   }
   // A smaller in-sync set may commit records of which this disk has the only copy.

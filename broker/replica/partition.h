@@ -426,7 +426,8 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   bool in_sync_ = false;
   bool failure_told_ = false;
   bool retired_ = false;
-  bool trims_ = false;  // follow_log_start() is at work
+  bool trims_ = false;           // follow_log_start() is at work
+  std::int64_t synced_end_ = 0;  // ahead of the log's durable end while the DurableExtent is written
   bool being_cut_ = false;
   std::vector<Expected> expected_;  // see expect_again(); oldest first
   CompactionProgress compaction_progress_;

@@ -145,6 +145,7 @@ void Partition::note_watermark(std::int64_t watermark, bool was_cut) {
   const bool is_empty = log_->log_start() == end && end > 0;
   const bool awaits_records = is_empty && (was_cut || log_->noted_high_watermark() < end);
   log_->note_high_watermark(awaits_records ? std::min(watermark, end - 1) : watermark);
+  note_extent();
 }
 
 void Partition::cut(std::int64_t offset, bool start_over) {
@@ -172,6 +173,7 @@ Result<> Partition::cut_log(std::int64_t offset, bool start_over, std::int32_t e
     static_cast<void>(log_->begin_epoch(epoch));
   }
   const std::int64_t end = log_->log_end();
+  synced_end_ = 0;
   // The log may refuse the cut, because its start has risen or the disk is full, and stay as it was: the next fetch shows what to
   // do. After any other failure it is cut half-way, and the next fetch or the next start goes on with it.
   const bool refused = !done && (done.error() == Errc::invalid_argument || done.error() == Errc::no_space) && end == before;

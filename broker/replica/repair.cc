@@ -20,8 +20,11 @@ constexpr TracePoint repair_failed{"repair.failed", TraceLevel::error};
 constexpr Duration second_chance = 1s;
 
 // The topic may have been compacted under an earlier policy.
+bool was_compacted(const PartitionLog& log) { return log.config().compaction || log.compaction().reach != 0; }
+
+// A damaged header can make a segment look thinned.
 bool may_be_compacted(const PartitionLog& log) {
-  return log.config().compaction || log.compaction().reach != 0 || std::ranges::any_of(log.segments().all(), &Segment::thinned);
+  return was_compacted(log) || std::ranges::any_of(log.segments().all(), &Segment::thinned);
 }
 
 }  // namespace
@@ -61,7 +64,7 @@ Result<> Repair::attempt(const LogDamage& damage) {
 /// Logs damage that is still there, and only once, however often readers meet it.
 void Repair::report_failure(const LogDamage& damage, const Error& cause) {
   if (partition_.repairs().last_failure() == damage.begin) return;
-  const std::optional<std::int64_t> offset = first_unreadable(damage);
+  const std::optional<std::int64_t> offset = first_unreadable(damage.begin, damage.end);
   if (!offset) return;
   const std::string why = to_string(cause);
   env_.trace.emit(repair_failed,
@@ -69,11 +72,10 @@ void Repair::report_failure(const LogDamage& damage, const Error& cause) {
   partition_.repairs().failed_at(damage.begin);
 }
 
-/// The first offset of the stretch that still cannot be read.
-std::optional<std::int64_t> Repair::first_unreadable(const LogDamage& damage) {
+std::optional<std::int64_t> Repair::first_unreadable(std::int64_t begin, std::int64_t end) {
   std::size_t read_bytes = 1 << 20;
   PartitionLog& log = partition_.log();
-  for (std::int64_t offset = damage.begin; offset < std::min(damage.end, log.written_end());) {
+  for (std::int64_t offset = begin; offset < std::min(end, log.written_end());) {
     const Result<ReadResult> found =
         log.read(offset, {.upper_bound = INT64_MAX, .max_bytes = read_bytes, .min_one_batch = true, .from_disk = true});
     if (!found && !content_is_lost(found.error())) break;
@@ -92,7 +94,7 @@ std::optional<std::int64_t> Repair::first_unreadable(const LogDamage& damage) {
 std::optional<std::int64_t> Repair::calls_for_closing(const LogDamage& damage) {
   // In the exhibit, a leader goes on leading with a log that it cannot read, as Kafka's did.
   if (config_.others.empty() || partition_.log().config().exhibits.on(Exhibit::kafka_8400)) return std::nullopt;
-  const std::optional<std::int64_t> offset = first_unreadable(damage);
+  const std::optional<std::int64_t> offset = first_unreadable(damage.begin, damage.end);
   if (!offset) return std::nullopt;
   bool any_answers = false;
   for (const BrokerId other : config_.others) {
@@ -105,7 +107,7 @@ std::optional<std::int64_t> Repair::calls_for_closing(const LogDamage& damage) {
     if (!answer) continue;
     const Result<BatchHeader> theirs = read_batch_header(answer->records.joined());
     const bool is_same = theirs && theirs->leader_epoch == partition_.log().epochs().epoch_at(*offset);
-    if (is_same && !may_be_compacted(partition_.log())) return offset;
+    if (is_same && !theirs->thinned && !was_compacted(partition_.log())) return offset;
     if (!can_lead) continue;
     const bool has_deleted_it = rules != nullptr && answer->error_code == ErrorCode::offset_out_of_range;
     if (!answer->records.empty() || has_deleted_it) return offset;

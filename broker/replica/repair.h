@@ -38,7 +38,7 @@ class Repair {
  private:
   Result<> attempt(const LogDamage& damage);
   void report_failure(const LogDamage& damage, const Error& cause);
-  std::optional<std::int64_t> first_unreadable(const LogDamage& damage);
+  std::optional<std::int64_t> first_unreadable(std::int64_t begin, std::int64_t end);
   std::optional<std::int64_t> calls_for_closing(const LogDamage& damage);
   Result<BrokerId> repair(const LogDamage& damage);
   /// Requires: there are others.

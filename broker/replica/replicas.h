@@ -27,7 +27,7 @@
 #include "broker/replica/isr_updates.h"
 #include "broker/replica/partition.h"
 #include "broker/replica/partition_directories.h"
-#include "broker/replica/peers.h"
+#include "broker/replica/peer_read.h"
 #include "broker/replica/replica_fetcher.h"
 #include "broker/replica/scrubber.h"
 #include "runtime/env.h"
@@ -178,6 +178,10 @@ class Replicas {
   Result<> restore(const TopicIdPartition& id, Slot& slot, const Target& target);
   DamagedLog::Source batches_of_others(const TopicIdPartition& id, const DamagedLog& log);
   Result<> mend(const TopicIdPartition& id, const DamagedLog& log, const SegmentSurvey& survey, bool compacted);
+  Result<PeerAnswer> first_batch_of(replication::BrokerId other, const TopicIdPartition& id, std::int64_t offset);
+  std::optional<std::int64_t> deleted_elsewhere(const TopicIdPartition& id, const Target& target, const DamagedLog& log,
+                                                const SegmentSurvey& survey);
+  bool all_others_lack(const TopicIdPartition& id, const Target& target, const DamagedLog& log, std::int64_t offset);
   bool other_leads(const TopicIdPartition& id, const Slot& slot, const Target& target);
   Result<> drop_damaged(const TopicIdPartition& id, Slot& slot);
   void forget_notes(Slot& slot);

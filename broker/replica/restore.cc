@@ -3,6 +3,7 @@
 //
 //   open again   the disk has only failed for a moment
 //   mend         other replicas have the damaged batches. They need no leader for it, and may lack the records behind
+//   trim         another replica has deleted the damaged batches by retention
 //   cut          another replica leads and has all that is committed, or the damaged batches were never committed
 //   drop         another replica leads, and the log cannot be cut
 //   wait         for another replica to come back, or for an operator (salvage.h)
@@ -10,7 +11,6 @@
 #include <utility>
 
 #include "base/reachable.h"
-#include "broker/replica/peer_read.h"
 #include "broker/replica/replicas.h"
 #include "broker/replica/salvage.h"
 
@@ -19,6 +19,7 @@ namespace {
 
 constexpr TracePoint log_closed{"replicas.log_closed", TraceLevel::warning};
 constexpr TracePoint log_mended{"replicas.log_mended", TraceLevel::warning};
+constexpr TracePoint log_trimmed{"replicas.log_trimmed", TraceLevel::warning};
 constexpr TracePoint log_cut{"replicas.log_cut", TraceLevel::warning};
 constexpr TracePoint log_dropped{"replicas.log_dropped", TraceLevel::warning};
 constexpr TracePoint log_waits{"replicas.log_waits", TraceLevel::error};
@@ -91,13 +92,19 @@ Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target&
     if (!mended && mended.error() != Errc::not_found && mended.error() != Errc::no_space) return mended;
     if (mended && TRY(reopen(survey.file.base_offset))) return {};
 
-    if (!mended && mended.error() == Errc::not_found && may_give_up && log.can_cut(survey)) {
+    const bool is_lacking = !mended && mended.error() == Errc::not_found && may_give_up;
+    if (const std::optional<std::int64_t> start = is_lacking ? deleted_elsewhere(id, target, log, survey) : std::nullopt) {
+      env_.trace.emit(log_trimmed, {{"partition", to_string(slot.name)}, {"log_start", *start}});
+      return log.raise_start(*start);
+    }
+    if (is_lacking && log.can_cut(survey)) {
       const DamagedLog::Source copy = batches_of_others(id, log);
       const std::int64_t end = compacted ? survey.gaps.front().begin : TRY(log.first_lacking(survey, copy));
-      if (end >= damage.committed_end || other_leads(id, slot, target)) {
+      const bool is_uncommitted = end >= damage.committed_end || all_others_lack(id, target, log, end);
+      if (is_uncommitted || other_leads(id, slot, target)) {
         reachable(Mark::damaged_log_cut);
         env_.trace.emit(log_cut, {{"partition", to_string(slot.name)}, {"offset", end}});
-        if (end < damage.committed_end) slot.former_end = damage.former_end;
+        if (!is_uncommitted) slot.former_end = damage.former_end;
         TRY(directory_.extents().withdraw(id));
         Result<> cut = log.cut(survey, end, copy);
         if (!cut && cut.error() != Errc::no_space) return cut;
@@ -138,13 +145,53 @@ Result<> Replicas::mend(const TopicIdPartition& id, const DamagedLog& log, const
   const DamagedLog::Source copy = batches_of_others(id, log);
   // A segment is not copied in vain.
   for (const LogGap& gap : survey.gaps) {
-    if (gap.end > log.files().checkpoint.log_start) TRY(copy(gap, std::max(gap.begin, log.files().checkpoint.log_start)));
+    const std::int64_t first = std::max(gap.begin, log.files().checkpoint.log_start);
+    if (first < gap.end) TRY(copy(gap, first));
   }
   TRY(log.rewrite(survey, copy, compacted));
   reachable(Mark::damaged_log_mended);
   env_.trace.emit(log_mended,
                   {{"partition", to_string(slots_.at(id).name)}, {"segment", survey.file.text()}, {"gaps", survey.gaps.size()}});
   return {};
+}
+
+Result<PeerAnswer> Replicas::first_batch_of(BrokerId other, const TopicIdPartition& id, std::int64_t offset) {
+  const PeerRead wanted{.partition = id, .self_epoch = self_epoch_, .offset = offset, .bytes_max = 1};
+  return read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.fetch_timeout / 2));
+}
+
+/// Returns: the end of a gap whose records another replica has deleted. It has only deleted what no reader is owed any more.
+std::optional<std::int64_t> Replicas::deleted_elsewhere(const TopicIdPartition& id, const Target& target, const DamagedLog& log,
+                                                        const SegmentSurvey& survey) {
+  // A leader gives the same error for an offset behind its log. With a leader, this log is copied anew.
+  if (target.state.leader != replication::no_broker || log.files().checkpoint_state != LogFiles::Checkpoint::read) return {};
+  for (const LogGap& gap : survey.gaps) {
+    if (gap.ends_log || gap.end <= std::max(gap.begin, log.files().checkpoint.log_start)) continue;
+    for (const BrokerId other : others_with(id)) {
+      const Result<PeerAnswer> last = first_batch_of(other, id, gap.end - 1);
+      if (!last || last->error_code != ErrorCode::offset_out_of_range) continue;
+      const Result<PeerAnswer> beyond = first_batch_of(other, id, INT64_MAX);
+      if (beyond && beyond->error_code == ErrorCode::offset_not_available) return gap.end;
+    }
+  }
+  return {};
+}
+
+/// Whether the batch at `offset` was never committed. With min.insync.replicas of 2 or more, a committed batch is on another disk,
+/// too (Alagappan et al., section 3.4: "don't have"). If that disk has lost it as well, the noted watermark shows it.
+bool Replicas::all_others_lack(const TopicIdPartition& id, const Target& target, const DamagedLog& log, std::int64_t offset) {
+  const std::vector<BrokerId> others = others_with(id);
+  if (target.config.min_insync_replicas < 2 || target.config.flush_messages != 1) return false;
+  if (others.empty() || others.size() + 1 != target.state.replicas.size()) return false;
+  if (offset < log.noted_high_watermark().value_or(INT64_MAX)) return false;
+  const std::optional<std::int32_t> epoch = log.files().epochs.epoch_at(offset);
+  return std::ranges::all_of(others, [&](BrokerId other) {
+    const Result<PeerAnswer> answer = first_batch_of(other, id, offset);
+    if (!answer || answer->error_code != ErrorCode::none) return answer && answer->error_code == ErrorCode::offset_not_available;
+    if (answer->records.empty()) return true;
+    const Result<BatchHeader> theirs = read_batch_header(answer->records.joined());
+    return theirs && epoch && theirs->leader_epoch != *epoch;
+  });
 }
 
 // Until its session ends, the metadata name a leader that may be dead, and its disk lost. Then this log could be the only copy.

@@ -39,7 +39,8 @@ Result<std::vector<LogDamageReport>> find_damaged_logs(PartitionDirectories& dir
     const std::int64_t start = log.files().checkpoint.log_start;
     for (const SegmentSurvey& segment : segments) {
       for (const LogGap& gap : segment.gaps) {
-        if (gap.end > start) report.lost.push_back({std::max(gap.begin, start), gap.end, segment.file.text(), gap.ends_log});
+        if (gap.end > std::max(gap.begin, start))
+          report.lost.push_back({std::max(gap.begin, start), gap.end, segment.file.text(), gap.ends_log});
       }
     }
     if (!segments.empty() || report.lost_checkpoint) reports.push_back(std::move(report));

@@ -104,7 +104,9 @@ Result<> Store::truncate_to(raft::Index index) {
   const std::size_t at = cut->first;
   const Slice bytes = TRY(log_->read_at(0, log_bytes_, deadline()));
   if (bytes.size() != log_bytes_) return Error(Errc::io_error, "the quorum's log is shorter than what was written");
-  LogRecord record = TRY(decode_record(bytes.from(at))).record;
+  Result<DecodedRecord> decoded = decode_record(bytes.from(at));
+  if (!decoded) return Error(Errc::corrupt, "the quorum's log is damaged: " + decoded.error().detail);
+  LogRecord& record = decoded->record;
   records_.erase(cut, records_.end());
   log_end_ = record.previous;
   durable_ = std::min(durable_, index);

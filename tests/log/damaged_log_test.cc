@@ -133,3 +133,21 @@ TEST_CASE_METHOD(RefusedLog, "damaged log: it is not cut behind a batch whose le
   disk.bytes_of("t-0/" + segment_file_name(0))[batch_bytes + 15] = 2;  // it was 1, as in the next batch
   with_survey([&](const DamagedLog& damaged, const SegmentSurvey& survey) { CHECK_FALSE(damaged.can_cut(survey)); });
 }
+
+TEST_CASE_METHOD(RefusedLog, "damaged log: a batch behind a gap whose base offset has rotted is not kept at that offset") {
+  const std::vector<std::uint8_t> good = all_bytes();
+  disk.bytes_of(second_segment)[70] ^= 1;
+  disk.bytes_of(second_segment)[batch_bytes + 7] ^= 2;  // 8 becomes 10
+  with_survey([&](const DamagedLog& damaged, const SegmentSurvey& survey) { REQUIRE(mend(damaged, survey).has_value()); });
+  CHECK(all_bytes() == good);
+}
+
+TEST_CASE_METHOD(RefusedLog, "damaged log: a misdirected batch does not widen the gap") {
+  std::vector<std::uint8_t>& bytes = disk.bytes_of(second_segment);
+  std::copy_n(bytes.begin() + batch_bytes, batch_bytes, bytes.begin() + 3);
+  std::fill_n(bytes.begin() + batch_bytes + 3, batch_bytes - 3, 0);
+  with_survey([&](const DamagedLog&, const SegmentSurvey& survey) {
+    REQUIRE(survey.gaps.size() == 1);
+    CHECK(survey.gaps[0].end == 10);
+  });
+}

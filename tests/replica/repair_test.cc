@@ -107,6 +107,26 @@ TEST_CASE("repair: a leader that cannot read a record which is not committed giv
   CHECK(cluster.log_of(1, name) == Values{"a", "b", "c"});
 }
 
+TEST_CASE("repair: the only eligible replica gives up a record that no other has, unless it knows that it was committed") {
+  RottenCluster cluster;
+  const TopicIdPartition name = cluster.filled_topic({1, 2});
+  cluster.set_config("orders", "min.insync.replicas", "2");
+  cluster.run_for(100ms);
+  const bool is_committed = GENERATE(false, true);
+  if (is_committed) REQUIRE(cluster.produce_now(1, name, "d") == ErrorCode::none);
+  cluster.world().crash(cluster.node(2));
+  REQUIRE(cluster.run_until([&] { return cluster.at(name).isr.size() == 1; }));
+  if (!is_committed) REQUIRE(cluster.produce_now(1, name, "d", 1) == ErrorCode::none);
+  cluster.wipe(2);
+  cluster.rot(1, name, 3);
+  cluster.run_for(2s);
+  cluster.power_loss(1, 10ms);
+  cluster.start(2);
+  cluster.run_for(30s);
+  if (!is_committed) CHECK(cluster.log_of(2, name) == Values{"a", "b", "c"});
+  if (is_committed) CHECK(cluster.at(name).isr.size() < 2);
+}
+
 TEST_CASE("repair: the last replica in sync gets a damaged batch from one that fell behind, and keeps what only it has") {
   RottenCluster cluster;
   const TopicIdPartition name = cluster.filled_topic({1, 2});
