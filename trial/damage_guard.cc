@@ -51,9 +51,8 @@ bool DamageGuard::keeps_twin(const BrokerHost& host, std::string_view pair, bool
 
 // A new disk has no promises before its first start has ended, and a write that fails may tear them.
 bool DamageGuard::has_promises(const BrokerHost& host) const {
-  const auto fails_writes = [](const auto& family) { return family_kind(family.first, family.second) == FaultKind::write_error; };
   const bool may_be_new = host.broker() == nullptr && state_.world.faults().count_of(sim::FaultKind::wipe) > 0;
-  return !may_be_new && std::ranges::none_of(state_.scenario.chaos.families, fails_writes);
+  return !may_be_new && std::ranges::count(state_.scenario.faults, FaultKind::write_error, &FaultSpec::kind) == 0;
 }
 
 // A voter that lacks entries may be needed for a bare majority, and a set of voters that changes may shrink to it.
