@@ -30,18 +30,18 @@ include(Component)
 enable_testing()
 
 foreach(folder
-    base
-    codec
-    runtime
-    runtime/asio
+    lib/base
+    lib/codec
+    lib/runtime
+    lib/runtime/asio
     sim
-    quorum/raft
-    quorum/wire
-    quorum/store
-    quorum/auth
-    quorum/node
+    lib/quorum/raft
+    lib/quorum/wire
+    lib/quorum/store
+    lib/quorum/auth
+    lib/quorum/node
     broker/protocol
-    broker/replication
+    broker/replica/rules
     broker/metadata
     broker/controller
     broker/config
@@ -49,10 +49,10 @@ foreach(folder
     broker/log
     broker/replica
     broker/client
-    broker/controller_service
+    broker/controller/service
     broker/coordinator/machine
-    broker/group
-    broker/txn
+    broker/coordinator/group
+    broker/coordinator/transaction
     broker/coordinator
     broker/node
     broker/server/handlers
@@ -61,21 +61,16 @@ foreach(folder
     checkers
     checkers/invariants
     checkers/linearizability
-    checkers/transactions
+    checkers/isolation
     checkers/log
     checkers/formats
-    trial
-    trial/chronicle
     reports
     reports/page
     reports/capture
-    campaign/observe
-    campaign
-    property
-    campaign/hunt
+    harness
     cli
     examples
-    bench)
+    tests/bench)
   add_subdirectory(${folder})
 endforeach()
 include(Install)

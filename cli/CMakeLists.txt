@@ -8,7 +8,7 @@ add_executable(faultline ${sources})
 target_include_directories(faultline PRIVATE ${root})
 target_compile_definitions(faultline PRIVATE FAULTLINE_VERSION="${PROJECT_VERSION}")
 target_link_libraries(faultline PRIVATE faultline_warnings CLI11::CLI11 nlohmann_json::nlohmann_json fmt::fmt
-  faultline::hunt faultline::campaign faultline::trial faultline::reports faultline::formats faultline::log_checker faultline::linearizability faultline::transactions faultline::server faultline::client faultline::asio faultline::bench)
+  faultline::campaign faultline::kafka faultline::reports faultline::formats faultline::log_checker faultline::linearizability faultline::isolation faultline::server faultline::client faultline::asio faultline::bench)
 faultline_precompile(faultline)
 if(NOT FAULTLINE_SANITIZE AND NOT FAULTLINE_TSAN)  # they bring their own malloc
   target_link_libraries(faultline PRIVATE PkgConfig::jemalloc)

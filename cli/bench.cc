@@ -4,11 +4,11 @@
 
 #include <cstdio>
 
-#include "bench/broker_bench.h"
-#include "bench/checkers_bench.h"
-#include "bench/cluster_bench.h"
-#include "bench/coordinators_bench.h"
-#include "bench/sim_bench.h"
+#include "tests/bench/broker_bench.h"
+#include "tests/bench/checkers_bench.h"
+#include "tests/bench/cluster_bench.h"
+#include "tests/bench/coordinators_bench.h"
+#include "tests/bench/sim_bench.h"
 
 namespace faultline::cli {
 namespace {

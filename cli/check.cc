@@ -11,8 +11,8 @@
 #include <thread>
 
 #include "base/suggest.h"
-#include "campaign/index.h"
-#include "campaign/worker_pool.h"
+#include "harness/report/index.h"
+#include "harness/campaign/worker_pool.h"
 #include "cli/check_file.h"
 #include "cli/corpus_manifest.h"
 #include "cli/progress.h"
@@ -228,7 +228,7 @@ bool judge_all(std::vector<Job>& jobs, unsigned processes) {
     wrong += is_wrong(job) ? 1 : 0;
   };
   const auto work = [&](std::uint64_t index) { return to_message(check_file(jobs[index].task)); };
-  const bool started = campaign::run_in_workers(
+  const bool started = harness::run_in_workers(
       {0, jobs.size() - 1}, processes, work,
       {.on_answer = [&](std::uint64_t index, const std::string& answer) { settle(index, file_report_from(answer)); },
        .on_crash =
@@ -317,7 +317,7 @@ void place_pages(const CheckOptions& options, std::vector<Job>& jobs) {
 }
 
 bool announce_pages(const std::string& folder, bool several) {
-  const Result<> indexed = several ? campaign::write_index(folder) : Result<>();
+  const Result<> indexed = several ? harness::write_index(folder) : Result<>();
   const std::string page = folder + (several ? "/index.html" : "/report.html");
   std::error_code ignored;
   std::fflush(stdout);

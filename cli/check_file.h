@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "checkers/formats/workload.h"
-#include "checkers/transactions/consistency_level.h"
+#include "checkers/isolation/consistency_level.h"
 #include "checkers/verdict.h"
 #include "cli/promises.h"
 

@@ -8,7 +8,7 @@
 
 #include "checkers/log/judge.h"
 #include "checkers/rules.h"
-#include "checkers/transactions/check_transactions.h"
+#include "checkers/isolation/check_transactions.h"
 
 namespace faultline::cli {
 namespace {

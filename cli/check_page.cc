@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "campaign/files.h"
+#include "harness/campaign/files.h"
 #include "checkers/formats/names.h"
 #include "reports/page/page.h"
 
@@ -100,7 +100,7 @@ Result<> write_check_page(const FileTask& task, const Judgement& judgement, cons
   if (broken) set_finding(summary, finding, judgement.history ? &*judgement.history : nullptr);
   set_harm(summary, verdict.harm);
   summary.explanation.chain = witness_chain(diagram);
-  return campaign::save_text(task.out + "/report.html", page_html(summary, diagram));
+  return harness::save_text(task.out + "/report.html", page_html(summary, diagram));
 }
 
 }  // namespace faultline::cli

@@ -2,13 +2,13 @@
 
 #include <cstdio>
 
-#include "campaign/files.h"
+#include "harness/campaign/files.h"
 
 namespace faultline::cli {
 namespace {
 
 bool save_junit(const CiOptions& options, const std::string& xml) {
-  const Result<> saved = campaign::save_text(options.junit, xml);
+  const Result<> saved = harness::save_text(options.junit, xml);
   if (!saved) std::fprintf(stderr, "--junit %s\n", saved.error().detail.c_str());
   return static_cast<bool>(saved);
 }

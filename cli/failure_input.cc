@@ -13,12 +13,12 @@ bool keeps_run(const FailureArgument& argument, const reports::Summary& summary)
   return argument.settings.empty() && argument.exhibits.empty() && (!argument.seed || argument.seed == summary.seed);
 }
 
-Result<campaign::Failure> failure_in_page(const FailureArgument& argument, const std::string& file, const std::string& page) {
+Result<harness::Failure> failure_in_page(const FailureArgument& argument, const std::string& file, const std::string& page) {
   const Result<reports::Summary> summary = reports::summary_in(page);
   if (!summary) return Error(Errc::invalid_argument, file + ": " + summary.error().detail);
   if (summary->scenario.empty() || !summary->seed)
     return Error(Errc::invalid_argument, file + ": the page carries no scenario: it is about a history or a system of its own");
-  campaign::Failure failure{.seed = *summary->seed};
+  harness::Failure failure{.seed = *summary->seed};
   failure.scenario = TRY(parse_scenario(summary->scenario, file, argument.settings));
   if (!keeps_run(argument, *summary)) return failure;
   failure.rule = summary->anomaly;
@@ -42,10 +42,10 @@ std::string failure_file(const std::string& path) {
   return std::filesystem::is_directory(path, ignored) ? (std::filesystem::path(path) / "report.html").string() : path;
 }
 
-Result<campaign::Failure> load_failure(const FailureArgument& argument) {
+Result<harness::Failure> load_failure(const FailureArgument& argument) {
   const std::string file = failure_file(argument.path);
   const std::string text = TRY(read_text_file(file));
-  campaign::Failure failure;
+  harness::Failure failure;
   if (reports::is_html(text) || file.ends_with(".html")) {
     failure = TRY(failure_in_page(argument, file, text));
   } else {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "campaign/artifact.h"
+#include "harness/report/artifact.h"
 
 namespace faultline::cli {
 
@@ -27,6 +27,6 @@ std::string failure_file(const std::string& path);
 /// What a page says about its run (hash, explanation) is kept only if the argument leaves that run as it is.
 ///
 /// Errors: those of load_scenario(); invalid_argument: the page carries no run. The detail is a message for the user.
-Result<campaign::Failure> load_failure(const FailureArgument& argument);
+Result<harness::Failure> load_failure(const FailureArgument& argument);
 
 }  // namespace faultline::cli

@@ -8,7 +8,7 @@
 
 #include "broker/client/admin_groups.h"
 #include "cli/listing.h"
-#include "trial/text_values.h"
+#include "harness/scenario/text_values.h"
 
 namespace faultline::cli {
 namespace {
@@ -40,7 +40,7 @@ Result<std::int64_t> timestamp_of(const ResetTarget& target, WallTime now) {
     return Error(Errc::invalid_argument, fmt::format("expected a time like 2026-01-31T12:00:00Z, got '{}'", *target.datetime));
   }
   if (target.duration) {
-    if (const auto duration = trial::parse_duration(*target.duration))
+    if (const auto duration = harness::parse_duration(*target.duration))
       return std::max<std::int64_t>(to_unix_ms(now - *duration), 0);
     return Error(Errc::invalid_argument, fmt::format("expected a duration like 90s, 15m or 2h, got '{}'", *target.duration));
   }

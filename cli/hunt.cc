@@ -11,16 +11,16 @@
 
 #include "base/mutant.h"
 #include "base/reachable.h"
-#include "campaign/files.h"
-#include "campaign/hunt/folder.h"
-#include "campaign/hunt/grounds.h"
-#include "campaign/hunt/hunt.h"
+#include "harness/campaign/files.h"
+#include "harness/hunt/folder.h"
+#include "harness/hunt/profiles.h"
+#include "harness/hunt/hunt.h"
 #include "cli/interruption.h"
 #include "cli/progress.h"
 #include "cli/scenario_input.h"
 #include "cli/table.h"
-#include "trial/scenario_file.h"
-#include "trial/text_values.h"
+#include "harness/scenario/scenario_file.h"
+#include "harness/scenario/text_values.h"
 
 namespace faultline::cli {
 namespace {
@@ -38,18 +38,18 @@ Result<std::uint64_t> shard_in(const std::string& text) {
   return Error(Errc::invalid_argument, "--shard " + text + ": expected I/N, such as 2/8; I counts from 0 or from 1");
 }
 
-Result<trial::Scenario> ground_with(const trial::Scenario& ground, std::span<const std::string> settings) {
-  trial::ReadScenario read = trial::read_scenario(trial::write_scenario(ground), ground.name, settings);
+Result<harness::Scenario> ground_with(const harness::Scenario& ground, std::span<const std::string> settings) {
+  harness::ReadScenario read = harness::read_scenario(harness::write_scenario(ground), ground.name, settings);
   if (read.problems.empty()) return std::move(read.scenario);
   return Error(Errc::invalid_argument, to_string(read.problems.front(), ground.name));
 }
 
-Result<std::vector<trial::Scenario>> grounds_of(const HuntOptions& options) {
+Result<std::vector<harness::Scenario>> grounds_of(const HuntOptions& options) {
   std::vector<std::string> settings = options.settings;
   if (!options.mutant.empty()) settings.push_back("mutant=" + options.mutant);
   std::vector<std::string> files = options.focus;
-  std::vector<trial::Scenario> grounds;
-  for (const trial::Scenario& ground : hunt::built_in_grounds()) {
+  std::vector<harness::Scenario> grounds;
+  for (const harness::Scenario& ground : harness::built_in_grounds()) {
     if (options.focus.empty() || std::erase(files, ground.name) > 0) grounds.push_back(TRY(ground_with(ground, settings)));
   }
   for (const std::string& file : files) {
@@ -57,14 +57,14 @@ Result<std::vector<trial::Scenario>> grounds_of(const HuntOptions& options) {
     if (!std::filesystem::exists(file, ignored))
       return Error(Errc::invalid_argument,
                    "--focus " + file + ": expected a scenario file, or one of `faultline hunt list grounds`");
-    const trial::Scenario stated = TRY(load_scenario(file, settings));
-    grounds.push_back(hunt::has_faults(stated) ? stated : hunt::with_usual_faults(stated));
-    if (hunt::has_faults(stated)) continue;
+    const harness::Scenario stated = TRY(load_scenario(file, settings));
+    grounds.push_back(harness::has_faults(stated) ? stated : harness::with_usual_faults(stated));
+    if (harness::has_faults(stated)) continue;
     fmt::print(stderr, "{} has no faults, so the hunt draws from {} usual families{}\n", file,
                grounds.back().chaos.families.size(),
-               hunt::promises_timing(stated) ? "; its bounds on times and rates are not checked" : "");
+               harness::promises_timing(stated) ? "; its bounds on times and rates are not checked" : "");
   }
-  for (trial::Scenario& ground : grounds) {
+  for (harness::Scenario& ground : grounds) {
     TRY(add_exhibits(ground, options.exhibits));
     ground.expect = {};  // to a hunt, every failure is a finding
   }
@@ -76,17 +76,17 @@ std::string hunt_folder_of(const HuntOptions& options) {
   return options.shard == "1/1" ? "hunt" : "hunt-" + options.shard.substr(0, options.shard.find('/'));
 }
 
-Result<hunt::Options> hunt_plan_of(const HuntOptions& options) {
-  hunt::Options plan;
-  plan.budget = trial::parse_duration(options.budget).value_or(Duration{});
+Result<harness::Options> hunt_plan_of(const HuntOptions& options) {
+  harness::Options plan;
+  plan.budget = harness::parse_duration(options.budget).value_or(Duration{});
   if (plan.budget <= Duration{})
     return Error(Errc::invalid_argument, "--budget " + options.budget + ": expected a time such as 90s, 10m or 8h");
-  const auto strategy = std::ranges::find(hunt::strategy_names, options.strategy);
-  if (strategy == hunt::strategy_names.end()) {
+  const auto strategy = std::ranges::find(harness::strategy_names, options.strategy);
+  if (strategy == harness::strategy_names.end()) {
     return Error(Errc::invalid_argument,
-                 fmt::format("--strategy {}: expected one of {}", options.strategy, fmt::join(hunt::strategy_names, ", ")));
+                 fmt::format("--strategy {}: expected one of {}", options.strategy, fmt::join(harness::strategy_names, ", ")));
   }
-  plan.strategy = static_cast<hunt::Strategy>(strategy - hunt::strategy_names.begin());
+  plan.strategy = static_cast<harness::Strategy>(strategy - harness::strategy_names.begin());
   plan.shard = TRY(shard_in(options.shard));
   plan.grounds = TRY(grounds_of(options));
   plan.runs_max = options.runs;
@@ -98,19 +98,19 @@ Result<hunt::Options> hunt_plan_of(const HuntOptions& options) {
 }
 
 // What a run has cost comes before the rule that it broke.
-std::string after_harm(const hunt::Cause& cause, const std::string& text) {
+std::string after_harm(const harness::Cause& cause, const std::string& text) {
   return cause.harm.any() ? harm_text(cause.harm) + "; " + text : text;
 }
 
-void print_hunted_cause(const hunt::Cause& cause, const std::string& folder) {
+void print_hunted_cause(const harness::Cause& cause, const std::string& folder) {
   fmt::print("\n{}: {}\n  found after {} runs and {:.1f} s, in {} by {}; this is the run before shrinking\n",
              after_harm(cause, cause.rule), cause.sentence, cause.first_run, cause.first_seconds, cause.ground, cause.strategy);
   for (const auto& [symptom, count] : cause.failures) fmt::print("  {:>6} x {}\n", count, symptom);
   if (!cause.folder.empty()) fmt::print("  {}/{}/scenario.toml\n", folder, cause.folder);
-  if (!cause.folder.empty() && cause.rule != hunt::endless_run) fmt::print("  {}/{}/report.html\n", folder, cause.folder);
+  if (!cause.folder.empty() && cause.rule != harness::endless_run) fmt::print("  {}/{}/report.html\n", folder, cause.folder);
 }
 
-void print_hunt(const hunt::Tally& tally, const std::string& folder, bool cut_short) {
+void print_hunt(const harness::Tally& tally, const std::string& folder, bool cut_short) {
   if (tally.harm.any()) fmt::print("{}\n", tally.headline());
   fmt::print("{} runs in {:.0f} s ({} forked, {} proved nothing), {:.0f} s simulated; {} states, {} of {} marks\n", tally.runs,
              tally.seconds, tally.forked, tally.hollow, tally.simulated_seconds, tally.states.size(), tally.marks.size(),
@@ -121,22 +121,22 @@ void print_hunt(const hunt::Tally& tally, const std::string& folder, bool cut_sh
   for (const MarkCard& card : mark_cards) {
     if (std::ranges::count(missed, card.name) > 0) fmt::print("  {:<28}{}\n", card.name, card.meaning);
   }
-  for (const hunt::Cause& cause : tally.causes) print_hunted_cause(cause, folder);
+  for (const harness::Cause& cause : tally.causes) print_hunted_cause(cause, folder);
   const std::size_t count = tally.causes.size();
   const std::string found = fmt::format("{} finding{}", count, count == 1 ? "" : "s");
   fmt::print("\n{}: {}/index.html\n", count == 0 && tally.runs == tally.hollow ? "proved nothing" : found, folder);
 }
 
-std::vector<reports::TestCase> hunt_cases(const hunt::Tally& tally, const std::string& folder) {
+std::vector<reports::TestCase> hunt_cases(const harness::Tally& tally, const std::string& folder) {
   using Status = reports::TestCase::Status;
   if (tally.causes.empty() && tally.runs == tally.hollow)
     return {{.name = "hunt", .status = Status::error, .message = "no run proved anything"}};
   if (tally.causes.empty())
     return {{.name = "hunt", .status = tally.harm.any() ? Status::harmed : Status::passed, .message = tally.headline()}};
   std::vector<reports::TestCase> cases;
-  for (const hunt::Cause& cause : tally.causes) {
+  for (const harness::Cause& cause : tally.causes) {
     cases.push_back({.name = cause.symptoms.front(),
-                     .status = cause.rule == campaign::failure::crash ? Status::error : Status::failure,
+                     .status = cause.rule == harness::failure::crash ? Status::error : Status::failure,
                      .type = cause.rule,
                      .message = after_harm(cause, cause.sentence),
                      .details = cause.folder.empty() ? "" : folder + "/" + cause.folder});
@@ -144,13 +144,13 @@ std::vector<reports::TestCase> hunt_cases(const hunt::Tally& tally, const std::s
   return cases;
 }
 
-ExitCode conclude_hunt(const HuntOptions& options, const Result<hunt::Tally>& tally, ExitCode of_error) {
+ExitCode conclude_hunt(const HuntOptions& options, const Result<harness::Tally>& tally, ExitCode of_error) {
   if (!tally) {
     fmt::print(stderr, "{}\n", tally.error().detail);
     return of_error;
   }
   if (options.json) {
-    fmt::print("{}", hunt::tally_json(*tally));
+    fmt::print("{}", harness::tally_json(*tally));
   } else {
     print_hunt(*tally, hunt_folder_of(options), options.first && !tally->causes.empty());
   }
@@ -158,55 +158,55 @@ ExitCode conclude_hunt(const HuntOptions& options, const Result<hunt::Tally>& ta
   return tell_ci(options.ci, "hunt", hunt_cases(*tally, hunt_folder_of(options)), tally->seconds, verdict);
 }
 
-Result<hunt::Tally> hunt_with_progress(const HuntOptions& options, hunt::Options plan) {
+Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::Options plan) {
   const std::string folder = hunt_folder_of(options);
   const Interruption interruption;
   Progress progress("runs");
   double save_at = 0;
   plan.stop = [&] { return interruption.requested(); };
-  plan.on_progress = [&](const hunt::Tally& tally) -> Result<> {
+  plan.on_progress = [&](const harness::Tally& tally) -> Result<> {
     progress.show(tally.runs, fmt::format(", {:.0f} s of {}, {} states, {} of {} marks, {} found", tally.seconds, options.budget,
                                           tally.states.size(), tally.marks.size(), std::size(mark_cards), tally.causes.size()));
     if (tally.seconds < save_at) return {};
     save_at = tally.seconds + seconds_between_saves;
-    return hunt::save_tally(folder, tally);
+    return harness::save_tally(folder, tally);
   };
-  plan.on_cause = [&](hunt::Cause& cause, const hunt::Attempt& failure) -> Result<> {
+  plan.on_cause = [&](harness::Cause& cause, const harness::Attempt& failure) -> Result<> {
     progress.say(fmt::format("found {} after {} runs and {:.1f} s", cause.rule, cause.first_run, cause.first_seconds));
     save_at = 0;
     if (options.no_reports) return {};
     const Duration left = plan.budget - std::chrono::duration_cast<Duration>(std::chrono::duration<double>(progress.seconds()));
-    campaign::WhyOptions why{
+    harness::WhyOptions why{
         .jobs = plan.jobs, .budget = std::clamp<Duration>(std::max(left / 4, plan.budget / 10), 3s, 1min), .stop = plan.stop};
     why.on_progress = [&](std::string_view doing, std::uint64_t) {
       progress.show(cause.first_run, fmt::format(", {}: {}", cause.rule, doing));
     };
-    return hunt::report_cause(folder, options.program, cause, failure, why);
+    return harness::report_cause(folder, options.program, cause, failure, why);
   };
-  hunt::Tally tally = TRY(hunt::hunt(plan));
+  harness::Tally tally = TRY(harness::hunt(plan));
   if (plan.stop()) progress.say("interrupted; the same command goes on from the corpus");
-  TRY(hunt::save_tally(folder, tally));
+  TRY(harness::save_tally(folder, tally));
   return tally;
 }
 
 }  // namespace
 
 ExitCode run_hunt(const HuntOptions& options) {
-  Result<hunt::Options> plan = hunt_plan_of(options);
+  Result<harness::Options> plan = hunt_plan_of(options);
   if (!plan) return conclude_hunt(options, plan.error(), ExitCode::usage);
   // Before the first run: a user should not wait for a finding that cannot be written down.
   if (!prepare_ci(options.ci)) return ExitCode::usage;
-  plan->inherited = hunt::inherited_tally(hunt_folder_of(options), plan->grounds);
-  for (const hunt::Cause& cause : plan->inherited.causes)
+  plan->inherited = harness::inherited_tally(hunt_folder_of(options), plan->grounds);
+  for (const harness::Cause& cause : plan->inherited.causes)
     fmt::print(stderr, "{}/{}, which the last hunt found, still fails\n", hunt_folder_of(options), cause.folder);
-  Result<> saved = hunt::save_tally(hunt_folder_of(options), plan->inherited);
-  if (saved) saved = campaign::prepare_folder(plan->corpus);
+  Result<> saved = harness::save_tally(hunt_folder_of(options), plan->inherited);
+  if (saved) saved = harness::prepare_folder(plan->corpus);
   if (!saved) return conclude_hunt(options, saved.error(), ExitCode::usage);
   return conclude_hunt(options, hunt_with_progress(options, *std::move(plan)), ExitCode::internal);
 }
 
 ExitCode merge_hunts(const HuntOptions& options) {
-  return conclude_hunt(options, hunt::merge(options.shards, hunt_folder_of(options)), ExitCode::usage);
+  return conclude_hunt(options, harness::merge(options.shards, hunt_folder_of(options)), ExitCode::usage);
 }
 
 ExitCode list_for_hunt(const HuntOptions& options) {
@@ -217,9 +217,9 @@ ExitCode list_for_hunt(const HuntOptions& options) {
   for (const MarkCard& card : mark_cards) add("marks", card.name, card.meaning);
   for (const MutantCard& card : mutant_cards) add("mutants", card.name, card.mistake);
   for (const ExhibitCard& card : exhibit_cards) add("exhibits", card.name, card.wrong);
-  for (const trial::Scenario& ground : hunt::built_in_grounds()) {
+  for (const harness::Scenario& ground : harness::built_in_grounds()) {
     add("grounds", ground.name,
-        fmt::format("{} with {} families of faults and {} stated faults", trial::format_duration(ground.duration),
+        fmt::format("{} with {} families of faults and {} stated faults", harness::format_duration(ground.duration),
                     ground.chaos.families.size(), ground.faults.size()));
   }
   table.print();

@@ -30,7 +30,7 @@
 #include "cli/shrink.h"
 #include "cli/why.h"
 #include "reports/exit_code.h"
-#include "trial/text_values.h"
+#include "harness/scenario/text_values.h"
 
 namespace faultline::cli {
 namespace {
@@ -89,7 +89,7 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
 // Times are written as in a scenario.
 CLI::Validator as_nanoseconds() {
   const auto convert = [](std::string& text) -> std::string {
-    const std::optional<Duration> time = trial::parse_duration(text);
+    const std::optional<Duration> time = harness::parse_duration(text);
     if (!time || *time < Duration{} || *time > std::chrono::years(1))
       return "'" + text + "' is not a time such as 500ms, 90s or 10m";
     text = std::to_string(time->count());

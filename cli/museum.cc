@@ -11,11 +11,11 @@
 #include <thread>
 
 #include "base/suggest.h"
-#include "campaign/seed_report.h"
-#include "campaign/worker_pool.h"
+#include "harness/campaign/seed_report.h"
+#include "harness/campaign/worker_pool.h"
 #include "cli/scenario_input.h"
 #include "reports/json_text.h"
-#include "trial/trial.h"
+#include "harness/run/run.h"
 
 namespace faultline::cli {
 namespace {
@@ -26,7 +26,7 @@ constexpr std::uint64_t largest_portion = 64;
 
 struct Room {
   Exhibit exhibit{};
-  trial::Scenario scenario;
+  harness::Scenario scenario;
 };
 
 struct Visit {
@@ -87,24 +87,24 @@ class Guide {
     Visit visit;
     visit.name = card_of(room.exhibit).name;
     hunt(room.scenario, visit);
-    trial::Scenario without = room.scenario;
+    harness::Scenario without = room.scenario;
     without.exhibits.clear();
     visit.clean_seeds = options_.clean;
     if (options_.clean == 0) return visit;
-    for (const campaign::SeedReport& report : run(without, {1, options_.clean})) {
-      const bool valid = report.crash.empty() && report.outcome == campaign::SeedReport::Outcome::valid;
+    for (const harness::SeedReport& report : run(without, {1, options_.clean})) {
+      const bool valid = report.crash.empty() && report.outcome == harness::SeedReport::Outcome::valid;
       if (!valid) visit.dirty.push_back(report.seed);
     }
     return visit;
   }
 
  private:
-  void hunt(const trial::Scenario& scenario, Visit& visit) const {
+  void hunt(const harness::Scenario& scenario, Visit& visit) const {
     const auto started = std::chrono::steady_clock::now();
     std::uint64_t portion = first_portion;
     for (std::uint64_t first = 1; first <= options_.seeds && !visit.seed; first += portion) {
       portion = first == 1 ? first_portion : std::min(portion * 2, largest_portion);
-      for (const campaign::SeedReport& report : run(scenario, {first, std::min(first + portion - 1, options_.seeds)})) {
+      for (const harness::SeedReport& report : run(scenario, {first, std::min(first + portion - 1, options_.seeds)})) {
         if (!report.failed(scenario.expect.finding)) continue;
         visit.seed = report.seed;
         visit.seen = sightings(report);
@@ -114,7 +114,7 @@ class Guide {
     visit.seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - started).count();
   }
 
-  static std::vector<std::string> sightings(const campaign::SeedReport& report) {
+  static std::vector<std::string> sightings(const harness::SeedReport& report) {
     std::vector<std::string> seen;
     for (const checkers::AnomalyCount& count : report.counts) {
       if (count.failure) seen.push_back(fmt::format("{} ({})", count.anomaly, checkers::rule_of(count.anomaly).checker));
@@ -123,27 +123,27 @@ class Guide {
   }
 
   /// In order of the seeds. A seed whose process died comes with how it did.
-  std::vector<campaign::SeedReport> run(const trial::Scenario& scenario, campaign::SeedRange seeds) const {
-    std::vector<campaign::SeedReport> reports;
+  std::vector<harness::SeedReport> run(const harness::Scenario& scenario, harness::SeedRange seeds) const {
+    std::vector<harness::SeedReport> reports;
     const auto work = [&](std::uint64_t seed) {
-      return campaign::to_json(campaign::report_of(trial::run_trial(scenario, seed)));
+      return harness::to_json(harness::report_of(harness::run_trial(scenario, seed)));
     };
-    campaign::run_in_workers(
+    harness::run_in_workers(
         seeds, jobs_, work,
         {.on_answer = [&](std::uint64_t,
-                          const std::string& answer) { reports.push_back(campaign::seed_report_from_json(answer)); },
+                          const std::string& answer) { reports.push_back(harness::seed_report_from_json(answer)); },
          .on_crash =
              [&](std::uint64_t seed, std::string how) {
-               campaign::SeedReport& report = reports.emplace_back();
+               harness::SeedReport& report = reports.emplace_back();
                report.seed = seed;
-               report.outcome = campaign::SeedReport::Outcome::internal;
+               report.outcome = harness::SeedReport::Outcome::internal;
                report.crash = std::move(how);
              },
          .on_tick = [] {},
          // A planted mistake may well break an assertion. Without one, a broken assertion is news.
          .quiet = !scenario.exhibits.empty()});
     std::sort(reports.begin(), reports.end(),
-              [](const campaign::SeedReport& a, const campaign::SeedReport& b) { return a.seed < b.seed; });
+              [](const harness::SeedReport& a, const harness::SeedReport& b) { return a.seed < b.seed; });
     return reports;
   }
 

@@ -11,7 +11,7 @@
 namespace faultline::cli {
 
 struct MuseumOptions {
-  std::string folder = "scenarios/museum";
+  std::string folder = "scenarios/known-bugs";
   std::uint64_t seeds = 1000;     // to hunt through at most
   std::uint64_t clean = 20;       // to run without the exhibit
   std::vector<std::string> only;  // names of exhibits; empty: all

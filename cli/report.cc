@@ -8,8 +8,8 @@
 #include <filesystem>
 #include <map>
 
-#include "campaign/files.h"
-#include "campaign/index.h"
+#include "harness/campaign/files.h"
+#include "harness/report/index.h"
 #include "cli/scenario_input.h"
 #include "reports/page/ci.h"
 
@@ -31,11 +31,11 @@ bool names_a_run(const FailureArgument& argument) {
 Result<std::string> page_of(const FailureArgument& argument) {
   std::string text = TRY(read_text_file(failure_file(argument.path)));
   if (reports::is_html(text) && !names_a_run(argument)) return text;
-  const campaign::Failure failure = TRY(load_failure(argument));
+  const harness::Failure failure = TRY(load_failure(argument));
   std::string folder = (std::filesystem::temp_directory_path() / "faultline-XXXXXX").string();
   if (::mkdtemp(folder.data()) == nullptr) return Error(Errc::io_error, folder + ": cannot be made");
-  const Result<> written = campaign::write_artifact(folder, failure);
-  Result<std::string> page = written ? campaign::load_text(folder + "/report.html") : written.error();
+  const Result<> written = harness::write_artifact(folder, failure);
+  Result<std::string> page = written ? harness::load_text(folder + "/report.html") : written.error();
   std::filesystem::remove_all(folder);
   return page;
 }
@@ -64,10 +64,10 @@ Result<std::string> index_report(const ReportOptions& options) {
                  folder.string() + " has no report.html: svg, --seed, --set and --exhibit need one failure");
   if (format == "html") {
     if (!options.out.empty()) return Error(Errc::invalid_argument, "--out: an index is always written beside its reports");
-    TRY(campaign::write_index(folder));
+    TRY(harness::write_index(folder));
     return (folder / "index.html").string() + "\n";
   }
-  const std::vector<reports::IndexEntry> entries = TRY(campaign::reports_below(folder));
+  const std::vector<reports::IndexEntry> entries = TRY(harness::reports_below(folder));
   std::string lines;
   std::vector<std::string> objects;
   std::vector<reports::TestCase> cases;
@@ -86,7 +86,7 @@ Result<> write_report(const ReportOptions& options) {
   const std::string& path = options.failure.path;
   const bool many = std::filesystem::is_directory(path) && !std::filesystem::exists(failure_file(path));
   const std::string text = TRY(many ? index_report(options) : single_report(options));
-  if (!options.out.empty()) return campaign::save_text(options.out, text);
+  if (!options.out.empty()) return harness::save_text(options.out, text);
   fmt::print("{}", text);
   return {};
 }

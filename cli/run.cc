@@ -10,13 +10,13 @@
 #include <thread>
 
 #include "base/shell_quote.h"
-#include "campaign/artifact.h"
-#include "campaign/campaign.h"
-#include "campaign/files.h"
-#include "campaign/live.h"
-#include "campaign/own_process.h"
-#include "campaign/seed_report.h"
-#include "campaign/worker_pool.h"
+#include "harness/report/artifact.h"
+#include "harness/campaign/campaign.h"
+#include "harness/campaign/files.h"
+#include "harness/systems/kafka/explain/live.h"
+#include "harness/campaign/own_process.h"
+#include "harness/campaign/seed_report.h"
+#include "harness/campaign/worker_pool.h"
 #include "cli/failure_input.h"
 #include "cli/interruption.h"
 #include "cli/progress.h"
@@ -25,9 +25,9 @@
 #include "reports/explanation_text.h"
 #include "reports/json_text.h"
 #include "sim/trace_log.h"
-#include "trial/draw.h"
-#include "trial/tolerance.h"
-#include "trial/trial.h"
+#include "harness/scenario/draw.h"
+#include "harness/systems/kafka/tolerance.h"
+#include "harness/run/run.h"
 
 namespace faultline::cli {
 namespace {
@@ -39,18 +39,18 @@ std::optional<std::uint64_t> parse_seed(std::string_view text) {
   return seed;
 }
 
-std::optional<campaign::SeedRange> parse_seeds(std::string_view text) {
+std::optional<harness::SeedRange> parse_seeds(std::string_view text) {
   const std::size_t dots = text.find("..");
   if (dots == std::string_view::npos) {
     const auto seed = parse_seed(text);
     if (!seed) return std::nullopt;
-    return campaign::SeedRange{*seed, *seed};
+    return harness::SeedRange{*seed, *seed};
   }
   const auto first = parse_seed(text.substr(0, dots));
   const auto last = parse_seed(text.substr(dots + 2));
   // The last seed of all would leave no number for "there is no more".
   if (!first || !last || *first > *last || *last == UINT64_MAX) return std::nullopt;
-  return campaign::SeedRange{*first, *last};
+  return harness::SeedRange{*first, *last};
 }
 
 void print_at_once(const RunOptions& options, const std::string& text) {
@@ -59,20 +59,20 @@ void print_at_once(const RunOptions& options, const std::string& text) {
   std::fflush(to);
 }
 
-trial::RunResult run_seed(const RunOptions& options, const trial::Scenario& scenario, std::uint64_t seed) {
-  if (!options.live) return trial::run_trial(scenario, seed);
-  campaign::LiveView view(trial::draw(scenario, seed).scenario);
-  const auto show = [&](const trial::Glance& glance) { print_at_once(options, view.changes(glance)); };
-  trial::RunResult result = trial::run_trial(scenario, seed, {.on_glance = show});
+harness::RunResult run_seed(const RunOptions& options, const harness::Scenario& scenario, std::uint64_t seed) {
+  if (!options.live) return harness::run_trial(scenario, seed);
+  harness::LiveView view(harness::draw(scenario, seed).scenario);
+  const auto show = [&](const harness::Glance& glance) { print_at_once(options, view.changes(glance)); };
+  harness::RunResult result = harness::run_trial(scenario, seed, {.on_glance = show});
   print_at_once(options, "\n");
   return result;
 }
 
 // Where two runs of the seed part; nothing if they are equal.
-std::string divergence_of(const trial::Scenario& scenario, std::uint64_t seed, std::uint64_t expected_hash) {
-  if (trial::run_trial(scenario, seed).hash == expected_hash) return {};
-  const trial::RunResult first = trial::run_trial(scenario, seed, {.keep_trace = true});
-  const trial::RunResult second = trial::run_trial(scenario, seed, {.keep_trace = true});
+std::string divergence_of(const harness::Scenario& scenario, std::uint64_t seed, std::uint64_t expected_hash) {
+  if (harness::run_trial(scenario, seed).hash == expected_hash) return {};
+  const harness::RunResult first = harness::run_trial(scenario, seed, {.keep_trace = true});
+  const harness::RunResult second = harness::run_trial(scenario, seed, {.keep_trace = true});
   const std::optional<sim::Divergence> divergence = sim::first_divergence(first.trace, second.trace);
   if (!divergence) return "two runs had different hashes, but two more with their events kept were equal";
   return fmt::format("the first event that differs is number {}:\n  first run:  {}\n  second run: {}", divergence->index,
@@ -88,30 +88,30 @@ std::string command_for(const RunOptions& options, const std::string& file, std:
   return command;
 }
 
-std::string artifact_folder(const RunOptions& options, const trial::Scenario& scenario, std::uint64_t seed) {
+std::string artifact_folder(const RunOptions& options, const harness::Scenario& scenario, std::uint64_t seed) {
   return options.out + "/" + scenario.name + "-seed-" + std::to_string(seed);
 }
 
 // The failure of the seed that is shown, as small and as well explained as a few seconds make it.
-campaign::Failure failure_to_show(const RunOptions& options, campaign::Failure failure, const campaign::SeedReport& report,
+harness::Failure failure_to_show(const RunOptions& options, harness::Failure failure, const harness::SeedReport& report,
                                   bool interrupted) {
   constexpr Duration budget = 4s;
   if (report.seed != failure.seed)
     failure = {.scenario = failure.scenario, .seed = report.seed, .program = failure.program, .settings = failure.settings};
   failure.command = command_for(options, options.file, report.seed, true);
-  if (!report.divergence.empty()) failure.rule = campaign::failure::not_deterministic;
+  if (!report.divergence.empty()) failure.rule = harness::failure::not_deterministic;
   // SIGKILL comes from the user, or from the kernel for lack of memory: neither wants the run again.
   if (!failure.explanation.chain.empty() || report.crash.starts_with("killed by signal 9 ")) return failure;
   std::fflush(stdout);
-  if (report.outcome == campaign::SeedReport::Outcome::valid && report.divergence.empty()) {  // a tolerated loss stays as it is
-    const campaign::Failure loss =
-        at_first_sight({.scenario = trial::forbidding_loss(failure.scenario), .seed = failure.seed}, {}, options.jobs);
+  if (report.outcome == harness::SeedReport::Outcome::valid && report.divergence.empty()) {  // a tolerated loss stays as it is
+    const harness::Failure loss =
+        at_first_sight({.scenario = harness::forbidding_loss(failure.scenario), .seed = failure.seed}, {}, options.jobs);
     failure.rule = loss.rule;
     failure.explanation = loss.explanation;
     return failure;
   }
   // A page, or the explicit scenario of an artifact, is run to see that very run.
-  const trial::Scenario& scenario = failure.scenario;
+  const harness::Scenario& scenario = failure.scenario;
   const bool repeats = !failure.build.empty() ||
                        (scenario.chaos.families.empty() && report.failed(scenario.expect.finding) && options.out.empty());
   const bool as_it_is = repeats || interrupted || options.no_shrink || options.shrink;
@@ -119,22 +119,22 @@ campaign::Failure failure_to_show(const RunOptions& options, campaign::Failure f
 }
 
 // Repeats the seed and writes the artifact. Returns: its folder, if it came to be.
-std::optional<std::string> make_artifact(const RunOptions& options, const campaign::Failure& failure) {
+std::optional<std::string> make_artifact(const RunOptions& options, const harness::Failure& failure) {
   std::string folder = artifact_folder(options, failure.scenario, failure.seed);
-  const Result<> written = campaign::write_artifact(folder, failure);
+  const Result<> written = harness::write_artifact(folder, failure);
   if (written) return folder;
   std::fprintf(stderr, "no artifact: %s\n", written.error().detail.c_str());
   return std::nullopt;
 }
 
 bool can_write_artifacts(const std::string& folder) {
-  const Result<> ready = folder.empty() ? Result<>() : campaign::prepare_folder(folder);
+  const Result<> ready = folder.empty() ? Result<>() : harness::prepare_folder(folder);
   if (!ready) fmt::print(stderr, "--out {}\n", ready.error().detail);
   return ready.has_value();
 }
 
 // A seed means the same run only to the same code.
-void compare_with_page(const campaign::Failure& page, const campaign::SeedReport& report, std::FILE* to) {
+void compare_with_page(const harness::Failure& page, const harness::SeedReport& report, std::FILE* to) {
   if (page.hash == fmt::format("0x{:016x}", report.hash)) {
     fmt::print(to, "this is the run of the page, event for event (hash {})\n", page.hash);
   } else {
@@ -143,15 +143,15 @@ void compare_with_page(const campaign::Failure& page, const campaign::SeedReport
   }
 }
 
-ExitCode trace_seed(const RunOptions& options, const trial::Scenario& scenario, std::uint64_t seed) {
-  const Result<> written = campaign::in_own_process(
-      [&] { return campaign::write_trace(options.trace, trial::run_trial(scenario, seed, {.keep_trace = true}).trace); });
+ExitCode trace_seed(const RunOptions& options, const harness::Scenario& scenario, std::uint64_t seed) {
+  const Result<> written = harness::in_own_process(
+      [&] { return harness::write_trace(options.trace, harness::run_trial(scenario, seed, {.keep_trace = true}).trace); });
   if (written) return ExitCode::ok;
   std::fprintf(stderr, "no trace: %s\n", written.error().detail.c_str());
   return ExitCode::internal;
 }
 
-void show_seed(const RunOptions& options, const campaign::Failure& failure, const campaign::SeedReport& report, std::FILE* to) {
+void show_seed(const RunOptions& options, const harness::Failure& failure, const harness::SeedReport& report, std::FILE* to) {
   if (!failure.explanation.chain.empty())
     fmt::print(to, "\n{}Why {}:\n{}", origin_text(failure), failure.rule, reports::chain_text(failure.explanation));
   std::fprintf(to, "\nseed %llu:%s\n", static_cast<unsigned long long>(report.seed),
@@ -173,25 +173,25 @@ void show_seed(const RunOptions& options, const campaign::Failure& failure, cons
   std::fprintf(to, "\nto repeat it:\n%s\n", command_for(options, options.file, report.seed, true).c_str());
 }
 
-Result<ShrunkFile> shrink_seed(const RunOptions& options, const trial::Scenario& scenario, const campaign::SeedReport& report) {
+Result<ShrunkFile> shrink_seed(const RunOptions& options, const harness::Scenario& scenario, const harness::SeedReport& report) {
   ShrinkOptions shrink;
   shrink.failure.program = options.program;
   shrink.jobs = options.jobs;
   shrink.out = options.out.empty() ? shrunk_file_name(scenario, report.seed)
                                    : artifact_folder(options, scenario, report.seed) + "/shrunk.toml";
-  if (!report.divergence.empty()) shrink.rule = campaign::failure::not_deterministic;
+  if (!report.divergence.empty()) shrink.rule = harness::failure::not_deterministic;
   return shrink_to_file(scenario, report.seed, shrink);
 }
 
 }  // namespace
 
 ExitCode run(const RunOptions& options) {
-  std::optional<campaign::SeedRange> seeds = options.seeds.empty() ? campaign::SeedRange() : parse_seeds(options.seeds);
+  std::optional<harness::SeedRange> seeds = options.seeds.empty() ? harness::SeedRange() : parse_seeds(options.seeds);
   if (!seeds) {
     std::fprintf(stderr, "--seeds %s: expected a number or a range such as 1..1000\n", options.seeds.c_str());
     return ExitCode::usage;
   }
-  const Result<campaign::Failure> input =
+  const Result<harness::Failure> input =
       load_failure({options.program, options.file, options.seeds.empty() ? std::nullopt : std::optional(seeds->first),
                     options.settings, options.exhibits});
   if (!input) {
@@ -199,7 +199,7 @@ ExitCode run(const RunOptions& options) {
     return ExitCode::usage;
   }
   if (options.seeds.empty()) seeds = {input->seed, input->seed};
-  const trial::Scenario* scenario = &input->scenario;
+  const harness::Scenario* scenario = &input->scenario;
   if (!options.trace.empty() && seeds->size() != 1) {
     std::fprintf(stderr, "--trace %s: one seed at a time, as in --seed 7\n", options.trace.c_str());
     return ExitCode::usage;
@@ -214,29 +214,29 @@ ExitCode run(const RunOptions& options) {
   }
   if (!can_write_artifacts(options.out) || !prepare_ci(options.ci)) return ExitCode::usage;
 
-  const std::string head = seeds->size() == 1 ? campaign::seed_head(*scenario, seeds->first) + "\n" : "";
+  const std::string head = seeds->size() == 1 ? harness::seed_head(*scenario, seeds->first) + "\n" : "";
   if (options.live) print_at_once(options, head);
   std::optional<Interruption> interruption;
   if (seeds->size() > 1) interruption.emplace();
-  campaign::Campaign campaign(*scenario);
+  harness::Campaign campaign(*scenario);
   double seconds = 0;
   bool started = false;
   {
     Progress progress(seeds->size());
     const auto work = [&](std::uint64_t seed) {
-      campaign::SeedReport report = campaign::report_of(run_seed(options, *scenario, seed));
+      harness::SeedReport report = harness::report_of(run_seed(options, *scenario, seed));
       if (options.twice) report.divergence = divergence_of(*scenario, seed, report.hash);
-      return campaign::to_json(report);
+      return harness::to_json(report);
     };
     const unsigned jobs = options.jobs != 0 ? options.jobs : std::max(1u, std::thread::hardware_concurrency());
-    started = campaign::run_in_workers(
+    started = harness::run_in_workers(
         *seeds, jobs, work,
-        {.on_answer = [&](std::uint64_t, const std::string& answer) { campaign.add(campaign::seed_report_from_json(answer)); },
+        {.on_answer = [&](std::uint64_t, const std::string& answer) { campaign.add(harness::seed_report_from_json(answer)); },
          .on_crash =
              [&](std::uint64_t seed, std::string how) {
-               campaign::SeedReport report;
+               harness::SeedReport report;
                report.seed = seed;
-               report.outcome = campaign::SeedReport::Outcome::internal;
+               report.outcome = harness::SeedReport::Outcome::internal;
                report.crash = std::move(how);
                campaign.add(std::move(report));
              },
@@ -262,13 +262,13 @@ ExitCode run(const RunOptions& options) {
   if (!options.live) print_at_once(options, head);
   if (!options.json) std::printf("%s", campaign.text(seconds).c_str());
   if (!input->hash.empty() && !interrupted) compare_with_page(*input, campaign.report(input->seed), prose);
-  const campaign::SeedReport* shown = campaign.seed_to_show();
+  const harness::SeedReport* shown = campaign.seed_to_show();
   // A seed that did what was expected is shown when the user asked for it alone, or for an artifact or a smaller scenario.
   const bool asked = seeds->size() == 1 || !options.out.empty() || options.shrink;
   const bool failed = campaign.exit_code() != ExitCode::ok && campaign.exit_code() != ExitCode::interrupted;
   nlohmann::ordered_json json = options.json ? campaign.json(seconds) : nlohmann::ordered_json();
   if (shown != nullptr && (failed || asked)) {
-    const campaign::Failure failure = failure_to_show(options, *input, *shown, interrupted);
+    const harness::Failure failure = failure_to_show(options, *input, *shown, interrupted);
     show_seed(options, failure, *shown, prose);
     if (options.json && !failure.explanation.chain.empty()) json["why"] = nlohmann::ordered_json::parse(explained_json(failure));
   }

@@ -8,8 +8,8 @@
 #include <memory>
 
 #include "base/suggest.h"
-#include "trial/own_system.h"
-#include "trial/scenario_file.h"
+#include "harness/scenario/own_system.h"
+#include "harness/scenario/scenario_file.h"
 
 namespace faultline::cli {
 namespace {
@@ -36,23 +36,23 @@ Result<std::string> read_text_file(const std::string& file) {
   return text;
 }
 
-Result<trial::Scenario> load_scenario(const std::string& file, std::span<const std::string> settings) {
+Result<harness::Scenario> load_scenario(const std::string& file, std::span<const std::string> settings) {
   const std::string text = TRY(read_text_file(file));
   return parse_scenario(text, file, settings);
 }
 
-Result<trial::Scenario> parse_scenario(const std::string& text, const std::string& file, std::span<const std::string> settings) {
-  trial::ReadScenario read = trial::read_scenario(text, std::filesystem::path(file).stem().string(), settings);
-  if (trial::is_own_system(read.scenario))
+Result<harness::Scenario> parse_scenario(const std::string& text, const std::string& file, std::span<const std::string> settings) {
+  harness::ReadScenario read = harness::read_scenario(text, std::filesystem::path(file).stem().string(), settings);
+  if (harness::is_own_system(read.scenario))
     return Error(Errc::invalid_argument,
                  file + ": a [system] is run by its own test, with check_property() (docs/PROPERTIES.md)");
   if (read.problems.empty()) return std::move(read.scenario);
   std::string all;
-  for (const trial::Problem& problem : read.problems) all += (all.empty() ? "" : "\n") + to_string(problem, file);
+  for (const harness::Problem& problem : read.problems) all += (all.empty() ? "" : "\n") + to_string(problem, file);
   return Error(Errc::invalid_argument, all);
 }
 
-Result<> add_exhibits(trial::Scenario& scenario, std::span<const std::string> names) {
+Result<> add_exhibits(harness::Scenario& scenario, std::span<const std::string> names) {
   for (const std::string& name : names) {
     const std::optional<Exhibit> exhibit = exhibit_named(name);
     if (!exhibit) {

@@ -5,17 +5,17 @@
 #include <string>
 
 #include "base/result.h"
-#include "trial/scenario.h"
+#include "harness/scenario/scenario.h"
 
 namespace faultline::cli {
 
 /// Errors: not_found, io_error, too_large; invalid_argument with all problems, one a line, as FILE:LINE:COLUMN: what is wrong.
-Result<trial::Scenario> load_scenario(const std::string& file, std::span<const std::string> settings);
+Result<harness::Scenario> load_scenario(const std::string& file, std::span<const std::string> settings);
 /// The same for the `text` of a file.
-Result<trial::Scenario> parse_scenario(const std::string& text, const std::string& file, std::span<const std::string> settings);
+Result<harness::Scenario> parse_scenario(const std::string& text, const std::string& file, std::span<const std::string> settings);
 
 /// Adds the exhibits of these names to those of the scenario. Errors: invalid_argument, with a suggestion for an unknown name.
-Result<> add_exhibits(trial::Scenario& scenario, std::span<const std::string> names);
+Result<> add_exhibits(harness::Scenario& scenario, std::span<const std::string> names);
 
 /// The whole file. Errors: not_found, io_error, too_large.
 Result<std::string> read_text_file(const std::string& file);

@@ -16,8 +16,8 @@
 #include "cli/progress.h"
 #include "reports/harm_json.h"
 #include "reports/json_text.h"
-#include "trial/scenario_file.h"
-#include "trial/tolerance.h"
+#include "harness/scenario/scenario_file.h"
+#include "harness/systems/kafka/tolerance.h"
 
 namespace faultline::cli {
 namespace {
@@ -25,24 +25,24 @@ namespace {
 constexpr std::size_t line_width = 100;
 
 // "needs all of: a, b", or one a line where that is too long.
-std::string needs_text(const campaign::Shrunk& shrunk) {
+std::string needs_text(const harness::Shrunk& shrunk) {
   const std::string head = shrunk.minimal ? "needs all of:" : "is left with, and may not need all of:";
   const std::string line = fmt::format("{} {}\n", head, fmt::join(shrunk.needs, ", "));
   return line.size() <= line_width ? line : fmt::format("{}\n  {}\n", head, fmt::join(shrunk.needs, "\n  "));
 }
 
-std::string failure_text(const campaign::Shrunk& shrunk) {
+std::string failure_text(const harness::Shrunk& shrunk) {
   return shrunk.crash.empty() ? shrunk.rule : fmt::format("{} ({})", shrunk.rule, shrunk.crash);
 }
 
-Result<> write_shrunk(const std::string& file, const campaign::Shrunk& shrunk) {
+Result<> write_shrunk(const std::string& file, const harness::Shrunk& shrunk) {
   std::string text = fmt::format("'{}', shrunk. Run it with --seed {}: {}\n{}", shrunk.scenario.name, shrunk.seed,
                                  failure_text(shrunk), needs_text(shrunk));
   text.pop_back();
   std::ofstream out(file, std::ios::binary);
   out << "# ";
   for (const char c : text) out << (c == '\n' ? std::string("\n# ") : std::string(1, c));
-  out << "\n\n" << trial::write_scenario(shrunk.scenario);
+  out << "\n\n" << harness::write_scenario(shrunk.scenario);
   out.flush();
   if (!out) return Error(Errc::io_error, file + ": cannot be written");
   return {};
@@ -65,11 +65,11 @@ Result<> check_out(const ShrinkOptions& options, const std::string& out) {
 
 }  // namespace
 
-std::string shrunk_file_name(const trial::Scenario& scenario, std::uint64_t seed) {
+std::string shrunk_file_name(const harness::Scenario& scenario, std::uint64_t seed) {
   return fmt::format("{}-seed-{}.toml", scenario.name, seed);
 }
 
-Result<ShrunkFile> shrink_to_file(const trial::Scenario& scenario, std::uint64_t seed, const ShrinkOptions& options) {
+Result<ShrunkFile> shrink_to_file(const harness::Scenario& scenario, std::uint64_t seed, const ShrinkOptions& options) {
   ShrunkFile result;
   {
     const Interruption interruption;
@@ -77,20 +77,20 @@ Result<ShrunkFile> shrink_to_file(const trial::Scenario& scenario, std::uint64_t
     const auto stop = [&] {
       return interruption.requested() || (options.for_ns > 0 && progress.seconds() * 1e9 > static_cast<double>(options.for_ns));
     };
-    const auto show = [&](const campaign::ShrinkProgress& now) {
+    const auto show = [&](const harness::ShrinkProgress& now) {
       if (now.rule.empty()) return;
       progress.show(now.runs, fmt::format(", {}, {} faults left, leaving out {}", now.rule, now.faults, now.what));
     };
-    const campaign::ShrinkOptions search{
+    const harness::ShrinkOptions search{
         .rule = options.rule,
         .jobs = options.jobs != 0 ? options.jobs : std::max(1u, std::thread::hardware_concurrency()),
         .max_tries = options.tries,
         .on_progress = show,
         .stop = stop};
-    Result<campaign::Shrunk> shrunk = campaign::shrink(scenario, seed, search);
+    Result<harness::Shrunk> shrunk = harness::shrink(scenario, seed, search);
     // In a run that breaks no rule, the loss that it tolerates is what there is to shrink.
-    const trial::Scenario strict = trial::forbidding_loss(scenario);
-    if (!shrunk && shrunk.error() == Errc::not_found && strict != scenario) shrunk = campaign::shrink(strict, seed, search);
+    const harness::Scenario strict = harness::forbidding_loss(scenario);
+    if (!shrunk && shrunk.error() == Errc::not_found && strict != scenario) shrunk = harness::shrink(strict, seed, search);
     result.shrunk = TRY(std::move(shrunk));
     result.seconds = progress.seconds();
   }
@@ -98,12 +98,12 @@ Result<ShrunkFile> shrink_to_file(const trial::Scenario& scenario, std::uint64_t
   TRY(write_shrunk(result.file, result.shrunk));
   result.command =
       fmt::format("{} run {} --seed {}", shell_quote(options.failure.program), shell_quote(result.file), result.shrunk.seed);
-  if (result.shrunk.rule == campaign::failure::not_deterministic) result.command += " --twice";
+  if (result.shrunk.rule == harness::failure::not_deterministic) result.command += " --twice";
   return result;
 }
 
 std::string shrunk_text(const ShrunkFile& result) {
-  const campaign::Shrunk& shrunk = result.shrunk;
+  const harness::Shrunk& shrunk = result.shrunk;
   std::string text;
   if (shrunk.harm_before.any()) {
     text = fmt::format("{}; after shrinking {}\n", harm_text(shrunk.harm_before),
@@ -120,7 +120,7 @@ std::string shrunk_text(const ShrunkFile& result) {
 }
 
 nlohmann::ordered_json shrunk_json(const ShrunkFile& result) {
-  const campaign::Shrunk& shrunk = result.shrunk;
+  const harness::Shrunk& shrunk = result.shrunk;
   nlohmann::ordered_json json{{"scenario", shrunk.scenario.name}, {"rule", shrunk.rule}};
   if (!shrunk.crash.empty()) json["crash"] = shrunk.crash;
   json["harm_as_found"] = shrunk.harm_before;
@@ -140,7 +140,7 @@ nlohmann::ordered_json shrunk_json(const ShrunkFile& result) {
 
 ExitCode shrink(const ShrinkOptions& asked) {
   ShrinkOptions options = asked;
-  const Result<campaign::Failure> failure = load_failure(options.failure);
+  const Result<harness::Failure> failure = load_failure(options.failure);
   if (!failure) {
     std::fprintf(stderr, "%s\n", failure.error().detail.c_str());
     return ExitCode::usage;

@@ -7,10 +7,10 @@
 #include <string>
 
 #include "base/result.h"
-#include "campaign/shrink.h"
+#include "harness/shrink/shrink.h"
 #include "cli/failure_input.h"
 #include "reports/exit_code.h"
-#include "trial/scenario.h"
+#include "harness/scenario/scenario.h"
 
 namespace faultline::cli {
 
@@ -28,19 +28,19 @@ ExitCode shrink(const ShrinkOptions& options);
 
 /// A small scenario that was written.
 struct ShrunkFile {
-  campaign::Shrunk shrunk;
+  harness::Shrunk shrunk;
   std::string file;
   std::string command;  // that repeats its failure
   double seconds = 0;
 };
 
 /// Where the small scenario goes if no other place is asked for.
-std::string shrunk_file_name(const trial::Scenario& scenario, std::uint64_t seed);
+std::string shrunk_file_name(const harness::Scenario& scenario, std::uint64_t seed);
 
 /// Searches with its progress on stderr, until the end, the time that `options` give it, or Ctrl-C, and writes what it has into
 /// options.out.
-/// Errors: those of campaign::shrink(); io_error.
-Result<ShrunkFile> shrink_to_file(const trial::Scenario& scenario, std::uint64_t seed, const ShrinkOptions& options);
+/// Errors: those of harness::shrink(); io_error.
+Result<ShrunkFile> shrink_to_file(const harness::Scenario& scenario, std::uint64_t seed, const ShrinkOptions& options);
 
 /// For people; the last line is the command that repeats the failure.
 std::string shrunk_text(const ShrunkFile& result);

@@ -24,11 +24,11 @@ ExitCode why(const WhyOptions& options);
 
 /// What `run` does with the seed that it shows: shrinks it for up to `budget` under that same seed, and finds the causal chain.
 /// With no budget, or if one run takes longer, the chain only. Returns: `found` if that fails too.
-campaign::Failure at_first_sight(campaign::Failure found, Duration budget, unsigned jobs);
+harness::Failure at_first_sight(harness::Failure found, Duration budget, unsigned jobs);
 
 /// Where the failure comes from, and what is left in its scenario; empty if it was not shrunk.
-std::string origin_text(const campaign::Failure& failure);
+std::string origin_text(const harness::Failure& failure);
 /// The keys of report.json that say what was run and why it failed.
-std::string explained_json(const campaign::Failure& failure);
+std::string explained_json(const harness::Failure& failure);
 
 }  // namespace faultline::cli

@@ -1,23 +1,38 @@
-# faultline_component(NAME FOLDER [DEPS component...] [LIBS target...] [PRIVATE_LIBS target...])
+# faultline_component(NAME FOLDER [SUBFOLDERS folder...] [DEPS component...] [LIBS target...] [PRIVATE_LIBS target...])
 #
 # One library per folder. What a component may include is decided here and nowhere else: its headers are linked, one by one, into
 # an include root of its own (build/roots/NAME/FOLDER/*.h), and it sees that root and those of its DEPS. An include of anything
 # else does not compile, which is how the two iron arrows of docs/ARCHITECTURE.md are kept.
 #
+#   FOLDER        as an include names it: "base" for lib/base
+#   SUBFOLDERS    those that make up the component, if it is not just this folder, which is "."
 #   DEPS          components whose headers it may include (they are public: dependants see them too)
 #   LIBS          outside libraries that its headers use
 #   PRIVATE_LIBS  outside libraries that only its sources use
 function(faultline_component NAME FOLDER)
-  cmake_parse_arguments(ARG "" "" "DEPS;LIBS;PRIVATE_LIBS" ${ARGN})
-  file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
-  file(GLOB headers CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.h)
+  cmake_parse_arguments(ARG "" "" "SUBFOLDERS;DEPS;LIBS;PRIVATE_LIBS" ${ARGN})
+  if(NOT ARG_SUBFOLDERS)
+    set(ARG_SUBFOLDERS .)
+  endif()
   set(root ${CMAKE_BINARY_DIR}/roots/${NAME})
   file(REMOVE_RECURSE ${root})
-  file(MAKE_DIRECTORY ${root}/${FOLDER})
+  set(sources "")
+  set(headers "")
+  set(folders "")
+  foreach(subfolder IN LISTS ARG_SUBFOLDERS)
+    get_filename_component(folder ${subfolder} ABSOLUTE)
+    file(GLOB found CONFIGURE_DEPENDS ${folder}/*.cc)
+    list(APPEND sources ${found})
+    file(GLOB found CONFIGURE_DEPENDS ${folder}/*.h)
+    list(APPEND headers ${found})
+    file(MAKE_DIRECTORY ${root}/${FOLDER}/${subfolder})
+    file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${folder})
+    list(APPEND folders ${folder})
+  endforeach()
   # The headers without a source whose first include they are: `./dev lint --includes` compiles them by themselves.
   set(on_their_own "")
   foreach(header IN LISTS headers)
-    get_filename_component(file ${header} NAME)
+    file(RELATIVE_PATH file ${CMAKE_CURRENT_SOURCE_DIR} ${header})
     file(CREATE_LINK ${header} ${root}/${FOLDER}/${file} SYMBOLIC)
     string(REGEX REPLACE "\\.h$" ".cc" source ${header})
     if(NOT EXISTS ${source})
@@ -46,7 +61,7 @@ function(faultline_component NAME FOLDER)
   if(sources)
     target_link_libraries(${target} PRIVATE ${ARG_PRIVATE_LIBS})
   endif()
-  set_target_properties(${target} PROPERTIES VERIFY_INTERFACE_HEADER_SETS ON FAULTLINE_FOLDER ${FOLDER})
+  set_target_properties(${target} PROPERTIES VERIFY_INTERFACE_HEADER_SETS ON FAULTLINE_FOLDERS "${folders}")
   set_property(GLOBAL APPEND PROPERTY FAULTLINE_COMPONENTS ${target})
 endfunction()
 

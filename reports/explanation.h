@@ -1,4 +1,4 @@
-// Explanation: why a run failed, as plain data. campaign/why.h finds it out; text, JSON and the page of a report show it.
+// Explanation: why a run failed, as plain data. harness/why/why.h finds it out; text, JSON and the page of a report show it.
 //
 // All times count from the start of the trial of the run that was explained.
 #pragma once

@@ -1,36 +1,36 @@
 foreach(folder
-    base
-    runtime
-    asio
-    conformance
-    sim
-    protocol
-    metadata
-    config
-    controller
-    raft
-    quorum_wire
-    quorum_store
-    quorum_node
-    replication
-    group
-    txn
-    log
-    client
-    controller_service
-    replica
-    server
-    checkers
-    linearizability
-    transactions
-    log_checker
-    formats
-    trial
-    reports
-    campaign
-    property
+    unit/lib/base
+    unit/lib/runtime
+    unit/lib/asio
+    unit/lib/conformance
+    unit/sim
+    unit/broker/protocol
+    unit/broker/metadata
+    unit/broker/config
+    unit/broker/controller
+    unit/lib/raft
+    unit/lib/quorum_wire
+    unit/lib/quorum_store
+    unit/lib/quorum_node
+    unit/broker/replication
+    unit/broker/group
+    unit/broker/transaction
+    unit/broker/log
+    unit/broker/client
+    unit/broker/controller_service
+    unit/broker/replica
+    unit/broker/server
+    unit/checkers/invariants
+    unit/checkers/linearizability
+    unit/checkers/isolation
+    unit/checkers/log
+    unit/checkers/formats
+    unit/harness/kafka
+    unit/reports
+    unit/harness/campaign
+    unit/harness/property
     cli
-    examples
+    unit/examples
     interop)
   add_subdirectory(${folder})
 endforeach()

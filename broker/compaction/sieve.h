@@ -22,7 +22,7 @@
 #include "base/exhibit.h"
 #include "broker/compaction/key_map.h"
 #include "broker/compaction/thinned_batch.h"
-#include "broker/replication/producer_state.h"
+#include "broker/replica/rules/producer_state.h"
 
 namespace faultline::compaction {
 

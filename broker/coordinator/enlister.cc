@@ -6,7 +6,7 @@
 #include "broker/coordinator/machine/key_partition.h"
 #include "broker/metadata/topic_name.h"
 #include "broker/replica/replicas.h"
-#include "broker/txn/transaction.h"
+#include "broker/coordinator/transaction/transaction.h"
 
 namespace faultline::coordinator {
 namespace {

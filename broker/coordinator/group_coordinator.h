@@ -1,10 +1,10 @@
-// GroupCoordinator: the groups of one broker. It has a GroupMachine (broker/group/machine.h) for each partition of
+// GroupCoordinator: the groups of one broker. It has a GroupMachine (broker/coordinator/group/machine.h) for each partition of
 // __consumer_offsets that the broker leads, and the memory that they share.
 #pragma once
 
 #include "broker/config/broker_config.h"
 #include "broker/coordinator/shards.h"
-#include "broker/group/memory.h"
+#include "broker/coordinator/group/memory.h"
 
 namespace faultline::coordinator {
 

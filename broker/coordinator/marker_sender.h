@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "broker/coordinator/transaction_host.h"
-#include "broker/txn/transactions.h"
+#include "broker/coordinator/transaction/transactions.h"
 
 namespace faultline::coordinator {
 

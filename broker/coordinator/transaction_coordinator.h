@@ -17,7 +17,7 @@
 #include "broker/coordinator/enlister.h"
 #include "broker/coordinator/marker_sender.h"
 #include "broker/coordinator/shards.h"
-#include "broker/txn/transactions.h"
+#include "broker/coordinator/transaction/transactions.h"
 
 namespace faultline::coordinator {
 

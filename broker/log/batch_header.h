@@ -15,7 +15,7 @@
 #include "base/result.h"
 #include "broker/protocol/marker.h"
 #include "broker/protocol/record_batch.h"
-#include "broker/replication/producer_state.h"
+#include "broker/replica/rules/producer_state.h"
 
 namespace faultline {
 

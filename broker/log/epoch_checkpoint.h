@@ -1,11 +1,11 @@
 // The leader epoch cache of a log as a file: see docs/formats/checkpoint.md. The cache itself, and what it answers, is
-// replication's (broker/replication/epoch_cache.h); a log fills it and keeps it.
+// replication's (broker/replica/rules/epoch_cache.h); a log fills it and keeps it.
 #pragma once
 
 #include "base/bytes.h"
 #include "base/result.h"
 #include "base/slice.h"
-#include "broker/replication/epoch_cache.h"
+#include "broker/replica/rules/epoch_cache.h"
 
 namespace faultline {
 

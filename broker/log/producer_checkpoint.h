@@ -1,6 +1,6 @@
 // ProducerCheckpoint: the state of a log's producers as a file. It survives the batches that it came from, which retention
 // removes, and with it recovery has to read fewer batches. The state and its rules are replication's
-// (broker/replication/producer_state.h).
+// (broker/replica/rules/producer_state.h).
 // Grammar: docs/formats/checkpoint.md.
 #pragma once
 
@@ -11,7 +11,7 @@
 #include "base/bytes.h"
 #include "base/result.h"
 #include "base/slice.h"
-#include "broker/replication/producer_state.h"
+#include "broker/replica/rules/producer_state.h"
 
 namespace faultline {
 

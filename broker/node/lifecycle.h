@@ -19,7 +19,7 @@
 #include "base/time.h"
 #include "broker/config/listeners.h"
 #include "broker/controller/requests.h"
-#include "broker/controller_service/controller_channel.h"
+#include "broker/controller/service/controller_channel.h"
 #include "broker/metadata/features.h"
 #include "broker/metadata/records.h"
 #include "broker/protocol/broker_heartbeat.h"

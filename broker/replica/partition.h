@@ -1,6 +1,6 @@
 // Partition: one replica of one partition, on top of its log. Handlers and fetchers work with partitions through this class.
 //
-// A replica leads, follows, or does neither. The rules of both roles are pure (broker/replication): this class tells them what
+// A replica leads, follows, or does neither. The rules of both roles are pure (broker/replica/rules): this class tells them what
 // the log does, and carries out what they decide. A role belongs to one leader epoch. It ends as soon as the metadata name
 // another epoch, even if the same broker leads again: produce requests that still wait get NOT_LEADER_OR_FOLLOWER, since it is
 // unknown what becomes of their records. The next role begins when the log is ready for it: durable to its end and, for a leader,
@@ -39,10 +39,10 @@
 #include "broker/replica/read_repair.h"
 #include "broker/replica/record_search.h"
 #include "broker/replica/watchers.h"
-#include "broker/replication/fetch_check.h"
-#include "broker/replication/follower.h"
-#include "broker/replication/leader.h"
-#include "broker/replication/marker_rules.h"
+#include "broker/replica/rules/fetch_check.h"
+#include "broker/replica/rules/follower.h"
+#include "broker/replica/rules/leader.h"
+#include "broker/replica/rules/marker_rules.h"
 #include "codec/records.h"
 #include "codec/schema.h"
 #include "runtime/env.h"

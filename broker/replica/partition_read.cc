@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "broker/replica/partition.h"
-#include "broker/replication/read_replica.h"
+#include "broker/replica/rules/read_replica.h"
 
 namespace faultline {
 namespace {

@@ -6,7 +6,7 @@
 #include "base/topic_partition.h"
 #include "broker/metadata/records.h"
 #include "broker/replica/peers.h"
-#include "broker/replication/fetch_check.h"
+#include "broker/replica/rules/fetch_check.h"
 
 namespace faultline {
 

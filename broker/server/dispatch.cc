@@ -26,7 +26,7 @@ Result<FinishRequest> start_handled(BrokerCall call) {
   });
 }
 
-/// For the APIs that the active controller answers (broker/controller_service).
+/// For the APIs that the active controller answers (broker/controller/service).
 template <class Request>
 Result<FinishRequest> start_forwarded(BrokerCall call) {
   return start_with<Request>(std::move(call),

@@ -14,7 +14,7 @@
 #include "checkers/formats/pairing.h"
 #include "checkers/formats/to_transactions.h"
 #include "checkers/formats/writers.h"
-#include "checkers/transactions/check_transactions.h"
+#include "checkers/isolation/check_transactions.h"
 
 namespace faultline::formats {
 

@@ -1,4 +1,4 @@
-// TransactionConverter: events of transactions as a history for the transaction checkers (checkers/transactions).
+// TransactionConverter: events of transactions as a history for the transaction checkers (checkers/isolation).
 //
 // A transaction is an operation whose value is a vector of micro-operations: [:append k v] and [:r k [v ...]] over lists, [:w k
 // v] and [:r k v] over registers, as Elle has them. Its writes are known from the invocation on; what it read is known if it is
@@ -15,7 +15,7 @@
 #include "checkers/formats/initial_values.h"
 #include "checkers/formats/pairing.h"
 #include "checkers/formats/tally.h"
-#include "checkers/transactions/transaction_history.h"
+#include "checkers/isolation/transaction_history.h"
 
 namespace faultline::formats {
 

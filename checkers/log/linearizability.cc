@@ -10,7 +10,7 @@
 // Nothing is sorted that is not out of order: the model has the offsets in order, an exact read is put before the first known
 // offset at or beyond its end, and of all polls that returned a record only the first to end can be too early.
 // What breaks the log itself (two values at an offset, a value that was never sent) is a violation before the sweep. The search
-// this replaces is exponential; tests/checkers compares the two on some hundred thousand small random histories.
+// this replaces is exponential; tests/unit/checkers/invariants compares the two on some hundred thousand small random histories.
 //
 // A violation is one finding per partition, whose witness ends with the operation that cannot be placed; before it comes the one
 // that stands in its way. No answer is possible for acknowledged sends or reads that do not say their offsets, nor for

@@ -14,7 +14,7 @@
 #include <bit>
 
 #include "checkers/log/log_rules.h"
-#include "checkers/transactions/cycles.h"
+#include "checkers/isolation/cycles.h"
 
 namespace faultline::checkers {
 

@@ -2,7 +2,7 @@
 #include <iostream>
 #include <set>
 
-#include "property/check.h"
+#include "harness/property/check.h"
 #include "runtime/sync.h"
 
 using namespace faultline;

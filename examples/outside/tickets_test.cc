@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "property/check.h"
+#include "harness/property/check.h"
 #include "simulated_io.h"
 
 using namespace faultline;

@@ -17,7 +17,7 @@ add_test(NAME loss_program COMMAND ${FAULTLINE_PYTHON} ${CMAKE_CURRENT_SOURCE_DI
 set_tests_properties(loss_program PROPERTIES LABELS program)
 
 # Every exhibit is found, and none prints a failed assertion on the way; the seeds without it are many elsewhere.
-add_test(NAME museum COMMAND faultline museum --folder ${PROJECT_SOURCE_DIR}/scenarios/museum --clean 3)
+add_test(NAME museum COMMAND faultline museum --folder ${PROJECT_SOURCE_DIR}/scenarios/known-bugs --clean 3)
 set_tests_properties(museum PROPERTIES LABELS program FAIL_REGULAR_EXPRESSION "ENSURE")
 
 add_test(NAME hunt_program

@@ -58,7 +58,7 @@ class Hunt(unittest.TestCase):
         self.assertLessEqual(before, set(self.tally()["states"]))
 
     def test_workers_end_with_a_parent_that_is_killed(self):
-        endless = ["run", ROOT / "scenarios/power-loss.toml", "--set", "duration=10h", "--seeds", "1..2", "--jobs", "2"]
+        endless = ["run", ROOT / "scenarios/disk/power-loss.toml", "--set", "duration=10h", "--seeds", "1..2", "--jobs", "2"]
         with subprocess.Popen([PROGRAM, *endless], cwd=self.folder, start_new_session=True, stderr=subprocess.DEVNULL) as parent:
             children = pathlib.Path(f"/proc/{parent.pid}/task/{parent.pid}/children")
             while len(children.read_text().split()) < 2:
@@ -92,7 +92,7 @@ class Hunt(unittest.TestCase):
             self.assertIn(value, self.call(2, "hunt", option, value))
 
     def test_one_seed_says_what_it_drew_and_what_changes(self):
-        file = ROOT / "scenarios/leader-crash.toml"
+        file = ROOT / "scenarios/replication/leader-crash.toml"
         text = self.call(0, "run", file, "--seed", "3", "--live")
         self.assertRegex(text, r"\Aseed 3 of leader-crash drew.*\n  brokers +broker-0")
         self.assertRegex(text, r"s  down +broker-\d\n(.|\n)* s  orders-0 +broker-\d leads in epoch [1-9]")

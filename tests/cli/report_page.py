@@ -10,7 +10,7 @@ import tempfile
 from browser import Browser
 
 program, sources = (pathlib.Path(word).resolve() for word in sys.argv[1:])
-UNCLEAN = sources / "scenarios/unclean-election.toml"
+UNCLEAN = sources / "scenarios/replication/unclean-election.toml"
 PAGE = "explained/report.html"
 WORDS = ("#headline", "#chain li", "#promise", "#command", "#covered dd")
 
@@ -154,13 +154,13 @@ def histories_of_other_systems_get_the_same_page():
 
 
 def a_broken_property_is_plotted():
-    call("report", sources / "scenarios/promises.toml", "--set", "fault[0].kind=power_loss", "--out", "promise.html")
+    call("report", sources / "scenarios/replication/promises.toml", "--set", "fault[0].kind=power_loss", "--out", "promise.html")
     browser.open("promise.html")
     assert any("failover is quick" in title for title in browser.visible(".plot", "element.ariaLabel"))
 
 
 def a_late_message_that_causes_a_step_stands_out():
-    call("run", sources / "scenarios/museum/kafka-17754.toml", "--seeds", "1..40", "--no-shrink", "--out", "late")
+    call("run", sources / "scenarios/known-bugs/kafka-17754.toml", "--seeds", "1..40", "--no-shrink", "--out", "late")
     browser.open(next(pathlib.Path("late").glob("*/report.html")))
     assert any("EndTxn" in arrow for arrow in browser.visible("#diagram .message.cause", "element.describe()[0]"))
 

@@ -11,7 +11,7 @@ import tempfile
 from xml.etree import ElementTree
 
 program, sources = (pathlib.Path(word).resolve() for word in sys.argv[1:])
-UNCLEAN = sources / "scenarios/unclean-election.toml"
+UNCLEAN = sources / "scenarios/replication/unclean-election.toml"
 CORPUS = sources / "checkers/corpus"
 FOLDER = pathlib.Path("my out/unclean-election-seed-1")
 

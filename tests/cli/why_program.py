@@ -10,7 +10,7 @@ import sys
 import tempfile
 
 sys.dont_write_bytecode = True
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "bench" / "shrink"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "bench" / "shrink"))
 from rooms import MUSEUM, all_rooms, ask, failing_seed  # noqa: E402
 
 program = os.path.abspath(sys.argv[1])

@@ -18,28 +18,32 @@ import tempfile
 
 # What a folder must not see, by the start of the other folder's path. The longest start that fits a folder counts for it,
 # together with what PURE adds.
+ABOVE = ["checkers", "harness", "reports", "cli", "tests"]
 MUST_NOT_SEE = {
-    "base": ["codec", "runtime", "sim", "quorum", "broker", "checkers", "trial", "reports", "campaign", "cli", "bench"],
-    "codec": ["runtime", "sim", "quorum", "broker", "checkers", "trial", "reports", "campaign", "cli", "bench"],
-    "runtime": ["runtime/asio", "sim", "codec", "quorum", "broker", "checkers", "trial", "reports", "campaign", "cli", "bench"],
-    "runtime/asio": ["sim", "codec", "quorum", "broker", "checkers", "trial", "reports", "campaign", "cli", "bench"],
-    "sim": ["runtime/asio", "codec", "quorum", "broker", "checkers", "trial", "reports", "campaign", "cli", "bench"],
-    "quorum": ["runtime/asio", "sim", "broker", "checkers", "trial", "reports", "campaign", "cli", "bench"],
-    "broker": ["runtime/asio", "sim", "checkers", "trial", "reports", "campaign", "cli", "bench"],
-    "checkers": ["runtime/asio", "sim", "codec", "quorum", "broker", "trial", "reports", "campaign", "cli", "bench"],
-    "trial": ["runtime/asio", "reports", "campaign", "cli", "bench"],
-    "reports": ["runtime/asio", "sim", "quorum", "broker", "trial", "campaign", "cli", "bench"],
-    "reports/capture": ["runtime/asio", "quorum", "broker", "trial", "campaign", "cli", "bench"],
-    "campaign": ["runtime/asio", "cli", "bench"],
+    "base": ["codec", "runtime", "sim", "quorum", "broker", *ABOVE],
+    "codec": ["runtime", "sim", "quorum", "broker", *ABOVE],
+    "runtime": ["runtime/asio", "sim", "codec", "quorum", "broker", *ABOVE],
+    "runtime/asio": ["sim", "codec", "quorum", "broker", *ABOVE],
+    "sim": ["runtime/asio", "codec", "quorum", "broker", *ABOVE],
+    "quorum": ["runtime/asio", "sim", "broker", *ABOVE],
+    "broker": ["runtime/asio", "sim", *ABOVE],
+    "checkers": ["runtime/asio", "sim", "codec", "quorum", "broker", "harness", "reports", "cli", "tests"],
+    "reports": ["runtime/asio", "sim", "quorum", "broker", "harness", "cli", "tests"],
+    "reports/capture": ["runtime/asio", "quorum", "broker", "harness", "cli", "tests"],
+    "harness": ["runtime/asio", "cli", "tests"],
 }
 
 # Functions of their arguments: they see neither the seam nor anything that is built on it.
 PURE = ["base", "codec", "quorum/raft", "quorum/wire", "broker/protocol", "broker/metadata", "broker/controller",
-        "broker/replication", "broker/compaction", "broker/coordinator/machine", "broker/group", "broker/txn",
-        "broker/config", "checkers", "checkers/invariants", "checkers/linearizability", "checkers/transactions", "checkers/log",
+        "broker/replica/rules", "broker/compaction", "broker/coordinator/machine", "broker/coordinator/group", "broker/coordinator/transaction",
+        "broker/config", "checkers", "checkers/invariants", "checkers/linearizability", "checkers/isolation", "checkers/log",
         "checkers/formats", "reports", "reports/page"]
 DRIVERS = ["runtime", "sim", "quorum/auth", "quorum/store", "quorum/node",
            "broker/log", "broker/replica", "broker/client", "broker/node", "broker/server"]
+
+
+def name_of(folder):
+    return folder.removeprefix("lib/")
 
 
 def is_inside(folder, start):
@@ -52,7 +56,9 @@ def forbidden(folder, folders):
     no = list(MUST_NOT_SEE[max(starts, key=len)]) if starts else []
     if folder in PURE:
         no += DRIVERS
-    return sorted(other for other in folders if other != folder and any(is_inside(other, start) for start in no))
+    # A pure folder may lie inside a driver's.
+    unseen = [other for other in folders if any(is_inside(other, start) and (start not in DRIVERS or other not in PURE) for start in no)]
+    return sorted(other for other in unseen if other != folder)
 
 
 def visible(compiler, folders, headers):
@@ -65,7 +71,10 @@ def visible(compiler, folders, headers):
 
 def check(compiler, source, components):
     """Returns (number of arrows tried, findings). `components`: list of (folder, include folders)."""
-    headers = {folder: sorted(path.relative_to(source).as_posix() for path in (source / folder).glob("*.h")) for folder, _ in components}
+    # Folders are named as includes name them: without "lib/".
+    headers = {name_of(folder): sorted(f"{name_of(folder)}/{path.name}" for path in (source / folder).glob("*.h"))
+               for folder, _ in components}
+    components = [(name_of(folder), folders) for folder, folders in components]
     tried, wrong = 0, []
     for folder, folders in components:
         own = headers[folder][:1]

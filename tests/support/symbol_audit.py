@@ -15,7 +15,7 @@ import subprocess
 import sys
 import tempfile
 
-EXEMPT = {"runtime/asio", "campaign", "campaign/hunt", "property", "cli", "bench"}
+EXEMPT = {"lib/runtime/asio", "harness/campaign", "harness/property", "cli", "tests/bench"}
 
 # What is forbidden, by kind. C functions are whole symbols; C++ names are prefixes of demangled ones.
 FORBIDDEN_C = {
@@ -40,7 +40,7 @@ FORBIDDEN_CXX = {
               "std::__basic_file<"],
 }
 # Fiber stacks are guarded mappings, made by the runtime.
-ALLOWED = {("runtime", "mmap"), ("runtime", "mmap64")}
+ALLOWED = {("lib/runtime", "mmap"), ("lib/runtime", "mmap64")}
 
 C_KINDS = {name: kind for kind, names in FORBIDDEN_C.items() for name in names.split()}
 

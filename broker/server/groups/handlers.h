@@ -1,4 +1,4 @@
-// The handlers of the APIs of groups. Each finds the shard of its group, lets the machine decide (broker/group/machine.h), and
+// The handlers of the APIs of groups. Each finds the shard of its group, lets the machine decide (broker/coordinator/group/machine.h), and
 // answers when the decision is committed. Errors are codes inside the response.
 #pragma once
 

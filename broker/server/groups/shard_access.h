@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "broker/coordinator/shard.h"
-#include "broker/group/machine.h"
+#include "broker/coordinator/group/machine.h"
 #include "broker/server/groups/handlers.h"
 
 namespace faultline {

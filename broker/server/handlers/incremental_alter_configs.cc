@@ -1,5 +1,5 @@
 // IncrementalAlterConfigs: this broker changes the levels of its own loggers. The controller decides on all other resources.
-#include "broker/controller_service/config_resources.h"
+#include "broker/controller/service/config_resources.h"
 #include "broker/server/handlers/forward.h"
 #include "broker/server/handlers/handler.h"
 #include "broker/server/handlers/idle_settings.h"

@@ -1,0 +1,53 @@
+// AlterPartitionReassignments on the wire and as the controller has it.
+#include "broker/protocol/alter_partition_reassignments.h"
+
+#include "broker/controller/reassignment.h"
+#include "broker/controller/service/decisions.h"
+
+namespace faultline::control {
+
+namespace {
+
+using protocol::AlterPartitionReassignmentsRequest;
+using protocol::AlterPartitionReassignmentsResponse;
+using Topic = AlterPartitionReassignmentsRequest::Topic;
+
+Outcome<> reassign(Controller& controller, const std::string& topic, const Topic::Partition& wanted, bool may_resize) {
+  const metadata::TopicImage* known = controller.image().topic(topic);
+  if (known == nullptr) return Refusal(ErrorCode::unknown_topic_or_partition, "there is no such topic");
+  const metadata::PartitionRecord* partition = controller.image().partition(known->id, wanted.partition_index);
+  if (!may_resize && partition != nullptr && wanted.replicas &&
+      wanted.replicas->size() != controller::replicas_before_move(*partition).size()) {
+    return Refusal(ErrorCode::invalid_replication_factor, "the request does not allow another replication factor");
+  }
+  return controller.reassign({known->id, wanted.partition_index}, wanted.replicas);
+}
+
+AlterPartitionReassignmentsResponse decide(Controller& controller, const AlterPartitionReassignmentsRequest& request) {
+  AlterPartitionReassignmentsResponse response;
+  response.allow_replication_factor_change = request.allow_replication_factor_change;
+  for (const Topic& topic : request.topics) {
+    auto& answers = response.responses.emplace_back();
+    answers.name = topic.name;
+    for (const Topic::Partition& partition : topic.partitions) {
+      auto& answer = answers.partitions.emplace_back();
+      answer.partition_index = partition.partition_index;
+      set_outcome(answer, reassign(controller, topic.name, partition, request.allow_replication_factor_change));
+    }
+  }
+  return response;
+}
+
+}  // namespace
+
+AlterPartitionReassignmentsResponse ControllerService::handle(const AlterPartitionReassignmentsRequest& request) {
+  return decided(
+      deadline_in(request.timeout_ms), [&](Controller& controller) { return decide(controller, request); },
+      [](const Refusal& why) {
+        AlterPartitionReassignmentsResponse response;
+        set_outcome(response, Outcome<>(why));
+        return response;
+      });
+}
+
+}  // namespace faultline::control

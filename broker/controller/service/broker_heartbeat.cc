@@ -1,0 +1,69 @@
+// BrokerHeartbeat on the wire and as the controller has it. The controller also asks for log ends in an answer, and gets them
+// with the next request.
+#include "broker/protocol/broker_heartbeat.h"
+
+#include <algorithm>
+
+#include "broker/controller/service/decisions.h"
+
+namespace faultline::control {
+
+namespace {
+
+using protocol::BrokerHeartbeatRequest;
+using protocol::BrokerHeartbeatResponse;
+
+/// A broker with a failed directory cannot serve any more: it is fenced, as if it had asked for it.
+controller::Heartbeat parse(const BrokerHeartbeatRequest& request) {
+  controller::Heartbeat heartbeat;
+  heartbeat.broker_id = request.broker_id;
+  heartbeat.broker_epoch = request.broker_epoch;
+  heartbeat.applied = request.current_metadata_offset;
+  heartbeat.wants_fence = request.want_fence || !request.offline_log_dirs.empty();
+  heartbeat.wants_shut_down = request.want_shut_down;
+  return heartbeat;
+}
+
+/// Whether the broker's state stays the same. It sends the next heartbeat soon, so that a slightly old answer does no harm, and
+/// the heartbeats of a hundred idle brokers need no round of the quorum.
+bool changes_nothing(const BrokerHeartbeatResponse& response) {
+  return response.error_code == ErrorCode::none && !response.should_shut_down;
+}
+
+void report_log_ends(Controller& controller, const BrokerHeartbeatRequest& request) {
+  for (const auto& end : request.log_ends) {
+    controller::LogState log{.end = {end.leader_epoch, end.end_offset}, .torn = end.torn};
+    if (end.former_end_offset >= 0) log.former_end = controller::LogEnd{end.former_leader_epoch, end.former_end_offset};
+    // A topic that is gone meanwhile needs no answer.
+    static_cast<void>(controller.report_log_end({request.broker_id, request.broker_epoch, {end.topic_id, end.partition}, log}));
+  }
+}
+
+}  // namespace
+
+BrokerHeartbeatResponse ControllerService::handle(const BrokerHeartbeatRequest& request) {
+  return decided(
+      deadline_in(default_timeout_ms),
+      [&](Controller& controller) {
+        BrokerHeartbeatResponse response;
+        report_log_ends(controller, request);
+        const Outcome<controller::HeartbeatAnswer> answer = controller.heartbeat(env_.clock.now(), parse(request));
+        set_outcome(response, answer);
+        if (!answer) return response;
+        response.is_caught_up = answer->caught_up;
+        response.is_fenced = answer->fenced;
+        response.should_shut_down = answer->may_shut_down;
+        for (const TopicIdPartition& wanted : answer->log_ends_wanted) {
+          response.log_ends_wanted.push_back({wanted.topic_id, wanted.partition});
+        }
+        return response;
+      },
+      [](const Refusal&) {
+        BrokerHeartbeatResponse response;
+        response.error_code = ErrorCode::not_controller;
+        return response;
+      },
+      [](const BrokerHeartbeatResponse& response) { return changes_nothing(response) ? Knowledge::own : Knowledge::current; });
+}
+
+}  // namespace faultline::control

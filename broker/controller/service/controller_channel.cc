@@ -1,0 +1,75 @@
+#include "broker/controller/service/controller_channel.h"
+
+#include <fmt/format.h>
+
+namespace faultline::control {
+
+namespace {
+
+// An election takes a second or so: there is no point in asking much more often, nor much less.
+constexpr BackoffConfig retry_backoff{50ms, 500ms};
+constexpr BackoffConfig reconnect_backoff{50ms, 500ms};
+
+}  // namespace
+
+ControllerChannel::ControllerChannel(Env& env, quorum::Node& node, MetadataLog& log, ControllerService* local,
+                                     client::ConnectionConfig config)
+    : env_(env),
+      node_(node),
+      log_(log),
+      local_(local),
+      config_(std::move(config)),
+      retry_(retry_backoff, env.random.stream("controller channel retry")),
+      reconnect_(reconnect_backoff, env.random.stream("controller channel reconnect")),
+      tasks_(env.tasks) {
+  log_.on_change([this] { news_.notify_all(); });
+}
+
+ControllerChannel::Addressee ControllerChannel::addressee() const {
+  const raft::Core& core = node_.core();
+  return {core.leader() ? std::optional(core.leader()->node) : std::nullopt, local_ != nullptr && local_->active()};
+}
+
+// The second half of exhibit kafka-14154: Kafka's brokers kept the controller that had last answered until a call failed. If a
+// broker always looks up the present controller, it never asks one that knows less than itself, and the mistake does not show.
+std::optional<raft::NodeId> ControllerChannel::controller() const {
+  const raft::Core& core = node_.core();
+  if (asked_ && core.config().exhibits.on(Exhibit::kafka_14154)) return asked_;
+  return core.leader() ? std::optional(core.leader()->node) : std::nullopt;
+}
+
+client::ClientResult<std::shared_ptr<client::Connection>> ControllerChannel::connection_to(std::optional<raft::NodeId> leader,
+                                                                                           bool is_held_back, Time deadline) {
+  if (!leader) return Error(Errc::unreachable, "the quorum has no leader that is known here");
+  asked_ = leader;
+  if (*leader == node_.core().self().node) return Error(Errc::unreachable, "this node is about to become the controller");
+  client::KeptConnection& connection = connections_[{*leader, is_held_back}];
+  const auto endpoint = [&]() -> client::ClientResult<Endpoint> {
+    if (const std::optional<Endpoint> at = node_.endpoint_of(*leader, connection.missed())) return *at;
+    return Error(Errc::unreachable, fmt::format("the address of node {} is not known", leader->value()));
+  };
+  const auto as_member = [&](const Endpoint& at, Time until) {
+    return node_.authenticator().connect(leader->value(), at, until);
+  };
+  return connection.get({env_, tasks_, config_, reconnect_, as_member}, endpoint, deadline);
+}
+
+bool ControllerChannel::may_pass(const Error& error) const {
+  return !closed_ && error != Errc::cancelled && error != Errc::unsupported;
+}
+
+Result<> ControllerChannel::pause(const Addressee& asked, std::uint32_t failures, Time deadline) {
+  const Time next = after(env_.clock.now(), retry_.delay(failures));
+  if (next >= deadline) return Error(Errc::timed_out);
+  const Result<> changed = log_.wait_until([&] { return addressee() != asked; }, next);
+  if (!changed && changed.error() != Errc::timed_out) return changed.error();
+  if (closed_) return Error(Errc::closed, "the channel to the controller");
+  return {};
+}
+
+void ControllerChannel::close() {
+  closed_ = true;
+  tasks_.cancel();
+}
+
+}  // namespace faultline::control

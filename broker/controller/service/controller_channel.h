@@ -1,0 +1,166 @@
+// ControllerChannel: sends a broker's requests to the active controller. If that is in the same process it calls the service
+// directly; else it uses a kept connection to the leader of the quorum.
+//
+// Leaders change, and the nodes learn of it at different times. So after an attempt that finds no leader, the wrong one or a
+// broken connection, there is another one, until the deadline: at once if another node leads now, else after a pause. An attempt
+// also ends when another node leads, because a controller whose process stands still does not close its connections.
+//
+// A request without an answer may be carried out at any later time, by a controller that leads again when the network delivers
+// it. So it is sent again only if a late copy does no harm (may_be_repeated). For other requests the client is told that the
+// outcome is unknown.
+#pragma once
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <optional>
+#include <type_traits>
+#include <utility>
+
+#include "base/result.h"
+#include "broker/client/kept_connection.h"
+#include "broker/controller/service/controller_service.h"
+#include "quorum/node/node.h"
+#include "runtime/backoff.h"
+#include "runtime/env.h"
+#include "runtime/sync.h"
+#include "runtime/tasks.h"
+
+namespace faultline::control {
+
+/// Whether an answer has NOT_CONTROLLER. If only its parts have error codes, one of them is enough.
+template <class Response>
+bool is_not_controller(const Response& response) {
+  const auto says_it = [](const auto& part) { return part.error_code == ErrorCode::not_controller; };
+  const auto some_say_it = [&](const auto& parts) { return std::any_of(parts.begin(), parts.end(), says_it); };
+  if constexpr (requires { response.error_code; }) {
+    return says_it(response);
+  } else if constexpr (requires { response.topics; }) {
+    return some_say_it(response.topics);
+  } else if constexpr (requires { response.responses; }) {
+    return some_say_it(response.responses);
+  } else {
+    return some_say_it(response.results);
+  }
+}
+
+template <class T, class... Types>
+inline constexpr bool is_any_of = (std::is_same_v<T, Types> || ...);
+
+/// Whether a late copy of the request changes nothing. That holds for queries, and for requests that brokers make for themselves,
+/// which name their epoch. But a late change of settings would undo a newer one, and a late deletion by name would delete the
+/// next topic of that name.
+template <class Request>
+inline constexpr bool may_be_repeated =
+    is_any_of<Request, protocol::AllocateProducerIdsRequest, protocol::AlterPartitionRequest, protocol::BrokerHeartbeatRequest,
+              protocol::BrokerRegistrationRequest, protocol::DescribeClusterRequest, protocol::DescribeQuorumRequest,
+              protocol::ListPartitionReassignmentsRequest>;
+
+/// Whether the controller may delay the answer for long. Answers come in the order of the requests, so that such a request needs
+/// its own connection.
+template <class Request>
+inline constexpr bool is_held_back = is_any_of<Request, protocol::AddRaftVoterRequest, protocol::RemoveRaftVoterRequest>;
+
+class ControllerChannel {
+ public:
+  /// `log` is what `node` applies its log to. `local`: the service of this process, if it has one. All of them outlive this.
+  ControllerChannel(Env& env, quorum::Node& node, MetadataLog& log, ControllerService* local, client::ConnectionConfig config);
+  ControllerChannel(const ControllerChannel&) = delete;
+  ControllerChannel& operator=(const ControllerChannel&) = delete;
+
+  /// Suspends. Returns: the controller's answer, or that of the last one asked, which says NOT_CONTROLLER. `repeated` is set if
+  /// there was more than one attempt: then a copy of the request may still be carried out, whatever the answer says.
+  /// Errors: timed_out (the detail says what was the matter last), closed, cancelled; unsupported (the controller does not speak
+  /// it); any other: the request may have been carried out, or may yet be.
+  template <class Request>
+  Result<client::Answer<Request>> call(const Request& request, Time deadline, bool* repeated = nullptr) {
+    for (std::uint32_t failures = 1;; ++failures) {
+      if (failures > 1 && repeated != nullptr) *repeated = true;
+      const Addressee asked = addressee();
+      client::ClientResult<client::Answer<Request>> answer = attempt(request, deadline);
+      if (answer && !is_not_controller(*answer)) return *std::move(answer);
+      if (!answer && !(may_pass(answer.error().transport) && (answer.error().definite || may_be_repeated<Request>))) {
+        return answer.error().transport;
+      }
+      asked_.reset();
+      const Result<> paused = pause(asked, failures, deadline);
+      if (paused) continue;
+      if (paused.error() != Errc::timed_out) return paused.error();
+      if (!answer) return Error(Errc::timed_out, "no controller: " + to_string(answer.error()));
+      return *std::move(answer);
+    }
+  }
+
+  /// Ends every call with `closed`.
+  void close();
+
+ private:
+  /// How long to wait for an answer when another controller was elected: if the old one is alive it learns of that at the same
+  /// time, and then answers its requests.
+  static constexpr Duration last_words = 50ms;
+
+  /// The controller that a call should go to, as far as this node knows.
+  struct Addressee {
+    std::optional<raft::NodeId> leader;
+    bool local = false;  // it has taken over the controller's role in this process
+    bool operator==(const Addressee&) const = default;
+  };
+
+  template <class Request>
+  client::ClientResult<client::Answer<Request>> attempt(const Request& request, Time deadline) {
+    if (closed_) return Error(Errc::closed, "the channel to the controller");
+    if (local_ != nullptr && local_->active()) return local_->handle(request);
+    const std::optional<raft::NodeId> asked = controller();
+    std::optional<client::ClientResult<client::Answer<Request>>> answer;
+    TaskGroup asking(env_.tasks);
+    asking.spawn("controller call", [&] {
+      answer = ask(asked, request, deadline);
+      news_.notify_all();
+    });
+    TRY(news_.wait_until([&] { return answer || (controller() && controller() != asked); }));
+    const Result<> heard = news_.wait_until([&] { return answer.has_value(); }, after(env_.clock.now(), last_words));
+    if (heard) return *std::move(answer);
+    if (heard.error() == Errc::cancelled) return heard.error();
+    asking.cancel();
+    asking.join();
+    const bool maybe_done = !answer || answer->has_value() || !answer->error().definite;
+    return client::ClientError(Error(Errc::closed, "another controller was elected")).indefinite_if(maybe_done);
+  }
+
+  template <class Request>
+  client::ClientResult<client::Answer<Request>> ask(std::optional<raft::NodeId> leader, const Request& request, Time deadline) {
+    const std::shared_ptr<client::Connection> connection = TRY(connection_to(leader, is_held_back<Request>, deadline));
+    const Duration held_back = is_held_back<Request> ? deadline - env_.clock.now() : Duration();
+    return connection->call(request, {.deadline = deadline, .broker_may_wait = held_back});
+  }
+
+  Addressee addressee() const;
+  /// The controller's node, if it is not this process.
+  std::optional<raft::NodeId> controller() const;
+  client::ClientResult<std::shared_ptr<client::Connection>> connection_to(std::optional<raft::NodeId> leader, bool is_held_back,
+                                                                          Time deadline);
+  /// Whether another attempt may succeed.
+  bool may_pass(const Error& error) const;
+  /// Ends early when another controller than `asked` is known.
+  /// Errors: timed_out (there is no time for another attempt), closed, cancelled.
+  Result<> pause(const Addressee& asked, std::uint32_t failures, Time deadline);
+
+  // Constant after construction.
+  Env& env_;
+  quorum::Node& node_;
+  MetadataLog& log_;
+  ControllerService* const local_;
+  const client::ConnectionConfig config_;
+
+  // Volatile.
+  Backoff retry_;
+  Backoff reconnect_;
+  bool closed_ = false;
+  std::optional<raft::NodeId> asked_;  // the node that was asked last, until an attempt fails
+  std::map<std::pair<raft::NodeId, bool>, client::KeptConnection>
+      connections_;  // the second one is for requests whose answers may be delayed
+  Condition news_;   // notified when a call is answered, the log has changed, or another node leads
+  TaskGroup tasks_;  // last: the fibers of the connections
+};
+
+}  // namespace faultline::control

@@ -1,0 +1,152 @@
+#include "broker/controller/service/controller_service.h"
+
+#include <algorithm>
+#include <utility>
+#include <variant>
+
+#include "base/check.h"
+#include "broker/controller/service/decisions.h"
+#include "broker/metadata/records.h"
+
+namespace faultline::control {
+
+namespace {
+
+constexpr TracePoint active_point{"control.active", TraceLevel::info};
+constexpr TracePoint resigned_point{"control.resigned", TraceLevel::info};
+
+// This process may just have stood still. So it takes this long to read waiting heartbeats before it ends overdue sessions.
+constexpr Duration catch_up_time = 20ms;
+
+/// Whether the node leads and is not handing leadership over: then it would accept no entries.
+bool takes_entries(const raft::Core& core) {
+  const auto* leader = std::get_if<raft::Leader>(&core.role());
+  return leader != nullptr && !leader->transfer.has_value();
+}
+
+}  // namespace
+
+ControllerService::ControllerService(Env& env, quorum::Node& node, MetadataLog& log, controller::ControllerConfig config)
+    : env_(env),
+      node_(node),
+      log_(log),
+      cluster_id_(config.cluster_id),
+      controller_(std::move(config), env.random.stream("controller")),
+      probes_(env.tasks) {
+  node_.on_link_lost([this](raft::NodeId lost) { probe(lost); });
+  log_.on_change([this] { changed_.notify_all(); });
+}
+
+bool ControllerService::active() const { return controller_.leading() && node_.core().leads() && node_.core().term() == term_; }
+
+Result<> ControllerService::run() {
+  for (Time woken_at = env_.clock.now();;) {
+    follow();
+    if (active()) {
+      controller_.tick(woken_at);
+      propose_decided();
+    }
+    // A failed transfer of leadership is not reported, so this looks again after a while.
+    constexpr Duration transfer_poll = 100ms;
+    const bool waits_for_transfer = node_.core().leads() && !active();
+    const Time next = waits_for_transfer ? after(env_.clock.now(), transfer_poll) : controller_.next_deadline();
+    Result<> woken = changed_.wait(next);
+    woken_at = env_.clock.now();
+    if (woken_at >= next) woken = sleep_until(after(woken_at, catch_up_time));
+    if (!woken && woken.error() == Errc::cancelled) {
+      resign();
+      probes_.cancel();
+      probes_.join();
+      return woken.error();
+    }
+  }
+}
+
+void ControllerService::follow() {
+  const raft::Core& core = node_.core();
+  if (controller_.leading() && !active()) resign();
+  if (active()) {
+    // All decisions are applied, so that the new controller sees them.
+    const bool caught_up = log_.position().index >= last_decided_.index;
+    if (caught_up) ENSURE(log_.image().applied() == controller_.image().applied());
+    return;
+  }
+  // An applied entry of this term comes after all entries of earlier leaders. Earlier decisions of this term, from before an
+  // entry was refused, are in the log and have to be applied, too.
+  const bool seen_all = log_.position().term == core.term() && log_.position() >= last_decided_;
+  if (!takes_entries(core) || !seen_all) return;
+  term_ = core.term();
+  last_decided_ = log_.position();
+  std::optional<controller::LastController> last;
+  if (core.predecessor()) last = {.node = core.predecessor()->node.value(), .heard = core.predecessor()->at};
+  controller_.lead(env_.clock.now(), log_.image(), last);
+  env_.trace.emit(active_point, {{"term", term_.value()}, {"applied", log_.image().applied()}});
+  propose_decided();
+  if (last) probe(raft::NodeId(last->node));
+}
+
+void ControllerService::probe(raft::NodeId node) {
+  const metadata::BrokerRecord* broker = active() ? controller_.image().broker(node.value()) : nullptr;
+  if (broker == nullptr || broker->fenced) return;
+  const Endpoint listener{broker->endpoints.front().host, broker->endpoints.front().port};
+  probes_.spawn("broker probe", [this, node, listener, epoch = broker->broker_epoch] {
+    if (!node_.has_departed(node, listener) || !active()) return;
+    controller_.departed(node.value(), epoch);
+    propose_decided();
+  });
+}
+
+void ControllerService::resign() {
+  if (!controller_.leading()) return;
+  env_.trace.emit(resigned_point, {{"term", term_.value()}});
+  controller_.resign();
+}
+
+std::optional<raft::Position> ControllerService::propose_decided() {
+  const std::vector<metadata::Record> records = controller_.take_records();
+  if (records.empty()) return last_decided_;
+  const raft::ProposalOutcome outcome = node_.propose({metadata::encode(records)});
+  if (outcome.refusal != raft::Refusal::none) {
+    resign();
+    changed_.notify_all();
+    return std::nullopt;
+  }
+  last_decided_ = outcome.last;
+  return last_decided_;
+}
+
+Outcome<> ControllerService::wait_committed(const raft::Position& position, Time deadline) {
+  // Entries of this term cannot be replaced while this node leads it.
+  if (active() && position.term <= term_ && log_.position().index >= position.index) return {};
+  const Result<> applied = node_.wait_applied(position, deadline);
+  if (applied) return {};
+  if (applied.error() == Errc::closed) return Refusal(ErrorCode::not_controller, "another controller was elected");
+  return Refusal(ErrorCode::request_timed_out, "not known to be committed");
+}
+
+Outcome<> ControllerService::commit(Time deadline, Knowledge needed) {
+  const raft::Position judged_by = last_decided_;
+  const std::optional<raft::Position> position = propose_decided();
+  if (!position) return Refusal(ErrorCode::not_controller, "this node is about to stop being the controller");
+  // To commit a decision takes a majority anyway.
+  const bool decided_nothing = *position == judged_by;
+  if (decided_nothing && needed == Knowledge::current) TRY(confirm_leadership(deadline));
+  return wait_committed(*position, deadline);
+}
+
+Outcome<> ControllerService::confirm_leadership(Time deadline) {
+  // Exhibits kafka-14154 and raft-single-server-change need the answers and changes of a controller that is behind, so it must
+  // not refuse here.
+  const Exhibits& exhibits = node_.core().config().exhibits;
+  if (exhibits.on(Exhibit::kafka_14154) || exhibits.on(Exhibit::raft_single_server_change)) return {};
+  if (node_.read_index(deadline)) return {};
+  return Refusal(ErrorCode::not_controller, "no majority confirms that this node leads the quorum");
+}
+
+Time ControllerService::deadline_in(std::int32_t timeout_ms) const {
+  constexpr std::int32_t timeout_ms_max = 5 * 60 * 1000;
+  const std::int32_t allowed_ms = timeout_ms > 0 ? std::min(timeout_ms, timeout_ms_max) : default_timeout_ms;
+  return after(env_.clock.now(), std::chrono::milliseconds(allowed_ms));
+}
+
+}  // namespace faultline::control

@@ -1,0 +1,36 @@
+// The course of a request to the controller: refuse if this node does not decide, decide, commit, answer. Private to the APIs'
+// files.
+#pragma once
+
+#include <utility>
+
+#include "broker/controller/service/controller_service.h"
+
+namespace faultline::control {
+
+using controller::Controller;
+
+/// The timeout of a request that has none.
+inline constexpr std::int32_t default_timeout_ms = 5000;
+
+template <class Decide, class Refuse, class Needs>
+auto ControllerService::decided(Time deadline, Decide&& decide, Refuse&& refuse, const Needs& needs) {
+  if (!active()) return refuse(Refusal(ErrorCode::not_controller, "this node is not the active controller"));
+  auto response = decide(controller_);
+  const Outcome<> committed = commit(deadline, needs(response));
+  if (!committed) return refuse(committed.error());
+  if constexpr (requires { response.metadata_applied; }) response.metadata_applied = log_.image().applied();
+  return response;
+}
+
+/// Puts an outcome where an answer or one of its parts says it.
+template <class Place, class T>
+void set_outcome(Place& place, const Outcome<T>& outcome) {
+  if (outcome.has_value()) return;
+  place.error_code = outcome.error().code;
+  if constexpr (requires { place.error_message; }) {
+    if (!outcome.error().message.empty()) place.error_message = outcome.error().message;
+  }
+}
+
+}  // namespace faultline::control

@@ -1,0 +1,64 @@
+// IncrementalAlterConfigs on the wire and as the controller has it.
+#include "broker/protocol/incremental_alter_configs.h"
+
+#include "broker/config/config_sources.h"
+#include "broker/config/value_text.h"
+#include "broker/controller/service/config_resources.h"
+
+namespace faultline::control {
+
+namespace {
+
+using protocol::IncrementalAlterConfigsRequest;
+using protocol::IncrementalAlterConfigsResponse;
+using Resource = IncrementalAlterConfigsRequest::Resource;
+
+/// The list that `change` appends to or subtracts from. All lists that can change are settings of topics, or their defaults.
+Outcome<std::string> list_before(const Resource::Config& change, const metadata::ConfigValues& present) {
+  if (change.value->size() > list_bytes_max) return Refusal(ErrorCode::invalid_config, "the list is too long");
+  for (const auto& key : topic_config_table().keys()) {
+    if (key.type() != ConfigType::list || (change.name != key.name && change.name != broker_key_of(key.name))) continue;
+    const auto set = present.find(change.name);
+    return set != present.end() ? set->second : topic_config_table().get(TopicConfig{}, key);
+  }
+  return Refusal(ErrorCode::invalid_config, change.name + " is not a list");
+}
+
+/// Nothing: back to the default.
+Outcome<std::optional<std::string>> value_after(const Resource::Config& change, const metadata::ConfigValues& present) {
+  using protocol::ConfigOperation;
+  const auto operation = static_cast<ConfigOperation>(change.config_operation);
+  if (operation != ConfigOperation::remove && !change.value) {
+    return Refusal(ErrorCode::invalid_request, "null value for configuration key " + change.name);
+  }
+  switch (operation) {
+    case ConfigOperation::set: return std::optional(plain_value(*change.value));
+    case ConfigOperation::remove: return std::optional<std::string>();
+    case ConfigOperation::append: return std::optional(list_with(TRY(list_before(change, present)), *change.value));
+    case ConfigOperation::subtract: return std::optional(list_without(TRY(list_before(change, present)), *change.value));
+  }
+  return Refusal(ErrorCode::invalid_request, "unknown operation " + std::to_string(change.config_operation));
+}
+
+Outcome<> alter(Controller& controller, const Resource& resource, bool validate_only) {
+  const metadata::ConfigScope scope = TRY(scope_of(resource.resource_type));
+  TRY(check_keys_differ(resource.configs));
+  std::vector<controller::ConfigEdit> edits;
+  const metadata::ConfigValues& present = controller.image().config(scope, resource.resource_name);
+  for (const auto& change : resource.configs) edits.push_back({change.name, TRY(value_after(change, present))});
+  return controller.alter_config(scope, resource.resource_name, edits, validate_only);
+}
+
+}  // namespace
+
+IncrementalAlterConfigsResponse ControllerService::handle(const IncrementalAlterConfigsRequest& request) {
+  return decided(
+      deadline_in(default_timeout_ms),
+      [&](Controller& controller) {
+        return alter_resources<IncrementalAlterConfigsResponse>(
+            request, [&](const auto& resource) { return alter(controller, resource, request.validate_only); });
+      },
+      [&](const Refusal& why) { return refuse_resources<IncrementalAlterConfigsResponse>(request, why); });
+}
+
+}  // namespace faultline::control

@@ -1,0 +1,52 @@
+#include "broker/controller/service/metadata_log.h"
+
+#include <variant>
+
+#include "broker/metadata/well_formed.h"
+
+namespace faultline::control {
+
+Result<> MetadataLog::wait_applied(std::int64_t applied, Time deadline) {
+  return changed_.wait_until([&] { return image_.applied() >= applied; }, deadline);
+}
+
+Result<> MetadataLog::check_command(const Slice& command) const {
+  const std::vector<metadata::Record> records = TRY(metadata::decode(command));
+  return metadata::check_well_formed(records);
+}
+
+Result<> MetadataLog::check_snapshot(const Slice& snapshot) const {
+  const std::vector<metadata::Record> records = TRY(metadata::decode(snapshot));
+  TRY(metadata::ClusterImage::from_snapshot(records));
+  return metadata::check_well_formed(records);
+}
+
+Result<> MetadataLog::reset(const raft::Position& last, const Slice& snapshot) {
+  const std::vector<metadata::Record> records = TRY(metadata::decode(snapshot));
+  image_ = TRY(metadata::ClusterImage::from_snapshot(records));
+  position_ = last;
+  return {};
+}
+
+// Whether a record fits the image is known only when the entries before it are committed. All nodes have the same image here, so
+// they all leave out the same records.
+Result<> MetadataLog::apply(const raft::Entry& entry) {
+  Result<> outcome;
+  if (const auto* command = std::get_if<raft::Command>(&entry.body)) {
+    const std::vector<metadata::Record> records = TRY(metadata::decode(command->data));
+    for (const metadata::Record& record : records) {
+      if (const Result<> fits = image_.apply(record); !fits) outcome = Error(Errc::invalid_argument, fits.error().detail);
+    }
+  }
+  position_ = entry.at;
+  return outcome;
+}
+
+Slice MetadataLog::snapshot() const { return metadata::encode(image_.snapshot()); }
+
+void MetadataLog::stepped() {
+  for (const std::function<void()>& listener : listeners_) listener();
+  changed_.notify_all();
+}
+
+}  // namespace faultline::control

@@ -1,0 +1,46 @@
+// Changes of the quorum's voters. The core allows one at a time, and refuses others. If the reason may pass, this proposes the
+// change again until the request's timeout.
+#pragma once
+
+#include "broker/controller/service/decisions.h"
+
+namespace faultline::control {
+
+/// Why the core refused, as Kafka's clients know it.
+inline Refusal refusal_of(raft::Refusal refusal) {
+  switch (refusal) {
+    case raft::Refusal::none:
+    case raft::Refusal::not_leader:
+    case raft::Refusal::transferring: return {ErrorCode::not_controller, "this node does not lead the quorum"};
+    case raft::Refusal::change_in_progress: return {ErrorCode::request_timed_out, "another change of voters is under way"};
+    case raft::Refusal::term_not_committed: return {ErrorCode::request_timed_out, "the leader is not established yet"};
+    case raft::Refusal::not_caught_up: return {ErrorCode::request_timed_out, "the node does not follow the leader closely"};
+    case raft::Refusal::votes_only:
+      return {ErrorCode::invalid_request, "the node is no controller: process.roles in its properties has to name that role"};
+    case raft::Refusal::already_voter: return {ErrorCode::duplicate_voter, "the node is a voter already"};
+    case raft::Refusal::not_a_voter: return {ErrorCode::voter_not_found, "there is no such voter"};
+    case raft::Refusal::last_voter: return {ErrorCode::invalid_request, "it is the only voter"};
+    case raft::Refusal::none_would_lead:
+      return {ErrorCode::invalid_request, "the voters that would stay are no controllers, and would never lead"};
+    case raft::Refusal::majority_silent:
+      return {ErrorCode::request_timed_out,
+              "too few of the voters that would stay are heard of: remove those that are gone first"};
+  }
+  return {ErrorCode::unknown_server_error, std::string(raft::to_string(refusal))};
+}
+
+template <class Propose>
+Outcome<> ControllerService::change_voters(Time deadline, Propose&& propose) {
+  constexpr Duration pause = 20ms;  // by then the new voter has answered, if it is alive
+  for (;;) {
+    const raft::ProposalOutcome outcome = propose();
+    if (outcome.refusal == raft::Refusal::none) return wait_committed(outcome.last, deadline);
+    Refusal refusal = refusal_of(outcome.refusal);
+    const bool may_pass = refusal.code == ErrorCode::request_timed_out;
+    if (!may_pass) TRY(confirm_leadership(deadline));  // the refusal is based on the voters that this node knows
+    const Time next = after(env_.clock.now(), pause);
+    if (!may_pass || next > deadline || !sleep_until(next)) return refusal;
+  }
+}
+
+}  // namespace faultline::control

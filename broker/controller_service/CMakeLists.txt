@@ -1,2 +1,0 @@
-faultline_component(controller_service broker/controller_service
-  DEPS config quorum_node quorum_wire raft controller metadata client protocol runtime base LIBS fmt::fmt)

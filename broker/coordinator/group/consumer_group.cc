@@ -1,0 +1,237 @@
+#include <algorithm>
+#include <utility>
+
+#include "base/mutant.h"
+#include "broker/config/group_config.h"
+#include "broker/coordinator/group/consumer_group.h"
+#include "broker/coordinator/group/memory.h"
+
+namespace faultline::group {
+namespace {
+
+std::size_t key_bytes(const Turn& turn, const ConsumerMember& member) { return turn.group_id.size() + member.id.size(); }
+
+/// Both ids are in the keys of three records.
+std::size_t member_bytes(const Turn& turn, const ConsumerMember& member) {
+  const Profile& profile = member.profile;
+  return 3 * key_bytes(turn, member) + 2 * bytes_of(member.instance_id) + bytes_of(profile.rack_id) + profile.client_id.size() +
+         profile.client_host.size() + (profile.classic ? 2 * bytes_of(profile.classic->protocols) : 0);
+}
+
+}  // namespace
+
+MemberValue ConsumerMember::value() const {
+  const auto& [topics, pattern] = subscription->first;
+  return {
+      instance_id,      profile.rack_id, profile.client_id, profile.client_host, topics, pattern, profile.rebalance_timeout_ms,
+      profile.assignor, profile.classic};
+}
+
+bool ConsumerGroup::restore(Turn& turn, const Key& key, Value value) {
+  if (const auto* group = std::get_if<GroupEpochValue>(&value)) {
+    group_ = *group;
+  } else if (const auto* target_epoch = std::get_if<TargetEpochValue>(&value)) {
+    target_epoch_ = target_epoch->epoch;
+  } else if (auto* pattern = std::get_if<PatternValue>(&value)) {
+    return subscriptions_.restore(key.name, std::move(*pattern));
+  } else if (auto* stored = std::get_if<MemberValue>(&value)) {
+    Profile profile{stored->rack_id,  stored->client_id,         stored->client_host, stored->rebalance_timeout_ms,
+                    stored->assignor, std::move(stored->classic)};
+    renew(turn, add(turn, {key.name, stored->instance_id, std::move(profile)},
+                    Subscription::of(std::move(stored->topics), stored->pattern.value_or(""))));
+  } else if (ConsumerMember* member = members_.find(key.name); member == nullptr) {
+    return false;
+  } else if (const auto* target = std::get_if<TargetValue>(&value)) {
+    aim(*member, partitions_in(target->topics));
+  } else {
+    hold(*member, Holding::of(std::get<CurrentValue>(value)));
+    if (!member->holding.revoking.empty()) member->must_act_by = turn.timer(member->profile.rebalance_timeout_ms);
+  }
+  return true;
+}
+
+ConsumerMember& ConsumerGroup::add(const Turn& turn, ConsumerMember member, Subscription subscription) {
+  member.subscription = subscriptions_.add(turn, std::move(subscription));
+  member_bytes_ += member_bytes(turn, member);
+  key_bytes_ += key_bytes(turn, member);
+  if (member.profile.classic) classic_support_.add(member.profile.classic->protocols);
+  return members_.add(std::move(member));
+}
+
+/// The member's subscription and partitions still count.
+ConsumerMember ConsumerGroup::take(Turn& turn, ConsumerMember& member) {
+  member_bytes_ -= member_bytes(turn, member);
+  key_bytes_ -= key_bytes(turn, member);
+  if (member.profile.classic) classic_support_.remove(member.profile.classic->protocols);
+  return members_.take(member);
+}
+
+/// Puts `fresh` into the group. It takes the place and the partitions of `known`, if there is one.
+Outcome<ConsumerMember*> ConsumerGroup::enrol(Turn& turn, ConsumerMember fresh, Subscription subscription,
+                                              ConsumerMember* known) {
+  if (known == nullptr && std::ssize(members_) >= turn.config.group_consumer_max_size) {
+    return Refusal(ErrorCode::group_max_size_reached, "the group has group.consumer.max.size members");
+  }
+  const bool same_id = known != nullptr && known->id == fresh.id;
+  if (same_id && known->profile == fresh.profile && known->subscription->first == subscription) return known;
+  TRY(check_records(turn, fresh, subscription, known));
+  TRY(turn.grow(known == nullptr ? 0 : bare_member_bytes + member_bytes(turn, *known),
+                bare_member_bytes + member_bytes(turn, fresh) + subscriptions_.bytes_to_add(turn, subscription)));
+
+  if (known != nullptr && !same_id) erase_records(turn, *known);
+  ConsumerMember before = known == nullptr ? ConsumerMember() : take(turn, *known);
+  fresh.target = std::move(before.target);
+  fresh.holding = std::move(before.holding);
+  fresh.remind_at = before.remind_at;
+  fresh.must_act_by = before.must_act_by;
+  ConsumerMember& member = add(turn, std::move(fresh), std::move(subscription));
+  turn.write(RecordType::member, member.id, member.value());
+  if (!same_id) {
+    turn.write(RecordType::target, member.id, TargetValue{by_topic<TopicShare>(member.target)});
+    turn.write(RecordType::current, member.id, member.holding.value());
+  }
+  if (member.subscription != before.subscription || member.profile.assignor != before.profile.assignor) raise_epoch(turn);
+  if (before.subscription != nullptr) subscriptions_.remove(turn, before.subscription);
+  return &member;
+}
+
+/// A heartbeat that changes one field writes the member's whole record again, and may change the target of every member.
+Outcome<> ConsumerGroup::check_records(Turn& turn, const ConsumerMember& fresh, const Subscription& subscription,
+                                       const ConsumerMember* known) const {
+  TRY(turn.check_write(member_bytes(turn, fresh) + record_bytes(subscription.topics) + subscription.pattern.size(),
+                       "the member's record"));
+  const std::size_t replaced = known == nullptr ? 0 : key_bytes(turn, *known);
+  if (key_bytes(turn, fresh) <= replaced) return {};
+  // The keys get half of the room: the other half is for the partitions.
+  return turn.check_write(2 * (key_bytes_ - replaced + key_bytes(turn, fresh)), "the targets of all members");
+}
+
+void ConsumerGroup::remove(Turn& turn, ConsumerMember& member) {
+  erase_records(turn, member);
+  aim(member, {});
+  hold(member, {});
+  subscriptions_.remove(turn, take(turn, member).subscription);
+  raise_epoch(turn);
+}
+
+void ConsumerGroup::erase_records(Turn& turn, const ConsumerMember& member) {
+  for (const RecordType type : {RecordType::current, RecordType::target, RecordType::member}) turn.erase(type, member.id);
+}
+
+void ConsumerGroup::renew(Turn& turn, ConsumerMember& member) {
+  const std::optional<ClassicTerms>& classic = member.profile.classic;
+  member.expires = turn.timer(classic ? classic->session_timeout_ms
+                                      : effective_group_config(turn.config, turn.step.image, turn.group_id).session_timeout_ms);
+}
+
+void ConsumerGroup::hold(ConsumerMember& member, Holding holding) {
+  ownership_.remove(member.holding);
+  member.holding = std::move(holding);
+  ownership_.add(member.holding);
+}
+
+/// Returns: whether the member has taken a step.
+bool ConsumerGroup::reconcile(Turn& turn, ConsumerMember& member, std::int32_t known_epoch,
+                              const std::optional<Partitions>& reported) {
+  std::optional<Holding> next = ownership_.next(member.holding, member.target, target_epoch_, reported);
+  if (!next) return false;
+  next->previous_epoch = known_epoch;
+  member.must_act_by = next->revoking.empty() ? no_deadline : turn.timer(member.profile.rebalance_timeout_ms);
+  hold(member, std::move(*next));
+  if (turn.config.exhibits.on(Mutant::group_assignment_not_written)) return true;
+  turn.write(RecordType::current, member.id, member.holding.value());
+  return true;
+}
+
+Outcome<> ConsumerGroup::leave(Turn& turn, const std::string& member_id, const InstanceId& instance_id) {
+  remove(turn, *TRY(members_.identify_leaver(member_id, instance_id)));
+  return {};
+}
+
+// A commit may cross the heartbeat that brings a new epoch. It is good for partitions that the member has had since (KIP-1251).
+Outcome<> ConsumerGroup::check_commit(const Claim& claim, const Partitions& partitions, bool transactional, bool knows_epochs) {
+  const ConsumerMember& member = *TRY(members_.identify(claim.member_id, std::nullopt));
+  const bool as_generation = (transactional && !knows_epochs) || member.profile.classic;
+  if (!as_generation && !knows_epochs) return Refusal(ErrorCode::unsupported_version);
+  const auto owned_then = [&](const TopicIdPartition& partition) {
+    return member.holding.owned_since(partition).value_or(INT32_MAX) <= claim.generation;
+  };
+  if (claim.generation == member.holding.epoch) return {};
+  if (claim.generation < member.holding.epoch && std::all_of(partitions.begin(), partitions.end(), owned_then)) return {};
+  return Refusal(as_generation ? ErrorCode::illegal_generation : ErrorCode::stale_member_epoch);
+}
+
+Outcome<> ConsumerGroup::check_fetch(const std::string& member_id, std::int32_t epoch) {
+  const ConsumerMember& member = *TRY(members_.identify(member_id, std::nullopt));
+  if (epoch == member.holding.epoch) return {};
+  return Refusal(member.profile.classic ? ErrorCode::illegal_generation : ErrorCode::stale_member_epoch);
+}
+
+void ConsumerGroup::tick(Turn& turn) {
+  for (auto at = members_.begin(); at != members_.end();) {
+    ConsumerMember& member = (at++)->second;
+    if (!turn.due(std::min(member.expires, member.must_act_by))) continue;
+    turn.note(Note::expelled, member.holding.epoch, member.id);
+    remove(turn, member);
+  }
+}
+
+void ConsumerGroup::dissolve(Turn& turn) const {
+  for (const auto& [id, member] : members_) erase_records(turn, member);
+  turn.erase(RecordType::target_epoch);
+  turn.erase(RecordType::group_epoch);
+}
+
+std::vector<Record> ConsumerGroup::records(const std::string& group_id) const {
+  std::vector<Record> records;
+  const auto add_record = [&](RecordType type, const std::string& name, Value value) {
+    records.push_back({{group_id, type, name}, std::move(value)});
+  };
+  add_record(RecordType::group_epoch, {}, group_);
+  add_record(RecordType::target_epoch, {}, TargetEpochValue{target_epoch_});
+  for (const auto& [id, member] : members_) {
+    add_record(RecordType::member, id, member.value());
+    add_record(RecordType::target, id, TargetValue{by_topic<TopicShare>(member.target)});
+    add_record(RecordType::current, id, member.holding.value());
+  }
+  subscriptions_.add_records(group_id, records);
+  return records;
+}
+
+std::size_t ConsumerGroup::bytes() const {
+  return 512 + bare_member_bytes * members_.size() + member_bytes_ + subscriptions_.bytes() +
+         partition_bytes * std::max(target_count_, ownership_.size());
+}
+
+std::string_view ConsumerGroup::state_name() const {
+  if (members_.empty()) return "Empty";
+  if (group_.epoch != target_epoch_) return "Assigning";
+  for (const auto& [id, member] : members_) {
+    if (member.holding.state != MemberState::stable || member.holding.epoch != target_epoch_) return "Reconciling";
+  }
+  return "Stable";
+}
+
+void ConsumerGroup::describe(const BrokerConfig& config, const metadata::ClusterImage& image,
+                             protocol::ConsumerGroupDescribeResponse::Group& description) const {
+  using Response = protocol::ConsumerGroupDescribeResponse;
+  const auto named = [&](const Partitions& partitions) {
+    auto topics = by_topic<Response::TopicPartitions>(partitions);
+    std::erase_if(topics, [&](const auto& topic) { return image.topic(topic.topic_id) == nullptr; });
+    for (auto& topic : topics) topic.topic_name = image.topic(topic.topic_id)->name;
+    return Response::Assignment{std::move(topics)};
+  };
+  description.group_state = state_name();
+  description.group_epoch = group_.epoch;
+  description.assignment_epoch = target_epoch_;
+  description.assignor_name = assignor(config);
+  for (const auto& [id, member] : members_) {
+    const Profile& profile = member.profile;
+    const auto& [topics, pattern] = member.subscription->first;
+    description.members.push_back({id, member.instance_id, profile.rack_id, member.holding.epoch, profile.client_id,
+                                   profile.client_host, topics, pattern, named(partitions_in(member.holding.assigned)),
+                                   named(member.target), static_cast<std::int8_t>(profile.classic ? 0 : 1)});
+  }
+}
+
+}  // namespace faultline::group

@@ -1,0 +1,107 @@
+// The target of a consumer group: when it is computed anew, and from what.
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "broker/coordinator/group/consumer_group.h"
+
+namespace faultline::group {
+namespace {
+
+/// A large group waits some ten times as long as its assignment takes. Members that arrive meanwhile share the next one.
+Duration rest_after(std::size_t members, const NumberedTopics& topics) {
+  const Duration rest = 200ns * static_cast<std::int64_t>(50 * members + 20 * topics.partition_count + topics.names_seen);
+  return rest < 5ms ? 0ms : rest;
+}
+
+}  // namespace
+
+/// Changes that no target has been computed for share one epoch.
+void ConsumerGroup::raise_epoch(Turn& turn) {
+  if (group_.epoch != target_epoch_) return;
+  group_.epoch = next_epoch(group_.epoch);
+  turn.write(RecordType::group_epoch, {}, group_);
+}
+
+/// Brings the topics of the member's pattern and the target up to date. Returns: when there is more to do, or no_deadline.
+/// If there is no room for them, the group goes on with the old target. A member that `has_news` is taken for the cause: it is
+/// removed and gets the error.
+Outcome<Time> ConsumerGroup::refresh(Turn& turn, ConsumerMember& member, bool has_news) {
+  const Outcome<Subscriptions::Match> match = subscriptions_.match(turn, member.subscription->first.pattern);
+  if (match && *match == Subscriptions::Match::changed) raise_epoch(turn);
+  const Outcome<> updated = match || !has_news ? update_target(turn) : Outcome<>(match.error());
+  if (!updated && has_news) {
+    remove(turn, member);
+    return updated.error();
+  }
+  if (match && *match == Subscriptions::Match::unfinished) return turn.step.now;
+  return updated && group_.epoch != target_epoch_ ? rests_until_ : no_deadline;
+}
+
+Outcome<> ConsumerGroup::update_target(Turn& turn) {
+  const metadata::ClusterImage& image = turn.step.image;
+  if (group_.epoch == target_epoch_ && topics_as_of_ == image.topics_as_of()) return {};
+  if (turn.step.now < rests_until_) return {};
+  NumberedTopics topics = TRY(subscriptions_.number(image));
+  topics_as_of_ = image.topics_as_of();
+  if (topics.hash != group_.topics_hash) {
+    group_ = {next_epoch(target_epoch_), topics.hash};
+    turn.write(RecordType::group_epoch, {}, group_);
+  }
+  if (group_.epoch == target_epoch_) return {};
+  TRY(turn.grow(partition_bytes * target_count_, partition_bytes * topics.partition_count));
+  rests_until_ = turn.step.now + rest_after(members_.size(), topics);
+  assign(turn, std::move(topics));
+  return {};
+}
+
+void ConsumerGroup::assign(Turn& turn, NumberedTopics topics) {
+  // Static members come first, by instance id, so that the range assignor gives them the same partitions after a restart.
+  std::vector<ConsumerMember*> order;
+  for (const auto& [instance_id, member] : members_.instances()) order.push_back(member);
+  for (auto& [id, member] : members_) {
+    if (members_.find_instance(member.instance_id) != &member) order.push_back(&member);
+  }
+  std::map<Uuid, std::uint32_t> numbers;
+  for (std::uint32_t i = 0; i < topics.ids.size(); ++i) numbers[topics.ids[i]] = i;
+  for (const ConsumerMember* member : order) {
+    Share previous;
+    previous.reserve(member->target.size());
+    for (const auto& [topic_id, index] : member->target) {
+      if (const auto found = numbers.find(topic_id); found != numbers.end())
+        previous.push_back({found->second, static_cast<std::uint32_t>(index)});
+    }
+    topics.problem.members.push_back({member->subscription->second.number, std::move(previous)});
+  }
+
+  const std::string_view name = assignor(turn.config);
+  turn.note(Note::rebalanced, group_.epoch, name);
+  const std::vector<Share> shares = name == "range" ? assign_range(topics.problem) : assign_uniform(topics.problem);
+  Partitions target;
+  for (std::size_t i = 0; i < order.size(); ++i) {
+    target.clear();
+    for (const auto& [topic, index] : shares[i]) target.push_back({topics.ids[topic], static_cast<std::int32_t>(index)});
+    std::sort(target.begin(), target.end());
+    if (target == order[i]->target) continue;
+    turn.write(RecordType::target, order[i]->id, TargetValue{by_topic<TopicShare>(target)});
+    aim(*order[i], target);
+  }
+  target_epoch_ = group_.epoch;
+  turn.write(RecordType::target_epoch, {}, TargetEpochValue{target_epoch_});
+}
+
+void ConsumerGroup::aim(ConsumerMember& member, Partitions target) {
+  target_count_ = target_count_ - member.target.size() + target.size();
+  member.target = std::move(target);
+}
+
+/// The group uses the assignor that most members ask for. The order of group.consumer.assignors decides a tie.
+std::string_view ConsumerGroup::assignor(const BrokerConfig& config) const {
+  std::int64_t lead_of_range = 0;
+  for (const auto& [id, member] : members_) {
+    if (member.profile.assignor) lead_of_range += *member.profile.assignor == "range" ? 1 : -1;
+  }
+  return lead_of_range > 0 || (lead_of_range == 0 && config.group_consumer_assignors.starts_with("range")) ? "range" : "uniform";
+}
+
+}  // namespace faultline::group

@@ -1,0 +1,101 @@
+#include <utility>
+
+#include "broker/coordinator/group/group.h"
+#include "broker/protocol/consumer_protocol.h"
+
+namespace faultline::group {
+
+std::string_view Group::state_name() const {
+  if (consumer) return consumer->state_name();
+  return classic ? classic->state_name() : "Empty";
+}
+
+std::string_view Group::protocol_type() const {
+  if (classic) return classic->protocol_type();
+  return consumer ? protocol::consumer_protocol_type : "";
+}
+
+std::optional<std::set<std::string>> Group::subscribed_topics() const {
+  if (classic) return classic->subscribed_topics();
+  return consumer ? consumer->subscribed_topics() : std::set<std::string>();
+}
+
+std::size_t Group::bytes() const {
+  return 384 + offsets.bytes() + promised.bytes() + (classic ? classic->bytes() : 0) + (consumer ? consumer->bytes() : 0);
+}
+
+Outcome<> Group::make_consumer(Turn& turn) {
+  if (!classic) classic = std::make_unique<ClassicGroup>();
+  consumer = TRY(ConsumerGroup::upgraded(turn, *classic));
+  if (has_members()) turn.note(Note::migrated, classic->generation(), "consumer");
+  std::exchange(classic, nullptr)->dissolve(turn);
+  return {};
+}
+
+void Group::make_classic(Turn& turn) {
+  if (!consumer) {
+    classic = std::make_unique<ClassicGroup>();
+    return;
+  }
+  ClassicValue value = consumer->downgraded(turn);
+  if (has_members()) turn.note(Note::migrated, value.generation, "classic");
+  std::exchange(consumer, nullptr)->dissolve(turn);
+  turn.write(RecordType::classic_group, {}, value);
+  classic = std::make_unique<ClassicGroup>(turn, std::move(value));
+}
+
+void Group::tick(Turn& turn) {
+  turn.wakes = no_deadline;
+  promised.tick(turn);
+  if (classic) classic->tick(turn);
+  if (consumer) consumer->tick(turn);
+  // A tick looks at all members. In a large group the timers are less exact, so that ticks take a small share of the time.
+  constexpr Duration rest_per_byte = 4ns;
+  turn.wakes = std::max(turn.wakes, turn.step.now + rest_per_byte * static_cast<std::int64_t>(bytes()));
+}
+
+void Group::delete_offset(Turn& turn, const TopicPartition& partition) {
+  const Record tombstone{{turn.group_id, RecordType::offset, partition.topic, partition.partition}, std::nullopt};
+  if (!offsets.erase(partition)) return;
+  turn.step.write(encode(tombstone));
+  had_offsets = true;
+}
+
+bool topic_lives(const std::string& name, const OffsetValue& value, const metadata::ClusterImage& image) {
+  return (value.topic_id.is_zero() ? image.topic(name) : image.topic(value.topic_id)) != nullptr;
+}
+
+void Group::delete_offsets_of_lost_topics(Turn& turn) {
+  for (auto at = offsets.entries().begin(); at != offsets.entries().end();) {
+    const auto& [partition, entry] = *at++;
+    if (!topic_lives(partition.topic, entry.latest(), turn.step.image)) delete_offset(turn, partition);
+  }
+}
+
+void Group::expire(Turn& turn) {
+  if (classic && has_members() && classic->state() != ClassicGroup::State::stable) return;
+  const std::int64_t now_ms = turn.step.wall_ms;
+  const std::int64_t horizon_ms = now_ms - std::int64_t{turn.config.offsets_retention_minutes} * 60'000;
+  const std::int64_t empty_since_ms = classic && !has_members() ? classic->state_since_ms() : INT64_MIN;
+  std::optional<std::set<std::string>> in_use;
+  for (auto at = offsets.entries().begin(); at != offsets.entries().end();) {
+    const auto& [partition, entry] = *at++;
+    if (!entry.pending.empty()) continue;
+    const OffsetValue& value = *entry.committed;
+    if (value.expire_ms != -1 ? value.expire_ms > now_ms : std::max(value.commit_ms, empty_since_ms) > horizon_ms) continue;
+    if (!in_use) in_use = subscribed_topics();
+    if (!in_use) return;
+    if (!in_use->contains(partition.topic)) delete_offset(turn, partition);
+  }
+  if (!has_members() && promised.empty() && offsets.entries().empty()) delete_all(turn);
+}
+
+void Group::delete_all(Turn& turn) {
+  while (!offsets.entries().empty()) delete_offset(turn, offsets.entries().begin()->first);
+  if (classic) std::exchange(classic, nullptr)->dissolve(turn);
+  if (consumer) std::exchange(consumer, nullptr)->dissolve(turn);
+  promised = {};
+  had_offsets = false;
+}
+
+}  // namespace faultline::group

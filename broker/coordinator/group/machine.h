@@ -1,0 +1,135 @@
+// GroupMachine: the decisions about the groups of one partition of __consumer_offsets. Pure. docs/GROUPS.md has the rules.
+//
+// A request finds its group by one look-up and touches no other. A load collects the last record of each key and builds the groups
+// from those when it ends, so it does not matter which of the earlier records compaction has left.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "broker/coordinator/group/group.h"
+#include "broker/coordinator/group/memory.h"
+#include "broker/protocol/heartbeat.h"
+#include "broker/protocol/leave_group.h"
+#include "broker/protocol/list_groups.h"
+#include "broker/protocol/offset_commit.h"
+#include "broker/protocol/offset_delete.h"
+#include "broker/protocol/offset_fetch.h"
+#include "broker/protocol/txn_offset_commit.h"
+
+namespace faultline::group {
+
+/// Kafka holds offset.metadata.max.bytes against the length of a Java string, in units of UTF-16. Each takes at most
+/// so many bytes of UTF-8.
+inline constexpr std::size_t bytes_per_character_max = 3;
+
+class GroupMachine final : public coordinator::StateMachine {
+ public:
+  /// Both outlive this.
+  GroupMachine(const BrokerConfig& config, GroupMemory& memory) : config_(config), memory_(memory) {}
+  GroupMachine(const GroupMachine&) = delete;
+  GroupMachine& operator=(const GroupMachine&) = delete;
+  ~GroupMachine() override;
+
+  Result<> replay(const coordinator::LoggedRecord& logged) override;
+  void replay_marker(std::int64_t producer_id, bool committed) override;
+  void loaded(Step& step) override;
+  Time next_deadline() const override;
+  void tick(Step& step) override;
+  void metadata_changed(Step& step) override;
+  std::vector<std::string> durable_state() const override;
+  /// Of the steps since the last call.
+  std::vector<Note> take_notes() { return std::exchange(notes_, {}); }
+
+  // Members: machine_members.cc. join() and sync() answer a ticket of held(), in this step or in a later one.
+  HeldAnswers& held() { return held_; }
+  void join(Step& step, const protocol::JoinGroupRequest& request, const Client& client, Ticket ticket);
+  void sync(Step& step, const protocol::SyncGroupRequest& request, Ticket ticket);
+  ErrorCode heartbeat(Step& step, const protocol::HeartbeatRequest& request);
+  protocol::LeaveGroupResponse leave(Step& step, const protocol::LeaveGroupRequest& request, codec::Version version);
+  /// Requires: check_heartbeat() has passed.
+  Outcome<protocol::ConsumerGroupHeartbeatResponse> heartbeat(Step& step, const protocol::ConsumerGroupHeartbeatRequest& request,
+                                                              const Client& client);
+
+  // Offsets: machine_offsets.cc. Requires: group ids of at most name_bytes_max.
+  protocol::OffsetCommitResponse commit(Step& step, const protocol::OffsetCommitRequest& request, codec::Version version);
+  /// Requires: the partition is in the producer's transaction.
+  protocol::TxnOffsetCommitResponse commit(Step& step, const protocol::TxnOffsetCommitRequest& request, codec::Version version);
+  protocol::OffsetFetchResponse::Group fetch(const Step& step, const protocol::OffsetFetchRequest::Group& request,
+                                             bool require_stable) const;
+  protocol::OffsetDeleteResponse delete_offsets(Step& step, const protocol::OffsetDeleteRequest& request);
+
+  // Admins: machine_admin.cc.
+  protocol::DescribeGroupsResponse::Group describe_classic(const std::string& group_id, codec::Version version) const;
+  protocol::ConsumerGroupDescribeResponse::Group describe_consumer(const Step& step, const std::string& group_id) const;
+  void list(const protocol::ListGroupsRequest& request, std::vector<protocol::ListGroupsResponse::Group>& listed) const;
+  ErrorCode delete_group(Step& step, const std::string& group_id);
+
+  /// About how large the answers of describe_*(), fetch() and list() can be.
+  std::size_t description_bytes(const std::string& group_id) const;
+  std::size_t fetch_bytes(const protocol::OffsetFetchRequest::Group& request) const;
+  std::size_t list_bytes() const;
+  std::size_t group_count() const { return groups_.size(); }
+
+ private:
+  using Groups = std::map<std::string, Group, std::less<>>;
+  struct Commit;
+
+  const Group* find(const std::string& group_id) const;
+  Groups::iterator find_or_add(const std::string& group_id) { return groups_.try_emplace(group_id, group_id).first; }
+  /// Gives a group its turn: `action(group, turn)`. The group is made for it if there is none, and removed if it is blank after it.
+  template <class Action>
+  Outcome<> with_group(Step& step, const std::string& group_id, Action action) {
+    const auto at = find_or_add(group_id);
+    Group& group = at->second;
+    Turn turn{step, config_, held_, notes_, at->first, group.promised, room_for(group_id, group), group.wakes};
+    Outcome<> outcome;
+    if constexpr (std::is_void_v<decltype(action(group, turn))>) {
+      action(group, turn);
+    } else {
+      outcome = action(group, turn);
+    }
+    end_turn(at, turn);
+    return outcome;
+  }
+  std::size_t room_for(const std::string& group_id, const Group& group) const;
+  void end_turn(Groups::iterator at, Turn& turn);
+  void settle(Groups::iterator at, Time wakes);
+  void restore(Group& group, Turn& turn);
+  void sweep(Step& step);
+
+  template <class Response, class Request>
+  Response commit_all(Step& step, const Request& request, Commit commit);
+  Outcome<> check_committer(Group& group, Turn& turn, const Commit& commit) const;
+  Outcome<> store(Group& group, Turn& turn, Commit& commit);
+
+  // Constant after construction.
+  const BrokerConfig& config_;
+  GroupMemory& memory_;
+  // Durable.
+  Groups groups_;
+  std::map<Key, Value> replayed_;  // until loaded(): all but offsets
+  // Volatile. The views are of the keys of groups_.
+  std::set<std::pair<std::int64_t, std::string_view>> transactions_;  // the groups in which each producer has offsets
+  std::set<std::pair<Time, std::string_view>> timers_;
+  HeldAnswers held_;
+  std::vector<Note> notes_;
+
+  /// A walk over all groups, a slice in each tick. It removes the offsets of deleted topics.
+  struct Sweep {
+    std::string next_group;
+    bool expires = false;  // and what is past its retention
+  };
+  std::optional<Sweep> sweep_;
+  Time next_slice_ = no_deadline;
+  Time next_expiry_ = no_deadline;
+  std::int64_t removals_as_of_ = -1;  // when the last sweep began
+};
+
+}  // namespace faultline::group

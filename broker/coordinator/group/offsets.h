@@ -1,0 +1,64 @@
+// Offsets: what one group has committed, and what open transactions want to commit.
+//
+// Of two commits the one whose record is later in the log wins, whichever transaction ends first: compaction keeps that one too.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/topic_partition.h"
+#include "broker/coordinator/group/records.h"
+
+namespace faultline::group {
+
+inline constexpr std::int64_t no_transaction = -1;
+
+class Offsets {
+ public:
+  struct Pending {
+    std::int64_t producer_id = 0;
+    OffsetValue value;
+    bool superseded = false;  // by a later record that is committed
+  };
+  struct Entry {
+    std::optional<OffsetValue> committed;
+    std::vector<Pending> pending;  // in the order of the log
+
+    /// Of the last record, which says what topic the entry is about.
+    const OffsetValue& latest() const {
+      return pending.empty() || (committed && pending.back().superseded) ? *committed : pending.back().value;
+    }
+  };
+
+  /// The key of each record has the group's id, of `group_id_bytes`.
+  explicit Offsets(std::size_t group_id_bytes) : group_id_bytes_(group_id_bytes) {}
+
+  void put(const TopicPartition& partition, OffsetValue value, std::int64_t producer_id);
+  /// Pending offsets go too. Returns: whether there was any.
+  bool erase(const TopicPartition& partition);
+  void end_transaction(std::int64_t producer_id, bool committed);
+
+  const std::map<TopicPartition, Entry>& entries() const { return entries_; }
+  const Entry* find(const TopicPartition& partition) const;
+  /// Whether a transaction that has written offsets is still open, even if they were erased since.
+  bool in_transaction() const { return !transactions_.empty(); }
+
+  std::size_t bytes() const { return bytes_; }
+  std::size_t bytes_of(const TopicPartition& partition, const OffsetValue& value, std::int64_t producer_id) const;
+  /// What put() would set free.
+  std::size_t bytes_replaced(const TopicPartition& partition, std::int64_t producer_id) const;
+
+ private:
+  void commit(const TopicPartition& partition, Entry& entry, OffsetValue value);
+
+  std::size_t group_id_bytes_;
+  std::map<TopicPartition, Entry> entries_;  // each has a committed or a pending offset
+  std::map<std::int64_t, std::set<TopicPartition>> transactions_;
+  std::size_t bytes_ = 0;
+};
+
+}  // namespace faultline::group

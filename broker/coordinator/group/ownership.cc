@@ -1,0 +1,85 @@
+
+#include "broker/coordinator/group/ownership.h"
+
+namespace faultline::group {
+namespace {
+
+Grants grants_in(const std::vector<TopicShare>& topics, std::int32_t epoch) {
+  Grants grants;
+  for (const auto& [topic_id, partitions, epochs] : topics) {
+    for (std::size_t i = 0; i < partitions.size(); ++i)
+      grants[{topic_id, partitions[i]}] = epochs && i < epochs->size() ? (*epochs)[i] : epoch;
+  }
+  return grants;
+}
+
+std::vector<TopicShare> shares_in(const Grants& grants) {
+  std::vector<TopicShare> topics = by_topic<TopicShare>(partitions_in(grants));
+  auto grant = grants.begin();
+  for (TopicShare& topic : topics) {
+    for (std::int32_t& epoch : topic.epochs.emplace(topic.partitions.size())) epoch = (grant++)->second;
+  }
+  return topics;
+}
+
+bool may_have_any(const std::optional<Partitions>& reported, const Grants& grants) {
+  return std::any_of(grants.begin(), grants.end(), [&](const auto& grant) {
+    return !reported || std::binary_search(reported->begin(), reported->end(), grant.first);
+  });
+}
+
+}  // namespace
+
+Partitions partitions_in(const Grants& grants) {
+  Partitions partitions;
+  for (const auto& [partition, epoch] : grants) partitions.push_back(partition);
+  return partitions;
+}
+
+Holding Holding::of(const CurrentValue& value) {
+  return {value.epoch, value.previous_epoch, value.state, grants_in(value.assigned, value.epoch),
+          grants_in(value.revoking, value.epoch)};
+}
+
+CurrentValue Holding::value() const { return {epoch, previous_epoch, state, shares_in(assigned), shares_in(revoking)}; }
+
+std::optional<std::int32_t> Holding::owned_since(const TopicIdPartition& partition) const {
+  for (const Grants* grants : {&assigned, &revoking}) {
+    if (const auto found = grants->find(partition); found != grants->end()) return found->second;
+  }
+  return std::nullopt;
+}
+
+void Ownership::add(const Holding& holding) {
+  for (const auto& [partition, epoch] : holding.assigned) owned_.insert(partition);
+  if (forgets_revoking_) return;
+  for (const auto& [partition, epoch] : holding.revoking) owned_.insert(partition);
+}
+
+void Ownership::remove(const Holding& holding) {
+  for (const auto& [partition, epoch] : holding.assigned) owned_.erase(partition);
+  for (const auto& [partition, epoch] : holding.revoking) owned_.erase(partition);
+}
+
+std::optional<Holding> Ownership::next(const Holding& holding, const Partitions& target, std::int32_t target_epoch,
+                                       const std::optional<Partitions>& reported) const {
+  if (holding.state == MemberState::stable && holding.epoch == target_epoch) return std::nullopt;
+  if (may_have_any(reported, holding.revoking)) return std::nullopt;
+
+  Holding next{holding.epoch, holding.previous_epoch, MemberState::revoking};
+  for (const auto& grant : holding.assigned) {
+    (std::binary_search(target.begin(), target.end(), grant.first) ? next.assigned : next.revoking).insert(grant);
+  }
+  if (may_have_any(reported, next.revoking)) return next;
+
+  next.revoking.clear();
+  next.epoch = target_epoch;
+  for (const TopicIdPartition& partition : target) {
+    if (!taken(partition) || holding.revoking.contains(partition)) next.assigned.try_emplace(partition, target_epoch);
+  }
+  next.state = next.assigned.size() == target.size() ? MemberState::stable : MemberState::waiting;
+  if (next == holding) return std::nullopt;
+  return next;
+}
+
+}  // namespace faultline::group

@@ -1,0 +1,82 @@
+// How a member of a consumer group gets from the partitions that it has to those that it should have (KIP-848).
+//
+// It first gives up what is not its own any more, and keeps its epoch until it has reported that. Then it gets the target's epoch,
+// and each partition of its target as soon as no other member has it. So a partition has one owner, and no member waits for all.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "base/exhibit.h"
+#include "base/topic_partition.h"
+#include "broker/coordinator/group/records.h"
+
+namespace faultline::group {
+
+/// Sorted.
+using Partitions = std::vector<TopicIdPartition>;
+/// Partitions, each with the epoch in which the member got it.
+using Grants = std::map<TopicIdPartition, std::int32_t>;
+
+/// From a list of topics of a message or a record.
+template <class Topic>
+Partitions partitions_in(const std::vector<Topic>& topics) {
+  Partitions partitions;
+  for (const Topic& topic : topics) {
+    for (const std::int32_t index : topic.partitions) partitions.push_back({topic.topic_id, index});
+  }
+  std::sort(partitions.begin(), partitions.end());
+  return partitions;
+}
+Partitions partitions_in(const Grants& grants);
+
+template <class Topic>
+std::vector<Topic> by_topic(const Partitions& partitions) {
+  std::vector<Topic> topics;
+  for (const auto& [topic_id, index] : partitions) {
+    if (topics.empty() || topics.back().topic_id != topic_id) topics.emplace_back().topic_id = topic_id;
+    topics.back().partitions.push_back(index);
+  }
+  return topics;
+}
+
+/// Where one member stands.
+struct Holding {
+  std::int32_t epoch = 0;
+  std::int32_t previous_epoch = 0;  // what the member still has if the last answer was lost
+  MemberState state = MemberState::stable;
+  Grants assigned = {};
+  Grants revoking = {};
+
+  bool operator==(const Holding&) const = default;
+
+  static Holding of(const CurrentValue& value);
+  CurrentValue value() const;
+  /// The epoch since which the member owns the partition, if it does.
+  std::optional<std::int32_t> owned_since(const TopicIdPartition& partition) const;
+};
+
+/// The partitions that the members of one group own.
+class Ownership {
+ public:
+  explicit Ownership(Exhibits exhibits) : forgets_revoking_(exhibits.on(Exhibit::kafka_16147)) {}
+
+  void add(const Holding& holding);
+  void remove(const Holding& holding);
+  bool taken(const TopicIdPartition& partition) const { return owned_.contains(partition); }
+  std::size_t size() const { return owned_.size(); }
+
+  /// The member's next step towards `target`; none if it has none to take. `reported`: what the member says that it has.
+  std::optional<Holding> next(const Holding& holding, const Partitions& target, std::int32_t target_epoch,
+                              const std::optional<Partitions>& reported) const;
+
+ private:
+  bool forgets_revoking_;
+  std::set<TopicIdPartition> owned_;
+};
+
+}  // namespace faultline::group

@@ -1,0 +1,82 @@
+// Subscriptions: what the members of a consumer group want to read. Members that want the same share one entry, and a regular
+// expression is matched once for the group. A match against many topics is spread over several heartbeats.
+#pragma once
+
+#include <compare>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "broker/coordinator/group/assignor.h"
+#include "broker/coordinator/group/turn.h"
+
+namespace faultline::group {
+
+struct Subscription {
+  std::vector<std::string> topics;  // sorted, each once
+  std::string pattern;              // empty: none
+
+  auto operator<=>(const Subscription&) const = default;
+
+  static Subscription of(std::vector<std::string> topics, std::string pattern);
+};
+
+/// About what a list of topics takes in a record.
+std::size_t record_bytes(const std::vector<std::string>& topics);
+
+/// The subscribed topics that exist, in the numbers of the assignors.
+struct NumberedTopics {
+  AssignmentProblem problem;  // without members
+  std::vector<Uuid> ids;
+  std::size_t partition_count = 0;
+  std::size_t names_seen = 0;
+  std::int64_t hash = 0;  // of the ids and their numbers of partitions
+};
+
+class Subscriptions {
+ public:
+  struct Use {
+    std::size_t members = 0;
+    std::uint32_t number = 0;  // in the last result of number()
+  };
+  using Entry = std::pair<const Subscription, Use>;
+
+  /// What add() would take.
+  std::size_t bytes_to_add(const Turn& turn, const Subscription& subscription) const;
+  /// The entry is valid until its remove().
+  Entry* add(const Turn& turn, Subscription subscription);
+  void remove(Turn& turn, Entry* entry);
+  /// Returns: whether a member has that pattern.
+  bool restore(const std::string& pattern, PatternValue value);
+
+  enum class Match : std::uint8_t { unchanged, changed, unfinished };
+  /// Goes on matching `pattern` if the cluster's topics have changed. Errors: GROUP_MAX_SIZE_REACHED.
+  Outcome<Match> match(Turn& turn, const std::string& pattern);
+
+  /// Errors: GROUP_MAX_SIZE_REACHED, if the different subscriptions have too many topics together.
+  Outcome<NumberedTopics> number(const metadata::ClusterImage& image);
+  std::set<std::string> topics() const;
+  void add_records(const std::string& group_id, std::vector<Record>& records) const;
+  std::size_t bytes() const { return bytes_; }
+  /// What more it would take if each member had its own copy.
+  std::size_t repeated_bytes() const;
+
+ private:
+  struct Pattern {
+    std::size_t subscriptions = 0;
+    std::optional<PatternValue> matched;
+    std::int64_t topics_as_of = -1;         // when the last match began
+    std::optional<std::string> next_topic;  // of a match that is under way
+    std::vector<std::string> found;         // by that match
+  };
+
+  Outcome<> match_some(Turn& turn, const std::string& text, Pattern& pattern);
+
+  std::map<Subscription, Use> entries_;
+  std::map<std::string, Pattern> patterns_;
+  std::size_t bytes_ = 0;
+};
+
+}  // namespace faultline::group

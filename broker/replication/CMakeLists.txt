@@ -1,1 +1,0 @@
-faultline_component(replication broker/replication DEPS base)

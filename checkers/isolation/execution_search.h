@@ -1,0 +1,20 @@
+// A search for an execution that explains transactions over registers, under snapshot isolation or serializability.
+//
+// Cycles prove a violation only where the order of versions is known, and blind writes leave it open. Deciding these two levels
+// is NP-complete, so the search is bounded. Its states are which transactions have begun and which have committed: Biswas and
+// Enea, "On the complexity of checking transactional consistency", OOPSLA 2019, section 4. Real time is not looked at.
+#pragma once
+
+#include <optional>
+
+#include "checkers/isolation/consistency_level.h"
+#include "checkers/isolation/transaction_history.h"
+#include "checkers/verdict.h"
+
+namespace faultline::transactions {
+
+/// Returns: a finding if no execution keeps `level`; nothing if one does, or if the bounds end the search.
+/// Requires: the level implies snapshot isolation, and the history has no other anomaly that it proscribes.
+std::optional<checkers::Finding> refute_executions(const TransactionHistory& history, ConsistencyLevel level);
+
+}  // namespace faultline::transactions

@@ -1,0 +1,75 @@
+#include "harness/campaign/branching.h"
+
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <csignal>
+#include <optional>
+#include <utility>
+
+#include "harness/campaign/mailbox.h"
+
+namespace faultline::harness {
+namespace {
+
+// In the tag of a letter, beside the place of its future.
+constexpr std::uint64_t died_bit = std::uint64_t{1} << 63;
+
+// Returns: true in the copy; false in this process, once the copy has ended.
+bool fork_future(std::size_t place, const Mailbox& mailbox) {
+  if (::ftruncate(STDERR_FILENO, 0) == 0) ::lseek(STDERR_FILENO, 0, SEEK_SET);
+  const pid_t pid = ::fork();
+  if (pid == 0) ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  if (pid <= 0) return pid == 0;
+  int status = 0;
+  while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {
+  }
+  if (status != 0) mailbox.post({place | died_bit, cause_of_death(status, STDERR_FILENO)});
+  return false;
+}
+
+// Makes the run up to the last of the branches at `places`.
+[[noreturn]] void run_trunk(const harness::Scenario& scenario, std::uint64_t seed, const Branching& branching,
+                            const std::vector<std::size_t>& places, const Mailbox& mailbox) {
+  harness::TrialOptions options = branching.trial;
+  for (const std::size_t place : places) options.branch_points.push_back(branching.branches[place]);
+  std::optional<std::size_t> taken;
+  std::size_t left = places.size();
+  options.on_branch_point = [&](std::size_t point) {
+    if (taken) return false;
+    if (fork_future(places[point], mailbox)) taken = places[point];
+    if (!taken && --left == 0) ::_exit(0);
+    return taken.has_value();
+  };
+  const harness::RunResult result = harness::run_trial(scenario, seed, options);
+  if (taken) mailbox.post({*taken, branching.answer(*taken, result)});
+  ::_exit(0);
+}
+
+}  // namespace
+
+bool run_branches(const harness::Scenario& scenario, std::uint64_t seed, const Branching& branching, const PoolEvents& events) {
+  if (branching.branches.empty()) return true;
+  Mailbox mailbox;
+  if (!mailbox.usable()) return false;
+  const std::size_t trunks = std::clamp<std::size_t>(branching.jobs, 1, branching.branches.size());
+  const auto work = [&](std::uint64_t trunk) -> std::string {
+    std::vector<std::size_t> places;
+    for (std::size_t place = trunk; place < branching.branches.size(); place += trunks) places.push_back(place);
+    run_trunk(scenario, seed, branching, places, mailbox);
+  };
+  const auto of_trunk = [](std::uint64_t, const std::string&) {};  // it ends its process, and has no answer of its own
+  const auto tick = [&] {
+    while (std::optional<Mailbox::Letter> letter = mailbox.take()) {
+      ((letter->tag & died_bit) != 0 ? events.on_crash : events.on_answer)(letter->tag & ~died_bit, std::move(letter->text));
+    }
+    events.on_tick();
+  };
+  return run_in_workers({0, trunks - 1}, branching.jobs, work,
+                        {.on_answer = of_trunk, .on_crash = of_trunk, .on_tick = tick, .enough = events.enough, .quiet = true});
+}
+
+}  // namespace faultline::harness

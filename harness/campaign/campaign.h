@@ -1,0 +1,64 @@
+// Campaign: the reports of many seeds of one scenario, and whether they are what the scenario expects.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <nlohmann/json_fwd.hpp>
+#include <string>
+#include <vector>
+
+#include "harness/campaign/seed_report.h"
+#include "reports/exit_code.h"
+#include "reports/page/ci.h"
+#include "harness/scenario/scenario.h"
+
+namespace faultline::harness {
+
+class Campaign {
+ public:
+  explicit Campaign(const harness::Scenario& scenario) : scenario_(scenario) {}
+
+  void add(SeedReport report);
+
+  /// The campaign was stopped with so many seeds not run.
+  void interrupt(std::uint64_t seeds_left) { seeds_left_ = seeds_left; }
+
+  std::size_t size() const { return reports_.size(); }
+  /// Seeds that are not as expected.
+  std::size_t violations() const { return violations_; }
+  ExitCode exit_code() const;
+  /// The seed to show: the first that is not as expected, or else the first with the expected finding, or else the first that
+  /// has lost records; nullptr if there is none.
+  const SeedReport* seed_to_show() const;
+
+  /// The harm of all seeds in a line, with which the output begins; empty if there is none.
+  std::string headline() const;
+  /// Verdicts, anomalies, what was tested and done; for a terminal. `wall_seconds`: how long it all took.
+  std::string text(double wall_seconds) const;
+  nlohmann::ordered_json json(double wall_seconds) const;
+  /// A case for each seed, and one for the finding that the scenario expects. `command`: what repeats a seed of `file`.
+  std::vector<reports::TestCase> test_cases(const std::string& file,
+                                            const std::function<std::string(std::uint64_t)>& command) const;
+  /// Requires: it was added.
+  const SeedReport& report(std::uint64_t seed) const { return reports_.at(seed); }
+
+ private:
+  bool as_expected(const SeedReport& report) const;
+  ExitCode exit_code_of(const SeedReport& report) const;
+  std::uint64_t found() const;
+  std::uint64_t must_be_found() const;
+  bool found_enough() const;
+  checkers::Vacuity tested() const;
+  checkers::Harm harm() const;
+  std::string interruption_text() const;
+  std::string core_text() const;
+  std::string expectation_text() const;
+  std::string time_text(double wall_seconds) const;
+
+  const harness::Scenario& scenario_;
+  std::map<std::uint64_t, SeedReport> reports_;  // by seed
+  std::size_t violations_ = 0;
+  std::uint64_t seeds_left_ = 0;
+};
+
+}  // namespace faultline::harness

@@ -1,0 +1,34 @@
+// Runs of several scenarios and seeds, each in a process that may die of it.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <span>
+
+#include "harness/shrink/reason.h"
+#include "harness/campaign/worker_pool.h"
+#include "harness/scenario/scenario.h"
+
+namespace faultline::harness {
+
+/// A run that may fail.
+struct Candidate {
+  const harness::Scenario* scenario = nullptr;
+  std::uint64_t seed = 0;
+};
+
+using RunScenario = std::function<RunOutcome(const harness::Scenario& scenario, std::uint64_t seed)>;
+
+struct OutcomeEvents {
+  std::function<void(std::size_t place, const RunOutcome& outcome)> on_outcome;
+  std::function<void()> on_tick;
+  std::function<bool()> enough;
+
+  /// For workers that answer with to_lines(). Requires: this outlives the result.
+  PoolEvents of_pool() const;
+};
+
+void run_candidates(std::span<const Candidate> candidates, unsigned jobs, const RunScenario& run, const OutcomeEvents& events);
+
+}  // namespace faultline::harness

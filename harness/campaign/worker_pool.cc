@@ -1,0 +1,223 @@
+#include "harness/campaign/worker_pool.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <atomic>
+#include <cerrno>
+#include <csignal>
+#include <cstdio>
+#include <cstdlib>
+#include <cstring>
+#include <optional>
+#include <vector>
+
+namespace faultline::harness {
+namespace {
+
+constexpr int tick_ms = 100;
+
+// What parent and workers share.
+struct Board {
+  std::atomic<std::uint64_t> next;
+};
+
+struct Header {
+  std::uint64_t seed;
+  std::uint64_t bytes;
+  std::uint64_t started;  // 1: the seed begins, without bytes; 0: its answer follows
+};
+
+void write_all(int fd, const void* data, std::size_t bytes) {
+  const auto* at = static_cast<const char*>(data);
+  while (bytes > 0) {
+    const ssize_t written = ::write(fd, at, bytes);
+    if (written < 0 && errno == EINTR) continue;
+    if (written <= 0) ::_exit(1);  // the parent is gone, and the answer is of no use
+    at += written;
+    bytes -= static_cast<std::size_t>(written);
+  }
+}
+
+void empty(int fd) {
+  if (::ftruncate(fd, 0) != 0 || ::lseek(fd, 0, SEEK_SET) != 0) ::_exit(1);
+}
+
+// `words`: a file for stderr, which then has only what is written about the present seed; -1: stderr stays as it is.
+[[noreturn]] void work_for(int fd, int words, Board& board, SeedRange seeds,
+                           const std::function<std::string(std::uint64_t)>& work) {
+  if (words >= 0 && ::dup2(words, STDERR_FILENO) < 0) ::_exit(1);
+  while (true) {
+    const std::uint64_t seed = board.next.fetch_add(1);
+    if (seed > seeds.last || seed < seeds.first)
+      std::exit(0);  // with what is done at exit: `./dev profile` saves its counts there
+    if (words >= 0) empty(words);
+    const Header start{seed, 0, 1};
+    write_all(fd, &start, sizeof(start));
+    const std::string answer = work(seed);
+    const Header header{seed, answer.size(), 0};
+    write_all(fd, &header, sizeof(header));
+    write_all(fd, answer.data(), answer.size());
+  }
+}
+
+std::string how_it_ended(int status) {
+  if (WIFSIGNALED(status)) {
+    return "killed by signal " + std::to_string(WTERMSIG(status)) + " (" + ::strsignal(WTERMSIG(status)) + ")";
+  }
+  return "exited with status " + std::to_string(WEXITSTATUS(status));
+}
+
+// The first line of a file, or as much of it as a message has room for.
+std::string first_line_of(int fd) {
+  std::string line(200, '\0');
+  line.resize(static_cast<std::size_t>(std::max<ssize_t>(::pread(fd, line.data(), line.size(), 0), 0)));
+  return line.substr(0, line.find('\n'));
+}
+
+class Pool {
+ public:
+  Pool(SeedRange seeds, const std::function<std::string(std::uint64_t)>& work, const PoolEvents& events, Board& board)
+      : seeds_(seeds), work_(work), events_(events), board_(board) {}
+
+  bool run(unsigned jobs) {
+    for (unsigned i = 0; i < jobs; ++i) {
+      if (!start_worker() && workers_.empty()) return false;
+    }
+    while (!workers_.empty()) {
+      wait_for_input();
+      events_.on_tick();
+      if (events_.enough()) dismiss();
+    }
+    return true;
+  }
+
+ private:
+  struct Worker {
+    pid_t pid = -1;
+    int fd = -1;
+    int words = -1;  // what it writes to stderr, if that is kept
+    std::string input;
+    std::optional<std::uint64_t> seed;  // under way
+  };
+
+  bool start_worker() {
+    int ends[2];
+    if (::pipe2(ends, O_CLOEXEC) != 0) return false;
+    const int words = events_.quiet ? ::memfd_create("stderr", MFD_CLOEXEC) : -1;
+    std::fflush(nullptr);
+    const pid_t pid = ::fork();
+    if (pid == 0) {
+      ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+      ::close(ends[0]);
+      work_for(ends[1], words, board_, seeds_, work_);
+    }
+    ::close(ends[1]);
+    Worker worker{.pid = pid, .fd = ends[0], .words = words, .input = {}, .seed = {}};
+    if (pid < 0) {
+      close_files(worker);
+      return false;
+    }
+    workers_.push_back(std::move(worker));
+    return true;
+  }
+
+  static void close_files(const Worker& worker) {
+    ::close(worker.fd);
+    if (worker.words >= 0) ::close(worker.words);
+  }
+
+  // Returns: how it ended.
+  static int wait_for_end(const Worker& worker) {
+    int status = 0;
+    while (::waitpid(worker.pid, &status, 0) < 0 && errno == EINTR) {
+    }
+    return status;
+  }
+
+  void dismiss() {
+    for (const Worker& worker : workers_) ::kill(worker.pid, SIGKILL);
+    for (const Worker& worker : workers_) {
+      wait_for_end(worker);
+      close_files(worker);
+    }
+    workers_.clear();
+  }
+
+  void wait_for_input() {
+    std::vector<pollfd> polled;
+    for (const Worker& worker : workers_) polled.push_back({worker.fd, POLLIN, 0});
+    if (::poll(polled.data(), polled.size(), tick_ms) <= 0) return;
+    for (std::size_t i = polled.size(); i-- > 0;) {
+      if (polled[i].revents != 0) receive(i);
+    }
+  }
+
+  void receive(std::size_t index) {
+    Worker& worker = workers_[index];
+    char block[64 * 1024];
+    const ssize_t count = ::read(worker.fd, block, sizeof(block));
+    if (count < 0 && errno == EINTR) return;
+    if (count <= 0) return bury(index);
+    worker.input.append(block, static_cast<std::size_t>(count));
+    take_messages(worker);
+  }
+
+  void take_messages(Worker& worker) {
+    while (worker.input.size() >= sizeof(Header)) {
+      Header header;
+      std::memcpy(&header, worker.input.data(), sizeof(header));
+      if (worker.input.size() < sizeof(header) + header.bytes) return;
+      std::string answer = worker.input.substr(sizeof(header), header.bytes);
+      worker.input.erase(0, sizeof(header) + header.bytes);
+      if (header.started == 1) {
+        worker.seed = header.seed;
+      } else {
+        worker.seed.reset();
+        events_.on_answer(header.seed, std::move(answer));
+      }
+    }
+  }
+
+  // The worker has closed its end: it is done, or dead.
+  void bury(std::size_t index) {
+    const Worker worker = workers_[index];
+    workers_.erase(workers_.begin() + static_cast<std::ptrdiff_t>(index));
+    std::string how = cause_of_death(wait_for_end(worker), worker.words);
+    close_files(worker);
+    if (!worker.seed) return;
+    events_.on_crash(*worker.seed, std::move(how));
+    if (board_.next.load() <= seeds_.last) start_worker();
+  }
+
+  const SeedRange seeds_;
+  const std::function<std::string(std::uint64_t)>& work_;
+  const PoolEvents& events_;
+  Board& board_;
+  std::vector<Worker> workers_;
+};
+
+}  // namespace
+
+std::string cause_of_death(int status, int words) {
+  const std::string said = words >= 0 ? first_line_of(words) : std::string();
+  return how_it_ended(status) + (said.empty() ? "" : ": " + said);
+}
+
+bool run_in_workers(SeedRange seeds, unsigned jobs, const std::function<std::string(std::uint64_t)>& work,
+                    const PoolEvents& events) {
+  void* shared = ::mmap(nullptr, sizeof(Board), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  if (shared == MAP_FAILED) return false;
+  auto* board = new (shared) Board{seeds.first};
+  const auto wanted = static_cast<unsigned>(std::min<std::uint64_t>(std::max(jobs, 1u), seeds.size()));
+  const bool started = Pool(seeds, work, events, *board).run(wanted);
+  ::munmap(shared, sizeof(Board));
+  return started;
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,88 @@
+#include "harness/hunt/corpus.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <sstream>
+#include <string>
+#include <utility>
+
+#include "harness/campaign/files.h"
+#include "harness/scenario/scenario_file.h"
+
+namespace faultline::harness {
+
+namespace {
+
+constexpr int tournament_size = 4;
+
+// A corpus serves any hunt in its ground, whichever mistake is planted.
+std::string text_without_mistakes(harness::Scenario scenario) {
+  scenario.exhibits.clear();
+  scenario.mutant.reset();
+  return harness::write_scenario(scenario);
+}
+
+}  // namespace
+
+Corpus::Corpus(const std::filesystem::path& root, const harness::Scenario& ground) {
+  if (root.empty()) return;
+  folder_ = root / fmt::format("{:016x}", hash_text(text_without_mistakes(ground)));
+  std::set<std::filesystem::path> files;
+  std::error_code absent;
+  for (std::filesystem::directory_iterator it(folder_, absent), end; it != end; it.increment(absent)) files.insert(*it);
+  for (const std::filesystem::path& file : files) load(file, ground);
+}
+
+void Corpus::load(const std::filesystem::path& file, const harness::Scenario& ground) {
+  const Result<std::string> text = harness::load_text(file);
+  if (!text || file.stem() != fmt::format("{:016x}", hash_text(*text))) return;
+  harness::ReadScenario read = harness::read_scenario(*text, ground.name);
+  if (!read.problems.empty()) return;
+  Attempt attempt{std::move(read.scenario)};
+  attempt.scenario.exhibits = ground.exhibits;
+  attempt.scenario.mutant = ground.mutant;
+  std::istringstream head(text->substr(0, text->find('\n')));
+  std::string word;
+  head >> word >> word >> attempt.seed >> word;
+  States states;
+  State state = 0;
+  for (Duration::rep at = 0; head >> state >> at;) states[state] = Duration(at);
+  take(attempt, states);
+}
+
+States Corpus::take(const Attempt& attempt, const States& states) {
+  States novel;
+  for (const auto& [state, at] : states) {
+    const auto [known, is_new] = discoveries_.try_emplace(state, Discovery{entries_.size(), at, 0});
+    ++known->second.visits;
+    if (!is_new) continue;
+    novel[state] = at;
+    states_.push_back(state);
+  }
+  if (!novel.empty()) entries_.push_back(attempt);
+  return novel;
+}
+
+Result<> Corpus::offer(const Attempt& attempt, const States& states) {
+  const States novel = take(attempt, states);
+  if (novel.empty() || folder_.empty()) return {};
+  std::string text = fmt::format("# seed {} states", attempt.seed);
+  for (const auto& [state, at] : novel) text += fmt::format(" {} {}", state, at.count());
+  text += "\n" + text_without_mistakes(attempt.scenario);
+  return harness::save_text(folder_ / fmt::format("{:016x}.toml", hash_text(text)), text);
+}
+
+Corpus::Lead Corpus::pick(RandomStream& random) {
+  const auto any = [&] { return &discoveries_.at(states_[random.below(states_.size())]); };
+  Discovery* rarest = any();
+  for (int i = 1; i < tournament_size; ++i) {
+    if (Discovery* other = any(); other->visits < rarest->visits) rarest = other;
+  }
+  ++rarest->visits;
+  const Attempt& attempt = entries_[rarest->entry];
+  return {attempt, std::clamp(rarest->at, Duration{}, attempt.scenario.duration - 1ms)};
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,114 @@
+#include "harness/hunt/folder.h"
+
+#include <fmt/format.h>
+
+#include <set>
+
+#include "harness/report/artifact.h"
+#include "harness/campaign/files.h"
+#include "harness/report/index.h"
+#include "harness/why/run_record.h"
+#include "harness/scenario/scenario_file.h"
+
+namespace faultline::harness {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+Result<> copy_folder(const fs::path& from, const fs::path& to) {
+  std::error_code failure;
+  fs::create_directories(to, failure);
+  if (!failure)
+    fs::copy(from, to, fs::copy_options::recursive | fs::copy_options::overwrite_existing | fs::copy_options::skip_symlinks,
+             failure);
+  if (failure)
+    return Error(Errc::io_error, fmt::format("cannot copy {} to {}: {}", from.string(), to.string(), failure.message()));
+  return {};
+}
+
+Result<bool> fails_again(const fs::path& folder, const Cause& cause) {
+  const std::string page = TRY(harness::load_text(folder / cause.folder / "report.html"));
+  const reports::Summary summary = TRY(reports::summary_in(page));
+  const harness::ReadScenario read = harness::read_scenario(summary.scenario, summary.name);
+  if (!read.problems.empty() || !summary.seed) return false;
+  return TRY(harness::testimony_of(read.scenario, *summary.seed)).outcome.has(cause.rule);
+}
+
+Result<Tally> load_tally(const fs::path& folder) {
+  const std::string text = TRY(harness::load_text(folder / "hunt.json"));
+  Result<Tally> tally = tally_from_json(text);
+  if (tally) return tally;
+  return Error(Errc::malformed, fmt::format("{}/hunt.json is not of a hunt: {}", folder.string(), tally.error().detail));
+}
+
+Result<> add_shard(Tally& sum, const fs::path& shard, const fs::path& folder) {
+  const Tally tally = TRY(load_tally(shard));
+  sum.add_figures(tally);
+  for (const Cause& cause : tally.causes) {
+    if (sum.add(cause) && !cause.folder.empty()) TRY(copy_folder(shard / cause.folder, folder / cause.folder));
+  }
+  std::error_code absent;
+  return !fs::exists(shard / "corpus", absent) ? Result<>() : copy_folder(shard / "corpus", folder / "corpus");
+}
+
+}  // namespace
+
+Tally inherited_tally(const fs::path& folder, std::span<const harness::Scenario> grounds) {
+  std::uint64_t hash = 0;
+  for (const harness::Scenario& ground : grounds) hash = hash_text(harness::write_scenario(ground), hash);
+  Tally tally;
+  tally.grounds = fmt::format("{:016x}", hash);
+  const Result<Tally> last = load_tally(folder);
+  if (!last || last->grounds != tally.grounds) return tally;
+  for (const Cause& cause : last->causes) {
+    if (const Result<bool> again = fails_again(folder, cause); again && *again) tally.causes.push_back(cause);
+  }
+  return tally;
+}
+
+Result<> report_cause(const fs::path& folder, const std::string& program, Cause& cause, const Attempt& failure,
+                      harness::WhyOptions why) {
+  cause.folder = fmt::format("{}-{:08x}", cause.rule, hash_text(cause.symptoms.front(), failure.seed) >> 32);
+  const std::string artifact = (folder / cause.folder).string();
+  if (cause.rule == endless_run) {
+    return harness::save_text(artifact + "/scenario.toml",
+                               fmt::format("# seed {}\n{}", failure.seed, harness::write_scenario(failure.scenario)));
+  }
+  harness::Failure found;
+  found.scenario = failure.scenario;
+  found.seed = failure.seed;
+  found.rule = why.rule = cause.rule;
+  found.program = program;
+  // First as it was found: the hunt may be killed while it shrinks.
+  TRY(harness::write_artifact(artifact, found));
+  const Result<harness::Diagnosis> diagnosis = harness::diagnose(failure.scenario, failure.seed, why);
+  if (!diagnosis && diagnosis.error() == Errc::not_found) cause.sentence += "; the same run did NOT fail a second time";
+  return diagnosis ? harness::write_artifact(artifact, harness::failure_of(diagnosis->shrunk, diagnosis->explanation, found))
+                   : Result<>();
+}
+
+Result<> save_tally(const fs::path& folder, const Tally& tally) {
+  TRY(harness::save_text(folder / "hunt.json", tally_json(tally)));
+  const std::vector<std::string> missed = tally.never_reached();
+  reports::Facts facts{{"runs", fmt::format("{} in {:.0f} s", tally.runs, tally.seconds)},
+                       {"states of the cluster", std::to_string(tally.states.size())},
+                       {"code never reached", missed.empty() ? "none" : fmt::format("{}", fmt::join(missed, ", "))}};
+  if (tally.harm.any()) facts.emplace(facts.begin(), "lost", tally.headline());
+  return harness::write_index(folder.string(), facts);
+}
+
+Result<Tally> merge(std::span<const std::string> shards, const fs::path& folder) {
+  std::error_code ignored;  // add_shard() says what is wrong with a folder
+  std::set<fs::path> named{fs::weakly_canonical(folder, ignored)};
+  for (const std::string& shard : shards) {
+    if (!named.insert(fs::weakly_canonical(shard, ignored)).second)
+      return Error(Errc::invalid_argument, shard + " is named twice, or is the folder of the result");
+  }
+  Tally sum;
+  for (const std::string& shard : shards) TRY(add_shard(sum, shard, folder));
+  TRY(save_tally(folder, sum));
+  return sum;
+}
+
+}  // namespace faultline::harness

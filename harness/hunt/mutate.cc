@@ -1,0 +1,107 @@
+// Mutations take all that they add from another draw of the same ground, so that a scenario never leaves what the ground allows.
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/hunt/profiles.h"
+#include "harness/hunt/strategies.h"
+#include "harness/scenario/draw.h"
+#include "harness/faults/targets.h"
+
+namespace faultline::harness {
+
+namespace {
+
+constexpr std::int64_t mutation_steps_max = 4;
+
+class Mutation {
+ public:
+  Mutation(const harness::Scenario& ground, harness::Scenario parent, Duration near, RandomStream& random)
+      : ground_(ground), near_(near), random_(random), child_(std::move(parent)) {
+    harness::Scenario other = child_;
+    other.faults = ground.faults;
+    other.chaos = ground.chaos;
+    donors_ = harness::draw(other, random.next()).scenario.faults;
+  }
+
+  void step(std::span<const Mark> marks) {
+    if (donors_.empty()) return;
+    const harness::FaultSpec donor = any_of(donors_);
+    if (!is_of_family(donor)) return draw_again(donor);
+    if (promises_timing(ground_)) return;
+    switch (random_.below(5)) {
+      case 0: return add(donor);
+      case 1: return add(aimed(donor, marks));
+      case 2: return add(own_or(donor));
+      case 3: return add(aimed(own_or(donor), marks));
+      default: return thin_out();
+    }
+  }
+
+  const harness::Scenario& child() const { return child_; }
+
+ private:
+  harness::FaultSpec any_of(const std::vector<harness::FaultSpec>& faults) { return faults[random_.below(faults.size())]; }
+
+  static std::string family_of(const harness::FaultSpec& fault) { return fault.id.substr(0, fault.id.rfind('-')); }
+  bool is_of_family(const harness::FaultSpec& fault) const { return ground_.chaos.families.contains(family_of(fault)); }
+
+  void draw_again(const harness::FaultSpec& donor) {
+    const auto own = std::ranges::find(child_.faults, donor.id, &harness::FaultSpec::id);
+    if (own != child_.faults.end()) *own = donor;
+  }
+
+  harness::FaultSpec own_or(const harness::FaultSpec& donor) {
+    if (child_.faults.empty()) return donor;
+    const harness::FaultSpec own = any_of(child_.faults);
+    return is_of_family(own) ? own : donor;
+  }
+
+  // From microseconds to `longest`: each order of magnitude is as likely as any other.
+  Duration up_to(Duration longest) {
+    const std::int64_t halvings = random_.between(0, 10);
+    return random_.between(Duration{}, longest / (std::int64_t{1} << halvings));
+  }
+
+  harness::FaultSpec aimed(harness::FaultSpec fault, std::span<const Mark> marks) {
+    if (marks.empty() || harness::waits_for_target(fault)) return fault;
+    fault.when = random_.pick(marks);
+    const Duration delay = up_to(50ms);
+    fault.delay = {delay, delay};
+    return fault;
+  }
+
+  void add(harness::FaultSpec fault) {
+    const Duration last = ground_.chaos.until.value_or(child_.duration) - 1ns;
+    const Duration distance = up_to(1s);
+    const Duration at = std::clamp(fault.when ? near_ - distance : near_ + distance, ground_.chaos.from, last);
+    fault.at = {at, at};
+    fault.id = family_of(fault) + "-" + std::to_string(random_.next() >> 24);
+    child_.faults.push_back(std::move(fault));
+  }
+
+  // Later faults may repair what a rare state has broken, before a check sees it.
+  void thin_out() {
+    std::erase_if(child_.faults, [&](const harness::FaultSpec& fault) {
+      return fault.at.low > near_ && is_of_family(fault) && random_.chance({1, 2});
+    });
+  }
+
+  const harness::Scenario& ground_;
+  const Duration near_;
+  RandomStream& random_;
+  harness::Scenario child_;
+  std::vector<harness::FaultSpec> donors_;
+};
+
+}  // namespace
+
+Attempt mutate(const harness::Scenario& ground, const Attempt& parent, Duration near, std::span<const Mark> marks,
+               RandomStream& random) {
+  Mutation mutation(ground, parent.scenario, near, random);
+  for (std::int64_t left = random.between(1, mutation_steps_max); left > 0; --left) mutation.step(marks);
+  return {harness::draw(mutation.child(), parent.seed).scenario, parent.seed};
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,1 @@
+faultline_component(property property DEPS campaign capture kafka sim)

@@ -1,0 +1,122 @@
+#include "harness/report/run_summary.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "base/mutant.h"
+#include "harness/campaign/seed_report.h"
+#include "reports/finding.h"
+#include "reports/json_text.h"
+#include "reports/text.h"
+#include "harness/scenario/draw.h"
+#include "harness/scenario/scenario_file.h"
+
+namespace faultline::harness {
+namespace {
+
+// The scenario of a run expects what the run has shown.
+harness::Expect expectation_from(const std::string& main, const std::vector<checkers::AnomalyCount>& counts) {
+  harness::Expect expect;
+  expect.finding = main;
+  for (const checkers::AnomalyCount& count : counts) {
+    if (count.failure && count.anomaly != main && std::ranges::count(expect.also, count.anomaly) == 0)
+      expect.also.push_back(count.anomaly);
+  }
+  return expect;
+}
+
+reports::Summary summary_of_setup(const Failure& failure, harness::Scenario drawn, harness::Expect expect) {
+  drawn.expect = std::move(expect);
+  reports::Summary summary{.name = drawn.name,
+                           .explanation = failure.explanation,
+                           .scenario = harness::write_scenario(drawn),
+                           .seed = failure.seed,
+                           .origin = failure.origin,
+                           .needs = failure.needs,
+                           .command = failure.command};
+  summary.settings.push_back(fmt::format("brokers={}", drawn.cluster.brokers.low));
+  for (const auto& [key, value] : drawn.cluster.config) summary.settings.push_back(key + "=" + value.text);
+  for (const harness::Topic& topic : drawn.topics) {
+    for (const auto& [key, value] : topic.config) summary.settings.push_back(topic.name + ": " + key + "=" + value.text);
+  }
+  for (const std::string& setting : failure.settings) summary.settings.push_back("--set " + setting);
+  for (const Exhibit exhibit : drawn.exhibits) {
+    const ExhibitCard& card = card_of(exhibit);
+    summary.mistakes.push_back(fmt::format("{}: {} (right: {})", card.name, card.wrong, card.right));
+  }
+  if (drawn.mutant) {
+    const MutantCard& card = *std::ranges::find(mutant_cards, *drawn.mutant, &MutantCard::mutant);
+    summary.mistakes.push_back(fmt::format("{}: {}", card.name, card.mistake));
+  }
+  return summary;
+}
+
+reports::Facts covered_by(const harness::RunResult& result) {
+  reports::Facts facts = reports::facts_in(reports::vacuity_text(result.log.vacuity));
+  std::vector<std::string> kinds;
+  for (const harness::FaultCount& fault : result.ordered) kinds.push_back(fmt::format("{} {}", fault.count, fault.kind));
+  if (!kinds.empty()) facts.emplace_back("struck", fmt::to_string(fmt::join(kinds, ", ")));
+  facts.emplace_back("recovered", fmt::format("{} starts of servers, {} acknowledged records looked up in recovered logs",
+                                              result.broker_starts, result.records_looked_up));
+  facts.emplace_back(
+      "simulated", fmt::format("{} events in {:.1f} s", result.events, std::chrono::duration<double>(result.simulated).count()));
+  return facts;
+}
+
+}  // namespace
+
+checkers::Finding finding_to_report(const Failure& failure, const harness::RunResult& result) {
+  const harness::Expect& expect = failure.scenario.expect;
+  if (result.findings.empty()) {
+    const auto loss = std::ranges::find_if(result.log.findings, checkers::is_loss, &checkers::Finding::anomaly);
+    return loss == result.log.findings.end() ? checkers::Finding() : *loss;
+  }
+  const auto rank = [&](const checkers::Finding& finding) {
+    if (finding.anomaly == (failure.explanation.rule.empty() ? failure.rule : failure.explanation.rule)) return 0;
+    if (finding.anomaly == expect.finding) return 3;
+    if (std::ranges::count(expect.also, finding.anomaly) > 0) return 4;
+    return checkers::is_loss(finding.anomaly) ? 1 : 2;
+  };
+  return *std::ranges::min_element(result.findings, {}, rank);
+}
+
+reports::Summary summary_of(const Failure& failure, const harness::RunResult& result) {
+  const checkers::Finding finding = finding_to_report(failure, result);
+  reports::Summary summary =
+      summary_of_setup(failure, result.drawn, expectation_from(finding.failure ? finding.anomaly : "", result.counts));
+  summary.verdict = to_string(result.outcome);
+  summary.headline = "Every promise was kept in this run";
+  if (failure.rule == harness::failure::not_deterministic) {
+    summary.verdict = "not deterministic";
+    summary.anomaly = failure.rule;
+    summary.headline = "Two runs of this seed differ";
+  } else if (failure.rule == harness::failure::predicate && !failure.explanation.chain.empty()) {
+    summary.verdict = "property broken";
+    summary.headline = failure.explanation.chain.back().text;
+  } else if (!finding.anomaly.empty()) {
+    set_finding(summary, finding, &result.history);
+  }
+  if (!finding.failure) summary.promise = summary.source = "";
+  set_harm(summary, result.log.harm, failure.harm_as_found);
+  summary.hash = fmt::format("0x{:016x}", result.hash);
+  summary.details = details_of(result);
+  summary.covered = covered_by(result);
+  nlohmann::ordered_json findings = nlohmann::ordered_json::array();
+  for (const checkers::Finding& each : result.findings) findings.push_back(reports::finding_json(each, &result.history));
+  summary.findings = reports::json_text(findings);
+  return summary;
+}
+
+reports::Summary summary_of_crash(const Failure& failure, const std::string& how, const std::string& words) {
+  reports::Summary summary = summary_of_setup(failure, harness::draw(failure.scenario, failure.seed).scenario, {});
+  summary.verdict = "crashed";
+  summary.anomaly = harness::failure::crash;
+  summary.headline = "The process of the run was " + how;
+  summary.sentence = words.substr(0, words.find('\n'));
+  summary.details = "its process was " + how + ", and said:\n" + words;
+  return summary;
+}
+
+}  // namespace faultline::harness

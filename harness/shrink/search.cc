@@ -1,0 +1,366 @@
+#include "harness/shrink/search.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "base/random.h"
+#include "harness/shrink/parts.h"
+#include "harness/shrink/times.h"
+#include "harness/shrink/walk.h"
+#include "harness/scenario/scenario_file.h"
+
+namespace faultline::harness {
+namespace {
+
+using harness::Scenario;
+
+// So many scenarios are made at a time: each is a copy, and a long run has thousands of faults.
+constexpr std::size_t max_batch = 32;
+// A scenario gets as many seeds as the one before took to fail so often. One that fails as often then passes by chance in 5 % of
+// cases.
+constexpr int measured_failures = 3;
+// When the trial can end sooner, it is by these parts of its length.
+constexpr int trial_parts = 8;
+// A shorter time is worth fewer seeds than a part less: there are many times, each with many shorter values.
+constexpr std::uint64_t most_tries_for_times = 4;
+// About so many runs are spent on one fault less, with other seeds, before anything else is made smaller.
+constexpr std::uint64_t runs_for_fewer_faults = 96;
+// A scenario with fewer faults is not worth the costly ways to lose another.
+constexpr std::size_t many_faults = 4;
+// So many of the last faults are tried by themselves, and then ever more.
+constexpr std::size_t last_faults = 8;
+constexpr std::uint64_t walk_seeds = 10'000;
+
+bool is_allowed(const Scenario& smaller, const Scenario& scenario) {
+  return harness::problems_of(smaller).empty() && promises_as_much(smaller, scenario);
+}
+
+Scenario without_chunk(const Division& division, const Scenario& scenario, std::size_t begin, std::size_t chunk) {
+  std::vector<bool> out(division.count(scenario));
+  for (std::size_t i = begin; i < std::min(begin + chunk, out.size()); ++i) out[i] = true;
+  return division.without(scenario, out);
+}
+
+class Search {
+ public:
+  Search(const Scenario& scenario, std::uint64_t seed, const FirstFailing& first_failing, const SearchOptions& options)
+      : first_(scenario), first_failing_(first_failing), options_(options), first_seed_(seed) {
+    best_.scenario = scenario;
+    best_.seed = seed;
+  }
+
+  Smallest run() && {
+    end_sooner();
+    begin_later();
+    leave_out_faults();
+    walk();
+    make_smaller();
+    while (!options_.stop()) {
+      const std::uint64_t needed = needed_tries();
+      if (needed <= best_.tries) break;
+      best_.tries = needed;
+      make_smaller();
+    }
+    best_.minimal = !options_.stop();
+    return std::move(best_);
+  }
+
+ private:
+  // While times and clients are as they were. Once they are cut to what these faults need, fewer faults will rarely do.
+  void leave_out_faults() {
+    leave_out(divisions().front());
+    const std::size_t left = best_.scenario.faults.size();
+    if (left < 2) return;
+    best_.tries = std::min(options_.max_tries, std::max<std::uint64_t>(runs_for_fewer_faults / left, 4));
+    leave_out(divisions().front());
+    while (leave_out_stretch()) leave_out(divisions().front());
+    best_.tries = 1;
+  }
+
+  // The trial ends with its failure now, so the causes are among the last faults. A rare failure needs many seeds to come again,
+  // and a run of the last faults alone is short enough for that.
+  void begin_later() {
+    turn_to("the beginning of the trial", options_.max_tries);
+    tries_ = options_.max_tries;
+    const std::size_t count = best_.scenario.faults.size();
+    for (std::size_t kept = last_faults; kept * 2 <= count; kept += kept / 2) {
+      if (step({without_stretch(best_.scenario, 0, count - kept)})) return end_sooner();
+    }
+  }
+
+  // Faults that undo each other can go only together: two kills that hand the leadership on and back.
+  bool leave_out_stretch() {
+    const std::size_t count = best_.scenario.faults.size();
+    if (count < many_faults) return false;
+    std::vector<Scenario> smaller;
+    for (std::size_t length = 1; length < count - 1; ++length) {
+      for (std::size_t first = 0; first + length < count && smaller.size() < max_batch; ++first)
+        smaller.push_back(without_stretch(best_.scenario, first, length));
+    }
+    std::ranges::reverse(smaller);
+    return step(std::move(smaller)).has_value();
+  }
+
+  // The random walk of harness/shrink/walk.h. The search walks before it shortens times, which makes a rare failure rarer.
+  void walk() {
+    if (options_.max_tries == 1 || walk_patience() == 0 || fails_with_new_seeds(best_.scenario)) return;
+    end_sooner();
+    leave_out(division_of("clients"));  // for quicker runs
+    turn_to("faults, at other times", 1);
+    RandomStream random = RandomSource(first_seed_).stream("shrink: walk");
+    Scenario here = best_.scenario;
+    std::uint64_t seed = best_.seed;
+    std::uint64_t in_vain = 0;
+    while (in_vain < walk_patience() && !options_.stop()) {
+      std::vector<Scenario> near(max_batch);
+      std::vector<Candidate> candidates;
+      for (Scenario& scenario : near) {
+        scenario = wandered(here, first_, random);
+        // The old seed stays lucky up to the first change: good for losing a fault, and no sign of failing often.
+        const bool keeps_seed = scenario.faults.size() < here.faults.size() && random.chance({1, 2});
+        if (is_allowed(scenario, first_))
+          candidates.push_back({&scenario, keeps_seed ? seed : new_seed(random.below(walk_seeds))});
+      }
+      const std::optional<std::size_t> failing = first_failing_(candidates);
+      in_vain += failing ? *failing + 1 : max_batch;
+      if (!failing || !options_.same_cause(candidates[*failing])) continue;
+      here = *candidates[*failing].scenario;
+      seed = candidates[*failing].seed;
+      if (here.faults.size() == best_.scenario.faults.size()) continue;
+      go_on_with(here, seed);
+      in_vain = 0;
+    }
+  }
+
+  // How many runs a walk may make without losing a fault: more where more can be gained.
+  std::uint64_t walk_patience() const {
+    const std::size_t faults = best_.scenario.faults.size();
+    return faults < many_faults ? 0 : options_.max_tries * (faults == many_faults ? 8 : 128);
+  }
+
+  // Until nothing can be left out with the present number of seeds.
+  void make_smaller() {
+    std::uint64_t before = 0;
+    do {
+      before = steps_;
+      leave_out(divisions().front());
+      // Times are many, and depend on the faults more than on the rest. All further runs are shorter after this.
+      if (std::exchange(faults_when_timed_, best_.scenario.faults.size()) != best_.scenario.faults.size()) {
+        end_sooner();
+        shorten_times();
+      }
+      for (const Division& division : divisions().subspan(1)) leave_out(division);
+    } while (steps_ != before && !options_.stop());
+  }
+
+  void turn_to(std::string_view what, std::uint64_t most_tries) {
+    tries_ = std::min(best_.tries, most_tries);
+    what_ = what;
+    options_.on_search(best_.scenario, what_);
+  }
+
+  // What came after the failure goes without moving anything before it.
+  void end_sooner() {
+    turn_to("the end of the trial", most_tries_for_times);
+    while (true) {
+      std::vector<Scenario> sooner;
+      for (int i = 1; i < trial_parts; ++i) {
+        const Duration end = best_.scenario.duration * i / trial_parts;
+        sooner.push_back(ending_at(best_.scenario, std::chrono::ceil<std::chrono::milliseconds>(end)));
+      }
+      if (!step(std::move(sooner))) return;
+    }
+  }
+
+  void leave_out(const Division& division) {
+    turn_to(division.name, options_.max_tries);
+    std::size_t chunk = division.count(best_.scenario);
+    if (tries_ > 1) chunk = std::min(chunk, std::max<std::size_t>(chunk / 4, 1));  // large chunks have had their chance
+    std::size_t next = 0;                                                          // where to go on, once a chunk has gone
+    while (chunk > 0) {
+      if (const std::optional<std::size_t> gone = leave_out_chunk(division, chunk, next)) {
+        next = *gone;
+      } else {
+        chunk = chunk == 1 ? 0 : (chunk + 1) / 2;
+        next = 0;
+      }
+    }
+  }
+
+  // Returns: which chunk could go, by its first part.
+  std::optional<std::size_t> leave_out_chunk(const Division& division, std::size_t chunk, std::size_t next) {
+    const std::size_t count = division.count(best_.scenario);
+    std::vector<std::size_t> begins;
+    for (std::size_t begin = 0; begin < count; begin += chunk) begins.push_back(begin);
+    std::ranges::rotate(begins, std::ranges::lower_bound(begins, next));
+    for (std::size_t done = 0; done < begins.size(); done += max_batch) {
+      const std::span<const std::size_t> batch = std::span(begins).subspan(done, std::min(max_batch, begins.size() - done));
+      std::vector<Scenario> smaller;
+      for (const std::size_t begin : batch) smaller.push_back(without_chunk(division, best_.scenario, begin, chunk));
+      if (const std::optional<std::size_t> taken = step(std::move(smaller))) return batch[*taken];
+    }
+    return std::nullopt;
+  }
+
+  // A failure that always comes is not to become a rare one for the sake of a shorter time.
+  void shorten_times() {
+    turn_to("times", most_tries_for_times);
+    const bool always_fails = fails_with_new_seeds(best_.scenario);
+    for (std::size_t i = 0; i < times_of(best_.scenario).size(); ++i) {
+      while (shorten_time(i, always_fails)) {
+      }
+    }
+  }
+
+  bool shorten_time(std::size_t index, bool always_fails) {
+    std::vector<Duration> times = times_of(best_.scenario);
+    std::vector<Scenario> smaller;
+    for (const Duration time : shorter_than(times[index])) {
+      times[index] = time;
+      smaller.push_back(with_times(best_.scenario, times));
+    }
+    while (const std::optional<Found> found = find_failing(smaller)) {
+      if (!always_fails || fails_with_new_seeds(smaller[found->place])) {
+        go_on_with(std::move(smaller[found->place]), found->seed);
+        return true;
+      }
+      smaller.erase(smaller.begin(), smaller.begin() + static_cast<std::ptrdiff_t>(found->place) + 1);
+    }
+    return false;
+  }
+
+  // Goes on with the first of `smaller` that fails. Returns: its place.
+  std::optional<std::size_t> step(std::vector<Scenario> smaller) {
+    const std::optional<Found> found = find_failing(smaller);
+    if (!found) return std::nullopt;
+    go_on_with(std::move(smaller[found->place]), found->seed);
+    return found->place;
+  }
+
+  void go_on_with(Scenario scenario, std::uint64_t seed) {
+    best_.scenario = std::move(scenario);
+    best_.seed = seed;
+    ++steps_;
+    options_.on_search(best_.scenario, what_);
+  }
+
+  struct Found {
+    std::size_t place;
+    std::uint64_t seed;
+  };
+
+  // Runs all of `smaller` with one seed, then all with the next, until one fails.
+  std::optional<Found> find_failing(const std::vector<Scenario>& smaller) {
+    if (options_.stop()) return std::nullopt;
+    const std::uint64_t present = name_of(best_.scenario);
+    std::vector<std::uint64_t> names;
+    std::vector<bool> worth_it;
+    for (const Scenario& scenario : smaller) {
+      names.push_back(name_of(scenario));
+      worth_it.push_back(names.back() != present && is_allowed(scenario, first_));
+    }
+    std::vector<Candidate> candidates;
+    const auto place_of = [&](const Candidate& candidate) {
+      return static_cast<std::size_t>(candidate.scenario - smaller.data());
+    };
+    for (const std::uint64_t seed : seeds()) {
+      for (std::size_t i = 0; i < smaller.size(); ++i) {
+        if (!worth_it[i] || passed_.contains({names[i], seed})) continue;
+        candidates.push_back({&smaller[i], seed});
+      }
+    }
+    while (!candidates.empty()) {
+      const std::optional<std::size_t> failing = first_failing_(candidates);
+      if (!failing && options_.stop()) break;  // not all have run
+      for (std::size_t i = 0; i < failing.value_or(candidates.size()); ++i)
+        passed_.emplace(names[place_of(candidates[i])], candidates[i].seed);
+      if (!failing) break;
+      const Candidate found = candidates[*failing];
+      if (options_.same_cause(found)) return Found{.place = place_of(found), .seed = found.seed};
+      candidates.erase(candidates.begin(), candidates.begin() + static_cast<std::ptrdiff_t>(*failing));
+      std::erase_if(candidates, [&](const Candidate& other) { return other.scenario == found.scenario; });
+    }
+    return std::nullopt;
+  }
+
+  // That of the best scenario first: what is left out late in a run leaves its beginning as it was.
+  std::vector<std::uint64_t> seeds() const {
+    std::vector<std::uint64_t> seeds{best_.seed};
+    for (std::uint64_t seed = first_seed_; seeds.size() < tries_; ++seed) {
+      if (seed != best_.seed) seeds.push_back(seed);
+    }
+    return seeds;
+  }
+
+  // How many seeds it takes until the smallest scenario has failed some times.
+  std::uint64_t needed_tries() const {
+    std::uint64_t tries = 0;
+    for (int i = 0; i < measured_failures && tries < options_.max_tries; ++i) {
+      std::vector<Candidate> candidates;
+      for (std::uint64_t next = tries; next < options_.max_tries; ++next) candidates.push_back({&best_.scenario, new_seed(next)});
+      const std::optional<std::size_t> failing = first_failing_(candidates);
+      if (!failing) return options_.max_tries;
+      tries += *failing + 1;
+    }
+    return tries;
+  }
+
+  bool fails_with_new_seeds(const Scenario& scenario) const {
+    for (int i = 0; i < measured_failures; ++i) {
+      const Candidate candidate{&scenario, new_seed(static_cast<std::uint64_t>(i))};
+      if (!first_failing_(std::span(&candidate, 1))) return false;
+    }
+    return true;
+  }
+
+  // None of seeds(), which the search has chosen because a scenario failed with them.
+  std::uint64_t new_seed(std::uint64_t number) const { return first_seed_ + options_.max_tries + 1 + number; }
+
+  static std::uint64_t name_of(const Scenario& scenario) { return hash_text(harness::write_scenario(scenario)); }
+
+  // Constant after construction.
+  const Scenario& first_;
+  const FirstFailing& first_failing_;
+  const SearchOptions& options_;
+  const std::uint64_t first_seed_;
+  // Volatile.
+  Smallest best_;
+  std::uint64_t steps_ = 0;
+  std::optional<std::size_t> faults_when_timed_;
+  std::uint64_t tries_ = 1;                                   // for what is being made smaller
+  std::string_view what_;                                     // is being made smaller
+  std::set<std::pair<std::uint64_t, std::uint64_t>> passed_;  // scenarios, by their hash, and seeds with which they do not fail
+};
+
+}  // namespace
+
+std::vector<Scenario> one_step_smaller(const Scenario& scenario) {
+  std::vector<Scenario> smaller;
+  const auto add = [&](Scenario one) {
+    if (one != scenario && is_allowed(one, scenario)) smaller.push_back(std::move(one));
+  };
+  for (const Division& division : divisions()) {
+    const std::size_t count = division.count(scenario);
+    for (std::size_t chunk = count; chunk > 0; chunk /= 2) {
+      for (std::size_t begin = 0; begin < count; begin += chunk) add(without_chunk(division, scenario, begin, chunk));
+    }
+  }
+  const std::vector<Duration> times = times_of(scenario);
+  for (std::size_t i = 0; i < times.size(); ++i) {
+    std::vector<Duration> changed = times;
+    for (const Duration time : shorter_than(times[i])) {
+      changed[i] = time;
+      add(with_times(scenario, changed));
+    }
+  }
+  return smaller;
+}
+
+Smallest find_smallest(const harness::Scenario& scenario, std::uint64_t seed, const FirstFailing& first_failing,
+                       const SearchOptions& options) {
+  return Search(scenario, seed, first_failing, options).run();
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,189 @@
+#include "harness/shrink/shrink.h"
+
+#include <algorithm>
+#include <optional>
+#include <span>
+#include <utility>
+
+#include "harness/shrink/needs.h"
+#include "harness/shrink/search.h"
+#include "harness/scenario/draw.h"
+#include "harness/run/run.h"
+
+namespace faultline::harness {
+namespace {
+
+// Runs candidates in processes of their own, and knows by which rule they have to fail.
+class TrialRuns {
+ public:
+  explicit TrialRuns(const ShrinkOptions& options) : options_(options) {}
+
+  /// All by which a run fails. Errors: cancelled; resource_exhausted: no process could be started.
+  Result<RunOutcome> failures_of(const Candidate& run, bool twice, const std::function<bool()>& stop) {
+    std::optional<RunOutcome> found;
+    run_all(std::span(&run, 1), twice, [&](std::size_t, RunOutcome failures) { found = std::move(failures); }, stop);
+    if (found) return *std::move(found);
+    if (stop()) return Error(Errc::cancelled, "stopped before the first run had ended");
+    return Error(Errc::resource_exhausted, "no process could be started");
+  }
+
+  /// From now on a run has to fail in this way.
+  void look_for(Signature signature) {
+    signature_ = std::move(signature);
+    progress_.rule = signature_.rule;
+  }
+
+  bool fails(const harness::Scenario& scenario, std::uint64_t seed) {
+    const Candidate candidate{&scenario, seed};
+    return first_failing(std::span(&candidate, 1)).has_value();
+  }
+
+  std::optional<std::size_t> first_failing(std::span<const Candidate> candidates) {
+    std::optional<std::size_t> failing;
+    std::vector<bool> ended(candidates.size());
+    std::size_t settled = 0;  // all before it have ended
+    const auto take = [&](std::size_t place, const RunOutcome& failures) {
+      ended[place] = true;
+      while (settled < ended.size() && ended[settled]) ++settled;
+      if (signature_.matches(failures) && (!failing || place < *failing)) failing = place;
+    };
+    const auto enough = [&] { return options_.stop() || (failing && settled > *failing); };
+    const std::uint64_t runs_before = progress_.runs;
+    run_all(candidates, rule() == failure::not_deterministic, take, enough);
+    // Workers may have run later candidates meanwhile. How many is chance, and a report should be the same each time.
+    if (failing) progress_.runs = runs_before + *failing + 1;
+    return failing;
+  }
+
+  void show(const harness::Scenario& smallest, std::string_view what) {
+    progress_.what = what;
+    progress_.faults = smallest.faults.size();
+  }
+
+  const std::string& rule() const { return signature_.rule; }
+  const std::string& crash() const { return signature_.first.crash; }
+  std::uint64_t count() const { return progress_.runs; }
+
+ private:
+  void run_all(std::span<const Candidate> runs, bool twice, const std::function<void(std::size_t place, RunOutcome)>& take,
+               const std::function<bool()>& enough) {
+    const auto ended = [&](std::size_t place, const RunOutcome& outcome) {
+      ++progress_.runs;
+      take(place, outcome);
+    };
+    const auto run = [&](const harness::Scenario& scenario, std::uint64_t seed) {
+      RunOutcome outcome = options_.run(scenario, seed);
+      if (twice && options_.run(scenario, seed).hash != outcome.hash) outcome.failed.emplace_back(failure::not_deterministic);
+      return outcome;
+    };
+    run_candidates(runs, options_.jobs, run,
+                   {.on_outcome = ended, .on_tick = [&] { options_.on_progress(progress_); }, .enough = enough});
+  }
+
+  const ShrinkOptions& options_;
+  Signature signature_;
+  ShrinkProgress progress_;
+};
+
+// Without what changes nothing of the run: what it must have done to mean anything, and names of streams from which no fault
+// draws.
+harness::Scenario tidied(harness::Scenario scenario) {
+  harness::Checks& checks = scenario.checks;
+  checks.require = {};
+  checks.min_deletions = checks.min_started_over = checks.min_recreated = 0;
+  scenario.liveness.min_demanded = 0;
+  for (harness::FaultSpec& fault : scenario.faults) {
+    const bool draws = fault.kind == harness::FaultKind::split || fault.kind == harness::FaultKind::bridge;
+    if (!draws) fault.id.clear();
+  }
+  return scenario;
+}
+
+using Remedy = harness::Scenario (*)(harness::Scenario scenario);
+
+harness::Scenario with_no_mistake(harness::Scenario scenario) {
+  scenario.exhibits.clear();
+  scenario.mutant.reset();
+  return scenario;
+}
+
+harness::Scenario with_no_fault(harness::Scenario scenario) {
+  scenario.faults.clear();
+  return scenario;
+}
+
+// What cures the first run has to cure each smaller one. A bound on throughput is also missed by too few producers, and that is
+// another failure than the one that a fault brought about. A rule of safety cannot be broken by doing less.
+std::vector<Remedy> remedies_of(const harness::Scenario& scenario, std::uint64_t seed, TrialRuns& runs) {
+  std::vector<Remedy> remedies{with_no_mistake};
+  if (runs.rule() == checkers::anomaly::property_broken || runs.rule() == failure::predicate) remedies.push_back(with_no_fault);
+  std::erase_if(remedies, [&](Remedy remedy) { return remedy(scenario) == scenario || runs.fails(remedy(scenario), seed); });
+  return remedies;
+}
+
+harness::Expect expectation_of(const RunOutcome& failures, const std::string& rule) {
+  harness::Expect expect;
+  if (checkers::find_rule(rule) == nullptr) return expect;
+  expect.finding = rule;
+  expect.also = failures.failed;
+  std::erase(expect.also, rule);
+  return expect;
+}
+
+// So little may be left that some seeds acknowledge no record, and the file has to pass once its mistake is repaired.
+void excuse_vacuity(harness::Scenario& scenario) {
+  std::erase(scenario.expect.also, checkers::anomaly::vacuous);
+  std::erase(scenario.checks.tolerate, checkers::anomaly::vacuous);
+  scenario.checks.tolerate.emplace_back(checkers::anomaly::vacuous);
+}
+
+// A bound is promised of one cluster under one load: with a single broker no failover is quick.
+bool has_same_setup(const harness::Scenario& one, const harness::Scenario& other) {
+  return one.cluster == other.cluster && one.producers == other.producers && one.pipelines == other.pipelines;
+}
+
+}  // namespace
+
+Result<Shrunk> shrink(const harness::Scenario& scenario, std::uint64_t seed, const ShrinkOptions& options) {
+  TrialRuns runs(options);
+  harness::Scenario drawn = harness::draw(scenario, seed).scenario;
+  drawn.expect = {};
+  const RunOutcome failures = TRY(runs.failures_of({&drawn, seed}, true, options.stop));
+  runs.look_for(TRY(signature_of(failures, scenario.expect, options.rule)));
+
+  const harness::Scenario tidy = tidied(drawn);
+  const bool still_fails = runs.fails(tidy, seed);
+  const std::vector<Remedy> remedies = remedies_of(drawn, seed, runs);
+  const auto same_cause = [&](const Candidate& smaller) {
+    if (runs.rule() == checkers::anomaly::property_broken && !has_same_setup(*smaller.scenario, drawn)) return false;
+    const auto helps = [&](Remedy remedy) { return !runs.fails(remedy(*smaller.scenario), smaller.seed); };
+    return std::ranges::all_of(remedies, helps) && !options.stop();
+  };
+  Smallest smallest = find_smallest(
+      still_fails ? tidy : drawn, seed, [&](std::span<const Candidate> candidates) { return runs.first_failing(candidates); },
+      {.max_tries = options.max_tries,
+       .stop = options.stop,
+       .on_search = [&](const harness::Scenario& smaller, std::string_view what) { runs.show(smaller, what); },
+       .same_cause = same_cause});
+
+  // The search has run it with other seeds since, and what comes with the failure is different for each. It is one run: no signal
+  // ends it.
+  const RunOutcome left = TRY(runs.failures_of({&smallest.scenario, smallest.seed}, false, [] { return false; }));
+  Shrunk shrunk;
+  shrunk.needs = needs_of(smallest.scenario);
+  shrunk.scenario = std::move(smallest.scenario);
+  shrunk.scenario.expect = expectation_of(left, runs.rule());
+  if (!shrunk.scenario.expect.finding.empty()) excuse_vacuity(shrunk.scenario);
+  shrunk.seed = smallest.seed;
+  shrunk.rule = runs.rule();
+  shrunk.crash = runs.crash();
+  shrunk.minimal = smallest.minimal;
+  shrunk.tries = smallest.tries;
+  shrunk.runs = runs.count();
+  shrunk.faults_before = drawn.faults.size();
+  shrunk.harm_before = failures.harm;
+  shrunk.harm = left.harm;
+  return shrunk;
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,104 @@
+#include "harness/shrink/times.h"
+
+#include <algorithm>
+#include <array>
+#include <optional>
+
+#include "base/check.h"
+
+namespace faultline::harness {
+namespace {
+
+using harness::FaultParameters;
+
+constexpr std::array stated_times{&FaultParameters::delay, &FaultParameters::lasts, &FaultParameters::restart_after,
+                                  &FaultParameters::latency};
+
+constexpr Duration shortest_trial = 1ms;  // a file may not state less
+
+// Puts `change(time)` in the place of each time, in the order of times_of().
+template <class Change>
+void change_times(harness::Scenario& scenario, Change change) {
+  Duration before{};  // the fault before this one was there
+  Duration now{};     // and is here
+  for (harness::FaultSpec& fault : scenario.faults) {
+    const Duration pause = fault.at.low - before;
+    before = fault.at.low;
+    now += change(pause);
+    fault.at = {now, now};
+  }
+  scenario.duration = std::max<Duration>(now + change(scenario.duration - before), shortest_trial);
+  for (harness::FaultSpec& fault : scenario.faults) {
+    for (const auto member : stated_times) {
+      std::optional<harness::Range<Duration>>& time = fault.*member;
+      if (!time) continue;
+      const Duration changed = change(time->low);
+      time = {changed, changed};
+    }
+  }
+}
+
+void drop_late_branches(harness::Scenario& scenario) {
+  std::erase_if(scenario.branches, [&](const harness::Branch& branch) { return branch.at > scenario.duration; });
+}
+
+// `time` with its first digits only.
+Duration cut_to_digits(Duration time, int digits) {
+  std::int64_t limit = 1;
+  for (int i = 0; i < digits; ++i) limit *= 10;
+  std::int64_t unit = 1;
+  while (time.count() / unit >= limit) unit *= 10;
+  return Duration(time.count() / unit * unit);
+}
+
+}  // namespace
+
+std::vector<Duration> times_of(const harness::Scenario& scenario) {
+  std::vector<Duration> times;
+  harness::Scenario read = scenario;
+  change_times(read, [&](Duration time) {
+    times.push_back(time);
+    return time;
+  });
+  return times;
+}
+
+harness::Scenario with_times(harness::Scenario scenario, const std::vector<Duration>& times) {
+  std::size_t next = 0;
+  change_times(scenario, [&](Duration) { return times[next++]; });
+  ENSURE(next == times.size());
+  drop_late_branches(scenario);
+  return scenario;
+}
+
+std::vector<Duration> shorter_than(Duration time) {
+  std::vector<Duration> shorter;
+  for (const Duration one : {Duration{}, cut_to_digits(time / 10, 1), cut_to_digits(time / 2, 1), cut_to_digits(time, 1),
+                             cut_to_digits(time, 2), cut_to_digits(time, 3), cut_to_digits(time, 4)}) {
+    const bool is_new = std::ranges::find(shorter, one) == shorter.end();
+    // Below a millisecond only nothing is simpler.
+    if (one < time && is_new && (one == Duration{} || one >= 1ms)) shorter.push_back(one);
+  }
+  return shorter;
+}
+
+harness::Scenario ending_at(harness::Scenario scenario, Duration end) {
+  scenario.duration = std::max<Duration>(end, shortest_trial);
+  std::erase_if(scenario.faults, [&](const harness::FaultSpec& fault) { return fault.at.low > end; });
+  drop_late_branches(scenario);
+  return scenario;
+}
+
+harness::Scenario without_stretch(harness::Scenario scenario, std::size_t first, std::size_t count) {
+  ENSURE(first + count < scenario.faults.size());
+  const auto begin = scenario.faults.begin() + static_cast<std::ptrdiff_t>(first);
+  const auto end = begin + static_cast<std::ptrdiff_t>(count);
+  const Duration saved = end->at.low - begin->at.low;
+  for (auto later = end; later != scenario.faults.end(); ++later) later->at.low = later->at.high -= saved;
+  scenario.faults.erase(begin, end);
+  scenario.duration = std::max(scenario.duration - saved, shortest_trial);
+  drop_late_branches(scenario);
+  return scenario;
+}
+
+}  // namespace faultline::harness

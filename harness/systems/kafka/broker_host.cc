@@ -1,0 +1,163 @@
+#include "harness/systems/kafka/broker_host.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/metadata/features.h"
+#include "broker/server/run_broker.h"
+#include "harness/systems/kafka/monitors/replay_monitor.h"
+#include "harness/faults/targets.h"
+
+namespace faultline::harness {
+namespace {
+
+// How long an operator takes to start a broker again that gave up.
+constexpr Duration operator_delay = 500ms;
+
+// How long an operator watches a log that could not be opened before the broker is started again: doubled each time.
+constexpr Duration patience_min = 500ms;
+constexpr Duration patience_max = 8s;
+
+constexpr TracePoint broker_gave_up{"broker.gave_up", TraceLevel::error};
+
+// How often the coordinators' logs are replayed, besides once at the end.
+constexpr Duration replay_interval = 3s;
+
+}  // namespace
+
+void BrokerHost::run(Env& env) {
+  if (held_) return;
+  Event stop;
+  struct Leave {
+    BrokerHost& host;
+    ~Leave() {
+      host.broker_ = nullptr;
+      host.look_ = nullptr;
+      host.ready_ = false;
+      host.stop_ = nullptr;
+    }
+  };
+  const Leave leave{*this};
+  ++incarnation_;
+  opened_ = false;
+  restart_after_ = operator_delay;
+  stop_ = &stop;
+  Result<> ended = format(env);
+  if (ended) ended = serve(env, stop);
+  if (!ended) {
+    if (ended.error() == Errc::cancelled) return;
+    judge_end(ended.error());
+    if (ended.error() == Errc::corrupt) env.trace.emit(broker_gave_up, {{"why", ended.error().detail}});
+    const bool did_not_start = ended.error() == Errc::corrupt && !opened_;
+    if (did_not_start && server_.config.process_roles == "controller") replace_disk();
+  }
+  state_.world.restart(node_, restart_after_);
+}
+
+// Once: a disk that is empty later belongs to a machine that lost it, and comes back as a newcomer.
+Result<> BrokerHost::format(Env& env) {
+  if (formatted_ || !server_.format) return {};
+  Result<> done = format_storage(env, *server_.format, std::chrono::milliseconds(server_.config.disk_timeout_ms));
+  if (!done && !(done.error() == Errc::already_exists)) return done;
+  formatted_ = true;
+  return {};
+}
+
+Result<> BrokerHost::serve(Env& env, Event& stop) {
+  BrokerConfig config = server_.config;
+  config.advertised_listeners = address() + ":" + std::to_string(broker_port);
+  if (incarnation_ == 1) {
+    for (const auto& [key, value] : state_.scenario.cluster.first_config) TRY(set_broker_config(config, key, value.text));
+  }
+  Event look;
+  BrokerWatch watch;
+  watch.on_opened = [&](Broker& broker) {
+    broker_ = &broker;
+    opened_ = true;
+    look_ = &look;
+    broker.quorum().on_refusal([this, told = false](const Error& why) mutable {
+      if (!std::exchange(told, true)) state_.surprise(name(), "a member of the quorum is faulty: " + to_string(why));
+    });
+    if (!state_.scenario.checks.invariants) return;
+    broker.quorum().on_step([this](const raft::Core& core, const raft::Effects& effects) { votes_.stepped(core, effects); });
+    if (broker.config().has_broker_role()) probe_.look_at_all(incarnation_, broker);
+  };
+  if (state_.scenario.checks.invariants && config.has_broker_role()) {
+    watch.companion = [&](Broker& broker) -> Result<> {
+      for (;;) {
+        Result<> asked = look.wait(after(env.clock.now(), replay_interval));
+        if (!asked && asked.error() != Errc::timed_out) return asked;
+        look_at_coordinators(state_, broker);
+        if (!asked) continue;
+        probe_.look_at_producers(broker);
+        look.reset();
+      }
+    };
+  }
+  watch.on_ready = [this](Broker&, const BrokerServer&) { ready_ = true; };
+  watch.on_going = [&] {
+    broker_ = nullptr;
+    look_ = nullptr;
+  };
+  return run_broker(env, config, stop, watch);
+}
+
+void BrokerHost::look_at_producers() {
+  if (broker() != nullptr && look_ != nullptr && broker()->config().has_broker_role()) look_->set();
+}
+
+// What a voter has promised is damaged, so it must not vote any more (docs/OPERATING.md). With an empty disk it has a new
+// directory id, and an admin makes it a voter again; a controller keeps nothing else on its disk. The disk is wiped just before
+// the start that is ordered next.
+void BrokerHost::replace_disk() {
+  state_.world.schedule(after(state_.now(), restart_after_), [this] {
+    if (!state_.world.is_running(node_)) state_.world.wipe(node_);
+  });
+}
+
+// A broker may give up because of what was done to its disk: that error is marked, or says that the disk holds damaged bytes,
+// where something in this run can have damaged them: a fault, or a planted mistake. Anything else it had no reason for.
+void BrokerHost::judge_end(const Error& error) {
+  const Scenario& scenario = state_.scenario;
+  const auto endangers = [&](const FaultSpec& fault) { return endangers_data(scenario, fault.kind, fault); };
+  const bool damaged =
+      !scenario.exhibits.empty() || state_.damage.struck_quorum(node_id()) || std::ranges::any_of(scenario.faults, endangers);
+  if (error.injected || (damaged && error == Errc::corrupt)) return;
+  state_.surprise(name(), "the broker ended: " + to_string(error));
+}
+
+void BrokerHost::tick() {
+  Broker* const broker = this->broker();
+  if (broker == nullptr || !ready_ || !broker->config().has_broker_role()) return;
+  if (state_.scenario.checks.invariants) probe_.look(incarnation_, *broker);
+  if (level_of(broker->image(), metadata::metadata_version) > broker->config().metadata_version_max) {
+    state_.surprise(name(), "the cluster uses a level of metadata.version that this broker does not know");
+  }
+  // The broker restores a damaged log by itself, and a restart would only interrupt it.
+  const auto is_being_restored = [&](const TopicIdPartition& log) { return broker->replicas().log_state(log).has_value(); };
+  if (std::ranges::all_of(broker->replicas().offline(), is_being_restored)) {
+    offline_since_ = no_deadline;
+    patience_ = patience_min;
+    return;
+  }
+  const Time now = state_.now();
+  if (offline_since_ == no_deadline) offline_since_ = now;
+  if (now < after(offline_since_, patience_)) return;
+  patience_ = std::min(patience_ * 2, patience_max);
+  offline_since_ = no_deadline;
+  stop(operator_delay);  // in good order: the other logs are well
+}
+
+void BrokerHost::stop(Duration restart_after) {
+  if (stop_ == nullptr) return;
+  ready_ = false;
+  restart_after_ = restart_after;
+  stop_->set();
+}
+
+void BrokerHost::move() {
+  ++moves_;
+  state_.world.rename_hosts(node_, hosts());
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,113 @@
+#include "harness/systems/kafka/cluster_plan.h"
+
+#include <algorithm>
+#include <array>
+
+namespace faultline::harness {
+namespace {
+
+// A trial lasts seconds: what Kafka gives a cluster half a minute for must happen in one. A scenario's own values come on top.
+constexpr std::array<std::pair<std::string_view, std::string_view>, 6> quick{{
+    {"broker.heartbeat.interval.ms", "300"},
+    {"broker.session.timeout.ms", "1500"},
+    {"controller.quorum.fetch.timeout.ms", "500"},
+    {"replica.lag.time.max.ms", "1500"},
+    {"controlled.shutdown.max.wait.ms", "2000"},
+    {"leader.imbalance.check.interval.seconds", "3"},
+}};
+
+Uuid draw_id(const RandomSource& source, std::string_view name) {
+  RandomStream random = source.stream(name);
+  const std::uint64_t high = random.next();
+  const std::uint64_t low = random.next();
+  return Uuid::of(high, low);
+}
+
+class Plan {
+ public:
+  Plan(const Scenario& scenario, std::uint64_t seed)
+      : scenario_(scenario), ids_(RandomSource(seed).child("cluster ids")), voters_(voter_names(scenario)) {}
+
+  Result<std::vector<Server>> run() const {
+    std::vector<Server> servers;
+    for (const std::string& name : server_names(scenario_)) servers.push_back(TRY(server(name)));
+    return servers;
+  }
+
+ private:
+  bool is_voter(const std::string& name) const { return std::find(voters_.begin(), voters_.end(), name) != voters_.end(); }
+
+  static std::string quorum_address(const std::string& name) { return name + ":" + std::to_string(controller_port); }
+
+  Result<Server> server(const std::string& name) const {
+    Server server{.name = name, .config = {}, .format = {}};
+    BrokerConfig& config = server.config;
+    config.node_id = server_id(name);
+    config.listeners = "0.0.0.0:" + std::to_string(broker_port);
+    config.advertised_listeners = name + ":" + std::to_string(broker_port);
+    if (scenario_.cluster.racks.high > 0 && is_broker(name)) {
+      config.rack = "rack-" + std::to_string(config.node_id % scenario_.cluster.racks.high);
+    }
+    // A clock that a fault has set back by days stays there, and its broker would refuse every record until the end.
+    config.topic_defaults.message_timestamp_after_max_ms = INT64_MAX;
+    // A disk without a limit has one while `disk_full` lasts, and a node that starts meanwhile would size its reserve by that.
+    if (scenario_.disk.capacity_bytes == 0) config.disk_reserve_bytes = 0;
+    fit_coordinators(config);
+    if (is_cluster(scenario_)) {
+      for (const auto& [key, value] : quick) TRY(set_broker_config(config, key, value));
+      join(server);
+    }
+    for (const auto& [key, value] : scenario_.cluster.config) TRY(set_broker_config(config, key, value.text));
+    for (const Exhibit exhibit : scenario_.exhibits) config.exhibits.insert(exhibit);
+    if (scenario_.mutant) config.exhibits.insert(*scenario_.mutant);
+    TRY(config.validate());
+    return server;
+  }
+
+  // Each partition of an internal topic costs as much as one of the scenario, and sessions have to end within a trial.
+  void fit_coordinators(BrokerConfig& config) const {
+    const auto replicas = static_cast<std::int16_t>(replication_of(scenario_, Topic()));
+    config.offsets_topic_num_partitions = config.transaction_state_log_num_partitions = 2;
+    config.offsets_topic_replication_factor = config.transaction_state_log_replication_factor = replicas;
+    config.transaction_state_log_min_isr = std::min<std::int16_t>(replicas, 2);
+    config.group_initial_rebalance_delay_ms = 100;
+    config.group_min_session_timeout_ms = 1;
+    config.group_consumer_session_timeout_ms = 1500;
+    config.group_consumer_heartbeat_interval_ms = 300;
+  }
+
+  void join(Server& server) const {
+    BrokerConfig& config = server.config;
+    config.process_roles = !is_broker(server.name) ? "controller" : is_voter(server.name) ? "broker,controller" : "broker";
+    config.cluster_id = to_string(draw_id(ids_, "cluster"));
+    std::ranges::copy(draw_id(ids_, "cluster key").bytes, config.cluster_key.emplace().secret.begin());
+    if (is_voter(server.name)) config.controller_listeners = "0.0.0.0:" + std::to_string(controller_port);
+    StorageFormat& format = server.format.emplace();
+    format.node_id = config.node_id;
+    format.cluster_id = config.cluster_id;
+    format.directory_id = draw_id(ids_, server.name);
+    std::vector<raft::Voter> voters;
+    for (const std::string& voter : voters_) {
+      std::string& all = config.controller_quorum_bootstrap_servers;
+      all += (all.empty() ? "" : ",") + std::to_string(server_id(voter)) + "@" + quorum_address(voter);
+      voters.push_back({.key = replica_key(server_id(voter), draw_id(ids_, voter)), .endpoint = quorum_address(voter)});
+    }
+    if (is_voter(server.name)) format.voters = raft::VoterSet(std::move(voters));
+  }
+
+  const Scenario& scenario_;
+  const RandomSource ids_;
+  const std::vector<std::string> voters_;
+};
+
+}  // namespace
+
+bool is_broker(const std::string& name) { return name.starts_with("broker-"); }
+
+std::int32_t server_id(const std::string& name) { return std::stoi(name.substr(name.find('-') + 1)); }
+
+bool is_cluster(const Scenario& scenario) { return scenario.cluster.brokers.high > 1 || scenario.cluster.controllers_apart.high; }
+
+Result<std::vector<Server>> plan_cluster(const Scenario& scenario, std::uint64_t seed) { return Plan(scenario, seed).run(); }
+
+}  // namespace faultline::harness

@@ -1,0 +1,28 @@
+// What a trial does differently for compacted topics: what it promises the judge, and how it compares their replicas.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "broker/protocol/record_batch.h"
+#include "checkers/invariants/compaction_invariants.h"
+#include "checkers/log/judge.h"
+#include "harness/systems/kafka/run_state.h"
+
+namespace faultline {
+class PartitionLog;
+}
+
+namespace faultline::harness {
+
+/// Adds the policy of each compacted partition of the scenario.
+void promise_compaction(TrialState& state, checkers::LogPromises& promises);
+
+/// Requires: `batches` are all those of `log`.
+checkers::CompactedReplica compacted_replica(std::int32_t node, const PartitionLog& log,
+                                             const std::vector<protocol::BatchView>& batches);
+
+/// Takes the offsets out of `records` that compaction has removed from `replica`. Whether it was right to is judged by keys.
+void leave_out_removed(std::vector<checkers::RecordAt>& records, const checkers::CompactedReplica& replica);
+
+}  // namespace faultline::harness

@@ -1,0 +1,25 @@
+// What faults have damaged on the disks of a trial's servers. Checks that look inside a server ask it, so that they do not blame
+// the server for what its disk has lost.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+
+#include "base/topic_partition.h"
+
+namespace faultline::harness {
+
+struct DamageLedger {
+  std::map<TopicPartition, std::set<std::int32_t>> logs;  // node ids
+  std::set<std::int32_t> quorum;                          // nodes with damage in the files of the quorum
+  std::set<std::int32_t> extents;                         // nodes whose DurableExtents may claim more than their logs have
+
+  bool struck_log(const TopicPartition& partition, std::int32_t node) const {
+    const auto found = logs.find(partition);
+    return found != logs.end() && found->second.contains(node);
+  }
+  bool struck_quorum(std::int32_t node) const { return quorum.contains(node); }
+};
+
+}  // namespace faultline::harness

@@ -1,0 +1,171 @@
+#include "harness/systems/kafka/explain/cluster_observer.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace faultline::harness {
+namespace {
+
+using reports::ReplicaState;
+using Role = ReplicaState::Role;
+
+constexpr std::int64_t lag_samples = 400;
+constexpr std::int64_t entries_shown = 64;  // of the metadata log
+
+ReplicaState state_of(const Partition& partition) {
+  ReplicaState state{.role = partition.leads() ? Role::leader : Role::follower,
+                     .start = partition.log_start_offset(),
+                     .end = partition.log_end_offset(),
+                     .durable = partition.log().durable_end(),
+                     .watermark = partition.high_watermark()};
+  for (const auto& entry : partition.log().epoch_starts()) state.epochs.push_back({entry.epoch, entry.start_offset});
+  return state;
+}
+
+// Raft names the last entry where Kafka names the offset after it.
+ReplicaState state_of(const raft::Core& core) {
+  const std::int64_t end = core.log().last().index.value() + 1;
+  ReplicaState state{.role = core.leads() ? Role::leader : Role::follower,
+                     .start = std::max<std::int64_t>(core.log().base().index.value() + 1, end - entries_shown),
+                     .end = end,
+                     .durable = core.durable_index().value() + 1,
+                     .watermark = core.commit_index().value() + 1};
+  for (std::int64_t index = state.start; index < end; ++index) {
+    const std::int32_t term = core.log().at(raft::Index(index)).at.term.value();
+    if (state.epochs.empty() || state.epochs.back().epoch != term) state.epochs.push_back({term, index});
+  }
+  return state;
+}
+
+bool ends_process(const sim::News& news) {
+  const auto is = [&](sim::FaultKind kind) {
+    return news.kind == sim::TraceKind::fault && news.number == static_cast<std::uint64_t>(kind);
+  };
+  return news.kind == sim::TraceKind::node_stop || is(sim::FaultKind::crash) || is(sim::FaultKind::kill);
+}
+
+}  // namespace
+
+ClusterObserver::ClusterObserver(const harness::RunResult& run, std::optional<TopicPartition> partition)
+    : run_(run),
+      partition_(std::move(partition)),
+      log_{.name = partition_ ? to_string(*partition_) : "the metadata log", .quorum = !partition_} {}
+
+void ClusterObserver::attach(sim::World& world, harness::BrokerOn broker_on) {
+  world_ = &world;
+  broker_on_ = std::move(broker_on);
+  world.tap().after_turn = [this](sim::NodeId node) { look_at(node); };
+  world.on_news([this](const sim::News& news) {
+    if (ends_process(news)) note_down(world_->name_of(news.node));
+  });
+}
+
+void ClusterObserver::add_to(reports::Diagram& diagram) && {
+  diagram.log = std::move(log_);
+  diagram.marks.insert(diagram.marks.end(), marks_.begin(), marks_.end());
+  diagram.plots.push_back(std::move(lag_));
+}
+
+std::vector<std::string> ClusterObserver::names_of(const std::vector<std::int32_t>& ids) const {
+  std::vector<std::string> names;
+  for (const std::int32_t id : ids) names.push_back(run_.history.names.node(id));
+  std::ranges::sort(names);
+  return names;
+}
+
+void ClusterObserver::look_at(sim::NodeId node) {
+  if (lag_.rows.empty() || now() - lag_.rows.back().at >= run_.simulated / lag_samples) sample_lag();
+  Broker* broker = broker_on_(node);
+  if (broker == nullptr) return;
+  const std::string& name = world_->name_of(node);
+  if (broker->image().applied() > applied_) look_at_metadata(broker->image());
+  look_at_quorum(name, broker->quorum().core());
+  if (!partition_ || !broker->config().has_broker_role()) return;
+  for (const std::shared_ptr<Partition>& partition : broker->replicas().partitions()) {
+    if (partition->topic_partition() == *partition_) note_state(name, state_of(*partition));
+  }
+}
+
+void ClusterObserver::look_at_metadata(const metadata::ClusterImage& image) {
+  applied_ = image.applied();
+  for (const auto& [id, topic] : image.topics()) {
+    topics_[to_string(id)] = topic.name;
+    for (const metadata::PartitionRecord& record : topic.partitions)
+      note_decision(to_string(TopicPartition{topic.name, record.partition}), record);
+  }
+}
+
+void ClusterObserver::look_at_quorum(const std::string& node, const raft::Core& core) {
+  if (log_.quorum) note_state(node, state_of(core));
+  const std::int32_t term = core.term().value();
+  if (!core.leads() || std::exchange(led_terms_[node], term) == term) return;
+  marks_.push_back(
+      {now(), node, reports::Mark::Kind::election, fmt::format("controller, term {}", term), log_.quorum ? log_.name : ""});
+  if (log_.quorum) log_.leaders.push_back({now(), node, term, {node}, {}});
+}
+
+void ClusterObserver::note_decision(const std::string& partition, const metadata::PartitionRecord& record) {
+  const reports::Leadership is{now(), record.leader < 0 ? "" : run_.history.names.node(record.leader), record.leader_epoch,
+                               names_of(record.replicas), names_of(record.isr)};
+  const reports::Leadership was = std::exchange(decided_[partition], is);
+  const bool elected = is.leader != was.leader || is.epoch != was.epoch;
+  if (!elected && is.isr == was.isr && is.replicas == was.replicas) return;
+  if (partition == log_.name) log_.leaders.push_back(is);
+  const std::string isr = fmt::format("ISR [{}]", fmt::join(record.isr, ", "));
+  if (is.leader.empty()) {
+    if (!was.leader.empty())
+      marks_.push_back({now(), was.leader, reports::Mark::Kind::election, partition + " has no leader", partition});
+  } else if (elected) {
+    marks_.push_back({now(), is.leader, reports::Mark::Kind::election,
+                      fmt::format("leads {}, epoch {}, {}", partition, is.epoch, isr), partition});
+  } else {
+    marks_.push_back({now(), is.leader, reports::Mark::Kind::isr, partition + ": " + isr, partition});
+  }
+}
+
+void ClusterObserver::note_state(const std::string& node, ReplicaState state) {
+  ReplicaState& known = states_[node];
+  state.node = node;
+  state.at = known.at;
+  if (state == known) return;
+  if (state.end < known.end) {
+    const std::string_view how = known.role == Role::down ? "is back without" : "truncates";
+    const std::string what =
+        state.end + 1 == known.end ? std::to_string(state.end) : fmt::format("{}–{}", state.end, known.end - 1);
+    marks_.push_back({now(), node, reports::Mark::Kind::loss, fmt::format("{} {}", how, what), log_.name});
+  }
+  state.at = now();
+  known = state;
+  log_.states.push_back(std::move(state));
+}
+
+void ClusterObserver::note_down(const std::string& node) {
+  const auto known = states_.find(node);
+  if (known == states_.end()) return;
+  ReplicaState state = known->second;
+  state.role = Role::down;
+  note_state(node, std::move(state));
+}
+
+// A replica that is down stays at the end that it had.
+void ClusterObserver::sample_lag() {
+  for (std::size_t i = 0; i < world_->node_count(); ++i) {
+    const sim::NodeId node(static_cast<sim::NodeId::rep>(i));
+    Broker* broker = broker_on_(node);
+    if (broker == nullptr || !broker->config().has_broker_role()) continue;
+    for (const std::shared_ptr<Partition>& partition : broker->replicas().partitions())
+      ends_[{to_string(partition->topic_partition()), world_->name_of(node)}] = partition->log_end_offset();
+  }
+  const auto worst = [&](std::vector<std::string> reports::Leadership::* replicas) {
+    std::int64_t lag = 0;
+    for (const auto& [partition, decision] : decided_) {
+      for (const std::string& replica : decision.*replicas)
+        lag = std::max(lag, ends_[{partition, decision.leader}] - ends_[{partition, replica}]);
+    }
+    return static_cast<double>(lag);
+  };
+  lag_.rows.push_back({now(), {worst(&reports::Leadership::isr), worst(&reports::Leadership::replicas)}});
+}
+
+}  // namespace faultline::harness

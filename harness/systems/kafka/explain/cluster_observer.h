@@ -1,0 +1,57 @@
+// ClusterObserver: takes down what a report shows of a cluster's inside: elections, in-sync sets, replication lag, and every
+// state of the replicas of one log. It looks at a process after each of its turns, so that it misses no state. It judges nothing.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "broker/node/broker.h"
+#include "harness/systems/kafka/explain/kafka_decoder.h"
+#include "reports/page/diagram.h"
+#include "sim/world.h"
+#include "harness/run/run.h"
+
+namespace faultline::harness {
+
+class ClusterObserver {
+ public:
+  /// `run`: an earlier run of the same seed. `partition`: whose replicas to follow; none: those of the metadata log.
+  ClusterObserver(const harness::RunResult& run, std::optional<TopicPartition> partition);
+
+  /// Requires: the observer outlives `world`.
+  void attach(sim::World& world, harness::BrokerOn broker_on);
+  const TopicNames& topics() const { return topics_; }
+  void add_to(reports::Diagram& diagram) &&;
+
+ private:
+  Time now() const { return world_->now() - run_.set_up_time; }
+  std::vector<std::string> names_of(const std::vector<std::int32_t>& ids) const;
+  void look_at(sim::NodeId node);
+  void look_at_metadata(const metadata::ClusterImage& image);
+  void look_at_quorum(const std::string& node, const raft::Core& core);
+  void note_decision(const std::string& partition, const metadata::PartitionRecord& record);
+  void note_state(const std::string& node, reports::ReplicaState state);
+  void note_down(const std::string& node);
+  void sample_lag();
+
+  // Constant once attached.
+  const harness::RunResult& run_;
+  const std::optional<TopicPartition> partition_;
+  sim::World* world_ = nullptr;
+  harness::BrokerOn broker_on_;
+  // As last seen.
+  std::int64_t applied_ = -1;
+  std::map<std::string, std::int32_t> led_terms_;                     // by node
+  std::map<std::string, reports::ReplicaState> states_;               // by node
+  std::map<std::string, reports::Leadership> decided_;                // by partition
+  std::map<std::pair<std::string, std::string>, std::int64_t> ends_;  // by partition and node
+  // What is taken down.
+  TopicNames topics_;
+  reports::LogStory log_;
+  std::vector<reports::Mark> marks_;
+  reports::Plot lag_{"Replication lag", "records behind the leader", {"in-sync replicas", "all replicas"}};
+};
+
+}  // namespace faultline::harness

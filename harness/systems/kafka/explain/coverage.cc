@@ -1,0 +1,74 @@
+#include "harness/systems/kafka/explain/coverage.h"
+
+#include <algorithm>
+#include <initializer_list>
+#include <set>
+#include <utility>
+
+#include "base/random.h"
+#include "harness/scenario/enum_names.h"
+
+namespace faultline::harness {
+
+namespace {
+
+using harness::Glance;
+
+int compared(std::int64_t a, std::int64_t b) { return a < b ? 0 : a == b ? 1 : 2; }
+
+State hash_of(std::initializer_list<int> traits) {
+  std::string text;
+  for (const int trait : traits) text += static_cast<char>(trait);
+  return hash_text(text);
+}
+
+// Members that are alike count once: otherwise the size of a cluster would multiply its states.
+State state_of_members(const std::set<State>& members) {
+  State sum = 0;
+  for (const State member : members) sum += member;
+  return sum;
+}
+
+}  // namespace
+
+State state_of(const Glance::Partition& partition) {
+  const auto leader = std::ranges::find(partition.replicas, partition.leader, &Glance::Replica::broker);
+  const bool is_led = leader != partition.replicas.end() && leader->role != Glance::Role::down;
+  std::set<State> members;
+  for (const Glance::Replica& replica : partition.replicas) {
+    const Glance::Replica& measure = is_led && replica.role != Glance::Role::down ? *leader : replica;
+    members.insert(hash_of({static_cast<int>(replica.standing), static_cast<int>(replica.role), replica.proposes,
+                            replica.broker == partition.leader, replica.leader_epoch == partition.leader_epoch,
+                            compared(replica.last_epoch, measure.last_epoch), replica.log_end > measure.log_end}));
+  }
+  return state_of_members(members);
+}
+
+State quorum_state_of(const Glance& glance) {
+  std::int64_t term = 0;
+  for (const Glance::Server& server : glance.servers) term = std::max(term, server.term);
+  std::set<State> members;
+  for (const Glance::Server& server : glance.servers) {
+    if (!server.votes && !server.leads) continue;
+    members.insert(
+        hash_of({server.votes, server.leads, server.term == term, compared(server.last_term, term - 1), server.uncommitted > 0}));
+  }
+  return state_of_members(members);
+}
+
+harness::TrialOptions Coverage::listeners() {
+  harness::TrialOptions options;
+  options.on_glance = [this](const Glance& glance) {
+    states_.try_emplace(quorum_state_of(glance), glance.at);
+    for (const Glance::Partition& partition : glance.partitions) states_.try_emplace(state_of(partition), glance.at);
+  };
+  options.on_mark = [this](Duration at, Mark mark, const std::string& server) {
+    marks_.insert(mark);
+    const std::string_view name = harness::name_of(mark);
+    const State before = std::exchange(last_marks_[server], hash_text(name));
+    states_.try_emplace(hash_text(name, before), at);
+  };
+  return options;
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,39 @@
+// What a run has reached, as a set of abstract states (after Meng et al., "Greybox Fuzzing of Distributed Systems", CCS 2023).
+//
+// A state leaves out names and numbers, and keeps relations: which replica is ahead of its leader, which voter is in an older
+// term. Otherwise every run would be new. Two marks in a row on one server are a state as well.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+
+#include "harness/systems/kafka/monitors/snapshot.h"
+#include "harness/run/run.h"
+
+namespace faultline::harness {
+
+/// A hash, the same in every build.
+using State = std::uint64_t;
+/// Each with the time of the trial at which it was first reached.
+using States = std::map<State, Duration>;
+
+State state_of(const harness::Glance::Partition& partition);
+State quorum_state_of(const harness::Glance& glance);
+
+class Coverage {
+ public:
+  /// Options under which a run fills this. Requires: this outlives the run.
+  harness::TrialOptions listeners();
+
+  const States& states() const { return states_; }
+  const std::set<Mark>& marks() const { return marks_; }
+
+ private:
+  States states_;
+  std::set<Mark> marks_;
+  std::map<std::string, State> last_marks_;  // by server
+};
+
+}  // namespace faultline::harness

@@ -1,0 +1,23 @@
+// Facts from trace events: what a server says of itself, where its state does not show it.
+//
+// Typed events have sentences of their own. Any other warning, error or decision of a coordinator is told under its name, so that
+// new code appears in causal chains without being listed here.
+#pragma once
+
+#include <string>
+
+#include "sim/trace_log.h"
+#include "harness/systems/kafka/explain/fact.h"
+
+namespace faultline {
+enum class Mark : std::uint8_t;
+}
+
+namespace faultline::harness {
+
+/// Requires: `news` is of a trace point.
+void tell_event(const std::string& node, const sim::News& news, const TellFact& tell);
+/// The same for a mark that the code of `node` has reached.
+void tell_mark(const std::string& node, Mark mark, const TellFact& tell);
+
+}  // namespace faultline::harness

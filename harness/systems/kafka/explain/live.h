@@ -1,0 +1,30 @@
+// One seed, readable while it runs: what it drew, and then a line for each change in the state of the cluster.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "harness/systems/kafka/monitors/snapshot.h"
+#include "harness/scenario/scenario.h"
+
+namespace faultline::harness {
+
+/// Some lines: the servers, topics, clients, settings and rates of faults of this seed.
+std::string seed_head(const harness::Scenario& scenario, std::uint64_t seed);
+
+class LiveView {
+ public:
+  /// Requires: `drawn` was drawn (harness/scenario/draw.h).
+  explicit LiveView(const harness::Scenario& drawn) : servers_(harness::server_names(drawn)) {}
+
+  /// A line for each subject whose state differs from the glance before: servers, faults, the quorum, each partition.
+  std::string changes(const harness::Glance& glance);
+
+ private:
+  const std::vector<std::string> servers_;
+  std::map<std::string, std::string> shown_;  // by subject
+};
+
+}  // namespace faultline::harness

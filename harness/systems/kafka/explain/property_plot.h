@@ -1,0 +1,14 @@
+// The measure of a [[property]] over time, beside its bounds.
+#pragma once
+
+#include <span>
+
+#include "reports/page/diagram.h"
+#include "harness/run/property_bounds.h"
+
+namespace faultline::harness {
+
+/// Each point is the worst sample of its stretch of time; sends that failed have none. `zero`: the start of the trial.
+reports::Plot property_plot(const harness::Property& property, std::span<const harness::MeasureSample> samples, Time zero);
+
+}  // namespace faultline::harness

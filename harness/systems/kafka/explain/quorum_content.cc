@@ -1,0 +1,42 @@
+#include "harness/systems/kafka/explain/quorum_content.h"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <variant>
+
+#include "codec/codec_impl.h"
+#include "quorum/wire/convert.h"
+#include "quorum/wire/frame.h"
+
+namespace faultline::harness {
+namespace {
+
+// By key.
+constexpr std::array quorum_kinds{"Vote",     "VoteReply",        "Append",     "AppendAccepted", "AppendRejected",
+                                  "Snapshot", "SnapshotProgress", "TimeoutNow", "Observe",        "LeaderHint"};
+
+template <class M>
+reports::Content content_of(const M& message, std::int64_t term) {
+  static_assert(M::key < quorum_kinds.size());
+  reports::Content content{.kind = fmt::format("Raft {}", quorum_kinds[M::key]), .gist = fmt::format("term {}", term)};
+  // The arrow says what the envelope does.
+  std::string fields = codec::print(message, M::latest_version);
+  fields.erase(1, fields.find("\"}") + 1);
+  content.text = fields.insert(1, fmt::format("term={}", term));
+  content.routine = M::key == quorum::wire::AppendAccepted::key || M::key == quorum::wire::Observe::key;
+  if constexpr (requires { message.entries; }) content.routine = message.entries.empty();
+  if constexpr (requires { message.granted; }) content.gist += message.granted ? ", yes" : ", no";
+  if constexpr (requires { message.kind; }) content.gist += message.kind == 0 ? " (pre-vote)" : "";
+  return content;
+}
+
+}  // namespace
+
+Result<reports::Content> quorum_content(const Slice& frame) {
+  const quorum::ClusterMessage read = TRY(quorum::decode_message(frame));
+  return std::visit([&](const auto& body) { return content_of(quorum::wire::to_wire(body), read.message.term.value()); },
+                    read.message.body);
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,40 @@
+// Facts about the quorum: elections, changes of the voters, and entries or terms that a node had and has no more.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <string>
+
+#include "quorum/raft/core.h"
+#include "harness/systems/kafka/explain/fact.h"
+
+namespace faultline::harness {
+
+class QuorumFacts {
+ public:
+  explicit QuorumFacts(const TellFact& tell) : tell_(tell) {}
+
+  void look(const std::string& node, const raft::Core& core);
+  void started(const std::string& node);
+  void ended(const std::string& node);
+
+ private:
+  struct Seen {
+    raft::Term term{};
+    raft::Position last{};
+    raft::Index commit{};
+    std::size_t voters = 0;
+    bool leads = false;
+    bool restarted = false;  // since
+  };
+
+  void look_at_leader(const std::string& node, const raft::Core& core, const Seen& before) const;
+  void look_at_losses(const std::string& node, const raft::Core& core, const Seen& before) const;
+  void say(bool alarming, const std::string& node, std::string text) const;
+
+  const TellFact& tell_;
+  std::map<std::string, Seen> nodes_;
+  raft::Position committed_{};  // the last entry that any node has called so
+};
+
+}  // namespace faultline::harness

@@ -1,0 +1,95 @@
+#include "harness/systems/kafka/explain/words.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+
+namespace faultline::harness {
+namespace {
+
+std::string verb_of(const FaultSpec& fault) {
+  const std::string peer = peer_text(fault.peer);
+  switch (fault.kind) {
+    case FaultKind::power_loss: return "lost power";
+    case FaultKind::kill: return "was killed";
+    case FaultKind::stop: return "was asked to stop";
+    case FaultKind::wipe: return "lost its disk";
+    case FaultKind::rename_host: return "was moved to another address";
+    case FaultKind::pause: return "stood still";
+    case FaultKind::slow_node: return fmt::format("ran {} times slower", fault.factor->low);
+    case FaultKind::disk_full: return "had a full disk";
+    case FaultKind::read_only: return "had a read-only disk";
+    case FaultKind::slow_disk: return "had a disk slower by " + in_seconds(fault.latency->low);
+    case FaultKind::disk_stall: return "had a disk that stood still";
+    case FaultKind::bit_rot: return "had bits flipped on its disk";
+    case FaultKind::lying_flush: return "had a disk that only pretended to sync";
+    case FaultKind::partition: return "was cut off from " + peer;
+    case FaultKind::one_way_partition: return "got no packet through to " + peer;
+    case FaultKind::split: return "the network was split in two";
+    case FaultKind::bridge: return "was the only bridge between two halves of the network";
+    case FaultKind::clog: return "had its traffic with " + peer + " held back";
+    case FaultKind::swizzle: return "the links of one node after the other were clogged";
+    case FaultKind::packet_loss: return "lost packets to and from " + peer;
+    case FaultKind::short_reads: return "exchanged bytes in small pieces with " + peer;
+    case FaultKind::slow_reader: return "had tiny TCP windows with " + peer;
+    case FaultKind::reset: return "had its connections with " + peer + " reset";
+    case FaultKind::half_open: return "had its connections with " + peer + " silently dropped";
+    case FaultKind::refuse: return "had connections with " + peer + " refused";
+    case FaultKind::slow_network: return "had its traffic with " + peer + " delayed by " + in_seconds(fault.latency->low);
+    case FaultKind::clock_step: return "had its wall clock moved by " + in_seconds(fault.by->low);
+    case FaultKind::clock_drift: return fmt::format("had a clock that was off by {} ppm", fault.ppm->low);
+    case FaultKind::clock_freeze: return "had a clock that stood still";
+    default: return "had a disk with " + spoken(info_of(fault.kind).name) + "s";
+  }
+}
+
+}  // namespace
+
+std::string spoken(std::string_view word) {
+  std::string text(word);
+  std::ranges::replace(text, '_', ' ');
+  return text;
+}
+
+std::string in_seconds(Duration time) {
+  if (time < Duration{}) return "-" + in_seconds(-time);
+  const std::int64_t ms = std::chrono::round<std::chrono::milliseconds>(time).count();
+  std::string text = fmt::format("{}.{:03}", ms / 1000, ms % 1000);
+  text.resize(text.find_last_not_of('0') + 1);
+  if (text.ends_with('.')) text.pop_back();
+  return text + " s";
+}
+
+std::string counted(std::int64_t count, std::string_view noun) {
+  return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
+}
+
+std::string listed(const std::vector<std::string>& names) {
+  std::string text;
+  for (std::size_t i = 0; i < names.size(); ++i) text += (i == 0 ? "" : i + 1 == names.size() ? " and " : ", ") + names[i];
+  return text;
+}
+
+bool mentions(const std::string& text, const std::string& name) {
+  const auto is_of_name = [&](std::size_t at) {
+    return at < text.size() &&
+           (std::isalnum(static_cast<unsigned char>(text[at])) != 0 || text[at] == '-' || text[at] == '_' || text[at] == '.');
+  };
+  for (std::size_t at = text.find(name); !name.empty() && at != std::string::npos; at = text.find(name, at + 1)) {
+    if ((at == 0 || !is_of_name(at - 1)) && !is_of_name(at + name.size())) return true;
+  }
+  return false;
+}
+
+std::string peer_text(const std::string& peer) {
+  if (peer.empty()) return "all other nodes";
+  return peer == "servers" ? "all other servers" : peer;
+}
+
+std::string suffered(const FaultSpec& fault, Duration left) {
+  if (fault.lasts && fault.lasts->low > left) return verb_of(fault) + " for the last " + in_seconds(left) + " of the trial";
+  return verb_of(fault) + (fault.lasts ? " for " + in_seconds(fault.lasts->low) : "");
+}
+
+}  // namespace faultline::harness

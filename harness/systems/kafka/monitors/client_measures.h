@@ -1,0 +1,25 @@
+// The measures of a [[property]] that clients can see: latencies, throughput and the lag of consumers, from the history.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "checkers/history.h"
+#include "harness/run/property_bounds.h"
+
+namespace faultline::harness {
+
+/// What a property looks at, in the times of the history.
+struct MeasuredSpan {
+  Time from{};
+  Time until{};
+  Time trial_end{};                   // consumers stop there
+  std::vector<std::string> topics{};  // empty: all
+
+  bool covers(const std::string& topic) const;
+};
+
+/// Empty for the measures that a history does not show.
+std::vector<MeasureSample> client_samples(Measure measure, const checkers::LogHistory& history, const MeasuredSpan& span);
+
+}  // namespace faultline::harness

@@ -1,0 +1,156 @@
+#include "harness/systems/kafka/monitors/commit_monitor.h"
+
+#include <algorithm>
+
+#include "harness/systems/kafka/cluster_plan.h"
+#include "harness/faults/targets.h"
+
+namespace faultline::harness {
+namespace {
+
+// Comparing what is known of producers costs the most of it: only with every fourth look.
+constexpr std::uint64_t looks_per_producers = 4;
+
+checkers::ProducerMark mark_of(std::int64_t id, const replication::ProducerEntry& entry) {
+  checkers::ProducerMark mark{.producer = id, .epoch = entry.epoch, .last_offset = entry.last_offset};
+  auto place = mark.batches.begin();
+  for (auto batch = entry.batches().rbegin(); batch != entry.batches().rend() && place != mark.batches.end(); ++batch) {
+    *place++ = {.last_sequence = batch->last_sequence, .last_offset = batch->last_offset};
+  }
+  return mark;
+}
+
+checkers::ReplicaMarks marks_of(const Partition& partition, bool with_producers) {
+  const PartitionLog& log = partition.log();
+  checkers::ReplicaMarks marks;
+  marks.leads = partition.leads();
+  marks.leader_epoch = partition.leader_epoch();
+  marks.log_start = log.log_start();
+  marks.high_watermark = partition.high_watermark();
+  marks.safe_end = log.durable_end();
+  marks.log_end = log.log_end();
+  marks.epochs.reserve(log.epoch_starts().size());
+  for (const EpochStart& start : log.epoch_starts()) marks.epochs.push_back({start.epoch, start.start_offset});
+  if (!with_producers) return marks;
+  marks.producers.reserve(log.producers().entries().size());
+  for (const auto& [id, entry] : log.producers().entries()) marks.producers.push_back(mark_of(id, entry));
+  return marks;
+}
+
+// A leader may have learned from the controller what no process has applied yet.
+void learn(checkers::PartitionView& view, const Partition& partition) {
+  if (!partition.leads()) return;
+  const replication::PartitionState& committed = partition.leading()->isr().committed();
+  if (committed.partition_epoch <= view.partition_epoch) return;
+  view.partition_epoch = committed.partition_epoch;
+  view.leader = committed.leader;
+  view.leader_epoch = committed.leader_epoch;
+  view.isr = committed.isr;
+  view.elr.clear();
+}
+
+// Of the faults that take away what was written those from `mildest` on count.
+bool none_breaks_promises(const Scenario& scenario, FaultKind mildest) {
+  return std::none_of(scenario.faults.begin(), scenario.faults.end(), [&](const FaultSpec& fault) {
+    const bool counts = fault.kind == FaultKind::wipe ? !is_cluster(scenario) : fault.kind >= mildest;
+    return counts && endangers_data(scenario, fault.kind, fault);
+  });
+}
+
+bool alters_settings(const Admin& admin) { return std::ranges::count(admin.actions, AdminAction::alter_config) > 0; }
+
+}  // namespace
+
+bool disks_keep_promises(const Scenario& scenario) { return none_breaks_promises(scenario, FaultKind::bit_rot); }
+
+bool metadata_keep_promises(const Scenario& scenario) { return none_breaks_promises(scenario, FaultKind::latent_sector_error); }
+
+CommitProbe::CommitProbe(const TrialState& state)
+    : state_(state),
+      judges_(disks_keep_promises(state.scenario)),
+      minimum_is_fixed_(std::ranges::none_of(state.scenario.admins, alters_settings)) {}
+
+std::vector<checkers::Finding> CommitProbe::look(std::span<const RunningServer> servers, const DecidedViews& decided) {
+  std::vector<checkers::Finding> findings;
+  if (!judges_) return findings;
+  ++looks_;
+  for (const checkers::Subject& partition : decided.elected_uncleanly) watch_.give_up(partition);
+  const std::map<TopicIdPartition, std::vector<RunningReplica>> running = replicas_of(servers);
+  const bool with_producers = looks_ % looks_per_producers == 0;
+  for (const auto& [key, view] : decided.partitions) {
+    const auto found = running.find(key);
+    const auto replicas = found == running.end() ? std::span<const RunningReplica>() : std::span(found->second);
+    for (checkers::Finding& finding : judge(view, replicas, decided.broker_epochs, with_producers))
+      findings.push_back(std::move(finding));
+    for (checkers::Finding& finding : judge_minimum(view.partition, replicas)) findings.push_back(std::move(finding));
+  }
+  return findings;
+}
+
+std::vector<checkers::Finding> CommitProbe::look_at(const TopicIdPartition& key, std::span<const RunningReplica> running,
+                                                    const DecidedViews& decided) {
+  const auto view = decided.partitions.find(key);
+  const bool judged = judges_ && view != decided.partitions.end() && !decided.elected_uncleanly.contains(view->second.partition);
+  if (!judged) return {};
+  return judge(view->second, running, decided.broker_epochs, false);
+}
+
+// Of topics that their brokers know of: what is left of another is on its way out.
+std::map<TopicIdPartition, std::vector<CommitProbe::RunningReplica>> CommitProbe::replicas_of(
+    std::span<const RunningServer> servers) {
+  std::map<TopicIdPartition, std::vector<RunningReplica>> replicas;
+  for (const RunningServer& server : servers) {
+    if (!server.broker->config().has_broker_role()) continue;
+    for (std::shared_ptr<Partition>& partition : server.broker->replicas().partitions()) {
+      const TopicIdPartition key = partition->id();
+      if (partition->being_cut() || !server.broker->replicas().partition(key.topic_id, key.partition)) continue;
+      replicas[key].push_back({&server, std::move(partition)});
+    }
+  }
+  return replicas;
+}
+
+std::vector<checkers::Finding> CommitProbe::judge(const checkers::PartitionView& decided, std::span<const RunningReplica> running,
+                                                  const std::map<std::int32_t, std::int64_t>& broker_epochs,
+                                                  bool with_producers) {
+  const TopicPartition& name = *decided.partition.partition;
+  if (!state_.syncs(name.topic) || state_.allows_unclean_election(name.topic)) return {};
+  checkers::PartitionView view = decided;
+  std::vector<checkers::ReplicaMarks> replicas;
+  replicas.reserve(running.size());
+  for (const auto& [server, partition] : running) {
+    learn(view, *partition);
+    checkers::ReplicaMarks& marks = replicas.emplace_back(marks_of(*partition, with_producers));
+    marks.node = server->broker->node_id();
+    const auto epoch = broker_epochs.find(marks.node);
+    marks.registered = epoch != broker_epochs.end() && epoch->second == server->broker->lifecycle().epoch();
+  }
+  const auto gone = state_.gone_below.find(name);
+  return watch_.observe(view, replicas, acknowledged_end(name), gone == state_.gone_below.end() ? 0 : gone->second);
+}
+
+// The minimum is the scenario's, not what the broker takes it for.
+std::vector<checkers::Finding> CommitProbe::judge_minimum(const checkers::Subject& subject,
+                                                          std::span<const RunningReplica> running) {
+  std::vector<checkers::Finding> findings;
+  if (!minimum_is_fixed_) return findings;
+  for (const auto& [server, partition] : running) {
+    if (!partition->leads()) continue;
+    const replication::PartitionState& known = partition->leading()->isr().committed();
+    const checkers::LeaderMarks marks{.node = server->broker->node_id(),
+                                      .partition_epoch = known.partition_epoch,
+                                      .replicas = known.replicas.size(),
+                                      .in_sync = known.isr.size(),
+                                      .high_watermark = partition->high_watermark()};
+    const auto minimum = static_cast<std::size_t>(state_.min_insync_replicas(partition->topic_partition().topic));
+    for (checkers::Finding& finding : minimum_watch_.observe(subject, marks, minimum)) findings.push_back(std::move(finding));
+  }
+  return findings;
+}
+
+std::int64_t CommitProbe::acknowledged_end(const TopicPartition& partition) const {
+  const auto found = state_.acknowledged.find(partition);
+  return found == state_.acknowledged.end() || found->second.empty() ? 0 : found->second.rbegin()->first + 1;
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,96 @@
+// Looks into a broker's logs from the inside and holds them to the white-box invariants (checkers/invariants/log_invariants.h).
+//
+// Two looks: a cheap one at the marks (log start, watermark, ends), taken many times a second, and a whole one at every batch,
+// taken when a broker has recovered, also after one last power loss at the end. The whole look also asks what matters most after
+// a power loss: is every acknowledged record of a topic that syncs before it acknowledges still there, with the content that was
+// acknowledged?
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "broker/node/broker.h"
+#include "broker/replica/trace_points.h"
+#include "checkers/invariants/compaction_invariants.h"
+#include "checkers/invariants/log_invariants.h"
+#include "checkers/invariants/producer_invariants.h"
+#include "harness/systems/kafka/monitors/restart_monitor.h"
+#include "harness/systems/kafka/run_state.h"
+
+namespace faultline::harness {
+
+class LogProbe {
+ public:
+  explicit LogProbe(TrialState& state) : state_(state), restarts_(state) {}
+
+  /// What of a log has to outlast its process.
+  RestartProbe& restarts() { return restarts_; }
+
+  /// Looks at the marks. Does not suspend.
+  void look(std::uint64_t incarnation, Broker& broker);
+  /// The same, at one partition. Does not suspend.
+  void look_at(std::int32_t node, std::uint64_t incarnation, const std::shared_ptr<Partition>& partition);
+  /// Looks at everything. Suspends: reads all logs.
+  /// Requires: called on a fiber of the broker's node, before it serves: nothing is appended meanwhile.
+  void look_at_all(std::uint64_t incarnation, Broker& broker);
+
+  /// The node has lost its disk: what its logs held says nothing of those that it will have.
+  void forget(std::int32_t node) {
+    std::erase_if(last_whole_, [&](const auto& entry) { return entry.first.first == node; });
+    restarts_.wiped(node);
+  }
+  /// Looks at what logs remember of their producers. Suspends: reads all logs.
+  /// Requires: called on a fiber of the broker's node; nothing is appended meanwhile.
+  void look_at_producers(Broker& broker);
+  /// Looks into a refusal that the broker has just noted (partition.out_of_order). Does not suspend.
+  void look_at_refusal(Broker& broker, const BatchOutOfOrder& batch);
+
+  std::uint64_t looks() const { return looks_; }
+  /// What a replica held when it was last recovered, in full: by topic, partition and node id.
+  struct Recovered {
+    std::int64_t log_start = 0;
+    std::int64_t log_end = 0;
+    std::vector<checkers::RecordAt> records;
+    std::optional<checkers::CompactedReplica> compacted{};
+  };
+  using RecoveredLogs = std::map<Uuid, std::map<std::int32_t, std::map<std::int32_t, Recovered>>>;
+  const RecoveredLogs& recovered() const { return recovered_; }
+
+  /// Acknowledged records that were looked up in a log.
+  std::uint64_t records_looked_up() const { return records_looked_up_; }
+
+ private:
+  struct Contents {
+    std::vector<checkers::BatchSnapshot> batches;
+    std::vector<checkers::RecordAt> records;
+    std::vector<checkers::NumberedBatch> numbered;
+    std::vector<protocol::BatchView> views;
+    bool whole = false;  // nothing stood in the way of reading
+  };
+
+  void forget_taken_away(std::int32_t node);
+  void compare(checkers::PartitionSnapshot snapshot);
+  static Contents read(Partition& partition);
+  void compare_producers(std::int32_t node, const Partition& partition, Contents& contents);
+  void judge_acknowledged(const Partition& partition, const checkers::PartitionSnapshot& now, const Recovered& log);
+
+  TrialState& state_;
+  struct Marks {
+    std::weak_ptr<Partition> replica;  // a replica that is taken away and put back is another one
+    checkers::PartitionSnapshot snapshot;
+    std::uint64_t times_started_over = 0;
+  };
+  using Replica = std::pair<std::int32_t, checkers::Subject>;  // node and partition
+  std::map<Replica, Marks> last_marks_;
+  std::map<Replica, checkers::PartitionSnapshot> last_whole_;
+  RecoveredLogs recovered_;
+  RestartProbe restarts_;
+  std::uint64_t looks_ = 0;
+  std::uint64_t records_looked_up_ = 0;
+};
+
+}  // namespace faultline::harness

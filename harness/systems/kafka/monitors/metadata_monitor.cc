@@ -1,0 +1,75 @@
+#include "harness/systems/kafka/monitors/metadata_monitor.h"
+
+#include <iterator>
+
+#include "sim/hash.h"
+
+namespace faultline::harness {
+namespace {
+
+// Of a hundred processes that hear of every change, not all need to be asked each time.
+constexpr std::size_t images_per_look = 8;
+
+// Asked for one by one, and not by way of the snapshot, which may be what leaves something out.
+std::vector<metadata::Record> contents_of(const metadata::ClusterImage& image) {
+  using metadata::ConfigScope;
+  std::vector<metadata::Record> contents{image.producer_ids()};
+  const auto add_settings = [&](ConfigScope scope, const std::string& name) {
+    for (const auto& [key, value] : image.config(scope, name))
+      contents.emplace_back(metadata::ConfigRecord{scope, name, key, value});
+  };
+  add_settings(ConfigScope::broker, "");
+  for (const auto& [name, level] : image.features()) contents.emplace_back(metadata::FeatureRecord{name, level});
+  for (const auto& [id, broker] : image.brokers()) {
+    contents.emplace_back(broker);
+    add_settings(ConfigScope::broker, std::to_string(id));
+  }
+  for (const auto& [id, topic] : image.topics()) {
+    contents.emplace_back(metadata::TopicRecord{id, topic.name});
+    contents.insert(contents.end(), topic.partitions.begin(), topic.partitions.end());
+    add_settings(ConfigScope::topic, topic.name);
+  }
+  return contents;
+}
+
+std::uint64_t digest_of(const metadata::ClusterImage& image) {
+  return sim::hash_bytes(metadata::encode(contents_of(image)).bytes());
+}
+
+// What another process would have that was sent a snapshot.
+std::uint64_t restored_digest(const metadata::ClusterImage& image) {
+  const Result<std::vector<metadata::Record>> records = metadata::decode(metadata::encode(image.snapshot()));
+  if (!records) return 0;
+  const Result<metadata::ClusterImage> restored = metadata::ClusterImage::from_snapshot(*records);
+  return restored ? digest_of(*restored) : 0;
+}
+
+}  // namespace
+
+std::vector<checkers::Finding> MetadataProbe::look(std::span<const RunningServer> servers) {
+  std::vector<checkers::Finding> findings;
+  std::size_t looked = 0;
+  for (std::size_t i = 0; i < servers.size() && looked < images_per_look; ++i) {
+    const RunningServer& server = servers[(first_ + i) % servers.size()];
+    const metadata::ClusterImage& image = server.broker->image();
+    const std::pair now{server.incarnation, image.applied()};
+    if (std::exchange(seen_[server.name], now) == now) continue;
+    // The only broker of a cluster that comes back on an empty disk founds another one.
+    if (std::exchange(cluster_id_, server.broker->cluster_id()) != server.broker->cluster_id()) watch_ = {};
+    ++looked;
+    std::vector<checkers::Finding> found = look_at(server.broker->node_id(), image);
+    std::move(found.begin(), found.end(), std::back_inserter(findings));
+  }
+  ++first_;
+  return findings;
+}
+
+// Processes with as many records have the same metadata, so that only the first one is asked for more than that.
+std::vector<checkers::Finding> MetadataProbe::look_at(std::int32_t node, const metadata::ClusterImage& image) {
+  const checkers::MetadataSnapshot now{.node = node, .applied = image.applied(), .digest = digest_of(image)};
+  if (watch_.knows(now.applied)) return watch_.observe(now);
+  watch_.observe(now);
+  return checkers::check_metadata(now, image.broken_invariants(), restored_digest(image));
+}
+
+}  // namespace faultline::harness

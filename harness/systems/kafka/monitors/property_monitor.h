@@ -1,0 +1,39 @@
+// Holds a run to the [[property]] tables of its scenario. It samples what only the inside of a cluster shows, leaders and the lag
+// of replicas; the other measures come from the history (client_measures.h).
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <vector>
+
+#include "harness/systems/kafka/monitors/client_measures.h"
+#include "harness/systems/kafka/majority_proof.h"
+#include "harness/systems/kafka/run_state.h"
+
+namespace faultline::harness {
+
+class PropertyProbe {
+ public:
+  PropertyProbe(TrialState& state, const Hosts& hosts) : state_(state), hosts_(hosts) {}
+
+  /// The trial begins.
+  void start();
+  /// Adds its findings to those of the state. Requires: start().
+  void judge(const OnSamples& on_samples);
+
+ private:
+  struct Watch {
+    const Property* property;
+    MeasuredSpan span;
+    std::vector<MeasureSample> samples{};
+    std::map<TopicPartition, Time> led_at{};  // last
+  };
+
+  void sample(Watch& watch);
+
+  TrialState& state_;
+  const Hosts& hosts_;
+  std::vector<Watch> watches_;
+};
+
+}  // namespace faultline::harness

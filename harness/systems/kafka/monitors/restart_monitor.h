@@ -1,0 +1,38 @@
+// Remembers what the logs of a process had made durable when a fault ended it, and asks its next start for that
+// (checkers/invariants/restart_watch.h).
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "broker/node/broker.h"
+#include "checkers/invariants/restart_watch.h"
+#include "harness/systems/kafka/monitors/commit_monitor.h"
+#include "harness/systems/kafka/run_state.h"
+
+namespace faultline::harness {
+
+class RestartProbe {
+ public:
+  explicit RestartProbe(const TrialState& state);
+
+  /// The process is about to end without a word. Does not suspend.
+  void before_end(Broker& broker);
+  /// Its logs are recovered, and nothing has been done to them yet. Does not suspend.
+  std::vector<checkers::Finding> look_at_recovered(Broker& broker);
+  /// Its disk is empty now.
+  void wiped(std::int32_t node) { ended_.erase(node); }
+
+ private:
+  struct Ended {
+    checkers::Subject partition;
+    checkers::DurableMarks marks;
+  };
+
+  const TrialState& state_;
+  const bool judges_;
+  std::map<std::int32_t, std::map<TopicIdPartition, Ended>> ended_;  // by node
+};
+
+}  // namespace faultline::harness

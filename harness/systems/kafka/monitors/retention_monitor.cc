@@ -1,0 +1,66 @@
+#include "harness/systems/kafka/monitors/retention_monitor.h"
+
+#include <algorithm>
+#include <memory>
+
+#include "broker/node/disk_reserve.h"
+#include "checkers/invariants/retention_invariants.h"
+#include "harness/systems/kafka/explain/news.h"
+
+namespace faultline::harness {
+namespace {
+
+std::shared_ptr<Partition> find(Broker* broker, const std::string& directory) {
+  if (broker == nullptr) return nullptr;
+  const std::vector<std::shared_ptr<Partition>> all = broker->replicas().partitions();
+  const auto found = std::ranges::find_if(all, [&](const auto& one) { return one->log().directory() == directory; });
+  return found == all.end() ? nullptr : *found;
+}
+
+}  // namespace
+
+void RetentionProbe::take_note(std::int32_t node, Broker* broker, const sim::News& news) {
+  if (news.point == &trace_log_cleaned) ++compactions_;
+  if (news.point == &trace_disk_has_room) ++disks_freed_;
+  if (const auto decided = event_in<RetentionDecided>(news)) judge(LogName(node, decided->directory), broker, *decided);
+  if (const auto raised = event_in<LogStartRaised>(news)) {
+    const LogName log(node, raised->directory);
+    count(log, raised->log_start, find(broker, log.second).get());
+  }
+}
+
+// Told before it is done: from now on those records may be gone.
+void RetentionProbe::judge(const LogName& log, Broker* broker, const RetentionDecided& decided) {
+  const TopicPartition name = partition_in(log.second);
+  const std::shared_ptr<Partition> partition = find(broker, log.second);
+  checkers::RetentionStep step;
+  step.node = log.first;
+  step.partition = name;
+  step.log_start = decided.log_start;
+  step.segment_start = decided.segment_start;
+  step.high_watermark = partition == nullptr ? step.log_start : partition->high_watermark();
+  step.bytes_left = decided.bytes_left;
+  step.retention_bytes =
+      std::stoll(std::string(state_.topic_setting(name.topic, "retention.bytes", "log.retention.bytes", "-1")));
+  announced_[log] = step.log_start;
+  std::vector<checkers::Finding> found = checkers::check_retention(step);
+  const bool allowed = found.empty();
+  state_.report(std::move(found));
+  const bool of_scenario =
+      std::ranges::any_of(state_.scenario.topics, [&](const Topic& topic) { return topic.name == name.topic; });
+  if (!allowed || !of_scenario) return;
+  std::int64_t& deleted_below = state_.deleted_below[name];
+  deleted_below = std::max(deleted_below, step.log_start);
+}
+
+void RetentionProbe::count(const LogName& log, std::int64_t log_start, const Partition* partition) {
+  const auto announced = announced_.find(log);
+  if (announced != announced_.end() && announced->second == log_start) {
+    announced_.erase(announced);
+    ++deletions_;
+  } else if (partition != nullptr && partition->being_cut()) {
+    ++started_over_;
+  }
+}
+
+}  // namespace faultline::harness

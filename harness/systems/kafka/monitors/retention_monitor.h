@@ -1,0 +1,51 @@
+// Follows what retention does to the logs of all brokers, and holds it to the policy
+// (checkers/invariants/retention_invariants.h).
+//
+// What it was right to delete is owed no more: the judge of the clients' history is told so, and of nothing else. It also counts,
+// since a scenario about retention proves nothing if nothing was deleted.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "broker/log/trace_points.h"
+#include "broker/node/broker.h"
+#include "sim/trace_log.h"
+#include "harness/systems/kafka/run_state.h"
+
+namespace faultline::harness {
+
+class RetentionProbe {
+ public:
+  explicit RetentionProbe(TrialState& state) : state_(state) {}
+
+  /// What the log of a broker has just noted; most of it is of no interest here. `broker` is nullptr while it comes or goes.
+  /// Does not suspend.
+  void take_note(std::int32_t node, Broker* broker, const sim::News& news);
+
+  /// How often a log start was raised by retention.
+  std::uint64_t deletions() const { return deletions_; }
+  /// How often a follower dropped its log to begin again where its leader's starts.
+  std::uint64_t started_over() const { return started_over_; }
+  /// How many passes of compaction were completed.
+  std::uint64_t compactions() const { return compactions_; }
+  /// How often a node whose disk was full had room again.
+  std::uint64_t disks_freed() const { return disks_freed_; }
+
+ private:
+  using LogName = std::pair<std::int32_t, std::string>;  // node and directory
+
+  void judge(const LogName& log, Broker* broker, const RetentionDecided& decided);
+  void count(const LogName& log, std::int64_t log_start, const Partition* partition);
+
+  TrialState& state_;
+  std::map<LogName, std::int64_t> announced_;  // where retention wants a log to start
+  std::uint64_t deletions_ = 0;
+  std::uint64_t started_over_ = 0;
+  std::uint64_t compactions_ = 0;
+  std::uint64_t disks_freed_ = 0;
+};
+
+}  // namespace faultline::harness

@@ -1,0 +1,60 @@
+// A glance: the state of a whole cluster at one moment, as plain data. `run --live` prints what changes from one to the next, and
+// a hunt tells by it which states are new. Taking one changes nothing in the run.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "base/time.h"
+#include "harness/faults/fault_kind.h"
+
+namespace faultline::harness {
+
+struct RunningServer;
+struct TrialState;
+
+struct Glance {
+  /// A server that runs, as a node of the quorum.
+  struct Server {
+    std::string name;
+    bool votes = false;
+    bool leads = false;  // as it believes
+    std::int64_t term = 0;
+    std::int64_t last_term = 0;    // of its log
+    std::int64_t uncommitted = 0;  // entries
+  };
+  enum class Standing : std::uint8_t { in_sync, eligible, outside };
+  enum class Role : std::uint8_t { down, idle, follower, leader };
+  /// The standing is what the controller has decided; the rest is what the replica itself holds.
+  struct Replica {
+    std::int32_t broker = 0;
+    Standing standing = Standing::outside;
+    Role role = Role::down;
+    bool proposes = false;  // another ISR
+    std::int32_t leader_epoch = -1;
+    std::int32_t last_epoch = -1;  // of its log
+    std::int64_t log_end = 0;
+  };
+  struct Partition {
+    std::string name;
+    std::int32_t leader = -1;
+    std::int32_t leader_epoch = 0;
+    std::vector<Replica> replicas;
+  };
+  struct Fault {
+    FaultKind kind;
+    std::string node;
+    std::string peer;
+  };
+
+  Duration at{};  // since the start of the trial
+  std::vector<Server> servers;
+  std::vector<Partition> partitions;  // of the scenario's topics; none while no server runs
+  std::vector<Fault> faults;          // in force
+};
+
+Glance glance_at(const TrialState& state, std::span<const RunningServer> servers, std::vector<Glance::Fault> faults);
+
+}  // namespace faultline::harness

@@ -1,0 +1,71 @@
+#include "harness/systems/kafka/monitors/transaction_monitor.h"
+
+#include <vector>
+
+#include "broker/coordinator/transaction_coordinator.h"
+#include "broker/metadata/topic_name.h"
+
+namespace faultline::harness {
+namespace {
+
+struct TransactionSight {
+  std::vector<checkers::CoordinatedTransaction> coordinated;
+  std::vector<checkers::OpenTransaction> open;
+  std::size_t shards = 0;
+  bool whole = true;  // each partition is led, with all replicas in sync
+
+  void add_shard(const coordinator::Shard& shard) {
+    ++shards;
+    for (const auto& [id, entry] : shard.machine<txn::Transactions>().entries()) {
+      const txn::Transaction& known = entry.transaction;
+      if (known.state != txn::State::ongoing && !known.is_prepared()) continue;
+      coordinated.push_back(
+          {id, known.producer.id, known.started_ms, known.timeout_ms * 1ms, known.is_prepared(), known.partitions});
+    }
+  }
+
+  void add_open(const Partition& partition) {
+    for (const auto& [id, entry] : partition.log().producers().entries()) {
+      if (entry.transaction_start) open.push_back({partition.topic_partition(), id, *entry.transaction_start});
+    }
+  }
+
+  void add_partition(std::span<const RunningServer> servers, const metadata::TopicImage& topic,
+                     const metadata::PartitionRecord& record) {
+    for (const RunningServer& server : servers) {
+      if (server.broker->node_id() != record.leader) continue;
+      const auto partition = server.broker->replicas().partition(topic.id, record.partition);
+      if (!partition || !(*partition)->check_leader_epoch(record.leader_epoch)) break;
+      whole = whole && record.isr.size() == record.replicas.size();
+      if (topic.name != metadata::transactions_topic) return add_open(**partition);
+      if (const auto shard = server.broker->transactions().shards().of_partition(record.partition)) add_shard(**shard);
+      return;
+    }
+    whole = false;
+  }
+};
+
+// A log that may lose acknowledged records may lose a marker.
+bool keeps_markers(const TrialState& state, const std::string& topic) {
+  return disks_keep_promises(state.scenario) && state.syncs(topic) && !state.allows_unclean_election(topic);
+}
+
+}  // namespace
+
+void TransactionProbe::look(TrialState& state, std::span<const RunningServer> servers, bool calm) {
+  const metadata::ClusterImage* image = newest_image(servers);
+  const metadata::TopicImage* coordinating = image == nullptr ? nullptr : image->topic(metadata::transactions_topic);
+  if (coordinating == nullptr || image->applied() < applied_) return watch_.observe_trouble();
+  applied_ = image->applied();
+  TransactionSight sight;
+  for (const auto& [id, topic] : image->topics()) {
+    for (const metadata::PartitionRecord& record : topic.partitions) sight.add_partition(servers, topic, record);
+  }
+  if (sight.shards < coordinating->partitions.size()) return watch_.observe_trouble();
+  std::erase_if(sight.open, [&](const checkers::OpenTransaction& open) { return !keeps_markers(state, open.partition.topic); });
+  if (keeps_markers(state, coordinating->name)) state.report(checkers::check_open_transactions(sight.open, sight.coordinated));
+  if (!calm || !sight.whole) return watch_.observe_trouble();
+  state.report(watch_.observe_calm(state.now(), sight.coordinated));
+}
+
+}  // namespace faultline::harness

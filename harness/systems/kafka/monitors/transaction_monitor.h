@@ -1,0 +1,22 @@
+// Shows the transactions of all coordinators and all leaders to checkers/invariants/transaction_watch.h, ten times a second.
+#pragma once
+
+#include <cstdint>
+#include <span>
+
+#include "checkers/invariants/transaction_watch.h"
+#include "harness/systems/kafka/monitors/cluster_monitor.h"
+
+namespace faultline::harness {
+
+class TransactionProbe {
+ public:
+  /// `calm`: no fault is in force. Does not suspend.
+  void look(TrialState& state, std::span<const RunningServer> servers, bool calm);
+
+ private:
+  checkers::TransactionWatch watch_;
+  std::int64_t applied_ = 0;  // of the newest metadata that any look has seen
+};
+
+}  // namespace faultline::harness

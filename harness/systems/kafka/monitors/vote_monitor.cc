@@ -1,0 +1,76 @@
+#include "harness/systems/kafka/monitors/vote_monitor.h"
+
+#include <optional>
+#include <utility>
+#include <variant>
+
+namespace faultline::harness {
+namespace {
+
+checkers::Elector elector(const raft::ReplicaKey& key) {
+  return {.node = key.node.value(), .directory = key.directory.high ^ key.directory.low};
+}
+
+checkers::LogPosition position(const raft::Position& at) { return {.term = at.term.value(), .index = at.index.value()}; }
+
+}  // namespace
+
+void VoteProbe::stepped(const raft::Core& core, const raft::Effects& effects) {
+  look_at_votes(core, effects);
+  look_at_voters(core, effects);
+  look_at_log(core);
+}
+
+// A vote counts once another node was told of it: a crash may take it back before that. A candidate tells of its own vote by
+// asking for others.
+void VoteProbe::look_at_votes(const raft::Core& core, const raft::Effects& effects) {
+  const checkers::Elector self = elector(core.self());
+  if (effects.writes.hard_state && effects.writes.hard_state->vote) {
+    const std::int64_t term = effects.writes.hard_state->term.value();
+    const checkers::Elector candidate = elector(*effects.writes.hard_state->vote);
+    const checkers::LogPosition last = position(core.log().last());
+    if (candidate == self) {
+      watch_.stands(self, term, last);
+    } else {
+      report_(watch_.decides(self, term, candidate, last));
+    }
+  }
+  for (const raft::Message& message : effects.send) {
+    const auto* reply = std::get_if<raft::VoteReply>(&message.body);
+    const auto* request = std::get_if<raft::VoteRequest>(&message.body);
+    const bool grants = reply != nullptr && reply->kind == raft::VoteKind::real && reply->granted;
+    const bool stands = request != nullptr && request->kind == raft::VoteKind::real;
+    if (!grants && !stands) continue;
+    report_(watch_.promises(self, message.term.value(), grants ? elector(message.to) : self));
+    if (message.term == core.term()) report_(checkers::check_vote_told(self, message.term.value(), core.vote_is_durable()));
+  }
+}
+
+void VoteProbe::look_at_voters(const raft::Core& core, const raft::Effects& effects) {
+  const auto changes_voters = [](const raft::Entry& entry) { return std::holds_alternative<raft::VotersChanged>(entry.body); };
+  if (!core.leads() || effects.writes.append.empty() || !changes_voters(effects.writes.append.back())) return;
+  const raft::Index commit = core.commit_index();
+  std::int64_t open_changes = 0;
+  for (raft::Index at = raft::next_after(commit); at < core.log().last().index; ++at)
+    open_changes += changes_voters(core.log().at(at)) ? 1 : 0;
+  report_(checkers::check_voter_change(elector(core.self()), core.term().value(), position({*core.log().term_at(commit), commit}),
+                                       open_changes));
+}
+
+void VoteProbe::look_at_log(const raft::Core& core) {
+  Mark& mark = marks_[core.self()];
+  const raft::Index durable = core.durable_index();
+  const std::optional<raft::Term> term = core.log().term_at(durable);
+  if (term && mark.durable != raft::Position{*term, durable}) {
+    mark.durable = {*term, durable};
+    watch_.persists(elector(core.self()), position(mark.durable));
+  }
+  if (std::exchange(mark.commit, core.commit_index()) >= core.commit_index() || !core.leads()) return;
+  const std::optional<raft::Term> committed = core.log().term_at(core.commit_index());
+  if (!committed) return;
+  std::vector<checkers::Elector> voters;
+  for (const raft::Voter& voter : core.voters()) voters.push_back(elector(voter.key));
+  report_(watch_.commits(elector(core.self()), core.term().value(), position({*committed, core.commit_index()}), voters));
+}
+
+}  // namespace faultline::harness

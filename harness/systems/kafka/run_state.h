@@ -1,0 +1,148 @@
+// What the parts of a trial share: the recorder of the history, the time, and who the brokers are.
+//
+// The state outlives every node: a client that is killed in the middle of an operation leaves it without a completion, which is
+// what the history has to say about it.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "broker/client/config.h"
+#include "broker/client/error.h"
+#include "broker/client/record.h"
+#include "checkers/finding_list.h"
+#include "checkers/happening.h"
+#include "checkers/history.h"
+#include "checkers/invariants/log_invariants.h"
+#include "sim/world.h"
+#include "harness/systems/kafka/damage_ledger.h"
+#include "harness/systems/kafka/group_ledger.h"
+#include "harness/systems/kafka/remade_topics.h"
+#include "harness/scenario/scenario.h"
+#include "harness/systems/kafka/setting_changes.h"
+
+namespace faultline::harness {
+
+/// An error that no fault explains: a defect of the program on trial, or of the trial.
+struct Surprise {
+  Time at;
+  std::string node;
+  std::string what;
+};
+
+struct TrialState {
+  TrialState(const Scenario& drawn, std::uint64_t run_seed, sim::World& simulated)
+      : scenario(drawn), seed(run_seed), world(simulated), seen_inside(drawn.checks.tolerate, findings_spelled_out) {}
+
+  Time now() const { return world.now(); }
+  /// Adds a node that does not run until the trial starts it.
+  sim::NodeId add_stopped(const std::string& name, sim::Program program);
+  /// Runs the world until `condition()`. Returns: whether it held before the deadline.
+  bool wait_until(const std::function<bool()>& condition, Time deadline);
+  checkers::PartitionIndex history_partition(const TopicPartition& partition);
+  /// That of the topic with this id, of several that had the name one after the other.
+  checkers::PartitionIndex history_partition(const TopicPartition& partition, const Uuid& topic_id);
+  /// What a consumer says that goes to `offset`: it does not know in which of them that will be.
+  std::vector<checkers::LogRecord> positions_in(const TopicPartition& partition, std::int64_t offset);
+  /// A record was read there. Call it before the poll is completed.
+  void note_read(checkers::PartitionIndex partition, std::int64_t number);
+  /// `node` is about to delete the topic, and to make it again: what is known of it is over.
+  void topic_goes(const std::string& topic, const std::string& node);
+  /// A process of the history for `client`; every start of a client is a new one.
+  std::int32_t new_process(const std::string& client);
+  /// The records that have numbers of this client (harness/systems/kafka/workloads/record_number.h) are those of `client`.
+  void name_sender(std::uint32_t number, const std::string& client);
+  void surprise(const std::string& node, std::string what) { surprises.push_back({now(), node, std::move(what)}); }
+  /// Adds to the notes on the run, if on_happening is set. What the trial notes of a partition is a milestone.
+  void note(std::string who, std::string what, checkers::Subject partition = {}) const {
+    const bool milestone = !partition.empty();
+    if (on_happening)
+      on_happening({.at = since_begin(now()),
+                    .who = std::move(who),
+                    .what = std::move(what),
+                    .subject = std::move(partition),
+                    .milestone = milestone});
+  }
+  /// `at` as reports have it: since the start of the trial; before that, since the start of the run.
+  Time since_begin(Time at) const { return at - (began - Time{}); }
+  /// Takes down what a look at the system from the inside has found just now.
+  void report(std::vector<checkers::Finding> findings);
+  /// Notes errors that a client must never see, whatever the faults.
+  void judge_error(const std::string& node, const client::ClientError& error);
+  /// All partitions of those topics (of all topics if there are none), in order.
+  std::vector<TopicPartition> partitions_of(const std::vector<std::string>& topics) const;
+  client::ClusterConfig cluster_config(const std::string& client_id, Duration request_timeout) const;
+  /// Whether the topic syncs before it acknowledges.
+  bool syncs(const std::string& topic) const;
+  std::int32_t min_insync_replicas(const std::string& topic) const;
+  bool allows_unclean_election(const std::string& topic) const;
+  /// What was acknowledged of a partition, by offset.
+  std::vector<checkers::RecordAt> acknowledged_in(const TopicPartition& partition) const;
+  RandomSource client_source(const std::string& node) const { return world.root_random().child("client").child(node); }
+
+  std::string_view topic_setting(std::string_view topic, std::string_view key, std::string_view broker_key,
+                                 std::string_view standard) const;
+
+  // What is seen from the inside is looked for ten times a second, and the fault that led to it usually lasted some seconds.
+  static constexpr Duration sighting_background = 5s;
+  static constexpr std::uint32_t findings_spelled_out = 8;  // of each anomaly
+
+  // Constant after construction.
+  const Scenario& scenario;
+  const std::uint64_t seed;
+  sim::World& world;
+  std::function<void(const checkers::Happening&)> on_happening;  // may be none
+  /// The id of the topic of this name, once none but that can take a write.
+  std::function<std::optional<Uuid>(const std::string& topic)> sole_topic;
+
+  // Volatile.
+  Time began{};  // of the trial, since the start of the run; until then 0
+  checkers::HistoryRecorder recorder;
+  std::vector<Surprise> surprises;
+  checkers::FindingList seen_inside;  // times are since the start of the run
+  std::map<TopicPartition, checkers::PartitionIndex> partition_ids;
+  /// What was asked to be deleted: records below it are owed no more.
+  std::map<TopicPartition, std::int64_t> deleted_below;
+  /// What was answered as deleted: records below it are not to be read again.
+  std::map<TopicPartition, std::int64_t> gone_below;
+  SettingChanges settings;
+  GroupLedger groups;
+  DamageLedger damage;
+  /// When an admin last asked for a server to become a voter, by its id. It may become one for as long as the request may be on
+  /// its way.
+  std::map<std::int32_t, Time> asked_to_vote;
+  RemadeTopics remade;
+  /// Where a consumer that had been reading another log of the same name went on in this one: it was right to skip what lies
+  /// below.
+  std::map<checkers::PartitionIndex, std::int64_t> entered_at;
+  /// Where a record was sent to, by its number, while topics can go; `settled` if it is there and nowhere else.
+  struct SentTo {
+    checkers::PartitionIndex partition;
+    bool settled = false;
+  };
+  std::map<std::int64_t, SentTo> sent_to;
+  std::set<std::pair<checkers::PartitionIndex, std::int64_t>> strays;  // that turned up in another log of the same name
+  /// Acknowledged records: offset to number.
+  std::map<TopicPartition, std::map<std::int64_t, std::int64_t>> acknowledged;
+  /// Replicas that the controller took from a broker, by partition and node id, and whether it gave them back. An entry stays
+  /// until then, and until that broker's logs are read in full: it may come back with the log that it had, and drop it only
+  /// after.
+  std::map<std::pair<checkers::Subject, std::int32_t>, bool> taken_away;
+  /// What leaders have proposed for an ISR: the partition, its partition epoch, and the broker epoch of the member.
+  std::set<std::tuple<TopicPartition, std::int64_t, std::int64_t>> vouched_for;
+  /// Processes of the history that send with idempotence.
+  std::vector<std::int32_t> idempotent_processes;
+  std::int32_t next_process = 0;
+  bool stopping = false;  // clients finish what they are doing, and begin nothing new
+  bool auditing = false;  // all servers have lost power for the last time
+};
+
+}  // namespace faultline::harness

@@ -1,0 +1,46 @@
+// Settings of topics that administrators changed while the trial went on, and what they may be at its end: what was confirmed
+// last, or what was asked for without an answer, which may come into force at any later time.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/time.h"
+
+namespace faultline::harness {
+
+class SettingChanges {
+ public:
+  enum class Outcome : std::uint8_t { unknown, confirmed, refused };
+
+  /// An admin asks for a change. Returns: its number.
+  std::size_t begun(std::string topic, std::string key, std::string value, Time now);
+  void ended(std::size_t number, Outcome outcome, Time now);
+
+  /// Topics and keys of which a change was confirmed.
+  std::set<std::pair<std::string, std::string>> settled() const;
+  /// Whether the setting may have that value now. Requires: a change of it was confirmed.
+  bool may_be(std::string_view topic, std::string_view key, std::string_view value) const;
+
+ private:
+  struct Change {
+    std::string topic;
+    std::string key;
+    std::string value;
+    Time begun;
+    Time ended{};
+    Outcome outcome = Outcome::unknown;
+
+    bool concerns(std::string_view of_topic, std::string_view of_key) const { return topic == of_topic && key == of_key; }
+  };
+  bool is_overwritten(const Change& change) const;
+
+  std::vector<Change> changes_;
+};
+
+}  // namespace faultline::harness

@@ -1,0 +1,20 @@
+// Which anomalies a scenario counts without failing: those that it tolerates, and those that break no promise of the broker.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/scenario/scenario.h"
+
+namespace faultline::harness {
+
+/// Without `duplicate`, which depends on the producer.
+std::vector<std::string> tolerated(const Scenario& scenario);
+
+bool tolerates(const Scenario& scenario, std::string_view anomaly);
+
+/// The same scenario, in which every loss of a record is a failure. Its runs are the same, event for event.
+Scenario forbidding_loss(Scenario scenario);
+
+}  // namespace faultline::harness

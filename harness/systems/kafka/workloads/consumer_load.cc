@@ -1,0 +1,187 @@
+#include "harness/systems/kafka/workloads/consumer_load.h"
+
+#include <map>
+#include <utility>
+
+#include "runtime/sync.h"
+#include "harness/systems/kafka/workloads/payload.h"
+#include "harness/systems/kafka/topic_settings.h"
+
+namespace faultline::harness {
+namespace {
+
+using checkers::LogRecord;
+using checkers::OperationId;
+using checkers::OperationKind;
+using checkers::Outcome;
+
+class ConsumerLoad {
+ public:
+  ConsumerLoad(Env& env, TrialState& state, const Consumer& spec, const std::string& node, std::uint64_t starts)
+      : env_(env),
+        state_(state),
+        spec_(spec),
+        node_(node),
+        process_(state.new_process(node)),
+        partitions_(state.partitions_of(spec.topics)),
+        pauses_(state.client_source(node).child(std::to_string(starts)).stream("pause")),
+        seeks_(state.client_source(node).child(std::to_string(starts)).stream("seek")),
+        consumer_(env, config(), "consumer") {}
+
+  void run() {
+    assign();
+    Time next_seek = draw_next_seek();
+    while (!state_.stopping) {
+      if (!poll()) return;
+      if (env_.clock.now() >= next_seek) {
+        seek_somewhere();
+        next_seek = draw_next_seek();
+      }
+      const Duration wait = pauses_.between(spec_.every.low, spec_.every.high);
+      if (!sleep_until(after(env_.clock.now(), wait))) return;
+    }
+  }
+
+ private:
+  bool reads_committed() const { return !state_.scenario.pipelines.empty(); }
+
+  client::ConsumerConfig config() const {
+    client::ConsumerConfig config;
+    config.cluster = state_.cluster_config(node_, 1s + spec_.max_wait);
+    config.offset_reset = client::OffsetReset::none;  // a jump that the history lacks would look like lost records
+    const std::int64_t racks = state_.scenario.cluster.racks.high;
+    if (racks > 0) config.rack = "rack-" + std::to_string(process_ % racks);
+    if (reads_committed()) config.isolation = client::Isolation::read_committed;
+    config.fetch_bytes_min = static_cast<std::size_t>(spec_.min_bytes);
+    config.fetch_bytes_max = static_cast<std::size_t>(spec_.max_bytes);
+    config.partition_bytes_max = static_cast<std::size_t>(spec_.max_bytes);
+    config.fetch_wait_max = spec_.max_wait;
+    return config;
+  }
+
+  void assign() {
+    std::vector<LogRecord> records;
+    for (const TopicPartition& partition : partitions_) records.push_back({state_.history_partition(partition)});
+    const OperationId operation = state_.recorder.invoke_positioning(OperationKind::assign, process_, state_.now(), records);
+    consumer_.assign(partitions_);
+    const client::Place start = spec_.start == StartAt::earliest ? client::Place::earliest() : client::Place::latest();
+    for (const TopicPartition& partition : partitions_) consumer_.seek(partition, start);
+    state_.recorder.complete(operation, state_.now(), Outcome::ok);
+  }
+
+  bool poll() {
+    const OperationId operation = state_.recorder.invoke_poll(process_, state_.now());
+    if (reads_committed()) state_.recorder.set_read_committed(operation);
+    const client::ClientResult<client::Polled> polled = consumer_.poll(spec_.max_wait);
+    if (!polled) {
+      state_.recorder.complete_poll(operation, state_.now(), Outcome::fail, {}, to_string(polled.error()));
+      return false;
+    }
+    std::string error;
+    for (const client::PartitionError& failed : polled->errors) error = to_string(failed.error);
+    look_at_resumption(polled->records);
+    HistoryRecords given;
+    given.add(state_, polled->records);
+    if (has_changed_logs(polled->records)) state_.recorder.set_rebalanced(operation);
+    state_.recorder.complete_poll(operation, state_.now(), Outcome::ok, given.records, error, given.attributes);
+    for (const client::PartitionError& failed : polled->errors) recover(failed);
+    return true;
+  }
+
+  // Under the same name, without noticing: its place in the one says nothing of the other.
+  bool has_changed_logs(const std::vector<client::ConsumerRecord>& records) {
+    bool changed = false;
+    for (const client::ConsumerRecord& record : records) {
+      if (!state_.remade.any()) return false;
+      Uuid& last = read_from_.try_emplace(record.partition, record.topic_id).first->second;
+      if (std::exchange(last, record.topic_id) == record.topic_id) continue;
+      changed = true;
+      std::int64_t& entered_at = state_.entered_at[state_.history_partition(record.partition, record.topic_id)];
+      entered_at = std::max(entered_at, record.offset);
+    }
+    return changed;
+  }
+
+  // Logs have no holes: from an offset that it was sent to, a consumer goes on with just that record, or with an error.
+  void look_at_resumption(const std::vector<client::ConsumerRecord>& records) {
+    for (const client::ConsumerRecord& record : records) {
+      if (resumes_at_.empty()) return;
+      const auto sent = resumes_at_.find(record.partition);
+      if (sent == resumes_at_.end()) continue;
+      if (sent->second != record.offset && !state_.remade.any()) {
+        state_.surprise(node_, "sent to offset " + std::to_string(sent->second) + " of " + to_string(record.partition) +
+                                   ", the consumer goes on at " + std::to_string(record.offset));
+      }
+      resumes_at_.erase(sent);
+    }
+  }
+
+  // What a user would do: start over where the log begins if the position is gone, step over what cannot be read.
+  void recover(const client::PartitionError& failed) {
+    state_.judge_error(node_, failed.error);
+    resumes_at_.erase(failed.partition);
+    if (failed.error.code == protocol::ErrorCode::offset_out_of_range || failed.position < 0) {
+      seek(failed.partition, client::Place::earliest(), checkers::no_offset);
+    } else {
+      seek(failed.partition, client::Place::offset(failed.position + 1), failed.position + 1);
+    }
+  }
+
+  void seek(const TopicPartition& partition, client::Place place, std::int64_t offset) {
+    const std::vector<LogRecord> records = state_.positions_in(partition, offset);
+    const OperationId operation = state_.recorder.invoke_positioning(OperationKind::seek, process_, state_.now(), records);
+    consumer_.seek(partition, place);
+    state_.recorder.complete(operation, state_.now(), Outcome::ok);
+  }
+
+  Time draw_next_seek() {
+    return spec_.seek_every == Duration{} ? no_deadline : after(env_.clock.now(), seeks_.exponential(spec_.seek_every));
+  }
+
+  void seek_somewhere() {
+    const auto& partition = seeks_.pick(std::span<const TopicPartition>(partitions_));
+    const std::optional<std::int64_t> position = consumer_.position(partition);
+    const std::uint64_t draw = seeks_.next();
+    if (!position) return;
+    const auto offset = static_cast<std::int64_t>(draw % (static_cast<std::uint64_t>(*position) + 1));
+    seek(partition, client::Place::offset(offset), offset);
+    const bool has_holes = compacts(state_.scenario, partition.topic) || has_transactions(state_.scenario, partition.topic);
+    if (!has_holes) resumes_at_[partition] = offset;
+  }
+
+  // Constant after construction.
+  Env& env_;
+  TrialState& state_;
+  const Consumer& spec_;
+  const std::string& node_;
+  const std::int32_t process_;
+  const std::vector<TopicPartition> partitions_;
+  // Volatile.
+  RandomStream pauses_;
+  RandomStream seeks_;
+  client::Consumer consumer_;
+  std::map<TopicPartition, Uuid> read_from_;           // by the last record of each
+  std::map<TopicPartition, std::int64_t> resumes_at_;  // offsets that it was sent to, and has not gone on from yet
+};
+
+}  // namespace
+
+void HistoryRecords::add(TrialState& state, const std::vector<client::ConsumerRecord>& polled) {
+  for (const client::ConsumerRecord& record : polled) {
+    const Bytes payload = payload_of(record);
+    const std::optional<std::int64_t> number = is_as_labelled(record) ? read_payload(payload) : std::nullopt;
+    const checkers::PartitionIndex partition = state.history_partition(record.partition, record.topic_id);
+    if (number) state.note_read(partition, *number);
+    records.push_back({partition, record.offset, number ? *number : number_of_garbage(payload)});
+    checkers::RecordAttributes& known = attributes.emplace_back();
+    known.producer = record.producer_id;
+    known.epoch = record.producer_epoch;
+    known.sequence = record.sequence;
+  }
+}
+
+void run_consumer(Env& env, TrialState& state, const Consumer& spec, const std::string& node, std::uint64_t& starts) {
+  ConsumerLoad(env, state, spec, node, starts++).run();
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,259 @@
+#include "harness/systems/kafka/workloads/member.h"
+
+#include <algorithm>
+
+#include "runtime/sync.h"
+
+namespace faultline::harness {
+namespace {
+
+using checkers::LogRecord;
+using checkers::OperationId;
+using checkers::OperationKind;
+using checkers::Outcome;
+using protocol::ErrorCode;
+
+constexpr Duration member_fetch_wait = 500ms;
+constexpr Range<Duration> catching_up_pause{5ms, 20ms};  // a poll ends with a segment, which may hold few records
+constexpr std::size_t catching_up_records = 500;         // of a poll
+constexpr int requests_of_a_call = 3;                    // so many may time out before the call is given up
+
+// What coordinators and leaders say to a client that they have moved on without.
+bool is_fencing(ErrorCode code) {
+  switch (code) {
+    case ErrorCode::illegal_generation:
+    case ErrorCode::unknown_member_id:
+    case ErrorCode::rebalance_in_progress:
+    case ErrorCode::stale_member_epoch:
+    case ErrorCode::fenced_member_epoch:
+    case ErrorCode::fenced_instance_id:
+    case ErrorCode::unreleased_instance_id:
+    case ErrorCode::group_max_size_reached:
+    case ErrorCode::producer_fenced:
+    case ErrorCode::invalid_producer_epoch:
+    case ErrorCode::invalid_txn_state:
+    case ErrorCode::transaction_abortable:
+    case ErrorCode::out_of_order_sequence_number: return true;
+    default: return false;
+  }
+}
+
+// A group's record names one assignor, as Kafka's does. A coordinator that has loaded "range" refuses a cooperative member until
+// the others have joined again.
+bool lacks_assignor(const Members& spec, ErrorCode code) {
+  return code == ErrorCode::inconsistent_group_protocol && std::ranges::count(spec.protocols, GroupProtocol::classic) > 0 &&
+         std::ranges::count(spec.protocols, GroupProtocol::cooperative) > 0;
+}
+
+// The first member subscribes to all topics, so that the group owes all of them. The others keep their choice over restarts: a
+// classic group does not notice when a static member comes back with another one.
+std::vector<std::string> draw_topics(const TrialState& state, const Members& spec, const MemberLife& life) {
+  std::vector<std::string> topics = topics_read_by(state.scenario, spec);
+  if (!spec.subsets || life.index == 0) return topics;
+  RandomStream random = state.client_source(life.node).stream("topics");
+  const std::string kept = random.pick(std::span<const std::string>(topics));
+  std::erase_if(topics, [&](const std::string& topic) { return topic != kept && random.chance({1, 2}); });
+  return topics;
+}
+
+}  // namespace
+
+Outcome history_outcome(const client::ClientResult<>& result) {
+  return result ? Outcome::ok : result.error().definite ? Outcome::fail : Outcome::indefinite;
+}
+
+void BegunCommit::complete(TrialState& state, Outcome outcome, std::string_view error) const {
+  state.recorder.complete(operation, state.now(), outcome, error);
+  if (outcome != Outcome::ok) return;
+  if (!after_healing) {
+    ++state.groups.commits;
+    return;
+  }
+  std::erase_if(state.groups.owed.at(group), [this](const auto& owed) {
+    const auto paid = offsets.find(owed.first);
+    return paid != offsets.end() && paid->second >= owed.second;
+  });
+}
+
+Member::Member(Env& env, TrialState& state, const Members& spec, MemberLife& life)
+    : env_(env),
+      state_(state),
+      spec_(spec),
+      life_(life),
+      source_(state.client_source(life.node).child(std::to_string(life.starts++))),
+      topics_(draw_topics(state, spec, life)),
+      pauses_(stream("pause")),
+      stays_(stream("stay")) {
+  if (life.process.has_value()) {
+    record_owned({}, -1);
+  } else {
+    life.process = state.new_process(life.node);
+  }
+}
+
+bool Member::is_done() const { return cancelled_ || (state_.stopping && state_.groups.owed.at(spec_.name).empty()); }
+
+void Member::run(const Work& work) {
+  const std::vector<TopicPartition> wanted = state_.partitions_of(topics_);
+  while (!is_done()) {
+    record(OperationKind::subscribe, listed({wanted.begin(), wanted.end()}));
+    stay(work);
+    consumer_ = nullptr;
+    record(OperationKind::subscribe, {});
+    if (!is_done()) rest(spec_.away);
+  }
+}
+
+client::ConsumerConfig Member::consumer_config() const {
+  client::ConsumerConfig config;
+  config.cluster = state_.cluster_config(life_.node, spec_.request_timeout);
+  config.offset_reset = client::OffsetReset::none;
+  config.isolation = client::Isolation::read_committed;
+  config.fetch_wait_max = member_fetch_wait;
+  const std::int64_t racks = state_.scenario.cluster.racks.high;
+  if (racks > 0) config.rack = "rack-" + std::to_string(life_.index % racks);
+  return config;
+}
+
+client::GroupConfig Member::draw_config() {
+  client::GroupConfig config;
+  config.group_id = spec_.name;
+  if (spec_.is_static) config.instance_id = life_.node;
+  config.topics = topics_;
+  config.session_timeout = spec_.session_timeout;
+  config.heartbeat_interval = spec_.heartbeat;
+  config.rebalance_timeout = spec_.rebalance_timeout;
+  const GroupProtocol drawn = stays_.pick(std::span<const GroupProtocol>(spec_.protocols));
+  config.protocol = static_cast<client::GroupProtocol>(drawn);  // both are in the same order
+  if (drawn != GroupProtocol::consumer) return config;
+  if (spec_.assignor == Assignor::range) config.assignor = "range";
+  if (!spec_.regex) return config;
+  std::string& pattern = config.pattern.emplace();
+  for (const std::string& topic : std::exchange(config.topics, {})) pattern += (pattern.empty() ? "\\Q" : "|\\Q") + topic + "\\E";
+  return config;
+}
+
+// From joining to leaving.
+void Member::stay(const Work& work) {
+  const client::GroupHooks hooks{
+      .find_places = [this](const client::PartitionSet& partitions) { return find_places(partitions); },
+      .before_revoking = work.before_revoking,
+      .after_change = [this] { record_owned(consumer_->owned(), consumer_->identity().generation); },
+  };
+  client::GroupConsumer consumer(env_, consumer_config(), draw_config(), hooks, "member-" + std::to_string(joins_++));
+  consumer_ = &consumer;
+  const Time leaves = spec_.stay ? after(env_.clock.now(), stays_.between(spec_.stay->low, spec_.stay->high)) : no_deadline;
+  while (!is_done() && (state_.stopping || env_.clock.now() < leaves)) {
+    const std::size_t records_max = state_.stopping ? catching_up_records : static_cast<std::size_t>(spec_.batch);
+    const client::ClientResult<client::Polled> polled = consumer.poll(can_pay() ? Duration{} : member_fetch_wait, records_max);
+    if (!polled) {
+      note(polled.error());
+      break;
+    }
+    if (polled->retrying.has_value()) note(*polled->retrying);
+    for (const client::PartitionError& failed : polled->errors) recover(failed);
+    work.process(polled->records);
+    rest(state_.stopping && !polled->records.empty() ? catching_up_pause : spec_.every);
+  }
+  note(consumer.leave(deadline()));
+}
+
+Time Member::deadline() const { return after(env_.clock.now(), spec_.request_timeout * requests_of_a_call); }
+
+void Member::rest(const Range<Duration>& time) {
+  const Duration wait = pauses_.between(time.low, time.high);
+  if (!sleep_until(after(env_.clock.now(), wait))) cancelled_ = true;
+}
+
+void Member::spend(const Range<Duration>& time) {
+  if (!state_.stopping) rest(time);
+}
+
+bool Member::can_pay() const {
+  if (!state_.stopping) return false;
+  const client::Offsets& owed = state_.groups.owed.at(spec_.name);
+  return std::ranges::any_of(consumer_->positions(), [&](const auto& position) {
+    const auto found = owed.find(position.first);
+    return found != owed.end() && position.second >= found->second;
+  });
+}
+
+BegunCommit Member::begin_commit() {
+  BegunCommit begun{.group = spec_.name, .offsets = consumer_->positions(), .after_healing = state_.stopping};
+  std::vector<LogRecord> records;
+  for (const auto& [partition, offset] : begun.offsets) records.push_back({state_.history_partition(partition), offset});
+  begun.operation = state_.recorder.invoke_positioning(OperationKind::commit, *life_.process, state_.now(), records);
+  state_.recorder.set_group(begun.operation, spec_.name, consumer_->identity().generation);
+  return begun;
+}
+
+client::ClientResult<client::Offsets> Member::fetch_offsets(const client::PartitionSet& partitions) {
+  const OperationId operation = state_.recorder.invoke_listing(OperationKind::offset_fetch, *life_.process, state_.now());
+  state_.recorder.set_group(operation, spec_.name);
+  client::ClientResult<client::Offsets> offsets =
+      consumer_->committed(partitions, after(env_.clock.now(), spec_.request_timeout));
+  if (offsets) {
+    state_.recorder.complete_listing(operation, state_.now(), Outcome::ok, listed(partitions, *offsets));
+  } else {
+    state_.recorder.complete_listing(operation, state_.now(), Outcome::fail, {}, note(offsets.error()));
+  }
+  return offsets;
+}
+
+client::ClientResult<client::Places> Member::find_places(const client::PartitionSet& partitions) {
+  client::Offsets offsets = TRY(fetch_offsets(partitions));
+  client::Places places;
+  for (const TopicPartition& partition : partitions) places[partition] = client::Place::offset(offsets[partition]);
+  record(OperationKind::seek, listed(partitions, offsets));
+  return places;
+}
+
+// A member goes on at the start of the log if its position was deleted, and steps over what cannot be read. It never goes back:
+// a deposed leader also calls a position out of range that lies beyond its own end.
+void Member::recover(const client::PartitionError& failed) {
+  state_.judge_error(life_.node, failed.error);
+  if (failed.error.code == ErrorCode::corrupt_message && state_.scenario.disk.spare_last_copy) return;  // it will be repaired
+  std::int64_t next = failed.position + 1;
+  if (failed.error.code != ErrorCode::corrupt_message) {
+    const auto starts = consumer_->reader().beginning_offsets({failed.partition}, deadline());
+    if (!starts || starts->at(failed.partition) <= failed.position) return;
+    next = starts->at(failed.partition);
+  }
+  record(OperationKind::seek, state_.positions_in(failed.partition, next));
+  consumer_->reader().seek(failed.partition, client::Place::offset(next));
+}
+
+std::string Member::note(const client::ClientResult<>& result) {
+  if (result) return {};
+  const client::ClientError& error = result.error();
+  if (error.is_transport()) {
+    state_.judge_error(life_.node, error);
+  } else if (!error.retriable() && !is_fencing(error.code) && !lacks_assignor(spec_, error.code)) {
+    state_.surprise(life_.node, to_string(error));
+  }
+  return state_.groups.last_errors[spec_.name] = to_string(error);
+}
+
+std::vector<LogRecord> Member::listed(const client::PartitionSet& partitions, const client::Offsets& offsets) {
+  std::vector<LogRecord> records;
+  for (const TopicPartition& partition : partitions) {
+    const auto found = offsets.find(partition);
+    records.push_back({state_.history_partition(partition), found == offsets.end() ? checkers::no_offset : found->second});
+  }
+  return records;
+}
+
+void Member::record(OperationKind kind, const std::vector<LogRecord>& partitions) {
+  const OperationId operation = state_.recorder.invoke_positioning(kind, *life_.process, state_.now(), partitions);
+  if (kind == OperationKind::subscribe) state_.recorder.set_group(operation, spec_.name);
+  state_.recorder.complete(operation, state_.now(), Outcome::ok);
+}
+
+void Member::record_owned(const client::PartitionSet& partitions, std::int32_t generation) {
+  const OperationId operation = state_.recorder.invoke_listing(OperationKind::rebalance, *life_.process, state_.now());
+  state_.recorder.set_group(operation, spec_.name, generation);
+  state_.recorder.complete_listing(operation, state_.now(), Outcome::ok, listed(partitions));
+  if (!state_.stopping && !partitions.empty()) ++state_.groups.assignments;
+}
+
+}  // namespace faultline::harness

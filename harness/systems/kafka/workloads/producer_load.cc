@@ -1,0 +1,225 @@
+#include "harness/systems/kafka/workloads/producer_load.h"
+
+#include <algorithm>
+#include <memory>
+
+#include "broker/client/producer.h"
+#include "broker/protocol/partitioner.h"
+#include "runtime/sync.h"
+#include "harness/systems/kafka/cluster_plan.h"
+#include "harness/scenario/enum_names.h"
+#include "harness/systems/kafka/workloads/payload.h"
+#include "harness/systems/kafka/workloads/record_number.h"
+#include "harness/systems/kafka/topic_settings.h"
+
+namespace faultline::harness {
+namespace {
+
+using checkers::LogRecord;
+using checkers::OperationId;
+using checkers::Outcome;
+
+std::int16_t acks_of(Acks acks) {
+  switch (acks) {
+    case Acks::none: return 0;
+    case Acks::leader: return 1;
+    case Acks::all: return -1;
+  }
+  return -1;
+}
+
+class ProducerLoad {
+ public:
+  ProducerLoad(Env& env, TrialState& state, const Producer& spec, const std::string& node, std::uint32_t number,
+               std::uint64_t& sent)
+      : env_(env),
+        state_(state),
+        spec_(spec),
+        node_(node),
+        number_(number),
+        sent_(sent),
+        process_(state.new_process(node)),
+        partitions_(state.partitions_of(spec.topics)),
+        compacted_(std::ranges::any_of(partitions_, [&](const auto& one) { return compacts(state.scenario, one.topic); })),
+        pauses_(stream("pause")),
+        batches_(stream("batch")),
+        targets_(stream("target")),
+        sizes_(stream("size")),
+        codecs_(stream("codec")),
+        slots_(static_cast<std::uint64_t>(spec.in_flight)),
+        sends_(env.tasks) {
+    state.name_sender(number, node);
+    for (const Codec codec : spec.codecs) add_producer(codec);
+    if (idempotent()) state.idempotent_processes.push_back(process_);
+  }
+
+  void run() {
+    const auto limit = static_cast<std::uint64_t>(spec_.sends);
+    for (std::uint64_t sends = 0; !state_.stopping && (limit == 0 || sends < limit); ++sends) {
+      if (!slots_.acquire() || !pause()) return;
+      if (state_.stopping) break;
+      Sent sent = send_batch();
+      sends_.spawn("load.send", [this, sent = std::move(sent)] {
+        complete(sent);
+        slots_.release();
+      });
+    }
+    sends_.join();
+  }
+
+ private:
+  // Each start of the client draws on: the streams are named after what was sent before it.
+  RandomStream stream(std::string_view what) const {
+    return state_.client_source(node_).child(std::to_string(sent_)).stream(what);
+  }
+
+  bool idempotent() const { return spec_.idempotent && spec_.acks == Acks::all; }
+
+  // What one of several replicas has alone may be gone with its leadership, acknowledged or not.
+  bool promises() const { return spec_.acks == Acks::all || (spec_.acks == Acks::leader && !is_cluster(state_.scenario)); }
+
+  void add_producer(Codec codec) {
+    client::ProducerConfig config;
+    config.cluster = state_.cluster_config(node_, spec_.request_timeout);
+    config.acks = acks_of(spec_.acks);
+    config.idempotence = idempotent();
+    config.compression = static_cast<protocol::Codec>(codec);  // both are numbered as on the wire
+    config.delivery_timeout = std::max(spec_.delivery_timeout, spec_.request_timeout);
+    config.block_max = spec_.delivery_timeout;
+    // All records of a send go together; with several sends under way the largest value fills a batch, which then does not wait
+    // for others.
+    constexpr std::int64_t around_a_value = 128;  // bytes, at most
+    const std::int64_t value_bytes = spec_.value_bytes.high;
+    const std::int64_t batch_bytes = spec_.in_flight > 1 ? value_bytes : spec_.batch.high * (value_bytes + around_a_value);
+    config.batch_bytes = static_cast<std::size_t>(batch_bytes);
+    config.request_bytes_max = std::max(config.request_bytes_max, config.batch_bytes * 2);
+    producers_.push_back(std::make_unique<client::Producer>(env_, config, name_of(codec)));
+  }
+
+  bool pause() {
+    const Duration wait = pauses_.between(spec_.every.low, spec_.every.high);
+    return sleep_until(after(env_.clock.now(), wait)).has_value();
+  }
+
+  struct Target {
+    TopicPartition partition;
+    std::optional<Slice> key;
+    std::int64_t key_number = checkers::RecordAttributes::no_key;
+  };
+
+  struct Sent {
+    OperationId operation{};
+    TopicPartition partition;
+    std::vector<LogRecord> records;
+    std::vector<client::ClientResult<client::Delivery>> deliveries;
+    std::optional<std::uint64_t> life;  // of the topic, when it was sent
+  };
+
+  Target draw_target() {
+    const auto& any = targets_.pick(std::span<const TopicPartition>(partitions_));
+    if (spec_.keys == 0) return {.partition = any, .key = {}};
+    const auto number = static_cast<std::int64_t>(targets_.below(static_cast<std::uint64_t>(spec_.keys)));
+    const Slice key = Slice::copy_of("key-" + std::to_string(number));
+    const auto count = std::count_if(partitions_.begin(), partitions_.end(), [&](const auto& p) { return p.topic == any.topic; });
+    return {{any.topic, protocol::partition_of_key(key.bytes(), static_cast<std::int32_t>(count))}, key, number};
+  }
+
+  Sent send_batch() {
+    const std::int64_t count = batches_.between(spec_.batch.low, spec_.batch.high);
+    const auto [target, key, key_number] = draw_target();
+    const checkers::PartitionIndex id = state_.history_partition(target);
+    // To send may take until the topic is another one.
+    const std::optional<std::uint64_t> life = state_.remade.life(target.topic);
+    std::vector<LogRecord> records;
+    for (std::int64_t i = 0; i < count; ++i) {
+      records.push_back({id, checkers::no_offset, record_number(number_, static_cast<std::uint32_t>(sent_++))});
+    }
+    // What becomes of a send with an unknown outcome is a matter between it and the same producer's next: one for all records of
+    // a key.
+    const std::uint64_t draw = codecs_.below(producers_.size());
+    client::Producer& producer = *producers_[key ? static_cast<std::uint64_t>(key_number) % producers_.size() : draw];
+    std::vector<checkers::RecordAttributes> attributes;
+    if (spec_.keys > 0) attributes.assign(records.size(), {.key = key_number});
+    for (checkers::RecordAttributes& known : attributes) {
+      known.tombstone = spec_.tombstones.numerator != 0 && sizes_.chance(spec_.tombstones);
+      if (compacted_) known.timestamp = state_.since_begin(state_.now());
+    }
+    const OperationId operation = state_.recorder.invoke_send(process_, state_.now(), records, attributes);
+    if (!promises()) state_.recorder.set_acks(operation, static_cast<checkers::Acks>(acks_of(spec_.acks)));
+    std::vector<client::ClientResult<client::Delivery>> deliveries;
+    for (const LogRecord& record : records) {
+      const auto bytes = static_cast<std::size_t>(sizes_.between(spec_.value_bytes.low, spec_.value_bytes.high));
+      // Where those with a key go is for the producer to find out.
+      client::ProducerRecord labelled{.topic = target.topic,
+                                      .partition = key ? std::nullopt : std::optional(target.partition),
+                                      .key = key,
+                                      .value = make_payload(record.value, bytes),
+                                      .headers = {},
+                                      .timestamp_ms = {}};
+      label(labelled, env_.clock.wall_now());
+      if (key && attributes[deliveries.size()].tombstone) make_tombstone(labelled, record.value);
+      deliveries.push_back(producer.send(std::move(labelled)));
+    }
+    if (state_.remade.any()) {
+      for (const LogRecord& record : records) state_.sent_to[record.value] = {.partition = id};
+    }
+    return {operation, target, std::move(records), std::move(deliveries), life};
+  }
+
+  // The operation is ok if all its records are acknowledged, or with acks=0 sent; failed if certainly none is in the log; else
+  // indefinite.
+  void complete(const Sent& sent) {
+    const auto& [operation, target, records, deliveries, life] = sent;
+    std::vector<std::int64_t> offsets;
+    bool all_ok = true;
+    bool none_possible = true;
+    std::string error;
+    for (std::size_t i = 0; i < deliveries.size(); ++i) {
+      const client::ClientResult<client::Acknowledgement> result = deliveries[i] ? deliveries[i]->wait() : deliveries[i].error();
+      // It says in which log the record is if that was there all the time.
+      const bool kept = life.has_value() && state_.remade.life(target.topic) == life;
+      offsets.push_back(result && kept ? result->offset : checkers::no_offset);
+      if (result && result->offset >= 0 && kept && promises()) {
+        state_.acknowledged[target][result->offset] = records[i].value;
+        // Of several requests an earlier one may still be on its way.
+        if (state_.remade.any() && result->attempts == 1) state_.sent_to.at(records[i].value).settled = true;
+      }
+      all_ok = all_ok && kept && result && (result->offset >= 0 || spec_.acks == Acks::none);
+      none_possible = none_possible && !result && result.error().definite;
+      if (result) continue;
+      error = to_string(result.error());
+      state_.judge_error(node_, result.error());
+    }
+    const Outcome outcome = all_ok ? Outcome::ok : none_possible ? Outcome::fail : Outcome::indefinite;
+    state_.recorder.complete_send(operation, state_.now(), outcome, offsets, error);
+  }
+
+  // Constant after construction.
+  Env& env_;
+  TrialState& state_;
+  const Producer& spec_;
+  const std::string& node_;
+  const std::uint32_t number_;
+  std::uint64_t& sent_;
+  const std::int32_t process_;
+  const std::vector<TopicPartition> partitions_;
+  const bool compacted_;  // one of them is
+  // Volatile.
+  RandomStream pauses_;
+  RandomStream batches_;
+  RandomStream targets_;
+  RandomStream sizes_;
+  RandomStream codecs_;
+  std::vector<std::unique_ptr<client::Producer>> producers_;  // one per codec
+  Semaphore slots_;
+  TaskGroup sends_;
+};
+
+}  // namespace
+
+void run_producer(Env& env, TrialState& state, const Producer& spec, const std::string& node, std::uint32_t number,
+                  std::uint64_t& sent) {
+  ProducerLoad(env, state, spec, node, number, sent).run();
+}
+
+}  // namespace faultline::harness

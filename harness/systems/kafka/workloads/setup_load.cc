@@ -1,0 +1,304 @@
+#include "harness/systems/kafka/workloads/setup_load.h"
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "broker/client/admin.h"
+#include "broker/client/consumer.h"
+#include "broker/client/producer.h"
+#include "runtime/sync.h"
+#include "harness/systems/kafka/workloads/consumer_load.h"
+#include "harness/systems/kafka/workloads/payload.h"
+#include "harness/systems/kafka/workloads/record_number.h"
+#include "harness/systems/kafka/workloads/survey.h"
+#include "harness/systems/kafka/topic_settings.h"
+#include "harness/run/run.h"
+
+namespace faultline::harness {
+namespace {
+
+using checkers::LogRecord;
+using checkers::OperationId;
+using checkers::OperationKind;
+using checkers::Outcome;
+
+constexpr Duration attempt_timeout = 3s;
+constexpr Duration between_attempts = 50ms;
+constexpr Duration final_poll_wait = 200ms;  // a poll that passes only markers waits in vain
+constexpr std::size_t probe_bytes = 16;
+
+class FinalReader {
+ public:
+  FinalReader(Env& env, TrialState& state, const std::string& client, std::uint32_t number,
+              std::vector<TopicPartition> partitions, FinalReads& reads)
+      : env_(env),
+        state_(state),
+        number_(number),
+        partitions_(std::move(partitions)),
+        reads_(reads),
+        process_(state.new_process(client)),
+        admin_(env, state.cluster_config("final-reader", own_request_timeout), "final"),
+        consumer_(env, consumer_config(state), "final"),
+        producer_(env, producer_config(state), "final"),
+        survey_(env, state) {
+    state.idempotent_processes.push_back(process_);
+    state.name_sender(number, client);
+  }
+
+  void run() {
+    for (const TopicPartition& partition : partitions_) {
+      while (!write(partition)) {
+        if (!sleep_until(after(env_.clock.now(), between_attempts))) return;
+      }
+      ++reads_.written;
+    }
+    for (const TopicPartition& partition : partitions_) {
+      while (!read(partition)) {
+        if (!sleep_until(after(env_.clock.now(), between_attempts))) return;
+      }
+      ++reads_.read;
+    }
+    for (const auto& [topic, key] :
+         state_.stopping ? state_.settings.settled() : std::set<std::pair<std::string, std::string>>()) {
+      const Time patience = after(env_.clock.now(), attempt_timeout);
+      while (!look_at_setting(topic, key, patience)) {
+        if (!sleep_until(after(env_.clock.now(), between_attempts))) return;
+      }
+    }
+    reads_.done = true;
+  }
+
+ private:
+  static client::ConsumerConfig consumer_config(const TrialState& state) {
+    client::ConsumerConfig config;
+    config.cluster = state.cluster_config("final-reader", own_request_timeout);
+    config.offset_reset = client::OffsetReset::none;
+    if (!state.scenario.pipelines.empty()) config.isolation = client::Isolation::read_committed;
+    return config;
+  }
+  static client::ProducerConfig producer_config(const TrialState& state) {
+    client::ProducerConfig config;
+    config.cluster = state.cluster_config("final-reader", own_request_timeout);
+    config.delivery_timeout = attempt_timeout;
+    config.block_max = attempt_timeout;
+    return config;
+  }
+
+  bool failed(const client::ClientError& error) {
+    state_.judge_error("final-reader", error);
+    reads_.last_error = to_string(error);
+    return false;
+  }
+
+  bool write(const TopicPartition& partition) {
+    const std::int64_t value = record_number(number_, sent_++);
+    const std::vector<LogRecord> records{{state_.history_partition(partition), checkers::no_offset, value}};
+    // In a compacted topic it has a key that no other record has.
+    std::vector<checkers::RecordAttributes> attributes;
+    if (compacts(state_.scenario, partition.topic)) attributes.push_back({.key = -1 - value});
+    const OperationId operation = state_.recorder.invoke_send(process_, state_.now(), records, attributes);
+    client::ProducerRecord record{.topic = partition.topic,
+                                  .partition = partition.partition,
+                                  .key = {},
+                                  .value = make_payload(value, probe_bytes),
+                                  .headers = {},
+                                  .timestamp_ms = {}};
+    if (!attributes.empty()) record.key = Slice::copy_of("final-" + std::to_string(value));
+    label(record, env_.clock.wall_now());
+    const client::ClientResult<client::Acknowledgement> sent = producer_.send_and_wait(std::move(record));
+    if (!sent) {
+      const Outcome outcome = sent.error().definite ? Outcome::fail : Outcome::indefinite;
+      state_.recorder.complete_send(operation, state_.now(), outcome, {}, to_string(sent.error()));
+      return failed(sent.error());
+    }
+    const std::vector<std::int64_t> offsets{sent->offset};
+    written_[partition] = sent->offset;
+    state_.acknowledged[partition][sent->offset] = value;
+    state_.recorder.complete_send(operation, state_.now(), Outcome::ok, offsets);
+    return true;
+  }
+
+  // A leader that has been followed by another, and does not know it yet, answers with the end that it knew. What was written
+  // here lies below the end; if that stays untrue, it is lost, and the checkers are to be told so.
+  client::ClientResult<std::int64_t> end_of(const TopicPartition& partition) {
+    const Time patience = after(env_.clock.now(), attempt_timeout);
+    for (;;) {
+      const auto ends = TRY(consumer_.end_offsets({partition}, after(env_.clock.now(), attempt_timeout)));
+      const std::int64_t end = ends.at(partition);
+      if (end > written_.at(partition)) return end;
+      if (has_transactions(state_.scenario, partition.topic)) return held_back_at(partition, end);
+      if (env_.clock.now() >= patience) return end;
+      TRY(sleep_until(after(env_.clock.now(), between_attempts)));
+    }
+  }
+
+  // While only a majority is well, the coordinator of an open transaction may be frozen. After the healing each one has to end.
+  client::ClientResult<std::int64_t> held_back_at(const TopicPartition& partition, std::int64_t last_stable) const {
+    if (!state_.stopping) return last_stable;
+    return Error(Errc::timed_out,
+                 "an open transaction holds " + to_string(partition) + " at offset " + std::to_string(last_stable));
+  }
+
+  // One poll of the history: everything from the beginning to the end that is fixed inside it.
+  bool read(const TopicPartition& partition) {
+    const checkers::PartitionIndex id = state_.history_partition(partition);
+    const std::vector<LogRecord> start{{id, 0}};  // with an offset, so that a second read does not continue the first
+    const OperationId assign = state_.recorder.invoke_positioning(OperationKind::assign, process_, state_.now(), start);
+    state_.recorder.complete(assign, state_.now(), Outcome::ok);
+
+    const OperationId operation = state_.recorder.invoke_poll(process_, state_.now(), true);
+    if (has_transactions(state_.scenario, partition.topic)) state_.recorder.set_read_committed(operation);
+    const auto give_up = [&](const client::ClientError& error) {
+      state_.recorder.complete_poll(operation, state_.now(), Outcome::fail, {}, to_string(error));
+      return failed(error);
+    };
+    const client::ClientResult<std::int64_t> end = end_of(partition);
+    if (!end) return give_up(end.error());
+    consumer_.assign({partition});
+    consumer_.seek(partition, client::Place::earliest());
+    HistoryRecords given;
+    std::vector<client::ConsumerRecord> records;
+    bool stepped_over = false;
+    Time progress_by = after(env_.clock.now(), attempt_timeout);
+    while (consumer_.position(partition).value_or(-1) < *end) {
+      client::ClientResult<client::Polled> polled = consumer_.poll(final_poll_wait);
+      if (!polled) return give_up(polled.error());
+      const bool of_older = std::ranges::any_of(polled->records, [&](const client::ConsumerRecord& record) {
+        return !state_.remade.is_newest(partition.topic, record.topic_id);
+      });
+      if (of_older) return give_up(Error(Errc::not_found, "a broker still has an older topic of that name"));
+      given.add(state_, polled->records);
+      std::ranges::copy(polled->records, std::back_inserter(records));
+      if (!polled->records.empty()) progress_by = after(env_.clock.now(), attempt_timeout);
+      for (const client::PartitionError& error : polled->errors) {
+        const bool is_lost = error.error.code == protocol::ErrorCode::corrupt_message && !state_.scenario.disk.spare_last_copy;
+        if (error.position < 0 || !is_lost) return give_up(error.error);
+        reads_.last_error = to_string(error.error);
+        consumer_.seek(partition, client::Place::offset(error.position + 1));
+        stepped_over = true;
+      }
+      if (env_.clock.now() >= progress_by) {
+        return give_up(polled->retrying ? *polled->retrying : client::ClientError(Error(Errc::timed_out, "no record came")));
+      }
+    }
+    state_.recorder.complete_poll(operation, state_.now(), Outcome::ok, given.records, {}, given.attributes);
+    if (!stepped_over) state_.recorder.set_exact_end(operation, id, *end);
+    // While others work, records are deleted and others take their place in what brokers answer.
+    if (stepped_over || !state_.stopping) return true;
+    const client::ClientResult<> asked = survey_.ask(partition, records);
+    return asked ? true : failed(asked.error());
+  }
+
+  // A broker whose metadata are not the newest may answer, but not for ever. Returns: whether no more is to be asked.
+  bool look_at_setting(const std::string& topic, const std::string& key, Time patience) {
+    const auto entries = admin_.describe_configs({client::ResourceType::topic, topic}, after(env_.clock.now(), attempt_timeout));
+    if (!entries) return failed(entries.error());
+    const auto entry = std::ranges::find(*entries, key, &client::ConfigEntry::name);
+    const std::string value = entry == entries->end() ? "" : entry->value.value_or("");
+    if (state_.settings.may_be(topic, key, value)) return true;
+    if (env_.clock.now() < patience) return false;
+    state_.report({{.anomaly = std::string(checkers::anomaly::wrong_setting),
+                    .sentence = checkers::say("{}: {} is '{}', which is not what was confirmed last", topic, key, value)}});
+    return true;
+  }
+
+  // Constant after construction.
+  Env& env_;
+  TrialState& state_;
+  const std::uint32_t number_;
+  const std::vector<TopicPartition> partitions_;
+  FinalReads& reads_;
+  const std::int32_t process_;
+  // Volatile.
+  client::Admin admin_;
+  client::Consumer consumer_;
+  client::Producer producer_;
+  Survey survey_;
+  std::uint32_t sent_ = 0;
+  std::map<TopicPartition, std::int64_t> written_;  // the offset of what was written here
+};
+
+client::NewTopic new_topic(const Scenario& scenario, const Topic& topic) {
+  client::NewTopic wanted{.name = topic.name,
+                          .partitions = static_cast<std::int32_t>(topic.partitions.high),
+                          .replication_factor = static_cast<std::int16_t>(replication_of(scenario, topic)),
+                          .configs = {}};
+  for (const auto& [key, value] : topic.config) wanted.configs[key] = value.text;
+  return wanted;
+}
+
+struct Wish {
+  std::string node;                                     // whose it is
+  std::string what;                                     // "create orders"
+  protocol::ErrorCode fulfilled_already;                // by an attempt whose answer got lost
+  std::optional<protocol::ErrorCode> may_still_come{};  // a refusal that need not last
+};
+
+// Asks until it is done, or was already. Returns: false if the process ended, or if it can never be done, which is a surprise.
+template <class Ask>
+bool insist(Env& env, TrialState& state, const Wish& wish, Ask ask) {
+  while (true) {
+    const client::ClientResult<> answer = ask(after(env.clock.now(), attempt_timeout));
+    if (answer || answer.error().code == wish.fulfilled_already) return true;
+    state.judge_error(wish.node, answer.error());
+    if (!answer.error().retriable() && answer.error().code != wish.may_still_come) {
+      state.surprise(wish.node, "cannot " + wish.what + ": " + to_string(answer.error()));
+      return false;
+    }
+    if (!sleep_until(after(env.clock.now(), between_attempts))) return false;
+  }
+}
+
+}  // namespace
+
+void run_setup(Env& env, TrialState& state, bool& done) {
+  client::Admin admin(env, state.cluster_config("setup", own_request_timeout));
+  for (const Topic& topic : state.scenario.topics) {
+    const client::NewTopic wanted = new_topic(state.scenario, topic);
+    const Wish wish{"setup", "create " + topic.name, protocol::ErrorCode::topic_already_exists};
+    if (!insist(env, state, wish, [&](Time deadline) { return admin.create_topic(wanted, deadline); })) return;
+    for (const auto& [key, value] : wanted.configs) {
+      const std::size_t setting = state.settings.begun(topic.name, key, value, env.clock.now());
+      state.settings.ended(setting, SettingChanges::Outcome::confirmed, env.clock.now());
+    }
+  }
+  done = true;
+}
+
+void remake_topic(Env& env, TrialState& state, client::Admin& admin, const std::string& node, const std::string& name,
+                  const Uuid& id) {
+  const Wish gone{node, "delete " + name, protocol::ErrorCode::unknown_topic_id};
+  if (!insist(env, state, gone, [&](Time deadline) { return admin.delete_topic(id, deadline); })) return;
+  const auto topic = std::ranges::find(state.scenario.topics, name, &Topic::name);
+  const client::NewTopic wanted = new_topic(state.scenario, *topic);
+  // While all brokers are fenced there is no leader for a new partition.
+  const Wish there{node, "create " + name, protocol::ErrorCode::topic_already_exists,
+                   protocol::ErrorCode::invalid_replication_factor};
+  if (!insist(env, state, there, [&](Time deadline) { return admin.create_topic(wanted, deadline); })) return;
+  for (;;) {
+    const std::optional<Uuid> sole = state.sole_topic(name);
+    if (sole && *sole != id) return state.remade.stands(name, *sole);
+    if (!sleep_until(after(env.clock.now(), between_attempts))) return;
+  }
+}
+
+void run_final_reads(Env& env, TrialState& state, const std::string& client, std::uint32_t number,
+                     std::vector<TopicPartition> partitions, FinalReads& reads) {
+  FinalReader(env, state, client, number, std::move(partitions), reads).run();
+}
+
+void run_metadata_changes(Env& env, TrialState& state, std::int16_t replication, bool& done) {
+  client::Admin admin(env, state.cluster_config("core-admin", own_request_timeout));
+  const client::NewTopic topic{.name = "core-proof", .partitions = 1, .replication_factor = replication, .configs = {}};
+  // Brokers that are slow to find a new controller are fenced for a moment, and there may be no leader till then.
+  const Wish there{"core-admin", "create " + topic.name, protocol::ErrorCode::topic_already_exists,
+                   protocol::ErrorCode::invalid_replication_factor};
+  if (!insist(env, state, there, [&](Time deadline) { return admin.create_topic(topic, deadline); })) return;
+  const Wish gone{"core-admin", "delete " + topic.name, protocol::ErrorCode::unknown_topic_or_partition};
+  done = insist(env, state, gone, [&](Time deadline) { return admin.delete_topic(topic.name, deadline); });
+}
+
+}  // namespace faultline::harness

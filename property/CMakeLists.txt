@@ -1,1 +1,0 @@
-faultline_component(property property DEPS campaign capture trial sim)

@@ -1,0 +1,334 @@
+#include "tests/bench/cluster_bench.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+#include <utility>
+
+#include "tests/bench/process_cluster.h"
+#include "tests/bench/raw_logs.h"
+#include "tests/bench/real_clients.h"
+#include "tests/bench/samples.h"
+#include "broker/client/admin.h"
+#include "broker/client/producer.h"
+#include "runtime/sync.h"
+#include "harness/scenario/scenario_file.h"
+#include "harness/run/run.h"
+
+namespace faultline::bench {
+namespace {
+
+using client::Admin;
+using client::ClientResult;
+using client::ClusterConfig;
+using client::Producer;
+using client::ProducerConfig;
+using client::ProducerRecord;
+
+// -- The simulator --------------------------------------------------------------------------------------------------------------
+
+struct Trials {
+  const char* name;
+  const char* file;
+  std::uint64_t seeds;
+  int rounds;           // the median counts
+  double seconds_goal;  // of one core, per seed
+};
+
+Result<harness::Scenario> load(const std::string& path) {
+  std::ifstream file(path);
+  if (!file) return Error(Errc::not_found, "cannot read " + path + ": run this from the root of the source tree");
+  std::ostringstream text;
+  text << file.rdbuf();
+  harness::ReadScenario read = harness::read_scenario(text.str(), path);
+  if (!read.problems.empty()) return Error(Errc::malformed, harness::to_string(read.problems.front(), path));
+  return std::move(read.scenario);
+}
+
+struct Work {
+  double seconds = 0;  // of one core
+  double simulated = 0;
+  double events = 0;
+  double operations = 0;
+};
+
+Result<Work> run_trials(const Trials& trials, const harness::Scenario& scenario) {
+  Work work;
+  const double before = TRY(processor_seconds(0));
+  for (std::uint64_t seed = 1; seed <= trials.seeds; ++seed) {
+    const harness::RunResult run = harness::run_trial(scenario, seed);
+    if (run.outcome != harness::RunResult::Outcome::valid)
+      return Error(Errc::internal,
+                   std::string(trials.file) + ", seed " + std::to_string(seed) + ": " + std::string(to_string(run.outcome)));
+    work.simulated += static_cast<double>(run.simulated.count()) / 1e9;
+    work.events += static_cast<double>(run.events);
+    work.operations += static_cast<double>(run.history.operations.size());
+  }
+  const double after = TRY(processor_seconds(0));
+  work.seconds = after - before;
+  return work;
+}
+
+Result<> measure_trials(const Trials& trials, BenchResult& result) {
+  const harness::Scenario scenario = TRY(load(trials.file));
+  Work work;
+  Samples seconds;
+  for (int round = 0; round < trials.rounds; ++round) {
+    work = TRY(run_trials(trials, scenario));  // the same work each time
+    seconds.push_back(work.seconds);
+  }
+  work.seconds = percentile(seconds, 0.5);
+  const std::string name = trials.name;
+  const double milliseconds = work.seconds / static_cast<double>(trials.seeds) * 1e3;
+  result.figures.push_back({name + ", a seed", milliseconds, "ms of a core", 0, trials.seconds_goal * 1e3});
+  result.figures.push_back({name + ", simulated : wall", work.simulated / work.seconds, "s/s"});
+  result.figures.push_back({name + ", events", work.events / work.seconds, "1/s"});
+  result.figures.push_back({name + ", client operations", work.operations / work.seconds, "1/s"});
+  return {};
+}
+
+// -- Three processes ------------------------------------------------------------------------------------------------------------
+
+ClusterConfig cluster_config(const ProcessCluster& cluster) {
+  ClusterConfig config;
+  config.bootstrap = cluster.bootstrap();
+  return config;
+}
+
+ProducerConfig producer_config(const ProcessCluster& cluster) {
+  ProducerConfig config;
+  config.cluster = cluster_config(cluster);
+  config.cluster.retry = {.min = 10ms, .max = 50ms};
+  config.cluster.reconnect = {.min = 10ms, .max = 50ms};
+  config.cluster.connection.request_timeout = 2s;
+  config.batch_bytes = 64 * 1024;
+  return config;
+}
+
+ProducerRecord record_for(const std::string& topic, std::int32_t partition, const Slice& value) {
+  ProducerRecord record;
+  record.topic = topic;
+  record.partition = partition;
+  record.value = value;
+  return record;
+}
+
+// 10,000 messages of 1 KB a second.
+namespace steady {
+constexpr std::int32_t partitions = 6;
+constexpr std::size_t record_bytes = 1000;
+constexpr std::size_t a_tick = 10;  // messages in a millisecond
+constexpr std::size_t warm_up_ticks = 2'000;
+constexpr std::size_t ticks = 10'000;
+}  // namespace steady
+
+/// Returns: seconds from each send to its acknowledgement.
+Result<Samples> steady_load(Env& env, const ProcessCluster& cluster, const ProducerConfig& config) {
+  using namespace steady;
+  TRY(create_topic(env, cluster_config(cluster), "steady", partitions));
+  Producer producer(env, config);
+  const Slice value = Slice::copy_of(std::string(record_bytes, 'x'));
+  Samples samples;
+  Result<> failed;
+  TaskGroup waiting(env.tasks);
+  const Time begin = env.clock.now();
+  for (std::size_t tick = 0; tick < warm_up_ticks + ticks; ++tick) {
+    TRY(sleep_until(begin + tick * 1ms));
+    const Time sent = env.clock.now();
+    std::vector<client::Delivery> deliveries;
+    for (std::size_t i = 0; i < a_tick; ++i) {
+      const auto partition = static_cast<std::int32_t>((tick * a_tick + i) % partitions);
+      deliveries.push_back(TRY(plain(producer.send(record_for("steady", partition, value)))));
+    }
+    waiting.spawn("acknowledgements", [&, sent, tick, deliveries = std::move(deliveries)] {
+      for (const client::Delivery& delivery : deliveries) {
+        const ClientResult<client::Acknowledgement> acknowledged = delivery.wait();
+        if (!acknowledged) failed = Error(Errc::internal, to_string(acknowledged.error()));
+        if (tick >= warm_up_ticks) samples.push_back(static_cast<double>((env.clock.now() - sent).count()) / 1e9);
+      }
+    });
+  }
+  waiting.join();
+  TRY(failed);
+  return samples;
+}
+
+struct LatencyCase {
+  std::string name;
+  std::string parent;  // of the brokers' data
+  Duration slower_sync;
+  double goal_ms;  // of p99
+  std::uint32_t requests_in_flight = ProducerConfig{}.requests_in_flight_max;
+};
+
+/// Beside it, what the disk alone takes for the same bytes in as many files.
+Result<> measure_latency(const LatencyCase& how, BenchResult& result) {
+  const Samples raw = TRY(raw_log_latencies({.partitions = steady::partitions,
+                                             .replicas = 3,
+                                             .tick_bytes = steady::a_tick * steady::record_bytes / steady::partitions,
+                                             .warm_up_ticks = steady::warm_up_ticks,
+                                             .ticks = steady::ticks,
+                                             .before_sync = how.slower_sync,
+                                             .parent = how.parent}));
+  std::vector<std::string> options;
+  if (how.slower_sync > Duration{}) {
+    const auto delay = std::chrono::duration_cast<std::chrono::milliseconds>(how.slower_sync);
+    options = {"--sync-delay", std::to_string(delay.count()) + "ms"};
+  }
+  ProcessCluster cluster = TRY(ProcessCluster::start(3, options, how.parent));
+  TRY(in_real_world([&](Env& env) -> Result<> {
+    ProducerConfig config = producer_config(cluster);
+    config.requests_in_flight_max = how.requests_in_flight;
+    const Samples samples = TRY(steady_load(env, cluster, config));
+    const auto add = [&](const std::string& suffix, double share, double goal_ms) {
+      result.figures.push_back(
+          {how.name + suffix, percentile(samples, share) * 1e3, "ms", 0, goal_ms, percentile(raw, share) * 1e3});
+    };
+    add(", p50", 0.5, 0);
+    add(", p99", 0.99, how.goal_ms);
+    return {};
+  }));
+  return cluster.stop();
+}
+
+/// On the disk where temporary files go, and in memory, where a sync costs nothing, so that the brokers' own part is left.
+Result<> measure_latencies(BenchResult& result) {
+  const std::string memory = "/dev/shm";
+  constexpr std::uintmax_t bytes_needed = 1'000'000'000;
+  // With one request in flight to a broker (max.in.flight.requests.per.connection), records that are sent meanwhile go together
+  // with the next request, and so do the fetches of followers: less work where brokers and client share the cores.
+  constexpr std::uint32_t alone = 1;
+  TRY(measure_latency({"acks=all, synced, 10,000 messages/s of 1 KB", {}, 0ms, 4}, result));
+  TRY(measure_latency({"the same, one request in flight", {}, 0ms, 4, alone}, result));
+  TRY(measure_latency({"the same, 2 ms slower sync", {}, 2ms, 10}, result));
+  TRY(measure_latency({"the same, one request in flight, 2 ms slower sync", {}, 2ms, 10, alone}, result));
+  std::error_code error;
+  if (const auto space = std::filesystem::space(memory, error); error || space.available < bytes_needed) {
+    result.notes.push_back("No latencies without a disk: " + memory + " does not have a gigabyte.");
+    return {};
+  }
+  TRY(measure_latency({"the same, logs in memory", memory, 0ms, 4}, result));
+  return measure_latency({"the same, logs in memory, 2 ms slower sync", memory, 2ms, 10}, result);
+}
+
+/// Stops a node in good order, starts it again, and waits until all replicas of the topic are in sync.
+Result<> restart(Env& env, ProcessCluster& cluster, Admin& admin, const std::string& topic, std::int32_t node) {
+  constexpr Duration poll = 5ms;
+  cluster.begin_stop(node);
+  while (!TRY(cluster.has_ended(node))) TRY(sleep_until(env.clock.now() + poll));
+  TRY(cluster.begin_start(node));
+  const auto in_sync = [](const client::TopicMetadata& metadata) {
+    return std::ranges::all_of(metadata.partitions,
+                               [](const auto& entry) { return entry.second.isr.size() == entry.second.replicas.size(); });
+  };
+  while (!in_sync(TRY(plain(admin.describe_topic(topic, env.clock.now() + 10s))))) TRY(sleep_until(env.clock.now() + poll));
+  return {};
+}
+
+/// A message of 1 KB every millisecond, while each node is restarted in its turn.
+Result<> measure_rolling_restart(BenchResult& result) {
+  constexpr std::int32_t partitions = 6;
+  constexpr std::int32_t nodes = 3;
+  ProcessCluster cluster = TRY(ProcessCluster::start(nodes, {}));
+  TRY(in_real_world([&](Env& env) -> Result<> {
+    TRY(create_topic(env, cluster_config(cluster), "rolling", partitions));
+    Admin admin(env, cluster_config(cluster));
+    Producer producer(env, producer_config(cluster));
+    Result<> restarted;
+    bool over = false;
+    TaskGroup tasks(env.tasks);
+    tasks.spawn("restarts", [&] {
+      for (std::int32_t node = 1; node <= nodes && restarted; ++node) {
+        restarted = sleep_until(env.clock.now() + 1s);
+        if (restarted) restarted = restart(env, cluster, admin, "rolling", node);
+      }
+      over = true;
+    });
+    const Slice value = Slice::copy_of(std::string(1000, 'x'));
+    Samples samples;
+    Result<> failed;
+    Time last = env.clock.now();
+    Duration pause{};
+    for (std::int32_t i = 0; !over; ++i) {
+      TRY(sleep_until(env.clock.now() + 1ms));
+      const client::Delivery delivery = TRY(plain(producer.send(record_for("rolling", i % partitions, value))));
+      tasks.spawn("acknowledgement", [&, delivery, sent = env.clock.now()] {
+        const ClientResult<client::Acknowledgement> acknowledged = delivery.wait();
+        if (!acknowledged) failed = Error(Errc::internal, to_string(acknowledged.error()));
+        const Time now = env.clock.now();
+        samples.push_back(static_cast<double>((now - sent).count()) / 1e9);
+        pause = std::max(pause, now - std::exchange(last, now));
+      });
+    }
+    tasks.join();
+    TRY(restarted);
+    TRY(failed);
+    result.figures.push_back({"rolling restart: produce p99", percentile(samples, 0.99) * 1e3, "ms"});
+    result.figures.push_back({"longest pause of acknowledgements", static_cast<double>(pause.count()) / 1e6, "ms"});
+    return {};
+  }));
+  return cluster.stop();
+}
+
+Result<> measure_cost(BenchResult& result) {
+  constexpr std::int32_t partitions = 6;
+  constexpr std::size_t bytes = 256'000'000;
+  constexpr std::size_t value_bytes = 1000;
+  ProcessCluster cluster = TRY(ProcessCluster::start(3, {}));
+  TRY(in_real_world([&](Env& env) -> Result<> {
+    TRY(create_topic(env, cluster_config(cluster), "bulk", partitions));
+    Producer producer(env, producer_config(cluster));
+    const Slice value = Slice::copy_of(std::string(value_bytes, 'x'));
+    TRY(plain(producer.send_and_wait(record_for("bulk", 0, value))));
+    const double before = TRY(cluster.processor_seconds());
+    const Time begin = env.clock.now();
+    for (std::size_t i = 0; i < bytes / value_bytes; ++i)
+      TRY(plain(producer.send(record_for("bulk", static_cast<std::int32_t>(i % partitions), value))));
+    TRY(plain(producer.flush(env.clock.now() + 120s)));
+    const double wall = static_cast<double>((env.clock.now() - begin).count()) / 1e9;
+    const double used = TRY(cluster.processor_seconds()) - before;
+    result.figures.push_back({"replicated three times, synced", used / (static_cast<double>(bytes) / 1e9), "CPU s/GB"});
+    result.figures.push_back({"the same, throughput", static_cast<double>(bytes) / 1e6 / wall, "MB/s"});
+    return {};
+  }));
+  return cluster.stop();
+}
+
+Result<> measure_idle(BenchResult& result) {
+  constexpr std::int32_t partitions = 2000;
+  constexpr Duration watched = 10s;
+  ProcessCluster cluster = TRY(ProcessCluster::start(3, {}));
+  TRY(in_real_world([&](Env& env) -> Result<> {
+    TRY(create_topic(env, cluster_config(cluster), "idle", partitions));
+    TRY(sleep_until(env.clock.now() + 5s));  // logs are made, leaders begin
+    const double before = TRY(cluster.processor_seconds());
+    TRY(sleep_until(env.clock.now() + watched));
+    const double used = TRY(cluster.processor_seconds()) - before;
+    const double share = used / 3 / (static_cast<double>(watched.count()) / 1e9);
+    result.figures.push_back({"2,000 partitions on 3 brokers, idle", share * 100, "% of a core, a broker"});
+    return {};
+  }));
+  return cluster.stop();
+}
+
+}  // namespace
+
+Result<BenchResult> run_cluster_bench(const std::function<void(std::string_view)>& progress) {
+  BenchResult result{.name = "cluster", .figures = {}};
+  progress("seeds of a small cluster");
+  TRY(measure_trials({"3 brokers, 30 s of faults", "scenarios/bench-cluster.toml", 20, 5, 0.07}, result));
+  progress("a hundred brokers");
+  TRY(measure_trials({"100 brokers, 60 s", "scenarios/operations/hundred-brokers.toml", 1, 1, 60}, result));
+  progress("latency of three processes");
+  TRY(measure_latencies(result));
+  progress("a rolling restart");
+  TRY(measure_rolling_restart(result));
+  progress("the cost of replication");
+  TRY(measure_cost(result));
+  progress("the cost of idle partitions");
+  TRY(measure_idle(result));
+  return result;
+}
+
+}  // namespace faultline::bench

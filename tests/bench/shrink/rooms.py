@@ -1,0 +1,52 @@
+"""The rooms of the museum with the faults that were written for them by hand, and the search for a seed that fails."""
+
+import dataclasses
+import json
+import pathlib
+import subprocess
+import tomllib
+
+HERE = pathlib.Path(__file__).resolve().parent
+MUSEUM = HERE.parents[2] / "scenarios" / "known-bugs"
+
+
+@dataclasses.dataclass
+class Room:
+    name: str
+    file: str
+    rule: str
+    faults: list | None  # by hand; None if there is no such scenario
+    settings: list
+
+    def by_hand(self):
+        """The arguments of `run`, `shrink` and `why` for the scenario that was written by hand."""
+        tables = ("{" + ", ".join(f"{key} = {json.dumps(value)}" for key, value in fault.items()) + "}" for fault in self.faults)
+        settings = ["chaos={}", f"fault=[{', '.join(tables)}]", *self.settings]
+        return [self.file, *(f"--set={setting}" for setting in settings)]
+
+
+def all_rooms():
+    by_hand = tomllib.loads((HERE / "by_hand.toml").read_text())
+    for file in sorted(MUSEUM.glob("*.toml")):
+        entry = by_hand.get(file.stem, {})
+        rule = entry.get("rule") or tomllib.loads(file.read_text())["expect"]["finding"]
+        yield Room(file.stem, str(file), rule, entry.get("faults"), entry.get("set", []))
+
+
+def ask(program, *arguments):
+    ran = subprocess.run([program, *map(str, arguments), "--json"], capture_output=True, text=True)
+    if not ran.stdout:
+        raise RuntimeError(f"{arguments}: {ran.stderr}")
+    return json.loads(ran.stdout)
+
+
+def failing_seed(program, scenario, rule, most=1000):
+    """The first seed under which `rule` fails, or None."""
+    first = 1
+    while first <= most:
+        last = first + min(first, 31)
+        for seed in ask(program, "run", *scenario, "--no-shrink", "--seeds", f"{first}..{last}")["seeds"]:
+            if any(anomaly["name"] == rule for anomaly in seed.get("anomalies", [])):
+                return seed["seed"]
+        first = last + 1
+    return None

@@ -1,1 +1,0 @@
-faultline_test(campaign DEPS campaign hunt)

@@ -1,0 +1,116 @@
+"""Runs programs that others wrote against three processes of Faultline, and of Apache Kafka. docs/COMPATIBILITY.md says more."""
+
+import argparse
+import contextlib
+import json
+import shutil
+import signal
+import sys
+import time
+from pathlib import Path
+
+from bench.versus.clusters import Failed, Faultline, Kafka
+from bench.versus.java import KAFKA_VERSION, NoJava, fetch_jars
+from ecosystem.hearing import HOME, Hearing, Unavailable
+from ecosystem.jvm import OPTIONS
+from ecosystem.panel import JUDGES
+
+SYSTEMS = {"faultline": "Faultline", "kafka": f"Apache Kafka {KAFKA_VERSION}"}
+PASSED, FAILED, NOT_RUN = "passed", "FAILED", "not run"
+
+
+def make_cluster(system, program, folder, judge):
+    settings = (f"default.replication.factor={len(judge.nodes)}", *judge.settings)
+    if system == "faultline":
+        return Faultline(program, folder, settings, judge.nodes)
+    # Flink asks for transactions of an hour, which Faultline allows by default.
+    return Kafka(program, folder, fetch_jars(), ("transaction.max.timeout.ms=3600000", *settings), OPTIONS, judge.nodes)
+
+
+def hear(judge, system, program, folder):
+    """Returns the outcome and its evidence. The cluster's files stay only after a failure."""
+    data = folder / "cluster"
+    data.mkdir(parents=True)
+    try:
+        with contextlib.closing(make_cluster(system, program, data, judge)) as cluster:
+            cluster.start()
+            cluster.wait_until_all_answer()
+            with contextlib.closing(Hearing(cluster, folder)) as hearing:
+                evidence = judge.run(hearing)
+                hearing.expect_all_brokers_alive()
+    except (NoJava, Unavailable) as reason:
+        return NOT_RUN, str(reason)
+    except Failed as failure:
+        return FAILED, " ".join(str(failure).split())
+    shutil.rmtree(data)
+    return PASSED, evidence + (f"; {hearing.kills} brokers killed" if hearing.kills else "")
+
+
+def verdict_file(name, system):
+    return HOME / system / name / "verdict.json"
+
+
+def verdict(name, system):
+    file = verdict_file(name, system)
+    return json.loads(file.read_text()) if file.exists() else {"outcome": NOT_RUN, "evidence": ""}
+
+
+def renew_verdict(name, system, program):
+    file = verdict_file(name, system)
+    shutil.rmtree(file.parent, ignore_errors=True)
+    print(f"{name} on {SYSTEMS[system]}, with logs in {file.parent} ...", file=sys.stderr)
+    began = time.monotonic()
+    outcome, evidence = hear(JUDGES[name], system, program, file.parent)
+    file.write_text(json.dumps({"outcome": outcome, "evidence": evidence}))
+    print(f"{name} on {SYSTEMS[system]}: {outcome} after {time.monotonic() - began:.0f} s", file=sys.stderr)
+
+
+def is_due(name, system, options):
+    if options.table or options.only not in (None, system):
+        return False
+    outcome = verdict(name, system)["outcome"]
+    if options.resume:
+        return outcome != PASSED
+    return system in ("faultline", options.only) or outcome == NOT_RUN  # Apache Kafka is the same as last time
+
+
+def table(names):
+    def cell(name, system):
+        return "{outcome}: {evidence}".format(**verdict(name, system)).removesuffix(": ")
+
+    rows = [["judge", "what it checks", *SYSTEMS.values()], ["---"] * (2 + len(SYSTEMS))]
+    rows += [[name, JUDGES[name].checks, *(cell(name, system) for system in SYSTEMS)] for name in names]
+    return "\n".join(f"| {' | '.join(row)} |" for row in rows)
+
+
+def parse_options():
+    parser = argparse.ArgumentParser(prog="./dev judges", description=__doc__,
+                                     epilog="Exit status: 0 all passed on Faultline (or on the system of --only), 1 not all.")
+    parser.add_argument("names", nargs="*", metavar="NAME", help=f"all, if none is named: {', '.join(JUDGES)}")
+    parser.add_argument("--program", type=Path, required=True, help="a build of Faultline that is ready: nothing is built")
+    parser.add_argument("--only", choices=SYSTEMS, help="one system; otherwise Faultline, and Kafka where no verdict is kept")
+    parser.add_argument("--resume", action="store_true", help="run only what has not passed yet")
+    parser.add_argument("--table", action="store_true", help="run nothing; print the verdicts that are kept")
+    options = parser.parse_intermixed_args()
+    if unknown := [name for name in options.names if name not in JUDGES]:
+        parser.error(f"no judge named '{unknown[0]}'; there are: {', '.join(JUDGES)}")
+    if not options.table and not options.program.is_file():
+        parser.error(f"no program at {options.program}")
+    return options
+
+
+def main():
+    options = parse_options()
+    names = options.names or list(JUDGES)
+    for system in SYSTEMS:
+        for name in names:
+            if is_due(name, system, options):
+                renew_verdict(name, system, options.program.resolve())
+    print(table(names))
+    return int(any(verdict(name, options.only or "faultline")["outcome"] != PASSED for name in names))
+
+
+if __name__ == "__main__":
+    for ending in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        signal.signal(ending, lambda number, _: sys.exit(128 + number))  # unwinds, so that no process is left behind
+    sys.exit(main())

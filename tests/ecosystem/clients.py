@@ -1,0 +1,156 @@
+"""Client libraries without a suite that runs against an outside cluster. Each has a small program in programs/:
+
+    PROGRAM write ADDRESSES TOPIC FILE [TRANSACTIONAL_ID]
+        A line of FILE is `KEY VALUE`, or `KEY` for a tombstone, and becomes a batch. `commit` and `abort` end a transaction.
+    PROGRAM read ADDRESSES TOPIC
+        Reads committed records in the group TOPIC, prints them in the same form, and commits, until it is killed. It fetches a
+        few batches at a time, so that answers begin and end at many places of the log.
+"""
+
+import json
+import random
+import shutil
+import sys
+import time
+from pathlib import Path
+
+from bench.versus.clusters import Failed
+from ecosystem.hearing import HOME, expect, expect_exactly_once, prepare, until
+
+SARAMA, KAFKA_GO, KAFKAJS, AIOKAFKA = "1.62.0", "0.4.51", "2.2.4", "0.15.0"
+PROGRAMS = Path(__file__).with_name("programs")
+SETTINGS = ("log.cleaner.backoff.ms=200", "group.initial.rebalance.delay.ms=0")
+COMPACTED = ("cleanup.policy=compact", "segment.ms=1000", "max.compaction.lag.ms=1000", "min.cleanable.dirty.ratio=0.001",
+             "delete.retention.ms=100")
+ENDINGS = ("commit", "abort")
+
+
+def go_program(name, module, version):
+    folder = HOME / f"{name}-{version}"
+    shutil.copytree(PROGRAMS / name, folder, dirs_exist_ok=True)
+    (folder / "go.mod").write_text(f"module judge\nrequire {module} v{version}\n")
+    prepare("go", "-C", folder, "mod", "tidy")
+    prepare("go", "-C", folder, "build")
+    return [folder / "judge"]
+
+
+def sarama():
+    return go_program("sarama", "github.com/IBM/sarama", SARAMA)
+
+
+def kafka_go():
+    return go_program("kafka-go", "github.com/segmentio/kafka-go", KAFKA_GO)
+
+
+def kafkajs():
+    folder = HOME / f"kafkajs-{KAFKAJS}"
+    if not (folder / "node_modules" / "kafkajs").exists():
+        folder.mkdir(exist_ok=True)
+        prepare("npm", "install", "--prefix", folder, "--ignore-scripts", f"kafkajs@{KAFKAJS}")
+    return ["node", shutil.copy(PROGRAMS / "with_kafkajs.js", folder)]
+
+
+def aiokafka():
+    folder = HOME / f"aiokafka-{AIOKAFKA}"
+    if not folder.exists():
+        prepare(sys.executable, "-m", "venv", folder)
+    prepare(folder / "bin" / "python", "-m", "pip", "install", f"aiokafka=={AIOKAFKA}")
+    return [folder / "bin" / "python", PROGRAMS / "with_aiokafka.py"]
+
+
+def script(part, transactional):
+    """Lines for `write`. Most keys come again, so compaction leaves long runs of emptied batches between the few others."""
+    draws, lines = random.Random(part), []
+    for number in range(60):
+        key = f"once-{part}-{number}" if draws.random() < 0.15 else f"k{draws.randrange(6)}"
+        lines.append(key if draws.random() < 0.2 else f"{key} v{part}-{number}")
+        if transactional and number % 4 == 3:
+            lines.append(draws.choice(ENDINGS))
+    return lines
+
+
+def committed_lines(lines):
+    kept, pending = [], []
+    for line in lines:
+        if line in ENDINGS:
+            kept, pending = kept + (pending if line == "commit" else []), []
+        else:
+            pending.append(line)
+    return kept + pending
+
+
+def values(lines):
+    """Without tombstones: the two systems purge them at different times."""
+    return [line.strip() for line in lines if len(line.split()) == 2]
+
+
+def last_of_each_key(lines):
+    last = {line.split()[0]: index for index, line in enumerate(lines)}
+    return [lines[index] for index in sorted(last.values())]
+
+
+def write(hearing, program, topic, lines, *transactional_id):
+    hearing.start(f"write-{topic}", *program, "write", hearing.bootstrap, topic, hearing.file(topic, lines),
+                  *transactional_id).result()
+    return lines
+
+
+def group_lag(hearing, group):
+    try:
+        lags = [row["lag"] for row in json.loads(hearing.cluster.admin("group", "describe", group, "--json"))["offsets"]]
+    except Failed:  # the group does not exist yet
+        return None
+    return sum(lags) if lags and None not in lags else None
+
+
+def read(hearing, program, topic, expected, lag_max):
+    """Returns the values that a group has read when it has got as many as `expected`, and has committed the end."""
+    reader = hearing.start(f"read-{topic}", *program, "read", hearing.bootstrap, topic)
+
+    def got():
+        return values(reader.output().splitlines())
+
+    until(f"{len(expected)} records of {topic}", lambda: len(got()) >= len(expected), reader)
+    until(f"the commit of the end of {topic}", lambda: group_lag(hearing, topic) in range(lag_max + 1), reader)
+    reader.kill()
+    return got()
+
+
+def plain_topic(hearing, program):
+    hearing.create("plain")
+    expected = values(write(hearing, program, "plain", script(0, False)))
+    expect_exactly_once(expected, values(hearing.read("plain", "%k %s")))
+    expect_exactly_once(expected, read(hearing, program, "plain", expected, 0))
+    return f"plain {len(expected)}"
+
+
+def one_partition(hearing, reader, writer, topic, compacted, transactional, hides_aborted):
+    """Three producers write in turn. The last one closes the segment, and ends the log with a tombstone."""
+    hearing.create(topic, partitions=1, settings=COMPACTED if compacted else ())
+    transactional_id = [topic] if transactional else []
+    lines = [line for part in (1, 2) for line in write(hearing, writer, topic, script(part, transactional), *transactional_id)]
+    time.sleep(1.5 if compacted else 0)
+    lines += write(hearing, writer, topic, ["end v", "gone"] + ["commit"] * transactional, *transactional_id)
+    time.sleep(3 if compacted else 0)  # a broker that would compact the end away has done so by then
+
+    def in_the_log(isolation):
+        return values(hearing.read(topic, "%k %s", isolation))
+
+    expected = values(last_of_each_key(committed_lines(lines)) if compacted else committed_lines(lines))
+    until(f"kcat to find the right records in {topic}",
+          lambda: in_the_log("read_uncommitted" if compacted else "read_committed") == expected)
+    if not hides_aborted:
+        expected = in_the_log("read_uncommitted")
+    # These clients commit the offset behind the last record, which is that of the marker.
+    got = read(hearing, reader, topic, expected, lag_max=int(transactional))
+    expect(got == expected, f"of {topic} the client read {got} instead of {expected}")
+    return f"{topic} {len(expected)}"
+
+
+def write_and_read(client, producer_with_id, hearing, hides_aborted=True):
+    """`client` and `producer_with_id` return the commands of programs."""
+    reader, writer = client(), producer_with_id()
+    evidence = [plain_topic(hearing, reader)]
+    for topic, compacted, transactional in ("compacted", True, False), ("transactional", False, True), ("both", True, True):
+        evidence.append(one_partition(hearing, reader, writer, topic, compacted, transactional, hides_aborted))
+    return "records: " + ", ".join(evidence)

@@ -1,0 +1,103 @@
+"""All judges, in the order of the table."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from functools import partial
+
+from bench.versus.clusters import NODES
+from ecosystem import admin_tools, clients, frameworks, streams, suites, system_tests
+from ecosystem.differential import judge as differential
+
+
+@dataclass
+class Judge:
+    run: Callable
+    checks: str
+    settings: tuple = ()  # of the brokers, the same for both systems
+    nodes: tuple = NODES
+
+
+JUDGES = {
+    "differential": Judge(
+        differential.differential,
+        "requests at the edges of the protocol get Kafka's answers, or the difference is [listed](DIFFERENCES.md)",
+        differential.SETTINGS, nodes=(1,)),
+    "franz-go-groups": Judge(
+        partial(suites.franz_go, "-test.run=^TestGroupETL$"),
+        f"franz-go {suites.FRANZ_GO}, TestGroupETL: chains of groups (range, cooperative, KIP-848, static) "
+        "copy each record once"),
+    "franz-go-transactions": Judge(
+        partial(suites.franz_go, "-test.run=^TestTxnEtl$"),
+        "TestTxnEtl: such chains in transactions"),
+    "franz-go-rest": Judge(
+        partial(suites.franz_go, "-test.skip=^(TestGroupETL|TestTxnEtl)$"),
+        "all other tests of its package kgo, of which many need no broker"),
+    "kafka-python": Judge(
+        suites.kafka_python,
+        f"the integration tests of kafka-python {suites.KAFKA_PYTHON}: admin calls, consumers, producers",
+        ("num.partitions=4", "group.min.session.timeout.ms=1000")),
+    "sarama": Judge(
+        partial(clients.write_and_read, clients.sarama, clients.sarama),
+        f"sarama {clients.SARAMA} writes a plain, a compacted and a transactional topic, and one that is both; "
+        "a group reads each to its end",
+        clients.SETTINGS),
+    "kafka-go": Judge(
+        partial(clients.write_and_read, clients.kafka_go, clients.sarama, hides_aborted=False),
+        f"the same with segmentio/kafka-go {clients.KAFKA_GO}; sarama writes what needs a producer id",
+        clients.SETTINGS),
+    "kafkajs": Judge(
+        partial(clients.write_and_read, clients.kafkajs, clients.kafkajs),
+        f"the same with kafkajs {clients.KAFKAJS}",
+        clients.SETTINGS),
+    "aiokafka": Judge(
+        partial(clients.write_and_read, clients.aiokafka, clients.aiokafka),
+        f"the same with aiokafka {clients.AIOKAFKA}",
+        clients.SETTINGS),
+    "copier": Judge(
+        system_tests.copier,
+        "TransactionalMessageCopier with random aborts: the copy has each record once, in order"),
+    "verifiable-classic": Judge(
+        partial(system_tests.verifiable, "classic"),
+        "VerifiableProducer and VerifiableConsumer: a classic group reads all that was acknowledged, and never behind a commit"),
+    "verifiable-kip-848": Judge(
+        partial(system_tests.verifiable, "consumer"),
+        "the same with `group.protocol=consumer`"),
+    "compaction": Judge(
+        system_tests.compaction,
+        "LogCompactionTester: the log shrinks, and each key keeps its last value or stays deleted",
+        ("log.segment.bytes=1048576", "log.cleaner.backoff.ms=1000")),
+    "java-client": Judge(
+        system_tests.java_client,
+        "ProducerPerformance in transactions, ConsumerPerformance, ClientCompatibilityTest"),
+    "group-tools": Judge(
+        admin_tools.group_tools,
+        "`kafka-groups.sh` and `kafka-consumer-groups.sh` on both kinds of group; Kafka's formatters on `__consumer_offsets`"),
+    "transaction-tools": Judge(
+        admin_tools.transaction_tools,
+        "`kafka-transactions.sh` finds and aborts a hanging transaction; Kafka's formatter on `__transaction_state`",
+        ("transaction.partition.verification.enable=false",)),
+    "topic-tools": Judge(
+        admin_tools.topic_tools,
+        "`kafka-topics.sh`, `kafka-reassign-partitions.sh`, `kafka-configs.sh`, `kafka-get-offsets.sh`"),
+    "streams-eos": Judge(
+        partial(streams.eos_test, ""),
+        f"StreamsEosTest of Kafka Streams {streams.EOS_VERSION} on two instances: each minimum and sum is right"),
+    "streams-eos-complex": Judge(
+        partial(streams.eos_test, "-complex"),
+        "the same through a repartition topic, with maxima and counts"),
+    "word-count": Judge(
+        streams.word_count,
+        "`examples/word-count` counts each word once"),
+    "connect": Judge(
+        frameworks.connect,
+        "two workers of Kafka Connect with an exactly-once source: no gap and no repetition when a task moves"),
+    "flink-incrementing": Judge(
+        partial(frameworks.flink, "INCREMENTING"),
+        f"Flink {frameworks.FLINK} copies a topic exactly once through restarts; it probes for transactions that were left open"),
+    "flink-pooling": Judge(
+        partial(frameworks.flink, "POOLING"),
+        "the same with transactional ids that are used again; it lists the open transactions"),
+    "spark": Judge(
+        frameworks.spark,
+        f"Spark {frameworks.SPARK} writes a topic and copies it, as a batch and as a stream"),
+}

@@ -1,0 +1,48 @@
+// Any bytes as a log of __consumer_offsets: keys and values, each behind a byte with its length. A machine loads them, with the
+// subscriptions and assignments inside, takes a member of each protocol, and has no member left when all sessions have ended.
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+
+#include "broker/coordinator/group/machine.h"
+#include "broker/protocol/consumer_protocol.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace faultline;
+  Bytes rest(data, size);
+  const auto next = [&] {
+    if (rest.empty()) return rest;
+    const Bytes piece = rest.subspan(1, std::min<std::size_t>(rest[0], rest.size() - 1));
+    rest = rest.subspan(1 + piece.size());
+    return piece;
+  };
+  const BrokerConfig config;
+  group::GroupMemory memory{1 << 20};
+  group::GroupMachine machine(config, memory);
+  while (!rest.empty()) {
+    const Bytes key = next();
+    const Bytes value = next();
+    (void)machine.replay({key, value.empty() ? std::nullopt : std::optional(value)});
+  }
+
+  metadata::ClusterImage image;
+  metadata::PartitionRecord partition;
+  partition.topic_id = Uuid::of(1, 1);
+  partition.replicas = {1};
+  image.apply(metadata::TopicRecord{partition.topic_id, "t"}).value();
+  image.apply(partition).value();
+  RandomStream random;
+  coordinator::Step step{Time(), 0, image, random};
+  machine.loaded(step);
+  (void)machine.heartbeat(step, {"g", "new", 0, {}, {}, 1000, std::vector<std::string>{"t"}, {}, {}, {}}, {});
+  machine.join(step, {"g", 10'000, 1000, "", {}, "consumer", {{"range", protocol::encode_subscription({})}}, {}}, {},
+               machine.held().open());
+  machine.describe_classic("g", 0);
+  machine.describe_consumer(step, "g");
+  for (int month = 0; month < 4; ++month) {
+    for (step.now += 30 * 24h; machine.next_deadline() <= step.now;) machine.tick(step);
+  }
+  ENSURE(machine.delete_group(step, "g") != ErrorCode::non_empty_group);
+  for (const coordinator::StateRecord& record : step.records) ENSURE(group::decode({record.key, record.value}).has_value());
+  return 0;
+}

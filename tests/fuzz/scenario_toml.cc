@@ -1,0 +1,17 @@
+// Any bytes as a scenario file. Reading ends in a scenario or in problems, and what was read without a
+// problem is written and read back equal.
+#include <string>
+
+#include "base/bytes.h"
+#include "base/check.h"
+#include "harness/scenario/scenario_file.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace faultline;
+  const harness::ReadScenario first = harness::read_scenario(as_text({data, size}), "fuzz");
+  if (!first.problems.empty()) return 0;
+  const harness::ReadScenario second = harness::read_scenario(harness::write_scenario(first.scenario), "fuzz");
+  ENSURE(second.problems.empty());
+  ENSURE(second.scenario == first.scenario);
+  return 0;
+}

@@ -1,0 +1,28 @@
+// Any bytes as a record of __transaction_state. They are refused, or mean the same when they are written again, and a coordinator
+// that has loaded them comes to rest.
+#include "base/check.h"
+#include "broker/coordinator/transaction/transactions.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace faultline;
+  const Bytes bytes(data, size);
+  if (const Result<std::string> id = txn::decode_key(bytes)) ENSURE(txn::decode_key(txn::encode_key(*id)).value() == *id);
+  const Result<txn::Transaction> transaction = txn::decode_value(bytes);
+  if (!transaction) return 0;
+  ENSURE(txn::decode_value(txn::encode_value(*transaction)).value() == *transaction);
+
+  txn::Commons commons{.timeout_max = 60s, .id_expiration = 60s};
+  txn::Transactions machine(commons);
+  ENSURE(machine.replay({txn::encode_key("id"), bytes}).has_value());
+  const metadata::ClusterImage image;
+  RandomStream random(1);
+  txn::Step step{.now = Time(), .image = image, .random = random};
+  machine.loaded(step);
+  while (!machine.entries().empty()) {
+    if (!machine.take_decisions().empty()) machine.complete(step, "id");
+    step.now = machine.next_deadline();
+    machine.tick(step);
+  }
+  ENSURE(commons.bytes == 0);
+  return 0;
+}

@@ -1,2 +1,0 @@
-faultline_test(replica DEPS node sim)
-target_include_directories(test_replica PRIVATE ${PROJECT_SOURCE_DIR}/tests/log)

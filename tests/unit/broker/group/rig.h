@@ -1,0 +1,104 @@
+// Rig: a GroupMachine with a log, a clock and topics, driven by hand. Requests go to the group "g".
+#pragma once
+
+#include <algorithm>
+#include <catch2/catch.hpp>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "broker/coordinator/group/machine.h"
+#include "broker/protocol/consumer_protocol.h"
+
+namespace faultline::group {
+
+using Beat = protocol::ConsumerGroupHeartbeatRequest;
+using Names = std::vector<std::string>;
+
+struct Rig {
+  struct Logged {
+    coordinator::StateRecord record;
+    std::int64_t producer_id = no_transaction;
+    std::optional<bool> commits = {};  // of a marker
+  };
+
+  BrokerConfig config;
+  GroupMemory memory{256 << 20};
+  metadata::ClusterImage image;
+  RandomStream random{1};
+  Time now;
+  std::vector<Logged> log;
+  std::unique_ptr<GroupMachine> machine;
+
+  /// With a topic "t" of four partitions, and no delay of the first rebalance.
+  Rig();
+
+  /// Calls a function of the machine that takes a Step.
+  template <class Action>
+  auto step(Action action) {
+    struct Appender {
+      Rig& rig;
+      Step step;
+      ~Appender() {
+        for (auto& record : step.records) rig.log.push_back({std::move(record), step.producer_id});
+      }
+    } appender{*this, {now, now.time_since_epoch() / 1ms, image, random}};
+    return action(appender.step);
+  }
+
+  void pass(Duration time);
+  /// Creates the topic if need be.
+  void add_partitions(const std::string& topic, int count);
+  void delete_topic(const std::string& topic);
+  void end_transaction(std::int64_t producer_id, bool commits);
+  /// Drops a random part of the records that compaction may drop.
+  void compact();
+  /// Requires that a replay of the log gives the machine's state, and goes on with that replay.
+  void fail_over();
+  std::unique_ptr<GroupMachine> checked_replay();
+
+  /// With a session of 10 s and a rebalance timeout of 20 s.
+  static protocol::JoinGroupRequest join_request(const std::string& id = "", const InstanceId& instance = {},
+                                                 const Names& topics = {"t"}, const std::vector<int>& owned = {});
+  Ticket join(const protocol::JoinGroupRequest& request = join_request(), codec::Version version = 3);
+  /// `shares`: partitions of "t".
+  Ticket sync(const std::string& id, int generation, const std::map<std::string, std::vector<int>>& shares = {});
+  bool waits(Ticket ticket) const;
+  protocol::JoinGroupResponse joined(Ticket ticket) const;
+  protocol::SyncGroupResponse synced(Ticket ticket) const;
+  std::vector<int> share(Ticket sync_ticket) const;
+  ErrorCode heartbeat(const std::string& id, int generation, const InstanceId& instance = {});
+  ErrorCode leave(const std::string& id, const InstanceId& instance = {});
+  /// A stable classic group of generation 2. The first member leads and has partitions 0 and 1. Returns: the member ids.
+  std::pair<std::string, std::string> classic_pair(const InstanceId& first = {}, const InstanceId& second = {});
+
+  protocol::ConsumerGroupHeartbeatResponse beat(const Beat& request);
+
+  struct Committer {
+    std::string id = {};
+    int generation = -1;
+    std::int64_t producer_id = no_transaction;
+    std::string group = "g";
+    std::string metadata = {};
+  };
+  ErrorCode commit(const Committer& by, std::int64_t offset = 1, const TopicPartition& partition = {"t", 0});
+  static constexpr std::int64_t unstable = -2;
+  std::int64_t offset(const TopicPartition& partition = {"t", 0}, bool require_stable = false);
+  ErrorCode delete_offset(const TopicPartition& partition);
+  ErrorCode delete_group();
+  /// "classic Stable", or "none".
+  std::string state() const;
+};
+
+/// A client of KIP-848 that does at once what it is told.
+struct Consumer {
+  explicit Consumer(const std::string& id, const InstanceId& instance = {}, const Names& topics = {"t"});
+  ErrorCode beat(Rig& rig);
+  ErrorCode leave(Rig& rig, int epoch = leaving_epoch);
+  Partitions owned() const { return partitions_in(*request.topic_partitions); }
+
+  Beat request;
+};
+
+}  // namespace faultline::group

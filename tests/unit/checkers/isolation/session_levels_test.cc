@@ -1,0 +1,165 @@
+// The verdicts of the session levels of registers against the axioms of Biswas and Enea (OOPSLA 2019): every order of commits is
+// tried. Unlike naive_transactions.h this oracle knows no anomalies and no assumptions about keys, so it also judges the choice
+// of those assumptions.
+#include <algorithm>
+#include <catch2/catch.hpp>
+#include <numeric>
+#include <span>
+#include <vector>
+
+#include "base/random.h"
+#include "checkers/isolation/check_transactions.h"
+#include "planned_history.h"
+
+namespace faultline::transactions {
+namespace {
+
+constexpr std::uint32_t session_histories = 200'000;
+
+// Transaction 0 is the initial state. Each other one reads, and then writes its own number.
+struct SessionHistory {
+  struct Read {
+    std::uint32_t key;
+    std::uint32_t source;
+  };
+  struct Entry {
+    std::int32_t session = -1;
+    std::uint32_t written = 3;  // keys, as bits
+    std::vector<Read> reads{};
+  };
+  std::vector<Entry> entries;
+
+  std::uint32_t size() const { return static_cast<std::uint32_t>(entries.size()); }
+  bool writes(std::uint32_t t, std::uint32_t key) const { return (entries[t].written >> key & 1) != 0; }
+  bool reads_from(std::uint32_t t, std::uint32_t source, std::size_t count) const {
+    return std::ranges::any_of(std::span(entries[t].reads).first(count), [&](const Read& read) { return read.source == source; });
+  }
+  // By session order, or by a read.
+  bool precedes(std::uint32_t a, std::uint32_t b) const {
+    return (a < b && entries[a].session == entries[b].session) || reads_from(b, a, entries[b].reads.size());
+  }
+};
+
+SessionHistory draw_sessions(RandomStream& random) {
+  const auto below = [&](std::uint32_t bound) { return static_cast<std::uint32_t>(random.below(bound)); };
+  SessionHistory history{std::vector<SessionHistory::Entry>(3 + below(3))};
+  for (std::uint32_t t = 1; t < history.size(); ++t) {
+    history.entries[t].session = static_cast<std::int32_t>(below(3));
+    history.entries[t].written = below(4);
+  }
+  for (std::uint32_t t = 1; t < history.size(); ++t) {
+    const std::uint32_t first_key = below(2);
+    for (const std::uint32_t key : {first_key, 1 - first_key}) {
+      const std::uint32_t source = below(history.size());
+      if (source != t && history.writes(source, key)) history.entries[t].reads.push_back({key, source});
+    }
+  }
+  return history;
+}
+
+PlannedHistory plan_of_sessions(const SessionHistory& history) {
+  PlannedHistory plan;
+  for (std::uint32_t t = 1; t < history.size(); ++t) {
+    PlannedTransaction transaction{.process = history.entries[t].session};
+    for (const auto& [key, source] : history.entries[t].reads)
+      transaction.operations.push_back(reg(key, source == 0 ? nothing : source));
+    for (const std::uint32_t key : {0u, 1u}) {
+      if (history.writes(t, key)) transaction.operations.push_back(write(key, t));
+    }
+    plan.add(transaction);
+  }
+  return plan;
+}
+
+class CommitOrders {
+ public:
+  CommitOrders(const SessionHistory& history, ConsistencyLevel level) : history_(history), level_(level), place_(history.size()) {
+    std::iota(place_.begin(), place_.end(), 0u);
+  }
+
+  bool explain() {
+    do {
+      if (all_pairs(&CommitOrders::keeps_order) && all_pairs(&CommitOrders::keeps_axiom)) return true;
+    } while (std::next_permutation(place_.begin() + 1, place_.end()));
+    return false;
+  }
+
+ private:
+  bool all_pairs(bool (CommitOrders::*holds)(std::uint32_t, std::uint32_t) const) const {
+    for (std::uint32_t a = 1; a < history_.size(); ++a) {
+      for (std::uint32_t b = 1; b < history_.size(); ++b) {
+        if (a != b && !(this->*holds)(a, b)) return false;
+      }
+    }
+    return true;
+  }
+
+  bool keeps_order(std::uint32_t a, std::uint32_t b) const { return !history_.precedes(a, b) || place_[a] < place_[b]; }
+
+  // No read of `reader` returns an older version than that of `other`, if `other` is visible to it.
+  bool keeps_axiom(std::uint32_t other, std::uint32_t reader) const {
+    for (std::size_t i = 0; i < history_.entries[reader].reads.size(); ++i) {
+      const auto [key, source] = history_.entries[reader].reads[i];
+      if (history_.writes(other, key) && place_[other] > place_[source] && visible(other, reader, i)) return false;
+    }
+    return true;
+  }
+
+  bool visible(std::uint32_t other, std::uint32_t reader, std::size_t read) const {
+    if (level_ == ConsistencyLevel::strong_session_read_committed) return history_.reads_from(reader, other, read);
+    if (level_ == ConsistencyLevel::strong_session_read_atomic) return history_.precedes(other, reader);
+    if (level_ == ConsistencyLevel::strong_session_serializable) return place_[other] < place_[reader];
+    for (std::uint32_t via = 1; via < history_.size(); ++via) {
+      const bool conflicts =
+          place_[via] < place_[reader] && (history_.entries[via].written & history_.entries[reader].written) != 0;
+      const bool seen = level_ == ConsistencyLevel::causal
+                            ? history_.precedes(via, reader) && (via == other || visible(other, via, read))
+                            : place_[other] <= place_[via] && (conflicts || history_.precedes(via, reader));
+      if (seen) return true;
+    }
+    return false;
+  }
+
+  const SessionHistory& history_;
+  const ConsistencyLevel level_;
+  std::vector<std::uint32_t> place_;  // of each transaction in the order of commits
+};
+
+bool keeps_level(const SessionHistory& history, ConsistencyLevel level) {
+  TransactionOptions options;
+  options.workload = Workload::rw_register;
+  options.level = level;
+  options.findings_per_anomaly = 0;
+  return check_level(build(plan_of_sessions(history)), options).verdict.outcome == checkers::Verdict::Outcome::valid;
+}
+
+TEST_CASE("session levels: a history is valid exactly if some order of commits keeps the level's axiom") {
+  using enum ConsistencyLevel;
+  for (const ConsistencyLevel level : {strong_session_read_committed, strong_session_read_atomic, causal,
+                                       strong_session_snapshot_isolation, strong_session_serializable}) {
+    RandomStream random = RandomSource(1).stream(to_string(level));
+    std::uint32_t valid = 0;
+    for (std::uint32_t i = 0; i < session_histories; ++i) {
+      const SessionHistory history = draw_sessions(random);
+      const bool expected = CommitOrders(history, level).explain();
+      valid += expected ? 1 : 0;
+      if (keeps_level(history, level) == expected) continue;
+      FAIL(to_string(level) << (expected ? " allows" : " forbids") << " this:\n" << to_text(plan_of_sessions(history)));
+    }
+    INFO(to_string(level));
+    CHECK(valid > session_histories / 10);
+    CHECK(valid < session_histories - session_histories / 20);
+  }
+}
+
+// The order of the file is an order of versions without a cycle of writes and sessions.
+TEST_CASE("session levels: read uncommitted allows every read of a value that was written") {
+  RandomStream random = RandomSource(1).stream("uncommitted");
+  for (std::uint32_t i = 0; i < session_histories; ++i) {
+    const SessionHistory history = draw_sessions(random);
+    if (!keeps_level(history, ConsistencyLevel::strong_session_read_uncommitted)) FAIL(to_text(plan_of_sessions(history)));
+  }
+}
+
+}  // namespace
+}  // namespace faultline::transactions

@@ -1,0 +1,18 @@
+// Scenarios of these tests, as they are written in a file.
+#pragma once
+
+#include <catch2/catch.hpp>
+#include <string_view>
+
+#include "harness/scenario/scenario_file.h"
+
+namespace faultline::harness {
+
+inline Scenario scenario_from(std::string_view text) {
+  ReadScenario read = read_scenario(text, "trial");
+  for (const Problem& problem : read.problems) UNSCOPED_INFO(to_string(problem, "trial"));
+  REQUIRE(read.problems.empty());
+  return read.scenario;
+}
+
+}  // namespace faultline::harness

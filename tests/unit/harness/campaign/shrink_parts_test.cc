@@ -1,0 +1,126 @@
+#include "harness/shrink/parts.h"
+
+#include <algorithm>
+#include <catch2/catch.hpp>
+
+#include "scenarios.h"
+#include "harness/scenario/draw.h"
+
+using namespace faultline;
+using namespace faultline::harness;
+using harness::Scenario;
+
+namespace {
+
+const Division& division(std::string_view name) {
+  const auto found = std::ranges::find(divisions(), name, &Division::name);
+  REQUIRE(found != divisions().end());
+  return *found;
+}
+
+// Without the parts at these places.
+Scenario without(std::string_view name, const Scenario& scenario, const std::vector<std::size_t>& places) {
+  std::vector<bool> out(division(name).count(scenario));
+  for (const std::size_t place : places) out.at(place) = true;
+  return division(name).without(scenario, out);
+}
+
+Scenario cluster() {
+  return harness::scenario_from(R"(
+duration = "9s"
+buggify = true
+[cluster]
+brokers = 4
+controllers_apart = true
+[cluster.config]
+"min.insync.replicas" = 2
+[[topic]]
+name = "orders"
+partitions = 3
+[[topic]]
+name = "events"
+[[producer]]
+name = "writer"
+count = 3
+keys = 5
+[[admin]]
+name = "mover"
+actions = ["reassign", "preferred_leader"]
+[[fault]]
+at = "1s"
+kind = "kill"
+node = "broker-2"
+restart_after = "1s"
+[[fault]]
+at = "2s"
+kind = "partition"
+node = "broker-3"
+peer = "writer-2"
+for = "1s"
+[[fault]]
+at = "3s"
+kind = "kill"
+node = "leader of orders-2"
+restart_after = "1s"
+)");
+}
+
+}  // namespace
+
+TEST_CASE("shrink: brokers behind one that is left out move up, and faults follow them") {
+  const Scenario smaller = without("servers", cluster(), {1});
+  CHECK(smaller.cluster.brokers == harness::Range<std::int64_t>{3, 3});
+  CHECK(smaller.faults[0].node == "broker-1");
+  CHECK(smaller.faults[1].node == "broker-2");
+  CHECK(harness::problems_of(smaller).empty());
+}
+
+TEST_CASE("shrink: a node that a fault strikes cannot be left out without the fault") {
+  CHECK_FALSE(harness::problems_of(without("servers", cluster(), {2})).empty());
+  CHECK_FALSE(harness::problems_of(without("clients", cluster(), {2})).empty());
+  CHECK_FALSE(harness::problems_of(without("partitions", cluster(), {2})).empty());
+}
+
+TEST_CASE("shrink: controllers that are processes of their own are left out one by one, but for the last") {
+  const Scenario one = without("servers", cluster(), {4, 5});
+  CHECK(harness::voter_names(one) == std::vector<std::string>{"controller-1000"});
+  CHECK(without("servers", one, {4}) == one);
+  CHECK(without("servers", cluster(), {0, 1, 2, 3}) == cluster());
+}
+
+TEST_CASE("shrink: a topic goes with its last partition, a group of clients with its last node") {
+  const Scenario fewer = without("partitions", cluster(), {0, 1, 3});
+  REQUIRE(fewer.topics.size() == 1);
+  CHECK(fewer.topics[0].partitions.low == 1);
+  CHECK(fewer.faults[2].node == "leader of orders-0");
+  const Scenario alone = without("clients", cluster(), {0, 3});
+  CHECK(alone.admins.empty());
+  CHECK(alone.producers[0].count == 2);
+  CHECK(alone.faults[1].peer == "writer-1");
+}
+
+TEST_CASE("shrink: a setting that is left out has the value that it has in a file without it") {
+  std::vector<std::string> keys;
+  for (const Setting& setting : settings_of(cluster())) keys.push_back(setting.owner + " " + setting.key + " " + setting.value);
+  CHECK(keys == std::vector<std::string>{" buggify true", "cluster controllers_apart true",
+                                         "cluster.config min.insync.replicas 2", "writer keys 5", "mover actions reassign",
+                                         "mover actions preferred_leader"});
+  const Scenario smaller = without("settings", cluster(), {0, 2, 5});
+  CHECK_FALSE(smaller.buggify);
+  CHECK(smaller.cluster.config.empty());
+  CHECK(smaller.producers[0].keys == 5);
+  CHECK(smaller.admins[0].actions == std::vector{harness::AdminAction::reassign});
+  CHECK(without("settings", cluster(), {4, 5}).admins[0].actions == harness::Admin{}.actions);
+}
+
+TEST_CASE("shrink: fewer copies promise less, once a fault takes records from a disk") {
+  Scenario fewer = cluster();
+  fewer.cluster.config.clear();
+  CHECK(promises_as_much(fewer, cluster()));
+  fewer.faults[0].kind = harness::FaultKind::lying_flush;
+  CHECK_FALSE(promises_as_much(fewer, cluster()));
+  fewer.faults[0].kind = harness::FaultKind::power_loss;
+  CHECK(promises_as_much(fewer, cluster()));
+  fewer.topics[0].config["flush.messages"] = {"1000"};
+  CHECK_FALSE(promises_as_much(fewer, cluster()));
+}

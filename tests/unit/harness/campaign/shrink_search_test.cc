@@ -1,0 +1,188 @@
+#include "harness/shrink/search.h"
+
+#include <algorithm>
+#include <catch2/catch.hpp>
+#include <set>
+#include <string>
+
+#include "base/random.h"
+#include "harness/shrink/parts.h"
+#include "scenarios.h"
+
+using namespace faultline;
+using namespace faultline::harness;
+using harness::FaultKind;
+using harness::Scenario;
+
+namespace {
+
+using Ids = std::set<std::string>;
+
+Ids ids_of(const Scenario& scenario) {
+  Ids ids;
+  for (const harness::FaultSpec& fault : scenario.faults) ids.insert(fault.id);
+  return ids;
+}
+
+bool has_all(const Scenario& scenario, const Ids& wanted) {
+  const Ids there = ids_of(scenario);
+  return std::ranges::includes(there, wanted);
+}
+
+// A cluster with more of everything than its failure needs, and so many faults, "0", "1" ...
+Scenario busy(int faults) {
+  Scenario scenario = harness::scenario_from(R"(
+duration = "30s"
+buggify = true
+[cluster]
+brokers = 3
+[cluster.config]
+"min.insync.replicas" = 2
+"log.segment.bytes" = 4096
+[[topic]]
+name = "orders"
+partitions = 2
+[[producer]]
+name = "writer"
+count = 2
+keys = 5
+[[consumer]]
+name = "reader"
+)");
+  for (int i = 0; i < faults; ++i) {
+    harness::FaultSpec fault;
+    fault.kind = i % 2 == 0 ? FaultKind::kill : FaultKind::pause;
+    fault.at.low = fault.at.high = Duration(i * 1'234'567'891LL);
+    fault.node = "broker-" + std::to_string(i % 3);
+    fault.id = std::to_string(i);
+    (i % 2 == 0 ? fault.restart_after : fault.lasts) = harness::Range<Duration>{300ms, 300ms};
+    scenario.faults.push_back(std::move(fault));
+  }
+  return scenario;
+}
+
+template <class Fails>
+FirstFailing first_of(Fails fails) {
+  return [fails](std::span<const Candidate> candidates) -> std::optional<std::size_t> {
+    for (std::size_t i = 0; i < candidates.size(); ++i) {
+      REQUIRE(harness::problems_of(*candidates[i].scenario).empty());
+      if (fails(*candidates[i].scenario, candidates[i].seed)) return i;
+    }
+    return std::nullopt;
+  };
+}
+
+// Whether none of the parts can go by itself.
+template <class Fails>
+bool is_minimal(const Smallest& smallest, Fails fails) {
+  for (const Division& division : divisions()) {
+    for (std::size_t i = 0; i < division.count(smallest.scenario); ++i) {
+      std::vector<bool> out(division.count(smallest.scenario));
+      out[i] = true;
+      const Scenario smaller = division.without(smallest.scenario, out);
+      const bool counts = smaller != smallest.scenario && harness::problems_of(smaller).empty();
+      if (counts && fails(smaller, smallest.seed)) return false;
+    }
+  }
+  return true;
+}
+
+Ids some_of(int faults, RandomStream& random) {
+  Ids ids;
+  for (int i = 0; i < faults; ++i) {
+    if (random.chance({1, 4})) ids.insert(std::to_string(i));
+  }
+  return ids;
+}
+
+}  // namespace
+
+TEST_CASE("shrink: what is left still fails, and none of it can be left out") {
+  for (std::uint64_t example = 1; example <= 25; ++example) {
+    INFO("example " << example);
+    RandomStream random = RandomSource(example).stream("example");
+    const int faults = static_cast<int>(random.between(1, 12));
+    const Ids one = some_of(faults, random);
+    const Ids other = some_of(faults, random);
+    const bool needs_setting = random.chance({1, 2});
+    // Either of two causes will do: which of them stays depends on what was tried first.
+    const auto fails = [&](const Scenario& scenario, std::uint64_t) {
+      return (has_all(scenario, one) || has_all(scenario, other)) &&
+             (!needs_setting || scenario.cluster.config.contains("min.insync.replicas"));
+    };
+    const Smallest smallest = find_smallest(busy(faults), 1, first_of(fails), {});
+    CHECK(smallest.minimal);
+    CHECK(fails(smallest.scenario, smallest.seed));
+    CHECK(is_minimal(smallest, fails));
+    const Ids left = ids_of(smallest.scenario);
+    CHECK((left == one || left == other));
+    const harness::ReadScenario read = harness::read_scenario(harness::write_scenario(smallest.scenario), "");
+    CHECK(read.problems.empty());
+    CHECK(read.scenario == smallest.scenario);
+  }
+}
+
+TEST_CASE("shrink: a failure that needs nothing is left with a broker alone") {
+  const Smallest smallest = find_smallest(busy(8), 1, first_of([](const auto&, auto) { return true; }), {});
+  Scenario nothing;
+  nothing.name = "trial";
+  nothing.duration = 1ms;
+  CHECK(smallest.scenario == nothing);
+}
+
+TEST_CASE("shrink: a smaller scenario that passes with the seed of the larger one gets other seeds") {
+  const auto fails = [](const Scenario& scenario, std::uint64_t seed) {
+    return seed == 7 ? scenario == busy(12) : has_all(scenario, {"1", "4", "9"});
+  };
+  const Smallest smallest = find_smallest(busy(12), 7, first_of(fails), {});
+  CHECK(ids_of(smallest.scenario) == Ids{"1", "4", "9"});
+  CHECK(smallest.seed != 7);
+  SearchOptions one_try;
+  one_try.max_tries = 1;
+  CHECK(find_smallest(busy(12), 7, first_of(fails), one_try).scenario == busy(12));
+}
+
+TEST_CASE("shrink: a rare failure gets more seeds than one that always comes") {
+  const Ids causes{"1", "4", "9"};
+  // Whatever is left out changes with which seeds it fails: one in eight.
+  const auto fails = [&](const Scenario& scenario, std::uint64_t seed) {
+    return (seed == 7 && scenario == busy(12)) ||
+           (has_all(scenario, causes) && hash_text(harness::write_scenario(scenario), seed) % 8 == 0);
+  };
+  const Smallest rare = find_smallest(busy(12), 7, first_of(fails), {});
+  CHECK(fails(rare.scenario, rare.seed));
+  CHECK(rare.scenario.faults.size() < 6);
+  const auto always = [&](const Scenario& scenario, std::uint64_t) { return has_all(scenario, causes); };
+  CHECK(find_smallest(busy(12), 7, first_of(always), {}).tries == 3);
+  CHECK(rare.tries > 3);
+}
+
+TEST_CASE("shrink: two faults that undo each other go together") {
+  const auto fails = [](const Scenario& scenario, std::uint64_t) {
+    return has_all(scenario, {"0", "3", "4"}) && has_all(scenario, {"1"}) == has_all(scenario, {"2"});
+  };
+  CHECK(ids_of(find_smallest(busy(5), 1, first_of(fails), {}).scenario) == Ids{"0", "3", "4"});
+}
+
+TEST_CASE("shrink: a lucky failure loses faults once the walk has found the order in which it is likely") {
+  const auto fails = [](const Scenario& scenario, std::uint64_t seed) {
+    const auto place_of = [&](const char* id) { return std::ranges::find(scenario.faults, id, &harness::FaultSpec::id); };
+    return (seed == 7 && scenario.faults == busy(6).faults) || (has_all(scenario, {"1", "2"}) && place_of("2") < place_of("1"));
+  };
+  CHECK(ids_of(find_smallest(busy(6), 7, first_of(fails), {}).scenario) == Ids{"1", "2"});
+}
+
+TEST_CASE("shrink: a search that is stopped keeps what it has, and does not call it minimal") {
+  int runs = 0;
+  const auto fails = [&](const Scenario& scenario, std::uint64_t) {
+    ++runs;
+    return has_all(scenario, {"3"});
+  };
+  SearchOptions options;
+  options.stop = [&] { return runs >= 5; };
+  const Smallest smallest = find_smallest(busy(12), 1, first_of(fails), options);
+  CHECK_FALSE(smallest.minimal);
+  CHECK(runs < 40);
+  CHECK(has_all(smallest.scenario, {"3"}));
+  CHECK(smallest.scenario.faults.size() < 12);
+}

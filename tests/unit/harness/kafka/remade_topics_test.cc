@@ -1,0 +1,80 @@
+#include "harness/systems/kafka/remade_topics.h"
+
+#include <catch2/catch.hpp>
+
+#include "harness/systems/kafka/run_state.h"
+
+using namespace faultline;
+using namespace faultline::harness;
+
+namespace {
+
+const Uuid first = Uuid::of(0x1111111100000000, 1);
+const Uuid second = Uuid::of(0x2222222200000000, 2);
+const TopicPartition partition{"t", 0};
+
+}  // namespace
+
+TEST_CASE("remade topics: each incarnation has a name and a life of its own, and none while it goes") {
+  RemadeTopics topics;
+  REQUIRE(topics.life("t") == 0);
+  REQUIRE(topics.subject(partition, second).name == "t-0");
+  topics.stands("t", first);
+  const auto life = topics.life("t");
+  REQUIRE(topics.subject(partition).name == "t-0");
+  topics.goes("t", "admin-0");
+  REQUIRE_FALSE(topics.life("t").has_value());
+  REQUIRE_FALSE(topics.standing("t").has_value());
+  REQUIRE(topics.unfinished("admin-0").at("t") == first);
+  REQUIRE(topics.unfinished("admin-1").empty());
+  topics.stands("t", second);
+  REQUIRE(topics.unfinished("admin-0").empty());
+  REQUIRE(topics.life("t").has_value());
+  REQUIRE(topics.life("t") != life);
+  REQUIRE(topics.count() == 1);
+  REQUIRE(topics.subject(partition).name == "t-0 (22222222)");
+  REQUIRE(topics.subject(partition, first).name == "t-0");
+  REQUIRE_FALSE(topics.is_newest("t", first));
+}
+
+TEST_CASE("remade topics: a record without a certain answer may turn up in the next topic, one that was acknowledged may not") {
+  const Scenario scenario;
+  sim::World world({});
+  TrialState state(scenario, 1, world);
+  state.remade.stands("t", first);
+  const checkers::PartitionIndex old_log = state.history_partition(partition, first);
+  const checkers::PartitionIndex new_log = state.history_partition(partition, second);
+  REQUIRE(old_log != new_log);
+  state.sent_to[7] = {.partition = old_log};
+  state.sent_to[8] = {.partition = old_log, .settled = true};
+  state.note_read(old_log, 7);
+  REQUIRE(state.recorder.history().operations.empty());
+  for (int times = 0; times < 2; ++times) {
+    state.note_read(new_log, 7);
+    state.note_read(new_log, 8);
+  }
+  const checkers::LogHistory& history = state.recorder.history();
+  REQUIRE(history.operations.size() == 1);
+  REQUIRE(history.records.size() == 1);
+  REQUIRE(history.records.front().partition == new_log);
+  REQUIRE(history.records.front().value == 7);
+}
+
+TEST_CASE("remade topics: what is known of a topic ends with it, and a consumer's place is one in all of its logs") {
+  const Scenario scenario;
+  sim::World world({});
+  TrialState state(scenario, 1, world);
+  state.remade.stands("t", first);
+  const checkers::PartitionIndex old_log = state.history_partition(partition);
+  state.acknowledged[partition][3] = 7;
+  state.deleted_below[partition] = 2;
+  state.acknowledged[{"other", 0}][3] = 8;
+  state.topic_goes("t", "admin-0");
+  REQUIRE(state.acknowledged.size() == 1);
+  REQUIRE(state.deleted_below.empty());
+  state.remade.stands("t", second);
+  const std::vector<checkers::LogRecord> places = state.positions_in(partition, 5);
+  REQUIRE(places.size() == 2);
+  REQUIRE(places[0].partition == state.history_partition(partition));
+  REQUIRE(places[1].partition == old_log);
+}

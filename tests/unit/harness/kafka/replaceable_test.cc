@@ -1,0 +1,76 @@
+// Which disks can be wiped is asked of real brokers: three that vote on the metadata, and a fourth that does not.
+#include "harness/systems/kafka/replaceable.h"
+
+#include <algorithm>
+#include <catch2/catch.hpp>
+
+#include "broker/client/admin.h"
+#include "broker/client/producer.h"
+#include "cluster_world.h"
+#include "harness/systems/kafka/monitors/cluster_monitor.h"
+
+using namespace faultline;
+using namespace faultline::harness;
+
+namespace {
+
+constexpr std::int32_t observer = 4;
+const TopicPartition position_holder{"t", 0};
+
+client::ClusterConfig config_of_client() {
+  client::ClusterConfig config;
+  config.bootstrap = {ClusterWorld::address(1)};
+  return config;
+}
+
+bool is_replaceable(ClusterWorld& cluster) {
+  std::vector<RunningServer> servers;
+  for (std::int32_t id = 1; id <= cluster.count(); ++id) servers.push_back({std::to_string(id), 1, &cluster.broker(id)});
+  return std::ranges::count(replaceable_brokers(*newest_image(servers), servers, {}), observer) > 0;
+}
+
+// Moves the partition to those brokers, and waits until it is there.
+void move_to(ClusterWorld& cluster, const std::vector<std::int32_t>& replicas) {
+  cluster.as_client([&](Env& env) {
+    client::Admin admin(env, config_of_client());
+    const auto moved = admin.alter_reassignments({{position_holder, replicas}}, env.clock.now() + 10s);
+    REQUIRE(moved.has_value());
+    REQUIRE(moved->at(position_holder).has_value());
+    while (!admin.list_reassignments(env.clock.now() + 10s)->empty()) REQUIRE(sleep_until(env.clock.now() + 10ms).has_value());
+  });
+}
+
+}  // namespace
+
+TEST_CASE("replaceable broker: the only log of a partition is not, also when deletion has emptied it") {
+  ClusterWorld cluster(observer, {}, {}, 1);
+  cluster.as_client([&](Env& env) {
+    client::Admin admin(env, config_of_client());
+    const client::NewTopic topic{.name = position_holder.topic, .partitions = 1, .replication_factor = 1, .configs = {}};
+    REQUIRE(admin.create_topic(topic, env.clock.now() + 10s).has_value());
+  });
+  move_to(cluster, {observer});
+  cluster.run_until([&] { return is_replaceable(cluster); }, 5s);  // nothing was written yet
+
+  cluster.as_client([&](Env& env) {
+    client::ProducerConfig settings;
+    settings.cluster = config_of_client();
+    client::Producer producer(env, settings);
+    client::ProducerRecord record;
+    record.topic = position_holder.topic;
+    REQUIRE(producer.send_and_wait(record).has_value());
+  });
+  REQUIRE_FALSE(is_replaceable(cluster));
+
+  cluster.as_client([&](Env& env) {
+    client::Admin admin(env, config_of_client());
+    REQUIRE(*admin.delete_records(position_holder, -1, env.clock.now() + 10s) == 1);
+  });
+  const auto log = cluster.broker(observer).replicas().partitions().front();
+  REQUIRE(log->log_start_offset() == 1);
+  REQUIRE(log->log_end_offset() == 1);
+  REQUIRE_FALSE(is_replaceable(cluster));  // on an empty disk the partition would begin at 0 again
+
+  move_to(cluster, {observer, 1});
+  cluster.run_until([&] { return is_replaceable(cluster); }, 5s);
+}

@@ -1,0 +1,120 @@
+#include "harness/property/check.h"
+
+#include <catch2/catch.hpp>
+#include <cstdlib>
+#include <stdexcept>
+
+#include "harness/property/rapidcheck.h"
+#include "runtime/sync.h"
+
+using namespace faultline;
+using namespace faultline::property;
+using Catch::Contains;
+
+namespace {
+
+constexpr auto lone_broker = R"(
+duration = "2s"
+topic = [{ name = "orders" }]
+producer = [{ name = "writer", count = 2, every = "50ms", batch = 1 }]
+chaos = { from = "200ms", kill.every = "500ms", clock_step.every = "300ms" }
+)";
+
+constexpr auto two_nodes = R"(
+duration = "10s"
+system.servers = ["a", "b"]
+chaos = { kill.every = "1s", pause.every = "1s", partition.every = "1s", wipe = { every = "2s", node = "a" } }
+)";
+
+// How often b was started.
+int starts_of_b(const sim::Options& options, Faults& faults) {
+  int starts = 0;
+  sim::World world(options);
+  world.add_node("a", {"a"}, [](Env&) { (void)sleep_until(no_deadline); });
+  world.add_node("b", {"b"}, [&](Env&) {
+    ++starts;
+    (void)sleep_until(no_deadline);
+  });
+  faults.run(world);
+  faults.heal();
+  world.run_for(1ms);
+  return starts;
+}
+
+}  // namespace
+
+TEST_CASE("property: one that holds is asked of every seed, in this process") {
+  int asked = 0;
+  REQUIRE(check_property(lone_broker, {3, 5}, [&](const auto& run) {
+    ++asked;
+    return keeps_all_rules(run);
+  }));
+  CHECK(asked == 3);
+}
+
+TEST_CASE("property: one of a cluster that is false is shrunk, and the printed scenario fails again") {
+  const auto starts_for_audit_only = [](const harness::RunResult& run) { return run.broker_starts == 2; };
+  const CheckResult result = check_property(lone_broker, {1, 10}, starts_for_audit_only);
+  INFO(result);
+  REQUIRE_FALSE(result);
+  REQUIRE(result.counterexample->scenario.faults.size() == 1);
+  CHECK(result.counterexample->scenario.faults[0].kind == harness::FaultKind::kill);
+  CHECK(result.counterexample->scenario.producers.size() == 1);
+  const std::uint64_t seed = result.counterexample->seed;
+  const std::string printed = result.text.substr(result.text.find("\n\n"));
+  CHECK(check_property(printed, {seed, seed}, starts_for_audit_only, {.shrink_for = 0s}).counterexample.has_value());
+}
+
+TEST_CASE("property: what a fault broke is not shrunk to a scenario that is too small to keep it") {
+  const auto busy = [](const harness::RunResult& run) { return run.log.vacuity.acknowledged >= 60; };
+  const CheckResult result = check_property(lone_broker, {1, 10}, busy, {.jobs = 2});
+  REQUIRE_FALSE(result);
+  harness::Scenario calm = result.counterexample->scenario;
+  calm.faults.clear();
+  CHECK(busy(harness::run_trial(calm, result.counterexample->seed)));
+}
+
+TEST_CASE("property: a world of one's own is shrunk, whether its predicate is false, throws or crashes") {
+  const int way = GENERATE(0, 1, 2);
+  const auto predicate = [&](const sim::Options& options, Faults& faults) {
+    if (starts_of_b(options, faults) == 1) return true;
+    if (way == 1) throw std::runtime_error("b again");
+    if (way == 2) std::abort();
+    return false;
+  };
+  const CheckResult result = check_property(two_nodes, {1, 10}, predicate, {.jobs = way == 2 ? 2u : 0u});
+  REQUIRE_FALSE(result);
+  CHECK(result.counterexample->needs == std::vector<std::string>{"kill of b at 0 s"});
+  CHECK_THAT(result.text, Contains(way == 0 ? "is false" : way == 1 ? "b again" : "signal 6"));
+}
+
+TEST_CASE("property: a test that cannot test anything does not pass") {
+  const auto refused = [](const CheckResult& result) { return result || result.counterexample ? "" : result.text; };
+  const auto runs = [](const sim::Options& options, Faults& faults) { return starts_of_b(options, faults) > 0; };
+  CHECK(check_property(two_nodes, {1, 3}, runs));
+  CHECK_THAT(refused(check_property(two_nodes, {3, 1}, runs)), Contains("{first, last}"));
+  CHECK_THAT(refused(check_property(two_nodes, {1, 3}, [](const auto&, auto&) { return true; })), Contains("faults.run"));
+  CHECK_THAT(refused(check_property("system.servers = ['c']", {1, 3}, runs)), Contains("no such node"));
+  CHECK_THAT(refused(check_property("system.servers = ['a', 'a']", {1, 3}, runs)), Contains("is taken"));
+  CHECK_THAT(refused(check_property("duraton = '1s'", {1, 3}, runs)), Contains("did you mean 'duration'"));
+  CHECK_THAT(refused(check_property(lone_broker, {1, 3}, runs)), Contains("no [system]"));
+  CHECK_THAT(refused(check_property(two_nodes, {1, 3}, keeps_all_rules)), Contains("builds its world"));
+  for (const std::string line : {"cluster.brokers = 3", "chaos.stop = {}", "chaos.kill.node = 'active controller'"}) {
+    CHECK_THAT(refused(check_property("system.servers = ['a']\n" + line, {1, 3}, runs)), Contains("does not go with [system]"));
+  }
+}
+
+TEST_CASE("property: RapidCheck draws valid scenarios, and shrinks them by our steps") {
+  harness::Scenario last;
+  const bool passed = rc::check("this one is meant to fail", [&](const harness::Scenario& scenario) {
+    REQUIRE(harness::problems_of(scenario).empty());
+    if (std::ranges::count(scenario.faults, harness::FaultKind::kill, &harness::FaultSpec::kind) == 0) return true;
+    last = scenario;
+    return false;
+  });
+  REQUIRE_FALSE(passed);
+  REQUIRE(last.faults.size() == 1);
+  CHECK(last.faults[0].at.low == 0s);
+  CHECK(last.cluster.brokers.high == 1);
+  CHECK_THAT(rc::toString(last), Contains("kind = \"kill\""));
+}

@@ -1,1 +1,0 @@
-faultline_component(chronicle trial/chronicle DEPS trial)
