@@ -249,7 +249,7 @@ constexpr std::array rules{
          "docs/formats/history.md"},
     Rule{anomaly::property_broken, liveness, "trial", "each measure keeps the bounds that a [[property]] of the scenario states",
          "docs/PROPERTIES.md"},
-    Rule{anomaly::vacuous, hollow, "trial", "a run does enough for its verdict to mean something", "docs/SCENARIOS.md"},
+    Rule{anomaly::vacuous, vacuous, "trial", "a run does enough for its verdict to mean something", "docs/SCENARIOS.md"},
 };
 
 }  // namespace
@@ -259,7 +259,7 @@ std::string_view to_string(Severity severity) {
     case safety: return "safety";
     case liveness: return "liveness";
     case internal: return "internal";
-    case hollow: return "hollow";
+    case vacuous: return "vacuous";
   }
   return "";
 }

@@ -172,7 +172,7 @@ enum class Severity : std::uint8_t {
   safety,    // something wrong has happened
   liveness,  // something good did not happen in time
   internal,  // the run cannot be trusted
-  hollow,    // too little was done for the verdict to mean anything
+  vacuous,   // too little was done for the verdict to mean anything
 };
 std::string_view to_string(Severity severity);
 

@@ -11,11 +11,11 @@
 #include <thread>
 
 #include "base/suggest.h"
-#include "harness/report/index.h"
-#include "harness/campaign/worker_pool.h"
 #include "cli/check_file.h"
 #include "cli/corpus_manifest.h"
 #include "cli/progress.h"
+#include "harness/campaign/worker_pool.h"
+#include "harness/report/index.h"
 
 namespace faultline::cli {
 namespace {

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "checkers/isolation/check_transactions.h"
 #include "checkers/log/judge.h"
 #include "checkers/rules.h"
-#include "checkers/isolation/check_transactions.h"
 
 namespace faultline::cli {
 namespace {

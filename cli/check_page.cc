@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "harness/campaign/files.h"
 #include "checkers/formats/names.h"
+#include "harness/campaign/files.h"
 #include "reports/page/page.h"
 
 namespace faultline::cli {

@@ -11,14 +11,14 @@
 
 #include "base/mutant.h"
 #include "base/reachable.h"
-#include "harness/campaign/files.h"
-#include "harness/hunt/folder.h"
-#include "harness/hunt/profiles.h"
-#include "harness/hunt/hunt.h"
 #include "cli/interruption.h"
 #include "cli/progress.h"
 #include "cli/scenario_input.h"
 #include "cli/table.h"
+#include "harness/campaign/files.h"
+#include "harness/hunt/folder.h"
+#include "harness/hunt/hunt.h"
+#include "harness/hunt/profiles.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/scenario/text_values.h"
 
@@ -38,37 +38,37 @@ Result<std::uint64_t> shard_in(const std::string& text) {
   return Error(Errc::invalid_argument, "--shard " + text + ": expected I/N, such as 2/8; I counts from 0 or from 1");
 }
 
-Result<harness::Scenario> ground_with(const harness::Scenario& ground, std::span<const std::string> settings) {
-  harness::ReadScenario read = harness::read_scenario(harness::write_scenario(ground), ground.name, settings);
+Result<harness::Scenario> profile_with(const harness::Scenario& profile, std::span<const std::string> settings) {
+  harness::ReadScenario read = harness::read_scenario(harness::write_scenario(profile), profile.name, settings);
   if (read.problems.empty()) return std::move(read.scenario);
-  return Error(Errc::invalid_argument, to_string(read.problems.front(), ground.name));
+  return Error(Errc::invalid_argument, to_string(read.problems.front(), profile.name));
 }
 
-Result<std::vector<harness::Scenario>> grounds_of(const HuntOptions& options) {
+Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
   std::vector<std::string> settings = options.settings;
   if (!options.mutant.empty()) settings.push_back("mutant=" + options.mutant);
   std::vector<std::string> files = options.focus;
-  std::vector<harness::Scenario> grounds;
-  for (const harness::Scenario& ground : harness::built_in_grounds()) {
-    if (options.focus.empty() || std::erase(files, ground.name) > 0) grounds.push_back(TRY(ground_with(ground, settings)));
+  std::vector<harness::Scenario> profiles;
+  for (const harness::Scenario& profile : harness::built_in_profiles()) {
+    if (options.focus.empty() || std::erase(files, profile.name) > 0) profiles.push_back(TRY(profile_with(profile, settings)));
   }
   for (const std::string& file : files) {
     std::error_code ignored;
     if (!std::filesystem::exists(file, ignored))
       return Error(Errc::invalid_argument,
-                   "--focus " + file + ": expected a scenario file, or one of `faultline hunt list grounds`");
+                   "--focus " + file + ": expected a scenario file, or one of `faultline hunt list profiles`");
     const harness::Scenario stated = TRY(load_scenario(file, settings));
-    grounds.push_back(harness::has_faults(stated) ? stated : harness::with_usual_faults(stated));
+    profiles.push_back(harness::has_faults(stated) ? stated : harness::with_usual_faults(stated));
     if (harness::has_faults(stated)) continue;
     fmt::print(stderr, "{} has no faults, so the hunt draws from {} usual families{}\n", file,
-               grounds.back().chaos.families.size(),
+               profiles.back().chaos.families.size(),
                harness::promises_timing(stated) ? "; its bounds on times and rates are not checked" : "");
   }
-  for (harness::Scenario& ground : grounds) {
-    TRY(add_exhibits(ground, options.exhibits));
-    ground.expect = {};  // to a hunt, every failure is a finding
+  for (harness::Scenario& profile : profiles) {
+    TRY(add_exhibits(profile, options.exhibits));
+    profile.expect = {};  // to a hunt, every failure is a finding
   }
-  return grounds;
+  return profiles;
 }
 
 std::string hunt_folder_of(const HuntOptions& options) {
@@ -88,7 +88,7 @@ Result<harness::Options> hunt_plan_of(const HuntOptions& options) {
   }
   plan.strategy = static_cast<harness::Strategy>(strategy - harness::strategy_names.begin());
   plan.shard = TRY(shard_in(options.shard));
-  plan.grounds = TRY(grounds_of(options));
+  plan.profiles = TRY(profiles_of(options));
   plan.runs_max = options.runs;
   plan.until_first = options.first;
   plan.seed = options.seed;
@@ -104,7 +104,7 @@ std::string after_harm(const harness::Cause& cause, const std::string& text) {
 
 void print_hunted_cause(const harness::Cause& cause, const std::string& folder) {
   fmt::print("\n{}: {}\n  found after {} runs and {:.1f} s, in {} by {}; this is the run before shrinking\n",
-             after_harm(cause, cause.rule), cause.sentence, cause.first_run, cause.first_seconds, cause.ground, cause.strategy);
+             after_harm(cause, cause.rule), cause.sentence, cause.first_run, cause.first_seconds, cause.profile, cause.strategy);
   for (const auto& [symptom, count] : cause.failures) fmt::print("  {:>6} x {}\n", count, symptom);
   if (!cause.folder.empty()) fmt::print("  {}/{}/scenario.toml\n", folder, cause.folder);
   if (!cause.folder.empty() && cause.rule != harness::endless_run) fmt::print("  {}/{}/report.html\n", folder, cause.folder);
@@ -112,8 +112,8 @@ void print_hunted_cause(const harness::Cause& cause, const std::string& folder) 
 
 void print_hunt(const harness::Tally& tally, const std::string& folder, bool cut_short) {
   if (tally.harm.any()) fmt::print("{}\n", tally.headline());
-  fmt::print("{} runs in {:.0f} s ({} forked, {} proved nothing), {:.0f} s simulated; {} states, {} of {} marks\n", tally.runs,
-             tally.seconds, tally.forked, tally.hollow, tally.simulated_seconds, tally.states.size(), tally.marks.size(),
+  fmt::print("{} runs in {:.0f} s ({} forked, {} tested nothing), {:.0f} s simulated; {} states, {} of {} marks\n", tally.runs,
+             tally.seconds, tally.forked, tally.vacuous, tally.simulated_seconds, tally.states.size(), tally.marks.size(),
              std::size(mark_cards));
   // A hunt that its first finding has cut short has not looked for the other marks.
   const std::vector<std::string> missed = cut_short ? std::vector<std::string>() : tally.never_reached();
@@ -124,12 +124,12 @@ void print_hunt(const harness::Tally& tally, const std::string& folder, bool cut
   for (const harness::Cause& cause : tally.causes) print_hunted_cause(cause, folder);
   const std::size_t count = tally.causes.size();
   const std::string found = fmt::format("{} finding{}", count, count == 1 ? "" : "s");
-  fmt::print("\n{}: {}/index.html\n", count == 0 && tally.runs == tally.hollow ? "proved nothing" : found, folder);
+  fmt::print("\n{}: {}/index.html\n", count == 0 && tally.runs == tally.vacuous ? "tested nothing" : found, folder);
 }
 
 std::vector<reports::TestCase> hunt_cases(const harness::Tally& tally, const std::string& folder) {
   using Status = reports::TestCase::Status;
-  if (tally.causes.empty() && tally.runs == tally.hollow)
+  if (tally.causes.empty() && tally.runs == tally.vacuous)
     return {{.name = "hunt", .status = Status::error, .message = "no run proved anything"}};
   if (tally.causes.empty())
     return {{.name = "hunt", .status = tally.harm.any() ? Status::harmed : Status::passed, .message = tally.headline()}};
@@ -154,7 +154,7 @@ ExitCode conclude_hunt(const HuntOptions& options, const Result<harness::Tally>&
   } else {
     print_hunt(*tally, hunt_folder_of(options), options.first && !tally->causes.empty());
   }
-  const ExitCode verdict = tally->causes.empty() && tally->runs > tally->hollow ? ExitCode::ok : ExitCode::failed;
+  const ExitCode verdict = tally->causes.empty() && tally->runs > tally->vacuous ? ExitCode::ok : ExitCode::failed;
   return tell_ci(options.ci, "hunt", hunt_cases(*tally, hunt_folder_of(options)), tally->seconds, verdict);
 }
 
@@ -196,7 +196,7 @@ ExitCode run_hunt(const HuntOptions& options) {
   if (!plan) return conclude_hunt(options, plan.error(), ExitCode::usage);
   // Before the first run: a user should not wait for a finding that cannot be written down.
   if (!prepare_ci(options.ci)) return ExitCode::usage;
-  plan->inherited = harness::inherited_tally(hunt_folder_of(options), plan->grounds);
+  plan->inherited = harness::inherited_tally(hunt_folder_of(options), plan->profiles);
   for (const harness::Cause& cause : plan->inherited.causes)
     fmt::print(stderr, "{}/{}, which the last hunt found, still fails\n", hunt_folder_of(options), cause.folder);
   Result<> saved = harness::save_tally(hunt_folder_of(options), plan->inherited);
@@ -217,10 +217,10 @@ ExitCode list_for_hunt(const HuntOptions& options) {
   for (const MarkCard& card : mark_cards) add("marks", card.name, card.meaning);
   for (const MutantCard& card : mutant_cards) add("mutants", card.name, card.mistake);
   for (const ExhibitCard& card : exhibit_cards) add("exhibits", card.name, card.wrong);
-  for (const harness::Scenario& ground : harness::built_in_grounds()) {
-    add("grounds", ground.name,
-        fmt::format("{} with {} families of faults and {} stated faults", harness::format_duration(ground.duration),
-                    ground.chaos.families.size(), ground.faults.size()));
+  for (const harness::Scenario& profile : harness::built_in_profiles()) {
+    add("profiles", profile.name,
+        fmt::format("{} with {} families of faults and {} stated faults", harness::format_duration(profile.duration),
+                    profile.chaos.families.size(), profile.faults.size()));
   }
   table.print();
   return ExitCode::ok;

@@ -16,7 +16,7 @@ struct HuntOptions {
   std::uint64_t runs = UINT64_MAX;
   bool first = false;
   std::string strategy = "mixed";
-  std::vector<std::string> focus;  // files, or names of built-in grounds; empty: all of those
+  std::vector<std::string> focus;  // files, or names of built-in profiles; empty: all of those
   std::vector<std::string> settings;
   std::vector<std::string> exhibits;
   std::string mutant;
@@ -34,7 +34,7 @@ struct HuntOptions {
 
 ExitCode run_hunt(const HuntOptions& options);
 ExitCode merge_hunts(const HuntOptions& options);
-/// Requires: options.listed is "grounds", "marks", "mutants" or "exhibits".
+/// Requires: options.listed is "profiles", "marks", "mutants" or "exhibits".
 ExitCode list_for_hunt(const HuntOptions& options);
 
 }  // namespace faultline::cli

@@ -29,8 +29,8 @@
 #include "cli/salvage.h"
 #include "cli/shrink.h"
 #include "cli/why.h"
-#include "reports/exit_code.h"
 #include "harness/scenario/text_values.h"
+#include "reports/exit_code.h"
 
 namespace faultline::cli {
 namespace {
@@ -81,7 +81,7 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
   sub->add_flag("--live", options.live, "Of one seed: a line for each change of state (who leads, who lags, what is cut)");
   sub->add_flag("--check-only", options.check_only, "Read the file, say what is wrong with it, and stop");
   sub->footer(
-      "Exit status: 0 as expected, 1 safety violated, expected finding not found or nothing proved, 2 bad usage or file,\n"
+      "Exit status: 0 as expected, 1 safety violated, expected finding not found or nothing tested, 2 bad usage or file,\n"
       "3 liveness violated, 4 not deterministic, 5 internal error (a crash among them), 130 interrupted with no failure so far.");
   sub->callback([&] { command = [&] { return run(options); }; });
 }
@@ -165,7 +165,7 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
   sub->add_option("--budget", options.budget, "How long: 90s, 10m, 8h")->type_name("TIME")->capture_default_str();
   sub->add_option("--runs", options.runs, "End after so many runs")->type_name("N")->check(CLI::PositiveNumber);
   sub->add_flag("--first", options.first, "End with the first finding");
-  sub->add_option("--focus", options.focus, "Hunt in this scenario, or this built-in ground, only; may be repeated")
+  sub->add_option("--focus", options.focus, "Hunt in this scenario, or this built-in profile, only; may be repeated")
       ->type_name("FILE")
       ->allow_extra_args(false);
   sub->add_option("--strategy", options.strategy, "random, swarm, novelty, priority, or all of them mixed")
@@ -186,8 +186,8 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
     each->footer(
         "Exit status: 0 nothing was found, 1 a finding or no run proved anything, 2 bad usage or file, 5 internal error.");
   }
-  CLI::App* list = sub->add_subcommand("list", "Print the built-in grounds, the marks, the mutants or the exhibits");
-  list->add_option("WHAT", options.listed)->required()->check(CLI::IsMember({"grounds", "marks", "mutants", "exhibits"}));
+  CLI::App* list = sub->add_subcommand("list", "Print the built-in profiles, the marks, the mutants or the exhibits");
+  list->add_option("WHAT", options.listed)->required()->check(CLI::IsMember({"profiles", "marks", "mutants", "exhibits"}));
   sub->require_subcommand(0, 1);
   sub->callback([&, merge, list] {
     const auto action = merge->parsed() ? merge_hunts : list->parsed() ? list_for_hunt : run_hunt;

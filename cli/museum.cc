@@ -11,11 +11,11 @@
 #include <thread>
 
 #include "base/suggest.h"
+#include "cli/scenario_input.h"
 #include "harness/campaign/seed_report.h"
 #include "harness/campaign/worker_pool.h"
-#include "cli/scenario_input.h"
-#include "reports/json_text.h"
 #include "harness/run/run.h"
+#include "reports/json_text.h"
 
 namespace faultline::cli {
 namespace {
@@ -126,7 +126,7 @@ class Guide {
   std::vector<harness::SeedReport> run(const harness::Scenario& scenario, harness::SeedRange seeds) const {
     std::vector<harness::SeedReport> reports;
     const auto work = [&](std::uint64_t seed) {
-      return harness::to_json(harness::report_of(harness::run_trial(scenario, seed)));
+      return harness::to_json(harness::report_of(harness::run_scenario(scenario, seed)));
     };
     harness::run_in_workers(
         seeds, jobs_, work,

@@ -8,9 +8,9 @@
 #include <filesystem>
 #include <map>
 
+#include "cli/scenario_input.h"
 #include "harness/campaign/files.h"
 #include "harness/report/index.h"
-#include "cli/scenario_input.h"
 #include "reports/page/ci.h"
 
 namespace faultline::cli {

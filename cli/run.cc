@@ -10,24 +10,24 @@
 #include <thread>
 
 #include "base/shell_quote.h"
-#include "harness/report/artifact.h"
-#include "harness/campaign/campaign.h"
-#include "harness/campaign/files.h"
-#include "harness/systems/kafka/explain/live.h"
-#include "harness/campaign/own_process.h"
-#include "harness/campaign/seed_report.h"
-#include "harness/campaign/worker_pool.h"
 #include "cli/failure_input.h"
 #include "cli/interruption.h"
 #include "cli/progress.h"
 #include "cli/shrink.h"
 #include "cli/why.h"
+#include "harness/campaign/campaign.h"
+#include "harness/campaign/files.h"
+#include "harness/campaign/own_process.h"
+#include "harness/campaign/seed_report.h"
+#include "harness/campaign/worker_pool.h"
+#include "harness/report/artifact.h"
+#include "harness/run/run.h"
+#include "harness/scenario/draw.h"
+#include "harness/systems/kafka/explain/live.h"
+#include "harness/systems/kafka/tolerance.h"
 #include "reports/explanation_text.h"
 #include "reports/json_text.h"
 #include "sim/trace_log.h"
-#include "harness/scenario/draw.h"
-#include "harness/systems/kafka/tolerance.h"
-#include "harness/run/run.h"
 
 namespace faultline::cli {
 namespace {
@@ -60,19 +60,19 @@ void print_at_once(const RunOptions& options, const std::string& text) {
 }
 
 harness::RunResult run_seed(const RunOptions& options, const harness::Scenario& scenario, std::uint64_t seed) {
-  if (!options.live) return harness::run_trial(scenario, seed);
+  if (!options.live) return harness::run_scenario(scenario, seed);
   harness::LiveView view(harness::draw(scenario, seed).scenario);
-  const auto show = [&](const harness::Glance& glance) { print_at_once(options, view.changes(glance)); };
-  harness::RunResult result = harness::run_trial(scenario, seed, {.on_glance = show});
+  const auto show = [&](const harness::Snapshot& snapshot) { print_at_once(options, view.changes(snapshot)); };
+  harness::RunResult result = harness::run_scenario(scenario, seed, {.on_snapshot = show});
   print_at_once(options, "\n");
   return result;
 }
 
 // Where two runs of the seed part; nothing if they are equal.
 std::string divergence_of(const harness::Scenario& scenario, std::uint64_t seed, std::uint64_t expected_hash) {
-  if (harness::run_trial(scenario, seed).hash == expected_hash) return {};
-  const harness::RunResult first = harness::run_trial(scenario, seed, {.keep_trace = true});
-  const harness::RunResult second = harness::run_trial(scenario, seed, {.keep_trace = true});
+  if (harness::run_scenario(scenario, seed).hash == expected_hash) return {};
+  const harness::RunResult first = harness::run_scenario(scenario, seed, {.keep_trace = true});
+  const harness::RunResult second = harness::run_scenario(scenario, seed, {.keep_trace = true});
   const std::optional<sim::Divergence> divergence = sim::first_divergence(first.trace, second.trace);
   if (!divergence) return "two runs had different hashes, but two more with their events kept were equal";
   return fmt::format("the first event that differs is number {}:\n  first run:  {}\n  second run: {}", divergence->index,
@@ -94,7 +94,7 @@ std::string artifact_folder(const RunOptions& options, const harness::Scenario& 
 
 // The failure of the seed that is shown, as small and as well explained as a few seconds make it.
 harness::Failure failure_to_show(const RunOptions& options, harness::Failure failure, const harness::SeedReport& report,
-                                  bool interrupted) {
+                                 bool interrupted) {
   constexpr Duration budget = 4s;
   if (report.seed != failure.seed)
     failure = {.scenario = failure.scenario, .seed = report.seed, .program = failure.program, .settings = failure.settings};
@@ -145,7 +145,7 @@ void compare_with_page(const harness::Failure& page, const harness::SeedReport& 
 
 ExitCode trace_seed(const RunOptions& options, const harness::Scenario& scenario, std::uint64_t seed) {
   const Result<> written = harness::in_own_process(
-      [&] { return harness::write_trace(options.trace, harness::run_trial(scenario, seed, {.keep_trace = true}).trace); });
+      [&] { return harness::write_trace(options.trace, harness::run_scenario(scenario, seed, {.keep_trace = true}).trace); });
   if (written) return ExitCode::ok;
   std::fprintf(stderr, "no trace: %s\n", written.error().detail.c_str());
   return ExitCode::internal;

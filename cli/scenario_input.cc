@@ -41,7 +41,8 @@ Result<harness::Scenario> load_scenario(const std::string& file, std::span<const
   return parse_scenario(text, file, settings);
 }
 
-Result<harness::Scenario> parse_scenario(const std::string& text, const std::string& file, std::span<const std::string> settings) {
+Result<harness::Scenario> parse_scenario(const std::string& text, const std::string& file,
+                                         std::span<const std::string> settings) {
   harness::ReadScenario read = harness::read_scenario(text, std::filesystem::path(file).stem().string(), settings);
   if (harness::is_own_system(read.scenario))
     return Error(Errc::invalid_argument,

@@ -14,10 +14,10 @@
 #include "base/shell_quote.h"
 #include "cli/interruption.h"
 #include "cli/progress.h"
-#include "reports/harm_json.h"
-#include "reports/json_text.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/tolerance.h"
+#include "reports/harm_json.h"
+#include "reports/json_text.h"
 
 namespace faultline::cli {
 namespace {

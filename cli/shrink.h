@@ -7,10 +7,10 @@
 #include <string>
 
 #include "base/result.h"
-#include "harness/shrink/shrink.h"
 #include "cli/failure_input.h"
-#include "reports/exit_code.h"
 #include "harness/scenario/scenario.h"
+#include "harness/shrink/shrink.h"
+#include "reports/exit_code.h"
 
 namespace faultline::cli {
 

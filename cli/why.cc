@@ -7,16 +7,16 @@
 #include <thread>
 #include <utility>
 
-#include "harness/campaign/files.h"
-#include "harness/why/why.h"
 #include "cli/interruption.h"
 #include "cli/progress.h"
+#include "harness/campaign/files.h"
+#include "harness/scenario/scenario_file.h"
+#include "harness/systems/kafka/tolerance.h"
+#include "harness/why/why.h"
 #include "reports/explanation_text.h"
 #include "reports/harm_json.h"
 #include "reports/json_text.h"
 #include "reports/page/summary.h"
-#include "harness/scenario/scenario_file.h"
-#include "harness/systems/kafka/tolerance.h"
 
 namespace faultline::cli {
 namespace {

@@ -4,9 +4,9 @@
 
 #include "broker/client/connection.h"
 #include "broker/coordinator/machine/key_partition.h"
+#include "broker/coordinator/transaction/transaction.h"
 #include "broker/metadata/topic_name.h"
 #include "broker/replica/replicas.h"
-#include "broker/coordinator/transaction/transaction.h"
 
 namespace faultline::coordinator {
 namespace {

@@ -1,7 +1,7 @@
 #include <memory>
 
-#include "broker/coordinator/group_coordinator.h"
 #include "broker/coordinator/group/machine.h"
+#include "broker/coordinator/group_coordinator.h"
 #include "broker/metadata/topic_name.h"
 
 namespace faultline::coordinator {

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "broker/config/broker_config.h"
-#include "broker/coordinator/shards.h"
 #include "broker/coordinator/group/memory.h"
+#include "broker/coordinator/shards.h"
 
 namespace faultline::coordinator {
 

@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
-#include "broker/coordinator/transaction_host.h"
 #include "broker/coordinator/transaction/transactions.h"
+#include "broker/coordinator/transaction_host.h"
 
 namespace faultline::coordinator {
 

@@ -13,8 +13,8 @@
 #include <algorithm>
 #include <bit>
 
-#include "checkers/log/log_rules.h"
 #include "checkers/isolation/cycles.h"
+#include "checkers/log/log_rules.h"
 
 namespace faultline::checkers {
 

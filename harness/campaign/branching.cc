@@ -34,7 +34,7 @@ bool fork_future(std::size_t place, const Mailbox& mailbox) {
 // Makes the run up to the last of the branches at `places`.
 [[noreturn]] void run_trunk(const harness::Scenario& scenario, std::uint64_t seed, const Branching& branching,
                             const std::vector<std::size_t>& places, const Mailbox& mailbox) {
-  harness::TrialOptions options = branching.trial;
+  harness::RunOptions options = branching.trial;
   for (const std::size_t place : places) options.branch_points.push_back(branching.branches[place]);
   std::optional<std::size_t> taken;
   std::size_t left = places.size();
@@ -44,7 +44,7 @@ bool fork_future(std::size_t place, const Mailbox& mailbox) {
     if (!taken && --left == 0) ::_exit(0);
     return taken.has_value();
   };
-  const harness::RunResult result = harness::run_trial(scenario, seed, options);
+  const harness::RunResult result = harness::run_scenario(scenario, seed, options);
   if (taken) mailbox.post({*taken, branching.answer(*taken, result)});
   ::_exit(0);
 }

@@ -93,7 +93,7 @@ ExitCode Campaign::exit_code_of(const SeedReport& report) const {
     case SeedReport::Outcome::safety: return ExitCode::safety_violated;
     case SeedReport::Outcome::liveness: return ExitCode::liveness_violated;
     case SeedReport::Outcome::internal: return ExitCode::internal;
-    case SeedReport::Outcome::hollow: return ExitCode::hollow;
+    case SeedReport::Outcome::vacuous: return ExitCode::vacuous;
   }
   return ExitCode::internal;
 }
@@ -116,16 +116,16 @@ bool Campaign::found_enough() const { return scenario_.expect.finding.empty() ||
 // The worst of all seeds counts: a run that cannot be trusted before one that is wrong, safety before liveness, what proved
 // nothing last.
 ExitCode Campaign::exit_code() const {
-  const auto ended = [this](ExitCode code, bool hollow) {
+  const auto ended = [this](ExitCode code, bool vacuous) {
     return std::any_of(reports_.begin(), reports_.end(), [&](const auto& entry) {
-      return exit_code_of(entry.second) == code && (entry.second.outcome == SeedReport::Outcome::hollow) == hollow;
+      return exit_code_of(entry.second) == code && (entry.second.outcome == SeedReport::Outcome::vacuous) == vacuous;
     });
   };
   for (const ExitCode code :
        {ExitCode::internal, ExitCode::not_deterministic, ExitCode::safety_violated, ExitCode::liveness_violated}) {
     if (ended(code, false)) return code;
   }
-  if (ended(ExitCode::hollow, true)) return ExitCode::hollow;
+  if (ended(ExitCode::vacuous, true)) return ExitCode::vacuous;
   if (seeds_left_ > 0) return ExitCode::interrupted;
   return found_enough() ? ExitCode::ok : ExitCode::safety_violated;
 }

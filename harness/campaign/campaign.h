@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "harness/campaign/seed_report.h"
+#include "harness/scenario/scenario.h"
 #include "reports/exit_code.h"
 #include "reports/page/ci.h"
-#include "harness/scenario/scenario.h"
 
 namespace faultline::harness {
 

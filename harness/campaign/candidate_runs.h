@@ -6,9 +6,9 @@
 #include <functional>
 #include <span>
 
-#include "harness/shrink/reason.h"
 #include "harness/campaign/worker_pool.h"
 #include "harness/scenario/scenario.h"
+#include "harness/shrink/reason.h"
 
 namespace faultline::harness {
 

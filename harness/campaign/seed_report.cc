@@ -5,13 +5,13 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "harness/scenario/enum_names.h"
+#include "harness/scenario/text_values.h"
 #include "reports/finding.h"
 #include "reports/harm_json.h"
 #include "reports/json.h"
 #include "reports/json_text.h"
 #include "reports/text.h"
-#include "harness/scenario/enum_names.h"
-#include "harness/scenario/text_values.h"
 
 namespace faultline::harness {
 namespace {
@@ -22,7 +22,9 @@ using nlohmann::ordered_json;
 constexpr std::size_t max_fault_lines = 40;
 
 /// For people: to the millisecond. The artifact has the exact values.
-std::string rounded(Duration duration) { return harness::format_duration(std::chrono::round<std::chrono::milliseconds>(duration)); }
+std::string rounded(Duration duration) {
+  return harness::format_duration(std::chrono::round<std::chrono::milliseconds>(duration));
+}
 
 std::string fault_line(const harness::FaultSpec& fault) {
   std::string line = fmt::format("  {:>14}  {:<20} {}", checkers::seconds_text(Time(fault.at.low)),

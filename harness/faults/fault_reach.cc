@@ -12,10 +12,10 @@
 #include "broker/metadata/topic_name.h"
 #include "broker/node/format.h"
 #include "broker/replica/durable_extents.h"
-#include "harness/systems/kafka/cluster_plan.h"
+#include "harness/faults/targets.h"
 #include "harness/scenario/field_reader.h"
 #include "harness/scenario/own_system.h"
-#include "harness/faults/targets.h"
+#include "harness/systems/kafka/cluster_plan.h"
 
 namespace faultline::harness {
 namespace {
@@ -47,7 +47,7 @@ bool all_brokers_vote(const Scenario& scenario) {
   const bool voters_change = std::ranges::any_of(scenario.admins, [](const Admin& admin) {
     return std::ranges::find(admin.actions, AdminAction::change_voters) != admin.actions.end();
   });
-  if (voters_change || cluster.controllers_apart.high) return false;
+  if (voters_change || cluster.dedicated_controllers.high) return false;
   for (std::int64_t brokers = cluster.brokers.low; brokers <= cluster.brokers.high; ++brokers) {
     for (std::int64_t voters = cluster.voters.low; voters <= cluster.voters.high; ++voters) {
       Scenario drawn;
@@ -220,7 +220,7 @@ bool FaultReach::are_connected(const std::string& node, const std::string& peer)
   const bool is_one = is_client(node);
   if (is_one && is_client(peer)) return false;
   if (!is_one && !is_client(peer)) return true;
-  return !scenario_.cluster.controllers_apart.low || is_broker(is_one ? peer : node);
+  return !scenario_.cluster.dedicated_controllers.low || is_broker(is_one ? peer : node);
 }
 
 }  // namespace faultline::harness

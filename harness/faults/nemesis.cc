@@ -331,8 +331,8 @@ std::vector<sim::NodeId> Nemesis::peers_of(const FaultSpec& fault, const std::st
   return peers;
 }
 
-std::vector<Glance::Fault> Nemesis::in_force() const {
-  std::vector<Glance::Fault> faults;
+std::vector<Snapshot::Fault> Nemesis::in_force() const {
+  std::vector<Snapshot::Fault> faults;
   for_each_in_force([&](const FaultSpec& fault, const Active& active) {
     for (const std::string& node : active.nodes)
       faults.push_back({fault.kind, info_of(fault.kind).takes_node ? node : "all nodes", fault.peer});

@@ -10,10 +10,10 @@
 #include <string>
 #include <vector>
 
-#include "sim/world.h"
-#include "harness/systems/kafka/monitors/snapshot.h"
-#include "harness/scenario/scenario.h"
 #include "harness/faults/targets.h"
+#include "harness/scenario/scenario.h"
+#include "harness/systems/kafka/monitors/snapshot.h"
+#include "sim/world.h"
 
 namespace faultline::harness {
 
@@ -32,7 +32,7 @@ class Nemesis {
   /// The nodes that a target means at this moment; there may be none.
   using FindTarget = std::function<std::vector<std::string>(const Target& target)>;
   void set_find_target(FindTarget find) { find_target_ = std::move(find); }
-  /// Called with a node's name right before its process is ended: probes take a last look at what only that node knows.
+  /// Called with a node's name right before its process is ended: monitors take a last look at what only that node knows.
   void set_before_end(std::function<void(const std::string& node)> look) { before_end_ = std::move(look); }
   using OnStrike = std::function<void(const FaultSpec& fault, const std::string& node)>;
   void set_on_strike(OnStrike listener) { on_strike_ = std::move(listener); }
@@ -46,7 +46,7 @@ class Nemesis {
   void heal();
 
   /// The lasting faults that have begun and not ended, once for each node that they struck.
-  std::vector<Glance::Fault> in_force() const;
+  std::vector<Snapshot::Fault> in_force() const;
   /// How many faults of each kind began. Those that found nothing to happen to do not count.
   const std::map<FaultKind, std::uint64_t>& begun() const { return begun_; }
 

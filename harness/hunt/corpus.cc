@@ -17,7 +17,7 @@ namespace {
 
 constexpr int tournament_size = 4;
 
-// A corpus serves any hunt in its ground, whichever mistake is planted.
+// A corpus serves any hunt in its profile, whichever mistake is planted.
 std::string text_without_mistakes(harness::Scenario scenario) {
   scenario.exhibits.clear();
   scenario.mutant.reset();
@@ -26,23 +26,23 @@ std::string text_without_mistakes(harness::Scenario scenario) {
 
 }  // namespace
 
-Corpus::Corpus(const std::filesystem::path& root, const harness::Scenario& ground) {
+Corpus::Corpus(const std::filesystem::path& root, const harness::Scenario& profile) {
   if (root.empty()) return;
-  folder_ = root / fmt::format("{:016x}", hash_text(text_without_mistakes(ground)));
+  folder_ = root / fmt::format("{:016x}", hash_text(text_without_mistakes(profile)));
   std::set<std::filesystem::path> files;
   std::error_code absent;
   for (std::filesystem::directory_iterator it(folder_, absent), end; it != end; it.increment(absent)) files.insert(*it);
-  for (const std::filesystem::path& file : files) load(file, ground);
+  for (const std::filesystem::path& file : files) load(file, profile);
 }
 
-void Corpus::load(const std::filesystem::path& file, const harness::Scenario& ground) {
+void Corpus::load(const std::filesystem::path& file, const harness::Scenario& profile) {
   const Result<std::string> text = harness::load_text(file);
   if (!text || file.stem() != fmt::format("{:016x}", hash_text(*text))) return;
-  harness::ReadScenario read = harness::read_scenario(*text, ground.name);
+  harness::ReadScenario read = harness::read_scenario(*text, profile.name);
   if (!read.problems.empty()) return;
   Attempt attempt{std::move(read.scenario)};
-  attempt.scenario.exhibits = ground.exhibits;
-  attempt.scenario.mutant = ground.mutant;
+  attempt.scenario.exhibits = profile.exhibits;
+  attempt.scenario.mutant = profile.mutant;
   std::istringstream head(text->substr(0, text->find('\n')));
   std::string word;
   head >> word >> word >> attempt.seed >> word;

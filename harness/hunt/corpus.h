@@ -1,4 +1,4 @@
-// The corpus of a ground: the runs that were the first to reach a state. Those whose states are seldom reached again are the most
+// The corpus of a profile: the runs that were the first to reach a state. Those whose states are seldom reached again are the most
 // promising to go on from (Böhme et al., "Coverage-based Greybox Fuzzing as Markov Chain", CCS 2016).
 //
 // On disk an entry is a scenario file, named after its content, whose first line has its seed and its states. So corpora are merged
@@ -12,15 +12,15 @@
 #include <vector>
 
 #include "base/result.h"
-#include "harness/systems/kafka/explain/coverage.h"
 #include "harness/hunt/strategies.h"
+#include "harness/systems/kafka/explain/coverage.h"
 
 namespace faultline::harness {
 
 class Corpus {
  public:
-  /// Reads what `root` has of this very ground: a ground that was edited may not allow the old entries. Files that cannot be read are passed over. An empty `root`: nothing is kept on disk.
-  Corpus(const std::filesystem::path& root, const harness::Scenario& ground);
+  /// Reads what `root` has of this very profile: a profile that was edited may not allow the old entries. Files that cannot be read are passed over. An empty `root`: nothing is kept on disk.
+  Corpus(const std::filesystem::path& root, const harness::Scenario& profile);
 
   /// Counts the states of a run, and keeps the run if one is new. Errors: io_error.
   Result<> offer(const Attempt& attempt, const States& states);
@@ -44,7 +44,7 @@ class Corpus {
   };
   /// Returns: those of `states` that are new.
   States take(const Attempt& attempt, const States& states);
-  void load(const std::filesystem::path& file, const harness::Scenario& ground);
+  void load(const std::filesystem::path& file, const harness::Scenario& profile);
 
   std::filesystem::path folder_;
   std::vector<Attempt> entries_;

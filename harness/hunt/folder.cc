@@ -4,11 +4,11 @@
 
 #include <set>
 
-#include "harness/report/artifact.h"
 #include "harness/campaign/files.h"
+#include "harness/report/artifact.h"
 #include "harness/report/index.h"
-#include "harness/why/run_record.h"
 #include "harness/scenario/scenario_file.h"
+#include "harness/why/run_record.h"
 
 namespace faultline::harness {
 
@@ -54,13 +54,13 @@ Result<> add_shard(Tally& sum, const fs::path& shard, const fs::path& folder) {
 
 }  // namespace
 
-Tally inherited_tally(const fs::path& folder, std::span<const harness::Scenario> grounds) {
+Tally inherited_tally(const fs::path& folder, std::span<const harness::Scenario> profiles) {
   std::uint64_t hash = 0;
-  for (const harness::Scenario& ground : grounds) hash = hash_text(harness::write_scenario(ground), hash);
+  for (const harness::Scenario& profile : profiles) hash = hash_text(harness::write_scenario(profile), hash);
   Tally tally;
-  tally.grounds = fmt::format("{:016x}", hash);
+  tally.profiles = fmt::format("{:016x}", hash);
   const Result<Tally> last = load_tally(folder);
-  if (!last || last->grounds != tally.grounds) return tally;
+  if (!last || last->profiles != tally.profiles) return tally;
   for (const Cause& cause : last->causes) {
     if (const Result<bool> again = fails_again(folder, cause); again && *again) tally.causes.push_back(cause);
   }
@@ -73,7 +73,7 @@ Result<> report_cause(const fs::path& folder, const std::string& program, Cause&
   const std::string artifact = (folder / cause.folder).string();
   if (cause.rule == endless_run) {
     return harness::save_text(artifact + "/scenario.toml",
-                               fmt::format("# seed {}\n{}", failure.seed, harness::write_scenario(failure.scenario)));
+                              fmt::format("# seed {}\n{}", failure.seed, harness::write_scenario(failure.scenario)));
   }
   harness::Failure found;
   found.scenario = failure.scenario;

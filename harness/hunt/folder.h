@@ -16,9 +16,9 @@ namespace faultline::harness {
 Result<> report_cause(const std::filesystem::path& folder, const std::string& program, Cause& cause, const Attempt& failure,
                       harness::WhyOptions why);
 
-/// The tally with which a hunt in `grounds` begins. It has the causes of the folder's last hunt, if that had the same grounds and
+/// The tally with which a hunt in `profiles` begins. It has the causes of the folder's last hunt, if that had the same profiles and
 /// their pages still fail: a hunt that is started again must not pass for having missed a rare failure the second time.
-Tally inherited_tally(const std::filesystem::path& folder, std::span<const harness::Scenario> grounds);
+Tally inherited_tally(const std::filesystem::path& folder, std::span<const harness::Scenario> profiles);
 
 /// Writes hunt.json and index.html. Errors: io_error.
 Result<> save_tally(const std::filesystem::path& folder, const Tally& tally);

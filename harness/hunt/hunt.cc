@@ -23,7 +23,7 @@ constexpr std::uint64_t events_per_second = 5'000;  // of a trial, roughly
 constexpr std::array mixture{Strategy::swarm,   Strategy::swarm,    Strategy::novelty,  Strategy::novelty,
                              Strategy::novelty, Strategy::priority, Strategy::priority, Strategy::random};
 
-struct Ground {
+struct Profile {
   const harness::Scenario* scenario;
   Corpus corpus;
   std::vector<Mark> marks{};  // that were reached here
@@ -33,7 +33,7 @@ struct Ground {
 
   /// The hunt estimates the number of events for a run that is still planned, or whose process has died.
   std::uint64_t guess() const { return events_per_second * static_cast<std::uint64_t>(1 + scenario->duration / 1s); }
-  /// In events, which unlike seconds are the same on every machine. A ground that promises times has few different runs, so its work counts several times.
+  /// In events, which unlike seconds are the same on every machine. A profile that promises times has few different runs, so its work counts several times.
   std::uint64_t work() const {
     return (promises_timing(*scenario) ? 4 : 1) * planned * (finished == 0 ? guess() : events / finished);
   }
@@ -43,9 +43,9 @@ class Hunt {
  public:
   explicit Hunt(const Options& options)
       : options_(options), runner_{std::max(options.jobs, 1u), options.until_first, [this] { return is_over(); }} {
-    for (const harness::Scenario& ground : options.grounds) {
-      grounds_.push_back({&ground, Corpus(options.corpus, ground)});
-      tally_.states.insert(grounds_.back().corpus.states().begin(), grounds_.back().corpus.states().end());
+    for (const harness::Scenario& profile : options.profiles) {
+      profiles_.push_back({&profile, Corpus(options.corpus, profile)});
+      tally_.states.insert(profiles_.back().corpus.states().begin(), profiles_.back().corpus.states().end());
     }
     // A hunt that goes on from a corpus must not repeat the one that made it.
     random_ = RandomSource(options.seed).child(std::to_string(options.shard)).stream(std::to_string(tally_.states.size()));
@@ -70,30 +70,30 @@ class Hunt {
   std::uint64_t round_size(std::uint64_t per_job) const {
     return std::min(per_job * runner_.jobs, options_.runs_max - tally_.runs);
   }
-  Ground& next_ground() { return *std::ranges::min_element(grounds_, {}, &Ground::work); }
+  Profile& next_profile() { return *std::ranges::min_element(profiles_, {}, &Profile::work); }
   std::uint64_t next_seed() { return random_.next() >> 24; }  // short enough to be typed, and exact in any reader of JSON
 
-  Attempt plan(Ground& ground, Strategy strategy) {
-    if (strategy == Strategy::random) return draw_random(*ground.scenario, next_seed());
-    if (strategy == Strategy::priority) return draw_priorities(*ground.scenario, next_seed());
+  Attempt plan(Profile& profile, Strategy strategy) {
+    if (strategy == Strategy::random) return draw_random(*profile.scenario, next_seed());
+    if (strategy == Strategy::priority) return draw_priorities(*profile.scenario, next_seed());
     // Mutations keep the cluster and its settings, so novelty needs fresh draws as well.
-    if (strategy == Strategy::novelty && ground.corpus.size() >= mature_corpus_size && random_.chance({2, 3})) {
-      const Corpus::Lead lead = ground.corpus.pick(random_);
-      Attempt child = mutate(*ground.scenario, lead.attempt, lead.at, ground.marks, random_);
+    if (strategy == Strategy::novelty && profile.corpus.size() >= mature_corpus_size && random_.chance({2, 3})) {
+      const Corpus::Lead lead = profile.corpus.pick(random_);
+      Attempt child = mutate(*profile.scenario, lead.attempt, lead.at, profile.marks, random_);
       if (child != lead.attempt) return child;
     }
-    return draw_swarm(*ground.scenario, next_seed());
+    return draw_swarm(*profile.scenario, next_seed());
   }
 
   Result<> run_round() {
     std::vector<Attempt> attempts;
-    std::vector<std::pair<Ground*, Strategy>> origins;
+    std::vector<std::pair<Profile*, Strategy>> origins;
     while (attempts.size() < round_size(runs_per_job)) {
-      Ground& ground = next_ground();
+      Profile& profile = next_profile();
       const Strategy strategy = options_.strategy == Strategy::mixed ? mixture[random_.below(mixture.size())] : options_.strategy;
-      ++ground.planned;
-      attempts.push_back(plan(ground, strategy));
-      origins.emplace_back(&ground, strategy);
+      ++profile.planned;
+      attempts.push_back(plan(profile, strategy));
+      origins.emplace_back(&profile, strategy);
     }
     const Harvests harvests = TRY(runner_.run(attempts));
     for (std::size_t i = 0; i < attempts.size() && !has_enough(); ++i) {
@@ -103,35 +103,35 @@ class Hunt {
   }
 
   Result<> fork_at_rare_state() {
-    Ground& ground = next_ground();
-    if (ground.corpus.size() < mature_corpus_size) return {};
-    Corpus::Lead lead = ground.corpus.pick(random_);
+    Profile& profile = next_profile();
+    if (profile.corpus.size() < mature_corpus_size) return {};
+    Corpus::Lead lead = profile.corpus.pick(random_);
     std::erase_if(lead.attempt.scenario.branches, [&](const harness::Branch& later) { return later.at >= lead.at; });
     std::vector<harness::Branch> branches(round_size(futures_per_job));
     for (harness::Branch& branch : branches) branch = {.at = lead.at, .seed = static_cast<std::int64_t>(next_seed())};
-    ground.planned += branches.size();
+    profile.planned += branches.size();
     const Harvests harvests = TRY(runner_.fork(lead.attempt, branches));
     for (std::size_t i = 0; i < branches.size() && !has_enough(); ++i) {
       if (!harvests[i]) continue;
       Attempt future = lead.attempt;
       future.scenario.branches.push_back(branches[i]);
       ++tally_.forked;
-      TRY(take(ground, Strategy::novelty, future, *harvests[i]));
+      TRY(take(profile, Strategy::novelty, future, *harvests[i]));
     }
     return {};
   }
 
-  Result<> take(Ground& ground, Strategy strategy, const Attempt& attempt, const Harvest& run) {
+  Result<> take(Profile& profile, Strategy strategy, const Attempt& attempt, const Harvest& run) {
     ++tally_.runs;
-    tally_.hollow += run.hollow ? 1 : 0;
+    tally_.vacuous += run.vacuous ? 1 : 0;
     tally_.harmed += run.harm.any() ? 1 : 0;
     tally_.harm += run.harm;
     tally_.simulated_seconds += std::chrono::duration<double>(Duration(run.simulated_ns)).count();
-    ++ground.finished;
-    ground.events += run.events > 0 ? run.events : ground.guess();
+    ++profile.finished;
+    profile.events += run.events > 0 ? run.events : profile.guess();
     for (const Mark mark : run.marks) {
       ++tally_.marks[std::string(harness::name_of(mark))];
-      if (std::ranges::count(ground.marks, mark) == 0) ground.marks.push_back(mark);
+      if (std::ranges::count(profile.marks, mark) == 0) profile.marks.push_back(mark);
     }
     States states;
     for (const auto& [state, at] : run.states) {
@@ -139,14 +139,14 @@ class Hunt {
       tally_.states.insert(state);
     }
     // The mutations of a failure would mostly find it again.
-    return run.symptoms.empty() ? ground.corpus.offer(attempt, states) : take_failure(strategy, attempt, run);
+    return run.symptoms.empty() ? profile.corpus.offer(attempt, states) : take_failure(strategy, attempt, run);
   }
 
   Result<> take_failure(Strategy strategy, const Attempt& attempt, const Harvest& run) {
     const bool is_new = tally_.add({.symptoms = run.symptoms,
                                     .rule = run.rule,
                                     .sentence = run.sentence,
-                                    .ground = attempt.scenario.name,
+                                    .profile = attempt.scenario.name,
                                     .strategy = std::string(strategy_names[static_cast<std::size_t>(strategy)]),
                                     .first_run = tally_.runs,
                                     .first_seconds = seconds(),
@@ -161,7 +161,7 @@ class Hunt {
   const Runner runner_;
   const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
   // Volatile.
-  std::vector<Ground> grounds_;
+  std::vector<Profile> profiles_;
   RandomStream random_;
   Tally tally_ = options_.inherited;
 };
@@ -169,7 +169,7 @@ class Hunt {
 }  // namespace
 
 Result<Tally> hunt(const Options& options) {
-  ENSURE(!options.grounds.empty());
+  ENSURE(!options.profiles.empty());
   return Hunt(options).run();
 }
 

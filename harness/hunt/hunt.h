@@ -1,4 +1,4 @@
-// A hunt: draws scenarios from its grounds, keeps and mutates those that reach new states, forks running worlds where they do,
+// A hunt: draws scenarios from its profiles, keeps and mutates those that reach new states, forks running worlds where they do,
 // and merges what fails by its cause. docs/HUNTING.md is the guide.
 //
 // It goes in rounds, whose results are taken in the order in which they were planned. So the same options, corpus and build give
@@ -23,8 +23,8 @@ enum class Strategy : std::uint8_t { mixed, random, swarm, novelty, priority };
 inline constexpr std::array<std::string_view, 5> strategy_names{"mixed", "random", "swarm", "novelty", "priority"};
 
 struct Options {
-  std::vector<harness::Scenario> grounds;  // each gets about the same share of the work
-  Tally inherited{};                     // causes that are known already are counted, and not reported again
+  std::vector<harness::Scenario> profiles;  // each gets about the same share of the work
+  Tally inherited{};                        // causes that are known already are counted, and not reported again
   Strategy strategy = Strategy::mixed;
   Duration budget = 10min;  // of wall time, that of on_cause included
   std::uint64_t runs_max = UINT64_MAX;
@@ -41,7 +41,7 @@ struct Options {
   std::function<bool()> stop = [] { return false; };
 };
 
-/// Requires: there is a ground, and problems_of() each is empty. Errors: io_error, of the corpus; resource_exhausted.
+/// Requires: there is a profile, and problems_of() each is empty. Errors: io_error, of the corpus; resource_exhausted.
 Result<Tally> hunt(const Options& options);
 
 }  // namespace faultline::harness

@@ -1,13 +1,13 @@
-// Mutations take all that they add from another draw of the same ground, so that a scenario never leaves what the ground allows.
+// Mutations take all that they add from another draw of the same profile, so that a scenario never leaves what the profile allows.
 #include <algorithm>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "harness/faults/targets.h"
 #include "harness/hunt/profiles.h"
 #include "harness/hunt/strategies.h"
 #include "harness/scenario/draw.h"
-#include "harness/faults/targets.h"
 
 namespace faultline::harness {
 
@@ -17,11 +17,11 @@ constexpr std::int64_t mutation_steps_max = 4;
 
 class Mutation {
  public:
-  Mutation(const harness::Scenario& ground, harness::Scenario parent, Duration near, RandomStream& random)
-      : ground_(ground), near_(near), random_(random), child_(std::move(parent)) {
+  Mutation(const harness::Scenario& profile, harness::Scenario parent, Duration near, RandomStream& random)
+      : profile_(profile), near_(near), random_(random), child_(std::move(parent)) {
     harness::Scenario other = child_;
-    other.faults = ground.faults;
-    other.chaos = ground.chaos;
+    other.faults = profile.faults;
+    other.chaos = profile.chaos;
     donors_ = harness::draw(other, random.next()).scenario.faults;
   }
 
@@ -29,7 +29,7 @@ class Mutation {
     if (donors_.empty()) return;
     const harness::FaultSpec donor = any_of(donors_);
     if (!is_of_family(donor)) return draw_again(donor);
-    if (promises_timing(ground_)) return;
+    if (promises_timing(profile_)) return;
     switch (random_.below(5)) {
       case 0: return add(donor);
       case 1: return add(aimed(donor, marks));
@@ -45,7 +45,7 @@ class Mutation {
   harness::FaultSpec any_of(const std::vector<harness::FaultSpec>& faults) { return faults[random_.below(faults.size())]; }
 
   static std::string family_of(const harness::FaultSpec& fault) { return fault.id.substr(0, fault.id.rfind('-')); }
-  bool is_of_family(const harness::FaultSpec& fault) const { return ground_.chaos.families.contains(family_of(fault)); }
+  bool is_of_family(const harness::FaultSpec& fault) const { return profile_.chaos.families.contains(family_of(fault)); }
 
   void draw_again(const harness::FaultSpec& donor) {
     const auto own = std::ranges::find(child_.faults, donor.id, &harness::FaultSpec::id);
@@ -73,9 +73,9 @@ class Mutation {
   }
 
   void add(harness::FaultSpec fault) {
-    const Duration last = ground_.chaos.until.value_or(child_.duration) - 1ns;
+    const Duration last = profile_.chaos.until.value_or(child_.duration) - 1ns;
     const Duration distance = up_to(1s);
-    const Duration at = std::clamp(fault.when ? near_ - distance : near_ + distance, ground_.chaos.from, last);
+    const Duration at = std::clamp(fault.when ? near_ - distance : near_ + distance, profile_.chaos.from, last);
     fault.at = {at, at};
     fault.id = family_of(fault) + "-" + std::to_string(random_.next() >> 24);
     child_.faults.push_back(std::move(fault));
@@ -88,7 +88,7 @@ class Mutation {
     });
   }
 
-  const harness::Scenario& ground_;
+  const harness::Scenario& profile_;
   const Duration near_;
   RandomStream& random_;
   harness::Scenario child_;
@@ -97,9 +97,9 @@ class Mutation {
 
 }  // namespace
 
-Attempt mutate(const harness::Scenario& ground, const Attempt& parent, Duration near, std::span<const Mark> marks,
+Attempt mutate(const harness::Scenario& profile, const Attempt& parent, Duration near, std::span<const Mark> marks,
                RandomStream& random) {
-  Mutation mutation(ground, parent.scenario, near, random);
+  Mutation mutation(profile, parent.scenario, near, random);
   for (std::int64_t left = random.between(1, mutation_steps_max); left > 0; --left) mutation.step(marks);
   return {harness::draw(mutation.child(), parent.seed).scenario, parent.seed};
 }

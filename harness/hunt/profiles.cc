@@ -6,8 +6,8 @@
 
 #include "base/check.h"
 #include "harness/faults/fault_reach.h"
-#include "harness/scenario/scenario_file.h"
 #include "harness/faults/targets.h"
+#include "harness/scenario/scenario_file.h"
 
 namespace faultline::harness {
 namespace {
@@ -31,21 +31,21 @@ std::string same_role_in(const harness::Scenario& scenario, const std::string& n
 
 }  // namespace
 
-std::vector<harness::Scenario> built_in_grounds() {
+std::vector<harness::Scenario> built_in_profiles() {
   static constexpr std::pair<std::string_view, std::string_view> files[] = {
 #include "profiles.inc"
   };
-  std::vector<harness::Scenario> grounds;
+  std::vector<harness::Scenario> profiles;
   for (const auto& [name, text] : files) {
     harness::ReadScenario read = harness::read_scenario(text, name);
     ENSURE(read.problems.empty());
-    grounds.push_back(std::move(read.scenario));
+    profiles.push_back(std::move(read.scenario));
   }
-  return grounds;
+  return profiles;
 }
 
-bool promises_timing(const harness::Scenario& ground) {
-  return ground.liveness.write_stall || ground.checks.produce_p99 || !ground.properties.empty();
+bool promises_timing(const harness::Scenario& profile) {
+  return profile.liveness.write_stall || profile.checks.produce_p99 || !profile.properties.empty();
 }
 
 bool has_faults(const harness::Scenario& scenario) {
@@ -53,8 +53,8 @@ bool has_faults(const harness::Scenario& scenario) {
 }
 
 harness::Scenario with_usual_faults(harness::Scenario scenario) {
-  const std::vector<harness::Scenario> grounds = built_in_grounds();
-  const harness::Chaos& usual = std::ranges::find(grounds, "random", &harness::Scenario::name)->chaos;
+  const std::vector<harness::Scenario> profiles = built_in_profiles();
+  const harness::Chaos& usual = std::ranges::find(profiles, "random", &harness::Scenario::name)->chaos;
   scenario.chaos = {.from = std::min(usual.from, scenario.duration / 4), .families = {}};
   const harness::FaultReach reach(scenario);
   for (auto [name, family] : usual.families) {

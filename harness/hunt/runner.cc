@@ -7,26 +7,26 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "checkers/rules.h"
 #include "harness/campaign/branching.h"
-#include "harness/systems/kafka/explain/coverage.h"
 #include "harness/hunt/tally.h"
 #include "harness/shrink/reason.h"
-#include "checkers/rules.h"
+#include "harness/systems/kafka/explain/coverage.h"
 #include "reports/harm_json.h"
 
 namespace faultline::harness {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Harvest, states, marks, events, simulated_ns, hollow, harm, symptoms, rule, sentence)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Harvest, states, marks, events, simulated_ns, vacuous, harm, symptoms, rule, sentence)
 
 namespace {
 
-// SIGVTALRM ends a process that computes for a minute between two glances. A fork does not inherit the timer.
-harness::TrialOptions watched(Coverage& coverage) {
+// SIGVTALRM ends a process that computes for a minute between two snapshots. A fork does not inherit the timer.
+harness::RunOptions watched(Coverage& coverage) {
   static constexpr itimerval patience{.it_interval = {}, .it_value = {.tv_sec = 60, .tv_usec = 0}};
-  harness::TrialOptions options = coverage.listeners();
-  options.on_glance = [look = options.on_glance](const harness::Glance& glance) {
+  harness::RunOptions options = coverage.listeners();
+  options.on_snapshot = [look = options.on_snapshot](const harness::Snapshot& snapshot) {
     ::setitimer(ITIMER_VIRTUAL, &patience, nullptr);
-    look(glance);
+    look(snapshot);
   };
   return options;
 }
@@ -37,10 +37,10 @@ std::string answer_of(const harness::RunResult& result, const Coverage& coverage
   harvest.marks.assign(coverage.marks().begin(), coverage.marks().end());
   harvest.events = result.events;
   harvest.simulated_ns = result.simulated.count();
-  harvest.hollow = result.outcome == harness::RunResult::Outcome::hollow;
+  harvest.vacuous = result.outcome == harness::RunResult::Outcome::vacuous;
   harvest.harm = result.log.harm;
   for (const checkers::Finding& finding : result.findings) {
-    if (checkers::rule_of(finding.anomaly).severity == checkers::Severity::hollow) continue;
+    if (checkers::rule_of(finding.anomaly).severity == checkers::Severity::vacuous) continue;
     if (harvest.symptoms.empty()) {
       harvest.rule = finding.anomaly;
       harvest.sentence = to_text(finding.sentence, result.history.names);
@@ -79,7 +79,7 @@ Result<Harvests> collect(const Runner& runner, std::size_t count, const std::fun
 Result<Harvests> Runner::run(std::span<const Attempt> attempts) const {
   const auto work = [&](std::uint64_t place) {
     Coverage coverage;
-    return answer_of(harness::run_trial(attempts[place].scenario, attempts[place].seed, watched(coverage)), coverage);
+    return answer_of(harness::run_scenario(attempts[place].scenario, attempts[place].seed, watched(coverage)), coverage);
   };
   return collect(*this, attempts.size(), [&](const harness::PoolEvents& events) {
     return harness::run_in_workers({0, attempts.size() - 1}, jobs, work, events);

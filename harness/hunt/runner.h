@@ -20,7 +20,7 @@ struct Harvest {
   std::vector<Mark> marks;
   std::uint64_t events = 0;
   std::int64_t simulated_ns = 0;
-  bool hollow = false;
+  bool vacuous = false;
   checkers::Harm harm;
   // As in a Cause; empty unless the run failed.
   std::vector<std::string> symptoms;

@@ -43,31 +43,31 @@ void add_delay(harness::Scenario& drawn, harness::FaultSpec delay, Duration from
 
 }  // namespace
 
-Attempt draw_random(const harness::Scenario& ground, std::uint64_t seed) {
-  harness::Scenario all = ground;
+Attempt draw_random(const harness::Scenario& profile, std::uint64_t seed) {
+  harness::Scenario all = profile;
   all.swarm.clear();
   return {harness::draw(all, seed).scenario, seed};
 }
 
-Attempt draw_swarm(const harness::Scenario& ground, std::uint64_t seed) {
+Attempt draw_swarm(const harness::Scenario& profile, std::uint64_t seed) {
   RandomStream random = RandomSource(seed).stream("hunt: swarm");
-  harness::Scenario few = ground;
+  harness::Scenario few = profile;
   std::erase(few.swarm, harness::SwarmGroup::chaos);
   auto& families = few.chaos.families;
   const std::int64_t kept = random.between(1, swarm_families_max);
   while (std::ssize(families) > kept) families.erase(std::next(families.begin(), random.between(0, std::ssize(families) - 1)));
   // Together the few strike about as often as all would.
   for (auto& [name, family] : families) {
-    if (promises_timing(ground)) break;
-    const Duration even = family.every / std::ssize(ground.chaos.families) * std::ssize(families);
+    if (promises_timing(profile)) break;
+    const Duration even = family.every / std::ssize(profile.chaos.families) * std::ssize(families);
     family.every = random.between(even / 2, even * 2);
   }
   return {harness::draw(few, seed).scenario, seed};
 }
 
-Attempt draw_priorities(const harness::Scenario& ground, std::uint64_t seed) {
-  Attempt attempt = draw_swarm(ground, seed);
-  if (promises_timing(ground)) return attempt;
+Attempt draw_priorities(const harness::Scenario& profile, std::uint64_t seed) {
+  Attempt attempt = draw_swarm(profile, seed);
+  if (promises_timing(profile)) return attempt;
   harness::Scenario& drawn = attempt.scenario;
   RandomStream random = RandomSource(seed).stream("hunt: priorities");
   std::vector<harness::FaultSpec> delays = delays_of(drawn);

@@ -10,10 +10,10 @@
 
 namespace faultline::harness {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Cause, symptoms, rule, sentence, ground, strategy, first_run, first_seconds, failures, folder,
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Cause, symptoms, rule, sentence, profile, strategy, first_run, first_seconds, failures, folder,
                                    harm)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Tally, grounds, runs, forked, hollow, harmed, harm, seconds, simulated_seconds, states, marks,
-                                   causes)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Tally, profiles, runs, forked, vacuous, harmed, harm, seconds, simulated_seconds, states,
+                                   marks, causes)
 
 bool Cause::explains(const Cause& other) const {
   return std::ranges::count(symptoms, other.symptoms.front()) + std::ranges::count(other.symptoms, symptoms.front()) > 0;
@@ -32,7 +32,7 @@ bool Tally::add(const Cause& cause) {
 void Tally::add_figures(const Tally& other) {
   runs += other.runs;
   forked += other.forked;
-  hollow += other.hollow;
+  vacuous += other.vacuous;
   harmed += other.harmed;
   harm += other.harm;
   seconds += other.seconds;

@@ -23,7 +23,7 @@ struct Cause {
   std::vector<std::string> symptoms;
   std::string rule;      // the first of them, by name alone
   std::string sentence;  // its finding
-  std::string ground;
+  std::string profile;
   std::string strategy;
   std::uint64_t first_run = 0;  // how many runs it took
   double first_seconds = 0;
@@ -36,12 +36,12 @@ struct Cause {
 };
 
 struct Tally {
-  std::string grounds;  // a hash of what was hunted in, with its settings and planted mistakes
+  std::string profiles;  // a hash of what was hunted in, with its settings and planted mistakes
   std::uint64_t runs = 0;
-  std::uint64_t forked = 0;  // of them: branches of a running world
-  std::uint64_t hollow = 0;  // of them: those that proved nothing
-  std::uint64_t harmed = 0;  // of them: those that lost records, with a finding or without
-  checkers::Harm harm;       // of all runs
+  std::uint64_t forked = 0;   // of them: branches of a running world
+  std::uint64_t vacuous = 0;  // of them: those that tested nothing
+  std::uint64_t harmed = 0;   // of them: those that lost records, with a finding or without
+  checkers::Harm harm;        // of all runs
   double seconds = 0;
   double simulated_seconds = 0;
   std::set<std::uint64_t> states;

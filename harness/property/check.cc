@@ -72,12 +72,12 @@ Search search(const harness::Scenario& scenario, harness::SeedRange seeds, const
     return attempt(scenario, seed).complaint;
   };
   harness::run_in_workers(seeds, jobs, work,
-                           {.on_answer = take, .on_crash = take, .on_tick = [] {}, .enough = done, .quiet = true});
+                          {.on_answer = take, .on_crash = take, .on_tick = [] {}, .enough = done, .quiet = true});
   return found;
 }
 
 Result<harness::Shrunk> shrink(const harness::Scenario& scenario, std::uint64_t seed, const Attempt& attempt,
-                                const CheckOptions& options) {
+                               const CheckOptions& options) {
   if (options.shrink_for <= Duration{}) return Error(Errc::cancelled, "shrink_for is 0");
   const auto deadline = std::chrono::steady_clock::now() + options.shrink_for;
   harness::ShrinkOptions shrinking;
@@ -158,7 +158,7 @@ CheckResult check_property(const Given& given, harness::SeedRange seeds, const C
   if (!given.problems.empty()) return refusal(given.problems);
   if (harness::is_own_system(given.scenario)) return refusal("a [system] takes a predicate that builds its world");
   const auto attempt = [&](const harness::Scenario& scenario, std::uint64_t seed) {
-    const harness::RunResult run = harness::run_trial(scenario, seed);
+    const harness::RunResult run = harness::run_scenario(scenario, seed);
     return Finding{complaint_of([&] { return predicate(run); }), is_idle(run)};
   };
   CheckResult result = check(given, seeds, attempt, options);

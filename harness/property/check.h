@@ -13,10 +13,10 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/shrink/shrink.h"
 #include "harness/property/faults.h"
-#include "reports/capture/capture.h"
 #include "harness/run/run.h"
+#include "harness/shrink/shrink.h"
+#include "reports/capture/capture.h"
 
 namespace faultline::property {
 
@@ -53,7 +53,7 @@ struct [[nodiscard]] CheckResult {
   bool holds = false;
   std::string text{};  // for people: how many seeds passed, or what is wrong and the scenario as a file
   std::optional<harness::Shrunk> counterexample{};  // none if the property holds, or could not be checked
-  std::string complaint{};                           // of the predicate, about the counterexample
+  std::string complaint{};                          // of the predicate, about the counterexample
 
   explicit operator bool() const { return holds; }
 };

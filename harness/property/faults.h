@@ -7,9 +7,9 @@
 #include <string>
 #include <utility>
 
-#include "sim/world.h"
 #include "harness/faults/nemesis.h"
 #include "harness/scenario/scenario.h"
+#include "sim/world.h"
 
 namespace faultline::property {
 

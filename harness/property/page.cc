@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <optional>
 
-#include "harness/report/artifact.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/own_process.h"
-#include "reports/page/page.h"
-#include "harness/systems/kafka/explain/words.h"
+#include "harness/report/artifact.h"
 #include "harness/scenario/draw.h"
 #include "harness/scenario/own_system.h"
+#include "harness/systems/kafka/explain/words.h"
+#include "reports/page/page.h"
 
 namespace faultline::property {
 namespace {
@@ -62,10 +62,10 @@ Result<> capture_and_write(const CheckResult& failed, const WorldPredicate& pred
 Result<> write_cluster_page(const CheckResult& failed, const CheckOptions& options) {
   const harness::Shrunk& small = *failed.counterexample;
   return harness::write_artifact(options.out, {.scenario = small.scenario,
-                                                .seed = small.seed,
-                                                .rule = std::string(harness::failure::predicate),
-                                                .needs = small.needs,
-                                                .explanation = faults_and_complaint(failed, small.scenario.duration)});
+                                               .seed = small.seed,
+                                               .rule = std::string(harness::failure::predicate),
+                                               .needs = small.needs,
+                                               .explanation = faults_and_complaint(failed, small.scenario.duration)});
 }
 
 Result<> write_world_page(const CheckResult& failed, const WorldPredicate& predicate, const CheckOptions& options) {

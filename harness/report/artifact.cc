@@ -12,17 +12,17 @@
 #include <vector>
 
 #include "base/shell_quote.h"
+#include "checkers/formats/history_jsonl.h"
 #include "harness/campaign/files.h"
-#include "harness/systems/kafka/explain/observe.h"
 #include "harness/campaign/own_process.h"
 #include "harness/report/run_summary.h"
+#include "harness/run/run.h"
+#include "harness/systems/kafka/explain/observe.h"
+#include "harness/systems/kafka/tolerance.h"
 #include "harness/why/why.h"
-#include "checkers/formats/history_jsonl.h"
 #include "reports/page/page.h"
 #include "reports/spacetime.h"
 #include "reports/timeline.h"
-#include "harness/systems/kafka/tolerance.h"
-#include "harness/run/run.h"
 
 namespace faultline::harness {
 namespace {
@@ -140,10 +140,10 @@ Result<> run_and_write(const std::filesystem::path& folder, Failure failure) {
     return Error(Errc::io_error, folder.string() + ": stderr.txt cannot be written");
   std::setvbuf(stderr, nullptr, _IONBF, 0);
   Notes notes(folder / "events.txt");
-  const RunResult result = harness::run_trial(failure.scenario, failure.seed,
-                                            {.keep_trace = true,
-                                             .on_happening = [&](const Happening& happening) { notes.add(happening); },
-                                             .on_begin = [&](Duration set_up_time) { notes.begin(set_up_time); }});
+  const RunResult result = harness::run_scenario(failure.scenario, failure.seed,
+                                                 {.keep_trace = true,
+                                                  .on_happening = [&](const Happening& happening) { notes.add(happening); },
+                                                  .on_begin = [&](Duration set_up_time) { notes.begin(set_up_time); }});
   const Finding finding = finding_to_report(failure, result);
   if (failure.explanation.chain.empty() && !finding.anomaly.empty()) {
     const Result<reports::Explanation> known =

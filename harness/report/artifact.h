@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "base/result.h"
+#include "harness/scenario/scenario.h"
 #include "harness/shrink/shrink.h"
 #include "reports/explanation.h"
 #include "sim/trace_log.h"
-#include "harness/scenario/scenario.h"
 
 namespace faultline::harness {
 

@@ -7,11 +7,11 @@
 
 #include "base/mutant.h"
 #include "harness/campaign/seed_report.h"
+#include "harness/scenario/draw.h"
+#include "harness/scenario/scenario_file.h"
 #include "reports/finding.h"
 #include "reports/json_text.h"
 #include "reports/text.h"
-#include "harness/scenario/draw.h"
-#include "harness/scenario/scenario_file.h"
 
 namespace faultline::harness {
 namespace {

@@ -4,8 +4,8 @@
 #include <string>
 
 #include "harness/report/artifact.h"
-#include "reports/page/summary.h"
 #include "harness/run/run.h"
+#include "reports/page/summary.h"
 
 namespace faultline::harness {
 

@@ -10,29 +10,29 @@
 #include "base/reachable.h"
 #include "broker/log/trace_points.h"
 #include "broker/replica/trace_points.h"
-#include "quorum/node/trace_points.h"
-#include "sim/world.h"
-#include "harness/systems/kafka/workloads/admin_load.h"
+#include "harness/faults/nemesis.h"
+#include "harness/scenario/draw.h"
 #include "harness/systems/kafka/broker_host.h"
 #include "harness/systems/kafka/cluster_plan.h"
-#include "harness/systems/kafka/monitors/cluster_monitor.h"
-#include "harness/systems/kafka/workloads/consumer_load.h"
-#include "harness/systems/kafka/majority_proof.h"
 #include "harness/systems/kafka/damage_guard.h"
-#include "harness/scenario/draw.h"
-#include "harness/systems/kafka/monitors/snapshot.h"
-#include "harness/systems/kafka/workloads/group_load.h"
-#include "harness/systems/kafka/judge.h"
-#include "harness/systems/kafka/monitors/log_monitor.h"
-#include "harness/faults/nemesis.h"
 #include "harness/systems/kafka/explain/news.h"
-#include "harness/systems/kafka/workloads/pipeline_load.h"
-#include "harness/systems/kafka/workloads/producer_load.h"
+#include "harness/systems/kafka/judge.h"
+#include "harness/systems/kafka/majority_proof.h"
+#include "harness/systems/kafka/monitors/cluster_monitor.h"
+#include "harness/systems/kafka/monitors/log_monitor.h"
 #include "harness/systems/kafka/monitors/property_monitor.h"
 #include "harness/systems/kafka/monitors/retention_monitor.h"
-#include "harness/systems/kafka/workloads/setup_load.h"
-#include "harness/systems/kafka/sole_topic.h"
+#include "harness/systems/kafka/monitors/snapshot.h"
 #include "harness/systems/kafka/monitors/transaction_monitor.h"
+#include "harness/systems/kafka/sole_topic.h"
+#include "harness/systems/kafka/workloads/admin_load.h"
+#include "harness/systems/kafka/workloads/consumer_load.h"
+#include "harness/systems/kafka/workloads/group_load.h"
+#include "harness/systems/kafka/workloads/pipeline_load.h"
+#include "harness/systems/kafka/workloads/producer_load.h"
+#include "harness/systems/kafka/workloads/setup_load.h"
+#include "quorum/node/trace_points.h"
+#include "sim/world.h"
 
 namespace faultline::harness {
 namespace {
@@ -53,7 +53,7 @@ sim::Delay delay_of(const Range<Duration>& range) {
 // Half of the places in a run, each one time in twenty: enough to meet other rare things there, and to get on all the same.
 constexpr sim::BuggifyOptions rare_paths{.site_enabled = {1, 2}, .fires = {1, 20}};
 
-sim::Options world_options(const Scenario& scenario, std::uint64_t seed, const TrialOptions& options) {
+sim::Options world_options(const Scenario& scenario, std::uint64_t seed, const RunOptions& options) {
   sim::Options world;
   world.seed = seed;
   world.link.latency = delay_of(scenario.network.latency);
@@ -77,25 +77,25 @@ bool achieved_anything(const checkers::LogHistory& history) {
 
 class Trial {
  public:
-  Trial(const Scenario& scenario, std::uint64_t seed, const TrialOptions& options)
+  Trial(const Scenario& scenario, std::uint64_t seed, const RunOptions& options)
       : options_(options),
         drawn_(draw(scenario, seed)),
         world_(world_options(drawn_.scenario, seed, options)),
         state_(drawn_.scenario, seed, world_),
-        probe_(state_),
-        cluster_probe_(state_),
+        monitor_(state_),
+        cluster_monitor_(state_),
         retention_(state_) {
     state_.on_happening = options.on_happening;
     world_.on_news([this](const sim::News& news) {
       note_news(state_, news);
-      if (const auto batch = event_in<BatchOutOfOrder>(news)) look_at_refusal(news.node, *batch);
-      if (const auto change = event_in<quorum::LeaderChanged>(news); change && change->leads) look_at_election();
-      if (news.point != nullptr) look_at_retention(news);
+      if (const auto batch = event_in<BatchOutOfOrder>(news)) check_refusal(news.node, *batch);
+      if (const auto change = event_in<quorum::LeaderChanged>(news); change && change->leads) check_election();
+      if (news.point != nullptr) check_retention(news);
     });
     if (drawn_.scenario.checks.invariants) {
       world_.on_points({&WatermarkMoved::point, &LogCheckpointed::point, &MemberProposed::point}, [this](const sim::News& news) {
-        if (const auto moved = event_in<WatermarkMoved>(news)) look_soon(moved->directory);
-        if (const auto saved = event_in<LogCheckpointed>(news)) look_soon(saved->directory);
+        if (const auto moved = event_in<WatermarkMoved>(news)) check_soon(moved->directory);
+        if (const auto saved = event_in<LogCheckpointed>(news)) check_soon(saved->directory);
         if (const auto member = event_in<MemberProposed>(news)) {
           state_.vouched_for.emplace(partition_in(member->directory), member->partition_epoch, member->broker_epoch);
         }
@@ -111,7 +111,7 @@ class Trial {
     nemesis_->set_on_strike(options.on_strike);
     nemesis_->set_before_end([this](const std::string& name) {
       if (!drawn_.scenario.checks.invariants) return;
-      cluster_probe_.look(running_servers(hosts_));
+      cluster_monitor_.check(running_servers(hosts_));
       for (const auto& host : hosts_) {
         if (host->name() == name) host->before_end();
       }
@@ -120,7 +120,7 @@ class Trial {
         .stop = [this](const std::string& name, Duration restart_after) { host_of(name).stop(restart_after); },
         .wiped =
             [this](const std::string& name, Duration restart_after) {
-              probe_.forget(host_of(name).node_id());
+              monitor_.forget(host_of(name).node_id());
               create_topics_again(restart_after);
             },
         .move = [this](const std::string& name) { host_of(name).move(); },
@@ -162,7 +162,7 @@ class Trial {
  private:
   void add_servers() {
     for (Server& server : *plan_cluster(drawn_.scenario, state_.seed)) {
-      hosts_.push_back(std::make_unique<BrokerHost>(state_, probe_, cluster_probe_.votes(), std::move(server)));
+      hosts_.push_back(std::make_unique<BrokerHost>(state_, monitor_, cluster_monitor_.votes(), std::move(server)));
       BrokerHost& host = *hosts_.back();
       const sim::NodeId node = world_.add_node(host.name(), host.hosts(), [&host](Env& env) { host.run(env); });
       nodes_[host.name()] = node;
@@ -244,7 +244,7 @@ class Trial {
   }
 
   template <class Spec>
-  void add_members(const Spec& spec, std::uint32_t& number, void (*program)(Env&, TrialState&, const Spec&, MemberLife&)) {
+  void add_members(const Spec& spec, std::uint32_t& number, void (*program)(Env&, RunState&, const Spec&, MemberLife&)) {
     std::int64_t index = 0;
     add_group(spec.name, spec.count, [&](Client& client) {
       MemberLife& life = state_.groups.members[client.name];
@@ -263,10 +263,10 @@ class Trial {
   void tick() {
     if (!at_work_) return;
     for (const auto& host : hosts_) host->tick();
-    if (drawn_.scenario.checks.invariants) cluster_probe_.look(running_servers(hosts_));
+    if (drawn_.scenario.checks.invariants) cluster_monitor_.check(running_servers(hosts_));
     const bool calm = state_.stopping || (!core_ && nemesis_->in_force().empty());
-    if (drawn_.scenario.checks.invariants) transactions_.look(state_, running_servers(hosts_), calm);
-    if (options_.on_glance) options_.on_glance(glance_at(state_, running_servers(hosts_), nemesis_->in_force()));
+    if (drawn_.scenario.checks.invariants) transactions_.check(state_, running_servers(hosts_), calm);
+    if (options_.on_snapshot) options_.on_snapshot(snapshot_of(state_, running_servers(hosts_), nemesis_->in_force()));
     world_.schedule(after(world_.now(), tick_interval), [this] { tick(); });
   }
 
@@ -278,36 +278,36 @@ class Trial {
     if (options_.on_mark) options_.on_mark(world_.now() - state_.began, mark, actor);
   }
 
-  void look_at_refusal(sim::NodeId node, const BatchOutOfOrder& batch) {
+  void check_refusal(sim::NodeId node, const BatchOutOfOrder& batch) {
     if (!drawn_.scenario.checks.invariants) return;
     for (const auto& host : hosts_) {
-      if (host->node() == node && host->broker() != nullptr) probe_.look_at_refusal(*host->broker(), batch);
+      if (host->node() == node && host->broker() != nullptr) monitor_.check_refusal(*host->broker(), batch);
     }
   }
 
   // Most wrong states last a millisecond, until the next sync or the next answer. So a look is taken as soon as a node has done
   // the turn in which something moved that others rely on.
-  void look_soon(std::string_view directory) {
+  void check_soon(std::string_view directory) {
     if (!at_work_) return;
-    if (moved_.empty()) world_.schedule(world_.now(), [this] { look_at_moved(); });
+    if (moved_.empty()) world_.schedule(world_.now(), [this] { check_moved(); });
     moved_.emplace(directory);
   }
 
-  void look_at_moved() {
+  void check_moved() {
     const std::vector<RunningServer> servers = running_servers(hosts_);
-    for (const std::string& log : std::exchange(moved_, {})) cluster_probe_.look_at(partition_in(log), servers, probe_);
+    for (const std::string& log : std::exchange(moved_, {})) cluster_monitor_.check_one(partition_in(log), servers, monitor_);
   }
 
-  void look_at_retention(const sim::News& news) {
+  void check_retention(const sim::News& news) {
     for (const auto& host : hosts_) {
       if (host->node() == news.node) retention_.take_note(host->node_id(), host->broker(), news);
     }
   }
 
   // A quorum may have several leaders between two ticks.
-  void look_at_election() {
+  void check_election() {
     if (!at_work_ || !drawn_.scenario.checks.invariants || !is_cluster(drawn_.scenario)) return;
-    world_.schedule(world_.now(), [this] { cluster_probe_.look(running_servers(hosts_)); });
+    world_.schedule(world_.now(), [this] { cluster_monitor_.check(running_servers(hosts_)); });
   }
 
   /// Requires: `name` is that of a broker; a scenario that aims such a fault at a client is refused.
@@ -411,9 +411,9 @@ class Trial {
     proved_ = world_.now();
     state_.note({}, "the audit: all servers lose power once more");
     if (!drawn_.scenario.checks.invariants) return;
-    look_at_producers();
+    check_producers();
     std::uint64_t starts = 0;
-    cluster_probe_.before_power_loss(running_servers(hosts_));
+    cluster_monitor_.before_power_loss(running_servers(hosts_));
     for (const auto& host : hosts_) {
       starts += host->starts() + 1;
       host->before_end();
@@ -421,14 +421,14 @@ class Trial {
       world_.restart(nodes_.at(host->name()), audit_restart);
     }
     state_.wait_until([&] { return broker_starts() >= starts && all_brokers_serve(); }, within(audit_time));
-    if (is_cluster(drawn_.scenario)) cluster_probe_.judge_recovered(probe_.recovered());
+    if (is_cluster(drawn_.scenario)) cluster_monitor_.judge_recovered(monitor_.recovered());
   }
 
   // All is quiet: what a replica remembers of producers is what its log says.
-  void look_at_producers() {
-    for (const auto& host : hosts_) host->look_at_producers();
-    const auto is_looking = [](const auto& host) { return host->is_looking(); };
-    state_.wait_until([&] { return std::ranges::none_of(hosts_, is_looking); }, within(audit_time));
+  void check_producers() {
+    for (const auto& host : hosts_) host->check_producers();
+    const auto is_checking = [](const auto& host) { return host->is_checking(); };
+    state_.wait_until([&] { return std::ranges::none_of(hosts_, is_checking); }, within(audit_time));
   }
 
   std::uint64_t broker_starts() const {
@@ -454,8 +454,8 @@ class Trial {
     result.simulated = world_.now() - Time{};
     result.set_up_time = state_.began - Time{};
     result.broker_starts = broker_starts();
-    result.probe_looks = probe_.looks();
-    result.records_looked_up = probe_.records_looked_up() + cluster_probe_.records_looked_up();
+    result.monitor_checks = monitor_.checks();
+    result.records_looked_up = monitor_.records_looked_up() + cluster_monitor_.records_looked_up();
     if (core_ && set_up) result.core = core_->report();
     add_faults(result);
     if (set_up) properties_.judge(options_.on_samples);
@@ -503,17 +503,17 @@ class Trial {
   }
 
   // Constant after construction.
-  const TrialOptions options_;
+  const RunOptions options_;
   const DrawnScenario drawn_;
   // Volatile.
   sim::World world_;
-  TrialState state_;
-  LogProbe probe_;
-  ClusterProbe cluster_probe_;
-  RetentionProbe retention_;
-  TransactionProbe transactions_;
+  RunState state_;
+  LogMonitor monitor_;
+  ClusterMonitor cluster_monitor_;
+  RetentionMonitor retention_;
+  TransactionMonitor transactions_;
   Hosts hosts_;
-  PropertyProbe properties_{state_, hosts_};
+  PropertyMonitor properties_{state_, hosts_};
   DamageGuard damage_guard_{state_, hosts_};
   std::vector<std::unique_ptr<Client>> clients_;
   std::map<std::string, sim::NodeId> nodes_;
@@ -540,14 +540,14 @@ std::string_view to_string(RunResult::Outcome outcome) {
     case RunResult::Outcome::safety: return "safety violated";
     case RunResult::Outcome::liveness: return "liveness violated";
     case RunResult::Outcome::internal: return "internal error";
-    case RunResult::Outcome::hollow: return "proved nothing";
+    case RunResult::Outcome::vacuous: return "tested nothing";
   }
   return "?";
 }
 
 sim::Options world_options_of(const Scenario& drawn, std::uint64_t seed) { return world_options(drawn, seed, {}); }
 
-RunResult run_trial(const Scenario& scenario, std::uint64_t seed, const TrialOptions& options) {
+RunResult run_scenario(const Scenario& scenario, std::uint64_t seed, const RunOptions& options) {
   return std::make_unique<Trial>(scenario, seed, options)->run();
 }
 

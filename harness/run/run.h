@@ -19,9 +19,9 @@
 #include "checkers/happening.h"
 #include "checkers/history.h"
 #include "checkers/verdict.h"
-#include "sim/trace_log.h"
 #include "harness/run/property_bounds.h"
 #include "harness/scenario/scenario.h"
+#include "sim/trace_log.h"
 
 namespace faultline {
 class Broker;
@@ -35,7 +35,7 @@ namespace faultline::harness {
 /// The process on a node; nullptr if the node is a client, or its process is not there to be looked at.
 using BrokerOn = std::function<Broker*(sim::NodeId node)>;
 
-struct Glance;
+struct Snapshot;
 
 struct FaultCount {
   std::string kind;
@@ -50,7 +50,7 @@ struct CoreReport {
   std::vector<std::string> excused{};  // why each of the others did not, in a sentence
 };
 
-struct TrialOptions {
+struct RunOptions {
   bool keep_trace = false;  // every event, for first_divergence()
   /// The nodes exist and none has run: an observer can tap the world (sim/tap.h). Both arguments last as long as the run.
   std::function<void(sim::World& world, BrokerOn broker_on)> on_built{};
@@ -64,7 +64,7 @@ struct TrialOptions {
   /// Told of each mark that a server reaches from the start of the trial to the audit; `at` counts from the former.
   std::function<void(Duration at, Mark mark, const std::string& server)> on_mark{};
   /// Shown the cluster ten times a second, in the same span (harness/systems/kafka/monitors/snapshot.h).
-  std::function<void(const Glance&)> on_glance{};
+  std::function<void(const Snapshot&)> on_snapshot{};
   /// Told at the end what was measured for each [[property]].
   OnSamples on_samples{};
   /// At each of these instants of the trial, `on_branch_point` is asked with its place in the list whether the run takes that
@@ -74,8 +74,8 @@ struct TrialOptions {
 };
 
 struct RunResult {
-  /// hollow: nothing was found wrong, but too little was done for that to mean anything.
-  enum class Outcome : std::uint8_t { valid, safety, liveness, internal, hollow };
+  /// vacuous: nothing was found wrong, but too little was done for that to mean anything.
+  enum class Outcome : std::uint8_t { valid, safety, liveness, internal, vacuous };
 
   std::uint64_t seed = 0;
   Outcome outcome = Outcome::valid;
@@ -89,7 +89,7 @@ struct RunResult {
   std::uint64_t events = 0;
   Duration simulated{};
   std::uint64_t broker_starts = 0;
-  std::uint64_t probe_looks = 0;
+  std::uint64_t monitor_checks = 0;
   std::uint64_t records_looked_up = 0;  // acknowledged records found again in recovered logs
   std::optional<CoreReport> core;       // if there was one
 
@@ -108,6 +108,6 @@ std::string_view to_string(RunResult::Outcome outcome);
 sim::Options world_options_of(const Scenario& drawn, std::uint64_t seed);
 
 /// Runs `scenario` under `seed`. Requires: problems_of(scenario) is empty.
-RunResult run_trial(const Scenario& scenario, std::uint64_t seed, const TrialOptions& options = {});
+RunResult run_scenario(const Scenario& scenario, std::uint64_t seed, const RunOptions& options = {});
 
 }  // namespace faultline::harness

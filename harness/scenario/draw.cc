@@ -4,9 +4,9 @@
 #include <set>
 #include <tuple>
 
-#include "harness/scenario/enum_names.h"
 #include "harness/faults/fault_reach.h"
 #include "harness/faults/targets.h"
+#include "harness/scenario/enum_names.h"
 #include "harness/scenario/text_values.h"
 #include "harness/systems/kafka/topic_settings.h"
 
@@ -141,12 +141,12 @@ class Drawing {
     fix_count("voters", cluster.voters);
     fix_count("racks", cluster.racks);
     for (Topic& topic : drawn_.scenario.topics) fix_count("partitions of " + topic.name, topic.partitions);
-    if (cluster.controllers_apart.low == cluster.controllers_apart.high) return;
+    if (cluster.dedicated_controllers.low == cluster.dedicated_controllers.high) return;
     RandomStream random = source.stream("controllers_apart");
     const bool apart = random.chance({1, 2});
-    cluster.controllers_apart = {apart, apart};
+    cluster.dedicated_controllers = {apart, apart};
     if (!apart && cluster.voters.high > cluster.brokers.high) cluster.voters = cluster.brokers;
-    drawn_.mask.push_back(apart ? "controllers apart" : "controllers are brokers");
+    drawn_.mask.push_back(apart ? "dedicated controllers" : "controllers are brokers");
   }
 
   void draw_core_kind() {

@@ -39,7 +39,7 @@ template <class V>
 void describe(V& v, std::type_identity<Cluster>) {
   v("brokers", &Cluster::brokers, Limits{.min = 1, .max = 100});
   v("voters", &Cluster::voters, Limits{.min = 0, .max = 9});
-  v("controllers_apart", &Cluster::controllers_apart);
+  v("dedicated_controllers", &Cluster::dedicated_controllers);
   v("racks", &Cluster::racks, Limits{.min = 0, .max = 100});
   v("config", &Cluster::config);
   v("first_config", &Cluster::first_config);

@@ -5,8 +5,8 @@
 #include <set>
 #include <string>
 
-#include "harness/scenario/fields.h"
 #include "harness/faults/targets.h"
+#include "harness/scenario/fields.h"
 
 namespace faultline::harness {
 namespace {

@@ -18,10 +18,10 @@ std::vector<std::string> numbered(const std::string& name, std::int64_t count, s
 
 std::int64_t voter_count(const Cluster& cluster) {
   if (cluster.voters.high == 0) {
-    const std::int64_t most = cluster.controllers_apart.high ? usual : std::min(cluster.brokers.high, usual);
+    const std::int64_t most = cluster.dedicated_controllers.high ? usual : std::min(cluster.brokers.high, usual);
     return most % 2 == 0 ? most - 1 : most;
   }
-  return cluster.controllers_apart.high ? cluster.voters.high : std::min(cluster.voters.high, cluster.brokers.high);
+  return cluster.dedicated_controllers.high ? cluster.voters.high : std::min(cluster.voters.high, cluster.brokers.high);
 }
 
 }  // namespace
@@ -32,7 +32,7 @@ std::vector<std::string> broker_names(const Scenario& scenario) {
 
 std::vector<std::string> server_names(const Scenario& scenario) {
   std::vector<std::string> names = broker_names(scenario);
-  if (!scenario.cluster.controllers_apart.high) return names;
+  if (!scenario.cluster.dedicated_controllers.high) return names;
   const std::vector<std::string> controllers = voter_names(scenario);
   names.insert(names.end(), controllers.begin(), controllers.end());
   return names;
@@ -40,7 +40,8 @@ std::vector<std::string> server_names(const Scenario& scenario) {
 
 std::vector<std::string> voter_names(const Scenario& scenario) {
   const std::int64_t count = voter_count(scenario.cluster);
-  return scenario.cluster.controllers_apart.high ? numbered("controller", count, first_controller_id) : numbered("broker", count);
+  return scenario.cluster.dedicated_controllers.high ? numbered("controller", count, first_controller_id)
+                                                     : numbered("broker", count);
 }
 
 std::int64_t replication_of(const Scenario& scenario, const Topic& topic) {

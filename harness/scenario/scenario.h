@@ -39,11 +39,11 @@ using ConfigMap = Named<ConfigText>;
 
 struct Cluster {
   Range<std::int64_t> brokers{1, 1};
-  Range<std::int64_t> voters{0, 0};  // of the quorum; 0: as many as brokers, three at most, an odd number
-  Range<bool> controllers_apart;     // voters are processes of their own; else the first brokers
-  Range<std::int64_t> racks{0, 0};   // brokers are spread over so many; 0: none
-  ConfigMap config;                  // Kafka's names
-  ConfigMap first_config;            // on top, until a process restarts
+  Range<std::int64_t> voters{0, 0};   // of the quorum; 0: as many as brokers, three at most, an odd number
+  Range<bool> dedicated_controllers;  // voters are processes of their own; else the first brokers
+  Range<std::int64_t> racks{0, 0};    // brokers are spread over so many; 0: none
+  ConfigMap config;                   // Kafka's names
+  ConfigMap first_config;             // on top, until a process restarts
 
   bool operator==(const Cluster&) const = default;
 };
@@ -61,7 +61,7 @@ struct DiskModel {
   Range<Duration> write_latency{20us, 100us};
   Range<Duration> sync_latency{200us, 2ms};
   std::int64_t capacity_bytes = 0;  // 0: unlimited
-  bool spare_last_copy = false;     // damage strikes only data of which a good copy remains (harness/systems/kafka/damage_guard.h)
+  bool spare_last_copy = false;  // damage strikes only data of which a good copy remains (harness/systems/kafka/damage_guard.h)
 
   bool operator==(const DiskModel&) const = default;
 };

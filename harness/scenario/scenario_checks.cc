@@ -6,16 +6,16 @@
 #include "base/reachable.h"
 #include "broker/config/broker_config.h"
 #include "broker/config/topic_config.h"
+#include "harness/faults/fault_reach.h"
+#include "harness/faults/targets.h"
+#include "harness/run/property_bounds.h"
 #include "harness/scenario/document.h"
 #include "harness/scenario/enum_names.h"
-#include "harness/faults/fault_reach.h"
 #include "harness/scenario/field_reader.h"
-#include "harness/systems/kafka/group_checks.h"
 #include "harness/scenario/own_system.h"
-#include "harness/run/property_bounds.h"
 #include "harness/scenario/scenario_file.h"
-#include "harness/faults/targets.h"
 #include "harness/scenario/text_values.h"
+#include "harness/systems/kafka/group_checks.h"
 #include "harness/systems/kafka/topic_settings.h"
 
 namespace faultline::harness {
@@ -35,7 +35,7 @@ class Checker {
     nodes_.insert(nodes_.end(), clients.begin(), clients.end());
     for (const Members* group : groups_of(scenario)) nodes_.push_back("member of " + group->name);
     topics_are_known_ = each_was_read("topic", "name");
-    shape_is_known_ = was_read("cluster.brokers") && was_read("cluster.voters") && was_read("cluster.controllers_apart");
+    shape_is_known_ = was_read("cluster.brokers") && was_read("cluster.voters") && was_read("cluster.dedicated_controllers");
     nodes_are_known_ = shape_is_known_;
     for (const std::string_view kind : {"producer", "consumer", "admin", "group", "pipeline"}) {
       nodes_are_known_ = nodes_are_known_ && each_was_read(kind, "name") && each_was_read(kind, "count");
@@ -132,8 +132,8 @@ class Checker {
   void check_cluster() {
     if (!shape_is_known_) return;
     const Cluster& cluster = scenario_.cluster;
-    if (!cluster.controllers_apart.high && cluster.voters.high > cluster.brokers.high) {
-      complain("cluster.voters", "there are more of them than brokers; say controllers_apart = true, or fewer");
+    if (!cluster.dedicated_controllers.high && cluster.voters.high > cluster.brokers.high) {
+      complain("cluster.voters", "there are more of them than brokers; say dedicated_controllers = true, or fewer");
     }
     for (std::size_t i = 0; i < scenario_.topics.size(); ++i) {
       if (scenario_.topics[i].replication > cluster.brokers.high) {

@@ -24,7 +24,7 @@ Position position_of(const Reading& reading, std::string path) {
 
 // Older files count controllers from 0.
 void call_controllers_by_id(const Scenario& scenario, FaultParameters& fault) {
-  if (!scenario.cluster.controllers_apart.high) return;
+  if (!scenario.cluster.dedicated_controllers.high) return;
   const std::vector<std::string> controllers = voter_names(scenario);
   for (std::size_t i = 0; i < controllers.size(); ++i) {
     for (std::string* name : {&fault.node, &fault.peer}) {

@@ -4,9 +4,9 @@
 
 #include <string_view>
 
-#include "harness/systems/kafka/explain/words.h"
-#include "harness/scenario/enum_names.h"
 #include "harness/faults/targets.h"
+#include "harness/scenario/enum_names.h"
+#include "harness/systems/kafka/explain/words.h"
 
 namespace faultline::harness {
 namespace {
@@ -72,7 +72,7 @@ std::vector<std::string> needs_of(const harness::Scenario& scenario) {
     }
   }
   if (scenario.cluster.brokers.low > 1) needs.push_back(fmt::format("{} brokers", scenario.cluster.brokers.low));
-  if (scenario.cluster.controllers_apart.high && harness::voter_names(scenario).size() > 1) {
+  if (scenario.cluster.dedicated_controllers.high && harness::voter_names(scenario).size() > 1) {
     needs.push_back(fmt::format("{} controllers", harness::voter_names(scenario).size()));
   }
   return needs;

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/shrink/parts.h"
 #include "harness/scenario/scenario.h"
+#include "harness/shrink/parts.h"
 
 namespace faultline::harness {
 

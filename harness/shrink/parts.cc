@@ -8,9 +8,9 @@
 #include <type_traits>
 #include <utility>
 
+#include "harness/faults/targets.h"
 #include "harness/scenario/field_writer.h"
 #include "harness/scenario/fields.h"
-#include "harness/faults/targets.h"
 #include "harness/systems/kafka/topic_settings.h"
 
 namespace faultline::harness {
@@ -91,7 +91,7 @@ class SettingWalk {
     void operator()(std::string_view key, T Owner::* member, const harness::Limits& limits = {}) {
       if (limits.required || std::ranges::find(not_settings, key) != not_settings.end()) return;
       if constexpr (std::is_same_v<S, harness::Cluster>) {
-        if (key == "voters" && object.controllers_apart.high) return;  // they are servers
+        if (key == "voters" && object.dedicated_controllers.high) return;  // they are servers
       }
       walk.visit(owner, std::string(key), object.*member, S{}.*member);
     }
@@ -224,8 +224,8 @@ Scenario without_partitions(Scenario scenario, const std::vector<bool>& out) {
   return scenario;
 }
 
-std::int64_t controllers_apart(const Scenario& scenario) {
-  return scenario.cluster.controllers_apart.high ? static_cast<std::int64_t>(harness::voter_names(scenario).size()) : 0;
+std::int64_t dedicated_controllers(const Scenario& scenario) {
+  return scenario.cluster.dedicated_controllers.high ? static_cast<std::int64_t>(harness::voter_names(scenario).size()) : 0;
 }
 
 std::size_t count_servers(const Scenario& scenario) { return harness::server_names(scenario).size(); }
@@ -234,7 +234,7 @@ std::size_t count_servers(const Scenario& scenario) { return harness::server_nam
 Scenario without_servers(Scenario scenario, const std::vector<bool>& out) {
   harness::Cluster& cluster = scenario.cluster;
   Renumbering numbers(out);
-  const std::int64_t apart = controllers_apart(scenario);
+  const std::int64_t apart = dedicated_controllers(scenario);
   const std::int64_t brokers = numbers.staying("broker", cluster.brokers.low);
   const std::int64_t controllers = numbers.staying("controller", apart, harness::first_controller_id);
   if (brokers == 0 || (apart > 0 && controllers == 0)) return scenario;

@@ -43,7 +43,7 @@ Result<std::string> choose_rule(const RunOutcome& outcome, const harness::Expect
   std::erase(rules, checkers::anomaly::vacuous);
   if (rules.empty()) {
     return Error(Errc::not_found,
-                 outcome.failed.empty() ? "nothing fails" : "the run proved nothing, and a smaller one would prove less");
+                 outcome.failed.empty() ? "nothing fails" : "the run tested nothing, and a smaller one would prove less");
   }
   const auto is_expected = [&](const std::string& rule) {
     return rule == expect.finding || std::ranges::find(expect.also, rule) != expect.also.end();
@@ -86,7 +86,7 @@ RunOutcome outcome_of(const harness::RunResult& result) {
 }
 
 RunOutcome outcome_of_trial(const harness::Scenario& scenario, std::uint64_t seed) {
-  return outcome_of(harness::run_trial(scenario, seed));
+  return outcome_of(harness::run_scenario(scenario, seed));
 }
 
 RunOutcome outcome_of_crash(std::string how) { return {.failed = {std::string(failure::crash)}, .crash = std::move(how)}; }

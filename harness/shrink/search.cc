@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "base/random.h"
+#include "harness/scenario/scenario_file.h"
 #include "harness/shrink/parts.h"
 #include "harness/shrink/times.h"
 #include "harness/shrink/walk.h"
-#include "harness/scenario/scenario_file.h"
 
 namespace faultline::harness {
 namespace {

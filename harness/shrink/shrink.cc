@@ -5,10 +5,10 @@
 #include <span>
 #include <utility>
 
+#include "harness/run/run.h"
+#include "harness/scenario/draw.h"
 #include "harness/shrink/needs.h"
 #include "harness/shrink/search.h"
-#include "harness/scenario/draw.h"
-#include "harness/run/run.h"
 
 namespace faultline::harness {
 namespace {

@@ -37,7 +37,7 @@ struct ShrinkOptions {
 };
 
 struct Shrunk {
-  harness::Scenario scenario;        // every fault explicit; it expects what was found
+  harness::Scenario scenario;      // every fault explicit; it expects what was found
   std::uint64_t seed = 0;          // with which it fails: not always the one that was given
   std::string rule;                // that fails
   std::string crash;               // how the process dies, if that is the failure

@@ -41,24 +41,24 @@ bool is_of_partition(const Fact& fact) {
 
 class ChainMaker {
  public:
-  ChainMaker(const Testimony& testimony, const Breach& breach) : testimony_(testimony), breach_(breach) {
+  ChainMaker(const RunRecord& record, const Violation& violation) : testimony_(record), violation_(violation) {
     namespace anomaly = checkers::anomaly;
-    partition_ = partition_of(breach);
+    partition_ = partition_of(violation);
     root_ = find_root();
     if (partition_.empty() && root_ != nullptr) partition_ = partition_of(*root_);
-    of_quorum_ = ranks_between(breach.rule, anomaly::two_votes_in_term, anomaly::metadata_not_restored);
-    const checkers::Rule* rule = checkers::find_rule(breach.rule);
+    of_quorum_ = ranks_between(violation.rule, anomaly::two_votes_in_term, anomaly::metadata_not_restored);
+    const checkers::Rule* rule = checkers::find_rule(violation.rule);
     of_safety_ = rule != nullptr && rule->severity == checkers::Severity::safety;
     const auto has_transactions = [&](const Fact& fact) {
       return fact.subject == partition_ && mentions(fact.text, "transaction");
     };
-    of_coordinator_ = ranks_between(breach.rule, anomaly::split_ownership, anomaly::never_processed) ||
-                      breach.rule == anomaly::coordinator_differs || breach.rule == anomaly::transaction_overdue ||
-                      std::ranges::any_of(testimony.facts, has_transactions);
-    tells_witness_ = of_coordinator_ || ranks_between(breach.rule, anomaly::deleted_early, anomaly::key_resurrected);
-    followed_ = {breach.offset};
-    for (const Fact& fact : testimony.facts) {
-      if (fact.subject == partition_ && fact.offsets == std::vector{breach.offset}) followed_.insert(fact.because_of);
+    of_coordinator_ = ranks_between(violation.rule, anomaly::split_ownership, anomaly::never_processed) ||
+                      violation.rule == anomaly::coordinator_differs || violation.rule == anomaly::transaction_overdue ||
+                      std::ranges::any_of(record.facts, has_transactions);
+    tells_witness_ = of_coordinator_ || ranks_between(violation.rule, anomaly::deleted_early, anomaly::key_resurrected);
+    followed_ = {violation.offset};
+    for (const Fact& fact : record.facts) {
+      if (fact.subject == partition_ && fact.offsets == std::vector{violation.offset}) followed_.insert(fact.because_of);
     }
   }
 
@@ -81,7 +81,7 @@ class ChainMaker {
       chain.insert(std::ranges::upper_bound(chain, root_->at, {}, &reports::Cause::at),
                    {reports::Cause::Kind::reaction, root_->at, {}, partition_, abridged(root_->text) + " (" + root_->rule + ")"});
     }
-    chain.push_back({reports::Cause::Kind::violation, breach_.at, {}, partition_, breach_.text});
+    chain.push_back({reports::Cause::Kind::violation, violation_.at, {}, partition_, violation_.text});
     return chain;
   }
 
@@ -91,16 +91,16 @@ class ChainMaker {
     std::vector<std::string> nodes;  // of which the same is true at that instant
   };
 
-  // The trail: facts about the very record, transactions and operations of the breach. They are told wherever they lie in time.
+  // The trail: facts about the very record, transactions and operations of the violation. They are told wherever they lie in time.
   bool is_on_trail(const Fact& fact) const {
     const auto is_followed = [&](std::int64_t offset) { return followed_.contains(offset); };
     const auto has_fact = [&](const TransactionSpan& span) {
       return (fact.subject.empty() || fact.subject == span.client) && span.from < fact.at && fact.at <= span.until;
     };
     switch (fact.scope) {
-      case Fact::Scope::witness: return tells_witness_ && fact.subject == breach_.rule;
+      case Fact::Scope::witness: return tells_witness_ && fact.subject == violation_.rule;
       case Fact::Scope::record: return fact.subject == partition_ && std::ranges::any_of(fact.offsets, is_followed);
-      case Fact::Scope::transaction: return std::ranges::any_of(breach_.transactions, has_fact);
+      case Fact::Scope::transaction: return std::ranges::any_of(violation_.transactions, has_fact);
       default: return false;
     }
   }
@@ -117,7 +117,7 @@ class ChainMaker {
     }
   }
 
-  bool bears_on_breach(const Fact& fact) const {
+  bool bears_on_violation(const Fact& fact) const {
     switch (fact.scope) {
       case Fact::Scope::node: return fact.kind != Fact::Kind::routine || !of_quorum_;
       case Fact::Scope::partition:
@@ -125,14 +125,14 @@ class ChainMaker {
         return partition_.empty() ? !of_quorum_ && !of_coordinator_ : fact.subject == partition_;
       case Fact::Scope::witness:
       case Fact::Scope::record: return is_on_trail(fact);
-      case Fact::Scope::transaction: return breach_.transactions.empty() ? of_coordinator_ || !of_safety_ : is_on_trail(fact);
+      case Fact::Scope::transaction: return violation_.transactions.empty() ? of_coordinator_ || !of_safety_ : is_on_trail(fact);
       case Fact::Scope::progress: return !of_safety_ && (partition_.empty() || fact.subject == partition_);
       case Fact::Scope::quorum:
         return (partition_.empty() && !of_coordinator_) || (!of_safety_ && fact.kind == Fact::Kind::alarming);
       case Fact::Scope::coordinator:
         if (!of_coordinator_) return !of_safety_;
-        return fact.subject.empty() || mentions(breach_.text, "group " + fact.subject) ||
-               breach_.rule == checkers::anomaly::coordinator_differs;
+        return fact.subject.empty() || mentions(violation_.text, "group " + fact.subject) ||
+               violation_.rule == checkers::anomaly::coordinator_differs;
     }
     return false;
   }
@@ -140,7 +140,7 @@ class ChainMaker {
   void gather() {
     std::map<std::pair<Duration, std::string>, std::string> circumstances;
     for (Fact fact : testimony_.facts) {
-      if (fact.at > breach_.at || !bears_on_breach(fact)) continue;
+      if (fact.at > violation_.at || !bears_on_violation(fact)) continue;
       if (fact.kind == Fact::Kind::circumstance) {
         circumstances.try_emplace({fact.at, fact.node}, fact.text);
         continue;
@@ -154,11 +154,11 @@ class ChainMaker {
 
   // Without experiments: the first alarming fact while the witness lasted, or else the last one before it.
   Duration first_alarm() const {
-    const Duration from = root_ != nullptr && !of_safety_ ? root_->at : breach_.from;
+    const Duration from = root_ != nullptr && !of_safety_ ? root_->at : violation_.from;
     Duration alarm = from;
     for (const Link& link : links_) {
       // Missing progress is noticed when time is up, long after its cause.
-      if (!of_safety_ && from == breach_.at && link.fact.kind == Fact::Kind::fault) alarm = link.fact.at;
+      if (!of_safety_ && from == violation_.at && link.fact.kind == Fact::Kind::fault) alarm = link.fact.at;
     }
     for (const Link& link : links_) {
       if (link.fact.kind != Fact::Kind::alarming) continue;
@@ -199,30 +199,30 @@ class ChainMaker {
             .text = who + fact.text};
   }
 
-  std::string partition_of(const Breach& breach) const {
+  std::string partition_of(const Violation& violation) const {
     for (const Fact& fact : testimony_.facts) {
-      if (is_of_partition(fact) && (mentions(breach.subject, fact.subject) || mentions(breach.text, fact.subject)))
+      if (is_of_partition(fact) && (mentions(violation.subject, fact.subject) || mentions(violation.text, fact.subject)))
         return fact.subject;
     }
     return {};
   }
 
   // The table of rules lists causes first. The chain takes as its root the first rule that broke earlier on the same subject.
-  const Breach* find_root() const {
-    for (const Breach& root : testimony_.breaches) {
-      if (root.rule == breach_.rule) break;
+  const Violation* find_root() const {
+    for (const Violation& root : testimony_.violations) {
+      if (root.rule == violation_.rule) break;
       const bool elsewhere = !partition_.empty() && !root.subject.empty() && !mentions(root.subject, partition_);
-      if (!elsewhere && root.at <= breach_.at && root.at >= Duration{}) return &root;
+      if (!elsewhere && root.at <= violation_.at && root.at >= Duration{}) return &root;
     }
     return nullptr;
   }
 
   // Constant after construction.
-  const Testimony& testimony_;
-  const Breach& breach_;
-  std::string partition_;            // that the breach is about, if any
-  std::set<std::int64_t> followed_;  // the offset of the breach, and those of the records that superseded it
-  const Breach* root_ = nullptr;
+  const RunRecord& testimony_;
+  const Violation& violation_;
+  std::string partition_;            // that the violation is about, if any
+  std::set<std::int64_t> followed_;  // the offset of the violation, and those of the records that superseded it
+  const Violation* root_ = nullptr;
   bool of_quorum_ = false;
   bool of_coordinator_ = false;
   bool tells_witness_ = false;
@@ -235,9 +235,9 @@ class ChainMaker {
 
 }  // namespace
 
-std::vector<reports::Cause> causal_chain(const Testimony& testimony, const Breach& breach,
+std::vector<reports::Cause> causal_chain(const RunRecord& record, const Violation& violation,
                                          std::optional<reports::Decision> decided) {
-  return ChainMaker(testimony, breach).make(decided);
+  return ChainMaker(record, violation).make(decided);
 }
 
 }  // namespace faultline::harness

@@ -1,4 +1,4 @@
-// The causal chain: of all facts of a run, the dozen that lead to one breach. A pure function; docs/WHY.md has its rules.
+// The causal chain: of all facts of a run, the dozen that lead to one violation. A pure function; docs/WHY.md has its rules.
 #pragma once
 
 #include <optional>
@@ -10,7 +10,7 @@
 namespace faultline::harness {
 
 /// `decided`: what the futures of the run have shown, if they were run.
-std::vector<reports::Cause> causal_chain(const Testimony& testimony, const Breach& breach,
+std::vector<reports::Cause> causal_chain(const RunRecord& record, const Violation& violation,
                                          std::optional<reports::Decision> decided);
 
 }  // namespace faultline::harness

@@ -8,8 +8,8 @@
 #include <optional>
 #include <vector>
 
-#include "reports/explanation.h"
 #include "harness/scenario/scenario.h"
+#include "reports/explanation.h"
 
 namespace faultline::harness {
 

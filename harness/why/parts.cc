@@ -4,9 +4,9 @@
 #include <string>
 #include <utility>
 
+#include "harness/scenario/scenario_file.h"
 #include "harness/shrink/needs.h"
 #include "harness/shrink/parts.h"
-#include "harness/scenario/scenario_file.h"
 
 namespace faultline::harness {
 namespace {

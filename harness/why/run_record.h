@@ -1,4 +1,4 @@
-// Testimony: the facts and findings of one run, brought back from the process that made it, even if that process died.
+// RunRecord: the facts and findings of one run, brought back from the process that made it, even if that process died.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@ struct TransactionSpan {
 };
 
 /// A finding in words.
-struct Breach {
+struct Violation {
   std::string rule;
   std::string subject;
   std::string text;
@@ -29,13 +29,13 @@ struct Breach {
   std::vector<TransactionSpan> transactions{};  // of its witness
 };
 
-struct Testimony {
-  std::vector<harness::Fact> facts;  // in the order of time
-  std::vector<Breach> breaches;    // causes before their consequences; at least one for each rule of `outcome`
+struct RunRecord {
+  std::vector<harness::Fact> facts;   // in the order of time
+  std::vector<Violation> violations;  // causes before their consequences; at least one for each rule of `outcome`
   RunOutcome outcome;
 };
 
 /// Errors: resource_exhausted: no process could be started.
-Result<Testimony> testimony_of(const harness::Scenario& scenario, std::uint64_t seed);
+Result<RunRecord> testimony_of(const harness::Scenario& scenario, std::uint64_t seed);
 
 }  // namespace faultline::harness

@@ -8,12 +8,12 @@
 
 #include "harness/campaign/branching.h"
 #include "harness/campaign/candidate_runs.h"
-#include "harness/why/causal_chain.h"
+#include "harness/faults/targets.h"
+#include "harness/scenario/draw.h"
 #include "harness/shrink/needs.h"
+#include "harness/why/causal_chain.h"
 #include "harness/why/curve.h"
 #include "harness/why/parts.h"
-#include "harness/scenario/draw.h"
-#include "harness/faults/targets.h"
 
 namespace faultline::harness {
 namespace {
@@ -101,13 +101,13 @@ CurvePlan curve_plan(const harness::Scenario& drawn, const std::vector<reports::
 }
 
 // A fault that makes the failure at least twice as likely stays in the chain, although a run can fail without it.
-void forget_needless(Testimony& testimony, const harness::Scenario& drawn, const reports::Explanation& explanation) {
+void forget_needless(RunRecord& record, const harness::Scenario& drawn, const reports::Explanation& explanation) {
   const std::vector<reports::PartTrial>& parts = explanation.parts;
   for (const harness::FaultSpec& fault : drawn.faults) {
     const auto part = std::ranges::find(parts, fault_text(fault), &reports::PartTrial::part);
     if (part == parts.end() || part->need != reports::PartTrial::Need::needless) continue;
     if (!explanation.curve.empty() && 2 * part->without.failed <= explanation.curve.front().as_planned.failed) continue;
-    std::erase_if(testimony.facts,
+    std::erase_if(record.facts,
                   [&](const harness::Fact& fact) { return fact.kind == harness::Fact::Kind::fault && fact.subject == fault.id; });
   }
 }
@@ -117,24 +117,24 @@ void forget_needless(Testimony& testimony, const harness::Scenario& drawn, const
 Result<reports::Explanation> explain(const harness::Scenario& scenario, std::uint64_t seed, const WhyOptions& options) {
   const WallClock::time_point started = WallClock::now();
   const harness::Scenario drawn = harness::draw(scenario, seed).scenario;
-  Testimony testimony = TRY(testimony_of(drawn, seed));
-  const Signature signature = TRY(signature_of(testimony.outcome, scenario.expect, options.rule));
-  const Breach& breach = *std::ranges::find(testimony.breaches, signature.rule, &Breach::rule);
+  RunRecord record = TRY(testimony_of(drawn, seed));
+  const Signature signature = TRY(signature_of(record.outcome, scenario.expect, options.rule));
+  const Violation& violation = *std::ranges::find(record.violations, signature.rule, &Violation::rule);
 
   reports::Explanation explanation;
   explanation.rule = signature.rule;
   Experiments experiments(signature, seed, options);
   experiments.turn_to("running other futures", started + options.budget * 2 / 3);
   explanation.curve =
-      measure_curve(curve_plan(drawn, causal_chain(testimony, breach, std::nullopt), options.futures),
+      measure_curve(curve_plan(drawn, causal_chain(record, violation, std::nullopt), options.futures),
                     [&](const std::vector<harness::Branch>& branches) { return experiments.futures(drawn, branches); });
   // A step among a few futures may be chance.
   if (experiments.complete()) explanation.decided = decision_in(explanation.curve);
   experiments.turn_to("leaving out parts", started + options.budget);
   if (options.budget > Duration{})
     explanation.parts = try_parts(drawn, [&](const harness::Scenario& smaller) { return experiments.odds(smaller); });
-  if (experiments.complete()) forget_needless(testimony, drawn, explanation);
-  explanation.chain = causal_chain(testimony, breach, explanation.decided);
+  if (experiments.complete()) forget_needless(record, drawn, explanation);
+  explanation.chain = causal_chain(record, violation, explanation.decided);
   explanation.runs = experiments.runs();
   explanation.complete = experiments.complete();
   return explanation;

@@ -9,9 +9,9 @@
 
 #include "base/result.h"
 #include "base/time.h"
+#include "harness/scenario/scenario.h"
 #include "harness/shrink/shrink.h"
 #include "reports/explanation.h"
-#include "harness/scenario/scenario.h"
 
 namespace faultline::harness {
 

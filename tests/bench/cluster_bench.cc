@@ -6,15 +6,15 @@
 #include <sstream>
 #include <utility>
 
+#include "broker/client/admin.h"
+#include "broker/client/producer.h"
+#include "harness/run/run.h"
+#include "harness/scenario/scenario_file.h"
+#include "runtime/sync.h"
 #include "tests/bench/process_cluster.h"
 #include "tests/bench/raw_logs.h"
 #include "tests/bench/real_clients.h"
 #include "tests/bench/samples.h"
-#include "broker/client/admin.h"
-#include "broker/client/producer.h"
-#include "runtime/sync.h"
-#include "harness/scenario/scenario_file.h"
-#include "harness/run/run.h"
 
 namespace faultline::bench {
 namespace {
@@ -57,7 +57,7 @@ Result<Work> run_trials(const Trials& trials, const harness::Scenario& scenario)
   Work work;
   const double before = TRY(processor_seconds(0));
   for (std::uint64_t seed = 1; seed <= trials.seeds; ++seed) {
-    const harness::RunResult run = harness::run_trial(scenario, seed);
+    const harness::RunResult run = harness::run_scenario(scenario, seed);
     if (run.outcome != harness::RunResult::Outcome::valid)
       return Error(Errc::internal,
                    std::string(trials.file) + ", seed " + std::to_string(seed) + ": " + std::string(to_string(run.outcome)));

@@ -7,10 +7,10 @@
 #include <string>
 
 #include "base/random.h"
+#include "broker/protocol/batch_builder.h"
 #include "tests/bench/kafka_load.h"
 #include "tests/bench/process_cluster.h"
 #include "tests/bench/samples.h"
-#include "broker/protocol/batch_builder.h"
 
 namespace faultline::bench {
 namespace {

@@ -4,10 +4,10 @@
 #include <cstdint>
 #include <functional>
 
-#include "tests/bench/result.h"
-#include "tests/bench/samples.h"
 #include "broker/client/config.h"
 #include "runtime/env.h"
+#include "tests/bench/result.h"
+#include "tests/bench/samples.h"
 
 namespace faultline::bench {
 

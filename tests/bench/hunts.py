@@ -68,7 +68,7 @@ class Bench:
         tally = json.loads(ran.stdout)
         cell.update(runs=cell["runs"] + tally["runs"], seconds=cell["seconds"] + tally["seconds"], hunts=cell["hunts"] + 1)
         if tally["causes"]:
-            cell["found"] = "{rule} in {ground}".format(**tally["causes"][0])
+            cell["found"] = "{rule} in {profile}".format(**tally["causes"][0])
             shutil.rmtree(out)
         self.note(name, strategy)
 

@@ -10,9 +10,9 @@
 
 #include "base/check.h"
 #include "base/random.h"
-#include "tests/bench/checkers_bench.h"
 #include "checkers/linearizability/models.h"
 #include "reports/lanes_dot.h"
+#include "tests/bench/checkers_bench.h"
 
 namespace faultline::bench {
 namespace {

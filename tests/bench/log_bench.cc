@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "base/random.h"
-#include "tests/bench/checkers_bench.h"
 #include "checkers/log/log_rules.h"
+#include "tests/bench/checkers_bench.h"
 
 namespace faultline::bench {
 

@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "base/result.h"
+#include "runtime/network.h"
 #include "tests/bench/child_process.h"
 #include "tests/bench/posix.h"
-#include "runtime/network.h"
 
 namespace faultline::bench {
 

@@ -2,13 +2,13 @@
 #include <deque>
 #include <map>
 
-#include "tests/bench/coordinator_loads.h"
-#include "tests/bench/real_clients.h"
 #include "broker/client/coordinator.h"
 #include "broker/protocol/batch_builder.h"
 #include "broker/protocol/end_txn.h"
 #include "broker/protocol/init_producer_id.h"
 #include "broker/protocol/produce.h"
+#include "tests/bench/coordinator_loads.h"
+#include "tests/bench/real_clients.h"
 
 namespace faultline::bench {
 namespace {

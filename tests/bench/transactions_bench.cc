@@ -8,8 +8,8 @@
 
 #include "base/check.h"
 #include "base/random.h"
-#include "tests/bench/checkers_bench.h"
 #include "checkers/isolation/check_transactions.h"
+#include "tests/bench/checkers_bench.h"
 
 namespace faultline::bench {
 namespace {

@@ -100,7 +100,7 @@ with tempfile.TemporaryDirectory() as name:
 
     idle = run(file(CALM + "[checks.require]\nmin_acknowledged = 1000000\n"))
     expect("a run that did too little", idle, 1)
-    assert "proved nothing" in idle.stdout and "safety" not in idle.stdout, idle.stdout
+    assert "tested nothing" in idle.stdout and "safety" not in idle.stdout, idle.stdout
 
     expect("the first command of the README", run(folder / "unclean-election.toml"), 0)
 

@@ -71,7 +71,7 @@ class Hunt(unittest.TestCase):
             os.killpg(parent.pid, signal.SIGKILL)
             self.fail("a worker has outlived its parent")
 
-    def test_a_finding_is_kept_until_the_grounds_change_and_a_damaged_page_stops_nothing(self):
+    def test_a_finding_is_kept_until_the_profiles_change_and_a_damaged_page_stops_nothing(self):
         hunt = ["hunt", "--focus", "disk", "--first", "--budget", "12s"]
         mistake = ["--exhibit", "sync-credited-with-later-writes"]
         self.call(1, *hunt, *mistake)

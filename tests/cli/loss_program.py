@@ -18,7 +18,7 @@ CLUSTER = """
 duration = "2s"
 cluster.brokers = 2
 cluster.voters = 1
-cluster.controllers_apart = true
+cluster.dedicated_controllers = true
 cluster.config = { "broker.session.timeout.ms" = 600, "broker.heartbeat.interval.ms" = 100 }
 topic = [{ name = "t" }]
 """

@@ -133,10 +133,10 @@ def luminance(colour):
 def light_dark_and_paper_are_readable():
     for scheme, media, dark in (("light", "screen", False), ("dark", "screen", True), ("dark", "print", False)):
         browser.open(PAGE, scheme=scheme, media=media)
-        ground = luminance(browser.visible(".card", "getComputedStyle(element).backgroundColor")[0])
-        assert (ground < 0.5) == dark
+        profile = luminance(browser.visible(".card", "getComputedStyle(element).backgroundColor")[0])
+        assert (profile < 0.5) == dark
         for colour in set(browser.visible("h1, #chain span, small, .label, .lane, .tick", "getComputedStyle(element).color")):
-            darker, lighter = sorted((ground, luminance(colour)))
+            darker, lighter = sorted((profile, luminance(colour)))
             assert (lighter + 0.05) / (darker + 0.05) >= 4.5, f"{colour} in {scheme}"
     require_visible(*WORDS, "#diagram .message", ".plot")
     assert not browser.visible("button")

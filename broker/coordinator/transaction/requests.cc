@@ -5,8 +5,8 @@
 
 #include "base/mutant.h"
 #include "base/reachable.h"
-#include "broker/metadata/topic_name.h"
 #include "broker/coordinator/transaction/transactions.h"
+#include "broker/metadata/topic_name.h"
 
 namespace faultline::txn {
 namespace {

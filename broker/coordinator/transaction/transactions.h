@@ -20,8 +20,8 @@
 #include "base/exhibit.h"
 #include "broker/coordinator/machine/excess.h"
 #include "broker/coordinator/machine/state_machine.h"
-#include "broker/protocol/outcome.h"
 #include "broker/coordinator/transaction/transaction.h"
+#include "broker/protocol/outcome.h"
 
 namespace faultline::txn {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "broker/coordinator/shard.h"
 #include "broker/coordinator/group/machine.h"
+#include "broker/coordinator/shard.h"
 #include "broker/server/groups/handlers.h"
 
 namespace faultline {

@@ -5,8 +5,8 @@
 
 #include "broker/metadata/features.h"
 #include "broker/server/run_broker.h"
-#include "harness/systems/kafka/monitors/replay_monitor.h"
 #include "harness/faults/targets.h"
+#include "harness/systems/kafka/monitors/replay_monitor.h"
 
 namespace faultline::harness {
 namespace {
@@ -80,16 +80,16 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
     });
     if (!state_.scenario.checks.invariants) return;
     broker.quorum().on_step([this](const raft::Core& core, const raft::Effects& effects) { votes_.stepped(core, effects); });
-    if (broker.config().has_broker_role()) probe_.look_at_all(incarnation_, broker);
+    if (broker.config().has_broker_role()) monitor_.check_all(incarnation_, broker);
   };
   if (state_.scenario.checks.invariants && config.has_broker_role()) {
     watch.companion = [&](Broker& broker) -> Result<> {
       for (;;) {
         Result<> asked = look.wait(after(env.clock.now(), replay_interval));
         if (!asked && asked.error() != Errc::timed_out) return asked;
-        look_at_coordinators(state_, broker);
+        check_coordinators(state_, broker);
         if (!asked) continue;
-        probe_.look_at_producers(broker);
+        monitor_.check_producers(broker);
         look.reset();
       }
     };
@@ -102,7 +102,7 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
   return run_broker(env, config, stop, watch);
 }
 
-void BrokerHost::look_at_producers() {
+void BrokerHost::check_producers() {
   if (broker() != nullptr && look_ != nullptr && broker()->config().has_broker_role()) look_->set();
 }
 
@@ -129,7 +129,7 @@ void BrokerHost::judge_end(const Error& error) {
 void BrokerHost::tick() {
   Broker* const broker = this->broker();
   if (broker == nullptr || !ready_ || !broker->config().has_broker_role()) return;
-  if (state_.scenario.checks.invariants) probe_.look(incarnation_, *broker);
+  if (state_.scenario.checks.invariants) monitor_.check(incarnation_, *broker);
   if (level_of(broker->image(), metadata::metadata_version) > broker->config().metadata_version_max) {
     state_.surprise(name(), "the cluster uses a level of metadata.version that this broker does not know");
   }

@@ -7,19 +7,19 @@
 #include <vector>
 
 #include "broker/node/broker.h"
-#include "runtime/env.h"
-#include "runtime/sync.h"
 #include "harness/systems/kafka/cluster_plan.h"
 #include "harness/systems/kafka/monitors/log_monitor.h"
-#include "harness/systems/kafka/run_state.h"
 #include "harness/systems/kafka/monitors/vote_monitor.h"
+#include "harness/systems/kafka/run_state.h"
+#include "runtime/env.h"
+#include "runtime/sync.h"
 
 namespace faultline::harness {
 
 class BrokerHost {
  public:
-  BrokerHost(TrialState& state, LogProbe& probe, VoteProbe& votes, Server server)
-      : state_(state), probe_(probe), votes_(votes), server_(std::move(server)) {}
+  BrokerHost(RunState& state, LogMonitor& monitor, VoteMonitor& votes, Server server)
+      : state_(state), monitor_(monitor), votes_(votes), server_(std::move(server)) {}
   BrokerHost(const BrokerHost&) = delete;
   BrokerHost& operator=(const BrokerHost&) = delete;
 
@@ -32,12 +32,12 @@ class BrokerHost {
   void stop(Duration restart_after);
 
   /// Has a look taken at what the logs remember of producers, now that nothing is on its way.
-  void look_at_producers();
+  void check_producers();
   /// The process is about to be ended: takes down what its logs have made durable.
   void before_end() {
-    if (broker() != nullptr) probe_.restarts().before_end(*broker());
+    if (broker() != nullptr) monitor_.restarts().before_end(*broker());
   }
-  bool is_looking() const { return look_ != nullptr && look_->is_set(); }
+  bool is_checking() const { return look_ != nullptr && look_->is_set(); }
 
   /// Until release() the process ends at each of its starts: the machine stays up, and refuses connections.
   void hold() { held_ = true; }
@@ -66,9 +66,9 @@ class BrokerHost {
   void replace_disk();
 
   // Constant after construction.
-  TrialState& state_;
-  LogProbe& probe_;
-  VoteProbe& votes_;
+  RunState& state_;
+  LogMonitor& monitor_;
+  VoteMonitor& votes_;
   const Server server_;
   sim::NodeId node_ = sim::no_node;
   // Volatile.

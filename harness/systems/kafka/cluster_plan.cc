@@ -106,7 +106,9 @@ bool is_broker(const std::string& name) { return name.starts_with("broker-"); }
 
 std::int32_t server_id(const std::string& name) { return std::stoi(name.substr(name.find('-') + 1)); }
 
-bool is_cluster(const Scenario& scenario) { return scenario.cluster.brokers.high > 1 || scenario.cluster.controllers_apart.high; }
+bool is_cluster(const Scenario& scenario) {
+  return scenario.cluster.brokers.high > 1 || scenario.cluster.dedicated_controllers.high;
+}
 
 Result<std::vector<Server>> plan_cluster(const Scenario& scenario, std::uint64_t seed) { return Plan(scenario, seed).run(); }
 

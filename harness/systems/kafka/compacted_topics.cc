@@ -28,7 +28,7 @@ Duration longest_final_read(const checkers::LogHistory& history) {
 
 }  // namespace
 
-void promise_compaction(TrialState& state, checkers::LogPromises& promises) {
+void promise_compaction(RunState& state, checkers::LogPromises& promises) {
   // Also those of earlier topics that had the same name.
   for (const auto& entry : state.recorder.history().topic_partitions) {
     const TopicPartition& partition = entry.second;

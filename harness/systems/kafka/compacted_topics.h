@@ -16,7 +16,7 @@ class PartitionLog;
 namespace faultline::harness {
 
 /// Adds the policy of each compacted partition of the scenario.
-void promise_compaction(TrialState& state, checkers::LogPromises& promises);
+void promise_compaction(RunState& state, checkers::LogPromises& promises);
 
 /// Requires: `batches` are all those of `log`.
 checkers::CompactedReplica compacted_replica(std::int32_t node, const PartitionLog& log,

@@ -21,7 +21,7 @@ namespace faultline::harness {
 
 class DamageGuard {
  public:
-  DamageGuard(TrialState& state, const Hosts& hosts) : state_(state), hosts_(hosts) {}
+  DamageGuard(RunState& state, const Hosts& hosts) : state_(state), hosts_(hosts) {}
 
   /// Whether the file may be damaged now. If so, the ledger says that it is.
   bool allows(const BrokerHost& host, std::string_view path, sim::FaultKind kind);
@@ -33,7 +33,7 @@ class DamageGuard {
   bool quorum_survives(const BrokerHost& host) const;
   bool keeps_twin(const BrokerHost& host, std::string_view pair, bool first);
 
-  TrialState& state_;
+  RunState& state_;
   const Hosts& hosts_;
   // Of files that stand in for each other, by node and pair: whether it is the first that was struck.
   std::map<std::pair<std::int32_t, std::string_view>, bool> twins_;

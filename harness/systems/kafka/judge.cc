@@ -5,8 +5,8 @@
 #include <map>
 
 #include "checkers/log/judge.h"
-#include "harness/systems/kafka/compacted_topics.h"
 #include "harness/scenario/text_values.h"
+#include "harness/systems/kafka/compacted_topics.h"
 #include "harness/systems/kafka/tolerance.h"
 
 namespace faultline::harness {
@@ -17,7 +17,7 @@ using checkers::Finding;
 using checkers::say;
 using checkers::Severity;
 
-checkers::LogPromises promises_of(TrialState& state) {
+checkers::LogPromises promises_of(RunState& state) {
   const Scenario& scenario = state.scenario;
   checkers::LogPromises promises;
   promises.tolerated = tolerated(scenario);
@@ -91,7 +91,7 @@ RunResult::Outcome outcome_of(const std::vector<Finding>& findings) {
   if (any(Severity::safety)) return RunResult::Outcome::safety;
   if (any(Severity::internal)) return RunResult::Outcome::internal;
   if (any(Severity::liveness)) return RunResult::Outcome::liveness;
-  return any(Severity::hollow) ? RunResult::Outcome::hollow : RunResult::Outcome::valid;
+  return any(Severity::vacuous) ? RunResult::Outcome::vacuous : RunResult::Outcome::valid;
 }
 
 /// Why the healed system is not where it should be; empty if it is.
@@ -112,7 +112,7 @@ std::string missing_progress(const Scenario& scenario, const GroupLedger& ledger
 }
 
 // What was seen from the inside, with times that count from the start of the trial.
-checkers::Verdict seen_inside(TrialState& state) {
+checkers::Verdict seen_inside(RunState& state) {
   checkers::Verdict verdict;
   std::move(state.seen_inside).into(verdict);
   for (Finding& finding : verdict.findings)
@@ -122,7 +122,7 @@ checkers::Verdict seen_inside(TrialState& state) {
 
 }  // namespace
 
-void judge(RunResult& result, TrialState& state, const Evidence& evidence) {
+void judge(RunResult& result, RunState& state, const Evidence& evidence) {
   const Scenario& scenario = state.scenario;
   const checkers::LogPromises promises = promises_of(state);
   for (const auto& [node, life] : state.groups.members) {
@@ -141,7 +141,7 @@ void judge(RunResult& result, TrialState& state, const Evidence& evidence) {
   for (const Surprise& surprise : state.surprises) {
     const Time at = state.since_begin(surprise.at);
     judgement.add(anomaly::surprise, say("{}: {}", surprise.node, surprise.what),
-                  checkers::Sighting{after(at, -TrialState::sighting_background), at});
+                  checkers::Sighting{after(at, -RunState::sighting_background), at});
   }
   if (evidence.set_up && !evidence.clients_achieved) {
     judgement.add(anomaly::vacuous, std::string("during the trial no record was acknowledged to a client, and none was read") +

@@ -1,15 +1,15 @@
 // From what a trial has seen to what it means.
 #pragma once
 
-#include "harness/systems/kafka/monitors/retention_monitor.h"
-#include "harness/systems/kafka/workloads/setup_load.h"
 #include "harness/run/run.h"
+#include "harness/systems/kafka/monitors/retention_monitor.h"
 #include "harness/systems/kafka/run_state.h"
+#include "harness/systems/kafka/workloads/setup_load.h"
 
 namespace faultline::harness {
 
 struct Evidence {
-  const RetentionProbe& retention;
+  const RetentionMonitor& retention;
   const FinalReads& reads;
   const std::string& not_converged;  // why not all replicas were in sync when time was up; empty if they were
   std::string core_failure;          // what was promised to the core and did not come; empty if all did
@@ -20,6 +20,6 @@ struct Evidence {
 };
 
 /// Fills in outcome, verdict, findings and counts. Takes the history out of `state`.
-void judge(RunResult& result, TrialState& state, const Evidence& evidence);
+void judge(RunResult& result, RunState& state, const Evidence& evidence);
 
 }  // namespace faultline::harness

@@ -20,7 +20,7 @@ std::vector<RunningServer> running_servers(const Hosts& hosts) {
   return servers;
 }
 
-CoreProof::CoreProof(TrialState& state, const Hosts& hosts, std::uint32_t number) : state_(state), hosts_(hosts) {
+CoreProof::CoreProof(RunState& state, const Hosts& hosts, std::uint32_t number) : state_(state), hosts_(hosts) {
   reader_ = state_.add_stopped(
       "core-reader", [this, number](Env& env) { run_final_reads(env, state_, "core-reader", number, demanded_, reads_); });
   admin_ = state_.add_stopped("core-admin", [this](Env& env) {

@@ -7,11 +7,11 @@
 #include <string>
 #include <vector>
 
+#include "harness/run/run.h"
 #include "harness/systems/kafka/broker_host.h"
 #include "harness/systems/kafka/monitors/cluster_monitor.h"
 #include "harness/systems/kafka/surviving_majority.h"
 #include "harness/systems/kafka/workloads/setup_load.h"
-#include "harness/run/run.h"
 
 namespace faultline::harness {
 
@@ -24,7 +24,7 @@ class CoreProof {
  public:
   /// Adds the nodes of its clients, which begin stopped. `number` tells the records that it writes from all others'. Both
   /// arguments outlive it.
-  CoreProof(TrialState& state, const Hosts& hosts, std::uint32_t number);
+  CoreProof(RunState& state, const Hosts& hosts, std::uint32_t number);
   CoreProof(const CoreProof&) = delete;
   CoreProof& operator=(const CoreProof&) = delete;
 
@@ -49,7 +49,7 @@ class CoreProof {
   std::vector<sim::NodeId> all_but(sim::NodeId one) const;
 
   // Constant after construction.
-  TrialState& state_;
+  RunState& state_;
   const Hosts& hosts_;
   sim::NodeId reader_ = sim::no_node;
   sim::NodeId admin_ = sim::no_node;

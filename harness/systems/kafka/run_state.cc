@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "harness/systems/kafka/cluster_plan.h"
-#include "harness/systems/kafka/workloads/record_number.h"
 #include "harness/systems/kafka/topic_settings.h"
+#include "harness/systems/kafka/workloads/record_number.h"
 
 namespace faultline::harness {
 
@@ -19,18 +19,18 @@ constexpr Duration wait_step = 20ms;
 
 }  // namespace
 
-checkers::PartitionIndex TrialState::history_partition(const TopicPartition& partition) {
+checkers::PartitionIndex RunState::history_partition(const TopicPartition& partition) {
   if (remade.any()) return recorder.partition(remade.subject(partition));
   const auto [entry, added] = partition_ids.try_emplace(partition);
   if (added) entry->second = recorder.partition(partition);
   return entry->second;
 }
 
-checkers::PartitionIndex TrialState::history_partition(const TopicPartition& partition, const Uuid& topic_id) {
+checkers::PartitionIndex RunState::history_partition(const TopicPartition& partition, const Uuid& topic_id) {
   return remade.any() ? recorder.partition(remade.subject(partition, topic_id)) : history_partition(partition);
 }
 
-std::vector<checkers::LogRecord> TrialState::positions_in(const TopicPartition& partition, std::int64_t offset) {
+std::vector<checkers::LogRecord> RunState::positions_in(const TopicPartition& partition, std::int64_t offset) {
   const checkers::PartitionIndex newest = history_partition(partition);
   std::vector<checkers::LogRecord> records{{newest, offset}};
   if (!remade.any()) return records;
@@ -42,7 +42,7 @@ std::vector<checkers::LogRecord> TrialState::positions_in(const TopicPartition& 
 
 // Producers write to a name. What had no certain answer when the topic went may have reached the next one: then it was sent there
 // as well.
-void TrialState::note_read(checkers::PartitionIndex partition, std::int64_t number) {
+void RunState::note_read(checkers::PartitionIndex partition, std::int64_t number) {
   const auto sent = sent_to.find(number);
   if (sent == sent_to.end() || sent->second.settled || sent->second.partition == partition) return;
   if (!strays.insert({partition, number}).second) return;
@@ -50,7 +50,7 @@ void TrialState::note_read(checkers::PartitionIndex partition, std::int64_t numb
   recorder.invoke_send(new_process(recorder.history().names.sender(number)), now(), records);
 }
 
-void TrialState::topic_goes(const std::string& topic, const std::string& node) {
+void RunState::topic_goes(const std::string& topic, const std::string& node) {
   remade.goes(topic, node);
   const auto of_topic = [&](const auto& entry) { return entry.first.topic == topic; };
   std::erase_if(acknowledged, of_topic);
@@ -58,28 +58,28 @@ void TrialState::topic_goes(const std::string& topic, const std::string& node) {
   std::erase_if(gone_below, of_topic);
 }
 
-std::int32_t TrialState::new_process(const std::string& client) {
+std::int32_t RunState::new_process(const std::string& client) {
   recorder.names().processes[next_process] = client;
   return next_process++;
 }
 
-void TrialState::name_sender(std::uint32_t number, const std::string& client) {
+void RunState::name_sender(std::uint32_t number, const std::string& client) {
   recorder.names().senders[record_number(number, 0)] = client;
 }
 
 // The causes lie in the last seconds; or anywhere, if only the audit looks at such things.
-void TrialState::report(std::vector<checkers::Finding> findings) {
+void RunState::report(std::vector<checkers::Finding> findings) {
   for (checkers::Finding& finding : findings) {
     finding.seen = checkers::Sighting{auditing ? Time{} : after(now(), -sighting_background), now()};
   }
   seen_inside.add(std::move(findings));
 }
 
-sim::NodeId TrialState::add_stopped(const std::string& name, sim::Program program) {
+sim::NodeId RunState::add_stopped(const std::string& name, sim::Program program) {
   return world.add_node(name, {name}, std::move(program), {.disk = world.options().disk, .clock = {}, .start = false});
 }
 
-bool TrialState::wait_until(const std::function<bool()>& condition, Time deadline) {
+bool RunState::wait_until(const std::function<bool()>& condition, Time deadline) {
   while (!condition()) {
     if (world.now() >= deadline) return false;
     world.run_for(wait_step);
@@ -87,14 +87,14 @@ bool TrialState::wait_until(const std::function<bool()>& condition, Time deadlin
   return true;
 }
 
-void TrialState::judge_error(const std::string& node, const client::ClientError& error) {
+void RunState::judge_error(const std::string& node, const client::ClientError& error) {
   const bool unforeseen = error.code == protocol::ErrorCode::unknown_server_error;
   const bool nonsense = error.is_transport() && (error.transport == Errc::malformed || error.transport == Errc::unsupported ||
                                                  error.transport == Errc::internal);
   if (unforeseen || nonsense) surprise(node, to_string(error));
 }
 
-std::vector<TopicPartition> TrialState::partitions_of(const std::vector<std::string>& topics) const {
+std::vector<TopicPartition> RunState::partitions_of(const std::vector<std::string>& topics) const {
   std::vector<TopicPartition> partitions;
   for (const Topic& topic : scenario.topics) {
     if (!topics.empty() && std::find(topics.begin(), topics.end(), topic.name) == topics.end()) continue;
@@ -103,7 +103,7 @@ std::vector<TopicPartition> TrialState::partitions_of(const std::vector<std::str
   return partitions;
 }
 
-client::ClusterConfig TrialState::cluster_config(const std::string& client_id, Duration request_timeout) const {
+client::ClusterConfig RunState::cluster_config(const std::string& client_id, Duration request_timeout) const {
   client::ClusterConfig config;
   for (const std::string& broker : broker_names(scenario)) config.bootstrap.push_back({broker, broker_port});
   config.connection.client_id = client_id;
@@ -115,22 +115,22 @@ client::ClusterConfig TrialState::cluster_config(const std::string& client_id, D
   return config;
 }
 
-std::string_view TrialState::topic_setting(std::string_view topic, std::string_view key, std::string_view broker_key,
-                                           std::string_view standard) const {
+std::string_view RunState::topic_setting(std::string_view topic, std::string_view key, std::string_view broker_key,
+                                         std::string_view standard) const {
   return harness::topic_setting(scenario, topic, key, broker_key, standard);
 }
 
-bool TrialState::syncs(const std::string& topic) const { return harness::syncs(scenario, topic); }
+bool RunState::syncs(const std::string& topic) const { return harness::syncs(scenario, topic); }
 
-std::int32_t TrialState::min_insync_replicas(const std::string& topic) const {
+std::int32_t RunState::min_insync_replicas(const std::string& topic) const {
   return harness::min_insync_replicas(scenario, topic);
 }
 
-bool TrialState::allows_unclean_election(const std::string& topic) const {
+bool RunState::allows_unclean_election(const std::string& topic) const {
   return topic_setting(topic, "unclean.leader.election.enable", "unclean.leader.election.enable", "false") == "true";
 }
 
-std::vector<checkers::RecordAt> TrialState::acknowledged_in(const TopicPartition& partition) const {
+std::vector<checkers::RecordAt> RunState::acknowledged_in(const TopicPartition& partition) const {
   std::vector<checkers::RecordAt> records;
   const auto found = acknowledged.find(partition);
   if (found == acknowledged.end()) return records;

@@ -22,12 +22,12 @@
 #include "checkers/happening.h"
 #include "checkers/history.h"
 #include "checkers/invariants/log_invariants.h"
-#include "sim/world.h"
+#include "harness/scenario/scenario.h"
 #include "harness/systems/kafka/damage_ledger.h"
 #include "harness/systems/kafka/group_ledger.h"
 #include "harness/systems/kafka/remade_topics.h"
-#include "harness/scenario/scenario.h"
 #include "harness/systems/kafka/setting_changes.h"
+#include "sim/world.h"
 
 namespace faultline::harness {
 
@@ -38,8 +38,8 @@ struct Surprise {
   std::string what;
 };
 
-struct TrialState {
-  TrialState(const Scenario& drawn, std::uint64_t run_seed, sim::World& simulated)
+struct RunState {
+  RunState(const Scenario& drawn, std::uint64_t run_seed, sim::World& simulated)
       : scenario(drawn), seed(run_seed), world(simulated), seen_inside(drawn.checks.tolerate, findings_spelled_out) {}
 
   Time now() const { return world.now(); }

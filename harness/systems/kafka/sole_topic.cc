@@ -19,7 +19,7 @@ bool has_moved_on(const RunningServer& server, const metadata::TopicImage& newes
 
 }  // namespace
 
-std::optional<Uuid> sole_topic(const TrialState& state, const std::string& name, std::span<const RunningServer> servers) {
+std::optional<Uuid> sole_topic(const RunState& state, const std::string& name, std::span<const RunningServer> servers) {
   const metadata::ClusterImage* image = newest_image(servers);
   const metadata::TopicImage* newest = image == nullptr ? nullptr : image->topic(name);
   if (newest == nullptr) return std::nullopt;

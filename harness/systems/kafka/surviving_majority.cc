@@ -39,7 +39,7 @@ Core any_core(const Scenario& scenario, RandomStream random) {
 }
 
 /// Why the partition owes the core no progress; empty if it does.
-std::string excuse_of(const TrialState& state, const Core& core, const std::string& topic,
+std::string excuse_of(const RunState& state, const Core& core, const std::string& topic,
                       const metadata::PartitionRecord& record) {
   const auto in_core = [&](std::int32_t id) { return core.has_broker(id); };
   const auto any_in_core = [&](const std::vector<std::int32_t>& ids) { return std::any_of(ids.begin(), ids.end(), in_core); };
@@ -66,7 +66,7 @@ bool Core::has_broker(std::int32_t id) const {
 
 std::size_t Core::brokers() const { return static_cast<std::size_t>(std::count_if(servers.begin(), servers.end(), is_broker)); }
 
-Core draw_core(const TrialState& state, const metadata::ClusterImage* image) {
+Core draw_core(const RunState& state, const metadata::ClusterImage* image) {
   const RandomSource source = RandomSource(state.seed).child("core");
   Core best = any_core(state.scenario, source.stream("0"));
   if (image == nullptr) return best;
@@ -87,7 +87,7 @@ Freeze draw_freeze(std::uint64_t seed, const std::string& server) {
   return random.pick(std::span<const Freeze>(ways));
 }
 
-std::vector<TopicPartition> demanded(const TrialState& state, const Core& core, const metadata::ClusterImage& image) {
+std::vector<TopicPartition> demanded(const RunState& state, const Core& core, const metadata::ClusterImage& image) {
   std::vector<TopicPartition> partitions;
   for (const TopicPartition& partition : state.partitions_of({})) {
     const metadata::TopicImage* topic = image.topic(partition.topic);
@@ -98,7 +98,7 @@ std::vector<TopicPartition> demanded(const TrialState& state, const Core& core, 
   return partitions;
 }
 
-std::vector<std::string> excuses(const TrialState& state, const Core& core, const metadata::ClusterImage& image) {
+std::vector<std::string> excuses(const RunState& state, const Core& core, const metadata::ClusterImage& image) {
   std::vector<std::string> sentences;
   for (const TopicPartition& partition : state.partitions_of({})) {
     const metadata::TopicImage* topic = image.topic(partition.topic);

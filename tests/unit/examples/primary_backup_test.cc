@@ -2,8 +2,8 @@
 // system without it.
 #include <catch2/catch.hpp>
 
-#include "harness/campaign/files.h"
 #include "examples/primary_backup/property.h"
+#include "harness/campaign/files.h"
 
 using primary_backup::check_nothing_is_lost;
 

@@ -5,11 +5,11 @@
 
 #include "broker/node/broker.h"
 #include "broker/replica/partition_directories.h"
-#include "sim/world.h"
 #include "harness/systems/kafka/explain/event_facts.h"
 #include "harness/systems/kafka/explain/partition_facts.h"
 #include "harness/systems/kafka/explain/quorum_facts.h"
 #include "harness/systems/kafka/explain/words.h"
+#include "sim/world.h"
 
 namespace faultline::harness {
 namespace {
@@ -34,8 +34,8 @@ class Chronicle {
  public:
   Chronicle(Duration duration, const TellFact& listener) : duration_(duration), listener_(listener) {}
 
-  TrialOptions options() {
-    TrialOptions options;
+  RunOptions options() {
+    RunOptions options;
     options.on_built = [this](sim::World& world, BrokerOn broker_on) { attach(world, std::move(broker_on)); };
     options.on_begin = [this](Duration set_up_time) { began_ = Time{} + set_up_time; };
     options.on_mark = [this](Duration, Mark mark, const std::string& node) { tell_mark(node, mark, tell_); };
@@ -56,11 +56,11 @@ class Chronicle {
     });
     world.on_points({nullptr}, [this](const sim::News& news) { hear(news); });
     world.tap().after_turn = [this, find = std::move(broker_on)](sim::NodeId node) {
-      look_at_disks();
+      check_disks();
       Broker* broker = find(node);
       if (broker == nullptr) return;
-      quorum_.look(world_->name_of(node), broker->quorum().core());
-      partitions_.look(*broker, world_->now());
+      quorum_.check(world_->name_of(node), broker->quorum().core());
+      partitions_.check(*broker, world_->now());
     };
   }
 
@@ -84,7 +84,7 @@ class Chronicle {
     }
   }
 
-  void look_at_disks() {
+  void check_disks() {
     const std::vector<sim::FaultEvent>& events = world_->faults().events();
     for (; faults_seen_ < events.size(); ++faults_seen_) {
       const sim::FaultEvent& event = events[faults_seen_];
@@ -125,7 +125,7 @@ class Chronicle {
 
 RunResult run_chronicled(const Scenario& scenario, std::uint64_t seed, const TellFact& tell) {
   Chronicle chronicle(scenario.duration, tell);
-  return run_trial(scenario, seed, chronicle.options());
+  return run_scenario(scenario, seed, chronicle.options());
 }
 
 }  // namespace faultline::harness

@@ -6,12 +6,12 @@
 
 #include <cstdint>
 
-#include "harness/systems/kafka/explain/fact.h"
 #include "harness/run/run.h"
+#include "harness/systems/kafka/explain/fact.h"
 
 namespace faultline::harness {
 
-/// run_trial(), which tells each fact at once, so that facts are known also of a run that its process does not survive.
+/// run_scenario(), which tells each fact at once, so that facts are known also of a run that its process does not survive.
 RunResult run_chronicled(const Scenario& scenario, std::uint64_t seed, const TellFact& tell);
 
 }  // namespace faultline::harness

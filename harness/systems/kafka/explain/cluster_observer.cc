@@ -55,7 +55,7 @@ ClusterObserver::ClusterObserver(const harness::RunResult& run, std::optional<To
 void ClusterObserver::attach(sim::World& world, harness::BrokerOn broker_on) {
   world_ = &world;
   broker_on_ = std::move(broker_on);
-  world.tap().after_turn = [this](sim::NodeId node) { look_at(node); };
+  world.tap().after_turn = [this](sim::NodeId node) { check_one(node); };
   world.on_news([this](const sim::News& news) {
     if (ends_process(news)) note_down(world_->name_of(news.node));
   });
@@ -74,20 +74,20 @@ std::vector<std::string> ClusterObserver::names_of(const std::vector<std::int32_
   return names;
 }
 
-void ClusterObserver::look_at(sim::NodeId node) {
+void ClusterObserver::check_one(sim::NodeId node) {
   if (lag_.rows.empty() || now() - lag_.rows.back().at >= run_.simulated / lag_samples) sample_lag();
   Broker* broker = broker_on_(node);
   if (broker == nullptr) return;
   const std::string& name = world_->name_of(node);
-  if (broker->image().applied() > applied_) look_at_metadata(broker->image());
-  look_at_quorum(name, broker->quorum().core());
+  if (broker->image().applied() > applied_) check_metadata(broker->image());
+  check_quorum(name, broker->quorum().core());
   if (!partition_ || !broker->config().has_broker_role()) return;
   for (const std::shared_ptr<Partition>& partition : broker->replicas().partitions()) {
     if (partition->topic_partition() == *partition_) note_state(name, state_of(*partition));
   }
 }
 
-void ClusterObserver::look_at_metadata(const metadata::ClusterImage& image) {
+void ClusterObserver::check_metadata(const metadata::ClusterImage& image) {
   applied_ = image.applied();
   for (const auto& [id, topic] : image.topics()) {
     topics_[to_string(id)] = topic.name;
@@ -96,7 +96,7 @@ void ClusterObserver::look_at_metadata(const metadata::ClusterImage& image) {
   }
 }
 
-void ClusterObserver::look_at_quorum(const std::string& node, const raft::Core& core) {
+void ClusterObserver::check_quorum(const std::string& node, const raft::Core& core) {
   if (log_.quorum) note_state(node, state_of(core));
   const std::int32_t term = core.term().value();
   if (!core.leads() || std::exchange(led_terms_[node], term) == term) return;

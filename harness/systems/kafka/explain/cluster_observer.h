@@ -8,10 +8,10 @@
 #include <utility>
 
 #include "broker/node/broker.h"
+#include "harness/run/run.h"
 #include "harness/systems/kafka/explain/kafka_decoder.h"
 #include "reports/page/diagram.h"
 #include "sim/world.h"
-#include "harness/run/run.h"
 
 namespace faultline::harness {
 
@@ -28,9 +28,9 @@ class ClusterObserver {
  private:
   Time now() const { return world_->now() - run_.set_up_time; }
   std::vector<std::string> names_of(const std::vector<std::int32_t>& ids) const;
-  void look_at(sim::NodeId node);
-  void look_at_metadata(const metadata::ClusterImage& image);
-  void look_at_quorum(const std::string& node, const raft::Core& core);
+  void check_one(sim::NodeId node);
+  void check_metadata(const metadata::ClusterImage& image);
+  void check_quorum(const std::string& node, const raft::Core& core);
   void note_decision(const std::string& partition, const metadata::PartitionRecord& record);
   void note_state(const std::string& node, reports::ReplicaState state);
   void note_down(const std::string& node);

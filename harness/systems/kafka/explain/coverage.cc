@@ -12,7 +12,7 @@ namespace faultline::harness {
 
 namespace {
 
-using harness::Glance;
+using harness::Snapshot;
 
 int compared(std::int64_t a, std::int64_t b) { return a < b ? 0 : a == b ? 1 : 2; }
 
@@ -31,12 +31,12 @@ State state_of_members(const std::set<State>& members) {
 
 }  // namespace
 
-State state_of(const Glance::Partition& partition) {
-  const auto leader = std::ranges::find(partition.replicas, partition.leader, &Glance::Replica::broker);
-  const bool is_led = leader != partition.replicas.end() && leader->role != Glance::Role::down;
+State state_of(const Snapshot::Partition& partition) {
+  const auto leader = std::ranges::find(partition.replicas, partition.leader, &Snapshot::Replica::broker);
+  const bool is_led = leader != partition.replicas.end() && leader->role != Snapshot::Role::down;
   std::set<State> members;
-  for (const Glance::Replica& replica : partition.replicas) {
-    const Glance::Replica& measure = is_led && replica.role != Glance::Role::down ? *leader : replica;
+  for (const Snapshot::Replica& replica : partition.replicas) {
+    const Snapshot::Replica& measure = is_led && replica.role != Snapshot::Role::down ? *leader : replica;
     members.insert(hash_of({static_cast<int>(replica.standing), static_cast<int>(replica.role), replica.proposes,
                             replica.broker == partition.leader, replica.leader_epoch == partition.leader_epoch,
                             compared(replica.last_epoch, measure.last_epoch), replica.log_end > measure.log_end}));
@@ -44,11 +44,11 @@ State state_of(const Glance::Partition& partition) {
   return state_of_members(members);
 }
 
-State quorum_state_of(const Glance& glance) {
+State quorum_state_of(const Snapshot& snapshot) {
   std::int64_t term = 0;
-  for (const Glance::Server& server : glance.servers) term = std::max(term, server.term);
+  for (const Snapshot::Server& server : snapshot.servers) term = std::max(term, server.term);
   std::set<State> members;
-  for (const Glance::Server& server : glance.servers) {
+  for (const Snapshot::Server& server : snapshot.servers) {
     if (!server.votes && !server.leads) continue;
     members.insert(
         hash_of({server.votes, server.leads, server.term == term, compared(server.last_term, term - 1), server.uncommitted > 0}));
@@ -56,11 +56,11 @@ State quorum_state_of(const Glance& glance) {
   return state_of_members(members);
 }
 
-harness::TrialOptions Coverage::listeners() {
-  harness::TrialOptions options;
-  options.on_glance = [this](const Glance& glance) {
-    states_.try_emplace(quorum_state_of(glance), glance.at);
-    for (const Glance::Partition& partition : glance.partitions) states_.try_emplace(state_of(partition), glance.at);
+harness::RunOptions Coverage::listeners() {
+  harness::RunOptions options;
+  options.on_snapshot = [this](const Snapshot& snapshot) {
+    states_.try_emplace(quorum_state_of(snapshot), snapshot.at);
+    for (const Snapshot::Partition& partition : snapshot.partitions) states_.try_emplace(state_of(partition), snapshot.at);
   };
   options.on_mark = [this](Duration at, Mark mark, const std::string& server) {
     marks_.insert(mark);

@@ -9,8 +9,8 @@
 #include <set>
 #include <string>
 
-#include "harness/systems/kafka/monitors/snapshot.h"
 #include "harness/run/run.h"
+#include "harness/systems/kafka/monitors/snapshot.h"
 
 namespace faultline::harness {
 
@@ -19,13 +19,13 @@ using State = std::uint64_t;
 /// Each with the time of the trial at which it was first reached.
 using States = std::map<State, Duration>;
 
-State state_of(const harness::Glance::Partition& partition);
-State quorum_state_of(const harness::Glance& glance);
+State state_of(const harness::Snapshot::Partition& partition);
+State quorum_state_of(const harness::Snapshot& snapshot);
 
 class Coverage {
  public:
   /// Options under which a run fills this. Requires: this outlives the run.
-  harness::TrialOptions listeners();
+  harness::RunOptions listeners();
 
   const States& states() const { return states_; }
   const std::set<Mark>& marks() const { return marks_; }

@@ -10,8 +10,8 @@
 #include "base/reachable.h"
 #include "broker/log/trace_points.h"
 #include "broker/replica/trace_points.h"
-#include "harness/systems/kafka/explain/words.h"
 #include "harness/systems/kafka/explain/news.h"
+#include "harness/systems/kafka/explain/words.h"
 
 namespace faultline::harness {
 namespace {

@@ -6,8 +6,8 @@
 
 #include <string>
 
-#include "sim/trace_log.h"
 #include "harness/systems/kafka/explain/fact.h"
+#include "sim/trace_log.h"
 
 namespace faultline {
 enum class Mark : std::uint8_t;

@@ -13,7 +13,7 @@
 namespace faultline::harness {
 namespace {
 
-using harness::Glance;
+using harness::Snapshot;
 
 std::string head_lines(std::string_view label, const std::vector<std::string>& items) {
   constexpr std::size_t width = 120;
@@ -37,18 +37,18 @@ std::vector<std::string> fault_rates(const harness::Scenario& drawn) {
   return rates;
 }
 
-std::string live_partition(const Glance::Partition& partition) {
+std::string live_partition(const Snapshot::Partition& partition) {
   std::string text = partition.leader < 0 ? "no leader" : fmt::format("broker-{} leads", partition.leader);
   text += fmt::format(" in epoch {}", partition.leader_epoch);
-  for (const Glance::Replica& replica : partition.replicas) {
+  for (const Snapshot::Replica& replica : partition.replicas) {
     if (replica.broker == partition.leader) continue;
-    const bool in_sync = replica.standing == Glance::Standing::in_sync;
+    const bool in_sync = replica.standing == Snapshot::Standing::in_sync;
     text += fmt::format("; broker-{} {}", replica.broker,
-                        in_sync                              ? "in sync"
-                        : replica.role == Glance::Role::down ? "down"
-                                                             : "lags");
-    if (replica.standing == Glance::Standing::eligible) text += ", eligible";
-    if (replica.role == Glance::Role::leader) text += ", believes that it leads";
+                        in_sync                                ? "in sync"
+                        : replica.role == Snapshot::Role::down ? "down"
+                                                               : "lags");
+    if (replica.standing == Snapshot::Standing::eligible) text += ", eligible";
+    if (replica.role == Snapshot::Role::leader) text += ", believes that it leads";
   }
   return text;
 }
@@ -78,26 +78,26 @@ std::string seed_head(const harness::Scenario& scenario, std::uint64_t seed) {
          head_lines("faults", fault_rates(drawn));
 }
 
-std::string LiveView::changes(const Glance& glance) {
+std::string LiveView::changes(const Snapshot& snapshot) {
   std::string lines;
   const auto show = [&](const std::string& subject, const std::string& state) {
     if (std::exchange(shown_[subject], state) == state) return;
-    lines += fmt::format("{:7.1f} s  {:<10} {}\n", std::chrono::duration<double>(glance.at).count(), subject, state);
+    lines += fmt::format("{:7.1f} s  {:<10} {}\n", std::chrono::duration<double>(snapshot.at).count(), subject, state);
   };
   std::set<std::string> down(servers_.begin(), servers_.end());
   std::set<std::string> leaders;
-  for (const Glance::Server& server : glance.servers) {
+  for (const Snapshot::Server& server : snapshot.servers) {
     down.erase(server.name);
     if (server.leads) leaders.insert(fmt::format("{} leads in term {}", server.name, server.term));
   }
   std::set<std::string> faults;
-  for (const Glance::Fault& fault : glance.faults)
+  for (const Snapshot::Fault& fault : snapshot.faults)
     faults.insert(
         fmt::format("{} {}{}", harness::info_of(fault.kind).name, fault.node, fault.peer.empty() ? "" : " | " + fault.peer));
   show("faults", live_list(faults, "none"));
   show("down", live_list(down, "none"));
   show("quorum", live_list(leaders, "no leader"));
-  for (const Glance::Partition& partition : glance.partitions) show(partition.name, live_partition(partition));
+  for (const Snapshot::Partition& partition : snapshot.partitions) show(partition.name, live_partition(partition));
   return lines;
 }
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/systems/kafka/monitors/snapshot.h"
 #include "harness/scenario/scenario.h"
+#include "harness/systems/kafka/monitors/snapshot.h"
 
 namespace faultline::harness {
 
@@ -19,8 +19,8 @@ class LiveView {
   /// Requires: `drawn` was drawn (harness/scenario/draw.h).
   explicit LiveView(const harness::Scenario& drawn) : servers_(harness::server_names(drawn)) {}
 
-  /// A line for each subject whose state differs from the glance before: servers, faults, the quorum, each partition.
-  std::string changes(const harness::Glance& glance);
+  /// A line for each subject whose state differs from the snapshot before: servers, faults, the quorum, each partition.
+  std::string changes(const harness::Snapshot& snapshot);
 
  private:
   const std::vector<std::string> servers_;

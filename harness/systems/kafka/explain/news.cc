@@ -6,8 +6,8 @@
 
 #include "broker/log/trace_points.h"
 #include "broker/replica/partition_directories.h"
-#include "sim/faults.h"
 #include "harness/systems/kafka/cluster_plan.h"
+#include "sim/faults.h"
 
 namespace faultline::harness {
 namespace {
@@ -37,7 +37,7 @@ TopicPartition partition_in(std::string_view directory) {
   return *partition;
 }
 
-void note_news(const TrialState& state, const sim::News& news) {
+void note_news(const RunState& state, const sim::News& news) {
   if (!state.on_happening) return;
   checkers::Happening happening{.at = state.since_begin(news.at), .who = {}, .what = {}};
   if (news.node != sim::no_node) happening.who = state.world.name_of(news.node);

@@ -1,4 +1,4 @@
-// What the simulator tells of a run: as typed events for probes, and as happenings for people, so that a report can say what the
+// What the simulator tells of a run: as typed events for monitors, and as happenings for people, so that a report can say what the
 // system did around a finding.
 //
 // Happenings leave out clients, whose operations are in the history, and what is not about one moment: connections, listeners.
@@ -7,9 +7,9 @@
 #include <optional>
 #include <string_view>
 
+#include "harness/systems/kafka/run_state.h"
 #include "runtime/trace_event.h"
 #include "sim/trace_log.h"
-#include "harness/systems/kafka/run_state.h"
 
 namespace faultline::harness {
 
@@ -23,6 +23,6 @@ std::optional<Event> event_in(const sim::News& news) {
 TopicPartition partition_in(std::string_view directory);
 
 /// Notes `news` in `state`, if it is worth it.
-void note_news(const TrialState& state, const sim::News& news);
+void note_news(const RunState& state, const sim::News& news);
 
 }  // namespace faultline::harness

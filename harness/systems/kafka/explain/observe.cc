@@ -66,7 +66,7 @@ reports::Diagram observe(const harness::Scenario& scenario, const harness::RunRe
     diagram.plots.push_back(property_plot(property, samples, Time(run.set_up_time)));
   };
   // A second run that went otherwise would tell another story than the history does.
-  if (harness::run_trial(scenario, run.seed, {.on_built = attach, .on_samples = plot}).hash != run.hash) return diagram;
+  if (harness::run_scenario(scenario, run.seed, {.on_built = attach, .on_samples = plot}).hash != run.hash) return diagram;
 
   reports::Diagram events = capture->take();
   for (const reports::Lane& lane : events.lanes) {

@@ -5,8 +5,8 @@
 #include <span>
 
 #include "checkers/happening.h"
-#include "reports/page/diagram.h"
 #include "harness/run/run.h"
+#include "reports/page/diagram.h"
 
 namespace faultline::harness {
 

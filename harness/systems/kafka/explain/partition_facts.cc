@@ -61,8 +61,8 @@ void PartitionFacts::sync_failed(const std::string& node, const std::string& par
   }
 }
 
-void PartitionFacts::look(Broker& broker, Time now) {
-  if (broker.image().applied() > applied_) look_at_metadata(broker.image());
+void PartitionFacts::check(Broker& broker, Time now) {
+  if (broker.image().applied() > applied_) check_metadata(broker.image());
   if (!broker.config().has_broker_role()) return;
   const std::string node = broker_called(broker.node_id());
   for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) {
@@ -77,18 +77,17 @@ void PartitionFacts::look(Broker& broker, Time now) {
                     partition->log_start_offset()};
     Copy before = std::exchange(replica.copy, copy);
     if (std::exchange(replica.restarted, false)) {
-      look_at_return(story, node, before, copy);
+      check_return(story, node, before, copy);
       before = {.end = copy.end, .durable = copy.durable, .watermark = copy.watermark, .start = copy.start};
     }
-    look_at_log(story, node, before, copy);
-    if (copy.leads) look_at_leader(story, node, before, copy);
-    if (copy.leads && copy.epoch == story.led_epoch && copy.end > before.end)
-      look_at_appends(story, node, *partition, before.end);
-    if (follows) look_at_follower(story, broker.node_id(), before, now);
+    check_log(story, node, before, copy);
+    if (copy.leads) check_leader(story, node, before, copy);
+    if (copy.leads && copy.epoch == story.led_epoch && copy.end > before.end) check_appends(story, node, *partition, before.end);
+    if (follows) check_follower(story, broker.node_id(), before, now);
   }
 }
 
-void PartitionFacts::look_at_metadata(const metadata::ClusterImage& image) {
+void PartitionFacts::check_metadata(const metadata::ClusterImage& image) {
   applied_ = image.applied();
   for (const auto& [id, broker] : image.brokers()) {
     if (!std::exchange(fenced_[id], broker.fenced) && broker.fenced)
@@ -98,14 +97,14 @@ void PartitionFacts::look_at_metadata(const metadata::ClusterImage& image) {
     for (const metadata::PartitionRecord& record : topic.partitions) {
       Story& story = stories_[{id, record.partition}];
       story.name = to_string(TopicPartition{topic.name, record.partition});
-      if (story.decided.replicas.size() > 1) look_at_decision(story, record, image);
+      if (story.decided.replicas.size() > 1) check_decision(story, record, image);
       story.decided = record;
     }
   }
 }
 
-void PartitionFacts::look_at_decision(Story& story, const metadata::PartitionRecord& record,
-                                      const metadata::ClusterImage& image) const {
+void PartitionFacts::check_decision(Story& story, const metadata::PartitionRecord& record,
+                                    const metadata::ClusterImage& image) const {
   const metadata::PartitionRecord& before = story.decided;
   if (record.leader == metadata::no_broker) {
     if (before.leader != record.leader) say(routine, story, {}, story.name + " had no leader");
@@ -130,7 +129,7 @@ void PartitionFacts::look_at_decision(Story& story, const metadata::PartitionRec
   }
 }
 
-void PartitionFacts::look_at_return(const Story& story, const std::string& node, const Copy& before, const Copy& copy) const {
+void PartitionFacts::check_return(const Story& story, const std::string& node, const Copy& before, const Copy& copy) const {
   if (copy.end < before.end) {
     const std::int64_t synced = before.durable - copy.end;
     const std::int64_t committed = std::min(before.end, story.committed) - copy.end;
@@ -152,7 +151,7 @@ void PartitionFacts::look_at_return(const Story& story, const std::string& node,
   }
 }
 
-void PartitionFacts::look_at_log(Story& story, const std::string& node, const Copy& before, const Copy& copy) const {
+void PartitionFacts::check_log(Story& story, const std::string& node, const Copy& before, const Copy& copy) const {
   if (copy.durable > before.durable && std::exchange(story.replicas[node].sync_failed, false)) {
     say(alarming, story, node,
         fmt::format("went on after the failed sync, and counted {} as durable up to offset {}", story.name, copy.durable));
@@ -168,7 +167,7 @@ void PartitionFacts::look_at_log(Story& story, const std::string& node, const Co
                   committed > 0 ? fmt::format(", {} of them committed", committed) : ""));
 }
 
-void PartitionFacts::look_at_leader(Story& story, const std::string& node, const Copy& before, const Copy& copy) const {
+void PartitionFacts::check_leader(Story& story, const std::string& node, const Copy& before, const Copy& copy) const {
   const bool replicated = story.decided.replicas.size() > 1;
   if (copy.epoch < story.led_epoch) return;
   if (!before.leads || before.epoch != copy.epoch) {
@@ -187,14 +186,14 @@ void PartitionFacts::look_at_leader(Story& story, const std::string& node, const
   story.committed = copy.watermark;
 }
 
-void PartitionFacts::look_at_appends(Story& story, const std::string& node, const Partition& partition, std::int64_t from) const {
+void PartitionFacts::check_appends(Story& story, const std::string& node, const Partition& partition, std::int64_t from) const {
   for (Fact& fact : story.transactions.appended(story.name, partition.log().producers(), from)) {
     fact.node = node;
     tell_(std::move(fact));
   }
 }
 
-void PartitionFacts::look_at_follower(Story& story, std::int32_t broker, const Copy& before, Time now) const {
+void PartitionFacts::check_follower(Story& story, std::int32_t broker, const Copy& before, Time now) const {
   const auto leader = story.replicas.find(broker_called(story.decided.leader));
   if (leader == story.replicas.end()) return;
   const std::string node = broker_called(broker);

@@ -19,7 +19,7 @@ class PartitionFacts {
  public:
   explicit PartitionFacts(const TellFact& tell) : tell_(tell) {}
 
-  void look(Broker& broker, Time now);
+  void check(Broker& broker, Time now);
   void started(const std::string& node);
   void ended(const std::string& node, bool role_matters);
   void sync_failed(const std::string& node, const std::string& partition);
@@ -57,13 +57,13 @@ class PartitionFacts {
     TransactionFacts transactions;
   };
 
-  void look_at_metadata(const metadata::ClusterImage& image);
-  void look_at_decision(Story& story, const metadata::PartitionRecord& record, const metadata::ClusterImage& image) const;
-  void look_at_return(const Story& story, const std::string& node, const Copy& before, const Copy& copy) const;
-  void look_at_log(Story& story, const std::string& node, const Copy& before, const Copy& copy) const;
-  void look_at_leader(Story& story, const std::string& node, const Copy& before, const Copy& copy) const;
-  void look_at_appends(Story& story, const std::string& node, const Partition& partition, std::int64_t from) const;
-  void look_at_follower(Story& story, std::int32_t broker, const Copy& before, Time now) const;
+  void check_metadata(const metadata::ClusterImage& image);
+  void check_decision(Story& story, const metadata::PartitionRecord& record, const metadata::ClusterImage& image) const;
+  void check_return(const Story& story, const std::string& node, const Copy& before, const Copy& copy) const;
+  void check_log(Story& story, const std::string& node, const Copy& before, const Copy& copy) const;
+  void check_leader(Story& story, const std::string& node, const Copy& before, const Copy& copy) const;
+  void check_appends(Story& story, const std::string& node, const Partition& partition, std::int64_t from) const;
+  void check_follower(Story& story, std::int32_t broker, const Copy& before, Time now) const;
   void say(Fact::Kind kind, const Story& story, std::string node, std::string text) const;
 
   const TellFact& tell_;

@@ -3,8 +3,8 @@
 
 #include <span>
 
-#include "reports/page/diagram.h"
 #include "harness/run/property_bounds.h"
+#include "reports/page/diagram.h"
 
 namespace faultline::harness {
 

@@ -27,17 +27,17 @@ void QuorumFacts::ended(const std::string& node) {
     tell_({Fact::Kind::circumstance, Fact::Scope::quorum, node, {}, " as the active controller"});
 }
 
-void QuorumFacts::look(const std::string& node, const raft::Core& core) {
+void QuorumFacts::check(const std::string& node, const raft::Core& core) {
   const Seen before =
       std::exchange(nodes_[node], {core.term(), core.log().last(), core.commit_index(), core.voters().size(), core.leads()});
-  if (core.is_voter()) look_at_losses(node, core, before);
-  if (core.leads()) look_at_leader(node, core, before);
+  if (core.is_voter()) check_losses(node, core, before);
+  if (core.leads()) check_leader(node, core, before);
   if (before.leads && !core.leads()) tell_({Fact::Kind::routine, Fact::Scope::quorum, node, {}, "stopped leading the quorum"});
   if (core.commit_index() <= committed_.index) return;
   if (const auto term = core.log().term_at(core.commit_index())) committed_ = {*term, core.commit_index()};
 }
 
-void QuorumFacts::look_at_losses(const std::string& node, const raft::Core& core, const Seen& before) const {
+void QuorumFacts::check_losses(const std::string& node, const raft::Core& core, const Seen& before) const {
   if (core.term() < before.term) {
     say(true, node,
         fmt::format("came back in term {}, and had forgotten term {} and any vote in it", core.term().value(),
@@ -50,7 +50,7 @@ void QuorumFacts::look_at_losses(const std::string& node, const raft::Core& core
                   before.last.term.value(), committed ? ", and lost committed entries" : ""));
 }
 
-void QuorumFacts::look_at_leader(const std::string& node, const raft::Core& core, const Seen& before) const {
+void QuorumFacts::check_leader(const std::string& node, const raft::Core& core, const Seen& before) const {
   const std::int64_t term = core.term().value();
   if (!before.leads || before.term != core.term()) {
     std::string oddity;

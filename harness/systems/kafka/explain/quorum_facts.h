@@ -5,8 +5,8 @@
 #include <map>
 #include <string>
 
-#include "quorum/raft/core.h"
 #include "harness/systems/kafka/explain/fact.h"
+#include "quorum/raft/core.h"
 
 namespace faultline::harness {
 
@@ -14,7 +14,7 @@ class QuorumFacts {
  public:
   explicit QuorumFacts(const TellFact& tell) : tell_(tell) {}
 
-  void look(const std::string& node, const raft::Core& core);
+  void check(const std::string& node, const raft::Core& core);
   void started(const std::string& node);
   void ended(const std::string& node);
 
@@ -28,8 +28,8 @@ class QuorumFacts {
     bool restarted = false;  // since
   };
 
-  void look_at_leader(const std::string& node, const raft::Core& core, const Seen& before) const;
-  void look_at_losses(const std::string& node, const raft::Core& core, const Seen& before) const;
+  void check_leader(const std::string& node, const raft::Core& core, const Seen& before) const;
+  void check_losses(const std::string& node, const raft::Core& core, const Seen& before) const;
   void say(bool alarming, const std::string& node, std::string text) const;
 
   const TellFact& tell_;

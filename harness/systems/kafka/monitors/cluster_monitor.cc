@@ -7,10 +7,10 @@
 #include "broker/coordinator/machine/key_partition.h"
 #include "broker/metadata/topic_name.h"
 #include "checkers/invariants/partition_finding.h"
-#include "sim/hash.h"
 #include "harness/systems/kafka/cluster_plan.h"
 #include "harness/systems/kafka/compacted_topics.h"
 #include "harness/systems/kafka/replaceable.h"
+#include "sim/hash.h"
 
 namespace faultline::harness {
 namespace {
@@ -73,56 +73,56 @@ std::vector<std::int32_t> coordinator_of(const Target& target, const metadata::C
 
 }  // namespace
 
-ClusterProbe::ClusterProbe(TrialState& state)
+ClusterMonitor::ClusterMonitor(RunState& state)
     : state_(state),
       commits_(state),
       decisions_(state),
       votes_([&state](std::vector<checkers::Finding> findings) { state.report(std::move(findings)); }) {}
 
-void ClusterProbe::look(std::span<const RunningServer> servers) {
-  look_at_newest(servers);
-  state_.report(metadata_.look(servers));
+void ClusterMonitor::check(std::span<const RunningServer> servers) {
+  check_newest(servers);
+  state_.report(metadata_.check(servers));
   for (const RunningServer& server : servers) {
-    if (server.broker->config().has_broker_role()) look_at_broker(server);
+    if (server.broker->config().has_broker_role()) check_broker(server);
   }
-  look_at_quorum(servers);
-  look_at_decisions(servers);
-  state_.report(commits_.look(servers, decided_));
+  check_quorum(servers);
+  check_decisions(servers);
+  state_.report(commits_.check(servers, decided_));
 }
 
-void ClusterProbe::look_at(const TopicPartition& partition, std::span<const RunningServer> servers, LogProbe& logs) {
+void ClusterMonitor::check_one(const TopicPartition& partition, std::span<const RunningServer> servers, LogMonitor& logs) {
   const std::int64_t before = applied_;
-  const metadata::ClusterImage* image = look_at_newest(servers);
-  if (applied_ != before) look_at_decisions(servers);
+  const metadata::ClusterImage* image = check_newest(servers);
+  if (applied_ != before) check_decisions(servers);
   const metadata::TopicImage* topic = image == nullptr ? nullptr : image->topic(partition.topic);
   if (topic == nullptr) return;
-  std::vector<CommitProbe::RunningReplica> running;
+  std::vector<CommitMonitor::RunningReplica> running;
   for (const RunningServer& server : servers) {
     if (!server.broker->config().has_broker_role()) continue;
     const auto found = server.broker->replicas().partition(topic->id, partition.partition);
     if (!found || (*found)->being_cut()) continue;
-    logs.look_at(server.broker->node_id(), server.incarnation, *found);
+    logs.check_one(server.broker->node_id(), server.incarnation, *found);
     running.push_back({&server, *found});
   }
-  state_.report(commits_.look_at({topic->id, partition.partition}, running, decided_));
+  state_.report(commits_.check_one({topic->id, partition.partition}, running, decided_));
 }
 
 // Returns: the newest metadata, which have been looked at; nullptr if no process runs.
-const metadata::ClusterImage* ClusterProbe::look_at_newest(std::span<const RunningServer> servers) {
+const metadata::ClusterImage* ClusterMonitor::check_newest(std::span<const RunningServer> servers) {
   const metadata::ClusterImage* image = newest_image(servers);
   if (image == nullptr || image->applied() <= applied_) return image;
   applied_ = image->applied();
   note_standings(*image);
-  look_at_views(*image);
+  check_views(*image);
   return image;
 }
 
-void ClusterProbe::look_at_decisions(std::span<const RunningServer> servers) {
-  state_.report(decisions_.look(servers));
+void ClusterMonitor::check_decisions(std::span<const RunningServer> servers) {
+  state_.report(decisions_.check(servers));
   decided_.elected_uncleanly.insert(decisions_.elected_uncleanly().begin(), decisions_.elected_uncleanly().end());
 }
 
-void ClusterProbe::look_at_views(const metadata::ClusterImage& image) {
+void ClusterMonitor::check_views(const metadata::ClusterImage& image) {
   decided_.fenced.clear();
   for (const auto& [id, broker] : image.brokers()) {
     decided_.broker_epochs[id] = broker.broker_epoch;
@@ -143,7 +143,7 @@ void ClusterProbe::look_at_views(const metadata::ClusterImage& image) {
   }
 }
 
-void ClusterProbe::look_at_broker(const RunningServer& server) {
+void ClusterMonitor::check_broker(const RunningServer& server) {
   Broker& broker = *server.broker;
   if (broker.lifecycle().epoch() >= 0)
     state_.report(watch_.observe_broker(broker.node_id(), server.incarnation, broker.lifecycle().epoch()));
@@ -151,7 +151,7 @@ void ClusterProbe::look_at_broker(const RunningServer& server) {
   const bool decided_of_it = known != decided_.broker_epochs.end() && known->second == broker.lifecycle().epoch();
   if (decided_of_it && !decided_.fenced.contains(broker.node_id()))
     state_.report(checkers::check_unfenced(broker.node_id(), known->second, broker.replicas().applied()));
-  look_at_roles(broker);
+  check_roles(broker);
   for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) {
     if (!partition->leads()) continue;
     checkers::ReplicaSnapshot replica;
@@ -162,7 +162,7 @@ void ClusterProbe::look_at_broker(const RunningServer& server) {
   }
 }
 
-void ClusterProbe::look_at_roles(Broker& broker) {
+void ClusterMonitor::check_roles(Broker& broker) {
   const metadata::ClusterImage& image = broker.image();
   if (broker.replicas().applied() != image.applied()) return;
   for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) {
@@ -190,7 +190,7 @@ void ClusterProbe::look_at_roles(Broker& broker) {
   }
 }
 
-void ClusterProbe::note(const checkers::PartitionView& view) const {
+void ClusterMonitor::note(const checkers::PartitionView& view) const {
   const checkers::Names& names = state_.recorder.history().names;
   const auto list = [&](const std::vector<std::int32_t>& brokers) { return to_text(checkers::list_of(brokers), names); };
   const std::string leader = view.leader < 0 ? "no broker" : names.node(view.leader);
@@ -200,7 +200,7 @@ void ClusterProbe::note(const checkers::PartitionView& view) const {
               view.partition);
 }
 
-void ClusterProbe::note_standings(const metadata::ClusterImage& image) {
+void ClusterMonitor::note_standings(const metadata::ClusterImage& image) {
   for (const auto& [id, broker] : image.brokers()) {
     const std::string standing = broker.fenced ? "fenced" : broker.shutting_down ? "shutting down" : "active";
     std::string& before = standings_[id];
@@ -212,12 +212,12 @@ void ClusterProbe::note_standings(const metadata::ClusterImage& image) {
 }
 
 // A process may forget a term that it had told no other node, and that an entry was committed which others had committed.
-void ClusterProbe::forget_volatile(QuorumMark& mark) {
+void ClusterMonitor::forget_volatile(QuorumMark& mark) {
   mark.snapshot.term = 0;
   mark.snapshot.commit_index = std::min(mark.snapshot.commit_index, mark.durable_index);
 }
 
-void ClusterProbe::look_at_quorum(std::span<const RunningServer> servers) {
+void ClusterMonitor::check_quorum(std::span<const RunningServer> servers) {
   std::vector<checkers::QuorumSnapshot> nodes;
   for (const RunningServer& server : servers) {
     nodes.push_back(snapshot_of(server));
@@ -234,8 +234,8 @@ void ClusterProbe::look_at_quorum(std::span<const RunningServer> servers) {
   state_.report(checkers::check_quorum(nodes));
 }
 
-void ClusterProbe::before_power_loss(std::span<const RunningServer> servers) {
-  look(servers);
+void ClusterMonitor::before_power_loss(std::span<const RunningServer> servers) {
+  check(servers);
   for (const RunningServer& server : servers) {
     if (!server.broker->config().has_broker_role()) continue;
     for (const std::shared_ptr<Partition>& partition : server.broker->replicas().partitions()) {
@@ -249,17 +249,17 @@ void ClusterProbe::before_power_loss(std::span<const RunningServer> servers) {
 }
 
 // Followers hear of a watermark later than producers do, and a leader that has just begun has not heard of all.
-bool ClusterProbe::knows_what_is_committed(const TopicIdPartition& key, std::int32_t node, const Partition& partition) const {
+bool ClusterMonitor::knows_what_is_committed(const TopicIdPartition& key, std::int32_t node, const Partition& partition) const {
   const auto view = decided_.partitions.find(key);
   const bool leads = view != decided_.partitions.end() && view->second.leader == node && partition.leads();
   return leads && partition.leading()->latest_offset_known();
 }
 
-void ClusterProbe::judge_recovered(const LogProbe::RecoveredLogs& recovered) {
+void ClusterMonitor::judge_recovered(const LogMonitor::RecoveredLogs& recovered) {
   for (const auto& [key, watermarks] : watermarks_) judge_partition(key, recovered);
 }
 
-void ClusterProbe::judge_partition(const TopicIdPartition& key, const LogProbe::RecoveredLogs& recovered) {
+void ClusterMonitor::judge_partition(const TopicIdPartition& key, const LogMonitor::RecoveredLogs& recovered) {
   const auto view = decided_.partitions.find(key);
   const auto topic = recovered.find(key.topic_id);
   if (view == decided_.partitions.end() || topic == recovered.end()) return;
@@ -292,8 +292,8 @@ void ClusterProbe::judge_partition(const TopicIdPartition& key, const LogProbe::
 }
 
 // Compares the replicas of a compacted partition by keys, and leaves only the offsets to the other rules that none has removed.
-void ClusterProbe::judge_compacted(const TopicIdPartition& key, const std::map<std::int32_t, LogProbe::Recovered>& logs,
-                                   std::vector<checkers::ReplicaSnapshot>& replicas) {
+void ClusterMonitor::judge_compacted(const TopicIdPartition& key, const std::map<std::int32_t, LogMonitor::Recovered>& logs,
+                                     std::vector<checkers::ReplicaSnapshot>& replicas) {
   const checkers::PartitionView& view = decided_.partitions.at(key);
   std::vector<checkers::CompactedReplica> in_sync;
   std::int64_t committed_end = 0;

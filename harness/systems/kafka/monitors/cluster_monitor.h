@@ -17,32 +17,32 @@
 #include "broker/node/broker.h"
 #include "checkers/invariants/cluster_invariants.h"
 #include "checkers/invariants/quorum_invariants.h"
+#include "harness/faults/targets.h"
 #include "harness/systems/kafka/monitors/commit_monitor.h"
 #include "harness/systems/kafka/monitors/decision_monitor.h"
 #include "harness/systems/kafka/monitors/log_monitor.h"
 #include "harness/systems/kafka/monitors/metadata_monitor.h"
-#include "harness/faults/targets.h"
-#include "harness/systems/kafka/run_state.h"
 #include "harness/systems/kafka/monitors/vote_monitor.h"
+#include "harness/systems/kafka/run_state.h"
 
 namespace faultline::harness {
 
-class ClusterProbe {
+class ClusterMonitor {
  public:
-  explicit ClusterProbe(TrialState& state);
+  explicit ClusterMonitor(RunState& state);
 
   /// Does not suspend.
-  void look(std::span<const RunningServer> servers);
+  void check(std::span<const RunningServer> servers);
   /// Looks at the replicas of one partition, of which something has just moved: at their logs, and whether they have what is
   /// committed. Does not suspend.
-  void look_at(const TopicPartition& partition, std::span<const RunningServer> servers, LogProbe& logs);
+  void check_one(const TopicPartition& partition, std::span<const RunningServer> servers, LogMonitor& logs);
   /// Every step of every node of the quorum is to be shown to it.
-  VoteProbe& votes() { return votes_; }
+  VoteMonitor& votes() { return votes_; }
 
   /// Takes down what counts before the last power loss: who is in sync, and up to where is committed.
   void before_power_loss(std::span<const RunningServer> servers);
   /// Judges what the recovered logs hold by that. Requires: before_power_loss().
-  void judge_recovered(const LogProbe::RecoveredLogs& recovered);
+  void judge_recovered(const LogMonitor::RecoveredLogs& recovered);
 
   std::uint64_t records_looked_up() const { return records_looked_up_; }
 
@@ -53,20 +53,20 @@ class ClusterProbe {
   };
 
   static void forget_volatile(QuorumMark& mark);
-  const metadata::ClusterImage* look_at_newest(std::span<const RunningServer> servers);
-  void look_at_decisions(std::span<const RunningServer> servers);
-  void look_at_views(const metadata::ClusterImage& image);
+  const metadata::ClusterImage* check_newest(std::span<const RunningServer> servers);
+  void check_decisions(std::span<const RunningServer> servers);
+  void check_views(const metadata::ClusterImage& image);
   void note(const checkers::PartitionView& view) const;
   void note_standings(const metadata::ClusterImage& image);
-  void look_at_broker(const RunningServer& server);
-  void look_at_roles(Broker& broker);
+  void check_broker(const RunningServer& server);
+  void check_roles(Broker& broker);
   bool knows_what_is_committed(const TopicIdPartition& key, std::int32_t node, const Partition& partition) const;
-  void look_at_quorum(std::span<const RunningServer> servers);
-  void judge_compacted(const TopicIdPartition& key, const std::map<std::int32_t, LogProbe::Recovered>& logs,
+  void check_quorum(std::span<const RunningServer> servers);
+  void judge_compacted(const TopicIdPartition& key, const std::map<std::int32_t, LogMonitor::Recovered>& logs,
                        std::vector<checkers::ReplicaSnapshot>& replicas);
-  void judge_partition(const TopicIdPartition& key, const LogProbe::RecoveredLogs& recovered);
+  void judge_partition(const TopicIdPartition& key, const LogMonitor::RecoveredLogs& recovered);
 
-  TrialState& state_;
+  RunState& state_;
   DecidedViews decided_;                                                         // as last seen
   std::map<std::int32_t, std::string> standings_;                                // of brokers, as last seen
   std::int64_t applied_ = -1;                                                    // by the newest image that was looked at
@@ -74,10 +74,10 @@ class ClusterProbe {
   std::map<std::string, QuorumMark> quorum_;                                     // as last seen, by name and directory
   // Before the power loss, where a leader knew what was committed.
   std::map<TopicIdPartition, std::vector<checkers::RecordAt>> acknowledged_;
-  CommitProbe commits_;
-  DecisionProbe decisions_;
-  MetadataProbe metadata_;
-  VoteProbe votes_;
+  CommitMonitor commits_;
+  DecisionMonitor decisions_;
+  MetadataMonitor metadata_;
+  VoteMonitor votes_;
   checkers::ClusterWatch watch_;
   checkers::ElectionWatch elections_;
   std::uint64_t records_looked_up_ = 0;

@@ -2,14 +2,14 @@
 
 #include <algorithm>
 
-#include "harness/systems/kafka/cluster_plan.h"
 #include "harness/faults/targets.h"
+#include "harness/systems/kafka/cluster_plan.h"
 
 namespace faultline::harness {
 namespace {
 
 // Comparing what is known of producers costs the most of it: only with every fourth look.
-constexpr std::uint64_t looks_per_producers = 4;
+constexpr std::uint64_t checks_per_producers = 4;
 
 checkers::ProducerMark mark_of(std::int64_t id, const replication::ProducerEntry& entry) {
   checkers::ProducerMark mark{.producer = id, .epoch = entry.epoch, .last_offset = entry.last_offset};
@@ -65,18 +65,18 @@ bool disks_keep_promises(const Scenario& scenario) { return none_breaks_promises
 
 bool metadata_keep_promises(const Scenario& scenario) { return none_breaks_promises(scenario, FaultKind::latent_sector_error); }
 
-CommitProbe::CommitProbe(const TrialState& state)
+CommitMonitor::CommitMonitor(const RunState& state)
     : state_(state),
       judges_(disks_keep_promises(state.scenario)),
       minimum_is_fixed_(std::ranges::none_of(state.scenario.admins, alters_settings)) {}
 
-std::vector<checkers::Finding> CommitProbe::look(std::span<const RunningServer> servers, const DecidedViews& decided) {
+std::vector<checkers::Finding> CommitMonitor::check(std::span<const RunningServer> servers, const DecidedViews& decided) {
   std::vector<checkers::Finding> findings;
   if (!judges_) return findings;
-  ++looks_;
+  ++checks_;
   for (const checkers::Subject& partition : decided.elected_uncleanly) watch_.give_up(partition);
   const std::map<TopicIdPartition, std::vector<RunningReplica>> running = replicas_of(servers);
-  const bool with_producers = looks_ % looks_per_producers == 0;
+  const bool with_producers = checks_ % checks_per_producers == 0;
   for (const auto& [key, view] : decided.partitions) {
     const auto found = running.find(key);
     const auto replicas = found == running.end() ? std::span<const RunningReplica>() : std::span(found->second);
@@ -87,8 +87,8 @@ std::vector<checkers::Finding> CommitProbe::look(std::span<const RunningServer> 
   return findings;
 }
 
-std::vector<checkers::Finding> CommitProbe::look_at(const TopicIdPartition& key, std::span<const RunningReplica> running,
-                                                    const DecidedViews& decided) {
+std::vector<checkers::Finding> CommitMonitor::check_one(const TopicIdPartition& key, std::span<const RunningReplica> running,
+                                                        const DecidedViews& decided) {
   const auto view = decided.partitions.find(key);
   const bool judged = judges_ && view != decided.partitions.end() && !decided.elected_uncleanly.contains(view->second.partition);
   if (!judged) return {};
@@ -96,7 +96,7 @@ std::vector<checkers::Finding> CommitProbe::look_at(const TopicIdPartition& key,
 }
 
 // Of topics that their brokers know of: what is left of another is on its way out.
-std::map<TopicIdPartition, std::vector<CommitProbe::RunningReplica>> CommitProbe::replicas_of(
+std::map<TopicIdPartition, std::vector<CommitMonitor::RunningReplica>> CommitMonitor::replicas_of(
     std::span<const RunningServer> servers) {
   std::map<TopicIdPartition, std::vector<RunningReplica>> replicas;
   for (const RunningServer& server : servers) {
@@ -110,9 +110,10 @@ std::map<TopicIdPartition, std::vector<CommitProbe::RunningReplica>> CommitProbe
   return replicas;
 }
 
-std::vector<checkers::Finding> CommitProbe::judge(const checkers::PartitionView& decided, std::span<const RunningReplica> running,
-                                                  const std::map<std::int32_t, std::int64_t>& broker_epochs,
-                                                  bool with_producers) {
+std::vector<checkers::Finding> CommitMonitor::judge(const checkers::PartitionView& decided,
+                                                    std::span<const RunningReplica> running,
+                                                    const std::map<std::int32_t, std::int64_t>& broker_epochs,
+                                                    bool with_producers) {
   const TopicPartition& name = *decided.partition.partition;
   if (!state_.syncs(name.topic) || state_.allows_unclean_election(name.topic)) return {};
   checkers::PartitionView view = decided;
@@ -130,8 +131,8 @@ std::vector<checkers::Finding> CommitProbe::judge(const checkers::PartitionView&
 }
 
 // The minimum is the scenario's, not what the broker takes it for.
-std::vector<checkers::Finding> CommitProbe::judge_minimum(const checkers::Subject& subject,
-                                                          std::span<const RunningReplica> running) {
+std::vector<checkers::Finding> CommitMonitor::judge_minimum(const checkers::Subject& subject,
+                                                            std::span<const RunningReplica> running) {
   std::vector<checkers::Finding> findings;
   if (!minimum_is_fixed_) return findings;
   for (const auto& [server, partition] : running) {
@@ -148,7 +149,7 @@ std::vector<checkers::Finding> CommitProbe::judge_minimum(const checkers::Subjec
   return findings;
 }
 
-std::int64_t CommitProbe::acknowledged_end(const TopicPartition& partition) const {
+std::int64_t CommitMonitor::acknowledged_end(const TopicPartition& partition) const {
   const auto found = state_.acknowledged.find(partition);
   return found == state_.acknowledged.end() || found->second.empty() ? 0 : found->second.rbegin()->first + 1;
 }

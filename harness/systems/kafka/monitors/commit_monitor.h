@@ -40,20 +40,20 @@ bool disks_keep_promises(const Scenario& scenario);
 /// The same of the metadata log, which finds out by its checksums what has rotted in it.
 bool metadata_keep_promises(const Scenario& scenario);
 
-class CommitProbe {
+class CommitMonitor {
  public:
-  explicit CommitProbe(const TrialState& state);
+  explicit CommitMonitor(const RunState& state);
 
   /// Does not suspend.
-  std::vector<checkers::Finding> look(std::span<const RunningServer> servers, const DecidedViews& decided);
+  std::vector<checkers::Finding> check(std::span<const RunningServer> servers, const DecidedViews& decided);
 
   struct RunningReplica {
     const RunningServer* server = nullptr;
     std::shared_ptr<Partition> partition;
   };
   /// The same, at one partition, of which `running` are all replicas that run and are not being cut. Does not suspend.
-  std::vector<checkers::Finding> look_at(const TopicIdPartition& key, std::span<const RunningReplica> running,
-                                         const DecidedViews& decided);
+  std::vector<checkers::Finding> check_one(const TopicIdPartition& key, std::span<const RunningReplica> running,
+                                           const DecidedViews& decided);
 
  private:
   static std::map<TopicIdPartition, std::vector<RunningReplica>> replicas_of(std::span<const RunningServer> servers);
@@ -62,12 +62,12 @@ class CommitProbe {
   std::vector<checkers::Finding> judge_minimum(const checkers::Subject& subject, std::span<const RunningReplica> running);
   std::int64_t acknowledged_end(const TopicPartition& partition) const;
 
-  const TrialState& state_;
+  const RunState& state_;
   const bool judges_;
   const bool minimum_is_fixed_;  // no administrator changes min.insync.replicas
   checkers::CommitWatch watch_;
   checkers::MinimumWatch minimum_watch_;
-  std::uint64_t looks_ = 0;
+  std::uint64_t checks_ = 0;
 };
 
 }  // namespace faultline::harness

@@ -44,7 +44,7 @@ checkers::PartitionView view_of(const metadata::ClusterImage& image, const std::
           .recovering = record.recovering};
 }
 
-std::vector<checkers::Finding> DecisionProbe::look(std::span<const RunningServer> servers) {
+std::vector<checkers::Finding> DecisionMonitor::check(std::span<const RunningServer> servers) {
   if (!judges_) return {};
   const raft::Core* furthest = nullptr;
   for (const RunningServer& server : servers) {
@@ -61,13 +61,13 @@ std::vector<checkers::Finding> DecisionProbe::look(std::span<const RunningServer
   return std::exchange(findings_, {});
 }
 
-void DecisionProbe::follow_to(const raft::Core& furthest, std::span<const RunningServer> servers) {
+void DecisionMonitor::follow_to(const raft::Core& furthest, std::span<const RunningServer> servers) {
   if (!started_ || furthest.log().base().index > last_) start_over(servers);
   if (!started_ || furthest.log().base().index > last_) return;
   while (last_ < furthest.commit_index()) follow(furthest.log().at(raft::Index(last_.value() + 1)));
 }
 
-void DecisionProbe::start_over(std::span<const RunningServer> servers) {
+void DecisionMonitor::start_over(std::span<const RunningServer> servers) {
   const control::MetadataLog* newest = nullptr;
   for (const RunningServer& server : servers) {
     const control::MetadataLog& metadata = server.broker->metadata();
@@ -81,7 +81,7 @@ void DecisionProbe::start_over(std::span<const RunningServer> servers) {
   started_ = true;
 }
 
-void DecisionProbe::follow(const raft::Entry& entry) {
+void DecisionMonitor::follow(const raft::Entry& entry) {
   last_ = entry.at.index;
   const auto* command = std::get_if<raft::Command>(&entry.body);
   if (command == nullptr) return;
@@ -95,7 +95,7 @@ void DecisionProbe::follow(const raft::Entry& entry) {
   }
 }
 
-void DecisionProbe::take(const metadata::Record& record) {
+void DecisionMonitor::take(const metadata::Record& record) {
   if (const auto* partition = std::get_if<metadata::PartitionRecord>(&record)) judge(*partition);
   if (const auto* ids = std::get_if<metadata::ProducerIdsRecord>(&record)) add(watch_.gave_producer_ids(ids->next_producer_id));
   if (const auto* broker = std::get_if<metadata::BrokerRecord>(&record)) {
@@ -106,7 +106,7 @@ void DecisionProbe::take(const metadata::Record& record) {
   static_cast<void>(image_.apply(record));  // what does not fit, its readers will tell
 }
 
-void DecisionProbe::judge(const metadata::PartitionRecord& record) {
+void DecisionMonitor::judge(const metadata::PartitionRecord& record) {
   const metadata::TopicImage* topic = image_.topic(record.topic_id);
   const metadata::PartitionRecord* before = image_.partition(record.topic_id, record.partition);
   if (topic == nullptr || before == nullptr) return;  // it is created
@@ -129,7 +129,7 @@ void DecisionProbe::judge(const metadata::PartitionRecord& record) {
   add(watch_.decided(from, to, brokers_, state_.allows_unclean_election(topic->name)));
 }
 
-void DecisionProbe::judge_registration(const metadata::BrokerRecord& record) {
+void DecisionMonitor::judge_registration(const metadata::BrokerRecord& record) {
   std::vector<checkers::PartitionView> partitions;
   Registered& registered = to_be_asked_[record.broker_id];
   registered = {record.broker_epoch, {}};
@@ -145,7 +145,7 @@ void DecisionProbe::judge_registration(const metadata::BrokerRecord& record) {
 }
 
 // What it found damaged when it opened its logs, it has told with its registration.
-void DecisionProbe::judge_damage(const RunningServer& server) {
+void DecisionMonitor::judge_damage(const RunningServer& server) {
   const auto asked = to_be_asked_.find(server.broker->node_id());
   if (asked == to_be_asked_.end() || server.broker->lifecycle().epoch() != asked->second.broker_epoch) return;
   for (const TopicIdPartition& name : server.broker->replicas().damaged()) {
@@ -156,7 +156,7 @@ void DecisionProbe::judge_damage(const RunningServer& server) {
   to_be_asked_.erase(asked);
 }
 
-void DecisionProbe::judge_beliefs(const RunningServer& server) {
+void DecisionMonitor::judge_beliefs(const RunningServer& server) {
   for (const std::shared_ptr<Partition>& partition : server.broker->replicas().partitions()) {
     if (!partition->leads()) continue;
     const replication::PartitionState& committed = partition->leading()->isr().committed();
@@ -173,7 +173,7 @@ void DecisionProbe::judge_beliefs(const RunningServer& server) {
   }
 }
 
-void DecisionProbe::add(std::vector<checkers::Finding> findings) {
+void DecisionMonitor::add(std::vector<checkers::Finding> findings) {
   std::move(findings.begin(), findings.end(), std::back_inserter(findings_));
 }
 

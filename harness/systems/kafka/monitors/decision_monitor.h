@@ -2,7 +2,7 @@
 // (checkers/invariants/decision_watch.h).
 //
 // The entries are read from whichever process has committed the most. When all of them have put entries that were not looked at
-// yet into a snapshot, the probe goes on from the newest image: what lies between is not judged.
+// yet into a snapshot, the monitor goes on from the newest image: what lies between is not judged.
 #pragma once
 
 #include <map>
@@ -26,12 +26,12 @@ checkers::PartitionView view_of(const metadata::ClusterImage& image, const std::
 /// A partition of a topic with this id: topics that are made again have their old names.
 checkers::Subject subject_with_id(const TopicPartition& partition, const Uuid& topic_id);
 
-class DecisionProbe {
+class DecisionMonitor {
  public:
-  explicit DecisionProbe(TrialState& state) : state_(state), judges_(metadata_keep_promises(state.scenario)) {}
+  explicit DecisionMonitor(RunState& state) : state_(state), judges_(metadata_keep_promises(state.scenario)) {}
 
   /// Does not suspend.
-  std::vector<checkers::Finding> look(std::span<const RunningServer> servers);
+  std::vector<checkers::Finding> check(std::span<const RunningServer> servers);
   /// Partitions that were elected uncleanly at some time.
   const std::set<checkers::Subject>& elected_uncleanly() const { return elected_uncleanly_; }
 
@@ -46,7 +46,7 @@ class DecisionProbe {
   void judge_beliefs(const RunningServer& server);
   void add(std::vector<checkers::Finding> findings);
 
-  TrialState& state_;
+  RunState& state_;
   const bool judges_;
   metadata::ClusterImage image_;
   raft::Index last_;  // the last entry that is in it

@@ -4,8 +4,8 @@
 #include "broker/protocol/record_batch.h"
 #include "harness/systems/kafka/cluster_plan.h"
 #include "harness/systems/kafka/compacted_topics.h"
-#include "harness/systems/kafka/workloads/payload.h"
 #include "harness/systems/kafka/topic_settings.h"
+#include "harness/systems/kafka/workloads/payload.h"
 
 namespace faultline::harness {
 namespace {
@@ -74,11 +74,11 @@ bool add_records(const protocol::BatchView& batch, std::vector<checkers::RecordA
 
 }  // namespace
 
-void LogProbe::look(std::uint64_t incarnation, Broker& broker) {
-  for_each_partition(broker, [&](const auto& partition) { look_at(broker.node_id(), incarnation, partition); });
+void LogMonitor::check(std::uint64_t incarnation, Broker& broker) {
+  for_each_partition(broker, [&](const auto& partition) { check_one(broker.node_id(), incarnation, partition); });
 }
 
-void LogProbe::look_at(std::int32_t node, std::uint64_t incarnation, const std::shared_ptr<Partition>& partition) {
+void LogMonitor::check_one(std::int32_t node, std::uint64_t incarnation, const std::shared_ptr<Partition>& partition) {
   if (partition->being_cut()) return;
   checkers::PartitionSnapshot now = marks_of(node, incarnation, *partition);
   state_.report(checkers::check_snapshot(now));
@@ -89,15 +89,15 @@ void LogProbe::look_at(std::int32_t node, std::uint64_t incarnation, const std::
   const bool copies_anew = partition->log().config().compaction && before.times_started_over != times_started_over;
   if (before.replica.lock() == partition && !copies_anew) state_.report(checkers::check_progress(before.snapshot, now));
   before = {partition, std::move(now), times_started_over};
-  ++looks_;
+  ++checks_;
 }
 
-void LogProbe::look_at_all(std::uint64_t incarnation, Broker& broker) {
+void LogMonitor::check_all(std::uint64_t incarnation, Broker& broker) {
   const std::int32_t node = broker.node_id();
   for (auto& [topic, partitions] : recovered_) {
     for (auto& [index, logs] : partitions) logs.erase(node);
   }
-  state_.report(restarts_.look_at_recovered(broker));
+  state_.report(restarts_.check_recovered(broker));
   forget_taken_away(node);
   for_each_partition(broker, [&](const std::shared_ptr<Partition>& shared) {
     Partition& partition = *shared;
@@ -116,11 +116,11 @@ void LogProbe::look_at_all(std::uint64_t incarnation, Broker& broker) {
     compare_producers(node, partition, contents);
     const bool was_copied_anew = is_cluster(state_.scenario) && state_.damage.struck_log(partition.topic_partition(), node);
     if (!state_.taken_away.contains({now.partition, node}) && !was_copied_anew) compare(std::move(now));
-    ++looks_;
+    ++checks_;
   });
 }
 
-void LogProbe::look_at_producers(Broker& broker) {
+void LogMonitor::check_producers(Broker& broker) {
   const std::vector<std::shared_ptr<Partition>> partitions = broker.replicas().partitions();
   for (const std::shared_ptr<Partition>& partition : partitions) {
     if (partition->being_cut() || partition->log().fenced()) continue;
@@ -130,7 +130,7 @@ void LogProbe::look_at_producers(Broker& broker) {
   }
 }
 
-void LogProbe::compare_producers(std::int32_t node, const Partition& partition, Contents& contents) {
+void LogMonitor::compare_producers(std::int32_t node, const Partition& partition, Contents& contents) {
   state_.report(checkers::check_producers({.node = node,
                                            .partition = partition.topic_partition(),
                                            .log_start = partition.log_start_offset(),
@@ -138,7 +138,7 @@ void LogProbe::compare_producers(std::int32_t node, const Partition& partition, 
                                            .remembered = remembered_by(partition)}));
 }
 
-void LogProbe::look_at_refusal(Broker& broker, const BatchOutOfOrder& batch) {
+void LogMonitor::check_refusal(Broker& broker, const BatchOutOfOrder& batch) {
   checkers::NumberedBatch refused;
   refused.producer_id = batch.producer_id;
   refused.epoch = batch.producer_epoch;
@@ -153,7 +153,7 @@ void LogProbe::look_at_refusal(Broker& broker, const BatchOutOfOrder& batch) {
 }
 
 // What a reassignment has taken away and put back is another log.
-void LogProbe::forget_taken_away(std::int32_t node) {
+void LogMonitor::forget_taken_away(std::int32_t node) {
   std::erase_if(state_.taken_away, [&](const auto& entry) {
     const auto& [replica, given_back] = entry;
     if (replica.second == node) last_whole_.erase({node, replica.first});
@@ -161,8 +161,8 @@ void LogProbe::forget_taken_away(std::int32_t node) {
   });
 }
 
-// One copy has everything that was acknowledged. Where there are several, it takes the knowledge of who counts: ClusterProbe.
-void LogProbe::judge_acknowledged(const Partition& partition, const checkers::PartitionSnapshot& now, const Recovered& log) {
+// One copy has everything that was acknowledged. Where there are several, it takes the knowledge of who counts: ClusterMonitor.
+void LogMonitor::judge_acknowledged(const Partition& partition, const checkers::PartitionSnapshot& now, const Recovered& log) {
   if (is_cluster(state_.scenario) || !state_.syncs(partition.topic_partition().topic)) return;
   if (!state_.remade.is_newest(partition.topic_partition().topic, partition.topic_id())) return;  // on its way out
   std::vector<checkers::RecordAt> acknowledged = state_.acknowledged_in(partition.topic_partition());
@@ -171,13 +171,13 @@ void LogProbe::judge_acknowledged(const Partition& partition, const checkers::Pa
   state_.report(checkers::check_acknowledged(now, acknowledged, log.records));
 }
 
-void LogProbe::compare(checkers::PartitionSnapshot now) {
+void LogMonitor::compare(checkers::PartitionSnapshot now) {
   const auto [before, is_first] = last_whole_.try_emplace({now.node, now.partition});
   if (!is_first && state_.syncs(now.partition.partition->topic)) state_.report(checkers::check_progress(before->second, now));
   before->second = std::move(now);
 }
 
-LogProbe::Contents LogProbe::read(Partition& partition) {
+LogMonitor::Contents LogMonitor::read(Partition& partition) {
   Contents contents;
   std::int64_t offset = partition.log_start_offset();
   const std::int64_t end = partition.log_end_offset();

@@ -23,20 +23,20 @@
 
 namespace faultline::harness {
 
-class LogProbe {
+class LogMonitor {
  public:
-  explicit LogProbe(TrialState& state) : state_(state), restarts_(state) {}
+  explicit LogMonitor(RunState& state) : state_(state), restarts_(state) {}
 
   /// What of a log has to outlast its process.
-  RestartProbe& restarts() { return restarts_; }
+  RestartMonitor& restarts() { return restarts_; }
 
   /// Looks at the marks. Does not suspend.
-  void look(std::uint64_t incarnation, Broker& broker);
+  void check(std::uint64_t incarnation, Broker& broker);
   /// The same, at one partition. Does not suspend.
-  void look_at(std::int32_t node, std::uint64_t incarnation, const std::shared_ptr<Partition>& partition);
+  void check_one(std::int32_t node, std::uint64_t incarnation, const std::shared_ptr<Partition>& partition);
   /// Looks at everything. Suspends: reads all logs.
   /// Requires: called on a fiber of the broker's node, before it serves: nothing is appended meanwhile.
-  void look_at_all(std::uint64_t incarnation, Broker& broker);
+  void check_all(std::uint64_t incarnation, Broker& broker);
 
   /// The node has lost its disk: what its logs held says nothing of those that it will have.
   void forget(std::int32_t node) {
@@ -45,11 +45,11 @@ class LogProbe {
   }
   /// Looks at what logs remember of their producers. Suspends: reads all logs.
   /// Requires: called on a fiber of the broker's node; nothing is appended meanwhile.
-  void look_at_producers(Broker& broker);
+  void check_producers(Broker& broker);
   /// Looks into a refusal that the broker has just noted (partition.out_of_order). Does not suspend.
-  void look_at_refusal(Broker& broker, const BatchOutOfOrder& batch);
+  void check_refusal(Broker& broker, const BatchOutOfOrder& batch);
 
-  std::uint64_t looks() const { return looks_; }
+  std::uint64_t checks() const { return checks_; }
   /// What a replica held when it was last recovered, in full: by topic, partition and node id.
   struct Recovered {
     std::int64_t log_start = 0;
@@ -78,7 +78,7 @@ class LogProbe {
   void compare_producers(std::int32_t node, const Partition& partition, Contents& contents);
   void judge_acknowledged(const Partition& partition, const checkers::PartitionSnapshot& now, const Recovered& log);
 
-  TrialState& state_;
+  RunState& state_;
   struct Marks {
     std::weak_ptr<Partition> replica;  // a replica that is taken away and put back is another one
     checkers::PartitionSnapshot snapshot;
@@ -88,8 +88,8 @@ class LogProbe {
   std::map<Replica, Marks> last_marks_;
   std::map<Replica, checkers::PartitionSnapshot> last_whole_;
   RecoveredLogs recovered_;
-  RestartProbe restarts_;
-  std::uint64_t looks_ = 0;
+  RestartMonitor restarts_;
+  std::uint64_t checks_ = 0;
   std::uint64_t records_looked_up_ = 0;
 };
 

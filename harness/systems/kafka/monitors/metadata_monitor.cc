@@ -46,7 +46,7 @@ std::uint64_t restored_digest(const metadata::ClusterImage& image) {
 
 }  // namespace
 
-std::vector<checkers::Finding> MetadataProbe::look(std::span<const RunningServer> servers) {
+std::vector<checkers::Finding> MetadataMonitor::check(std::span<const RunningServer> servers) {
   std::vector<checkers::Finding> findings;
   std::size_t looked = 0;
   for (std::size_t i = 0; i < servers.size() && looked < images_per_look; ++i) {
@@ -57,7 +57,7 @@ std::vector<checkers::Finding> MetadataProbe::look(std::span<const RunningServer
     // The only broker of a cluster that comes back on an empty disk founds another one.
     if (std::exchange(cluster_id_, server.broker->cluster_id()) != server.broker->cluster_id()) watch_ = {};
     ++looked;
-    std::vector<checkers::Finding> found = look_at(server.broker->node_id(), image);
+    std::vector<checkers::Finding> found = check_one(server.broker->node_id(), image);
     std::move(found.begin(), found.end(), std::back_inserter(findings));
   }
   ++first_;
@@ -65,7 +65,7 @@ std::vector<checkers::Finding> MetadataProbe::look(std::span<const RunningServer
 }
 
 // Processes with as many records have the same metadata, so that only the first one is asked for more than that.
-std::vector<checkers::Finding> MetadataProbe::look_at(std::int32_t node, const metadata::ClusterImage& image) {
+std::vector<checkers::Finding> MetadataMonitor::check_one(std::int32_t node, const metadata::ClusterImage& image) {
   const checkers::MetadataSnapshot now{.node = node, .applied = image.applied(), .digest = digest_of(image)};
   if (watch_.knows(now.applied)) return watch_.observe(now);
   watch_.observe(now);

@@ -33,7 +33,7 @@ std::optional<std::int64_t> lag_behind_leader(const TopicPartition& partition, s
 
 }  // namespace
 
-void PropertyProbe::start() {
+void PropertyMonitor::start() {
   const Duration duration = state_.scenario.duration;
   const Time began = state_.began;
   for (const Property& property : state_.scenario.properties) {
@@ -45,7 +45,7 @@ void PropertyProbe::start() {
   }
 }
 
-void PropertyProbe::sample(Watch& watch) {
+void PropertyMonitor::sample(Watch& watch) {
   const Time now = state_.now();
   const std::vector<RunningServer> servers = running_servers(hosts_);
   for (const TopicPartition& partition : state_.partitions_of(watch.span.topics)) {
@@ -61,7 +61,7 @@ void PropertyProbe::sample(Watch& watch) {
   if (now + sample_interval <= watch.span.until) state_.world.schedule(now + sample_interval, [this, &watch] { sample(watch); });
 }
 
-void PropertyProbe::judge(const OnSamples& on_samples) {
+void PropertyMonitor::judge(const OnSamples& on_samples) {
   for (Watch& watch : watches_) {
     const Measure measure = watch.property->measure;
     if (!is_seen_inside(measure)) watch.samples = client_samples(measure, state_.recorder.history(), watch.span);

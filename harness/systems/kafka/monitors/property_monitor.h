@@ -6,15 +6,15 @@
 #include <map>
 #include <vector>
 
-#include "harness/systems/kafka/monitors/client_measures.h"
 #include "harness/systems/kafka/majority_proof.h"
+#include "harness/systems/kafka/monitors/client_measures.h"
 #include "harness/systems/kafka/run_state.h"
 
 namespace faultline::harness {
 
-class PropertyProbe {
+class PropertyMonitor {
  public:
-  PropertyProbe(TrialState& state, const Hosts& hosts) : state_(state), hosts_(hosts) {}
+  PropertyMonitor(RunState& state, const Hosts& hosts) : state_(state), hosts_(hosts) {}
 
   /// The trial begins.
   void start();
@@ -31,7 +31,7 @@ class PropertyProbe {
 
   void sample(Watch& watch);
 
-  TrialState& state_;
+  RunState& state_;
   const Hosts& hosts_;
   std::vector<Watch> watches_;
 };

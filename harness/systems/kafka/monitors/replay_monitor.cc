@@ -25,7 +25,7 @@ std::string gist_of(const std::string& line, std::size_t differs_at) {
          (until < line.size() ? " ..." : "");
 }
 
-void look_at_shard(TrialState& state, std::int32_t node, coordinator::Shard& shard) {
+void check_shard(RunState& state, std::int32_t node, coordinator::Shard& shard) {
   const auto replayed = shard.replayed();
   if (!replayed) return;  // the shard is over, or its disk fails
   const std::vector<std::string> held = sorted_state(shard.machine<coordinator::StateMachine>());
@@ -42,11 +42,11 @@ void look_at_shard(TrialState& state, std::int32_t node, coordinator::Shard& sha
 
 }  // namespace
 
-void look_at_coordinators(TrialState& state, Broker& broker) {
+void check_coordinators(RunState& state, Broker& broker) {
   for (const coordinator::Shards* shards : {&broker.groups().shards(), &broker.transactions().shards()}) {
     const auto serving = shards->all();
     if (!serving) continue;
-    for (const std::shared_ptr<coordinator::Shard>& shard : *serving) look_at_shard(state, broker.node_id(), *shard);
+    for (const std::shared_ptr<coordinator::Shard>& shard : *serving) check_shard(state, broker.node_id(), *shard);
   }
 }
 

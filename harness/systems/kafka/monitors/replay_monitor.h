@@ -7,6 +7,6 @@
 namespace faultline::harness {
 
 /// Looks at the shards that the broker serves. Runs on the broker's node, and suspends.
-void look_at_coordinators(TrialState& state, Broker& broker);
+void check_coordinators(RunState& state, Broker& broker);
 
 }  // namespace faultline::harness

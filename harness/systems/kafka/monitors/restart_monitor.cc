@@ -14,9 +14,9 @@ checkers::DurableMarks marks_of(const PartitionLog& log) {
 
 }  // namespace
 
-RestartProbe::RestartProbe(const TrialState& state) : state_(state), judges_(disks_keep_promises(state.scenario)) {}
+RestartMonitor::RestartMonitor(const RunState& state) : state_(state), judges_(disks_keep_promises(state.scenario)) {}
 
-void RestartProbe::before_end(Broker& broker) {
+void RestartMonitor::before_end(Broker& broker) {
   if (!judges_ || !broker.config().has_broker_role()) return;
   std::map<TopicIdPartition, Ended>& logs = ended_[broker.node_id()];
   logs.clear();
@@ -27,7 +27,7 @@ void RestartProbe::before_end(Broker& broker) {
   }
 }
 
-std::vector<checkers::Finding> RestartProbe::look_at_recovered(Broker& broker) {
+std::vector<checkers::Finding> RestartMonitor::check_recovered(Broker& broker) {
   std::vector<checkers::Finding> findings;
   const std::int32_t node = broker.node_id();
   const auto ended = ended_.extract(node);

@@ -13,14 +13,14 @@
 
 namespace faultline::harness {
 
-class RestartProbe {
+class RestartMonitor {
  public:
-  explicit RestartProbe(const TrialState& state);
+  explicit RestartMonitor(const RunState& state);
 
   /// The process is about to end without a word. Does not suspend.
   void before_end(Broker& broker);
   /// Its logs are recovered, and nothing has been done to them yet. Does not suspend.
-  std::vector<checkers::Finding> look_at_recovered(Broker& broker);
+  std::vector<checkers::Finding> check_recovered(Broker& broker);
   /// Its disk is empty now.
   void wiped(std::int32_t node) { ended_.erase(node); }
 
@@ -30,7 +30,7 @@ class RestartProbe {
     checkers::DurableMarks marks;
   };
 
-  const TrialState& state_;
+  const RunState& state_;
   const bool judges_;
   std::map<std::int32_t, std::map<TopicIdPartition, Ended>> ended_;  // by node
 };

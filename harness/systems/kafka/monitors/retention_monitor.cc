@@ -19,7 +19,7 @@ std::shared_ptr<Partition> find(Broker* broker, const std::string& directory) {
 
 }  // namespace
 
-void RetentionProbe::take_note(std::int32_t node, Broker* broker, const sim::News& news) {
+void RetentionMonitor::take_note(std::int32_t node, Broker* broker, const sim::News& news) {
   if (news.point == &trace_log_cleaned) ++compactions_;
   if (news.point == &trace_disk_has_room) ++disks_freed_;
   if (const auto decided = event_in<RetentionDecided>(news)) judge(LogName(node, decided->directory), broker, *decided);
@@ -30,7 +30,7 @@ void RetentionProbe::take_note(std::int32_t node, Broker* broker, const sim::New
 }
 
 // Told before it is done: from now on those records may be gone.
-void RetentionProbe::judge(const LogName& log, Broker* broker, const RetentionDecided& decided) {
+void RetentionMonitor::judge(const LogName& log, Broker* broker, const RetentionDecided& decided) {
   const TopicPartition name = partition_in(log.second);
   const std::shared_ptr<Partition> partition = find(broker, log.second);
   checkers::RetentionStep step;
@@ -53,7 +53,7 @@ void RetentionProbe::judge(const LogName& log, Broker* broker, const RetentionDe
   deleted_below = std::max(deleted_below, step.log_start);
 }
 
-void RetentionProbe::count(const LogName& log, std::int64_t log_start, const Partition* partition) {
+void RetentionMonitor::count(const LogName& log, std::int64_t log_start, const Partition* partition) {
   const auto announced = announced_.find(log);
   if (announced != announced_.end() && announced->second == log_start) {
     announced_.erase(announced);

@@ -12,14 +12,14 @@
 
 #include "broker/log/trace_points.h"
 #include "broker/node/broker.h"
-#include "sim/trace_log.h"
 #include "harness/systems/kafka/run_state.h"
+#include "sim/trace_log.h"
 
 namespace faultline::harness {
 
-class RetentionProbe {
+class RetentionMonitor {
  public:
-  explicit RetentionProbe(TrialState& state) : state_(state) {}
+  explicit RetentionMonitor(RunState& state) : state_(state) {}
 
   /// What the log of a broker has just noted; most of it is of no interest here. `broker` is nullptr while it comes or goes.
   /// Does not suspend.
@@ -40,7 +40,7 @@ class RetentionProbe {
   void judge(const LogName& log, Broker* broker, const RetentionDecided& decided);
   void count(const LogName& log, std::int64_t log_start, const Partition* partition);
 
-  TrialState& state_;
+  RunState& state_;
   std::map<LogName, std::int64_t> announced_;  // where retention wants a log to start
   std::uint64_t deletions_ = 0;
   std::uint64_t started_over_ = 0;

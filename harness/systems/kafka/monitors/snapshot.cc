@@ -7,7 +7,7 @@
 namespace faultline::harness {
 namespace {
 
-Glance::Server glance_at_server(const RunningServer& server) {
+Snapshot::Server glance_at_server(const RunningServer& server) {
   const raft::Core& core = server.broker->quorum().core();
   return {.name = server.name,
           .votes = core.voters().contains(core.self()),
@@ -17,20 +17,20 @@ Glance::Server glance_at_server(const RunningServer& server) {
           .uncommitted = core.log().last().index.value() - core.commit_index().value()};
 }
 
-Glance::Replica glance_at_replica(const metadata::PartitionRecord& record, std::int32_t broker,
-                                  std::span<const RunningServer> servers) {
-  Glance::Replica replica{.broker = broker};
-  if (replication::contains(record.isr, broker)) replica.standing = Glance::Standing::in_sync;
-  if (replication::contains(record.elr, broker)) replica.standing = Glance::Standing::eligible;
+Snapshot::Replica glance_at_replica(const metadata::PartitionRecord& record, std::int32_t broker,
+                                    std::span<const RunningServer> servers) {
+  Snapshot::Replica replica{.broker = broker};
+  if (replication::contains(record.isr, broker)) replica.standing = Snapshot::Standing::in_sync;
+  if (replication::contains(record.elr, broker)) replica.standing = Snapshot::Standing::eligible;
   for (const RunningServer& server : servers) {
     if (server.broker->node_id() != broker) continue;
-    replica.role = Glance::Role::idle;
+    replica.role = Snapshot::Role::idle;
     const auto found = server.broker->replicas().partition(record.topic_id, record.partition);
     if (!found) break;
     const Partition& held = **found;
     replica.leader_epoch = held.leader_epoch();
     if (replica.leader_epoch != replication::no_epoch)
-      replica.role = held.leads() ? Glance::Role::leader : Glance::Role::follower;
+      replica.role = held.leads() ? Snapshot::Role::leader : Snapshot::Role::follower;
     replica.proposes = held.leads() && !held.leading()->isr().may_propose();
     replica.last_epoch = held.log().epochs().latest().value_or(-1);
     replica.log_end = held.log_end_offset();
@@ -40,21 +40,21 @@ Glance::Replica glance_at_replica(const metadata::PartitionRecord& record, std::
 
 }  // namespace
 
-Glance glance_at(const TrialState& state, std::span<const RunningServer> servers, std::vector<Glance::Fault> faults) {
-  Glance glance{.at = state.now() - state.began, .servers = {}, .partitions = {}, .faults = std::move(faults)};
-  for (const RunningServer& server : servers) glance.servers.push_back(glance_at_server(server));
+Snapshot snapshot_of(const RunState& state, std::span<const RunningServer> servers, std::vector<Snapshot::Fault> faults) {
+  Snapshot snapshot{.at = state.now() - state.began, .servers = {}, .partitions = {}, .faults = std::move(faults)};
+  for (const RunningServer& server : servers) snapshot.servers.push_back(glance_at_server(server));
   const metadata::ClusterImage* image = newest_image(servers);
   for (const Topic& stated : state.scenario.topics) {
     const metadata::TopicImage* topic = image == nullptr ? nullptr : image->topic(stated.name);
     if (topic == nullptr) continue;
     for (const metadata::PartitionRecord& record : topic->partitions) {
-      Glance::Partition partition{
+      Snapshot::Partition partition{
           to_string(TopicPartition{stated.name, record.partition}), record.leader, record.leader_epoch, {}};
       for (const std::int32_t broker : record.replicas) partition.replicas.push_back(glance_at_replica(record, broker, servers));
-      glance.partitions.push_back(std::move(partition));
+      snapshot.partitions.push_back(std::move(partition));
     }
   }
-  return glance;
+  return snapshot;
 }
 
 }  // namespace faultline::harness

@@ -1,4 +1,4 @@
-// A glance: the state of a whole cluster at one moment, as plain data. `run --live` prints what changes from one to the next, and
+// A snapshot: the state of a whole cluster at one moment, as plain data. `run --live` prints what changes from one to the next, and
 // a hunt tells by it which states are new. Taking one changes nothing in the run.
 #pragma once
 
@@ -13,9 +13,9 @@
 namespace faultline::harness {
 
 struct RunningServer;
-struct TrialState;
+struct RunState;
 
-struct Glance {
+struct Snapshot {
   /// A server that runs, as a node of the quorum.
   struct Server {
     std::string name;
@@ -55,6 +55,6 @@ struct Glance {
   std::vector<Fault> faults;          // in force
 };
 
-Glance glance_at(const TrialState& state, std::span<const RunningServer> servers, std::vector<Glance::Fault> faults);
+Snapshot snapshot_of(const RunState& state, std::span<const RunningServer> servers, std::vector<Snapshot::Fault> faults);
 
 }  // namespace faultline::harness

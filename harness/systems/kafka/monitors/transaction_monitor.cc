@@ -46,13 +46,13 @@ struct TransactionSight {
 };
 
 // A log that may lose acknowledged records may lose a marker.
-bool keeps_markers(const TrialState& state, const std::string& topic) {
+bool keeps_markers(const RunState& state, const std::string& topic) {
   return disks_keep_promises(state.scenario) && state.syncs(topic) && !state.allows_unclean_election(topic);
 }
 
 }  // namespace
 
-void TransactionProbe::look(TrialState& state, std::span<const RunningServer> servers, bool calm) {
+void TransactionMonitor::check(RunState& state, std::span<const RunningServer> servers, bool calm) {
   const metadata::ClusterImage* image = newest_image(servers);
   const metadata::TopicImage* coordinating = image == nullptr ? nullptr : image->topic(metadata::transactions_topic);
   if (coordinating == nullptr || image->applied() < applied_) return watch_.observe_trouble();

@@ -9,10 +9,10 @@
 
 namespace faultline::harness {
 
-class TransactionProbe {
+class TransactionMonitor {
  public:
   /// `calm`: no fault is in force. Does not suspend.
-  void look(TrialState& state, std::span<const RunningServer> servers, bool calm);
+  void check(RunState& state, std::span<const RunningServer> servers, bool calm);
 
  private:
   checkers::TransactionWatch watch_;

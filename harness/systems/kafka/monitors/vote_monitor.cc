@@ -15,15 +15,15 @@ checkers::LogPosition position(const raft::Position& at) { return {.term = at.te
 
 }  // namespace
 
-void VoteProbe::stepped(const raft::Core& core, const raft::Effects& effects) {
-  look_at_votes(core, effects);
-  look_at_voters(core, effects);
-  look_at_log(core);
+void VoteMonitor::stepped(const raft::Core& core, const raft::Effects& effects) {
+  check_votes(core, effects);
+  check_voters(core, effects);
+  check_log(core);
 }
 
 // A vote counts once another node was told of it: a crash may take it back before that. A candidate tells of its own vote by
 // asking for others.
-void VoteProbe::look_at_votes(const raft::Core& core, const raft::Effects& effects) {
+void VoteMonitor::check_votes(const raft::Core& core, const raft::Effects& effects) {
   const checkers::Elector self = elector(core.self());
   if (effects.writes.hard_state && effects.writes.hard_state->vote) {
     const std::int64_t term = effects.writes.hard_state->term.value();
@@ -46,7 +46,7 @@ void VoteProbe::look_at_votes(const raft::Core& core, const raft::Effects& effec
   }
 }
 
-void VoteProbe::look_at_voters(const raft::Core& core, const raft::Effects& effects) {
+void VoteMonitor::check_voters(const raft::Core& core, const raft::Effects& effects) {
   const auto changes_voters = [](const raft::Entry& entry) { return std::holds_alternative<raft::VotersChanged>(entry.body); };
   if (!core.leads() || effects.writes.append.empty() || !changes_voters(effects.writes.append.back())) return;
   const raft::Index commit = core.commit_index();
@@ -57,7 +57,7 @@ void VoteProbe::look_at_voters(const raft::Core& core, const raft::Effects& effe
                                        open_changes));
 }
 
-void VoteProbe::look_at_log(const raft::Core& core) {
+void VoteMonitor::check_log(const raft::Core& core) {
   Mark& mark = marks_[core.self()];
   const raft::Index durable = core.durable_index();
   const std::optional<raft::Term> term = core.log().term_at(durable);

@@ -11,10 +11,10 @@
 
 namespace faultline::harness {
 
-class VoteProbe {
+class VoteMonitor {
  public:
   /// `report` is called in the middle of a step: it must not suspend.
-  explicit VoteProbe(std::function<void(std::vector<checkers::Finding>)> report) : report_(std::move(report)) {}
+  explicit VoteMonitor(std::function<void(std::vector<checkers::Finding>)> report) : report_(std::move(report)) {}
 
   /// A node has made a step, of which no other node has heard yet. Does not suspend.
   void stepped(const raft::Core& core, const raft::Effects& effects);
@@ -25,9 +25,9 @@ class VoteProbe {
     raft::Position durable;
     raft::Index commit;
   };
-  void look_at_votes(const raft::Core& core, const raft::Effects& effects);
-  void look_at_voters(const raft::Core& core, const raft::Effects& effects);
-  void look_at_log(const raft::Core& core);
+  void check_votes(const raft::Core& core, const raft::Effects& effects);
+  void check_voters(const raft::Core& core, const raft::Effects& effects);
+  void check_log(const raft::Core& core);
 
   const std::function<void(std::vector<checkers::Finding>)> report_;
   std::map<raft::ReplicaKey, Mark> marks_;

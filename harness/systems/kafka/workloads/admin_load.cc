@@ -5,9 +5,9 @@
 
 #include "broker/client/admin.h"
 #include "broker/protocol/elect_leaders.h"
-#include "runtime/sync.h"
 #include "harness/systems/kafka/cluster_plan.h"
 #include "harness/systems/kafka/workloads/setup_load.h"
+#include "runtime/sync.h"
 
 namespace faultline::harness {
 namespace {
@@ -25,7 +25,7 @@ constexpr std::int64_t min_insync_max = 3;
 
 class AdminLoad {
  public:
-  AdminLoad(Env& env, TrialState& state, const Admin& spec, const std::string& node, std::uint64_t starts)
+  AdminLoad(Env& env, RunState& state, const Admin& spec, const std::string& node, std::uint64_t starts)
       : env_(env),
         state_(state),
         spec_(spec),
@@ -199,7 +199,7 @@ class AdminLoad {
 
   // Constant after construction.
   Env& env_;
-  TrialState& state_;
+  RunState& state_;
   const Admin& spec_;
   const std::string& node_;
   // Volatile.
@@ -211,7 +211,7 @@ class AdminLoad {
 
 }  // namespace
 
-void run_admin(Env& env, TrialState& state, const Admin& spec, const std::string& node, std::uint64_t& starts) {
+void run_admin(Env& env, RunState& state, const Admin& spec, const std::string& node, std::uint64_t& starts) {
   AdminLoad(env, state, spec, node, starts++).run();
 }
 

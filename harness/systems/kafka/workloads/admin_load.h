@@ -3,12 +3,12 @@
 
 #include <string>
 
-#include "runtime/env.h"
 #include "harness/systems/kafka/run_state.h"
+#include "runtime/env.h"
 
 namespace faultline::harness {
 
 /// The program of one administrating node. `starts` counts its starts. Returns when the trial stops.
-void run_admin(Env& env, TrialState& state, const Admin& spec, const std::string& node, std::uint64_t& starts);
+void run_admin(Env& env, RunState& state, const Admin& spec, const std::string& node, std::uint64_t& starts);
 
 }  // namespace faultline::harness

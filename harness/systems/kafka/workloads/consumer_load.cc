@@ -3,9 +3,9 @@
 #include <map>
 #include <utility>
 
-#include "runtime/sync.h"
-#include "harness/systems/kafka/workloads/payload.h"
 #include "harness/systems/kafka/topic_settings.h"
+#include "harness/systems/kafka/workloads/payload.h"
+#include "runtime/sync.h"
 
 namespace faultline::harness {
 namespace {
@@ -17,7 +17,7 @@ using checkers::Outcome;
 
 class ConsumerLoad {
  public:
-  ConsumerLoad(Env& env, TrialState& state, const Consumer& spec, const std::string& node, std::uint64_t starts)
+  ConsumerLoad(Env& env, RunState& state, const Consumer& spec, const std::string& node, std::uint64_t starts)
       : env_(env),
         state_(state),
         spec_(spec),
@@ -79,7 +79,7 @@ class ConsumerLoad {
     }
     std::string error;
     for (const client::PartitionError& failed : polled->errors) error = to_string(failed.error);
-    look_at_resumption(polled->records);
+    check_resumption(polled->records);
     HistoryRecords given;
     given.add(state_, polled->records);
     if (has_changed_logs(polled->records)) state_.recorder.set_rebalanced(operation);
@@ -103,7 +103,7 @@ class ConsumerLoad {
   }
 
   // Logs have no holes: from an offset that it was sent to, a consumer goes on with just that record, or with an error.
-  void look_at_resumption(const std::vector<client::ConsumerRecord>& records) {
+  void check_resumption(const std::vector<client::ConsumerRecord>& records) {
     for (const client::ConsumerRecord& record : records) {
       if (resumes_at_.empty()) return;
       const auto sent = resumes_at_.find(record.partition);
@@ -151,7 +151,7 @@ class ConsumerLoad {
 
   // Constant after construction.
   Env& env_;
-  TrialState& state_;
+  RunState& state_;
   const Consumer& spec_;
   const std::string& node_;
   const std::int32_t process_;
@@ -166,7 +166,7 @@ class ConsumerLoad {
 
 }  // namespace
 
-void HistoryRecords::add(TrialState& state, const std::vector<client::ConsumerRecord>& polled) {
+void HistoryRecords::add(RunState& state, const std::vector<client::ConsumerRecord>& polled) {
   for (const client::ConsumerRecord& record : polled) {
     const Bytes payload = payload_of(record);
     const std::optional<std::int64_t> number = is_as_labelled(record) ? read_payload(payload) : std::nullopt;
@@ -180,7 +180,7 @@ void HistoryRecords::add(TrialState& state, const std::vector<client::ConsumerRe
   }
 }
 
-void run_consumer(Env& env, TrialState& state, const Consumer& spec, const std::string& node, std::uint64_t& starts) {
+void run_consumer(Env& env, RunState& state, const Consumer& spec, const std::string& node, std::uint64_t& starts) {
   ConsumerLoad(env, state, spec, node, starts++).run();
 }
 

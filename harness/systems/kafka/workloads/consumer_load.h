@@ -4,13 +4,13 @@
 #include <string>
 
 #include "broker/client/consumer.h"
-#include "runtime/env.h"
 #include "harness/systems/kafka/run_state.h"
+#include "runtime/env.h"
 
 namespace faultline::harness {
 
 /// The program of one consuming node. `starts` counts its starts. Returns when the trial stops.
-void run_consumer(Env& env, TrialState& state, const Consumer& spec, const std::string& node, std::uint64_t& starts);
+void run_consumer(Env& env, RunState& state, const Consumer& spec, const std::string& node, std::uint64_t& starts);
 
 /// The records of a poll as the history wants them: the number of each payload, or of its damage, and the producer that its batch
 /// names.
@@ -18,7 +18,7 @@ struct HistoryRecords {
   std::vector<checkers::LogRecord> records;
   std::vector<checkers::RecordAttributes> attributes;
 
-  void add(TrialState& state, const std::vector<client::ConsumerRecord>& polled);
+  void add(RunState& state, const std::vector<client::ConsumerRecord>& polled);
 };
 
 }  // namespace faultline::harness

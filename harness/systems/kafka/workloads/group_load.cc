@@ -11,7 +11,7 @@ constexpr Ratio checked_commits{1, 3};
 
 class GroupLoad {
  public:
-  GroupLoad(Env& env, TrialState& state, const Group& spec, MemberLife& life)
+  GroupLoad(Env& env, RunState& state, const Group& spec, MemberLife& life)
       : clock_(env.clock),
         state_(state),
         spec_(spec),
@@ -58,7 +58,7 @@ class GroupLoad {
 
   // Constant after construction.
   Clock& clock_;
-  TrialState& state_;
+  RunState& state_;
   const Group& spec_;
   const MemberLife& life_;
   // Volatile.
@@ -69,11 +69,9 @@ class GroupLoad {
 
 }  // namespace
 
-void run_group_member(Env& env, TrialState& state, const Group& spec, MemberLife& life) {
-  GroupLoad(env, state, spec, life).run();
-}
+void run_group_member(Env& env, RunState& state, const Group& spec, MemberLife& life) { GroupLoad(env, state, spec, life).run(); }
 
-void demand_progress_of_groups(TrialState& state) {
+void demand_progress_of_groups(RunState& state) {
   for (const Members* group : groups_of(state.scenario)) {
     for (const TopicPartition& partition : state.partitions_of(topics_read_by(state.scenario, *group))) {
       const auto& acknowledged = state.acknowledged[partition];

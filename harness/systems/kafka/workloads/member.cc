@@ -47,7 +47,7 @@ bool lacks_assignor(const Members& spec, ErrorCode code) {
 
 // The first member subscribes to all topics, so that the group owes all of them. The others keep their choice over restarts: a
 // classic group does not notice when a static member comes back with another one.
-std::vector<std::string> draw_topics(const TrialState& state, const Members& spec, const MemberLife& life) {
+std::vector<std::string> draw_topics(const RunState& state, const Members& spec, const MemberLife& life) {
   std::vector<std::string> topics = topics_read_by(state.scenario, spec);
   if (!spec.subsets || life.index == 0) return topics;
   RandomStream random = state.client_source(life.node).stream("topics");
@@ -62,7 +62,7 @@ Outcome history_outcome(const client::ClientResult<>& result) {
   return result ? Outcome::ok : result.error().definite ? Outcome::fail : Outcome::indefinite;
 }
 
-void BegunCommit::complete(TrialState& state, Outcome outcome, std::string_view error) const {
+void BegunCommit::complete(RunState& state, Outcome outcome, std::string_view error) const {
   state.recorder.complete(operation, state.now(), outcome, error);
   if (outcome != Outcome::ok) return;
   if (!after_healing) {
@@ -75,7 +75,7 @@ void BegunCommit::complete(TrialState& state, Outcome outcome, std::string_view 
   });
 }
 
-Member::Member(Env& env, TrialState& state, const Members& spec, MemberLife& life)
+Member::Member(Env& env, RunState& state, const Members& spec, MemberLife& life)
     : env_(env),
       state_(state),
       spec_(spec),

@@ -21,7 +21,7 @@ struct BegunCommit {
   client::Offsets offsets;
   bool after_healing = false;
 
-  void complete(TrialState& state, checkers::Outcome outcome, std::string_view error) const;
+  void complete(RunState& state, checkers::Outcome outcome, std::string_view error) const;
 };
 
 checkers::Outcome history_outcome(const client::ClientResult<>& result);
@@ -33,7 +33,7 @@ class Member {
     std::function<void()> before_revoking;
   };
 
-  Member(Env& env, TrialState& state, const Members& spec, MemberLife& life);
+  Member(Env& env, RunState& state, const Members& spec, MemberLife& life);
 
   /// Returns when the group owes nothing any more.
   void run(const Work& work);
@@ -69,7 +69,7 @@ class Member {
 
   // Constant after construction.
   Env& env_;
-  TrialState& state_;
+  RunState& state_;
   const Members& spec_;
   MemberLife& life_;
   const RandomSource source_;

@@ -27,7 +27,7 @@ struct BegunTransaction {
   std::optional<BegunCommit> commit;
   bool may_commit = false;  // its client has asked for that
 
-  void complete(TrialState& state, Outcome outcome, std::string_view error) const {
+  void complete(RunState& state, Outcome outcome, std::string_view error) const {
     if (commit.has_value()) commit->complete(state, outcome, error);
     state.recorder.complete_txn(operation, state.now(), outcome, offsets, polled.records, error, polled.attributes);
     if (outcome == Outcome::ok && !state.stopping) ++state.groups.transactions;
@@ -36,7 +36,7 @@ struct BegunTransaction {
 
 class PipelineLoad {
  public:
-  PipelineLoad(Env& env, TrialState& state, const Pipeline& spec, MemberLife& life)
+  PipelineLoad(Env& env, RunState& state, const Pipeline& spec, MemberLife& life)
       : clock_(env.clock),
         state_(state),
         spec_(spec),
@@ -162,7 +162,7 @@ class PipelineLoad {
 
   // Constant after construction.
   Clock& clock_;
-  TrialState& state_;
+  RunState& state_;
   const Pipeline& spec_;
   MemberLife& life_;
   const std::vector<TopicPartition> partitions_;  // that it writes to
@@ -175,7 +175,7 @@ class PipelineLoad {
 
 }  // namespace
 
-void run_pipeline_member(Env& env, TrialState& state, const Pipeline& spec, MemberLife& life) {
+void run_pipeline_member(Env& env, RunState& state, const Pipeline& spec, MemberLife& life) {
   if (life.close_transaction) std::exchange(life.close_transaction, nullptr)();
   PipelineLoad(env, state, spec, life).run();
 }

@@ -5,12 +5,12 @@
 // certain unless its client has asked to commit it, also if the client's process has ended.
 #pragma once
 
-#include "runtime/env.h"
 #include "harness/systems/kafka/run_state.h"
+#include "runtime/env.h"
 
 namespace faultline::harness {
 
 /// The program of one member's node. Returns when the trial is over and the pipeline has caught up.
-void run_pipeline_member(Env& env, TrialState& state, const Pipeline& spec, MemberLife& life);
+void run_pipeline_member(Env& env, RunState& state, const Pipeline& spec, MemberLife& life);
 
 }  // namespace faultline::harness

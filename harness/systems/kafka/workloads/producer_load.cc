@@ -5,12 +5,12 @@
 
 #include "broker/client/producer.h"
 #include "broker/protocol/partitioner.h"
-#include "runtime/sync.h"
-#include "harness/systems/kafka/cluster_plan.h"
 #include "harness/scenario/enum_names.h"
+#include "harness/systems/kafka/cluster_plan.h"
+#include "harness/systems/kafka/topic_settings.h"
 #include "harness/systems/kafka/workloads/payload.h"
 #include "harness/systems/kafka/workloads/record_number.h"
-#include "harness/systems/kafka/topic_settings.h"
+#include "runtime/sync.h"
 
 namespace faultline::harness {
 namespace {
@@ -30,7 +30,7 @@ std::int16_t acks_of(Acks acks) {
 
 class ProducerLoad {
  public:
-  ProducerLoad(Env& env, TrialState& state, const Producer& spec, const std::string& node, std::uint32_t number,
+  ProducerLoad(Env& env, RunState& state, const Producer& spec, const std::string& node, std::uint32_t number,
                std::uint64_t& sent)
       : env_(env),
         state_(state),
@@ -196,7 +196,7 @@ class ProducerLoad {
 
   // Constant after construction.
   Env& env_;
-  TrialState& state_;
+  RunState& state_;
   const Producer& spec_;
   const std::string& node_;
   const std::uint32_t number_;
@@ -217,7 +217,7 @@ class ProducerLoad {
 
 }  // namespace
 
-void run_producer(Env& env, TrialState& state, const Producer& spec, const std::string& node, std::uint32_t number,
+void run_producer(Env& env, RunState& state, const Producer& spec, const std::string& node, std::uint32_t number,
                   std::uint64_t& sent) {
   ProducerLoad(env, state, spec, node, number, sent).run();
 }

@@ -9,13 +9,13 @@
 #include "broker/client/admin.h"
 #include "broker/client/consumer.h"
 #include "broker/client/producer.h"
-#include "runtime/sync.h"
+#include "harness/run/run.h"
+#include "harness/systems/kafka/topic_settings.h"
 #include "harness/systems/kafka/workloads/consumer_load.h"
 #include "harness/systems/kafka/workloads/payload.h"
 #include "harness/systems/kafka/workloads/record_number.h"
 #include "harness/systems/kafka/workloads/survey.h"
-#include "harness/systems/kafka/topic_settings.h"
-#include "harness/run/run.h"
+#include "runtime/sync.h"
 
 namespace faultline::harness {
 namespace {
@@ -28,12 +28,12 @@ using checkers::Outcome;
 constexpr Duration attempt_timeout = 3s;
 constexpr Duration between_attempts = 50ms;
 constexpr Duration final_poll_wait = 200ms;  // a poll that passes only markers waits in vain
-constexpr std::size_t probe_bytes = 16;
+constexpr std::size_t monitor_bytes = 16;
 
 class FinalReader {
  public:
-  FinalReader(Env& env, TrialState& state, const std::string& client, std::uint32_t number,
-              std::vector<TopicPartition> partitions, FinalReads& reads)
+  FinalReader(Env& env, RunState& state, const std::string& client, std::uint32_t number, std::vector<TopicPartition> partitions,
+              FinalReads& reads)
       : env_(env),
         state_(state),
         number_(number),
@@ -64,7 +64,7 @@ class FinalReader {
     for (const auto& [topic, key] :
          state_.stopping ? state_.settings.settled() : std::set<std::pair<std::string, std::string>>()) {
       const Time patience = after(env_.clock.now(), attempt_timeout);
-      while (!look_at_setting(topic, key, patience)) {
+      while (!check_setting(topic, key, patience)) {
         if (!sleep_until(after(env_.clock.now(), between_attempts))) return;
       }
     }
@@ -72,14 +72,14 @@ class FinalReader {
   }
 
  private:
-  static client::ConsumerConfig consumer_config(const TrialState& state) {
+  static client::ConsumerConfig consumer_config(const RunState& state) {
     client::ConsumerConfig config;
     config.cluster = state.cluster_config("final-reader", own_request_timeout);
     config.offset_reset = client::OffsetReset::none;
     if (!state.scenario.pipelines.empty()) config.isolation = client::Isolation::read_committed;
     return config;
   }
-  static client::ProducerConfig producer_config(const TrialState& state) {
+  static client::ProducerConfig producer_config(const RunState& state) {
     client::ProducerConfig config;
     config.cluster = state.cluster_config("final-reader", own_request_timeout);
     config.delivery_timeout = attempt_timeout;
@@ -103,7 +103,7 @@ class FinalReader {
     client::ProducerRecord record{.topic = partition.topic,
                                   .partition = partition.partition,
                                   .key = {},
-                                  .value = make_payload(value, probe_bytes),
+                                  .value = make_payload(value, monitor_bytes),
                                   .headers = {},
                                   .timestamp_ms = {}};
     if (!attributes.empty()) record.key = Slice::copy_of("final-" + std::to_string(value));
@@ -193,7 +193,7 @@ class FinalReader {
   }
 
   // A broker whose metadata are not the newest may answer, but not for ever. Returns: whether no more is to be asked.
-  bool look_at_setting(const std::string& topic, const std::string& key, Time patience) {
+  bool check_setting(const std::string& topic, const std::string& key, Time patience) {
     const auto entries = admin_.describe_configs({client::ResourceType::topic, topic}, after(env_.clock.now(), attempt_timeout));
     if (!entries) return failed(entries.error());
     const auto entry = std::ranges::find(*entries, key, &client::ConfigEntry::name);
@@ -207,7 +207,7 @@ class FinalReader {
 
   // Constant after construction.
   Env& env_;
-  TrialState& state_;
+  RunState& state_;
   const std::uint32_t number_;
   const std::vector<TopicPartition> partitions_;
   FinalReads& reads_;
@@ -239,7 +239,7 @@ struct Wish {
 
 // Asks until it is done, or was already. Returns: false if the process ended, or if it can never be done, which is a surprise.
 template <class Ask>
-bool insist(Env& env, TrialState& state, const Wish& wish, Ask ask) {
+bool insist(Env& env, RunState& state, const Wish& wish, Ask ask) {
   while (true) {
     const client::ClientResult<> answer = ask(after(env.clock.now(), attempt_timeout));
     if (answer || answer.error().code == wish.fulfilled_already) return true;
@@ -254,7 +254,7 @@ bool insist(Env& env, TrialState& state, const Wish& wish, Ask ask) {
 
 }  // namespace
 
-void run_setup(Env& env, TrialState& state, bool& done) {
+void run_setup(Env& env, RunState& state, bool& done) {
   client::Admin admin(env, state.cluster_config("setup", own_request_timeout));
   for (const Topic& topic : state.scenario.topics) {
     const client::NewTopic wanted = new_topic(state.scenario, topic);
@@ -268,7 +268,7 @@ void run_setup(Env& env, TrialState& state, bool& done) {
   done = true;
 }
 
-void remake_topic(Env& env, TrialState& state, client::Admin& admin, const std::string& node, const std::string& name,
+void remake_topic(Env& env, RunState& state, client::Admin& admin, const std::string& node, const std::string& name,
                   const Uuid& id) {
   const Wish gone{node, "delete " + name, protocol::ErrorCode::unknown_topic_id};
   if (!insist(env, state, gone, [&](Time deadline) { return admin.delete_topic(id, deadline); })) return;
@@ -285,12 +285,12 @@ void remake_topic(Env& env, TrialState& state, client::Admin& admin, const std::
   }
 }
 
-void run_final_reads(Env& env, TrialState& state, const std::string& client, std::uint32_t number,
+void run_final_reads(Env& env, RunState& state, const std::string& client, std::uint32_t number,
                      std::vector<TopicPartition> partitions, FinalReads& reads) {
   FinalReader(env, state, client, number, std::move(partitions), reads).run();
 }
 
-void run_metadata_changes(Env& env, TrialState& state, std::int16_t replication, bool& done) {
+void run_metadata_changes(Env& env, RunState& state, std::int16_t replication, bool& done) {
   client::Admin admin(env, state.cluster_config("core-admin", own_request_timeout));
   const client::NewTopic topic{.name = "core-proof", .partitions = 1, .replication_factor = replication, .configs = {}};
   // Brokers that are slow to find a new controller are fenced for a moment, and there may be no leader till then.

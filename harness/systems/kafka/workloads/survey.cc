@@ -6,9 +6,9 @@
 #include "broker/client/fetched.h"
 #include "broker/protocol/fetch.h"
 #include "broker/protocol/offset_for_leader_epoch.h"
-#include "harness/systems/kafka/workloads/setup_load.h"
-#include "harness/systems/kafka/topic_settings.h"
 #include "harness/run/run.h"
+#include "harness/systems/kafka/topic_settings.h"
+#include "harness/systems/kafka/workloads/setup_load.h"
 
 namespace faultline::harness {
 namespace {
@@ -30,7 +30,7 @@ bool is_same(const ConsumerRecord& one, const ConsumerRecord& other) {
 
 }  // namespace
 
-Survey::Survey(Env& env, TrialState& state)
+Survey::Survey(Env& env, RunState& state)
     : env_(env), state_(state), cluster_(env, state.cluster_config("final-reader", own_request_timeout), "survey") {}
 
 Time Survey::soon() const { return after(env_.clock.now(), answer_timeout); }

@@ -18,7 +18,7 @@ namespace faultline::harness {
 
 class Survey {
  public:
-  Survey(Env& env, TrialState& state);
+  Survey(Env& env, RunState& state);
 
   /// Requires: `records` are all there are in the partition, and no producer writes to it any more.
   /// Returns: an error if not everything was answered; it is to be read and asked again then. Suspends.
@@ -36,7 +36,7 @@ class Survey {
   Time soon() const;
 
   Env& env_;
-  TrialState& state_;
+  RunState& state_;
   client::Cluster cluster_;
   std::map<std::pair<TopicPartition, std::string_view>, Time> doubted_;  // since when an answer has been wrong
 };

@@ -135,7 +135,7 @@ std::string difference(const TransactionHistory& history, const TransactionOptio
   return {};
 }
 
-// The anomalies, all cycles among them, that a run of random histories has hardly met: it would have proved nothing about them.
+// The anomalies, all cycles among them, that a run of random histories has hardly met: it would have tested nothing about them.
 std::string missing(const NaiveCounts& met, std::vector<std::string> names) {
   for (const OrderKind order : order_kinds) {
     for (const CycleKind kind : cycle_kinds) names.push_back(cycle_name(kind, order));

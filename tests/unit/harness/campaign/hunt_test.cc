@@ -16,10 +16,10 @@
 namespace faultline::harness {
 namespace {
 
-harness::Scenario small_ground(const std::string& more = {}) {
+harness::Scenario small_profile(const std::string& more = {}) {
   return harness::scenario_from(R"(
     duration = "1s"
-    cluster = { brokers = 2, voters = 1, controllers_apart = true }
+    cluster = { brokers = 2, voters = 1, dedicated_controllers = true }
     topic = [{ name = "orders" }]
     producer = [{ name = "writer", every = ["50ms", "100ms"] }]
   )" + more);
@@ -32,13 +32,13 @@ Cause cause_with(std::vector<std::string> symptoms) {
   return cause;
 }
 
-TEST_CASE("hunt: every strategy makes scenarios that are valid files, in every ground") {
+TEST_CASE("hunt: every strategy makes scenarios that are valid files, in every profile") {
   RandomStream random(1);
   const std::vector marks{Mark::isr_grows};
-  for (const harness::Scenario& ground : built_in_grounds()) {
+  for (const harness::Scenario& profile : built_in_profiles()) {
     for (const auto draw : {draw_random, draw_swarm, draw_priorities}) {
-      Attempt attempt = draw(ground, random.next());
-      for (int i = 0; i < 5; ++i) attempt = mutate(ground, attempt, ground.duration * i / 4, marks, random);
+      Attempt attempt = draw(profile, random.next());
+      for (int i = 0; i < 5; ++i) attempt = mutate(profile, attempt, profile.duration * i / 4, marks, random);
       CHECK(harness::scenario_from(harness::write_scenario(attempt.scenario)) == attempt.scenario);
     }
   }
@@ -46,45 +46,45 @@ TEST_CASE("hunt: every strategy makes scenarios that are valid files, in every g
 
 TEST_CASE("hunt: a scenario without faults gets the usual ones that suit it, and none that destroys data") {
   for (const char* more : {"", "group = [{ name = 'readers' }]\nliveness.write_stall = '1s'"}) {
-    const harness::Scenario calm = small_ground(more);
+    const harness::Scenario calm = small_profile(more);
     REQUIRE_FALSE(has_faults(calm));
-    const harness::Scenario ground = with_usual_faults(calm);
-    CHECK(harness::scenario_from(harness::write_scenario(ground)) == ground);
-    CHECK_FALSE(promises_timing(ground));
-    CHECK(ground.chaos.families.contains("kill_coordinator") == !calm.groups.empty());
-    const std::vector<harness::FaultSpec> faults = draw_random(ground, 1).scenario.faults;
+    const harness::Scenario profile = with_usual_faults(calm);
+    CHECK(harness::scenario_from(harness::write_scenario(profile)) == profile);
+    CHECK_FALSE(promises_timing(profile));
+    CHECK(profile.chaos.families.contains("kill_coordinator") == !calm.groups.empty());
+    const std::vector<harness::FaultSpec> faults = draw_random(profile, 1).scenario.faults;
     CHECK_FALSE(faults.empty());
     CHECK(std::ranges::none_of(faults, harness::destroys_data, &harness::FaultSpec::kind));
   }
 }
 
 TEST_CASE("hunt: mutations keep a stated fault single and in its range, and families in their time and on their node") {
-  const harness::Scenario ground = small_ground(R"(
+  const harness::Scenario profile = small_profile(R"(
     fault = [{ at = ["100ms", "200ms"], kind = "power_loss" }]
     chaos = { from = "300ms", until = "700ms", kill = { every = "200ms", node = "broker-1" } })");
   RandomStream random(1);
-  Attempt attempt = draw_swarm(ground, 1);
+  Attempt attempt = draw_swarm(profile, 1);
   std::set<Duration> times;
   for (int i = 0; i < 50; ++i) {
-    attempt = mutate(ground, attempt, 20ms * i, {}, random);
+    attempt = mutate(profile, attempt, 20ms * i, {}, random);
     REQUIRE(std::ranges::count(attempt.scenario.faults, harness::FaultKind::power_loss, &harness::FaultSpec::kind) == 1);
     for (const harness::FaultSpec& fault : attempt.scenario.faults) {
       const Duration at = fault.at.low;
       times.insert(at);
       REQUIRE((fault.kind == harness::FaultKind::kill ? at >= 300ms && at < 700ms && fault.node == "broker-1"
-                                                    : at >= 100ms && at <= 200ms));
+                                                      : at >= 100ms && at <= 200ms));
     }
   }
   CHECK(times.size() > 20);
 }
 
 TEST_CASE("hunt: priorities delay nothing where a time is promised") {
-  CHECK_FALSE(draw_priorities(small_ground(), 1).scenario.faults.empty());
-  CHECK(draw_priorities(small_ground("liveness.write_stall = '1s'"), 1).scenario.faults.empty());
+  CHECK_FALSE(draw_priorities(small_profile(), 1).scenario.faults.empty());
+  CHECK(draw_priorities(small_profile("liveness.write_stall = '1s'"), 1).scenario.faults.empty());
 }
 
 TEST_CASE("hunt: the corpus keeps what is new, and prefers what is rare") {
-  Corpus corpus({}, small_ground());
+  Corpus corpus({}, small_profile());
   for (std::uint64_t seed = 1; seed < 200; ++seed) REQUIRE(corpus.offer({{}, seed}, {{1, 1s}}).has_value());
   REQUIRE(corpus.offer({{}, 200}, {{1, 1s}, {2, 2s}}).has_value());
   CHECK(corpus.size() == 2);
@@ -106,7 +106,7 @@ TEST_CASE("hunt: a failure joins the cause that has shown its first symptom, but
 
 TEST_CASE("hunt: the same options give the same hunt, and another shard another") {
   Options options;
-  options.grounds = {small_ground("chaos.kill.every = '500ms'")};
+  options.profiles = {small_profile("chaos.kill.every = '500ms'")};
   options.runs_max = 6;
   options.jobs = 2;
   const double simulated = hunt(options)->simulated_seconds;
@@ -116,7 +116,7 @@ TEST_CASE("hunt: the same options give the same hunt, and another shard another"
 }
 
 TEST_CASE("hunt: a forked future reaches what its scenario reaches from the start") {
-  Attempt attempt = draw_random(small_ground("chaos.kill.every = '300ms'"), 1);
+  Attempt attempt = draw_random(small_profile("chaos.kill.every = '300ms'"), 1);
   const Runner runner{.stop = [] { return false; }};
   const std::vector<harness::Branch> branches{{.at = 200ms, .seed = 1}, {.at = 200ms, .seed = 2}};
   const Harvests futures = *runner.fork(attempt, branches);
@@ -127,22 +127,22 @@ TEST_CASE("hunt: a forked future reaches what its scenario reaches from the star
 
 TEST_CASE("marks: a fault waits for its mark, and strikes its actor or its subject once") {
   std::vector<std::string> struck;
-  harness::TrialOptions options;
+  harness::RunOptions options;
   options.on_strike = [&](const harness::FaultSpec&, const std::string& node) { struck.push_back(node); };
-  harness::run_trial(small_ground(R"(fault = [
+  harness::run_scenario(small_profile(R"(fault = [
     { at = "0s", kind = "pause", when = "broker_registers", node = "actor", delay = "1ms" },
     { at = "0s", kind = "kill", when = "broker_registers", node = "subject" },
     { at = "0s", kind = "kill", when = "voters_change" },
     { at = "200ms", kind = "kill", node = "broker-1", restart_after = "10ms" }])"),
-                   1, options);
+                        1, options);
   CHECK(struck == std::vector<std::string>{"broker-1", "broker-1", "controller-1000"});
 }
 
 TEST_CASE("core: a partition that owes a majority nothing says why") {
-  harness::Scenario scenario = small_ground("liveness.core = 'majority'");
+  harness::Scenario scenario = small_profile("liveness.core = 'majority'");
   scenario.cluster.brokers = {3, 3};
   scenario.cluster.config["min.insync.replicas"] = {"3"};
-  CHECK(harness::run_trial(scenario, 1).core.value().excused ==
+  CHECK(harness::run_scenario(scenario, 1).core.value().excused ==
         std::vector<std::string>{"orders-0: the majority has 2 of its replicas, and min.insync.replicas asks for 3"});
 }
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <catch2/catch.hpp>
 
-#include "scenarios.h"
 #include "harness/scenario/draw.h"
+#include "scenarios.h"
 
 using namespace faultline;
 using namespace faultline::harness;
@@ -31,7 +31,7 @@ duration = "9s"
 buggify = true
 [cluster]
 brokers = 4
-controllers_apart = true
+dedicated_controllers = true
 [cluster.config]
 "min.insync.replicas" = 2
 [[topic]]
@@ -102,7 +102,7 @@ TEST_CASE("shrink: a topic goes with its last partition, a group of clients with
 TEST_CASE("shrink: a setting that is left out has the value that it has in a file without it") {
   std::vector<std::string> keys;
   for (const Setting& setting : settings_of(cluster())) keys.push_back(setting.owner + " " + setting.key + " " + setting.value);
-  CHECK(keys == std::vector<std::string>{" buggify true", "cluster controllers_apart true",
+  CHECK(keys == std::vector<std::string>{" buggify true", "cluster dedicated_controllers true",
                                          "cluster.config min.insync.replicas 2", "writer keys 5", "mover actions reassign",
                                          "mover actions preferred_leader"});
   const Scenario smaller = without("settings", cluster(), {0, 2, 5});

@@ -87,7 +87,7 @@ TEST_CASE("shrink: a seed that does not fail, or not by that rule, is refused") 
   calm.checks.require.min_acknowledged = 1'000'000;
   const Result<Shrunk> nothing = shrink(calm, 1, two_jobs());
   REQUIRE_FALSE(nothing.has_value());
-  CHECK(nothing.error().detail == "the run proved nothing, and a smaller one would prove less");
+  CHECK(nothing.error().detail == "the run tested nothing, and a smaller one would prove less");
   ShrinkOptions mistyped = two_jobs();
   mistyped.rule = "lost-wirte";
   const Result<Shrunk> other = shrink(lying_disk(), 1, mistyped);

@@ -7,12 +7,12 @@
 #include <set>
 
 #include "harness/campaign/branching.h"
+#include "harness/scenario/draw.h"
+#include "harness/systems/kafka/explain/chronicle.h"
+#include "harness/systems/kafka/explain/words.h"
 #include "harness/why/curve.h"
 #include "harness/why/parts.h"
 #include "scenarios.h"
-#include "harness/systems/kafka/explain/chronicle.h"
-#include "harness/systems/kafka/explain/words.h"
-#include "harness/scenario/draw.h"
 
 using namespace faultline;
 using namespace faultline::harness;
@@ -45,10 +45,10 @@ TEST_CASE("branching: futures differ, and each is repeated by a file without for
                         .on_crash = [&](std::uint64_t place, const std::string& how) { deaths[place] = how; },
                         .on_tick = [] {}}));
   CHECK(deaths == decltype(deaths){{4, "exited with status 9"}});
-  const harness::RunResult trunk = harness::run_trial(unsynced_topic(), 1);
+  const harness::RunResult trunk = harness::run_scenario(unsynced_topic(), 1);
   std::set hashes{trunk.hash};
   for (const auto& [place, text] : answers) {
-    const harness::RunResult again = harness::run_trial(harness::scenario_from(text), 1);
+    const harness::RunResult again = harness::run_scenario(harness::scenario_from(text), 1);
     CHECK(text.starts_with("#" + std::to_string(again.hash) + "\n"));
     CHECK(again.ordered.size() == (place == 3 ? 2u : 3u));
     CHECK((again.history.operations[5].completed == trunk.history.operations[5].completed) == (place != 2));
@@ -58,7 +58,8 @@ TEST_CASE("branching: futures differ, and each is repeated by a file without for
 }
 
 TEST_CASE("why: the chronicle leaves the run as it is") {
-  CHECK(harness::run_chronicled(unsynced_topic(), 1, [](const harness::Fact&) {}).hash == harness::run_trial(unsynced_topic(), 1).hash);
+  CHECK(harness::run_chronicled(unsynced_topic(), 1, [](const harness::Fact&) {}).hash ==
+        harness::run_scenario(unsynced_topic(), 1).hash);
 }
 
 TEST_CASE("why: a lost write is decided by the power loss, and needs none of the other faults") {

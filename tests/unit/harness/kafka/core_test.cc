@@ -3,10 +3,10 @@
 #include <catch2/catch.hpp>
 #include <set>
 
-#include "harness/systems/kafka/cluster_plan.h"
+#include "harness/run/run.h"
 #include "harness/scenario/draw.h"
 #include "harness/scenario/scenario_file.h"
-#include "harness/run/run.h"
+#include "harness/systems/kafka/cluster_plan.h"
 
 using namespace faultline;
 using namespace faultline::harness;
@@ -61,7 +61,7 @@ metadata::ClusterImage image_of(const Partitioned& partition, bool first_is_fenc
 std::size_t demanded_of(const Partitioned& partition, const std::string& more = {}) {
   const Scenario scenario = scenario_of(std::string(three) + more);
   sim::World world({});
-  const TrialState state(scenario, 1, world);
+  const RunState state(scenario, 1, world);
   return demanded(state, last_two, image_of(partition)).size();
 }
 
@@ -74,7 +74,7 @@ TEST_CASE("core: a majority of the voters and of the brokers, no more, and every
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
       INFO(cluster << ", seed " << seed);
       sim::World world({});
-      const Core core = draw_core(TrialState(scenario, seed, world), nullptr);
+      const Core core = draw_core(RunState(scenario, seed, world), nullptr);
       REQUIRE(core.servers.size() + core.rest.size() == server_names(scenario).size());
       for (const std::string& server : core.rest) REQUIRE_FALSE(core.has(server));
       REQUIRE(core.brokers() == broker_names(scenario).size() / 2 + 1);
@@ -91,7 +91,7 @@ TEST_CASE("core: seeds differ in whom they freeze and how, and one seed always d
   std::set<Freeze> ways;
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     sim::World world({});
-    const TrialState state(scenario, seed, world);
+    const RunState state(scenario, seed, world);
     const Core core = draw_core(state, nullptr);
     REQUIRE(draw_core(state, nullptr).rest == core.rest);
     frozen.insert(core.rest);
@@ -117,7 +117,7 @@ TEST_CASE("core: that one is drawn to which most is promised") {
   std::size_t promised = 0;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     sim::World world({});
-    promised += draw_core(TrialState(scenario, seed, world), &image).has("broker-2") ? 1U : 0U;
+    promised += draw_core(RunState(scenario, seed, world), &image).has("broker-2") ? 1U : 0U;
   }
   REQUIRE(promised == 20);
 }
@@ -133,7 +133,7 @@ TEST_CASE("core: a cluster proves its liveness without the frozen, and then with
   const Scenario scenario =
       scenario_of(std::string(three) + "[[producer]]\nname = \"writer\"\n[liveness]\ncore = \"majority\"\nmin_demanded = 1\n");
   for (std::uint64_t seed = 1; seed <= 4; ++seed) {
-    const RunResult result = run_trial(scenario, seed);
+    const RunResult result = run_scenario(scenario, seed);
     INFO((result.findings.empty() ? "" : to_text(result.findings.front().sentence, result.history)));
     REQUIRE(result.outcome == RunResult::Outcome::valid);
     REQUIRE(result.core.has_value());
@@ -147,13 +147,13 @@ TEST_CASE("core: what the core owes and does not do is no progress, and owing to
   // Two of three replicas are there, and all three have to acknowledge.
   const std::string owes_nothing =
       std::string(three) + "config = { \"min.insync.replicas\" = 3 }\n[[producer]]\nname = \"writer\"\n";
-  const RunResult vacuous = run_trial(scenario_of(owes_nothing + "[liveness]\ncore = \"majority\"\nmin_demanded = 1\n"), 1);
+  const RunResult vacuous = run_scenario(scenario_of(owes_nothing + "[liveness]\ncore = \"majority\"\nmin_demanded = 1\n"), 1);
   REQUIRE(vacuous.findings.size() == 1);
   REQUIRE(vacuous.findings.front().anomaly == checkers::anomaly::vacuous);
   // The controller cannot fence a silent broker in so short a time. Under this seed the frozen broker is not killed.
   const std::string hasty =
       std::string(three) + "[[producer]]\nname = \"writer\"\n[liveness]\ncore = \"majority\"\nbound = \"1200ms\"\n";
-  const RunResult stuck = run_trial(scenario_of(hasty), 2);
+  const RunResult stuck = run_scenario(scenario_of(hasty), 2);
   REQUIRE(stuck.outcome == RunResult::Outcome::liveness);
   REQUIRE(to_text(stuck.findings.front().sentence).find("a majority had healed") != std::string::npos);
 }

@@ -264,7 +264,7 @@ TEST_CASE("draw: seeds have clusters of different shapes") {
   Scenario scenario = stormy();
   scenario.cluster.brokers = {2, 5};
   scenario.cluster.voters = {1, 3};
-  scenario.cluster.controllers_apart = {false, true};
+  scenario.cluster.dedicated_controllers = {false, true};
   scenario.cluster.racks = {0, 2};
   scenario.topics.front().partitions = {1, 3};
   std::set<std::tuple<std::int64_t, bool, std::int64_t, std::int64_t>> shapes;
@@ -272,8 +272,8 @@ TEST_CASE("draw: seeds have clusters of different shapes") {
     const Scenario drawn = draw(scenario, seed).scenario;
     const Cluster& cluster = drawn.cluster;
     REQUIRE(cluster.racks.low == cluster.racks.high);
-    REQUIRE(cluster.controllers_apart.low == cluster.controllers_apart.high);
-    shapes.emplace(cluster.brokers.high, cluster.controllers_apart.high, cluster.racks.high,
+    REQUIRE(cluster.dedicated_controllers.low == cluster.dedicated_controllers.high);
+    shapes.emplace(cluster.brokers.high, cluster.dedicated_controllers.high, cluster.racks.high,
                    drawn.topics.front().partitions.high);
   }
   REQUIRE(shapes.size() == 4 * 2 * 3 * 3);

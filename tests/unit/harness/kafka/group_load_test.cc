@@ -1,8 +1,8 @@
 #include <catch2/catch.hpp>
 
+#include "harness/run/run.h"
 #include "harness/scenario/draw.h"
 #include "harness/scenario/scenario_file.h"
-#include "harness/run/run.h"
 
 using namespace faultline;
 using namespace faultline::harness;
@@ -26,7 +26,7 @@ Scenario groups_with(const std::vector<std::string>& settings) {
 }
 
 std::string findings_with(const std::vector<std::string>& settings) {
-  const RunResult result = run_trial(groups_with(settings), 1);
+  const RunResult result = run_scenario(groups_with(settings), 1);
   std::string text;
   for (const checkers::Finding& found : result.findings)
     text += found.anomaly + ": " + to_text(found.sentence, result.history) + "\n";
@@ -43,7 +43,7 @@ TEST_CASE("groups: without faults, members of each protocol commit, with transac
              Catch::Equals(""));
 }
 
-TEST_CASE("groups: a pipeline that aborts everything has proved nothing") {
+TEST_CASE("groups: a pipeline that aborts everything has tested nothing") {
   CHECK_THAT(findings_with({"pipeline[0].abort=1"}), Catch::Contains("vacuous: transactions were committed 0 times"));
 }
 
@@ -58,11 +58,11 @@ TEST_CASE("groups: faults find members and coordinators, and the explicit scenar
       { at = "1s", kind = "reset", node = "coordinator of readers" },
       { at = "1s", kind = "clock_step", node = "transaction coordinator of copier-1" },
       { at = "2s", kind = "kill", when = "producer_ends", node = "actor" }])"});
-  const RunResult result = run_trial(scenario, 1);
+  const RunResult result = run_scenario(scenario, 1);
   CHECK(result.ordered.size() == 4);
   const ReadScenario again = read_scenario(write_scenario(result.drawn), "groups");
   REQUIRE(again.problems.empty());
-  CHECK(run_trial(again.scenario, 1).hash == result.hash);
+  CHECK(run_scenario(again.scenario, 1).hash == result.hash);
 }
 
 TEST_CASE("groups: the swarm takes a pipeline's topic away with it, unless a client names it") {

@@ -40,7 +40,7 @@ TEST_CASE("remade topics: each incarnation has a name and a life of its own, and
 TEST_CASE("remade topics: a record without a certain answer may turn up in the next topic, one that was acknowledged may not") {
   const Scenario scenario;
   sim::World world({});
-  TrialState state(scenario, 1, world);
+  RunState state(scenario, 1, world);
   state.remade.stands("t", first);
   const checkers::PartitionIndex old_log = state.history_partition(partition, first);
   const checkers::PartitionIndex new_log = state.history_partition(partition, second);
@@ -63,7 +63,7 @@ TEST_CASE("remade topics: a record without a certain answer may turn up in the n
 TEST_CASE("remade topics: what is known of a topic ends with it, and a consumer's place is one in all of its logs") {
   const Scenario scenario;
   sim::World world({});
-  TrialState state(scenario, 1, world);
+  RunState state(scenario, 1, world);
   state.remade.stands("t", first);
   const checkers::PartitionIndex old_log = state.history_partition(partition);
   state.acknowledged[partition][3] = 7;

@@ -55,11 +55,11 @@ Records read(Env& env, const client::ClusterConfig& config) {
 }
 
 /// The anomalies found when `mislead` has changed what was read, and what the trial knows.
-std::vector<std::string> found_after(const std::function<void(Records&, TrialState&)>& mislead) {
+std::vector<std::string> found_after(const std::function<void(Records&, RunState&)>& mislead) {
   ClusterWorld cluster(brokers);
   Scenario scenario;
   scenario.cluster.brokers = {brokers + 1, brokers + 1};  // names count from 0 there, from 1 here
-  TrialState state(scenario, 1, cluster.world);
+  RunState state(scenario, 1, cluster.world);
   cluster.as_client([&](Env& env) {
     const client::ClusterConfig config = state.cluster_config("reader", 2s);
     write(env, config);
@@ -81,31 +81,31 @@ using Anomalies = std::vector<std::string>;
 }  // namespace
 
 TEST_CASE("survey: brokers that answer what was read are not blamed") {
-  CHECK(found_after([](Records&, TrialState&) {}) == Anomalies{});
+  CHECK(found_after([](Records&, RunState&) {}) == Anomalies{});
 }
 
 TEST_CASE("survey: a record that ListOffsets does not find by its time is named") {
-  CHECK(found_after([](Records& records, TrialState&) { records[sent / 2 - 1].timestamp_ms = records[sent / 2].timestamp_ms; }) ==
+  CHECK(found_after([](Records& records, RunState&) { records[sent / 2 - 1].timestamp_ms = records[sent / 2].timestamp_ms; }) ==
         Anomalies{std::string(checkers::anomaly::wrong_time_lookup)});
 }
 
 TEST_CASE("survey: a leader epoch that the leader does not remember is named") {
-  CHECK(found_after([](Records& records, TrialState&) { records.front().leader_epoch += 5; }) ==
+  CHECK(found_after([](Records& records, RunState&) { records.front().leader_epoch += 5; }) ==
         Anomalies{std::string(checkers::anomaly::wrong_epoch_end)});
 }
 
 TEST_CASE("survey: each follower that gives other records than the leader is named") {
   const std::string anomaly(checkers::anomaly::wrong_follower_read);
-  CHECK(found_after([](Records& records, TrialState&) { records.back().value = Slice::copy_of("else"); }) ==
+  CHECK(found_after([](Records& records, RunState&) { records.back().value = Slice::copy_of("else"); }) ==
         Anomalies{anomaly, anomaly});
 }
 
 TEST_CASE("survey: a log of which more is gone than was to be deleted is named") {
-  CHECK(found_after([](Records& records, TrialState&) { records.erase(records.begin()); }) ==
+  CHECK(found_after([](Records& records, RunState&) { records.erase(records.begin()); }) ==
         Anomalies{std::string(checkers::anomaly::deleted_unasked)});
 }
 
 TEST_CASE("survey: a record that comes back after it was deleted is named") {
-  CHECK(found_after([](Records& records, TrialState& state) { state.gone_below[asked_about] = records.front().offset + 1; }) ==
+  CHECK(found_after([](Records& records, RunState& state) { state.gone_below[asked_about] = records.front().offset + 1; }) ==
         Anomalies{std::string(checkers::anomaly::deleted_record_returned)});
 }

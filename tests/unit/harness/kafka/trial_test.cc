@@ -6,8 +6,8 @@
 #include <map>
 #include <sstream>
 
-#include "harness/systems/kafka/workloads/record_number.h"
 #include "harness/scenario/scenario_file.h"
+#include "harness/systems/kafka/workloads/record_number.h"
 
 using namespace faultline;
 using namespace faultline::harness;
@@ -66,7 +66,7 @@ std::vector<std::pair<std::string, std::uint32_t>> sends_of(const RunResult& res
 }  // namespace
 
 TEST_CASE("trial: without faults everything is acknowledged, read, and valid") {
-  const RunResult result = run_trial(read(calm), 1);
+  const RunResult result = run_scenario(read(calm), 1);
   INFO(first_finding(result));
   REQUIRE(result.outcome == RunResult::Outcome::valid);
   REQUIRE(result.counts.empty());
@@ -80,7 +80,7 @@ TEST_CASE("trial: without faults everything is acknowledged, read, and valid") {
 }
 
 TEST_CASE("trial: the history tells of every record who sent it, and with which key") {
-  const RunResult result = run_trial(read(calm, {"producer[0].keys=3"}), 1);
+  const RunResult result = run_scenario(read(calm, {"producer[0].keys=3"}), 1);
   INFO(first_finding(result));
   REQUIRE(result.outcome == RunResult::Outcome::valid);
   std::uint64_t keyed = 0;
@@ -105,8 +105,8 @@ TEST_CASE("trial: a duplicate is a failure of those producers that are idempoten
   const std::string network = "[chaos.reset]\nevery = \"100ms\"\n";
   std::uint64_t duplicates = 0;
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
-    REQUIRE(count_of(run_trial(read(std::string(calm) + network), seed), checkers::anomaly::duplicate) == 0);
-    const RunResult plain = run_trial(read(std::string(calm) + network, {"producer[0].idempotent=false"}), seed);
+    REQUIRE(count_of(run_scenario(read(std::string(calm) + network), seed), checkers::anomaly::duplicate) == 0);
+    const RunResult plain = run_scenario(read(std::string(calm) + network, {"producer[0].idempotent=false"}), seed);
     REQUIRE(plain.outcome == RunResult::Outcome::valid);
     duplicates += count_of(plain, checkers::anomaly::duplicate);
   }
@@ -116,9 +116,9 @@ TEST_CASE("trial: a duplicate is a failure of those producers that are idempoten
 TEST_CASE("trial: a producer with several sends in flight does not wait for one before the next, and all of them are judged") {
   const auto acknowledged_with = [](const std::string& in_flight) {
     const RunResult result =
-        run_trial(read(std::string(calm) + "[network]\nlatency = [\"20ms\", \"30ms\"]\n",
-                       {"producer[0].every=1ms", "producer[0].value_bytes=200", "producer[0].in_flight=" + in_flight}),
-                  1);
+        run_scenario(read(std::string(calm) + "[network]\nlatency = [\"20ms\", \"30ms\"]\n",
+                          {"producer[0].every=1ms", "producer[0].value_bytes=200", "producer[0].in_flight=" + in_flight}),
+                     1);
     REQUIRE(result.outcome == RunResult::Outcome::valid);
     return result.log.vacuity.acknowledged;
   };
@@ -127,18 +127,18 @@ TEST_CASE("trial: a producer with several sends in flight does not wait for one 
 
 TEST_CASE("trial: the same scenario and seed give the same run, another seed another one") {
   const Scenario scenario = read_file("random", {"duration=5s"});
-  const RunResult first = run_trial(scenario, 5);
-  const RunResult second = run_trial(scenario, 5);
+  const RunResult first = run_scenario(scenario, 5);
+  const RunResult second = run_scenario(scenario, 5);
   REQUIRE(first.hash == second.hash);
   REQUIRE(first.events == second.events);
   REQUIRE(first.history.records == second.history.records);
-  REQUIRE(run_trial(scenario, 6).hash != first.hash);
+  REQUIRE(run_scenario(scenario, 6).hash != first.hash);
 }
 
 TEST_CASE("trial: the explicit scenario of a run is the same run") {
   const Scenario scenario = read_file("random", {"duration=10s"});
-  const RunResult drawn = run_trial(scenario, 3);
-  REQUIRE(run_trial(drawn.drawn, 3).hash == drawn.hash);
+  const RunResult drawn = run_scenario(scenario, 3);
+  REQUIRE(run_scenario(drawn.drawn, 3).hash == drawn.hash);
 }
 
 TEST_CASE("trial: servers do rare things, and wake their fibers in any order, where the scenario says so") {
@@ -146,17 +146,17 @@ TEST_CASE("trial: servers do rare things, and wake their fibers in any order, wh
     return std::any_of(result.faults.begin(), result.faults.end(),
                        [](const FaultCount& count) { return count.kind == "buggify"; });
   };
-  const RunResult plain = run_trial(read(calm), 1);
+  const RunResult plain = run_scenario(read(calm), 1);
   REQUIRE_FALSE(rare(plain));
-  const RunResult buggified = run_trial(read(calm, {"buggify=true"}), 1);
+  const RunResult buggified = run_scenario(read(calm, {"buggify=true"}), 1);
   INFO(first_finding(buggified));
   REQUIRE(buggified.outcome == RunResult::Outcome::valid);
   REQUIRE(rare(buggified));
-  const RunResult shuffled = run_trial(read(calm, {"random_schedule=true"}), 1);
+  const RunResult shuffled = run_scenario(read(calm, {"random_schedule=true"}), 1);
   INFO(first_finding(shuffled));
   REQUIRE(shuffled.outcome == RunResult::Outcome::valid);
   REQUIRE(shuffled.hash != plain.hash);
-  REQUIRE(run_trial(shuffled.drawn, 1).hash == shuffled.hash);
+  REQUIRE(run_scenario(shuffled.drawn, 1).hash == shuffled.hash);
 }
 
 TEST_CASE("trial: taking one client away changes nothing in what the others send") {
@@ -164,8 +164,8 @@ TEST_CASE("trial: taking one client away changes nothing in what the others send
   Scenario less = whole;
   less.producers[0].count = 1;
   less.consumers.clear();
-  const auto with = sends_of(run_trial(whole, 4), 0);
-  const auto without = sends_of(run_trial(less, 4), 0);
+  const auto with = sends_of(run_scenario(whole, 4), 0);
+  const auto without = sends_of(run_scenario(less, 4), 0);
   const std::size_t common = std::min(with.size(), without.size());
   REQUIRE(common > 50);
   for (std::size_t i = 0; i < common; ++i) REQUIRE(with[i] == without[i]);
@@ -183,7 +183,7 @@ kind = "power_loss"
   std::uint64_t seen_from_outside = 0;
   std::uint64_t seen_from_inside = 0;
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
-    const RunResult result = run_trial(read(text), seed);
+    const RunResult result = run_scenario(read(text), seed);
     // Readers keep up here: what is lost was read before, and its offset is given out a second time.
     seen_from_outside +=
         count_of(result, checkers::anomaly::inconsistent_offsets) + count_of(result, checkers::anomaly::lost_write);
@@ -195,7 +195,7 @@ kind = "power_loss"
 
 TEST_CASE("trial: a wiped sole broker has lost what was acknowledged, and both halves of the checkers say so") {
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
-    const RunResult result = run_trial(read(std::string(calm) + "[[fault]]\nat = \"2s\"\nkind = \"wipe\"\n"), seed);
+    const RunResult result = run_scenario(read(std::string(calm) + "[[fault]]\nat = \"2s\"\nkind = \"wipe\"\n"), seed);
     REQUIRE(result.outcome == RunResult::Outcome::safety);
     REQUIRE(count_of(result, checkers::anomaly::inconsistent_offsets) + count_of(result, checkers::anomaly::lost_write) > 0);
     REQUIRE(count_of(result, checkers::anomaly::acknowledged_not_durable) > 8);
@@ -215,7 +215,7 @@ TEST_CASE("trial: a wiped sole broker has lost what was acknowledged, and both h
 
 TEST_CASE("trial: clients find a broker again that keeps coming back under another address") {
   const std::string move = "[[fault]]\nkind = \"rename_host\"\nrestart_after = \"100ms\"\nat = ";
-  const RunResult result = run_trial(read(std::string(calm) + move + "\"1s\"\n" + move + "\"2s\"\n"), 1);
+  const RunResult result = run_scenario(read(std::string(calm) + move + "\"1s\"\n" + move + "\"2s\"\n"), 1);
   INFO(first_finding(result));
   REQUIRE(result.outcome == RunResult::Outcome::valid);
   REQUIRE(result.broker_starts == 4);
@@ -233,38 +233,39 @@ TEST_CASE("trial: a broker that ends on a sound disk is a surprise, also when th
                            "[cluster.config]\n\"disk.timeout.ms\" = 1\n[liveness]\nbound = \"2s\"\n"
                            "[[fault]]\nat = \"2999ms\"\nkind = \"slow_disk\"\n";
   std::uint64_t surprises = 0;
-  for (std::uint64_t seed = 1; seed <= 5; ++seed) surprises += count_of(run_trial(read(text), seed), checkers::anomaly::surprise);
+  for (std::uint64_t seed = 1; seed <= 5; ++seed)
+    surprises += count_of(run_scenario(read(text), seed), checkers::anomaly::surprise);
   REQUIRE(surprises > 0);
 }
 
 TEST_CASE("trial: a broker that never comes back is a liveness violation, and no safety violation") {
   const std::string text = std::string(calm) + "[liveness]\nbound = \"1s\"\n[cluster.config]\n\"max.connections\" = 1\n";
-  const RunResult result = run_trial(read(text), 1);
+  const RunResult result = run_scenario(read(text), 1);
   REQUIRE(result.outcome == RunResult::Outcome::liveness);
   REQUIRE(count_of(result, checkers::anomaly::no_progress) == 1);
 }
 
 TEST_CASE("trial: a partition that takes no write for longer than the scenario allows is a liveness violation") {
   const std::string text = std::string(calm) + "[[fault]]\nat = \"1s\"\nkind = \"pause\"\nfor = \"2s\"\n";
-  const RunResult result = run_trial(read(text + "[liveness]\nwrite_stall = \"1s\"\n"), 1);
+  const RunResult result = run_scenario(read(text + "[liveness]\nwrite_stall = \"1s\"\n"), 1);
   REQUIRE(result.outcome == RunResult::Outcome::liveness);
   REQUIRE(count_of(result, checkers::anomaly::write_stall) == 2);  // in both partitions
-  REQUIRE(run_trial(read(text + "[liveness]\nwrite_stall = \"3s\"\n"), 1).outcome == RunResult::Outcome::valid);
-  REQUIRE(run_trial(read(text), 1).outcome == RunResult::Outcome::valid);
+  REQUIRE(run_scenario(read(text + "[liveness]\nwrite_stall = \"3s\"\n"), 1).outcome == RunResult::Outcome::valid);
+  REQUIRE(run_scenario(read(text), 1).outcome == RunResult::Outcome::valid);
 }
 
 TEST_CASE("trial: sends that take longer than is promised are a liveness violation, and no safety violation") {
-  const RunResult quick = run_trial(read(std::string(calm) + "[checks]\nproduce_p99 = \"20ms\"\n"), 1);
+  const RunResult quick = run_scenario(read(std::string(calm) + "[checks]\nproduce_p99 = \"20ms\"\n"), 1);
   REQUIRE(quick.outcome == RunResult::Outcome::valid);
-  const RunResult slow = run_trial(read(std::string(calm) + "[checks]\nproduce_p99 = \"100us\"\n"), 1);
+  const RunResult slow = run_scenario(read(std::string(calm) + "[checks]\nproduce_p99 = \"100us\"\n"), 1);
   REQUIRE(slow.outcome == RunResult::Outcome::liveness);
   REQUIRE(count_of(slow, checkers::anomaly::slow_produce) == 1);
 }
 
 TEST_CASE("trial: a run that did not do what its scenario requires is not a pass") {
-  const RunResult result = run_trial(read(std::string(calm) + "[checks.require]\nmin_faults_overlapping = 1\n"), 1);
-  REQUIRE(result.outcome == RunResult::Outcome::hollow);
-  REQUIRE(to_string(result.outcome) == "proved nothing");
+  const RunResult result = run_scenario(read(std::string(calm) + "[checks.require]\nmin_faults_overlapping = 1\n"), 1);
+  REQUIRE(result.outcome == RunResult::Outcome::vacuous);
+  REQUIRE(to_string(result.outcome) == "tested nothing");
   REQUIRE(count_of(result, checkers::anomaly::vacuous) == 1);
 }
 
@@ -272,12 +273,12 @@ TEST_CASE("trial: a run in which no client wrote or read anything proves nothing
   const std::string cluster = "duration = \"2s\"\n[cluster]\nbrokers = 3\n[[topic]]\nname = \"t\"\n";
   const std::string reader = "[[consumer]]\nname = \"reader\"\n";
   for (const std::string& clients : {std::string(), reader}) {
-    const RunResult result = run_trial(read(cluster + clients), 1);
+    const RunResult result = run_scenario(read(cluster + clients), 1);
     REQUIRE(result.log.vacuity.acknowledged == 1);  // by the proof
-    REQUIRE(result.outcome == RunResult::Outcome::hollow);
+    REQUIRE(result.outcome == RunResult::Outcome::vacuous);
     REQUIRE(first_finding(result).find("no [[producer]]") != std::string::npos);
   }
-  const RunResult result = run_trial(read(cluster + "[[producer]]\nname = \"writer\"\n"), 1);
+  const RunResult result = run_scenario(read(cluster + "[[producer]]\nname = \"writer\"\n"), 1);
   INFO(first_finding(result));
   REQUIRE(result.outcome == RunResult::Outcome::valid);
 }
@@ -290,8 +291,8 @@ TEST_CASE("trial: a fault for the next controller waits until one is elected, an
   const auto begins = [](const RunResult& result) {
     return std::ranges::find(result.ordered, "pause", &FaultCount::kind) != result.ordered.end();
   };
-  REQUIRE_FALSE(begins(run_trial(read(cluster + waiting), 1)));
-  const RunResult result = run_trial(read(cluster + waiting + death), 1);
+  REQUIRE_FALSE(begins(run_scenario(read(cluster + waiting), 1)));
+  const RunResult result = run_scenario(read(cluster + waiting + death), 1);
   INFO(first_finding(result));
   REQUIRE(begins(result));
   REQUIRE(result.outcome == RunResult::Outcome::valid);
@@ -304,9 +305,9 @@ TEST_CASE("trial: a broker's disk is replaced where others have its records, and
     return std::ranges::find(result.ordered, "wipe", &FaultCount::kind) != result.ordered.end();
   };
   // Each broker has records that no other broker has.
-  const RunResult spared = run_trial(read(cluster + wipe, {"topic[0].replication=1", "topic[0].partitions=6"}), 1);
+  const RunResult spared = run_scenario(read(cluster + wipe, {"topic[0].replication=1", "topic[0].partitions=6"}), 1);
   REQUIRE_FALSE(wipes(spared));
-  const RunResult result = run_trial(read(cluster + wipe), 1);
+  const RunResult result = run_scenario(read(cluster + wipe), 1);
   INFO(first_finding(result));
   REQUIRE(wipes(result));
   REQUIRE(result.outcome == RunResult::Outcome::valid);
@@ -314,15 +315,15 @@ TEST_CASE("trial: a broker's disk is replaced where others have its records, and
 
 TEST_CASE("trial: what retention deletes is owed no more, and a run in which it deletes nothing proves nothing") {
   const Scenario scenario = read_file("retention-slow-follower");
-  const RunResult result = run_trial(scenario, 1);
+  const RunResult result = run_scenario(scenario, 1);
   INFO(first_finding(result));
   REQUIRE(result.outcome == RunResult::Outcome::valid);
-  const RunResult kept = run_trial(read_file("retention-slow-follower", {"cluster.config.\"log.retention.bytes\"=-1"}), 1);
-  REQUIRE(kept.outcome == RunResult::Outcome::hollow);
+  const RunResult kept = run_scenario(read_file("retention-slow-follower", {"cluster.config.\"log.retention.bytes\"=-1"}), 1);
+  REQUIRE(kept.outcome == RunResult::Outcome::vacuous);
 }
 
 TEST_CASE("trial: a topic that is made again under clients is a log of its own") {
-  const RunResult result = run_trial(read_file("recreate-topic"), 1);
+  const RunResult result = run_scenario(read_file("recreate-topic"), 1);
   INFO(first_finding(result));
   REQUIRE(result.outcome == RunResult::Outcome::valid);
   const auto of_first = [](const std::string& name) {
@@ -335,14 +336,14 @@ TEST_CASE("trial: a known mistake that is put back is found, and nothing without
   Scenario scenario = read_file("museum/duplicate-acknowledged-early");
   std::uint64_t found = 0;
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
-    const RunResult result = run_trial(scenario, seed);
+    const RunResult result = run_scenario(scenario, seed);
     REQUIRE(result.drawn.exhibits == scenario.exhibits);
     found += count_of(result, checkers::anomaly::acknowledged_not_durable);
   }
   REQUIRE(found > 0);
   scenario.exhibits.clear();
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
-    const RunResult result = run_trial(scenario, seed);
+    const RunResult result = run_scenario(scenario, seed);
     INFO(first_finding(result));
     REQUIRE(result.outcome == RunResult::Outcome::valid);
   }
@@ -352,7 +353,7 @@ TEST_CASE("trial: every scenario of the repository comes to what it expects") {
   for (const char* name : {"power-loss", "fsync-trap", "torn-write", "disk-full", "bit-rot", "misdirected-write", "slow-disk",
                            "clock-step", "flaky-network", "half-open", "kill-loop", "random"}) {
     for (std::uint64_t seed = 1; seed <= 2; ++seed) {
-      const RunResult result = run_trial(read_file(name), seed);
+      const RunResult result = run_scenario(read_file(name), seed);
       INFO(name << ", seed " << seed << ": " << first_finding(result));
       REQUIRE(result.outcome == RunResult::Outcome::valid);
     }
@@ -363,7 +364,7 @@ TEST_CASE("trial: with the page cache for a disk, lost writes are found, and num
   std::uint64_t lost = 0;
   std::uint64_t gaps = 0;
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
-    const RunResult result = run_trial(read_file("page-cache"), seed);
+    const RunResult result = run_scenario(read_file("page-cache"), seed);
     lost += count_of(result, checkers::anomaly::lost_write);
     gaps += count_of(result, checkers::anomaly::sequence_gap);
   }
@@ -376,13 +377,13 @@ TEST_CASE("trial: who follows a run is told what servers do and what is done to 
                                  "node = \"leader of t-0\"\n");
   std::vector<checkers::Happening> happenings;
   const RunResult followed =
-      run_trial(scenario, 1,
-                {.on_happening = [&](const checkers::Happening& happening) { happenings.push_back(happening); },
-                 .on_begin =
-                     [&](Duration set_up_time) {
-                       for (checkers::Happening& happening : happenings) happening.at -= set_up_time;
-                     }});
-  REQUIRE(followed.hash == run_trial(scenario, 1).hash);
+      run_scenario(scenario, 1,
+                   {.on_happening = [&](const checkers::Happening& happening) { happenings.push_back(happening); },
+                    .on_begin =
+                        [&](Duration set_up_time) {
+                          for (checkers::Happening& happening : happenings) happening.at -= set_up_time;
+                        }});
+  REQUIRE(followed.hash == run_scenario(scenario, 1).hash);
   const auto told = [&](std::string_view who, std::string_view what) {
     return std::any_of(happenings.begin(), happenings.end(), [&](const checkers::Happening& happening) {
       return happening.who.starts_with(who) && happening.what.starts_with(what);
@@ -399,7 +400,7 @@ TEST_CASE("trial: who follows a run is told what servers do and what is done to 
 }
 
 TEST_CASE("trial: all times of a result count from the start of the trial, as those of its faults do") {
-  const RunResult result = run_trial(read(std::string(calm) + "[[fault]]\nat = \"1s\"\nkind = \"kill\"\n"), 1);
+  const RunResult result = run_scenario(read(std::string(calm) + "[[fault]]\nat = \"1s\"\nkind = \"kill\"\n"), 1);
   REQUIRE(result.set_up_time > Duration::zero());
   REQUIRE(result.history.operations.front().invoked < Time(100ms));
   const auto kill = std::ranges::find(result.history.faults, "kill", &checkers::FaultInterval::name);
@@ -409,7 +410,7 @@ TEST_CASE("trial: all times of a result count from the start of the trial, as th
 
 TEST_CASE("trial: the history knows its clients and servers by the names of the scenario, also those that started again") {
   const RunResult result =
-      run_trial(read(std::string(calm) + "[[fault]]\nat = \"1s\"\nkind = \"kill\"\nnode = \"reader-0\"\n"), 1);
+      run_scenario(read(std::string(calm) + "[[fault]]\nat = \"1s\"\nkind = \"kill\"\nnode = \"reader-0\"\n"), 1);
   const checkers::Names& names = result.history.names;
   std::map<std::string, int> starts;
   for (const auto& [process, name] : names.processes) ++starts[name];

@@ -71,7 +71,7 @@ TEST_CASE("property: what a fault broke is not shrunk to a scenario that is too 
   REQUIRE_FALSE(result);
   harness::Scenario calm = result.counterexample->scenario;
   calm.faults.clear();
-  CHECK(busy(harness::run_trial(calm, result.counterexample->seed)));
+  CHECK(busy(harness::run_scenario(calm, result.counterexample->seed)));
 }
 
 TEST_CASE("property: a world of one's own is shrunk, whether its predicate is false, throws or crashes") {

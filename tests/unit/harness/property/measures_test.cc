@@ -18,7 +18,7 @@ producer = [{ name = "writer", topics = ["orders"], every = "40ms", batch = 2, i
 consumer = [{ name = "reader", topics = ["orders"] }]
 property = [{)" + property +
                     "}]\n" + (fault.empty() ? "" : "fault = [{at = '1s', " + fault + "}]"));
-  return given.problems.empty() ? keeps_all_rules(harness::run_trial(given.scenario, 1)).complaint : given.problems;
+  return given.problems.empty() ? keeps_all_rules(harness::run_scenario(given.scenario, 1)).complaint : given.problems;
 }
 
 constexpr auto stalled_disks = "kind = 'disk_stall', node = 'all brokers', for = '800ms'";
