@@ -1,4 +1,4 @@
-// --junit and --github, for every subcommand that has them. Guide: docs/CI.md.
+// --junit and --github, for every subcommand that has them. Guide: docs/testing/ci.md.
 #pragma once
 
 #include <span>

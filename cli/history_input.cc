@@ -18,8 +18,9 @@ Result<std::size_t> read_chunk(std::FILE* file, std::span<char> span) {
 }
 
 Error unsupported(const formats::TextInput& input, const formats::Guess& guess) {
-  return input.error(0, fmt::format("this {} a {} workload ({}), which is not supported; docs/CHECKING.md lists those that are",
-                                    guess.tentative ? "looks like" : "is", guess.unsupported, guess.reason));
+  return input.error(
+      0, fmt::format("this {} a {} workload ({}), which is not supported; docs/checkers/histories.md lists those that are",
+                     guess.tentative ? "looks like" : "is", guess.unsupported, guess.reason));
 }
 
 std::uint64_t size_of(std::FILE* file) {

@@ -40,13 +40,13 @@ void add_changes(CLI::App& sub, std::vector<std::string>& settings, std::vector<
   sub.add_option("--set", settings, "Change a value of the file: chaos.power_loss.every=2s, producer[0].count=3")
       ->type_name("KEY=VALUE")
       ->allow_extra_args(false);
-  sub.add_option("--exhibit", exhibits, "Put a known mistake back into every broker: fsync-trap (docs/MUSEUM.md)")
+  sub.add_option("--exhibit", exhibits, "Put a known mistake back into every broker: fsync-trap (docs/testing/known-bugs.md)")
       ->type_name("NAME")
       ->allow_extra_args(false);
 }
 
 void add_ci(CLI::App& sub, CiOptions& options) {
-  sub.add_option("--junit", options.junit, "Write the verdicts as JUnit XML (docs/CI.md)")->type_name("FILE");
+  sub.add_option("--junit", options.junit, "Write the verdicts as JUnit XML (docs/testing/ci.md)")->type_name("FILE");
   sub.add_flag("--github,!--no-github", options.github, "Annotations for GitHub Actions, on stderr")->envname("GITHUB_ACTIONS");
 }
 
@@ -60,13 +60,14 @@ void add_report(CLI::App& app, ReportOptions& options, Command& command) {
       ->check(CLI::IsMember({"html", "text", "json", "junit", "svg", "github"}));
   sub->add_option("--out,-o", options.out, "Default: stdout; index.html goes into its folder")->type_name("FILE");
   add_changes(*sub, options.failure.settings, options.failure.exhibits);
-  sub->footer("Exit status: 0 written, whatever the verdict, 2 bad usage or file, 5 internal error. Guide: docs/REPORTS.md");
+  sub->footer(
+      "Exit status: 0 written, whatever the verdict, 2 bad usage or file, 5 internal error. Guide: docs/testing/reports.md");
   sub->callback([&] { command = [&] { return report(options); }; });
 }
 
 void add_run(CLI::App& app, RunOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand("run", "Put a scenario on trial");
-  sub->add_option("FILE", options.file, "The scenario (docs/SCENARIOS.md), or a report.html to repeat")->required();
+  sub->add_option("FILE", options.file, "The scenario (docs/testing/scenarios.md), or a report.html to repeat")->required();
   sub->add_option("--seed,--seeds", options.seeds, "One seed, or a range: 1..1000; default: 1, or that of the report")
       ->type_name("N|A..B");
   sub->add_option("--jobs,-j", options.jobs, "Processes that share the seeds; 0 is one per core")->capture_default_str();
@@ -143,7 +144,7 @@ void add_why(CLI::App& app, WhyOptions& options, Command& command) {
   sub->add_flag("--json", options.json, "Report as JSON on stdout");
   add_changes(*sub, options.failure.settings, options.failure.exhibits);
   sub->footer(
-      "Ctrl-C ends the experiments, and what is known is told. Guide: docs/WHY.md\n"
+      "Ctrl-C ends the experiments, and what is known is told. Guide: docs/testing/why.md\n"
       "Exit status: 0 explained, 1 the seed does not fail, or not by that rule, 2 bad usage or file, 5 internal error.");
   sub->callback([&] { command = [&] { return why(options); }; });
 }
@@ -250,7 +251,7 @@ void add_check(CLI::App& app, CheckOptions& options, Command& command) {
       "  faultline check --elle-list-append --consistency snapshot-isolation history.edn\n"
       "  faultline check --model kv operations.jsonl         Porcupine's operations\n"
       "  faultline check --log --require faults=3 --dot finding.dot history.jsonl\n"
-      "Exit status: 0 valid, 1 invalid, 2 bad usage or input, 3 unknown, 5 internal error. docs/CHECKING.md has more.");
+      "Exit status: 0 valid, 1 invalid, 2 bad usage or input, 3 unknown, 5 internal error. docs/checkers/histories.md has more.");
   sub->callback([&] { command = [&] { return check(options); }; });
 }
 
@@ -268,7 +269,7 @@ void add_convert(CLI::App& app, ConvertOptions& options, Command& command) {
   sub->add_flag("--lossy", options.lossy, "Leave out what the format has no word for; otherwise it is an error");
   sub->footer(
       "  faultline convert --to edn --output history.edn history.jsonl\n"
-      "What each format cannot say: docs/CHECKING.md. Exit status: 0 written, 2 bad usage or input.");
+      "What each format cannot say: docs/checkers/histories.md. Exit status: 0 written, 2 bad usage or input.");
   sub->callback([&] { command = [&] { return convert(options); }; });
 }
 
@@ -297,8 +298,8 @@ void add_broker(CLI::App& app, BrokerOptions& options, Command& command) {
       ->transform(as_nanoseconds())
       ->type_name("TIME");
   sub->footer(
-      "Says on stdout when it is ready. Without more it is a cluster of its own; docs/OPERATING.md has the settings of larger "
-      "ones.\n"
+      "Says on stdout when it is ready. Without more it is a cluster of its own; docs/broker/operating.md has the settings of "
+      "larger ones.\n"
       "Exit status: 0 asked to stop, 2 bad usage, or its port or data directory is in use, 5 its disk failed or internal error.");
   sub->callback([&] { command = [&] { return broker(options); }; });
 }
@@ -311,7 +312,7 @@ void add_salvage(CLI::App& app, SalvageOptions& options, Command& command) {
       ->type_name("LOG");
   sub->add_flag("--json", options.json, "Report as JSON on stdout");
   sub->footer(
-      "A broker repairs a log by itself if another replica has the records. Guide: docs/FAULT_MODEL.md\n"
+      "A broker repairs a log by itself if another replica has the records. Guide: docs/broker/fault-model.md\n"
       "Exit status: 0 nothing is damaged, or it was given up, 1 damage is listed, 2 bad usage, 5 the disk failed.");
   sub->callback([&] { command = [&] { return salvage(options); }; });
 }

@@ -46,7 +46,7 @@ Result<harness::Scenario> parse_scenario(const std::string& text, const std::str
   harness::ReadScenario read = harness::read_scenario(text, std::filesystem::path(file).stem().string(), settings);
   if (harness::is_own_system(read.scenario))
     return Error(Errc::invalid_argument,
-                 file + ": a [system] is run by its own test, with check_property() (docs/PROPERTIES.md)");
+                 file + ": a [system] is run by its own test, with check_property() (docs/testing/your-own-system.md)");
   if (read.problems.empty()) return std::move(read.scenario);
   std::string all;
   for (const harness::Problem& problem : read.problems) all += (all.empty() ? "" : "\n") + to_string(problem, file);

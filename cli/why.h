@@ -1,4 +1,5 @@
-// `faultline why`: shrinks a failure, makes experiments with it, and tells the chain of events that led to it (docs/WHY.md).
+// `faultline why`: shrinks a failure, makes experiments with it, and tells the chain of events that led to it
+// (docs/testing/why.md).
 #pragma once
 
 #include <cstdint>

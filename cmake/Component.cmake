@@ -2,7 +2,7 @@
 #
 # One library per folder. What a component may include is decided here and nowhere else: its headers are linked, one by one, into
 # an include root of its own (build/roots/NAME/FOLDER/*.h), and it sees that root and those of its DEPS. An include of anything
-# else does not compile, which is how the two iron arrows of docs/ARCHITECTURE.md are kept.
+# else does not compile, which is how the two iron arrows of docs/internals/architecture.md are kept.
 #
 #   FOLDER        as an include names it: "base" for lib/base
 #   SUBFOLDERS    those that make up the component, if it is not just this folder, which is "."

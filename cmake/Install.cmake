@@ -1,4 +1,4 @@
-# `cmake --install`: the program, and the package for find_package(Faultline): docs/decisions/0022-properties.md.
+# `cmake --install`: the program, and the package for find_package(Faultline): docs/internals/decisions/0022-properties.md.
 #
 # The package has the components below and all that they depend on, under the names that they have here. Its file is written from
 # their link lines, so that a new component or library is installed without being listed.

@@ -1,4 +1,4 @@
-# Outside libraries and compiler settings. Why each library: docs/decisions/0002-libraries.md.
+# Outside libraries and compiler settings. Why each library: docs/internals/decisions/0002-libraries.md.
 find_package(Threads REQUIRED)
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS context)
 find_package(fmt REQUIRED)

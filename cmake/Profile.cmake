@@ -1,4 +1,4 @@
-# What the program spends its time in, for the compiler: docs/decisions/0013-profile.md.
+# What the program spends its time in, for the compiler: docs/internals/decisions/0013-profile.md.
 #
 # cmake/profile.tar.xz is written by `./dev profile`. What it says of a function counts until that function is changed; for the
 # rest the compiler guesses, as it does without a profile. A local function is known by the name of the file that was compiled,

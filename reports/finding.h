@@ -1,4 +1,4 @@
-// One finding, as a sentence for people and as JSON for programs. docs/formats/finding.md describes the JSON.
+// One finding, as a sentence for people and as JSON for programs. docs/checkers/finding-format.md describes the JSON.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>

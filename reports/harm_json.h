@@ -1,4 +1,4 @@
-// Harm as JSON and back, for both kinds of nlohmann's objects. Format: docs/REPORTS.md.
+// Harm as JSON and back, for both kinds of nlohmann's objects. Format: docs/testing/reports.md.
 //
 // The library finds these functions in the namespace of the type.
 #pragma once

@@ -7,7 +7,7 @@
 //
 // A node's code sees nothing but its Env. Everything that happens is decided by the seed; two worlds with equal options and calls
 // have equal hash(). Faults can be ordered at any time, also from a node's own code. If such a fault ends the node's process, it
-// waits until the process's fibers have run. docs/SIMULATOR.md is the guide.
+// waits until the process's fibers have run. docs/testing/simulator.md is the guide.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// The batches that compaction writes. Layout: docs/formats/record_batch.md.
+// The batches that compaction writes. Layout: docs/internals/formats/record-batch.md.
 //
 // A *thinned* batch has lost records, and keeps its offsets, leader epoch, producer and sequences. A *filler* is an empty batch
 // without a producer that takes the place of a run of removed batches, so that the batches of a log always follow each other

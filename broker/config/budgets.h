@@ -1,4 +1,4 @@
-// What follows from a broker's settings for its memory and its descriptors (docs/LIMITS.md).
+// What follows from a broker's settings for its memory and its descriptors (docs/broker/resource-limits.md).
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Footprint: how much of the cluster's metadata clients have made, and how much they may make (docs/LIMITS.md).
+// Footprint: how much of the cluster's metadata clients have made, and how much they may make (docs/broker/resource-limits.md).
 //
 // One decision is one entry of the quorum's log. When brokers fail, a decision may write each partition anew for each of its
 // replicas, and cannot be refused. So a partition weighs that much from its creation on, and the weight of all metadata stays

@@ -2,7 +2,7 @@
 // the ELR, because each replica that had all committed records may have lost some since (`last_known_elr`, KIP-966).
 //
 // The replicas that lose the comparison cut their logs to the winner's. So it waits while a replica that has not reported may be
-// the only one with an acknowledged record (Alagappan et al., FAST 2018, section 3.4; docs/FAULT_MODEL.md):
+// the only one with an acknowledged record (Alagappan et al., FAST 2018, section 3.4; docs/broker/fault-model.md):
 //
 //   - every member of last_known_elr, and every replica that is active, has to report;
 //   - if the log of a member is torn or damaged, the other replicas have to report too. They need not if the members are a

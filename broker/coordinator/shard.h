@@ -6,7 +6,7 @@
 //
 // A step and its append happen without a suspension, so the machine always equals the replay of the log up to its end. An answer
 // leaves when the watermark has passed everything that the machine knew at its step. After a timeout the state stays: the records
-// may still be committed. Decision: docs/decisions/0016-coordinators.md.
+// may still be committed. Decision: docs/internals/decisions/0016-coordinators.md.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// TransactionCoordinator: this broker's part in transactions. docs/EXACTLY_ONCE.md has the whole journey of one.
+// TransactionCoordinator: this broker's part in transactions. docs/broker/transactions.md has the whole journey of one.
 //
 //   Shards of txn::Transactions   decide, for the partitions of __transaction_state that this broker leads
 //   MarkerSender                  carries out their decisions

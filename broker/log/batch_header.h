@@ -4,7 +4,7 @@
 // touching it. protocol::BatchView wants a whole batch; here the header alone is enough, which is what lets the log walk over a
 // segment without reading it all.
 //
-// Reference: Kafka documentation, "Record Batch"; docs/formats/segment.md.
+// Reference: Kafka documentation, "Record Batch"; docs/internals/formats/segment.md.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
 // How far a log is compacted. Only a log that was ever rewritten has this file. If it is damaged, the whole log counts as dirty.
-// Format: docs/formats/checkpoint.md.
+// Format: docs/internals/formats/checkpoint.md.
 #pragma once
 
 #include <cstdint>

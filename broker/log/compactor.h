@@ -2,7 +2,7 @@
 //
 // A pass reads the closed, stable segments twice, as a consumer would: once to learn the newest offset of each key, once to write
 // what stays. New segments are installed oldest first, and the pass ends at its first failure. So a tombstone or a marker is
-// never gone while an older segment has a record that needs it. Guide: docs/COMPACTION.md.
+// never gone while an older segment has a record that needs it. Guide: docs/broker/compaction.md.
 #pragma once
 
 #include <cstdint>

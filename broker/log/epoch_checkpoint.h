@@ -1,4 +1,4 @@
-// The leader epoch cache of a log as a file: see docs/formats/checkpoint.md. The cache itself, and what it answers, is
+// The leader epoch cache of a log as a file: see docs/internals/formats/checkpoint.md. The cache itself, and what it answers, is
 // replication's (broker/replica/rules/epoch_cache.h); a log fills it and keeps it.
 #pragma once
 

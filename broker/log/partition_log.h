@@ -27,7 +27,8 @@
 // and this class decides where the log ends, and when, and carries it out with them. Compaction is a class of its own (compactor.h),
 // which replaces closed segments through a LogRewrite.
 //
-// Formats: docs/formats/segment.md, docs/formats/checkpoint.md. Decision: docs/decisions/ on the durable end.
+// Formats: docs/internals/formats/segment.md, docs/internals/formats/checkpoint.md. Decision: docs/internals/decisions/ on the
+// durable end.
 #pragma once
 
 #include <algorithm>

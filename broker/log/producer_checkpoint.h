@@ -1,7 +1,7 @@
 // ProducerCheckpoint: the state of a log's producers as a file. It survives the batches that it came from, which retention
 // removes, and with it recovery has to read fewer batches. The state and its rules are replication's
 // (broker/replica/rules/producer_state.h).
-// Grammar: docs/formats/checkpoint.md.
+// Grammar: docs/internals/formats/checkpoint.md.
 #pragma once
 
 #include <cstdint>

@@ -10,7 +10,7 @@
 // The first batch that fails is *damaged* if it must be there, if all of it was written, or if the disk cannot read it. Then the
 // log is refused and stays as it is, since cutting would drop acknowledged records; damaged_log.h repairs it. Otherwise the batch
 // looks *torn*, and is cut off with all behind it. Damage can look the same, so the log keeps a note of the cut, and the replica
-// does not lead before the others were asked (docs/FAULT_MODEL.md; Alagappan et al., FAST 2018, section 3.3).
+// does not lead before the others were asked (docs/broker/fault-model.md; Alagappan et al., FAST 2018, section 3.3).
 //
 // Batches that are kept above the recovery point are written once more in place and synced: after a failed sync the page cache
 // can show bytes that the disk does not have and that a later sync does not write (the fsync trap). The log is not served before

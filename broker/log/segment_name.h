@@ -1,4 +1,4 @@
-// The names of segment files, and which of the files in a directory make up the log. Format: docs/formats/segment.md.
+// The names of segment files, and which of the files in a directory make up the log. Format: docs/internals/formats/segment.md.
 //
 // A rewritten segment never takes the name of a file that it replaces. Its name says which offsets it covers and how new it is.
 // So one rename replaces any number of files at once, and whichever of them a crash leaves behind are known by their names alone.

@@ -3,7 +3,7 @@
 //
 // A record has the whole new state of one thing, not a change of it. So to apply it means to replace the old state, and a
 // snapshot is a list of the present states. Each record is described once, by its table, as Kafka's own messages are; new fields
-// are tagged ones. Format: docs/formats/metadata.md.
+// are tagged ones. Format: docs/internals/formats/metadata.md.
 #pragma once
 
 #include <cstdint>

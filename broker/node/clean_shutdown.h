@@ -2,7 +2,7 @@
 // the next registration it proves that the logs lack nothing, not even records that were acknowledged before their sync
 // (KIP-966).
 //
-//   clean-shutdown    "broker-epoch N" in the form of the log's checkpoints: docs/formats/checkpoint.md
+//   clean-shutdown    "broker-epoch N" in the form of the log's checkpoints: docs/internals/formats/checkpoint.md
 #pragma once
 
 #include "base/result.h"

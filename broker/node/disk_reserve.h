@@ -1,4 +1,5 @@
-// DiskReserve: keeps room on a node's disk for what has to go on when the disk is full (docs/decisions/0024-full-disks.md).
+// DiskReserve: keeps room on a node's disk for what has to go on when the disk is full
+// (docs/internals/decisions/0024-full-disks.md).
 //
 // It does so in two ways. It measures the volume, and tells the logs when to refuse clients' records (broker/log/disk_room.h):
 // that leaves headroom on a disk that records fill. And it holds a file, which it shortens when an operation finds no space:

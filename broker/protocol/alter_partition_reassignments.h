@@ -89,7 +89,7 @@ struct AlterPartitionReassignmentsResponse {
   std::optional<std::string> error_message;
   std::vector<Topic> responses;
   bool allow_replication_factor_change = true;
-  std::int64_t metadata_applied = -1;  // ours: see docs/formats/wire.md
+  std::int64_t metadata_applied = -1;  // ours: see docs/internals/formats/wire.md
 
   bool operator==(const AlterPartitionReassignmentsResponse&) const = default;
 

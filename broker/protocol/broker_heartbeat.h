@@ -17,7 +17,7 @@ namespace faultline::protocol {
 struct BrokerHeartbeatRequest {
   static constexpr ApiKey api_key = ApiKey::broker_heartbeat;
 
-  /// The end of a log, if the controller has asked for it. Ours: see docs/formats/wire.md.
+  /// The end of a log, if the controller has asked for it. Ours: see docs/internals/formats/wire.md.
   struct LogEnd {
     Uuid topic_id;
     std::int32_t partition = 0;
@@ -63,7 +63,7 @@ struct BrokerHeartbeatRequest {
 struct BrokerHeartbeatResponse {
   static constexpr ApiKey api_key = ApiKey::broker_heartbeat;
 
-  /// A partition of which no replica is known to have all committed records. Ours: see docs/formats/wire.md.
+  /// A partition of which no replica is known to have all committed records. Ours: see docs/internals/formats/wire.md.
   struct WantedLogEnd {
     Uuid topic_id;
     std::int32_t partition = 0;

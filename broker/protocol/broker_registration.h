@@ -49,7 +49,7 @@ struct BrokerRegistrationRequest {
     }
   };
 
-  /// A log that may lack what it once acknowledged. Ours: see docs/formats/wire.md.
+  /// A log that may lack what it once acknowledged. Ours: see docs/internals/formats/wire.md.
   struct DamagedLog {
     Uuid topic_id;
     std::int32_t partition = 0;

@@ -63,7 +63,7 @@ struct DeleteTopicsResponse {
 
   std::int32_t throttle_time_ms = 0;
   std::vector<Topic> responses;
-  std::int64_t metadata_applied = -1;  // ours: see docs/formats/wire.md
+  std::int64_t metadata_applied = -1;  // ours: see docs/internals/formats/wire.md
 
   bool operator==(const DeleteTopicsResponse&) const = default;
 

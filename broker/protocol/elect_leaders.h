@@ -79,7 +79,7 @@ struct ElectLeadersResponse {
   std::int32_t throttle_time_ms = 0;
   ErrorCode error_code = ErrorCode::none;
   std::vector<Topic> replica_election_results;
-  std::int64_t metadata_applied = -1;  // ours: see docs/formats/wire.md
+  std::int64_t metadata_applied = -1;  // ours: see docs/internals/formats/wire.md
 
   bool operator==(const ElectLeadersResponse&) const = default;
 

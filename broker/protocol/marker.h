@@ -1,4 +1,4 @@
-// Markers: the control batches that end a transaction in a partition (KIP-98). Layout: docs/formats/record_batch.md.
+// Markers: the control batches that end a transaction in a partition (KIP-98). Layout: docs/internals/formats/record-batch.md.
 #pragma once
 
 #include <cstdint>

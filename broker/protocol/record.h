@@ -1,6 +1,6 @@
 // The records inside a batch: reading them one by one, for clients, checkers and time lookups.
 //
-// Source: docs/formats/record_batch.md.
+// Source: docs/internals/formats/record-batch.md.
 #pragma once
 
 #include <cstdint>

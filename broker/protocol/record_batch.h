@@ -1,5 +1,5 @@
-// Record batches, version 2: the unit that is produced, stored, replicated and fetched. docs/formats/record_batch.md has the
-// layout.
+// Record batches, version 2: the unit that is produced, stored, replicated and fetched. docs/internals/formats/record-batch.md
+// has the layout.
 //
 // A batch is not rebuilt on its way through the broker, unless its topic asks for another codec. BatchView reads the header in
 // place. The leader writes base offset and leader epoch into the received bytes, outside the checksum. Only a topic with append

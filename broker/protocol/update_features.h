@@ -75,7 +75,7 @@ struct UpdateFeaturesResponse {
   ErrorCode error_code = ErrorCode::none;
   std::optional<std::string> error_message;
   std::vector<FeatureResult> results;
-  std::int64_t metadata_applied = -1;  // ours: see docs/formats/wire.md
+  std::int64_t metadata_applied = -1;  // ours: see docs/internals/formats/wire.md
 
   bool operator==(const UpdateFeaturesResponse&) const = default;
 

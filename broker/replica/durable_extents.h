@@ -6,7 +6,7 @@
 // for a second sync: the file is synced within a second, which is what counts after a power loss.
 //
 // An entry may be older than its log, but must never claim more. So it is withdrawn, durably, before the log is cut. Without the
-// whole file, no log is known to be whole. Format: docs/formats/partition.md.
+// whole file, no log is known to be whole. Format: docs/internals/formats/partition.md.
 #pragma once
 
 #include <cstddef>

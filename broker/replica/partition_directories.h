@@ -9,7 +9,7 @@
 // The metadata say which partitions there should be; this class only finds the ones that are there. If a directory has no
 // partition.metadata, a crash has interrupted its creation, and it has never had a record. To remove a directory, it is first
 // renamed, durably, so that its files cannot come back under the name of a topic that is created again. Format:
-// docs/formats/partition.md.
+// docs/internals/formats/partition.md.
 #pragma once
 
 #include <memory>

@@ -20,7 +20,7 @@
 namespace faultline::formats {
 
 enum class Format : std::uint8_t {
-  jsonl,       // our own: a header, then an event a line (docs/formats/history.md)
+  jsonl,       // our own: a header, then an event a line (docs/checkers/history-format.md)
   json,        // the same events without a header, one a line or in an array: what elle-cli reads
   edn,         // Jepsen's history.edn, and Porcupine's kv logs
   jepsen_log,  // Jepsen's history.txt and jepsen.log: "5 :invoke :cas [1 2]" at the end of a line

@@ -3,7 +3,7 @@
 // Formats differ in what they can say. What *no* file of a format says (Porcupine's operations know of no faults, the session
 // notation of no time) is left out and counted. What this history says and the format has no word for is refused, with its place,
 // because a verdict might depend on it; with `lossy` it is left out, and the result says so.
-// docs/CHECKING.md has the table.
+// docs/checkers/histories.md has the table.
 #pragma once
 
 #include <cstdint>

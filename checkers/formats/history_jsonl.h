@@ -1,5 +1,5 @@
 // A LogHistory as text and back: one JSON object a line, one event an object. The grammar and an example:
-// docs/formats/history.md.
+// docs/checkers/history-format.md.
 //
 // A file from outside is data: whatever is wrong with it comes back as "file:line:column: what was expected", never as a crash
 // and never as a history that breaks the promises of checkers/history.h.

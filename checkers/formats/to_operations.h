@@ -1,9 +1,9 @@
 // OperationConverter: events on a sequential object as operations for the linearizability checker (checkers/linearizability).
 //
-// The names of functions are those of Jepsen's and Porcupine's tests, with their usual synonyms (docs/CHECKING.md has the list).
-// The object is named by the event's key, or by the first half of a pair, as Jepsen's `independent` has it: :value [key value].
-// Inputs are taken from the invocation, outputs from an ok completion, and a failed operation is left out: `fail` says that it
-// has not happened.
+// The names of functions are those of Jepsen's and Porcupine's tests, with their usual synonyms (docs/checkers/histories.md has
+// the list). The object is named by the event's key, or by the first half of a pair, as Jepsen's `independent` has it: :value
+// [key value]. Inputs are taken from the invocation, outputs from an ok completion, and a failed operation is left out: `fail`
+// says that it has not happened.
 #pragma once
 
 #include <cstdint>

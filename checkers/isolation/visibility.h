@@ -8,7 +8,7 @@
 // those of Moldrup and Pavlogiannis ("AWDIT: an optimal weak database isolation tester", PLDI 2025).
 //
 // Registers do not tell the order of versions; lists do, and the commit order must extend it too. Read committed of lists is
-// Adya's PL-2 (docs/decisions/0011-read-committed.md), which needs no axiom.
+// Adya's PL-2 (docs/internals/decisions/0011-read-committed.md), which needs no axiom.
 #pragma once
 
 #include <cstdint>

@@ -7,8 +7,8 @@
 //   log         offset -> values, from the polls of any outcome and the sends of committed operations
 //   index       the rank of an offset among those the log knows: holes (control records, lost attempts) do not count
 //   delta       the difference of two indices; a record without an offset takes the first index of its value
-// Each anomaly is defined in docs/formats/history.md; tests/unit/checkers/invariants and tests/unit/checkers/log hold implementations that follow those
-// definitions word by word, and are compared with this one on random histories.
+// Each anomaly is defined in docs/checkers/history-format.md; tests/unit/checkers/invariants and tests/unit/checkers/log hold
+// implementations that follow those definitions word by word, and are compared with this one on random histories.
 #pragma once
 
 #include <cstdint>

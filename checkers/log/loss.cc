@@ -2,7 +2,7 @@
 //
 // A record is gone if a rule has found so, or if the last read of its partition to the end had to return it and did not. The
 // rules judge only what was promised, so this file also reports the loss of what was sent with acks=1 or acks=0. What retention,
-// DeleteRecords or compaction may have removed is never counted. Definitions: docs/formats/history.md.
+// DeleteRecords or compaction may have removed is never counted. Definitions: docs/checkers/history-format.md.
 #include <algorithm>
 #include <map>
 

@@ -1,5 +1,5 @@
 // A hunt: draws scenarios from its profiles, keeps and mutates those that reach new states, forks running worlds where they do,
-// and merges what fails by its cause. docs/HUNTING.md is the guide.
+// and merges what fails by its cause. docs/testing/hunting.md is the guide.
 //
 // It goes in rounds, whose results are taken in the order in which they were planned. So the same options, corpus and build give
 // the same runs, and only the clock decides how many. No choice depends on which exhibit or mutant is planted.

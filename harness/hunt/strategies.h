@@ -1,5 +1,5 @@
 // How a hunt comes by its next run. Pure: each result is an ordinary drawn scenario, which `faultline run` repeats and `faultline
-// shrink` takes apart. docs/HUNTING.md compares the strategies.
+// shrink` takes apart. docs/testing/hunting.md compares the strategies.
 #pragma once
 
 #include <cstdint>

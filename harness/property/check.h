@@ -2,7 +2,8 @@
 //
 //   REQUIRE(check_property(scenario, {1, 100}, [](const harness::RunResult& run) { return run.log.count("duplicate") == 0; }));
 //
-// The result converts to bool and prints itself, which is all that a test framework asks for. docs/PROPERTIES.md is the guide.
+// The result converts to bool and prints itself, which is all that a test framework asks for. docs/testing/your-own-system.md is
+// the guide.
 #pragma once
 
 #include <cstdint>
@@ -29,7 +30,7 @@ struct Judgement {
   std::string complaint;
 };
 
-/// A scenario, or the text of one (docs/SCENARIOS.md).
+/// A scenario, or the text of one (docs/testing/scenarios.md).
 struct Given {
   Given(harness::Scenario stated);
   Given(std::string_view text);
@@ -44,8 +45,8 @@ struct CheckOptions {
   /// 0: the seeds run in this process, under the eyes of a debugger. Else in so many forks, and a crash is a failure that is
   /// shrunk like any other. Shrinking always runs in forks.
   unsigned jobs = 0;
-  Duration shrink_for = 30s;                            // of wall time, at most; 0s: not at all
-  std::string out{};                                    // folder for the report.html of a failure (docs/REPORTS.md); empty: none
+  Duration shrink_for = 30s;  // of wall time, at most; 0s: not at all
+  std::string out{};          // folder for the report.html of a failure (docs/testing/reports.md); empty: none
   reports::Decoder decoder = reports::decode_as_bytes;  // of the messages of a [system], for that page
 };
 

@@ -1,4 +1,4 @@
-// The report of a property that failed (docs/REPORTS.md). Its chain is the faults that shrinking left, and the complaint.
+// The report of a property that failed (docs/testing/reports.md). Its chain is the faults that shrinking left, and the complaint.
 #pragma once
 
 #include <string>

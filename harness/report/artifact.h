@@ -1,5 +1,5 @@
-// The artifact of a failing run: everything it takes to see it, repeat it and change it, in one folder. docs/REPORTS.md lists the
-// files.
+// The artifact of a failing run: everything it takes to see it, repeat it and change it, in one folder. docs/testing/reports.md
+// lists the files.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,5 @@
-// The bounds of a [[property]]: whether they make sense, and whether the samples of a run keep them (docs/PROPERTIES.md).
+// The bounds of a [[property]]: whether they make sense, and whether the samples of a run keep them
+// (docs/testing/your-own-system.md).
 #pragma once
 
 #include <cstdint>

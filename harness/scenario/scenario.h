@@ -2,7 +2,7 @@
 //
 // A run is a pure function of a scenario and a seed. What may differ from seed to seed is written as a Range, a list of choices,
 // or a family of drawn faults; draw.h turns those into the explicit faults and values of one seed, which again make a scenario.
-// docs/SCENARIOS.md is the reference; fields.h says under which names the members are read and written.
+// docs/testing/scenarios.md is the reference; fields.h says under which names the members are read and written.
 #pragma once
 
 #include <cstdint>
@@ -250,7 +250,7 @@ struct Property {
   bool operator==(const Property&) const = default;
 };
 
-/// The nodes of a system that is not the broker (docs/PROPERTIES.md). Its servers take the place of the brokers.
+/// The nodes of a system that is not the broker (docs/testing/your-own-system.md). Its servers take the place of the brokers.
 struct OwnSystem {
   std::vector<std::string> servers;
   std::vector<std::string> clients;

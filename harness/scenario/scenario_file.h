@@ -1,4 +1,4 @@
-// Scenario files: reading, checking, writing. docs/SCENARIOS.md is their reference.
+// Scenario files: reading, checking, writing. docs/testing/scenarios.md is their reference.
 #pragma once
 
 #include <span>

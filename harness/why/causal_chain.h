@@ -1,4 +1,5 @@
-// The causal chain: of all facts of a run, the dozen that lead to one violation. A pure function; docs/WHY.md has its rules.
+// The causal chain: of all facts of a run, the dozen that lead to one violation. A pure function; docs/testing/why.md has its
+// rules.
 #pragma once
 
 #include <optional>

@@ -1,5 +1,5 @@
 // Why a run failed: which parts of its scenario it takes, when it was decided, and the chain of events that led there.
-// docs/WHY.md describes the method. All runs are made in processes of their own.
+// docs/testing/why.md describes the method. All runs are made in processes of their own.
 #pragma once
 
 #include <cstdint>

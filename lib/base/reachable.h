@@ -1,7 +1,8 @@
 // Marks: branches that are rare, or that begin a delicate moment, say so with reachable(Mark::...). After FoundationDB's
 // CODE_PROBE and the reachability assertions of Antithesis.
 //
-// A hunt steers towards marks and lists those that it never reached; a fault can wait for one (`when` in docs/SCENARIOS.md).
+// A hunt steers towards marks and lists those that it never reached; a fault can wait for one (`when` in
+// docs/testing/scenarios.md).
 // Pure cores have no Env, so the listener belongs to the thread, as the context of ENSURE does. Nothing flows back to the marked
 // code. Outside a trial there is no listener. Only sources include this header, so that a new mark compiles little again.
 #pragma once

@@ -1,6 +1,6 @@
 // Regex: a regular expression of a client, in RE2's syntax, as Kafka takes them. A match takes time linear in the text.
 //
-// Decision: docs/decisions/0017-re2.md.
+// Decision: docs/internals/decisions/0017-re2.md.
 #pragma once
 
 #include <cstddef>

@@ -23,7 +23,7 @@ using Version = std::int16_t;
 
 inline constexpr Version never = std::numeric_limits<Version>::max();
 
-/// The first tag of this program's own fields in Kafka's messages. Kafka counts its tags from 0. docs/formats/wire.md
+/// The first tag of this program's own fields in Kafka's messages. Kafka counts its tags from 0. docs/internals/formats/wire.md
 inline constexpr int own_tags = 10000;
 
 template <class Owner, class T>

@@ -1,5 +1,5 @@
 // Small text files about the state of a log. They are text so that an operator can read them during an incident, and sealed with
-// a version and a CRC-32C so that a damaged digit is not believed. Grammar: docs/formats/checkpoint.md.
+// a version and a CRC-32C so that a damaged digit is not believed. Grammar: docs/internals/formats/checkpoint.md.
 #pragma once
 
 #include <cstdint>

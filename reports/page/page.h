@@ -1,5 +1,5 @@
 // report.html and index.html: one file each, which needs no network. All words and a picture are plain HTML, because mail
-// previews run no scripts; the script (web/) adds the diagram, the logs and the plots. Guide: docs/REPORTS.md.
+// previews run no scripts; the script (web/) adds the diagram, the logs and the plots. Guide: docs/testing/reports.md.
 #pragma once
 
 #include <span>

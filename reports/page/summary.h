@@ -1,5 +1,6 @@
 // Summary: all that a report says in words. It is report.json, it is embedded in report.html, and the text and JUnit forms are
-// made from it. So a page can be converted, indexed and run again by a build that did not write it. Format: docs/REPORTS.md.
+// made from it. So a page can be converted, indexed and run again by a build that did not write it. Format:
+// docs/testing/reports.md.
 #pragma once
 
 #include <cstdint>

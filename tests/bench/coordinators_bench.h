@@ -1,4 +1,5 @@
-// `faultline bench coordinators`: groups, offsets, transactions and compaction. docs/BENCHMARKS.md says how each is measured.
+// `faultline bench coordinators`: groups, offsets, transactions and compaction. docs/broker/benchmarks.md says how each is
+// measured.
 #pragma once
 
 #include <functional>

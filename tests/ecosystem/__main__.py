@@ -1,4 +1,4 @@
-"""Runs programs that others wrote against three processes of Faultline, and of Apache Kafka. docs/COMPATIBILITY.md says more."""
+"""Runs programs that others wrote against three processes of Faultline, and of Apache Kafka: docs/broker/tested-clients.md."""
 
 import argparse
 import contextlib

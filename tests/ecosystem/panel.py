@@ -20,7 +20,7 @@ class Judge:
 JUDGES = {
     "differential": Judge(
         differential.differential,
-        "requests at the edges of the protocol get Kafka's answers, or the difference is [listed](DIFFERENCES.md)",
+        "requests at the edges of the protocol get Kafka's answers, or the difference is [listed](protocol-differences.md)",
         differential.SETTINGS, nodes=(1,)),
     "franz-go-groups": Judge(
         partial(suites.franz_go, "-test.run=^TestGroupETL$"),

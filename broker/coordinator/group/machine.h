@@ -1,4 +1,4 @@
-// GroupMachine: the decisions about the groups of one partition of __consumer_offsets. Pure. docs/GROUPS.md has the rules.
+// GroupMachine: the decisions about the groups of one partition of __consumer_offsets. Pure. docs/broker/groups.md has the rules.
 //
 // A request finds its group by one look-up and touches no other. A load collects the last record of each key and builds the groups
 // from those when it ends, so it does not matter which of the earlier records compaction has left.

@@ -1,5 +1,5 @@
 // The records of __consumer_offsets, in Kafka's formats, because tools read this topic. A record has the whole state of its key,
-// so compaction may drop all but the last one. Format: docs/formats/consumer-offsets.md.
+// so compaction may drop all but the last one. Format: docs/internals/formats/consumer-offsets.md.
 #pragma once
 
 #include <compare>

@@ -1,5 +1,5 @@
 // Transaction: what a coordinator knows of one transactional id, and the record of __transaction_state that holds it. The record
-// is Kafka's, so that its tools can read the topic: docs/formats/transaction_state.md.
+// is Kafka's, so that its tools can read the topic: docs/internals/formats/transaction-state.md.
 #pragma once
 
 #include <cstdint>

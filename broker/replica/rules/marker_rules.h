@@ -5,7 +5,7 @@
 //   a marker that bumps the epoch (KIP-890)         a copy if the partition has that epoch already
 //   a marker that does not                          a copy if the partition has a marker of that decision, or of a later one
 //
-// The last rule is not Kafka's: docs/decisions/0019-transactions.md. Followers append what their leader has appended.
+// The last rule is not Kafka's: docs/internals/decisions/0019-transactions.md. Followers append what their leader has appended.
 #pragma once
 
 #include <cstdint>

@@ -106,7 +106,7 @@ void BrokerHost::check_producers() {
   if (broker() != nullptr && look_ != nullptr && broker()->config().has_broker_role()) look_->set();
 }
 
-// What a voter has promised is damaged, so it must not vote any more (docs/OPERATING.md). With an empty disk it has a new
+// What a voter has promised is damaged, so it must not vote any more (docs/broker/operating.md). With an empty disk it has a new
 // directory id, and an admin makes it a voter again; a controller keeps nothing else on its disk. The disk is wiped just before
 // the start that is ordered next.
 void BrokerHost::replace_disk() {

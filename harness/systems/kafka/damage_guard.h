@@ -1,7 +1,7 @@
 // DamageGuard: is asked before a disk damages a file, and keeps the DamageLedger.
 //
 // With `disk.spare_last_copy` it lets through only damage that a correct cluster survives without an operator
-// (docs/FAULT_MODEL.md), as TigerBeetle's ClusterFaultAtlas does:
+// (docs/broker/fault-model.md), as TigerBeetle's ClusterFaultAtlas does:
 //
 //   a partition's files   on one replica, the same for the whole run, while another replica has all that it can come to commit
 //   the quorum's files    on observers and on one of at least three voters; never the promises together with another file

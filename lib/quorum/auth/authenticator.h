@@ -7,7 +7,7 @@
 //
 // A proof is an HMAC-SHA-256 of the prover's role, the hello and the second nonce: the three-pass mutual authentication of
 // ISO/IEC 9798-4. The key is never sent. The nonces defeat a replay, the role a reflection, and the node ids a relay to a third
-// node. The bytes after the handshake are neither signed nor encrypted. Format: docs/formats/quorum.md.
+// node. The bytes after the handshake are neither signed nor encrypted. Format: docs/internals/formats/quorum.md.
 #pragma once
 
 #include <array>

@@ -2,7 +2,7 @@
 //
 // The kernel closes the connections of such a process and refuses new ones. A process that only stands still keeps both, and a
 // machine without power says nothing: those are left to the timeouts. A wrong verdict costs an election or a failover, never a
-// record. Decision: docs/decisions/0015-failover.md.
+// record. Decision: docs/internals/decisions/0015-failover.md.
 #include <array>
 
 #include "quorum/node/node.h"

@@ -23,7 +23,7 @@
 //   7. May lose, repeat, delay and reorder messages.
 //
 // Files by idea: election.cc, replication.cc (leader), follower.cc, commit.cc, membership.cc, snapshot.cc, read_index.cc,
-// transfer.cc, check_invariants.cc. Decision: docs/decisions/0008-raft-core.md.
+// transfer.cc, check_invariants.cc. Decision: docs/internals/decisions/0008-raft-core.md.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // The bytes of a quorum's files: records of its log, its vote, its promises, the end of a snapshot. Pure; the grammar is in
-// docs/formats/quorum-store.md.
+// docs/internals/formats/quorum-store.md.
 //
 // A record of the log has the entries that one step has appended, in the frame of an append message, so that it is read with the
 // same checks as a peer's messages.

@@ -4,7 +4,7 @@
 //   frame = length:int32 key:int16 version:int16 message
 //
 // The first eight bytes are those of a Kafka request, so one listener can take both: the quorum's keys begin at 10000, where
-// Kafka has none. The messages are tables (messages.h), always in the flexible form. docs/formats/quorum.md
+// Kafka has none. The messages are tables (messages.h), always in the flexible form. docs/internals/formats/quorum.md
 #pragma once
 
 #include <string>

@@ -2,7 +2,7 @@
 //
 // One thread runs the reactor and all fibers; file work goes to threads of its own (file_lane.h), so that neither a slow disk nor
 // the removal of a large file holds up the network. The reactor is io_uring where the kernel has it and epoll elsewhere, chosen
-// when the world is opened: docs/decisions/0004-real-backend.md.
+// when the world is opened: docs/internals/decisions/0004-real-backend.md.
 //
 // Several worlds may live in one process. This header names neither Asio nor io_uring, so that its users compile quickly.
 #pragma once

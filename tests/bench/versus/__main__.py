@@ -1,4 +1,4 @@
-"""Faultline, then Apache Kafka, at default settings and under the same outside clients. docs/BENCHMARKS.md says how."""
+"""Faultline, then Apache Kafka, at default settings and under the same outside clients. docs/broker/benchmarks.md says how."""
 
 import argparse
 import contextlib

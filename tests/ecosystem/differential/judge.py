@@ -1,7 +1,7 @@
 """Sends the requests of all cases to one broker, and compares the answers with those that Apache Kafka has given.
 
 kafka.jsonl has Kafka's answers. On Kafka the judge checks that file, or renews it if REWRITE=1 is set. On Faultline each
-difference has to be in the tables of docs/DIFFERENCES.md, and each entry of those tables has to be a difference.
+difference has to be in the tables of docs/broker/protocol-differences.md, and each entry of those tables has to be a difference.
 """
 
 import contextlib
@@ -20,7 +20,7 @@ from ecosystem.hearing import expect
 
 CASES = [*cases_decoder.CASES, *cases_records.CASES, *cases_groups.CASES, *cases_transactions.CASES, *cases_admin.CASES]
 KAFKAS_ANSWERS = Path(__file__).with_name("kafka.jsonl")
-PAGE = Path(__file__).parents[3] / "docs" / "DIFFERENCES.md"
+PAGE = Path(__file__).parents[3] / "docs" / "broker" / "protocol-differences.md"
 SETTINGS = ("offsets.topic.replication.factor=1", "offsets.topic.num.partitions=1",
             "transaction.state.log.replication.factor=1", "transaction.state.log.min.isr=1",
             "transaction.state.log.num.partitions=1", "group.initial.rebalance.delay.ms=0",

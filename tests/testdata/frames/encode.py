@@ -43,7 +43,7 @@ def primitive(kind, number):
 def sample(field, numbers, with_nulls):
     kind = classify_field(field)
     number = next(numbers)
-    # Null records are the one thing that is not written as it was read: docs/formats/wire.md.
+    # Null records are the one thing that is not written as it was read: docs/internals/formats/wire.md.
     nullable = is_optional(field) and field.metadata.get("kafka_type") not in ("records", "uuid")
     if with_nulls and nullable:
         return None

@@ -1,4 +1,5 @@
-// Fact: one change in a cluster, in plain words and with what a causal chain needs to choose among thousands (docs/WHY.md).
+// Fact: one change in a cluster, in plain words and with what a causal chain needs to choose among thousands
+// (docs/testing/why.md).
 #pragma once
 
 #include <cstdint>

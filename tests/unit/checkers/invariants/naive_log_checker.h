@@ -1,4 +1,5 @@
-// The definitions of docs/formats/history.md word by word, with maps and nested loops: what the fast checker is measured against.
+// The definitions of docs/checkers/history-format.md word by word, with maps and nested loops: what the fast checker is measured
+// against.
 #pragma once
 
 #include <algorithm>

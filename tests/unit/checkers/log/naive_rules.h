@@ -1,4 +1,5 @@
-// The definitions of docs/formats/history.md for the rules beyond an ordered log, word by word, with maps and nested loops.
+// The definitions of docs/checkers/history-format.md for the rules beyond an ordered log, word by word, with maps and nested
+// loops.
 #pragma once
 
 #include <algorithm>
