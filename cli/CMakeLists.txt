@@ -1,5 +1,5 @@
 # The program. Its sources include each other's headers as cli/x.h, through an include root of its own like any component's.
-file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
 set(root ${CMAKE_BINARY_DIR}/roots/faultline_program)
 file(MAKE_DIRECTORY ${root})
 file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR} ${root}/cli SYMBOLIC)

@@ -1,0 +1,132 @@
+#include "cli/admin/group.h"
+
+#include <algorithm>
+
+#include "broker/client/admin_groups.h"
+#include "cli/admin/admin_command.h"
+#include "cli/admin/group_reset.h"
+#include "cli/admin/listing.h"
+
+namespace faultline::cli {
+namespace {
+
+using namespace client;
+using nlohmann::ordered_json;
+
+ClientResult<ExitCode> list_groups(const Administration& cluster, const GroupOptions& options) {
+  Listing listing({"group", "type", "protocol", "state", "coordinator"});
+  for (const auto& [id, group] : TRY(GroupAdmin(cluster.admin).list(cluster.deadline()))) {
+    if (!options.state.empty() && group.state != options.state) continue;
+    listing.add({id, group.type, group.protocol_type, group.state, group.coordinator});
+  }
+  listing.print(options.json);
+  return ExitCode::ok;
+}
+
+ordered_json assignment_cell(const PartitionSet& partitions) {
+  ordered_json topics = ordered_json::object();
+  for (const TopicPartition& partition : partitions) topics[partition.topic].push_back(partition.partition);
+  return topics;
+}
+
+Listing member_listing(const GroupDescription& group) {
+  Listing listing({"member", "instance", "client", "host", "epoch", "assignment", "target"});
+  for (const GroupDescription::Member& member : group.members) {
+    listing.add({member.id, cell_of(member.instance_id), member.client_id, member.host, cell_of(member.epoch),
+                 assignment_cell(member.assignment), member.target ? assignment_cell(*member.target) : ordered_json()});
+  }
+  return listing;
+}
+
+/// Leaves out partitions without a leader: waiting for one would use up the time of all others.
+ClientResult<Offsets> reachable_ends(const Administration& cluster, const PartitionSet& partitions) {
+  std::map<TopicPartition, std::int64_t> wanted;
+  for (const auto& [name, topic] : TRY(cluster.admin.list_topics(cluster.deadline()))) {
+    for (const auto& [index, partition] : topic.partitions) {
+      if (partition.leader >= 0 && partitions.contains({name, index})) wanted[{name, index}] = latest_offset;
+    }
+  }
+  Offsets ends;
+  for (const auto& [partition, end] : TRY(cluster.admin.offsets(wanted, cluster.deadline()))) {
+    if (end) ends[partition] = end->offset;
+  }
+  return ends;
+}
+
+/// A row for each partition that is assigned or has an offset. End and lag are null if the partition's leader does not answer.
+ClientResult<Listing> lag_listing(const Administration& cluster, const GroupDescription& group, const Offsets& committed) {
+  std::map<TopicPartition, std::string> owners;
+  PartitionSet partitions;
+  for (const auto& [partition, offset] : committed) partitions.insert(partition);
+  for (const GroupDescription::Member& member : group.members) {
+    for (const TopicPartition& partition : member.assignment) {
+      owners[partition] = member.id;
+      partitions.insert(partition);
+    }
+  }
+  const Offsets ends = TRY(reachable_ends(cluster, partitions));
+  Listing listing({"topic", "partition", "committed", "end", "lag", "member"});
+  for (const TopicPartition& partition : partitions) {
+    ordered_json lag;
+    if (ends.contains(partition) && committed.contains(partition)) {
+      lag = std::max<std::int64_t>(ends.at(partition) - committed.at(partition), 0);
+    }
+    listing.add({partition.topic, partition.partition, cell_of(committed, partition), cell_of(ends, partition), lag,
+                 cell_of(owners, partition)});
+  }
+  return listing;
+}
+
+/// Null if the lag behind a committed offset is not known: a smaller sum would look like good news.
+ordered_json total_lag(const Listing& offsets) {
+  std::int64_t sum = 0;
+  for (const ordered_json& row : offsets.rows()) {
+    if (row.at("committed").is_null()) continue;
+    if (row.at("lag").is_null()) return nullptr;
+    sum += row.at("lag").get<std::int64_t>();
+  }
+  return sum;
+}
+
+ClientResult<ExitCode> describe_group(const Administration& cluster, const GroupOptions& options) {
+  GroupAdmin groups(cluster.admin);
+  const GroupDescription group = TRY(groups.describe(options.group, cluster.deadline()));
+  const Offsets committed = TRY(groups.offsets(options.group, cluster.deadline()));
+  const Listing offsets = TRY(lag_listing(cluster, group, committed));
+  const GroupSummary& summary = group.summary;
+  Listing head({"group", "type", "protocol", "state", "coordinator", "assignor", "epoch", "lag"});
+  head.add({options.group, summary.type, summary.protocol_type, summary.state, summary.coordinator, group.assignor,
+            cell_of(group.epoch), total_lag(offsets)});
+  head.print_with({{"members", member_listing(group)}, {"offsets", offsets}}, options.json);
+  return ExitCode::ok;
+}
+
+ClientResult<ExitCode> delete_group(const Administration& cluster, const GroupOptions& options) {
+  GroupAdmin groups(cluster.admin);
+  if (!options.partitions.empty()) {
+    const PartitionSet partitions = TRY(existing_partitions(cluster, options.partitions));
+    const PartitionOutcomes outcomes = TRY(groups.remove_offsets(options.group, partitions, cluster.deadline()));
+    return print_outcomes(outcomes, "offset deleted", options.json);
+  }
+  TRY(groups.remove(options.group, cluster.deadline()));
+  Listing done({"group", "outcome"});
+  done.add({options.group, "deleted"});
+  done.print_with({}, options.json);
+  return ExitCode::ok;
+}
+
+}  // namespace
+
+ExitCode group_command(const GroupOptions& options) {
+  return administer("group", options.client, [&](const Administration& cluster) -> ClientResult<ExitCode> {
+    switch (options.action) {
+      case GroupOptions::Action::list: return list_groups(cluster, options);
+      case GroupOptions::Action::describe: return describe_group(cluster, options);
+      case GroupOptions::Action::reset_offsets: return reset_offsets(cluster, options);
+      case GroupOptions::Action::remove: return delete_group(cluster, options);
+    }
+    return ExitCode::internal;
+  });
+}
+
+}  // namespace faultline::cli

@@ -1,0 +1,178 @@
+#include "cli/client/consume.h"
+
+#include <fmt/core.h>
+
+#include <charconv>
+#include <cstdio>
+#include <optional>
+#include <utility>
+
+#include "cli/client/interruptible.h"
+#include "cli/client/record_source.h"
+
+namespace faultline::cli {
+namespace {
+
+using namespace client;
+
+std::optional<std::int64_t> parse_number(std::string_view text) {
+  std::int64_t value = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+  if (error != std::errc{} || end != text.data() + text.size() || value < 0) return std::nullopt;
+  return value;
+}
+
+Result<Place> parse_place(std::string_view text) {
+  constexpr std::string_view time_prefix = "time:";
+  if (text == "earliest") return Place::earliest();
+  if (text == "latest") return Place::latest();
+  if (const auto offset = parse_number(text)) return Place::offset(*offset);
+  if (text.starts_with(time_prefix)) {
+    if (const auto time = parse_number(text.substr(time_prefix.size()))) return Place::time(*time);
+  }
+  return Error(Errc::invalid_argument,
+               "--from: expected earliest, latest, an offset or time:MILLISECONDS, got '" + std::string(text) + "'");
+}
+
+/// Prints records as a format says, whose backslash sequences are replaced first.
+class Printer {
+ public:
+  static Result<Printer> of(std::string_view format) {
+    Printer printer;
+    for (std::size_t i = 0; i < format.size(); ++i) {
+      const char next = i + 1 < format.size() ? format[i + 1] : '\0';
+      if (format[i] == '%') {
+        if (std::string_view("vkopTteh%").find(next) == std::string_view::npos || next == '\0') {
+          return Error(Errc::invalid_argument, "--format: expected one of v k o p t T e h % after '%'");
+        }
+        printer.parts_.push_back({true, next});
+        ++i;
+      } else if (format[i] == '\\' && (next == 'n' || next == 't' || next == '\\')) {
+        printer.parts_.push_back({false, next == 'n' ? '\n' : next == 't' ? '\t' : '\\'});
+        ++i;
+      } else {
+        printer.parts_.push_back({false, format[i]});
+      }
+    }
+    return printer;
+  }
+
+  void print(const ConsumerRecord& record) const {
+    std::string line;
+    for (const Part& part : parts_) {
+      if (part.is_field) {
+        append(line, part.character, record);
+      } else {
+        line += part.character;
+      }
+    }
+    std::fwrite(line.data(), 1, line.size(), stdout);
+  }
+
+ private:
+  struct Part {
+    bool is_field;
+    char character;
+  };
+
+  static void append(std::string& line, char field, const ConsumerRecord& record) {
+    switch (field) {
+      case 'v': line += text_of(record.value); return;
+      case 'k': line += text_of(record.key); return;
+      case 'o': line += std::to_string(record.offset); return;
+      case 'p': line += std::to_string(record.partition.partition); return;
+      case 't': line += record.partition.topic; return;
+      case 'T': line += std::to_string(record.timestamp_ms); return;
+      case 'e': line += std::to_string(record.leader_epoch); return;
+      case 'h':
+        for (std::size_t i = 0; i < record.headers.size(); ++i) {
+          line += fmt::format("{}{}={}", i == 0 ? "" : ",", record.headers[i].key, text_of(record.headers[i].value));
+        }
+        return;
+      default: line += field;
+    }
+  }
+
+  std::vector<Part> parts_;
+};
+
+/// Says once what is being retried, and again when it is something else.
+void tell_retry(ClientSession& session, const ClientError& error, std::string& told) {
+  const std::string text = to_string(error);
+  if (text != std::exchange(told, text)) static_cast<void>(session.fail(text + "; trying again"));
+}
+
+ExitCode print_records(ClientSession& session, RecordSource& source, const Printer& printer, std::int64_t left) {
+  const auto give_up = [&](const ClientError& error) { return error.is_cancelled() ? ExitCode::ok : session.fail(error); };
+  if (const ClientResult<> begun = source.begin(); !begun) return give_up(begun.error());
+  std::string told;
+  while (left != 0 && !source.at_end()) {
+    const ClientResult<Polled> polled = source.poll(left < 0 ? 500 : static_cast<std::size_t>(std::min<std::int64_t>(left, 500)));
+    if (!polled) return give_up(polled.error());
+    for (const ConsumerRecord& record : polled->records) printer.print(record);
+    if (left > 0) left -= std::ssize(polled->records);
+    std::fflush(stdout);
+    if (std::ferror(stdout) != 0) {
+      source.take_back();
+      return session.fail("cannot write to stdout");
+    }
+    if (!polled->errors.empty()) {
+      const PartitionError& failed = polled->errors.front();
+      if (failed.error.code != protocol::ErrorCode::corrupt_message) return session.fail(failed.error);
+      return session.fail(
+          fmt::format("{}, at offset {}; the broker's log says what is damaged", to_string(failed.error), failed.position));
+    }
+    if (polled->retrying.has_value()) tell_retry(session, *polled->retrying, told);
+  }
+  return ExitCode::ok;
+}
+
+Result<Isolation> parse_isolation(const std::string& text) {
+  if (text == "read_committed") return Isolation::read_committed;
+  if (text == "read_uncommitted") return Isolation::read_uncommitted;
+  return Error(Errc::invalid_argument, "--isolation-level: expected read_committed or read_uncommitted, got '" + text + "'");
+}
+
+Result<GroupProtocol> parse_group_protocol(const std::string& text) {
+  if (text == "classic") return GroupProtocol::classic;
+  if (text == "cooperative") return GroupProtocol::cooperative;
+  if (text == "consumer") return GroupProtocol::consumer;
+  return Error(Errc::invalid_argument, "--group-protocol: expected classic, cooperative or consumer, got '" + text + "'");
+}
+
+Result<RecordSource::Config> configure_source(const ConsumeOptions& options, const ClusterConfig& cluster) {
+  RecordSource::Config config;
+  config.from = TRY(parse_place(options.from));
+  config.consumer.cluster = cluster;
+  config.consumer.cluster.auto_create_topics_allowed = false;
+  config.consumer.isolation = TRY(parse_isolation(options.isolation_level));
+  config.consumer.offset_reset = config.from.kind == Place::Kind::earliest ? OffsetReset::earliest : OffsetReset::none;
+  if (!options.group.has_value()) return config;
+  GroupConfig& group = config.group.emplace();
+  group.group_id = *options.group;
+  group.instance_id = options.instance_id;
+  group.protocol = TRY(parse_group_protocol(options.group_protocol));
+  group.topics = {options.topic};
+  TRY(group.validate());
+  return config;
+}
+
+}  // namespace
+
+ExitCode consume(const ConsumeOptions& options) {
+  ClientSession session("consume", options.client);
+  return session.run([&](Env& env) {
+    const Result<RecordSource::Config> config = configure_source(options, session.cluster());
+    if (!config) return session.usage(config.error().detail);
+    const Result<Printer> printer = Printer::of(options.format);
+    if (!printer) return session.usage(printer.error().detail);
+    RecordSource source(session, env, options, *config);
+    // An interrupt ends the command as the end of the input would.
+    const ExitCode code =
+        run_interruptibly(session, env, [&] { return print_records(session, source, *printer, options.count); });
+    const ClientResult<> finished = source.finish();
+    return finished ? code : session.fail(finished.error());
+  });
+}
+
+}  // namespace faultline::cli

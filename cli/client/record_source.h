@@ -1,0 +1,55 @@
+// RecordSource: where `faultline consume` gets its records from: the partitions that it was told, or those of a group's member.
+//
+// A member commits what the command has printed, and nothing beyond: once a second, before it gives partitions up, and at the end.
+#pragma once
+
+#include <optional>
+
+#include "broker/client/group_consumer.h"
+#include "cli/client/consume.h"
+
+namespace faultline::cli {
+
+class RecordSource {
+ public:
+  struct Config {
+    client::ConsumerConfig consumer;
+    std::optional<client::GroupConfig> group;
+    client::Place from;  // in a group: of partitions without a committed offset
+  };
+
+  /// Requires: all arguments outlive this.
+  RecordSource(ClientSession& session, Env& env, const ConsumeOptions& options, const Config& config)
+      : session_(session), env_(env), options_(options), config_(config), consumer_(env, config.consumer) {}
+
+  /// Suspends, as poll() and finish() do.
+  client::ClientResult<> begin();
+  /// The records of the last poll count as printed from now on.
+  client::ClientResult<client::Polled> poll(std::size_t records_max);
+  /// The records of the last poll could not be printed.
+  void take_back();
+  /// With --exit-at-end: whether all was read that the partitions had at the beginning.
+  bool at_end() const;
+  /// Commits, and leaves the group.
+  client::ClientResult<> finish();
+
+ private:
+  client::ClientResult<std::vector<TopicPartition>> partitions();
+  client::ClientResult<client::Places> find_places(const client::PartitionSet& partitions);
+  client::ClientResult<> commit();
+
+  // Constant after construction.
+  ClientSession& session_;
+  Env& env_;
+  const ConsumeOptions& options_;
+  const Config& config_;
+  // Volatile.
+  client::Consumer consumer_;
+  std::optional<client::GroupConsumer> member_;
+  client::Offsets ends_;
+  client::Offsets unprinted_;  // the first record behind the end of each partition
+  client::Offsets committed_;
+  Time next_commit_{};
+};
+
+}  // namespace faultline::cli

@@ -1,0 +1,98 @@
+// LocalCluster: nodes of a cluster on this machine, each a process of its own, and the directory that they live in.
+//
+// The settings of a node are written down before it is started, and its process is written down before anything else happens. So
+// `down` finds every process that an earlier command has left running, however that command ended.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "cli/cluster/cluster_state.h"
+#include "cli/cluster/cluster_view.h"
+#include "quorum/raft/types.h"
+
+namespace faultline::cli {
+
+struct ClusterPlan {
+  std::int32_t brokers = 3;
+  std::int32_t controllers = 0;  // processes that are nothing else; 0: brokers take the role
+  std::uint16_t first_port = 0;
+  std::vector<std::string> settings;
+};
+
+class LocalCluster {
+ public:
+  /// Whether one has been written down there.
+  static bool exists(const std::string& directory);
+  /// Writes down a new cluster; nothing runs yet. Errors: already_exists; locked; invalid_argument (a setting); io_error.
+  static Result<std::unique_ptr<LocalCluster>> create(const std::string& directory, const ClusterPlan& plan);
+  /// Errors: not_found; locked; corrupt; io_error.
+  static Result<std::unique_ptr<LocalCluster>> open(const std::string& directory);
+  /// Only to look at: while another command works on it, too. Errors: not_found; corrupt.
+  static Result<std::unique_ptr<const LocalCluster>> peek(const std::string& directory);
+
+  const ClusterState& state() const { return state_; }
+  /// Errors: invalid_argument: there is no such node.
+  Result<const ClusterNode*> node(std::int32_t id) const;
+  /// Listeners of the brokers that run and are not paused.
+  std::vector<Endpoint> addresses() const;
+  std::string log_of(std::int32_t id) const { return path_of(id) + "/log"; }
+
+  /// A further node, not started yet. Errors: io_error.
+  Result<std::int32_t> add_node(bool is_controller);
+  /// Requires: it does not run. Its files stay.
+  Result<> forget_node(std::int32_t id);
+
+  /// Starts those of `ids` that do not run, also when one cannot be started. Errors: io_error; invalid_argument.
+  Result<> start(const std::vector<std::int32_t>& ids);
+  /// Waits until those of `ids` that were started here have said that they are ready, and the brokers among them serve.
+  /// Errors: timed_out; closed: one has ended, with what it printed last.
+  Result<> wait_ready(const std::vector<std::int32_t>& ids, std::int64_t timeout_ms);
+  /// Waits until all replicas on this node are in sync: only then can another one stop without taking partitions below
+  /// min.insync.replicas. Requires: wait_ready(). Errors: timed_out, with what is missing; closed, as above.
+  Result<> wait_in_sync(std::int32_t id, std::int64_t timeout_ms) const;
+  /// Waits until the controller has fenced a broker that was stopped: the session of a killed broker goes on for a while.
+  /// Errors: timed_out.
+  Result<> wait_fenced(std::int32_t id, std::int64_t timeout_ms) const;
+  /// Has all of them end by themselves, at the same time. `progress` is told of each that has.
+  /// Returns: those that had to be killed, since they had not by then.
+  Result<std::vector<std::int32_t>> stop(const std::vector<std::int32_t>& ids, std::int64_t timeout_ms,
+                                         const std::function<void(std::int32_t)>& progress);
+  /// Errors: not_found: it does not run.
+  Result<> kill(std::int32_t id);
+  Result<> pause(std::int32_t id);
+  Result<> resume(std::int32_t id);
+
+ private:
+  LocalCluster(std::string directory, std::unique_ptr<ClusterLock> lock)
+      : directory_(std::move(directory)), lock_(std::move(lock)) {}
+
+  std::string path_of(std::int32_t id) const { return directory_ + "/node-" + std::to_string(id); }
+  Result<std::int32_t> make_node(bool is_controller);
+  std::string properties_of(const ClusterNode& node) const;
+  /// Errors: invalid_argument: they do not go together.
+  Result<std::string> checked_properties_of(const ClusterNode& node) const;
+  Result<> check_settings() const;
+  Result<> start_one(ClusterNode& node);
+  bool has_said_ready(std::int32_t id) const;
+  /// Asks one of `addresses` again and again until `missing(view)` is empty, as long as the nodes `ids` run.
+  /// Errors: timed_out, with what is missing; closed.
+  Result<> wait_until(const std::vector<std::int32_t>& ids, const std::vector<Endpoint>& addresses, std::int64_t timeout_ms,
+                      const std::function<std::string(const ClusterView&)>& missing) const;
+  Result<> give_key_if_new(const std::string& data) const;
+  Result<> format_once(ClusterNode& node);
+  Result<raft::VoterSet> first_voters() const;
+  Result<> save() const { return state_.save(directory_); }
+
+  const std::string directory_;
+  const std::unique_ptr<ClusterLock> lock_;
+  ClusterState state_;
+  std::map<std::int32_t, std::uintmax_t> log_begins_;  // of nodes that were started here: how long their log was before
+};
+
+}  // namespace faultline::cli

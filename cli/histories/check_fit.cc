@@ -1,0 +1,50 @@
+#include "cli/histories/check_fit.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "checkers/isolation/check_transactions.h"
+#include "checkers/log/judge.h"
+#include "checkers/rules.h"
+
+namespace faultline::cli {
+namespace {
+
+std::vector<std::string> anomalies_of(formats::WorkloadKind kind) {
+  if (kind != formats::WorkloadKind::log && kind != formats::WorkloadKind::model) return transactions::all_anomalies();
+  std::vector<std::string> names{std::string(checkers::anomaly::not_linearizable)};
+  if (kind == formats::WorkloadKind::model) return names;
+  for (const checkers::Rule& rule : checkers::all_rules()) {
+    if (rule.checker == "log") names.emplace_back(rule.anomaly);
+  }
+  for (const std::string& cycle : checkers::cycles_normal_with_writes()) names.push_back(cycle);
+  return names;
+}
+
+bool starts_empty(const formats::Workload& workload) {
+  if (workload.kind == formats::WorkloadKind::model) return !has_initial_values(workload.model);
+  return workload.kind != formats::WorkloadKind::rw_register;
+}
+
+}  // namespace
+
+Result<> check_fit(const FileTask& task, const formats::Workload& workload) {
+  if (workload.kind != formats::WorkloadKind::log && !task.promises.texts.empty())
+    return Error(Errc::invalid_argument, "--promise is about logs, and this is none");
+  if (task.initial && starts_empty(workload)) {
+    return Error(Errc::invalid_argument,
+                 fmt::format("--initial is about registers and kv, and this is judged as {}", to_string(workload)));
+  }
+  const std::vector<std::string> known = anomalies_of(workload.kind);
+  for (const std::string& name : task.tolerated) {
+    if (std::ranges::find(known, name) != known.end()) continue;
+    return Error(Errc::invalid_argument,
+                 fmt::format("--tolerate {}: no anomaly of {}, which has {}", name, to_string(workload), fmt::join(known, ", ")));
+  }
+  return {};
+}
+
+}  // namespace faultline::cli

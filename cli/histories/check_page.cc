@@ -1,0 +1,106 @@
+#include "cli/histories/check_page.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "checkers/formats/names.h"
+#include "harness/campaign/files.h"
+#include "reports/page/page.h"
+
+namespace faultline::cli {
+namespace {
+
+// Whether the function, or a part of the transaction, is anything but a read.
+bool changes_state(const formats::Event& event) {
+  const auto reads = [](std::string_view f) { return f == "r" || f == "read" || f == "get"; };
+  if (event.f != "txn" && !event.f.empty()) return !reads(event.f);
+  return std::ranges::any_of(event.value.items(), [&](const formats::Value& part) {
+    return !part.items().empty() && !reads(formats::plain_text(part.items().front()));
+  });
+}
+
+reports::Diagram diagram_of_log(const checkers::LogHistory& history, const checkers::Finding& finding) {
+  reports::Diagram diagram{.subject = finding.subject.name};
+  diagram.has_clock =
+      std::ranges::any_of(history.operations, [](const checkers::LogOperation& done) { return done.completed != Time{}; });
+  if (diagram.has_clock) diagram.faults = history.faults;
+  set_operations(diagram, reports::operations_of(history, diagram.has_clock), finding.witness);
+  return diagram;
+}
+
+}  // namespace
+
+void Transcript::advance(const formats::Event& event) {
+  constexpr std::int64_t limit = INT64_MAX / 4;  // so that no difference of two times overflows
+  const std::int64_t time = std::clamp(event.time.value_or(-limit), -limit, limit);
+  if (events_ == 0 && event.time) zero_ = time;
+  now_ = zero_ ? std::max(now_, Time(Duration(time - *zero_))) : Time(1s * events_);
+  ++events_;
+}
+
+Result<> Transcript::add(const formats::Event& event, const formats::EventReader& reader) {
+  using checkers::Outcome;
+  using formats::EventType;
+  const bool statement = event.client && TRY(initial_.read(event, reader));
+  if (statement) return {};
+  advance(event);
+  if (!event.client) {
+    faults_.add(event, now_);
+    return {};
+  }
+  auto number = static_cast<std::uint32_t>(operations_.size());
+  if (event.type == EventType::invoke) {
+    TRY(pairing_.open(event, number, reader));
+  } else {
+    number = TRY(pairing_.close(event, reader)).value_or(number);
+  }
+  if (number == operations_.size()) {
+    operations_.push_back({.lane = event.process ? fmt::format("process {}", *event.process) : "clients",
+                           .begin = now_,
+                           .writes = changes_state(event)});
+    if (!event.key.is_nil()) operations_.back().subjects = {formats::plain_text(event.key)};
+  }
+  reports::Operation& operation = operations_[number];
+  operation.end = now_;
+  operation.outcome = event.type == EventType::ok     ? Outcome::ok
+                      : event.type == EventType::fail ? Outcome::fail
+                                                      : Outcome::indefinite;
+  // Any other completion does not repeat what was asked.
+  if (operation.text.empty() || (event.type == EventType::ok && !event.value.is_nil())) {
+    const std::string key = operation.subjects.empty() ? "" : operation.subjects.front() + " ";
+    operation.text = fmt::format("op {}: {} {}{}", number, event.f, key, to_edn(event.value));
+  }
+  if (event.type != EventType::invoke) operation.text += fmt::format(": {}", to_string(operation.outcome));
+  return {};
+}
+
+reports::Diagram Transcript::diagram(std::span<const std::uint32_t> witness) && {
+  reports::Diagram diagram{.has_clock = zero_.has_value(), .faults = std::move(faults_).take(now_)};
+  set_operations(diagram, std::move(operations_), witness);
+  return diagram;
+}
+
+Result<> write_check_page(const FileTask& task, const Judgement& judgement, const FileReport& report, Transcript transcript) {
+  const checkers::Verdict& verdict = judgement.verdict;
+  const bool broken = !verdict.findings.empty() && verdict.findings.front().failure;
+  const checkers::Finding finding = broken ? verdict.findings.front() : checkers::Finding();
+  const reports::Diagram diagram =
+      judgement.history ? diagram_of_log(*judgement.history, finding) : std::move(transcript).diagram(finding.witness);
+  reports::Summary summary{.name = task.name(),
+                           .verdict = std::string(to_string(report.outcome)),
+                           .headline = "The history keeps every promise that was checked",
+                           .details = judgement.details,
+                           .findings = nlohmann::ordered_json::parse(report.json).at("findings").dump(),
+                           .settings = {judgement.checker},
+                           .command = task.command,
+                           .covered = reports::facts_in(report.text.substr(0, report.text.find("\n  took ")))};
+  if (!judgement.unmet.empty()) summary.headline = "Not enough was tested: " + judgement.unmet.front();
+  if (report.outcome == FileReport::Outcome::unknown) summary.headline = "There is no verdict: " + verdict.reason;
+  if (broken) set_finding(summary, finding, judgement.history ? &*judgement.history : nullptr);
+  set_harm(summary, verdict.harm);
+  summary.explanation.chain = witness_chain(diagram);
+  return harness::save_text(task.out + "/report.html", page_html(summary, diagram));
+}
+
+}  // namespace faultline::cli

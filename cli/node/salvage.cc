@@ -1,0 +1,131 @@
+#include "cli/node/salvage.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+
+#include "base/shell_quote.h"
+#include "broker/config/broker_config.h"
+#include "broker/metadata/topic_name.h"
+#include "broker/node/format.h"
+#include "broker/replica/salvage.h"
+#include "runtime/asio/real_world.h"
+
+namespace faultline::cli {
+namespace {
+
+using DamageReports = std::vector<LogDamageReport>;
+
+/// The name of a directory that is gone is not known any more, but the id of its topic is.
+std::string log_name(const LogDamageReport& log) {
+  return log.name.empty() ? fmt::format("id:{}-{}", to_string(log.id.topic_id), log.id.partition) : log.name;
+}
+
+std::string_view consequence_of(const LogDamageReport& log) {
+  if (log.name.empty()) return "The directory is gone. The partition begins again at offset 0.";
+  if (log.lost.empty()) return "No record is given up.";
+  if (log.name.starts_with(std::string(metadata::offsets_topic) + "-")) {
+    return "These records are offsets and members of groups. Unless a later record has replaced one, its group goes back to the\n"
+           "  offset that it had committed before, and reads records again.";
+  }
+  if (log.name.starts_with(std::string(metadata::transactions_topic) + "-")) {
+    return "These records are states of transactions. Unless a later record has replaced one, its transaction may stay open:\n"
+           "  see `faultline transaction --help`.";
+  }
+  return "Consumers will skip these offsets. If the marker of a transaction is among them, see `faultline transaction --help`.";
+}
+
+void print_damage(const LogDamageReport& log) {
+  fmt::print("{}\n", log_name(log));
+  for (const LogDamageReport::Offsets& lost : log.lost) {
+    const std::int64_t count = lost.end - lost.begin;
+    const std::string offsets =
+        count == 1 ? fmt::format("offset {}", lost.begin) : fmt::format("offsets {} to {}", lost.begin, lost.end - 1);
+    fmt::print("  {}: at most {} record{}{}{}\n", offsets, count, count == 1 ? "" : "s",
+               lost.file.empty() ? "" : " in " + lost.file, lost.ends_log ? ", at the end of the log" : "");
+  }
+  if (log.lost_checkpoint) fmt::print("  the checkpoint: records that were deleted from the first segment may come back\n");
+  fmt::print("  {}\n", consequence_of(log));
+}
+
+void print_damage_as_json(const DamageReports& logs, bool given_up) {
+  nlohmann::json list = nlohmann::json::array();
+  for (const LogDamageReport& log : logs) {
+    nlohmann::json lost = nlohmann::json::array();
+    for (const LogDamageReport::Offsets& offsets : log.lost)
+      lost.push_back({{"begin", offsets.begin}, {"end", offsets.end}, {"file", offsets.file}});
+    list.push_back({{"log", log_name(log)}, {"lost", std::move(lost)}, {"lost_checkpoint", log.lost_checkpoint}});
+  }
+  fmt::print("{}\n", nlohmann::json{{"damaged", std::move(list)}, {"given_up", given_up}}.dump(2));
+}
+
+void list_damage(const SalvageOptions& options, const DamageReports& logs) {
+  if (options.json) return print_damage_as_json(logs, false);
+  if (logs.empty()) return fmt::print("No log in {} is damaged.\n", options.data);
+  fmt::print("{} damaged. Nothing was changed.\n\n", logs.size() == 1 ? "1 log is" : fmt::format("{} logs are", logs.size()));
+  std::string names;
+  for (const LogDamageReport& log : logs) {
+    print_damage(log);
+    names += " " + shell_quote(log_name(log));
+  }
+  fmt::print(
+      "\nIf another replica has these records, start both brokers instead: the log is repaired from it.\n"
+      "To give them up and keep all others:\nfaultline salvage --data {} --give-up{}\n",
+      shell_quote(options.data), names);
+}
+
+Result<> give_up(const SalvageOptions& options, PartitionDirectories& directories, DamageReports logs) {
+  for (const std::string& name : options.give_up) {
+    if (std::ranges::find(logs, name, log_name) == logs.end())
+      return Error(Errc::invalid_argument, "--give-up: there is no damaged log named '" + name + "'; nothing was changed");
+  }
+  std::erase_if(logs, [&](const LogDamageReport& log) { return std::ranges::count(options.give_up, log_name(log)) == 0; });
+  for (const LogDamageReport& log : logs) {
+    if (!options.json) print_damage(log);
+    TRY(salvage_log(directories, log));
+  }
+  if (options.json) {
+    print_damage_as_json(logs, true);
+  } else {
+    fmt::print("\nThese records are given up. The broker can be started.\n");
+  }
+  return {};
+}
+
+Result<ExitCode> salvage_directory(const SalvageOptions& options, Env& env) {
+  const std::unique_ptr<DirectoryLock> lock = TRY(env.disk.lock());
+  PartitionDirectories directories(env, std::chrono::milliseconds(BrokerConfig{}.disk_timeout_ms));
+  const DamageReports logs = TRY(find_damaged_logs(directories));
+  if (options.give_up.empty()) {
+    list_damage(options, logs);
+    return logs.empty() ? ExitCode::ok : ExitCode::failed;
+  }
+  TRY(give_up(options, directories, logs));
+  return ExitCode::ok;
+}
+
+}  // namespace
+
+ExitCode salvage(const SalvageOptions& options) {
+  const auto fail = [](const std::string& message, ExitCode code) {
+    fmt::print(stderr, "faultline salvage: {}\n", message);
+    return code;
+  };
+  const std::filesystem::path data = options.data;
+  if (!std::filesystem::exists(data / meta_file) && !std::filesystem::exists(data / meta_copy_file))
+    return fail(fmt::format("{} is no data directory: it has no {}", options.data, meta_file), ExitCode::usage);
+  const Result<std::unique_ptr<RealWorld>> world =
+      RealWorld::open({.data_directory = options.data, .trace_level = TraceLevel::error, .trace_file = {}});
+  if (!world) return fail(to_string(world.error()), ExitCode::internal);
+  Result<ExitCode> done = ExitCode::ok;
+  (*world)->run([&](Env& env) { done = salvage_directory(options, env); });
+  if (done) return *done;
+  if (done.error() == Errc::locked) return fail("a broker runs on " + options.data + "; stop it first", ExitCode::usage);
+  if (done.error() == Errc::invalid_argument) return fail(done.error().detail, ExitCode::usage);
+  return fail(to_string(done.error()), ExitCode::internal);
+}
+
+}  // namespace faultline::cli

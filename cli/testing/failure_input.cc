@@ -1,0 +1,64 @@
+#include "cli/testing/failure_input.h"
+
+#include <filesystem>
+
+#include "base/shell_quote.h"
+#include "cli/testing/scenario_input.h"
+#include "reports/page/page.h"
+
+namespace faultline::cli {
+namespace {
+
+bool keeps_run(const FailureArgument& argument, const reports::Summary& summary) {
+  return argument.settings.empty() && argument.exhibits.empty() && (!argument.seed || argument.seed == summary.seed);
+}
+
+Result<harness::Failure> failure_in_page(const FailureArgument& argument, const std::string& file, const std::string& page) {
+  const Result<reports::Summary> summary = reports::summary_in(page);
+  if (!summary) return Error(Errc::invalid_argument, file + ": " + summary.error().detail);
+  if (summary->scenario.empty() || !summary->seed)
+    return Error(Errc::invalid_argument, file + ": the page carries no scenario: it is about a history or a system of its own");
+  harness::Failure failure{.seed = *summary->seed};
+  failure.scenario = TRY(parse_scenario(summary->scenario, file, argument.settings));
+  if (!keeps_run(argument, *summary)) return failure;
+  failure.rule = summary->anomaly;
+  failure.origin = summary->origin;
+  failure.harm_as_found = summary->harm_as_found;
+  failure.needs = summary->needs;
+  // Another build may make another run of the same seed.
+  if (summary->build == reports::assets::build) failure.explanation = summary->explanation;
+  failure.build = summary->build;
+  failure.hash = summary->hash;
+  const std::filesystem::path folder = std::filesystem::path(file).parent_path();
+  std::error_code ignored;
+  if (std::filesystem::exists(folder / "events.txt", ignored)) failure.folder = folder.empty() ? "." : folder.string();
+  return failure;
+}
+
+}  // namespace
+
+std::string failure_file(const std::string& path) {
+  std::error_code ignored;
+  return std::filesystem::is_directory(path, ignored) ? (std::filesystem::path(path) / "report.html").string() : path;
+}
+
+Result<harness::Failure> load_failure(const FailureArgument& argument) {
+  const std::string file = failure_file(argument.path);
+  const std::string text = TRY(read_text_file(file));
+  harness::Failure failure;
+  if (reports::is_html(text) || file.ends_with(".html")) {
+    failure = TRY(failure_in_page(argument, file, text));
+  } else {
+    failure.scenario = TRY(parse_scenario(text, file, argument.settings));
+  }
+  TRY(add_exhibits(failure.scenario, argument.exhibits));
+  failure.seed = argument.seed.value_or(failure.seed);
+  failure.program = argument.program;
+  failure.settings = argument.settings;
+  failure.command = shell_quote(argument.program) + " run " + shell_quote(file) + " --seed " + std::to_string(failure.seed);
+  for (const std::string& setting : argument.settings) failure.command += " --set " + shell_quote(setting);
+  for (const std::string& exhibit : argument.exhibits) failure.command += " --exhibit " + shell_quote(exhibit);
+  return failure;
+}
+
+}  // namespace faultline::cli

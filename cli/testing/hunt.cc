@@ -1,0 +1,229 @@
+#include "cli/testing/hunt.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <filesystem>
+#include <optional>
+#include <thread>
+#include <utility>
+
+#include "base/mutant.h"
+#include "base/reachable.h"
+#include "cli/common/interruption.h"
+#include "cli/common/progress.h"
+#include "cli/common/table.h"
+#include "cli/testing/scenario_input.h"
+#include "harness/campaign/files.h"
+#include "harness/hunt/folder.h"
+#include "harness/hunt/hunt.h"
+#include "harness/hunt/profiles.h"
+#include "harness/scenario/scenario_file.h"
+#include "harness/scenario/text_values.h"
+
+namespace faultline::cli {
+namespace {
+
+constexpr double seconds_between_saves = 10;
+
+// "2/8" gives 2.
+Result<std::uint64_t> shard_in(const std::string& text) {
+  std::uint64_t index = UINT64_MAX;  // stays so if the text has no number, or too large a one
+  std::uint64_t count = 0;
+  const char* end = text.data() + text.size();
+  const char* slash = std::from_chars(text.data(), end, index).ptr;
+  const bool parsed = *slash == '/' && std::from_chars(slash + 1, end, count).ptr == end;
+  if (parsed && count > 0 && index <= count) return index;
+  return Error(Errc::invalid_argument, "--shard " + text + ": expected I/N, such as 2/8; I counts from 0 or from 1");
+}
+
+Result<harness::Scenario> profile_with(const harness::Scenario& profile, std::span<const std::string> settings) {
+  harness::ReadScenario read = harness::read_scenario(harness::write_scenario(profile), profile.name, settings);
+  if (read.problems.empty()) return std::move(read.scenario);
+  return Error(Errc::invalid_argument, to_string(read.problems.front(), profile.name));
+}
+
+Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
+  std::vector<std::string> settings = options.settings;
+  if (!options.mutant.empty()) settings.push_back("mutant=" + options.mutant);
+  std::vector<std::string> files = options.focus;
+  std::vector<harness::Scenario> profiles;
+  for (const harness::Scenario& profile : harness::built_in_profiles()) {
+    if (options.focus.empty() || std::erase(files, profile.name) > 0) profiles.push_back(TRY(profile_with(profile, settings)));
+  }
+  for (const std::string& file : files) {
+    std::error_code ignored;
+    if (!std::filesystem::exists(file, ignored))
+      return Error(Errc::invalid_argument,
+                   "--focus " + file + ": expected a scenario file, or one of `faultline hunt list profiles`");
+    const harness::Scenario stated = TRY(load_scenario(file, settings));
+    profiles.push_back(harness::has_faults(stated) ? stated : harness::with_usual_faults(stated));
+    if (harness::has_faults(stated)) continue;
+    fmt::print(stderr, "{} has no faults, so the hunt draws from {} usual families{}\n", file,
+               profiles.back().chaos.families.size(),
+               harness::promises_timing(stated) ? "; its bounds on times and rates are not checked" : "");
+  }
+  for (harness::Scenario& profile : profiles) {
+    TRY(add_exhibits(profile, options.exhibits));
+    profile.expect = {};  // to a hunt, every failure is a finding
+  }
+  return profiles;
+}
+
+std::string hunt_folder_of(const HuntOptions& options) {
+  if (!options.out.empty()) return options.out;
+  return options.shard == "1/1" ? "hunt" : "hunt-" + options.shard.substr(0, options.shard.find('/'));
+}
+
+Result<harness::Options> hunt_plan_of(const HuntOptions& options) {
+  harness::Options plan;
+  plan.budget = harness::parse_duration(options.budget).value_or(Duration{});
+  if (plan.budget <= Duration{})
+    return Error(Errc::invalid_argument, "--budget " + options.budget + ": expected a time such as 90s, 10m or 8h");
+  const auto strategy = std::ranges::find(harness::strategy_names, options.strategy);
+  if (strategy == harness::strategy_names.end()) {
+    return Error(Errc::invalid_argument,
+                 fmt::format("--strategy {}: expected one of {}", options.strategy, fmt::join(harness::strategy_names, ", ")));
+  }
+  plan.strategy = static_cast<harness::Strategy>(strategy - harness::strategy_names.begin());
+  plan.shard = TRY(shard_in(options.shard));
+  plan.profiles = TRY(profiles_of(options));
+  plan.runs_max = options.runs;
+  plan.until_first = options.first;
+  plan.seed = options.seed;
+  plan.jobs = options.jobs != 0 ? options.jobs : std::max(1u, std::thread::hardware_concurrency());
+  plan.corpus = options.corpus.empty() ? hunt_folder_of(options) + "/corpus" : options.corpus;
+  return plan;
+}
+
+// What a run has cost comes before the rule that it broke.
+std::string after_harm(const harness::Cause& cause, const std::string& text) {
+  return cause.harm.any() ? harm_text(cause.harm) + "; " + text : text;
+}
+
+void print_hunted_cause(const harness::Cause& cause, const std::string& folder) {
+  fmt::print("\n{}: {}\n  found after {} runs and {:.1f} s, in {} by {}; this is the run before shrinking\n",
+             after_harm(cause, cause.rule), cause.sentence, cause.first_run, cause.first_seconds, cause.profile, cause.strategy);
+  for (const auto& [symptom, count] : cause.failures) fmt::print("  {:>6} x {}\n", count, symptom);
+  if (!cause.folder.empty()) fmt::print("  {}/{}/scenario.toml\n", folder, cause.folder);
+  if (!cause.folder.empty() && cause.rule != harness::endless_run) fmt::print("  {}/{}/report.html\n", folder, cause.folder);
+}
+
+void print_hunt(const harness::Tally& tally, const std::string& folder, bool cut_short) {
+  if (tally.harm.any()) fmt::print("{}\n", tally.headline());
+  fmt::print("{} runs in {:.0f} s ({} forked, {} tested nothing), {:.0f} s simulated; {} states, {} of {} marks\n", tally.runs,
+             tally.seconds, tally.forked, tally.vacuous, tally.simulated_seconds, tally.states.size(), tally.marks.size(),
+             std::size(mark_cards));
+  // A hunt that its first finding has cut short has not looked for the other marks.
+  const std::vector<std::string> missed = cut_short ? std::vector<std::string>() : tally.never_reached();
+  if (!missed.empty()) fmt::print("\nnever reached:\n");
+  for (const MarkCard& card : mark_cards) {
+    if (std::ranges::count(missed, card.name) > 0) fmt::print("  {:<28}{}\n", card.name, card.meaning);
+  }
+  for (const harness::Cause& cause : tally.causes) print_hunted_cause(cause, folder);
+  const std::size_t count = tally.causes.size();
+  const std::string found = fmt::format("{} finding{}", count, count == 1 ? "" : "s");
+  fmt::print("\n{}: {}/index.html\n", count == 0 && tally.runs == tally.vacuous ? "tested nothing" : found, folder);
+}
+
+std::vector<reports::TestCase> hunt_cases(const harness::Tally& tally, const std::string& folder) {
+  using Status = reports::TestCase::Status;
+  if (tally.causes.empty() && tally.runs == tally.vacuous)
+    return {{.name = "hunt", .status = Status::error, .message = "no run proved anything"}};
+  if (tally.causes.empty())
+    return {{.name = "hunt", .status = tally.harm.any() ? Status::harmed : Status::passed, .message = tally.headline()}};
+  std::vector<reports::TestCase> cases;
+  for (const harness::Cause& cause : tally.causes) {
+    cases.push_back({.name = cause.symptoms.front(),
+                     .status = cause.rule == harness::failure::crash ? Status::error : Status::failure,
+                     .type = cause.rule,
+                     .message = after_harm(cause, cause.sentence),
+                     .details = cause.folder.empty() ? "" : folder + "/" + cause.folder});
+  }
+  return cases;
+}
+
+ExitCode conclude_hunt(const HuntOptions& options, const Result<harness::Tally>& tally, ExitCode of_error) {
+  if (!tally) {
+    fmt::print(stderr, "{}\n", tally.error().detail);
+    return of_error;
+  }
+  if (options.json) {
+    fmt::print("{}", harness::tally_json(*tally));
+  } else {
+    print_hunt(*tally, hunt_folder_of(options), options.first && !tally->causes.empty());
+  }
+  const ExitCode verdict = tally->causes.empty() && tally->runs > tally->vacuous ? ExitCode::ok : ExitCode::failed;
+  return tell_ci(options.ci, "hunt", hunt_cases(*tally, hunt_folder_of(options)), tally->seconds, verdict);
+}
+
+Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::Options plan) {
+  const std::string folder = hunt_folder_of(options);
+  const Interruption interruption;
+  Progress progress("runs");
+  double save_at = 0;
+  plan.stop = [&] { return interruption.requested(); };
+  plan.on_progress = [&](const harness::Tally& tally) -> Result<> {
+    progress.show(tally.runs, fmt::format(", {:.0f} s of {}, {} states, {} of {} marks, {} found", tally.seconds, options.budget,
+                                          tally.states.size(), tally.marks.size(), std::size(mark_cards), tally.causes.size()));
+    if (tally.seconds < save_at) return {};
+    save_at = tally.seconds + seconds_between_saves;
+    return harness::save_tally(folder, tally);
+  };
+  plan.on_cause = [&](harness::Cause& cause, const harness::Attempt& failure) -> Result<> {
+    progress.say(fmt::format("found {} after {} runs and {:.1f} s", cause.rule, cause.first_run, cause.first_seconds));
+    save_at = 0;
+    if (options.no_reports) return {};
+    const Duration left = plan.budget - std::chrono::duration_cast<Duration>(std::chrono::duration<double>(progress.seconds()));
+    harness::WhyOptions why{
+        .jobs = plan.jobs, .budget = std::clamp<Duration>(std::max(left / 4, plan.budget / 10), 3s, 1min), .stop = plan.stop};
+    why.on_progress = [&](std::string_view doing, std::uint64_t) {
+      progress.show(cause.first_run, fmt::format(", {}: {}", cause.rule, doing));
+    };
+    return harness::report_cause(folder, options.program, cause, failure, why);
+  };
+  harness::Tally tally = TRY(harness::hunt(plan));
+  if (plan.stop()) progress.say("interrupted; the same command goes on from the corpus");
+  TRY(harness::save_tally(folder, tally));
+  return tally;
+}
+
+}  // namespace
+
+ExitCode run_hunt(const HuntOptions& options) {
+  Result<harness::Options> plan = hunt_plan_of(options);
+  if (!plan) return conclude_hunt(options, plan.error(), ExitCode::usage);
+  // Before the first run: a user should not wait for a finding that cannot be written down.
+  if (!prepare_ci(options.ci)) return ExitCode::usage;
+  plan->inherited = harness::inherited_tally(hunt_folder_of(options), plan->profiles);
+  for (const harness::Cause& cause : plan->inherited.causes)
+    fmt::print(stderr, "{}/{}, which the last hunt found, still fails\n", hunt_folder_of(options), cause.folder);
+  Result<> saved = harness::save_tally(hunt_folder_of(options), plan->inherited);
+  if (saved) saved = harness::prepare_folder(plan->corpus);
+  if (!saved) return conclude_hunt(options, saved.error(), ExitCode::usage);
+  return conclude_hunt(options, hunt_with_progress(options, *std::move(plan)), ExitCode::internal);
+}
+
+ExitCode merge_hunts(const HuntOptions& options) {
+  return conclude_hunt(options, harness::merge(options.shards, hunt_folder_of(options)), ExitCode::usage);
+}
+
+ExitCode list_for_hunt(const HuntOptions& options) {
+  Table table({"NAME", "WHAT"});
+  const auto add = [&](std::string_view list, std::string_view name, std::string_view what) {
+    if (list == options.listed) table.add({std::string(name), std::string(what)});
+  };
+  for (const MarkCard& card : mark_cards) add("marks", card.name, card.meaning);
+  for (const MutantCard& card : mutant_cards) add("mutants", card.name, card.mistake);
+  for (const ExhibitCard& card : exhibit_cards) add("exhibits", card.name, card.wrong);
+  for (const harness::Scenario& profile : harness::built_in_profiles()) {
+    add("profiles", profile.name,
+        fmt::format("{} with {} families of faults and {} stated faults", harness::format_duration(profile.duration),
+                    profile.chaos.families.size(), profile.faults.size()));
+  }
+  table.print();
+  return ExitCode::ok;
+}
+
+}  // namespace faultline::cli

@@ -1,0 +1,40 @@
+// `faultline hunt`: searches for failures without a scenario from the user. campaign/hunt does the work.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "cli/common/ci_output.h"
+#include "reports/exit_code.h"
+
+namespace faultline::cli {
+
+struct HuntOptions {
+  std::string program;  // as it was called: for the commands that repeat findings
+  std::string budget = "10m";
+  std::uint64_t runs = UINT64_MAX;
+  bool first = false;
+  std::string strategy = "mixed";
+  std::vector<std::string> focus;  // files, or names of built-in profiles; empty: all of those
+  std::vector<std::string> settings;
+  std::vector<std::string> exhibits;
+  std::string mutant;
+  std::uint64_t seed = 1;
+  std::string shard = "1/1";
+  unsigned jobs = 0;   // 0: one per core
+  std::string out;     // empty: hunt, or hunt-I for a shard
+  std::string corpus;  // empty: in `out`
+  bool no_reports = false;
+  bool json = false;
+  CiOptions ci;
+  std::vector<std::string> shards;  // folders, of `hunt merge`
+  std::string listed;               // of `hunt list`
+};
+
+ExitCode run_hunt(const HuntOptions& options);
+ExitCode merge_hunts(const HuntOptions& options);
+/// Requires: options.listed is "profiles", "marks", "mutants" or "exhibits".
+ExitCode list_for_hunt(const HuntOptions& options);
+
+}  // namespace faultline::cli

@@ -1,0 +1,102 @@
+// Every format is made from the page. A page that exists is not run again, so its report stays what its own build saw.
+#include "cli/testing/report.h"
+
+#include <fmt/format.h>
+
+#include <cstdio>
+#include <cstdlib>
+#include <filesystem>
+#include <map>
+
+#include "cli/testing/scenario_input.h"
+#include "harness/campaign/files.h"
+#include "harness/report/index.h"
+#include "reports/page/ci.h"
+
+namespace faultline::cli {
+namespace {
+
+std::string report_format(const ReportOptions& options, const char* otherwise) {
+  if (!options.format.empty()) return options.format;
+  const std::map<std::string, std::string> formats{
+      {".html", "html"}, {".json", "json"}, {".xml", "junit"}, {".svg", "svg"}, {".txt", "text"}};
+  const auto known = formats.find(std::filesystem::path(options.out).extension().string());
+  return known == formats.end() ? otherwise : known->second;
+}
+
+bool names_a_run(const FailureArgument& argument) {
+  return argument.seed || !argument.settings.empty() || !argument.exhibits.empty();
+}
+
+Result<std::string> page_of(const FailureArgument& argument) {
+  std::string text = TRY(read_text_file(failure_file(argument.path)));
+  if (reports::is_html(text) && !names_a_run(argument)) return text;
+  const harness::Failure failure = TRY(load_failure(argument));
+  std::string folder = (std::filesystem::temp_directory_path() / "faultline-XXXXXX").string();
+  if (::mkdtemp(folder.data()) == nullptr) return Error(Errc::io_error, folder + ": cannot be made");
+  const Result<> written = harness::write_artifact(folder, failure);
+  Result<std::string> page = written ? harness::load_text(folder + "/report.html") : written.error();
+  std::filesystem::remove_all(folder);
+  return page;
+}
+
+std::string for_ci(const std::string& format, const std::vector<reports::TestCase>& cases) {
+  return format == "junit" ? reports::junit_xml("faultline", cases) : reports::github_annotations("faultline", cases);
+}
+
+Result<std::string> single_report(const ReportOptions& options) {
+  const std::string format = report_format(options, "text");
+  std::string page = TRY(page_of(options.failure));
+  const Result<reports::Summary> summary = reports::summary_in(page);
+  if (!summary) return Error(Errc::malformed, options.failure.path + ": " + summary.error().detail);
+  if (format == "html") return page;
+  if (format == "svg") return reports::picture_in(page);
+  if (format == "text") return summary_text(*summary);
+  if (format == "json") return summary_json(*summary);
+  return for_ci(format, {test_case_of(*summary)});
+}
+
+Result<std::string> index_report(const ReportOptions& options) {
+  const std::filesystem::path folder = options.failure.path;
+  const std::string format = report_format(options, "html");
+  if (format == "svg" || names_a_run(options.failure))
+    return Error(Errc::invalid_argument,
+                 folder.string() + " has no report.html: svg, --seed, --set and --exhibit need one failure");
+  if (format == "html") {
+    if (!options.out.empty()) return Error(Errc::invalid_argument, "--out: an index is always written beside its reports");
+    TRY(harness::write_index(folder));
+    return (folder / "index.html").string() + "\n";
+  }
+  const std::vector<reports::IndexEntry> entries = TRY(harness::reports_below(folder));
+  std::string lines;
+  std::vector<std::string> objects;
+  std::vector<reports::TestCase> cases;
+  for (const auto& [path, summary] : entries) {
+    lines += fmt::format("{}\n  {}: {}\n", (folder / path / "report.html").string(), verdict_text(summary.verdict, summary.harm),
+                         summary.headline);
+    objects.push_back(summary_json(summary));
+    cases.push_back(test_case_of(summary));
+    cases.back().name = path;
+  }
+  if (format == "text") return entries.empty() ? std::string("no reports\n") : lines;
+  return format == "json" ? fmt::format("[{}]\n", fmt::join(objects, ",")) : for_ci(format, cases);
+}
+
+Result<> write_report(const ReportOptions& options) {
+  const std::string& path = options.failure.path;
+  const bool many = std::filesystem::is_directory(path) && !std::filesystem::exists(failure_file(path));
+  const std::string text = TRY(many ? index_report(options) : single_report(options));
+  if (!options.out.empty()) return harness::save_text(options.out, text);
+  fmt::print("{}", text);
+  return {};
+}
+
+}  // namespace
+
+ExitCode report(const ReportOptions& options) {
+  const Result<> written = write_report(options);
+  if (!written) std::fprintf(stderr, "%s\n", written.error().detail.c_str());
+  return written ? ExitCode::ok : ExitCode::usage;
+}
+
+}  // namespace faultline::cli

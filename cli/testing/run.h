@@ -1,0 +1,33 @@
+// `faultline run`: puts a scenario on trial under one seed or many.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "cli/common/ci_output.h"
+#include "reports/exit_code.h"
+
+namespace faultline::cli {
+
+struct RunOptions {
+  std::string program;  // as it was called: for the command that repeats a finding
+  std::string file;
+  std::string seeds;  // "N" or "A..B"; empty: 1, or that of a page
+  unsigned jobs = 0;  // 0: one per core
+  bool twice = false;
+  bool live = false;       // print each change of state, of one seed
+  std::string out;         // folder for artifacts; empty: none
+  bool shrink = false;     // the seed that is shown, into its artifact or the working directory
+  bool no_shrink = false;  // not even for the few seconds that each failure gets
+  std::string trace;       // file for every event of the seed; empty: none
+  bool json = false;
+  CiOptions ci;
+  std::vector<std::string> settings;  // KEY=VALUE
+  std::vector<std::string> exhibits;  // names of base/exhibit.h, on top of the scenario's
+  bool check_only = false;            // read the file and say whether it is right
+};
+
+ExitCode run(const RunOptions& options);
+
+}  // namespace faultline::cli

@@ -1,0 +1,164 @@
+#include "cli/testing/shrink.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdio>
+#include <filesystem>
+#include <fstream>
+#include <nlohmann/json.hpp>
+#include <thread>
+
+#include "base/shell_quote.h"
+#include "cli/common/interruption.h"
+#include "cli/common/progress.h"
+#include "harness/scenario/scenario_file.h"
+#include "harness/systems/kafka/tolerance.h"
+#include "reports/harm_json.h"
+#include "reports/json_text.h"
+
+namespace faultline::cli {
+namespace {
+
+constexpr std::size_t line_width = 100;
+
+// "needs all of: a, b", or one a line where that is too long.
+std::string needs_text(const harness::Shrunk& shrunk) {
+  const std::string head = shrunk.minimal ? "needs all of:" : "is left with, and may not need all of:";
+  const std::string line = fmt::format("{} {}\n", head, fmt::join(shrunk.needs, ", "));
+  return line.size() <= line_width ? line : fmt::format("{}\n  {}\n", head, fmt::join(shrunk.needs, "\n  "));
+}
+
+std::string failure_text(const harness::Shrunk& shrunk) {
+  return shrunk.crash.empty() ? shrunk.rule : fmt::format("{} ({})", shrunk.rule, shrunk.crash);
+}
+
+Result<> write_shrunk(const std::string& file, const harness::Shrunk& shrunk) {
+  std::string text = fmt::format("'{}', shrunk. Run it with --seed {}: {}\n{}", shrunk.scenario.name, shrunk.seed,
+                                 failure_text(shrunk), needs_text(shrunk));
+  text.pop_back();
+  std::ofstream out(file, std::ios::binary);
+  out << "# ";
+  for (const char c : text) out << (c == '\n' ? std::string("\n# ") : std::string(1, c));
+  out << "\n\n" << harness::write_scenario(shrunk.scenario);
+  out.flush();
+  if (!out) return Error(Errc::io_error, file + ": cannot be written");
+  return {};
+}
+
+// Asked before the search, so that it is not in vain. Errors: invalid_argument.
+Result<> check_out(const ShrinkOptions& options, const std::string& out) {
+  std::error_code failure;
+  if (options.out.empty() && std::filesystem::equivalent(out, options.failure.path, failure)) {
+    return Error(Errc::invalid_argument, out + " would be written over: name another file with --out");
+  }
+  const std::string folder = std::filesystem::path(out).parent_path().string();
+  const bool exists = std::filesystem::exists(out, failure);
+  const std::string changed = exists ? out : folder.empty() ? "." : folder + "/.";
+  if (std::filesystem::is_directory(out, failure) || ::access(changed.c_str(), W_OK) != 0) {
+    return Error(Errc::invalid_argument, "--out " + out + ": cannot be written");
+  }
+  return {};
+}
+
+}  // namespace
+
+std::string shrunk_file_name(const harness::Scenario& scenario, std::uint64_t seed) {
+  return fmt::format("{}-seed-{}.toml", scenario.name, seed);
+}
+
+Result<ShrunkFile> shrink_to_file(const harness::Scenario& scenario, std::uint64_t seed, const ShrinkOptions& options) {
+  ShrunkFile result;
+  {
+    const Interruption interruption;
+    Progress progress("runs");
+    const auto stop = [&] {
+      return interruption.requested() || (options.for_ns > 0 && progress.seconds() * 1e9 > static_cast<double>(options.for_ns));
+    };
+    const auto show = [&](const harness::ShrinkProgress& now) {
+      if (now.rule.empty()) return;
+      progress.show(now.runs, fmt::format(", {}, {} faults left, leaving out {}", now.rule, now.faults, now.what));
+    };
+    const harness::ShrinkOptions search{
+        .rule = options.rule,
+        .jobs = options.jobs != 0 ? options.jobs : std::max(1u, std::thread::hardware_concurrency()),
+        .max_tries = options.tries,
+        .on_progress = show,
+        .stop = stop};
+    Result<harness::Shrunk> shrunk = harness::shrink(scenario, seed, search);
+    // In a run that breaks no rule, the loss that it tolerates is what there is to shrink.
+    const harness::Scenario strict = harness::forbidding_loss(scenario);
+    if (!shrunk && shrunk.error() == Errc::not_found && strict != scenario) shrunk = harness::shrink(strict, seed, search);
+    result.shrunk = TRY(std::move(shrunk));
+    result.seconds = progress.seconds();
+  }
+  result.file = options.out;
+  TRY(write_shrunk(result.file, result.shrunk));
+  result.command =
+      fmt::format("{} run {} --seed {}", shell_quote(options.failure.program), shell_quote(result.file), result.shrunk.seed);
+  if (result.shrunk.rule == harness::failure::not_deterministic) result.command += " --twice";
+  return result;
+}
+
+std::string shrunk_text(const ShrunkFile& result) {
+  const harness::Shrunk& shrunk = result.shrunk;
+  std::string text;
+  if (shrunk.harm_before.any()) {
+    text = fmt::format("{}; after shrinking {}\n", harm_text(shrunk.harm_before),
+                       shrunk.harm.any() ? harm_text(shrunk.harm) : "none");
+  }
+  text += fmt::format("{}: {} of {} faults are left after {} runs, {:.1f} s{}\n\n{}", failure_text(shrunk),
+                      shrunk.scenario.faults.size(), shrunk.faults_before, shrunk.runs, result.seconds,
+                      shrunk.minimal ? "" : "; stopped before the end", needs_text(shrunk));
+  if (shrunk.minimal) {
+    text += fmt::format("Without any one of them it does not fail with {}.\n",
+                        shrunk.tries == 1 ? "that seed" : fmt::format("any of {} seeds", shrunk.tries));
+  }
+  return text + fmt::format("\n{} is that scenario. To repeat it:\n{}\n", result.file, result.command);
+}
+
+nlohmann::ordered_json shrunk_json(const ShrunkFile& result) {
+  const harness::Shrunk& shrunk = result.shrunk;
+  nlohmann::ordered_json json{{"scenario", shrunk.scenario.name}, {"rule", shrunk.rule}};
+  if (!shrunk.crash.empty()) json["crash"] = shrunk.crash;
+  json["harm_as_found"] = shrunk.harm_before;
+  json["harm"] = shrunk.harm;
+  json["minimal"] = shrunk.minimal;
+  json["needs"] = shrunk.needs;
+  json["faults_before"] = shrunk.faults_before;
+  json["faults"] = shrunk.scenario.faults.size();
+  json["runs"] = shrunk.runs;
+  json["seeds_tried"] = shrunk.tries;
+  json["wall_seconds"] = result.seconds;
+  json["file"] = result.file;
+  json["seed"] = shrunk.seed;
+  json["command"] = result.command;
+  return json;
+}
+
+ExitCode shrink(const ShrinkOptions& asked) {
+  ShrinkOptions options = asked;
+  const Result<harness::Failure> failure = load_failure(options.failure);
+  if (!failure) {
+    std::fprintf(stderr, "%s\n", failure.error().detail.c_str());
+    return ExitCode::usage;
+  }
+  const std::string out = options.out.empty() ? shrunk_file_name(failure->scenario, failure->seed) : options.out;
+  if (const Result<> writable = check_out(options, out); !writable) {
+    std::fprintf(stderr, "%s\n", writable.error().detail.c_str());
+    return ExitCode::usage;
+  }
+  options.out = out;
+  const Result<ShrunkFile> result = shrink_to_file(failure->scenario, failure->seed, options);
+  if (!result) {
+    std::fprintf(stderr, "seed %llu: %s\n", static_cast<unsigned long long>(failure->seed), result.error().detail.c_str());
+    const Errc code = result.error().code;
+    return code == Errc::not_found || code == Errc::cancelled ? ExitCode::failed : ExitCode::internal;
+  }
+  std::printf("%s", options.json ? (reports::json_text(shrunk_json(*result), 2) + "\n").c_str() : shrunk_text(*result).c_str());
+  return ExitCode::ok;
+}
+
+}  // namespace faultline::cli

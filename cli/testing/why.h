@@ -1,0 +1,35 @@
+// `faultline why`: shrinks a failure, makes experiments with it, and tells the chain of events that led to it
+// (docs/testing/why.md).
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "cli/testing/failure_input.h"
+#include "reports/exit_code.h"
+
+namespace faultline::cli {
+
+struct WhyOptions {
+  FailureArgument failure{};
+  std::string rule{};
+  std::string out{};  // folder for the report; empty: none
+  bool no_shrink = false;
+  std::int64_t budget_ns = 120'000'000'000;
+  std::uint32_t futures = 16;
+  unsigned jobs = 0;  // 0: one per core
+  bool json = false;
+};
+
+ExitCode why(const WhyOptions& options);
+
+/// What `run` does with the seed that it shows: shrinks it for up to `budget` under that same seed, and finds the causal chain.
+/// With no budget, or if one run takes longer, the chain only. Returns: `found` if that fails too.
+harness::Failure at_first_sight(harness::Failure found, Duration budget, unsigned jobs);
+
+/// Where the failure comes from, and what is left in its scenario; empty if it was not shrunk.
+std::string origin_text(const harness::Failure& failure);
+/// The keys of report.json that say what was run and why it failed.
+std::string explained_json(const harness::Failure& failure);
+
+}  // namespace faultline::cli
