@@ -2,6 +2,15 @@
 
 #include <CLI/CLI.hpp>
 
+#include "cli/admin/config.h"
+#include "cli/admin/group.h"
+#include "cli/admin/leaders.h"
+#include "cli/admin/quorum.h"
+#include "cli/admin/reassign.h"
+#include "cli/admin/topic.h"
+#include "cli/admin/transaction.h"
+#include "cli/client/options.h"
+
 namespace faultline::cli {
 namespace {
 
@@ -184,19 +193,14 @@ void add_quorum(CLI::App& app, QuorumOptions& options, Command& command) {
 
 }  // namespace
 
-void add_client_options(CLI::App& sub, ClientOptions& options) {
-  sub.add_option("-b,--bootstrap-server", options.bootstrap, "Brokers to begin with, HOST:PORT,HOST:PORT")->capture_default_str();
-  sub.add_option("--timeout", options.timeout_ms, "Milliseconds for each operation")->capture_default_str();
-}
-
-void add_admin_commands(CLI::App& app, AdminOptions& options, Command& command) {
-  add_topic(app, options.topic, command);
-  add_group(app, options.group, command);
-  add_transaction(app, options.transaction, command);
-  add_config(app, options.config, command);
-  add_leaders(app, options.leaders, command);
-  add_reassign(app, options.reassign, command);
-  add_quorum(app, options.quorum, command);
+void add_admin_commands(CLI::App& app, CommandLine& line) {
+  add_topic(app, line.keep<TopicOptions>(), line.command);
+  add_group(app, line.keep<GroupOptions>(), line.command);
+  add_transaction(app, line.keep<TransactionOptions>(), line.command);
+  add_config(app, line.keep<ConfigOptions>(), line.command);
+  add_leaders(app, line.keep<LeadersOptions>(), line.command);
+  add_reassign(app, line.keep<ReassignOptions>(), line.command);
+  add_quorum(app, line.keep<QuorumOptions>(), line.command);
 }
 
 }  // namespace faultline::cli

@@ -2,9 +2,13 @@
 
 #include <CLI/CLI.hpp>
 
+#include "cli/cluster/cluster.h"
+
 namespace faultline::cli {
 
-void add_cluster(CLI::App& app, ClusterOptions& options, Command& command) {
+void add_cluster_commands(CLI::App& app, CommandLine& line) {
+  auto& options = line.keep<ClusterOptions>();
+  Command& command = line.command;
   using Action = ClusterOptions::Action;
   CLI::App* sub = app.add_subcommand("cluster", "Run brokers on this machine, a process each, and do things to them");
   sub->require_subcommand(1);

@@ -1,12 +1,10 @@
 // Options and help of `faultline cluster`.
 #pragma once
 
-#include "cli/admin/options.h"
-#include "cli/cluster/cluster.h"
+#include "cli/common/command_line.h"
 
 namespace faultline::cli {
 
-/// `options` and `command` are set when the arguments are parsed, and must still be there then.
-void add_cluster(CLI::App& app, ClusterOptions& options, Command& command);
+void add_cluster_commands(CLI::App& app, CommandLine& line);
 
 }  // namespace faultline::cli

@@ -56,7 +56,7 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
     std::error_code ignored;
     if (!std::filesystem::exists(file, ignored))
       return Error(Errc::invalid_argument,
-                   "--focus " + file + ": expected a scenario file, or one of `faultline hunt list profiles`");
+                   fmt::format("--focus {}: expected a scenario file, or one of `{} hunt list profiles`", file, options.program));
     const harness::Scenario stated = TRY(load_scenario(file, settings));
     profiles.push_back(harness::has_faults(stated) ? stated : harness::with_usual_faults(stated));
     if (harness::has_faults(stated)) continue;

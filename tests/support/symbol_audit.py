@@ -15,7 +15,7 @@ import subprocess
 import sys
 import tempfile
 
-EXEMPT = {"lib/runtime/asio", "harness/campaign", "harness/property", "cli", "tests/bench"}
+EXEMPT = {"lib/runtime/asio", "harness/campaign", "harness/property", "cli/common", "tests/bench"}
 
 # What is forbidden, by kind. C functions are whole symbols; C++ names are prefixes of demangled ones.
 FORBIDDEN_C = {

@@ -1,0 +1,69 @@
+#include "cli/client/options.h"
+
+#include <CLI/CLI.hpp>
+
+#include "cli/client/consume.h"
+#include "cli/client/produce.h"
+
+namespace faultline::cli {
+namespace {
+
+void add_produce(CLI::App& app, ProduceOptions& options, Command& command) {
+  CLI::App* sub = app.add_subcommand("produce", "Write each line of stdin as a record");
+  add_client_options(*sub, options.client);
+  sub->add_option("TOPIC", options.topic)->required();
+  sub->add_option("-K,--key-separator", options.key_separator,
+                  "What stands between key and value of a line; without it there are no keys");
+  sub->add_option("-p,--partition", options.partition, "Default: by key, or as batches fill");
+  sub->add_option("-z,--compression", options.compression, "none, gzip, snappy, lz4 or zstd")->capture_default_str();
+  sub->add_option("--acks", options.acks, "0, 1 or all")->capture_default_str();
+  sub->add_option("--linger", options.linger_ms, "Milliseconds to wait for a batch to fill")->capture_default_str();
+  CLI::Option* id =
+      sub->add_option("--transactional-id", options.transactional_id,
+                      "Write all lines in one transaction: committed at the end of stdin, aborted by an error or an interrupt");
+  sub->add_option("--transaction-timeout", options.transaction_timeout_ms, "Milliseconds after which the brokers abort it")
+      ->capture_default_str()
+      ->needs(id);
+  sub->add_flag("--abort", options.abort, "Abort the transaction at the end of stdin")->needs(id);
+  sub->add_flag("-v,--verbose", options.verbose, "Print partition and offset of each record");
+  sub->footer("Exit status: 0 all were acknowledged, 1 some were not or no broker was reached, 2 bad usage, 5 internal error.");
+  sub->callback([&] { command = [&] { return produce(options); }; });
+}
+
+void add_consume(CLI::App& app, ConsumeOptions& options, Command& command) {
+  CLI::App* sub = app.add_subcommand("consume", "Print the records of a topic");
+  add_client_options(*sub, options.client);
+  sub->add_option("TOPIC", options.topic)->required();
+  sub->add_option("--from", options.from, "earliest, latest, an offset, or time:MILLISECONDS since 1970")->capture_default_str();
+  sub->add_option("-p,--partition", options.partitions, "Default: all")->allow_extra_args(false);
+  CLI::Option* group = sub->add_option("-g,-G,--group", options.group,
+                                       "Share the partitions with this group, go on at its offsets (else at --from), and commit")
+                           ->excludes("--partition");
+  sub->add_option("--group-protocol", options.group_protocol, "classic, cooperative or consumer (KIP-848)")
+      ->capture_default_str()
+      ->needs(group);
+  sub->add_option("--instance-id", options.instance_id, "Be a static member, whose partitions wait while it restarts")
+      ->needs(group);
+  sub->add_option("--isolation-level", options.isolation_level, "read_committed or read_uncommitted")->capture_default_str();
+  sub->add_option("-c,--count", options.count, "Stop after so many records");
+  sub->add_flag("-e,--exit-at-end", options.exit_at_end, "Stop at the offsets where the partitions ended when it began");
+  sub->add_option("-f,--format", options.format,
+                  "%v value, %k key, %o offset, %p partition, %t topic, %T timestamp, %e leader epoch, %h headers, \\n \\t")
+      ->capture_default_str();
+  sub->footer("Exit status: 0 done or interrupted, 1 refused or no broker reached, 2 bad usage, 5 internal error.");
+  sub->callback([&] { command = [&] { return consume(options); }; });
+}
+
+}  // namespace
+
+void add_client_options(CLI::App& sub, ClientOptions& options) {
+  sub.add_option("-b,--bootstrap-server", options.bootstrap, "Brokers to begin with, HOST:PORT,HOST:PORT")->capture_default_str();
+  sub.add_option("--timeout", options.timeout_ms, "Milliseconds for each operation")->capture_default_str();
+}
+
+void add_client_commands(CLI::App& app, CommandLine& line) {
+  add_produce(app, line.keep<ProduceOptions>(), line.command);
+  add_consume(app, line.keep<ConsumeOptions>(), line.command);
+}
+
+}  // namespace faultline::cli

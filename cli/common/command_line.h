@@ -1,0 +1,56 @@
+// The skeleton of a program with subcommands: it parses the arguments, runs the command that they name, and reports errors.
+//
+// Each family of commands has one function that adds its subcommands to the parser, in its options.cc. Only those files and this
+// one's source include the parser, because its header takes seconds to compile.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "cli/common/ci_output.h"
+#include "reports/exit_code.h"
+
+namespace CLI {
+class App;
+class Validator;
+}  // namespace CLI
+
+namespace faultline::cli {
+
+/// What the arguments ask for.
+using Command = std::function<ExitCode()>;
+
+class CommandLine {
+ public:
+  std::string program;  // as it was called; every command that is printed for the user begins with it
+  std::string text;     // the program and its arguments, quoted for a shell
+  Command command;      // set by the subcommand that the arguments name
+
+  /// Returns: default options for the parser to fill. They live until the command has ended.
+  template <class Options>
+  Options& keep() {
+    return *static_cast<Options*>(kept_.emplace_back(std::make_shared<Options>()).get());
+  }
+
+ private:
+  std::vector<std::shared_ptr<void>> kept_;  // not shared: a shared_ptr<void> knows how to destroy any type
+};
+
+/// The whole of a main(). The program's name in help and errors is the file name of argv[0].
+///
+/// `add_commands` gives the parser its description and its subcommands.
+/// Returns: the exit status.
+int run_program(int argc, char** argv, const std::function<void(CLI::App&, CommandLine&)>& add_commands);
+
+/// Adds a subcommand that the help does not list, and that only fails with `advice`: what to use in its place.
+void add_removed_command(CLI::App& app, CommandLine& line, const std::string& name, const std::string& advice);
+
+/// --junit and --github.
+void add_ci_options(CLI::App& sub, CiOptions& options);
+
+/// Turns a time, written as in a scenario (500ms, 10m), into nanoseconds.
+CLI::Validator as_nanoseconds();
+
+}  // namespace faultline::cli

@@ -1,0 +1,97 @@
+#include "cli/histories/options.h"
+
+#include <CLI/CLI.hpp>
+
+#include "cli/histories/check.h"
+#include "cli/histories/convert.h"
+
+namespace faultline::cli {
+namespace {
+
+void add_check(CLI::App& app, CheckOptions& options, Command& command) {
+  CLI::App* sub = app.add_subcommand("check", "Judge recorded histories: ours, Jepsen's, Porcupine's, PolySI's");
+  sub->add_option("FILE", options.files,
+                  "Histories; - is stdin, a folder stands for its files, a manifest.json says what to expect")
+      ->required();
+  sub->add_flag("--merge", options.merge, "All files are clients of one run, by one clock: one history, one verdict");
+  sub->add_option("--format", options.format, "jsonl, json, edn, jepsen-log, porcupine or sessions; default: told from the file");
+  sub->add_option("--model", options.model,
+                  "Linearizability of a register, multi-register, kv, mutex, owned-mutex, set, queue, stack, log or znodes");
+  sub->add_flag("--log", options.log, "A log: sends and polls with offsets, as of Kafka");
+  sub->add_flag("--elle-list-append", options.list_append, "Transactions that append to lists");
+  sub->add_flag("--elle-register", options.rw_register, "Transactions that write registers");
+  sub->add_option("--consistency", options.consistency,
+                  "What transactions promise: strict-serializable (default), serializable, ...")
+      ->type_name("LEVEL");
+  sub->add_option_function<std::string>(
+         "--initial", [&](const std::string& text) { options.initial = text; },
+         "What registers and keys hold at first: 0, or x=0,y=1; default: what the file says, else nothing")
+      ->type_name("VALUE");
+  sub->add_option("--tolerate", options.tolerated, "Anomalies that are no failure: duplicate, poll-skip, internal, G2-item, ...")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->type_name("ANOMALY");
+  sub->add_option("--promise", options.promised,
+                  "What a log promises beyond order: key-order, recency=TIME, writes=TIME, produce-p99=TIME,\n"
+                  "ownership=TIME, exactly-once=GROUP, member-epochs=GROUP, linearizable,\n"
+                  "rewind-on-abort (Jepsen's rule on positions after an aborted transaction),\n"
+                  "no-loss (also of what was sent with acks=1 or acks=0),\n"
+                  "retention=PARTITION,log-start=N,retention.ms=N,... or retention=PARTITION,cleanup.policy=compact,...")
+      ->allow_extra_args(false)
+      ->type_name("WHAT");
+  sub->add_option("--require", options.required,
+                  "Invalid unless so much was tested: acknowledged=N, reads=N, faults=N, read-share=A/B, indefinite-share=A/B,\n"
+                  "every-partition-polled, every-partition-read-to-end")
+      ->allow_extra_args(false)
+      ->type_name("WHAT");
+  sub->add_flag("--json", options.json, "One JSON object a history on stdout");
+  sub->add_option("--out", options.out, "Folder for report.html; of several histories, for a page each and index.html")
+      ->type_name("DIR");
+  add_ci_options(*sub, options.ci);
+  sub->add_option("--dot", options.dot, "Draw the first finding, for Graphviz")->type_name("FILE");
+  sub->add_option("--memory", options.memory_bytes, "What a history and its check may take; beyond it the verdict is unknown")
+      ->transform(CLI::AsSizeValue(false))
+      ->default_str("2G")
+      ->type_name("SIZE");
+  sub->add_option("--timeout", options.timeout_ns, "Per history; after it the verdict is unknown (60s)")
+      ->transform(as_nanoseconds())
+      ->type_name("TIME");
+  sub->add_option("--jobs,-j", options.jobs, "Histories judged at the same time; 0 is one per core")->capture_default_str();
+  sub->footer(
+      "Format and checker are told from the file where it is unambiguous, and the output says so.\n"
+      "  faultline check history.edn                         a Jepsen history\n"
+      "  faultline check --elle-list-append --consistency snapshot-isolation history.edn\n"
+      "  faultline check --model kv operations.jsonl         Porcupine's operations\n"
+      "  faultline check --log --require faults=3 --dot finding.dot history.jsonl\n"
+      "Exit status: 0 valid, 1 invalid, 2 bad usage or input, 3 unknown, 5 internal error. docs/checkers/histories.md has more.");
+  sub->callback([&] { command = [&] { return check(options); }; });
+}
+
+void add_convert(CLI::App& app, ConvertOptions& options, Command& command) {
+  CLI::App* sub = app.add_subcommand("convert", "Write a recorded history in another format");
+  sub->add_option("FILE", options.files, "A history; - is stdin. Several are clients of one run, by one clock: one history")
+      ->required();
+  sub->add_option("--to", options.to, "jsonl, json, edn, jepsen-log, porcupine or sessions")->required()->type_name("FORMAT");
+  sub->add_option("--output,-o", options.output, "Where to; default: stdout")->type_name("FILE");
+  sub->add_option("--from", options.from, "The format of FILE; default: told from the file")->type_name("FORMAT");
+  sub->add_option(
+         "--about", options.about,
+         "What the history is about: log, elle-list-append, elle-register or a model of check; default: told from the file")
+      ->type_name("WHAT");
+  sub->add_flag("--lossy", options.lossy, "Leave out what the format has no word for; otherwise it is an error");
+  sub->footer(
+      "  faultline convert --to edn --output history.edn history.jsonl\n"
+      "What each format cannot say: docs/checkers/histories.md. Exit status: 0 written, 2 bad usage or input.");
+  sub->callback([&] { command = [&] { return convert(options); }; });
+}
+
+}  // namespace
+
+void add_history_commands(CLI::App& app, CommandLine& line) {
+  auto& check_options = line.keep<CheckOptions>();
+  check_options.command = line.text;
+  add_check(app, check_options, line.command);
+  add_convert(app, line.keep<ConvertOptions>(), line.command);
+}
+
+}  // namespace faultline::cli

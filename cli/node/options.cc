@@ -1,0 +1,91 @@
+#include "cli/node/options.h"
+
+#include <CLI/CLI.hpp>
+
+#include "cli/node/broker.h"
+#include "cli/node/format.h"
+#include "cli/node/key.h"
+#include "cli/node/salvage.h"
+
+namespace faultline::cli {
+namespace {
+
+void add_broker(CLI::App& app, BrokerOptions& options, Command& command) {
+  CLI::App* sub = app.add_subcommand("broker", "Run a broker on real sockets and files, until SIGTERM or SIGINT");
+  sub->add_option("--data", options.data, "Its data directory, instead of log.dirs; made if it does not exist")->type_name("DIR");
+  sub->add_option("--listen", options.listen,
+                  "Where to accept connections (default localhost:9092); port 0 lets the system choose")
+      ->type_name("HOST:PORT");
+  sub->add_option("--config", options.config, "A properties file with Kafka's keys")->type_name("FILE");
+  sub->add_option("--set", options.settings, "Set one key, on top of the file")->type_name("KEY=VALUE")->allow_extra_args(false);
+  sub->add_option("--io", options.io, "auto, uring or epoll")->capture_default_str();
+  sub->add_option("--log-level", options.log_level, "What goes to stderr: debug, info, warning or error")->capture_default_str();
+  sub->add_option("--sync-delay", options.sync_delay_ns, "For measurements: makes every sync take this much longer (2ms)")
+      ->transform(as_nanoseconds())
+      ->type_name("TIME");
+  sub->footer(
+      "Says on stdout when it is ready. Without more it is a cluster of its own; docs/broker/operating.md has the settings of "
+      "larger "
+      "ones.\n"
+      "Exit status: 0 asked to stop, 2 bad usage, or its port or data directory is in use, 5 its disk failed or internal error.");
+  sub->callback([&] { command = [&] { return broker(options); }; });
+}
+
+void add_format(CLI::App& app, FormatOptions& options, Command& command) {
+  CLI::App* sub =
+      app.add_subcommand("format", "Give a data directory its identity, before a broker of a cluster first starts on it");
+  sub->add_option("--data", options.data, "The data directory; made if it does not exist")->required()->type_name("DIR");
+  sub->add_option("--node-id", options.node_id, "The node.id of the broker")->required()->check(CLI::NonNegativeNumber);
+  sub->add_option("--cluster-id", options.cluster_id, "The cluster.id of all its nodes")->required();
+  sub->add_option("--directory-id", options.directory_id, "Default: as the voters say, else a new one");
+  sub->add_option("--initial-voters", options.initial_voters,
+                  "With whom the quorum begins, the same for each of them; without it the node joins as an observer")
+      ->type_name("ID@HOST:PORT:DIRECTORY-ID,...");
+  sub->add_option("--key", options.key_file,
+                  "The cluster.key of a node that was formatted before; the first node makes a new one")
+      ->type_name("FILE");
+  sub->footer("Exit status: 0 done, 1 it is formatted already or the disk failed, 2 bad usage, 5 internal error.");
+  sub->callback([&] { command = [&] { return format(options); }; });
+}
+
+void add_salvage(CLI::App& app, SalvageOptions& options, Command& command) {
+  CLI::App* sub = app.add_subcommand("salvage", "List the damage in a stopped broker's logs; give up what no replica has");
+  sub->add_option("--data", options.data, "The data directory")->required()->type_name("DIR");
+  sub->add_option("--give-up", options.give_up,
+                  "Replace the damaged batches of these logs by empty ones; default: only list them")
+      ->type_name("LOG");
+  sub->add_flag("--json", options.json, "Report as JSON on stdout");
+  sub->footer(
+      "A broker repairs a log by itself if another replica has the records. Guide: docs/broker/fault-model.md\n"
+      "Exit status: 0 nothing is damaged, or it was given up, 1 damage is listed, 2 bad usage, 5 the disk failed.");
+  sub->callback([&] { command = [&] { return salvage(options); }; });
+}
+
+void add_key(CLI::App& app, KeyOptions& options, Command& command) {
+  CLI::App* sub = app.add_subcommand("key", "Make the key that the nodes of a cluster prove to each other, or give it to a node");
+  sub->require_subcommand(1);
+  CLI::App* create = sub->add_subcommand("create", "Write a new key into a file");
+  create->add_option("FILE", options.file, "Must not exist")->required();
+  create->callback([&] { command = [&] { return create_key(options); }; });
+  CLI::App* install = sub->add_subcommand("install", "Give a key to a data directory, for the next start of its node");
+  install->add_option("FILE", options.file, "From `key create`, or the cluster.key of another node")->required();
+  install->add_option("--data", options.data, "The data directory")->required()->check(CLI::ExistingDirectory);
+  install->add_flag("--optional", options.optional, "Go on working with nodes that have no key yet");
+  install->callback([&] { command = [&] { return install_key(options); }; });
+  sub->footer(
+      "All nodes of a cluster need the same key. `format` and `cluster up` make it.\n"
+      "A running cluster without one needs two rounds of `install` and restart, node by node: first with --optional, then "
+      "without.\n"
+      "Exit status: 0 done, 1 a file could not be written, 2 bad usage, 5 internal error.");
+}
+
+}  // namespace
+
+void add_node_commands(CLI::App& app, CommandLine& line) {
+  add_broker(app, line.keep<BrokerOptions>(), line.command);
+  add_format(app, line.keep<FormatOptions>(), line.command);
+  add_salvage(app, line.keep<SalvageOptions>(), line.command);
+  add_key(app, line.keep<KeyOptions>(), line.command);
+}
+
+}  // namespace faultline::cli

@@ -1,0 +1,177 @@
+#include "cli/testing/options.h"
+
+#include <CLI/CLI.hpp>
+
+#include "cli/testing/hunt.h"
+#include "cli/testing/museum.h"
+#include "cli/testing/report.h"
+#include "cli/testing/run.h"
+#include "cli/testing/shrink.h"
+#include "cli/testing/why.h"
+
+namespace faultline::cli {
+namespace {
+
+// What `run` and `shrink` put on trial besides what the file says.
+void add_changes(CLI::App& sub, std::vector<std::string>& settings, std::vector<std::string>& exhibits) {
+  sub.add_option("--set", settings, "Change a value of the file: chaos.power_loss.every=2s, producer[0].count=3")
+      ->type_name("KEY=VALUE")
+      ->allow_extra_args(false);
+  sub.add_option("--exhibit", exhibits, "Put a known mistake back into every broker: fsync-trap (docs/testing/known-bugs.md)")
+      ->type_name("NAME")
+      ->allow_extra_args(false);
+}
+
+void add_failure(CLI::App& sub, FailureArgument& failure) {
+  sub.add_option("FAILURE", failure.path, "A report.html, its folder, or a scenario")->required();
+  sub.add_option_function<std::uint64_t>(
+      "--seed", [&](const std::uint64_t& seed) { failure.seed = seed; }, "The seed of a scenario; default: 1");
+}
+
+void add_run(CLI::App& app, RunOptions& options, Command& command) {
+  CLI::App* sub = app.add_subcommand("run", "Put a scenario on trial");
+  sub->add_option("FILE", options.file, "The scenario (docs/testing/scenarios.md), or a report.html to repeat")->required();
+  sub->add_option("--seed,--seeds", options.seeds, "One seed, or a range: 1..1000; default: 1, or that of the report")
+      ->type_name("N|A..B");
+  sub->add_option("--jobs,-j", options.jobs, "Processes that share the seeds; 0 is one per core")->capture_default_str();
+  sub->add_flag("--twice", options.twice, "Run every seed twice; if the two differ, show the first event that does");
+  sub->add_option("--out", options.out, "Folder for the report of the first seed that is not as expected")->type_name("DIR");
+  sub->add_option("--trace", options.trace, "File for every event of the run; one seed at a time")->type_name("FILE");
+  sub->add_flag("--shrink", options.shrink, "Shrink the failure to the end, as `shrink` does; default: for a few seconds");
+  sub->add_flag("--no-shrink", options.no_shrink, "Report the failure as it was found")->excludes("--shrink");
+  sub->add_flag("--json", options.json, "Report as JSON on stdout");
+  add_changes(*sub, options.settings, options.exhibits);
+  add_ci_options(*sub, options.ci);
+  sub->add_flag("--live", options.live, "Of one seed: a line for each change of state (who leads, who lags, what is cut)");
+  sub->add_flag("--check-only", options.check_only, "Read the file, say what is wrong with it, and stop");
+  sub->footer(
+      "Exit status: 0 as expected, 1 safety violated, expected finding not found or nothing tested, 2 bad usage or file,\n"
+      "3 liveness violated, 4 not deterministic, 5 internal error (a crash among them), 130 interrupted with no failure so far.");
+  sub->callback([&] { command = [&] { return run(options); }; });
+}
+
+void add_shrink(CLI::App& app, ShrinkOptions& options, Command& command) {
+  CLI::App* sub = app.add_subcommand("shrink", "Find the smallest scenario that fails as a seed does, and say what it takes");
+  add_failure(*sub, options.failure);
+  sub->add_option("--rule", options.rule, "What must go on failing: lost-write, crash, not-deterministic; default: the worst")
+      ->type_name("NAME");
+  sub->add_option("--out", options.out, "Where to write the scenario; default: NAME-seed-N.toml")->type_name("FILE");
+  sub->add_option("--for", options.for_ns,
+                  "Stop after this time, with the smallest so far (10m); default, or 0s: when nothing can go")
+      ->transform(as_nanoseconds())
+      ->type_name("TIME");
+  sub->add_option("--tries", options.tries, "Seeds for each smaller scenario, at most: a rare failure needs many")
+      ->check(CLI::Range(1, 10'000))
+      ->capture_default_str();
+  sub->add_option("--jobs,-j", options.jobs, "Processes that share the runs; 0 is one per core")->capture_default_str();
+  sub->add_flag("--json", options.json, "Report as JSON on stdout");
+  add_changes(*sub, options.failure.settings, options.failure.exhibits);
+  sub->footer(
+      "Ctrl-C stops the search as well, and what it has is written.\n"
+      "Exit status: 0 written, 1 the seed does not fail, or not by that rule, 2 bad usage or file, 5 internal error.");
+  sub->callback([&] { command = [&] { return shrink(options); }; });
+}
+
+void add_why(CLI::App& app, WhyOptions& options, Command& command) {
+  CLI::App* sub = app.add_subcommand("why", "Explain a failure: what it takes, when it was decided, which events led to it");
+  add_failure(*sub, options.failure);
+  sub->add_option("--rule", options.rule, "What to explain: lost-write, crash; default: the worst")->type_name("NAME");
+  sub->add_option("--budget,--for", options.budget_ns, "Stop after this time; 0s: the causal chain only; default: 2m")
+      ->transform(as_nanoseconds())
+      ->type_name("TIME");
+  sub->add_option("--futures", options.futures, "Runs for each instant and each part")
+      ->check(CLI::Range(1, 999))
+      ->capture_default_str();
+  sub->add_flag("--no-shrink", options.no_shrink, "Explain this very run, and not the smallest one that fails like it");
+  sub->add_option("--out", options.out, "Folder for the report; default: that of FAILURE, if its own run is explained")
+      ->type_name("DIR");
+  sub->add_option("--jobs,-j", options.jobs, "Processes that share the runs; 0 is one per core")->capture_default_str();
+  sub->add_flag("--json", options.json, "Report as JSON on stdout");
+  add_changes(*sub, options.failure.settings, options.failure.exhibits);
+  sub->footer(
+      "Ctrl-C ends the experiments, and what is known is told. Guide: docs/testing/why.md\n"
+      "Exit status: 0 explained, 1 the seed does not fail, or not by that rule, 2 bad usage or file, 5 internal error.");
+  sub->callback([&] { command = [&] { return why(options); }; });
+}
+
+void add_report(CLI::App& app, ReportOptions& options, Command& command) {
+  CLI::App* sub = app.add_subcommand("report", "Show a failure as a page, text, JSON, JUnit XML or SVG; index a folder of them");
+  sub->add_option("FAILURE", options.failure.path, "A report.html, its folder, or a scenario; or a folder of such folders")
+      ->required();
+  sub->add_option_function<std::uint64_t>(
+      "--seed", [&](const std::uint64_t& seed) { options.failure.seed = seed; }, "The seed of a scenario; default: 1");
+  sub->add_option("--format", options.format, "Default: by the ending of --out, else text; for a folder of failures html")
+      ->check(CLI::IsMember({"html", "text", "json", "junit", "svg", "github"}));
+  sub->add_option("--out,-o", options.out, "Default: stdout; index.html goes into its folder")->type_name("FILE");
+  add_changes(*sub, options.failure.settings, options.failure.exhibits);
+  sub->footer(
+      "Exit status: 0 written, whatever the verdict, 2 bad usage or file, 5 internal error. Guide: docs/testing/reports.md");
+  sub->callback([&] { command = [&] { return report(options); }; });
+}
+
+void add_museum(CLI::App& app, MuseumOptions& options, Command& command) {
+  CLI::App* sub = app.add_subcommand("museum", "Put each known mistake back, and see whether the checkers find it");
+  sub->add_option("--seeds", options.seeds, "Seeds to hunt through for each exhibit, at most")->capture_default_str();
+  sub->add_option("--clean", options.clean, "Seeds to run without the exhibit, which must all be valid")->capture_default_str();
+  sub->add_option("--only", options.only, "One exhibit")->type_name("NAME")->allow_extra_args(false);
+  sub->add_option("--folder", options.folder, "Its scenarios")->type_name("DIR")->capture_default_str();
+  sub->add_option("--jobs,-j", options.jobs, "Processes that share the seeds; 0 is one per core")->capture_default_str();
+  sub->add_flag("--json", options.json, "Report as JSON");
+  sub->footer("Exit status: 0 each was found and nothing without it, 1 not so, 2 bad usage or file.");
+  sub->callback([&] { command = [&] { return museum(options); }; });
+}
+
+void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
+  CLI::App* sub = app.add_subcommand("hunt", "Search for failures in scenarios of its own; shrink and report each");
+  sub->add_option("--budget", options.budget, "How long: 90s, 10m, 8h")->type_name("TIME")->capture_default_str();
+  sub->add_option("--runs", options.runs, "End after so many runs")->type_name("N")->check(CLI::PositiveNumber);
+  sub->add_flag("--first", options.first, "End with the first finding");
+  sub->add_option("--focus", options.focus, "Hunt in this scenario, or this built-in profile, only; may be repeated")
+      ->type_name("FILE")
+      ->allow_extra_args(false);
+  sub->add_option("--strategy", options.strategy, "random, swarm, novelty, priority, or all of them mixed")
+      ->capture_default_str();
+  add_changes(*sub, options.settings, options.exhibits);
+  sub->add_option("--mutant", options.mutant, "Plant a small mistake (hunt list mutants)")->type_name("NAME");
+  sub->add_option("--seed", options.seed, "Another seed is another hunt")->capture_default_str();
+  sub->add_option("--shard", options.shard, "Be one of N independent hunts, for hunt merge")->type_name("I/N");
+  sub->add_option("--jobs,-j", options.jobs, "Processes; 0 is one per core")->check(CLI::Range(0, 1024));
+  sub->add_option("--corpus", options.corpus, "Where scenarios that reached new states are kept [OUT/corpus]")->type_name("DIR");
+  sub->add_flag("--no-reports", options.no_reports, "Only count findings: do not shrink them, and write no page");
+  CLI::App* merge = sub->add_subcommand("merge", "Add up the folders of several hunts");
+  merge->add_option("DIR", options.shards, "What each had as --out")->required();
+  for (CLI::App* each : {sub, merge}) {
+    each->add_option("--out", options.out, "The folder for findings and their index [hunt; of a shard hunt-I]")->type_name("DIR");
+    each->add_flag("--json", options.json, "Report as JSON on stdout");
+    add_ci_options(*each, options.ci);
+    each->footer(
+        "Exit status: 0 nothing was found, 1 a finding or no run proved anything, 2 bad usage or file, 5 internal error.");
+  }
+  CLI::App* list = sub->add_subcommand("list", "Print the built-in profiles, the marks, the mutants or the exhibits");
+  list->add_option("WHAT", options.listed)->required()->check(CLI::IsMember({"profiles", "marks", "mutants", "exhibits"}));
+  sub->require_subcommand(0, 1);
+  sub->callback([&, merge, list] {
+    const auto action = merge->parsed() ? merge_hunts : list->parsed() ? list_for_hunt : run_hunt;
+    command = [&options, action] { return action(options); };
+  });
+}
+
+}  // namespace
+
+void add_testing_commands(CLI::App& app, CommandLine& line) {
+  auto& run_options = line.keep<RunOptions>();
+  auto& shrink_options = line.keep<ShrinkOptions>();
+  auto& why_options = line.keep<WhyOptions>();
+  auto& report_options = line.keep<ReportOptions>();
+  auto& hunt_options = line.keep<HuntOptions>();
+  run_options.program = hunt_options.program = line.program;
+  shrink_options.failure.program = why_options.failure.program = report_options.failure.program = line.program;
+  add_run(app, run_options, line.command);
+  add_shrink(app, shrink_options, line.command);
+  add_why(app, why_options, line.command);
+  add_report(app, report_options, line.command);
+  add_museum(app, line.keep<MuseumOptions>(), line.command);
+  add_hunt(app, hunt_options, line.command);
+}
+
+}  // namespace faultline::cli

@@ -1,0 +1,10 @@
+// Options and help of the commands of the harness: run, shrink, why, report, museum, hunt.
+#pragma once
+
+#include "cli/common/command_line.h"
+
+namespace faultline::cli {
+
+void add_testing_commands(CLI::App& app, CommandLine& line);
+
+}  // namespace faultline::cli
