@@ -19,7 +19,7 @@ constexpr std::string_view single_cycle = "no transaction misses a write that it
 constexpr std::string_view skew_cycle = "transactions do not miss each other's writes in a circle";
 constexpr std::string_view adya = "Adya 1999; Elle";
 
-constexpr std::array rules{
+constexpr std::array built_in_rules{
     Rule{anomaly::two_votes_in_term, safety, "quorum", "a voter votes for one candidate in a term", "Raft, section 5.2"},
     Rule{anomaly::vote_for_older_log, safety, "quorum", "a voter votes only for a log that is at least as new as its own",
          "Raft, section 5.4.1"},
@@ -252,6 +252,11 @@ constexpr std::array rules{
     Rule{anomaly::vacuous, vacuous, "trial", "a run does enough for its verdict to mean something", "docs/testing/scenarios.md"},
 };
 
+std::vector<Rule>& known_rules() {
+  static std::vector<Rule> rules(built_in_rules.begin(), built_in_rules.end());
+  return rules;
+}
+
 }  // namespace
 
 std::string_view to_string(Severity severity) {
@@ -264,15 +269,23 @@ std::string_view to_string(Severity severity) {
   return "";
 }
 
-std::span<const Rule> all_rules() { return rules; }
+void register_rules(std::span<const Rule> added) {
+  std::vector<Rule>& rules = known_rules();
+  for (const Rule& rule : added) {
+    if (find_rule(rule.anomaly) == nullptr) rules.insert(rules.end() - std::ssize(built_in_rules), rule);
+  }
+}
+
+std::span<const Rule> all_rules() { return known_rules(); }
 
 std::size_t rank_of(std::string_view anomaly) {
+  const std::span<const Rule> rules = all_rules();
   return static_cast<std::size_t>(std::ranges::find(rules, anomaly, &Rule::anomaly) - rules.begin());
 }
 
 const Rule* find_rule(std::string_view anomaly) {
   const std::size_t rank = rank_of(anomaly);
-  return rank == rules.size() ? nullptr : &rules[rank];
+  return rank == all_rules().size() ? nullptr : &all_rules()[rank];
 }
 
 const Rule& rule_of(std::string_view anomaly) {
@@ -284,7 +297,7 @@ const Rule& rule_of(std::string_view anomaly) {
 std::string misspelt(std::string_view anomaly) {
   if (find_rule(anomaly) != nullptr) return {};
   std::vector<std::string_view> known;
-  for (const Rule& rule : rules) known.push_back(rule.anomaly);
+  for (const Rule& rule : all_rules()) known.push_back(rule.anomaly);
   const std::string_view nearest = closest_word(anomaly, known);
   return "unknown finding '" + std::string(anomaly) + "'" +
          (nearest.empty() ? std::string() : "; did you mean '" + std::string(nearest) + "'?");

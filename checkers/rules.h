@@ -184,6 +184,10 @@ struct Rule {
   std::string_view source;   // where that is promised: a KIP, a section of a paper, a page of the documentation
 };
 
+/// Adds the rules of a system under test, causes before their consequences. They come before the built-in rules, which judge what
+/// clients see. A rule whose name is known already is left as it is. Requires: no run has begun; the texts outlive all runs.
+void register_rules(std::span<const Rule> added);
+
 /// All rules, causes before their consequences.
 std::span<const Rule> all_rules();
 /// The rule that this anomaly breaks; nullptr if there is none.

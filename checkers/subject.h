@@ -1,5 +1,6 @@
-// Subject: what a finding, or a happening, is about. A partition of a topic as a rule; in histories of other systems whatever has
-// a name: a key, a register, a queue.
+// Subject: what a finding or an event is about: a partition, a consumer group, a key, a znode.
+//
+// The set of kinds is open. A system under test names its own, and nothing has to be registered: Subject{"znode", "/lock"}.
 #pragma once
 
 #include <compare>
@@ -13,18 +14,27 @@
 namespace faultline::checkers {
 
 struct Subject {
-  std::string name{};                         // as people write it; empty: nothing in particular
+  std::string name{};  // as people write it; empty: every subject of this kind, or none if there is no kind
   std::optional<TopicPartition> partition{};  // if it is one, and is known as one
+  std::string kind{};                         // "partition", "group", "key"; empty: a history gave only the name
 
   Subject() = default;
   Subject(std::string text) : name(std::move(text)) {}
   Subject(std::string_view text) : name(text) {}
   Subject(const char* text) : name(text) {}
-  Subject(TopicPartition of_topic) : name(to_string(of_topic)), partition(std::move(of_topic)) {}
+  Subject(std::string of_kind, std::string text) : name(std::move(text)), kind(std::move(of_kind)) {}
+  Subject(TopicPartition of_topic) : name(to_string(of_topic)), partition(std::move(of_topic)), kind("partition") {}
   /// A topic that was deleted and made again has partitions of other names than the one before it.
-  Subject(std::string text, TopicPartition of_topic) : name(std::move(text)), partition(std::move(of_topic)) {}
+  Subject(std::string text, TopicPartition of_topic) : name(std::move(text)), partition(std::move(of_topic)), kind("partition") {}
 
   bool empty() const { return name.empty(); }
+  /// The name under which the system knows it, which is the same for the partitions of a topic that was made again.
+  std::string plain_name() const { return partition ? to_string(*partition) : name; }
+  /// Whether both may mean the same thing.
+  bool overlaps(const Subject& other) const {
+    if (empty() || other.empty()) return !kind.empty() && kind == other.kind;
+    return (kind.empty() || other.kind.empty() || kind == other.kind) && plain_name() == other.plain_name();
+  }
   auto operator<=>(const Subject&) const = default;
 };
 

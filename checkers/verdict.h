@@ -1,8 +1,8 @@
 // What a checker answers: a verdict, the findings behind it, and how much the run has tested at all.
 //
 // A finding is data: the rule that is broken (checkers/rules.h), what it is about, the operations that show it, and a sentence
-// whose parts are typed. Text, JSON and pictures are made from it by reports/. A verdict is a value without pointers into the
-// history that it judges.
+// whose parts are typed. Text, JSON and pictures are made from it by reports/; no decision depends on the words of the sentence.
+// A verdict is a value without pointers into the history that it judges.
 #pragma once
 
 #include <cstdint>
@@ -37,7 +37,10 @@ struct Finding {
   Sentence sentence{};                   // what is wrong. The offsets, values, clients and nodes of a finding are its parts
   std::optional<Sighting> seen{};        // of one that no operation shows
   std::optional<std::int64_t> record{};  // the offset of the offending record, if the sentence begins with other records
-  std::string bound{};                   // of a [[property]]: its name, its measure and the bound that was missed
+  /// A stable id of the way in which the rule is broken, if there are several: "leaderless". Two findings are the same failure if
+  /// anomaly and variant are equal. Two ways to observe the same harm are one variant.
+  std::string variant{};
+  std::vector<Subject> also_about{};  // besides `subject`: the consumer group
 };
 
 /// How often an anomaly occurred; the findings list only the first few of each.

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
 #include <sstream>
 
 namespace faultline::reports {
@@ -21,18 +23,16 @@ std::string parts_text(const Explanation& explanation) {
   if (explanation.parts.empty()) return {};
   std::string text = "What it takes (runs that still fail without each part):\n";
   for (const PartTrial& part : explanation.parts) {
-    const bool either = part.need == PartTrial::Need::either;
-    const char* need = part.need == PartTrial::Need::necessary ? "necessary" : either ? "one of" : "not needed";
-    text += fmt::format("  {:<10} {:>3}/{:<3} {}\n", need, part.without.failed, part.without.runs, part.part);
-    for (const std::string& other : part.others) text += fmt::format("{:23}or {}\n", "", other);
+    text += fmt::format("  {:<11} {:>3}/{:<3} {}\n", need_text(part.need), part.without.failed, part.without.runs, part.part);
+    for (const std::string& other : part.others) text += fmt::format("{:24}or {}\n", "", other);
   }
-  return text + (explanation.curve.empty() ? "" : "  " + baseline_text(explanation) + "\n") + "\n";
+  return text + "  " + baseline_text(explanation) + "\n\n";
 }
 
 std::string curve_text(const Explanation& explanation) {
   const std::vector<Outlook>& curve = explanation.curve;
   if (curve.empty()) return {};
-  std::string text = "When it was decided (futures that fail, with fresh random streams from an instant on):\n";
+  std::string text = "When it was decided (branches that fail, with fresh random streams from an instant on):\n";
   text += fmt::format("  {:>9}  {:<24}  {}\n", "from", "with the faults to come", "with no further fault");
   const auto bars = [&](std::size_t i) { return odds_bar(curve[i].as_planned) + "  " + odds_bar(curve[i].calm); };
   for (std::size_t i = 0; i < curve.size(); ++i) {
@@ -47,11 +47,16 @@ std::string curve_text(const Explanation& explanation) {
 
 }  // namespace
 
+std::string_view need_text(PartTrial::Need need) {
+  constexpr std::array<std::string_view, 4> texts{"necessary", "one of", "not needed", "cannot tell"};
+  return texts.at(static_cast<std::size_t>(need));
+}
+
 std::string baseline_text(const Explanation& explanation) {
-  if (explanation.curve.empty() || explanation.parts.empty()) return {};
-  const Odds whole = explanation.curve.front().as_planned;
-  const char* doubt = whole.failed < 3 ? ": so rarely that a part may be necessary for the timing alone" : "";
-  return fmt::format("With all parts, {} of {} fail{}.", whole.failed, whole.runs, doubt);
+  if (explanation.parts.empty()) return {};
+  const bool in_doubt = std::ranges::count(explanation.parts, PartTrial::Need::unknown, &PartTrial::need) > 0;
+  return fmt::format("With all parts, {} of {} fail{}.", explanation.whole.failed, explanation.whole.runs,
+                     in_doubt ? ": too few to tell which parts are necessary (raise --branches or --budget)" : "");
 }
 
 std::string chain_text(const Explanation& explanation) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "reports/explanation.h"
 
@@ -12,7 +13,9 @@ std::string chain_text(const Explanation& explanation);
 /// What the experiments showed; it ends in the chain.
 std::string explanation_text(const Explanation& explanation);
 
-/// How often the whole scenario fails: the table of parts means little without it. Empty if either was not measured.
+/// "necessary", "cannot tell".
+std::string_view need_text(PartTrial::Need need);
+/// How often the whole scenario fails: the table of parts means little without it. Empty if there is no table.
 std::string baseline_text(const Explanation& explanation);
 
 }  // namespace faultline::reports

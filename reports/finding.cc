@@ -42,6 +42,7 @@ Json finding_json(const checkers::Finding& finding, const checkers::LogHistory* 
   const checkers::Rule& rule = checkers::rule_of(finding.anomaly);
   Json json{{"anomaly", finding.anomaly}, {"failure", finding.failure}, {"severity", to_string(rule.severity)},
             {"rule", rule.promise},       {"source", rule.source},      {"text", finding_text(finding, history)}};
+  if (!finding.variant.empty()) json["variant"] = finding.variant;
   if (!finding.subject.empty()) json["subject"] = finding.subject.name;
   if (finding.subject.partition) {
     json["topic"] = finding.subject.partition->topic;

@@ -8,9 +8,9 @@ namespace faultline::reports {
 
 using checkers::FaultInterval;
 using checkers::Finding;
-using checkers::Happening;
 using checkers::LogHistory;
 using checkers::LogOperation;
+using checkers::RunEvent;
 
 namespace {
 
@@ -69,27 +69,19 @@ std::vector<std::uint32_t> operations_around(const LogHistory& history, const st
   return operations;
 }
 
-bool concerns(const Happening& happening, const Finding& finding) {
-  const checkers::Subject& one = happening.subject;
-  const checkers::Subject& other = finding.subject;
-  if (one.empty() || other.empty()) return true;
-  return one.partition && other.partition ? one.partition == other.partition : one.name == other.name;
-}
-
-std::vector<Scene::Event> happenings_in(std::span<const Happening> happenings, const Finding& finding, const Span& span) {
-  std::vector<Scene::Event> events;
-  for (const Happening& happening : happenings) {
+std::vector<Scene::Event> events_in(std::span<const RunEvent> events, const Finding& finding, const Span& span) {
+  std::vector<Scene::Event> shown;
+  for (const RunEvent& event : events) {
+    const bool concerns = event.subjects.empty() || finding.subject.empty() || event.is_about(finding.subject);
     // A fault is shown by its interval.
-    if (happening.fault || happening.at < span.begin || happening.at > span.end || !concerns(happening, finding)) continue;
-    const bool again =
-        !events.empty() && events.back().happening->who == happening.who && events.back().happening->what == happening.what;
-    if (again) {
-      ++events.back().times;
+    if (event.role == RunEvent::Role::fault || event.at < span.begin || event.at > span.end || !concerns) continue;
+    if (!shown.empty() && shown.back().event->node == event.node && shown.back().event->text == event.text) {
+      ++shown.back().times;
     } else {
-      events.push_back({&happening});
+      shown.push_back({&event});
     }
   }
-  return events;
+  return shown;
 }
 
 }  // namespace
@@ -98,8 +90,7 @@ Time end_of(const LogOperation& operation) {
   return operation.completion_index == checkers::no_event ? operation.invoked : operation.completed;
 }
 
-Scene scene_of(const LogHistory& history, const Finding& finding, std::span<const Happening> happenings,
-               const SceneLimits& limits) {
+Scene scene_of(const LogHistory& history, const Finding& finding, std::span<const RunEvent> events, const SceneLimits& limits) {
   Scene scene;
   scene.witness = finding.witness;
   std::sort(scene.witness.begin(), scene.witness.end());
@@ -110,8 +101,8 @@ Scene scene_of(const LogHistory& history, const Finding& finding, std::span<cons
     if (fault.begin <= span.end && fault.end >= span.begin) scene.faults.push_back(&fault);
   }
   scene.faults_left_out = keep_ends(scene.faults, limits.max_faults);
-  scene.happenings = happenings_in(happenings, finding, span);
-  scene.happenings_left_out = keep_ends(scene.happenings, limits.max_happenings);
+  scene.events = events_in(events, finding, span);
+  scene.events_left_out = keep_ends(scene.events, limits.max_events);
   return scene;
 }
 

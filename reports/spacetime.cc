@@ -13,9 +13,9 @@ namespace faultline::reports {
 
 using checkers::FaultInterval;
 using checkers::Finding;
-using checkers::Happening;
 using checkers::LogHistory;
 using checkers::LogOperation;
+using checkers::RunEvent;
 
 namespace {
 
@@ -42,7 +42,7 @@ constexpr std::string_view failure_style = R"(style=filled fillcolor="#f7c6c5" c
 constexpr std::string_view allowed_style = R"(style=filled fillcolor="#fff0c2" color="#8a6d00" penwidth=2)";
 constexpr std::string_view bystander_style = "style=filled fillcolor=white color=gray60 fontcolor=gray40";
 constexpr std::string_view fault_style = R"(style="filled,dashed" fillcolor="#d8e2f7" color="#27408b")";
-constexpr std::string_view happening_style = R"(style="filled,rounded" fillcolor="#e8f3e8" color="#3c6e3c")";
+constexpr std::string_view event_style = R"(style="filled,rounded" fillcolor="#e8f3e8" color="#3c6e3c")";
 
 std::vector<Box> boxes_of(const LogHistory& history, const Finding& finding, const Scene& scene) {
   const std::string_view witness_style = finding.failure ? failure_style : allowed_style;
@@ -57,10 +57,10 @@ std::vector<Box> boxes_of(const LogHistory& history, const Finding& finding, con
     const FaultInterval& fault = *scene.faults[i];
     boxes.push_back({fault.target, fault.begin, fault.end, fmt::format("fault{}", i), fault.name, fault_style});
   }
-  for (std::size_t i = 0; i < scene.happenings.size(); ++i) {
-    const Happening& event = *scene.happenings[i].happening;
+  for (std::size_t i = 0; i < scene.events.size(); ++i) {
+    const RunEvent& event = *scene.events[i].event;
     boxes.push_back(
-        {event.who.empty() ? "trial" : event.who, event.at, event.at, fmt::format("event{}", i), event.what, happening_style});
+        {event.node.empty() ? "trial" : event.node, event.at, event.at, fmt::format("event{}", i), event.text, event_style});
   }
   if (scene.witness.empty() && finding.seen)
     boxes.push_back({"finding", finding.seen->at, finding.seen->at, "finding", finding.anomaly, witness_style});
@@ -129,11 +129,11 @@ class Diagram {
 
 }  // namespace
 
-std::string spacetime_dot(const LogHistory& history, const Finding& finding, std::span<const Happening> happenings,
+std::string spacetime_dot(const LogHistory& history, const Finding& finding, std::span<const RunEvent> events,
                           const SceneLimits& limits) {
-  const Scene scene = scene_of(history, finding, happenings, limits);
+  const Scene scene = scene_of(history, finding, events, limits);
   return Diagram(boxes_of(history, finding, scene))
-      .run(finding.anomaly + ": " + finding_text(finding, &history), scene.faults_left_out + scene.happenings_left_out);
+      .run(finding.anomaly + ": " + finding_text(finding, &history), scene.faults_left_out + scene.events_left_out);
 }
 
 }  // namespace faultline::reports

@@ -14,6 +14,6 @@ namespace faultline::reports {
 /// and each server to which something happened; operations and faults are boxes from begin to end. The witness is filled, red if
 /// the finding is a failure; a finding that no operation shows has a box of its own where it was seen.
 std::string spacetime_dot(const checkers::LogHistory& history, const checkers::Finding& finding,
-                          std::span<const checkers::Happening> happenings = {}, const SceneLimits& limits = {});
+                          std::span<const checkers::RunEvent> events = {}, const SceneLimits& limits = {});
 
 }  // namespace faultline::reports

@@ -25,6 +25,8 @@ struct Tap {
   std::function<void(const Flow& flow, Bytes bytes)> on_write{};
   /// The first `bytes` of all that were written have reached the other machine.
   std::function<void(const Flow& flow, std::uint64_t bytes)> on_arrival{};
+  /// The sender of `flow` has closed or aborted its socket. What it wrote before may still arrive.
+  std::function<void(const Flow& flow)> on_close{};
   /// The fibers of `node` have run, and are suspended again.
   std::function<void(NodeId node)> after_turn{};
 };

@@ -90,10 +90,10 @@ std::string RunLog::format(std::size_t index, const TraceLegend& legend) const {
   return line;
 }
 
-void TraceLog::on_news(std::function<void(const News&)> listener) {
-  listener_ = [earlier = std::move(listener_), later = std::move(listener)](const News& news) {
-    if (earlier) earlier(news);
-    later(news);
+void TraceLog::on_event(std::function<void(const TraceEvent&)> listener) {
+  listener_ = [earlier = std::move(listener_), later = std::move(listener)](const TraceEvent& traced) {
+    if (earlier) earlier(traced);
+    later(traced);
   };
 }
 
@@ -108,10 +108,11 @@ void TraceLog::add_point(Time at, NodeId node, const TracePoint& point, std::ini
   hash_.add(static_cast<std::uint64_t>(at.time_since_epoch().count()), content);
   hash_.add(static_cast<std::uint64_t>(TraceKind::point), node.value());
   ++count_;
-  const News news{.at = at, .node = node, .kind = TraceKind::point, .point = &point, .fields = {fields.begin(), fields.size()}};
-  if (listener_ && point.level > TraceLevel::debug) listener_(news);
+  const TraceEvent traced{
+      .at = at, .node = node, .kind = TraceKind::point, .point = &point, .fields = {fields.begin(), fields.size()}};
+  if (listener_ && point.level > TraceLevel::debug) listener_(traced);
   for (const auto& [watched, watcher] : watchers_) {
-    if (watched == &point || watched == nullptr) watcher(news);
+    if (watched == &point || watched == nullptr) watcher(traced);
   }
   if (keep_ == TraceKeep::none) return;
   // The record first: it may begin a new generation, and the fields must be in the same one as the record.

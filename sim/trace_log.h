@@ -65,7 +65,7 @@ struct TraceRecord {
 
 /// An event that an operator would write down: a process starts or has ended, a fault strikes, or code on trial emits something
 /// above debug level. Valid during the call only.
-struct News {
+struct TraceEvent {
   Time at;
   NodeId node;
   TraceKind kind;                     // node_start, node_stop, fault or point
@@ -126,16 +126,16 @@ class TraceLog {
     hash_.add(b, node.value());
     ++count_;
     if (keep_ != TraceKeep::none) store(TraceRecord{at, kind, node, a, b, hash_.value()});
-    if (listener_ && is_news(kind)) [[unlikely]]
+    if (listener_ && is_notified(kind)) [[unlikely]]
       listener_({.at = at, .node = node, .kind = kind, .number = a});
   }
   void add_point(Time at, NodeId node, const TracePoint& point, std::initializer_list<TraceField> fields);
 
-  /// From now on `listener` gets all News, after the listeners before it. It must not call the world.
-  void on_news(std::function<void(const News&)> listener);
+  /// From now on `listener` gets every TraceEvent, after the listeners before it. It must not call the world.
+  void on_event(std::function<void(const TraceEvent&)> listener);
 
   /// `listener` gets each event of these points (nullptr: all), of any level. It must not call the world, but for schedule().
-  void on_points(const std::vector<const TracePoint*>& points, const std::function<void(const News&)>& listener) {
+  void on_points(const std::vector<const TracePoint*>& points, const std::function<void(const TraceEvent&)>& listener) {
     for (const TracePoint* point : points) watchers_.emplace_back(point, listener);
   }
 
@@ -152,7 +152,7 @@ class TraceLog {
   RunLog take();
 
  private:
-  static bool is_news(TraceKind kind) {
+  static bool is_notified(TraceKind kind) {
     return kind == TraceKind::node_start || kind == TraceKind::node_stop || kind == TraceKind::fault;
   }
   void store(const TraceRecord& record) {
@@ -166,8 +166,8 @@ class TraceLog {
   const TraceKeep keep_;
   const std::size_t window_;
   // Constant once the run has begun.
-  std::function<void(const News&)> listener_;
-  std::vector<std::pair<const TracePoint*, std::function<void(const News&)>>> watchers_;
+  std::function<void(const TraceEvent&)> listener_;
+  std::vector<std::pair<const TracePoint*, std::function<void(const TraceEvent&)>>> watchers_;
   // Volatile.
   RunningHash hash_;
   std::uint64_t count_ = 0;

@@ -210,6 +210,7 @@ void Internet::abort(Connection& connection, std::size_t side) {
   Half& half = connection.half[side];
   if (half.aborted) return;
   half.aborted = true;
+  if (kernel_.tap.on_close) kernel_.tap.on_close(flow_of(connection, side));
   wake_half(connection, side);
   if (!half.broken) send_reset(connection, side, false);
 }
@@ -217,6 +218,7 @@ void Internet::abort(Connection& connection, std::size_t side) {
 void Internet::close(Connection& connection, std::size_t side, bool injected) {
   Half& half = connection.half[side];
   half.attached = false;
+  if (kernel_.tap.on_close) kernel_.tap.on_close(flow_of(connection, side));
   if (!half.broken) {
     half.injected = injected;
     if (connection.pipe[1 - side].readable() > 0) {

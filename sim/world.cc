@@ -137,10 +137,10 @@ void World::reseed(std::uint64_t seed) { state_->kernel.salt = hash_text(std::to
 const FaultLog& World::faults() const { return state_->kernel.faults; }
 std::uint64_t World::hash() const { return state_->kernel.trace.hash(); }
 std::uint64_t World::event_count() const { return state_->kernel.trace.count(); }
-void World::on_news(std::function<void(const News&)> listener) { state_->kernel.trace.on_news(std::move(listener)); }
+void World::on_event(std::function<void(const TraceEvent&)> listener) { state_->kernel.trace.on_event(std::move(listener)); }
 Tap& World::tap() { return state_->kernel.tap; }
 
-void World::on_points(const std::vector<const TracePoint*>& points, const std::function<void(const News&)>& listener) {
+void World::on_points(const std::vector<const TracePoint*>& points, const std::function<void(const TraceEvent&)>& listener) {
   state_->kernel.trace.on_points(points, listener);
 }
 std::vector<std::string> World::last_events(std::size_t limit) const { return state_->kernel.trace.last(limit); }

@@ -136,10 +136,10 @@ class World {
   void unfreeze_clock(NodeId node);
 
   // --- what happened ---
-  /// From now on `listener` gets all News, after the listeners before it. It must not call the world, but for name_of().
-  void on_news(std::function<void(const News&)> listener);
+  /// From now on `listener` gets every TraceEvent, after the listeners before it. It must not call the world, but for name_of().
+  void on_event(std::function<void(const TraceEvent&)> listener);
   /// `listener` gets each event of these points (nullptr: all), of any level. It must not call the world, but for schedule().
-  void on_points(const std::vector<const TracePoint*>& points, const std::function<void(const News&)>& listener);
+  void on_points(const std::vector<const TracePoint*>& points, const std::function<void(const TraceEvent&)>& listener);
   /// Changes apply from now on.
   Tap& tap();
   const Options& options() const;

@@ -72,13 +72,14 @@ std::vector<Finding> check_view(const PartitionView& view) {
   std::vector<Finding> findings;
   for (const std::int32_t node : view.isr) {
     if (!contains(view.replicas, node))
-      add(findings, anomaly::isr_outside_replicas, view.partition, "{} is in the ISR, and is no replica", part::Node{node});
+      add(findings, {anomaly::isr_outside_replicas, "isr"}, view.partition, "{} is in the ISR, and is no replica",
+          part::Node{node});
     if (contains(view.fenced, node))
       add(findings, anomaly::fenced_in_isr, view.partition, "{} is in the ISR, and is fenced", part::Node{node});
   }
   for (const std::int32_t node : view.elr) {
     if (!contains(view.replicas, node) || contains(view.isr, node)) {
-      add(findings, anomaly::isr_outside_replicas, view.partition, "{} is in the ELR, and {}", part::Node{node},
+      add(findings, {anomaly::isr_outside_replicas, "elr"}, view.partition, "{} is in the ELR, and {}", part::Node{node},
           contains(view.isr, node) ? "in the ISR as well" : "is no replica");
     }
   }
@@ -159,13 +160,14 @@ std::vector<Finding> check_unfenced(std::int32_t node, std::int64_t broker_epoch
 std::vector<Finding> check_carried_out(const CarriedOut& replica) {
   std::vector<Finding> findings;
   if (!replica.held) return findings;
-  const auto broken = [&](const Sentence& what) {
-    add(findings, anomaly::metadata_not_carried_out, replica.partition, "{} reports {} metadata records as applied, and {}",
-        part::Node{replica.node}, replica.applied, what);
+  const auto broken = [&](std::string_view variant, const Sentence& what) {
+    add(findings, {anomaly::metadata_not_carried_out, variant}, replica.partition,
+        "{} reports {} metadata records as applied, and {}", part::Node{replica.node}, replica.applied, what);
   };
-  if (replica.decided != replica.held) broken(say("has a role of leader epoch {}, which is over", replica.held->leader_epoch));
+  if (replica.decided != replica.held)
+    broken("role", say("has a role of leader epoch {}, which is over", replica.held->leader_epoch));
   for (const CarriedOut::Setting& setting : replica.settings) {
-    if (setting.in_force != setting.decided) broken(say("works without {} = {}", setting.key, setting.decided));
+    if (setting.in_force != setting.decided) broken("setting", say("works without {} = {}", setting.key, setting.decided));
   }
   return findings;
 }

@@ -42,7 +42,7 @@ std::vector<Finding> check_compacted(const Subject& partition, std::span<const C
     for (const CompactedReplica& other : replicas) {
       const std::optional<Sentence> what = &has == &other ? std::nullopt : record_lacking(has, other, committed_end);
       if (what)
-        return {finding_about(anomaly::replicas_differ, partition, "{} has {} {}", part::Node{has.node}, *what,
+        return {finding_about({anomaly::replicas_differ, "compacted"}, partition, "{} has {} {}", part::Node{has.node}, *what,
                               part::Node{other.node})};
     }
   }

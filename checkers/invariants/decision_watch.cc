@@ -22,7 +22,7 @@ void check_new_leader(const PartitionView& before, const PartitionView& after, c
     if (unclean_allowed) return;
     for (const std::int32_t node : before.last_known) {
       if (active(brokers, node)) continue;
-      add(findings, anomaly::elected_unheard, after.partition,
+      add(findings, {anomaly::elected_unheard, "not-compared"}, after.partition,
           "{} was elected uncleanly, and {}, which may have more records, is not there to be compared", part::Node{after.leader},
           part::Node{node});
     }
@@ -30,7 +30,7 @@ void check_new_leader(const PartitionView& before, const PartitionView& after, c
   }
   const bool vouched_for = before.leader >= 0 && contains(after.isr, after.leader);
   if (vouched_for) return;
-  add(findings, anomaly::elected_unheard, after.partition,
+  add(findings, {anomaly::elected_unheard, "not-marked-unclean"}, after.partition,
       "{} was elected in leader epoch {}, was in neither ISR nor ELR, and the election is not marked as unclean",
       part::Node{after.leader}, after.leader_epoch);
 }
@@ -40,16 +40,17 @@ void check_members(const PartitionView& before, const PartitionView& after, cons
   for (const std::int32_t node : after.isr) {
     if (contains(before.isr, node)) continue;
     if (!active(brokers, node)) {
-      add(findings, anomaly::admitted_unheard, after.partition, "{} is new in the ISR, and is fenced or shutting down",
-          part::Node{node});
+      add(findings, {anomaly::admitted_unheard, "inactive"}, after.partition,
+          "{} is new in the ISR, and is fenced or shutting down", part::Node{node});
     } else if (before.leader < 0 && node != after.leader) {
-      add(findings, anomaly::admitted_unheard, after.partition, "{} is new in the ISR, and there was no leader to admit it",
-          part::Node{node});
+      add(findings, {anomaly::admitted_unheard, "leaderless"}, after.partition,
+          "{} is new in the ISR, and there was no leader to admit it", part::Node{node});
     }
   }
   for (const std::int32_t node : after.elr) {
     if (had_all(before, node)) continue;
-    add(findings, anomaly::admitted_unheard, after.partition, "{} is new in the ELR, and was not in the ISR", part::Node{node});
+    add(findings, {anomaly::admitted_unheard, "elr"}, after.partition, "{} is new in the ELR, and was not in the ISR",
+        part::Node{node});
   }
 }
 
@@ -84,7 +85,7 @@ std::vector<Finding> DecisionWatch::admitted(const PartitionView& before, const 
   std::vector<Finding> findings;
   for (const auto& [node, broker] : brokers) {
     if (node == after.leader || !contains(after.isr, node) || contains(before.isr, node) || vouched_for(broker.epoch)) continue;
-    add(findings, anomaly::admitted_unheard, after.partition,
+    add(findings, {anomaly::admitted_unheard, "not-proposed"}, after.partition,
         "{} is new in the ISR with broker epoch {}, an incarnation that the leader has not proposed", part::Node{node},
         broker.epoch);
   }
@@ -102,11 +103,11 @@ std::vector<Finding> DecisionWatch::registered(const BrokerView* before, const B
   const bool other_disk = before != nullptr && before->disk != after.disk;
   for (const PartitionView& partition : partitions) {
     if (partition.leader == after.node) {
-      add(findings, anomaly::incarnation_kept, partition.partition, "a new incarnation of {} (broker epoch {}) leads at once",
-          part::Node{after.node}, after.epoch);
+      add(findings, {anomaly::incarnation_kept, "leads"}, partition.partition,
+          "a new incarnation of {} (broker epoch {}) leads at once", part::Node{after.node}, after.epoch);
     }
     if (other_disk && had_all(partition, after.node)) {
-      add(findings, anomaly::incarnation_kept, partition.partition,
+      add(findings, {anomaly::incarnation_kept, "other-disk"}, partition.partition,
           "{} came back on another disk (broker epoch {}), and is in the ISR or the ELR", part::Node{after.node}, after.epoch);
     }
   }

@@ -6,6 +6,8 @@
 
 #include "base/check.h"
 
+#include "checkers/invariants/partition_finding.h"
+
 namespace faultline::checkers {
 
 namespace {
@@ -16,11 +18,12 @@ class Replica {
   explicit Replica(const PartitionSnapshot& snapshot) : snapshot_(snapshot) {}
 
   template <class... Arguments>
-  void broken(std::string_view anomaly, SentencePattern<sizeof...(Arguments)> pattern, const Arguments&... arguments) {
+  void broken(FindingId id, SentencePattern<sizeof...(Arguments)> pattern, const Arguments&... arguments) {
     findings_.push_back(
-        {.anomaly = std::string(anomaly),
+        {.anomaly = std::string(id.anomaly),
          .subject = snapshot_.partition,
-         .sentence = say("{} on {}: {}", snapshot_.partition.name, part::Node{snapshot_.node}, say(pattern, arguments...))});
+         .sentence = say("{} on {}: {}", snapshot_.partition.name, part::Node{snapshot_.node}, say(pattern, arguments...)),
+         .variant = std::string(id.variant)});
   }
 
   std::vector<Finding> take() && { return std::move(findings_); }
@@ -31,14 +34,15 @@ class Replica {
 };
 
 void check_bounds(const PartitionSnapshot& at, Replica& replica) {
-  const auto ordered = [&](const char* low_name, std::int64_t low, const char* high_name, std::int64_t high) {
+  const auto ordered = [&](std::string_view variant, const char* low_name, std::int64_t low, const char* high_name,
+                           std::int64_t high) {
     if (low <= high) return;
-    replica.broken(anomaly::bounds_out_of_order, "{} {} is above {} {}", low_name, part::Offset{low}, high_name,
+    replica.broken({anomaly::bounds_out_of_order, variant}, "{} {} is above {} {}", low_name, part::Offset{low}, high_name,
                    part::Offset{high});
   };
-  ordered("log start", at.log_start, "high watermark", at.high_watermark);
-  ordered("high watermark", at.high_watermark, "log end", at.log_end);
-  ordered("durable end", at.durable_end, "log end", at.log_end);
+  ordered("log-start", "log start", at.log_start, "high watermark", at.high_watermark);
+  ordered("high-watermark", "high watermark", at.high_watermark, "log end", at.log_end);
+  ordered("durable-end", "durable end", at.durable_end, "log end", at.log_end);
 }
 
 void check_batches(const PartitionSnapshot& at, const std::vector<BatchSnapshot>& batches, Replica& replica) {
@@ -46,14 +50,14 @@ void check_batches(const PartitionSnapshot& at, const std::vector<BatchSnapshot>
   const BatchSnapshot* previous = nullptr;
   for (const BatchSnapshot& batch : batches) {
     if (batch.last_offset < batch.base_offset) {
-      replica.broken(anomaly::offsets_not_contiguous, "the batch at {} ends at {}", Offset{batch.base_offset},
+      replica.broken({anomaly::offsets_not_contiguous, "batch-reversed"}, "the batch at {} ends at {}", Offset{batch.base_offset},
                      Offset{batch.last_offset});
     }
     if (previous != nullptr) {
       const std::int64_t expected = previous->last_offset + 1;
       if (at.compacted ? batch.base_offset < expected : batch.base_offset != expected) {
-        replica.broken(anomaly::offsets_not_contiguous, "the batch after offset {} starts at {}", Offset{previous->last_offset},
-                       Offset{batch.base_offset});
+        replica.broken({anomaly::offsets_not_contiguous, "between-batches"}, "the batch after offset {} starts at {}",
+                       Offset{previous->last_offset}, Offset{batch.base_offset});
       }
       if (batch.leader_epoch < previous->leader_epoch) {
         replica.broken(anomaly::epoch_went_back, "the batch at {} has leader epoch {}, the one before it {}",
@@ -65,17 +69,17 @@ void check_batches(const PartitionSnapshot& at, const std::vector<BatchSnapshot>
   if (at.compacted) return;
   if (batches.empty()) {
     if (at.log_start < at.log_end) {
-      replica.broken(anomaly::offsets_not_contiguous, "there is no batch from the log start {} to the log end {}",
+      replica.broken({anomaly::offsets_not_contiguous, "no-batch"}, "there is no batch from the log start {} to the log end {}",
                      Offset{at.log_start}, Offset{at.log_end});
     }
     return;
   }
   if (batches.front().base_offset > at.log_start) {
-    replica.broken(anomaly::offsets_not_contiguous, "the first batch starts at {}, above the log start {}",
+    replica.broken({anomaly::offsets_not_contiguous, "at-start"}, "the first batch starts at {}, above the log start {}",
                    Offset{batches.front().base_offset}, Offset{at.log_start});
   }
   if (batches.back().last_offset + 1 != at.log_end) {
-    replica.broken(anomaly::offsets_not_contiguous, "the last batch ends at {}, the log end is {}",
+    replica.broken({anomaly::offsets_not_contiguous, "at-end"}, "the last batch ends at {}, the log end is {}",
                    Offset{batches.back().last_offset}, Offset{at.log_end});
   }
 }

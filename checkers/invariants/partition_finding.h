@@ -11,20 +11,29 @@
 
 namespace faultline::checkers {
 
+/// A rule, with the variant if it can be broken in several ways: {anomaly::durable_forgotten, "log-end"}.
+struct FindingId {
+  FindingId(std::string_view rule, std::string_view way = {}) : anomaly(rule), variant(way) {}
+
+  std::string_view anomaly;
+  std::string_view variant;
+};
+
 /// A finding about a partition, whose name begins the sentence, or about nothing in particular if `subject` is empty.
 template <class... Arguments>
-Finding finding_about(std::string_view anomaly, const Subject& subject, SentencePattern<sizeof...(Arguments)> pattern,
+Finding finding_about(FindingId id, const Subject& subject, SentencePattern<sizeof...(Arguments)> pattern,
                       const Arguments&... arguments) {
   const Sentence what = say(pattern, arguments...);
-  return {.anomaly = std::string(anomaly),
+  return {.anomaly = std::string(id.anomaly),
           .subject = subject,
-          .sentence = subject.empty() ? what : say("{}: {}", subject.name, what)};
+          .sentence = subject.empty() ? what : say("{}: {}", subject.name, what),
+          .variant = std::string(id.variant)};
 }
 
 template <class... Arguments>
-void add(std::vector<Finding>& findings, std::string_view anomaly, const Subject& subject,
-         SentencePattern<sizeof...(Arguments)> pattern, const Arguments&... arguments) {
-  findings.push_back(finding_about(anomaly, subject, pattern, arguments...));
+void add(std::vector<Finding>& findings, FindingId id, const Subject& subject, SentencePattern<sizeof...(Arguments)> pattern,
+         const Arguments&... arguments) {
+  findings.push_back(finding_about(id, subject, pattern, arguments...));
 }
 
 inline bool contains(const std::vector<std::int32_t>& nodes, std::int32_t node) {

@@ -38,17 +38,17 @@ std::vector<NumberedBatch> to_know_again(std::span<const NumberedBatch> logged) 
 
 std::vector<Finding> check_producers(const ProducersSnapshot& snapshot) {
   std::vector<Finding> findings;
-  const auto at_odds = [&](const NumberedBatch& batch, const char* what) {
-    add(findings, anomaly::producers_at_odds, snapshot.partition, "on {}, {} {}", part::Node{snapshot.node}, words_for(batch),
-        what);
+  const auto at_odds = [&](std::string_view variant, const NumberedBatch& batch, const char* what) {
+    add(findings, {anomaly::producers_at_odds, variant}, snapshot.partition, "on {}, {} {}", part::Node{snapshot.node},
+        words_for(batch), what);
   };
   for (const NumberedBatch& batch : to_know_again(snapshot.logged)) {
     if (!holds(snapshot.remembered, batch))
-      at_odds(batch, "is one of the producer's last five in the log, and is not remembered");
+      at_odds("forgotten", batch, "is one of the producer's last five in the log, and is not remembered");
   }
   for (const NumberedBatch& batch : snapshot.remembered) {
     if (batch.last_offset < snapshot.log_start) continue;  // deleted since
-    if (!holds(snapshot.logged, batch)) at_odds(batch, "is remembered, and is not in the log");
+    if (!holds(snapshot.logged, batch)) at_odds("not-logged", batch, "is remembered, and is not in the log");
   }
   return findings;
 }

@@ -111,7 +111,9 @@ class Commits {
               say("{} committed {} for group {} with member epoch {} in {}, although {} had been given it with epoch {} in {}",
                   part::Process{process}, history_.partition_name(record.partition), history_.groups[details.group],
                   details.generation, part::Operation{index}, part::Process{owner}, given->second.offset,
-                  part::Operation{given->second.operation})};
+                  part::Operation{given->second.operation}),
+          .variant = "member-epoch",
+          .also_about = {{"group", history_.groups[details.group]}}};
     });
   }
 
@@ -126,7 +128,9 @@ class Commits {
             .witness = {newest->second.operation, index},
             .sentence = say("{} committed offsets for generation {} of group {} in {}, although {} had brought generation {}",
                             part::Process{operation.process}, details.generation, history_.groups[details.group],
-                            part::Operation{index}, part::Operation{newest->second.operation}, newest->second.offset)};
+                            part::Operation{index}, part::Operation{newest->second.operation}, newest->second.offset),
+            .variant = "generation",
+            .also_about = {{"group", history_.groups[details.group]}}};
       });
     }
     for (const LogRecord& record : history_.records_of(operation)) judge_commit(index, record, details);
@@ -144,7 +148,8 @@ class Commits {
           .sentence =
               say("in generation {} of group {}, {} committed offset {} of {}, and then {} offset {}", details.generation,
                   history_.groups[details.group], part::Operation{before->second.operation}, part::Offset{before->second.offset},
-                  history_.partition_name(record.partition), part::Operation{index}, part::Offset{record.offset})};
+                  history_.partition_name(record.partition), part::Operation{index}, part::Offset{record.offset}),
+          .also_about = {{"group", history_.groups[details.group]}}};
     });
   }
 
@@ -202,7 +207,8 @@ class Commits {
                      .witness = {lost.operation, index},
                      .sentence = say("{} found {} committed for {} by group {}, although {} had committed {}",
                                      part::Operation{index}, found, history_.partition_name(record.partition),
-                                     history_.groups[group], part::Operation{lost.operation}, part::Offset{lost.offset})};
+                                     history_.groups[group], part::Operation{lost.operation}, part::Offset{lost.offset}),
+                     .also_about = {{"group", history_.groups[group]}}};
     });
   }
 

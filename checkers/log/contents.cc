@@ -307,7 +307,8 @@ class Contents {
               .subject = history_.subject(value.partition),
               .witness = {value.first_ok_read},
               .sentence = say("{} read value {} from {}, which no operation ever sent there",
-                              part::Operation{value.first_ok_read}, part::Value{value.value}, name_of(value.partition))};
+                              part::Operation{value.first_ok_read}, part::Value{value.value}, name_of(value.partition)),
+              .variant = "never-sent"};
         });
       } else if (history_.operations[value.writer].outcome == Outcome::fail) {
         found_.add(anomaly::aborted_read, [&] {
@@ -323,7 +324,8 @@ class Contents {
               .subject = history_.subject(value.partition),
               .witness = {value.first_ok_read, value.writer},
               .sentence = say("{} had read value {} from {} before {} began to send it", part::Operation{value.first_ok_read},
-                              part::Value{value.value}, name_of(value.partition), part::Operation{value.writer})};
+                              part::Value{value.value}, name_of(value.partition), part::Operation{value.writer}),
+              .variant = "not-sent-yet"};
         });
       }
     }

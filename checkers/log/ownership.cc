@@ -53,7 +53,8 @@ void find_split_ownership(const LogCheck& check) {
             .witness = {first->operation, other->operation},
             .sentence = say("in generation {} of group {}, {} was given to {} in {} and to {} in {}", first->generation,
                             history.groups[first->group], history.partitions[first->partition], part::Process{first->process},
-                            part::Operation{first->operation}, part::Process{other->process}, part::Operation{other->operation})};
+                            part::Operation{first->operation}, part::Process{other->process}, part::Operation{other->operation}),
+            .also_about = {{"group", history.groups[first->group]}}};
       });
     }
     first = end;
@@ -209,7 +210,8 @@ void judge_group(const LogCheck& check, std::uint32_t group, std::vector<std::ui
             .subject = history.subject(partition),
             .sentence = say("no member of the newest generation of group {} owned {}, though nothing had changed since {}",
                             history.groups[group], history.partitions[partition], part::Instant{changes[i]}),
-            .seen = Sighting{changes[i], due}};
+            .seen = Sighting{changes[i], due},
+            .also_about = {{"group", history.groups[group]}}};
       });
     }
   }

@@ -82,7 +82,8 @@ class Processing {
                      .witness = {by.once, by.twice},
                      .sentence = say("value {} of {} was processed for group {} by {} and again by {}, and both were committed",
                                      part::Value{value.value}, history_.partitions[value.partition], history_.groups[group_],
-                                     part::Operation{by.once}, part::Operation{by.twice})};
+                                     part::Operation{by.once}, part::Operation{by.twice}),
+                     .also_about = {{"group", history_.groups[group_]}}};
     });
   }
 
@@ -98,7 +99,8 @@ class Processing {
           .witness = {value.writer, reach.last_operation},
           .sentence = say("no transaction of group {} processed value {} at offset {} of {}, although {} processed later records",
                           history_.groups[group_], part::Value{value.value}, part::Offset{offset.offset},
-                          history_.partitions[partition], part::Operation{reach.last_operation})};
+                          history_.partitions[partition], part::Operation{reach.last_operation}),
+          .also_about = {{"group", history_.groups[group_]}}};
     });
   }
 

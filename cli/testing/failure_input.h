@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "harness/report/artifact.h"
+#include "harness/why/investigate.h"
 
 namespace faultline::cli {
 

@@ -176,8 +176,8 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
     save_at = 0;
     if (options.no_reports) return {};
     const Duration left = plan.budget - std::chrono::duration_cast<Duration>(std::chrono::duration<double>(progress.seconds()));
-    harness::WhyOptions why{
-        .jobs = plan.jobs, .budget = std::clamp<Duration>(std::max(left / 4, plan.budget / 10), 3s, 1min), .stop = plan.stop};
+    harness::InvestigateOptions why{
+        .budget = std::clamp<Duration>(std::max(left / 4, plan.budget / 10), 3s, 1min), .jobs = plan.jobs, .stop = plan.stop};
     why.on_progress = [&](std::string_view doing, std::uint64_t) {
       progress.show(cause.first_run, fmt::format(", {}: {}", cause.rule, doing));
     };

@@ -79,9 +79,10 @@ void add_why(CLI::App& app, WhyOptions& options, Command& command) {
   sub->add_option("--budget,--for", options.budget_ns, "Stop after this time; 0s: the causal chain only; default: 2m")
       ->transform(as_nanoseconds())
       ->type_name("TIME");
-  sub->add_option("--futures", options.futures, "Runs for each instant and each part")
+  sub->add_option("--branches", options.branches, "Runs for each instant, and at least for each part")
       ->check(CLI::Range(1, 999))
       ->capture_default_str();
+  sub->add_option("--futures")->group("")->check([](const std::string&) { return "this option is now called --branches"; });
   sub->add_flag("--no-shrink", options.no_shrink, "Explain this very run, and not the smallest one that fails like it");
   sub->add_option("--out", options.out, "Folder for the report; default: that of FAILURE, if its own run is explained")
       ->type_name("DIR");

@@ -34,7 +34,7 @@ Result<std::string> page_of(const FailureArgument& argument) {
   const harness::Failure failure = TRY(load_failure(argument));
   std::string folder = (std::filesystem::temp_directory_path() / "faultline-XXXXXX").string();
   if (::mkdtemp(folder.data()) == nullptr) return Error(Errc::io_error, folder + ": cannot be made");
-  const Result<> written = harness::write_artifact(folder, failure);
+  const Result<harness::Failure> written = harness::investigate(failure, {.out = folder, .must_fail = false});
   Result<std::string> page = written ? harness::load_text(folder + "/report.html") : written.error();
   std::filesystem::remove_all(folder);
   return page;

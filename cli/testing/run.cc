@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <charconv>
+#include <chrono>
 #include <cstdio>
 #include <functional>
 #include <nlohmann/json.hpp>
@@ -24,7 +25,6 @@
 #include "harness/run/run.h"
 #include "harness/scenario/draw.h"
 #include "harness/systems/kafka/explain/live.h"
-#include "harness/systems/kafka/tolerance.h"
 #include "reports/explanation_text.h"
 #include "reports/json_text.h"
 #include "sim/trace_log.h"
@@ -92,39 +92,41 @@ std::string artifact_folder(const RunOptions& options, const harness::Scenario& 
   return options.out + "/" + scenario.name + "-seed-" + std::to_string(seed);
 }
 
-// The failure of the seed that is shown, as small and as well explained as a few seconds make it.
+// The failure of the seed that is shown, as small and as well explained as a few seconds make it, or as small as it gets with
+// --shrink. With --out its artifact is written.
 harness::Failure failure_to_show(const RunOptions& options, harness::Failure failure, const harness::SeedReport& report,
                                  bool interrupted) {
-  constexpr Duration budget = 4s;
+  using enum harness::InvestigateOptions::Shrinking;
   if (report.seed != failure.seed)
     failure = {.scenario = failure.scenario, .seed = report.seed, .program = failure.program, .settings = failure.settings};
   failure.command = command_for(options, options.file, report.seed, true);
   if (!report.divergence.empty()) failure.rule = harness::failure::not_deterministic;
-  // SIGKILL comes from the user, or from the kernel for lack of memory: neither wants the run again.
-  if (!failure.explanation.chain.empty() || report.crash.starts_with("killed by signal 9 ")) return failure;
-  std::fflush(stdout);
-  if (report.outcome == harness::SeedReport::Outcome::valid && report.divergence.empty()) {  // a tolerated loss stays as it is
-    const harness::Failure loss =
-        at_first_sight({.scenario = harness::forbidding_loss(failure.scenario), .seed = failure.seed}, {}, options.jobs);
-    failure.rule = loss.rule;
-    failure.explanation = loss.explanation;
-    return failure;
-  }
-  // A page, or the explicit scenario of an artifact, is run to see that very run.
+  // SIGKILL comes from the user, or from the kernel for lack of memory: neither wants more runs than the artifact takes.
+  const bool killed = report.crash.starts_with("killed by signal 9 ");
+  if (killed && options.out.empty() && !options.shrink) return failure;
+  // A page, or the explicit scenario of an artifact, is run to see that very run. A tolerated loss stays as it is, too.
   const harness::Scenario& scenario = failure.scenario;
   const bool repeats = !failure.build.empty() ||
                        (scenario.chaos.families.empty() && report.failed(scenario.expect.finding) && options.out.empty());
-  const bool as_it_is = repeats || interrupted || options.no_shrink || options.shrink;
-  return at_first_sight(std::move(failure), as_it_is ? Duration{} : budget, options.jobs);
-}
-
-// Repeats the seed and writes the artifact. Returns: its folder, if it came to be.
-std::optional<std::string> make_artifact(const RunOptions& options, const harness::Failure& failure) {
-  std::string folder = artifact_folder(options, failure.scenario, failure.seed);
-  const Result<> written = harness::write_artifact(folder, failure);
-  if (written) return folder;
-  std::fprintf(stderr, "no artifact: %s\n", written.error().detail.c_str());
-  return std::nullopt;
+  const bool tolerated = report.outcome == harness::SeedReport::Outcome::valid && report.divergence.empty();
+  harness::InvestigateOptions how{.must_fail = false, .jobs = options.jobs, .branches = 5};
+  if (!options.out.empty()) how.out = artifact_folder(options, scenario, report.seed);
+  if (options.shrink && !interrupted) {
+    how.shrinking = to_the_end;
+    how.budget = 2s;
+  } else if (!(repeats || tolerated || killed || interrupted || options.no_shrink)) {
+    how.shrinking = within_budget;
+    how.budget = 4s;
+    how.max_tries = 1;
+  }
+  std::fflush(stdout);
+  Result<harness::Failure> known = investigate_in_terminal(failure, how);
+  if (!known && how.shrinking == to_the_end) {
+    fmt::print(stderr, "not shrunk: {}\n", known.error().detail);
+    known = investigate_in_terminal(failure, {.out = how.out, .must_fail = false});
+  }
+  if (!known) fmt::print(stderr, "no report: {}\n", known.error().detail);
+  return known ? *std::move(known) : std::move(failure);
 }
 
 bool can_write_artifacts(const std::string& folder) {
@@ -164,23 +166,11 @@ void show_seed(const RunOptions& options, const harness::Failure& failure, const
     std::fputs("\n", to);
   }
   std::fprintf(to, "%s", report.details.c_str());
-  std::optional<std::string> folder;
-  if (!options.out.empty()) folder = make_artifact(options, failure);
-  if (folder) {
-    std::fprintf(to, "\nreport: %s/report.html\nto repeat the run of the report:\n  %s\n", folder->c_str(),
-                 command_for(options, *folder + "/scenario.toml", report.seed, false).c_str());
+  if (const std::string& folder = failure.written_to; !folder.empty()) {
+    std::fprintf(to, "\nreport: %s/report.html\nto repeat the run of the report:\n  %s\n", folder.c_str(),
+                 command_for(options, folder + "/scenario.toml", failure.seed, false).c_str());
   }
   std::fprintf(to, "\nto repeat it:\n%s\n", command_for(options, options.file, report.seed, true).c_str());
-}
-
-Result<ShrunkFile> shrink_seed(const RunOptions& options, const harness::Scenario& scenario, const harness::SeedReport& report) {
-  ShrinkOptions shrink;
-  shrink.failure.program = options.program;
-  shrink.jobs = options.jobs;
-  shrink.out = options.out.empty() ? shrunk_file_name(scenario, report.seed)
-                                   : artifact_folder(options, scenario, report.seed) + "/shrunk.toml";
-  if (!report.divergence.empty()) shrink.rule = harness::failure::not_deterministic;
-  return shrink_to_file(scenario, report.seed, shrink);
 }
 
 }  // namespace
@@ -268,14 +258,18 @@ ExitCode run(const RunOptions& options) {
   const bool failed = campaign.exit_code() != ExitCode::ok && campaign.exit_code() != ExitCode::interrupted;
   nlohmann::ordered_json json = options.json ? campaign.json(seconds) : nlohmann::ordered_json();
   if (shown != nullptr && (failed || asked)) {
+    const auto began = std::chrono::steady_clock::now();
     const harness::Failure failure = failure_to_show(options, *input, *shown, interrupted);
     show_seed(options, failure, *shown, prose);
     if (options.json && !failure.explanation.chain.empty()) json["why"] = nlohmann::ordered_json::parse(explained_json(failure));
-  }
-  if (shown != nullptr && options.shrink && !interrupted) {
-    const Result<ShrunkFile> shrunk = shrink_seed(options, *scenario, *shown);
-    std::fprintf(prose, "\n%s", shrunk ? shrunk_text(*shrunk).c_str() : ("not shrunk: " + shrunk.error().detail + "\n").c_str());
-    if (shrunk) json["shrunk"] = shrunk_json(*shrunk);
+    if (options.shrink && failure.shrunk) {
+      const std::string file =
+          options.out.empty() ? shrunk_file_name(*scenario, shown->seed) : failure.written_to + "/shrunk.toml";
+      const Result<ShrunkFile> shrunk =
+          save_shrunk(failure, file, std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count());
+      fmt::print(prose, "\n{}", shrunk ? shrunk_text(*shrunk) : shrunk.error().detail + "\n");
+      if (shrunk) json["shrunk"] = shrunk_json(*shrunk);
+    }
   }
   if (options.json) std::printf("%s\n", reports::json_text(json, 2).c_str());
   if (!options.trace.empty()) {

@@ -9,13 +9,10 @@
 #include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
-#include <thread>
 
 #include "base/shell_quote.h"
-#include "cli/common/interruption.h"
-#include "cli/common/progress.h"
+#include "cli/testing/why.h"
 #include "harness/scenario/scenario_file.h"
-#include "harness/systems/kafka/tolerance.h"
 #include "reports/harm_json.h"
 #include "reports/json_text.h"
 
@@ -69,35 +66,10 @@ std::string shrunk_file_name(const harness::Scenario& scenario, std::uint64_t se
   return fmt::format("{}-seed-{}.toml", scenario.name, seed);
 }
 
-Result<ShrunkFile> shrink_to_file(const harness::Scenario& scenario, std::uint64_t seed, const ShrinkOptions& options) {
-  ShrunkFile result;
-  {
-    const Interruption interruption;
-    Progress progress("runs");
-    const auto stop = [&] {
-      return interruption.requested() || (options.for_ns > 0 && progress.seconds() * 1e9 > static_cast<double>(options.for_ns));
-    };
-    const auto show = [&](const harness::ShrinkProgress& now) {
-      if (now.rule.empty()) return;
-      progress.show(now.runs, fmt::format(", {}, {} faults left, leaving out {}", now.rule, now.faults, now.what));
-    };
-    const harness::ShrinkOptions search{
-        .rule = options.rule,
-        .jobs = options.jobs != 0 ? options.jobs : std::max(1u, std::thread::hardware_concurrency()),
-        .max_tries = options.tries,
-        .on_progress = show,
-        .stop = stop};
-    Result<harness::Shrunk> shrunk = harness::shrink(scenario, seed, search);
-    // In a run that breaks no rule, the loss that it tolerates is what there is to shrink.
-    const harness::Scenario strict = harness::forbidding_loss(scenario);
-    if (!shrunk && shrunk.error() == Errc::not_found && strict != scenario) shrunk = harness::shrink(strict, seed, search);
-    result.shrunk = TRY(std::move(shrunk));
-    result.seconds = progress.seconds();
-  }
-  result.file = options.out;
-  TRY(write_shrunk(result.file, result.shrunk));
-  result.command =
-      fmt::format("{} run {} --seed {}", shell_quote(options.failure.program), shell_quote(result.file), result.shrunk.seed);
+Result<ShrunkFile> save_shrunk(const harness::Failure& failure, const std::string& file, double seconds) {
+  ShrunkFile result{.shrunk = failure.shrunk.value(), .file = file, .command = {}, .seconds = seconds};
+  TRY(write_shrunk(file, result.shrunk));
+  result.command = fmt::format("{} run {} --seed {}", shell_quote(failure.program), shell_quote(file), failure.seed);
   if (result.shrunk.rule == harness::failure::not_deterministic) result.command += " --twice";
   return result;
 }
@@ -138,9 +110,8 @@ nlohmann::ordered_json shrunk_json(const ShrunkFile& result) {
   return json;
 }
 
-ExitCode shrink(const ShrinkOptions& asked) {
-  ShrinkOptions options = asked;
-  const Result<harness::Failure> failure = load_failure(options.failure);
+ExitCode shrink(const ShrinkOptions& options) {
+  Result<harness::Failure> failure = load_failure(options.failure);
   if (!failure) {
     std::fprintf(stderr, "%s\n", failure.error().detail.c_str());
     return ExitCode::usage;
@@ -150,8 +121,17 @@ ExitCode shrink(const ShrinkOptions& asked) {
     std::fprintf(stderr, "%s\n", writable.error().detail.c_str());
     return ExitCode::usage;
   }
-  options.out = out;
-  const Result<ShrunkFile> result = shrink_to_file(failure->scenario, failure->seed, options);
+  failure->rule = options.rule;
+  const auto started = std::chrono::steady_clock::now();
+  const auto elapsed = [&] { return std::chrono::steady_clock::now() - started; };
+  const Result<harness::Failure> small =
+      investigate_in_terminal(*failure, {.shrinking = harness::InvestigateOptions::Shrinking::to_the_end,
+                                         .must_fail = false,
+                                         .jobs = options.jobs,
+                                         .max_tries = options.tries,
+                                         .stop = [&] { return options.for_ns > 0 && elapsed() > Duration(options.for_ns); }});
+  const Result<ShrunkFile> result =
+      small ? save_shrunk(*small, out, std::chrono::duration<double>(elapsed()).count()) : small.error();
   if (!result) {
     std::fprintf(stderr, "seed %llu: %s\n", static_cast<unsigned long long>(failure->seed), result.error().detail.c_str());
     const Errc code = result.error().code;

@@ -37,10 +37,8 @@ struct ShrunkFile {
 /// Where the small scenario goes if no other place is asked for.
 std::string shrunk_file_name(const harness::Scenario& scenario, std::uint64_t seed);
 
-/// Searches with its progress on stderr, until the end, the time that `options` give it, or Ctrl-C, and writes what it has into
-/// options.out.
-/// Errors: those of harness::shrink(); io_error.
-Result<ShrunkFile> shrink_to_file(const harness::Scenario& scenario, std::uint64_t seed, const ShrinkOptions& options);
+/// Writes the scenario that was found after `seconds` into `file`. Requires: `failure` was shrunk. Errors: io_error.
+Result<ShrunkFile> save_shrunk(const harness::Failure& failure, const std::string& file, double seconds);
 
 /// For people; the last line is the command that repeats the failure.
 std::string shrunk_text(const ShrunkFile& result);

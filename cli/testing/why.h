@@ -16,16 +16,15 @@ struct WhyOptions {
   std::string out{};  // folder for the report; empty: none
   bool no_shrink = false;
   std::int64_t budget_ns = 120'000'000'000;
-  std::uint32_t futures = 16;
+  std::uint32_t branches = 16;
   unsigned jobs = 0;  // 0: one per core
   bool json = false;
 };
 
 ExitCode why(const WhyOptions& options);
 
-/// What `run` does with the seed that it shows: shrinks it for up to `budget` under that same seed, and finds the causal chain.
-/// With no budget, or if one run takes longer, the chain only. Returns: `found` if that fails too.
-harness::Failure at_first_sight(harness::Failure found, Duration budget, unsigned jobs);
+/// harness::investigate() with its progress on stderr. Ctrl-C ends it with what is known; 0 jobs are one per core.
+Result<harness::Failure> investigate_in_terminal(harness::Failure failure, harness::InvestigateOptions options);
 
 /// Where the failure comes from, and what is left in its scenario; empty if it was not shrunk.
 std::string origin_text(const harness::Failure& failure);

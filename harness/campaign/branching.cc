@@ -10,16 +10,16 @@
 #include <optional>
 #include <utility>
 
-#include "harness/campaign/mailbox.h"
+#include "harness/campaign/shared_queue.h"
 
 namespace faultline::harness {
 namespace {
 
-// In the tag of a letter, beside the place of its future.
+// The tag of a message holds the index of the branch. This bit says that its process died.
 constexpr std::uint64_t died_bit = std::uint64_t{1} << 63;
 
 // Returns: true in the copy; false in this process, once the copy has ended.
-bool fork_future(std::size_t place, const Mailbox& mailbox) {
+bool fork_branch(std::size_t place, const SharedQueue& queue) {
   if (::ftruncate(STDERR_FILENO, 0) == 0) ::lseek(STDERR_FILENO, 0, SEEK_SET);
   const pid_t pid = ::fork();
   if (pid == 0) ::prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -27,25 +27,25 @@ bool fork_future(std::size_t place, const Mailbox& mailbox) {
   int status = 0;
   while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {
   }
-  if (status != 0) mailbox.post({place | died_bit, cause_of_death(status, STDERR_FILENO)});
+  if (status != 0) queue.push({place | died_bit, cause_of_death(status, STDERR_FILENO)});
   return false;
 }
 
 // Makes the run up to the last of the branches at `places`.
 [[noreturn]] void run_trunk(const harness::Scenario& scenario, std::uint64_t seed, const Branching& branching,
-                            const std::vector<std::size_t>& places, const Mailbox& mailbox) {
+                            const std::vector<std::size_t>& places, const SharedQueue& queue) {
   harness::RunOptions options = branching.trial;
   for (const std::size_t place : places) options.branch_points.push_back(branching.branches[place]);
   std::optional<std::size_t> taken;
   std::size_t left = places.size();
   options.on_branch_point = [&](std::size_t point) {
     if (taken) return false;
-    if (fork_future(places[point], mailbox)) taken = places[point];
+    if (fork_branch(places[point], queue)) taken = places[point];
     if (!taken && --left == 0) ::_exit(0);
     return taken.has_value();
   };
   const harness::RunResult result = harness::run_scenario(scenario, seed, options);
-  if (taken) mailbox.post({*taken, branching.answer(*taken, result)});
+  if (taken) queue.push({*taken, branching.answer(*taken, result)});
   ::_exit(0);
 }
 
@@ -53,18 +53,18 @@ bool fork_future(std::size_t place, const Mailbox& mailbox) {
 
 bool run_branches(const harness::Scenario& scenario, std::uint64_t seed, const Branching& branching, const PoolEvents& events) {
   if (branching.branches.empty()) return true;
-  Mailbox mailbox;
-  if (!mailbox.usable()) return false;
+  SharedQueue queue;
+  if (!queue.usable()) return false;
   const std::size_t trunks = std::clamp<std::size_t>(branching.jobs, 1, branching.branches.size());
   const auto work = [&](std::uint64_t trunk) -> std::string {
     std::vector<std::size_t> places;
     for (std::size_t place = trunk; place < branching.branches.size(); place += trunks) places.push_back(place);
-    run_trunk(scenario, seed, branching, places, mailbox);
+    run_trunk(scenario, seed, branching, places, queue);
   };
   const auto of_trunk = [](std::uint64_t, const std::string&) {};  // it ends its process, and has no answer of its own
   const auto tick = [&] {
-    while (std::optional<Mailbox::Letter> letter = mailbox.take()) {
-      ((letter->tag & died_bit) != 0 ? events.on_crash : events.on_answer)(letter->tag & ~died_bit, std::move(letter->text));
+    while (std::optional<SharedQueue::Message> message = queue.pop()) {
+      ((message->tag & died_bit) != 0 ? events.on_crash : events.on_answer)(message->tag & ~died_bit, std::move(message->text));
     }
     events.on_tick();
   };

@@ -1,7 +1,7 @@
-// Many futures of one run: the run is made once, and at each branch point fork() copies the whole world, fibers and disks
-// included. The copy goes on with fresh random streams, so a future costs only the time after its branch.
+// Many branches of one run: the run is made once, and at each branch point fork() copies the whole world, fibers and disks
+// included. The copy goes on with fresh random streams, so a branch costs only the time after its branch point.
 //
-// A future can be run again without fork(): RunResult::drawn has its branch, as `[[branch]]` in a file.
+// A branch can be run again without fork(): RunResult::drawn has it, as `[[branch]]` in a file.
 #pragma once
 
 #include <cstddef>
@@ -20,11 +20,11 @@ struct Branching {
   unsigned jobs = 1;
   /// What its listeners have collected up to a branch is copied with the process.
   harness::RunOptions trial{};
-  /// Called at the end of each future, in its process. Returns: what on_answer is to get.
+  /// Called at the end of each branch, in its process. Returns: what on_answer is to get.
   std::function<std::string(std::size_t place, const harness::RunResult& result)> answer;
 };
 
-/// Tells `events` of each future, by its place in `branches` where a pool has a seed; always quietly. A branch that the run does
+/// Tells `events` of each branch, by its place in `branches` where a pool has a seed; always quietly. A branch that the run does
 /// not live to see is not told of. Returns: false if no process could be started.
 bool run_branches(const harness::Scenario& scenario, std::uint64_t seed, const Branching& branching, const PoolEvents& events);
 

@@ -25,7 +25,7 @@ struct OutcomeEvents {
   std::function<void()> on_tick;
   std::function<bool()> enough;
 
-  /// For workers that answer with to_lines(). Requires: this outlives the result.
+  /// For workers that answer with an encoded RunOutcome. Requires: this outlives the result.
   PoolEvents of_pool() const;
 };
 

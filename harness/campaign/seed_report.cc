@@ -7,6 +7,7 @@
 
 #include "harness/scenario/enum_names.h"
 #include "harness/scenario/text_values.h"
+#include "harness/systems/kafka/explain/hooks.h"
 #include "reports/finding.h"
 #include "reports/harm_json.h"
 #include "reports/json.h"
@@ -45,7 +46,7 @@ ordered_json examples_of(const harness::RunResult& result) {
   ordered_json examples = ordered_json::array();
   for (const checkers::Finding& finding : result.findings) {
     const bool is_first = examples.empty() || examples.back()["anomaly"] != finding.anomaly;
-    if (is_first) examples.push_back(reports::finding_json(finding, &result.history));
+    if (is_first) examples.push_back(reports::finding_json(finding, history_of(result)));
   }
   return examples;
 }
@@ -63,15 +64,13 @@ std::string exhibit_text(Exhibit exhibit) {
 }
 
 std::string details_of(const harness::RunResult& result) {
-  checkers::Verdict all = result.log;
+  checkers::Verdict all;
   all.findings = result.findings;
-  for (const checkers::Finding& finding : result.log.findings) {
-    if (!finding.failure && checkers::is_loss(finding.anomaly)) all.findings.push_back(finding);
-  }
+  std::ranges::move(tolerated_losses(result), std::back_inserter(all.findings));
   all.counts = result.counts;
   std::string text;
   for (const Exhibit exhibit : result.drawn.exhibits) text += exhibit_text(exhibit);
-  text += reports::findings_text(all, &result.history);
+  text += reports::findings_text(all, history_of(result));
   if (!result.drawn.faults.empty()) text += fmt::format("\nfaults of seed {}:\n", result.seed);
   std::size_t lines = 0;
   for (const harness::FaultSpec& fault : result.drawn.faults) {
@@ -92,14 +91,11 @@ SeedReport report_of(const harness::RunResult& result) {
   report.mask = result.mask;
   report.ordered = result.ordered;
   report.faults = result.faults;
-  report.vacuity = result.log.vacuity;
-  report.harm = result.log.harm;
+  report.harm = harm_of(result);
   report.hash = result.hash;
   report.events = result.events;
   report.simulated_ns = result.simulated.count();
-  report.broker_starts = result.broker_starts;
-  report.records_looked_up = result.records_looked_up;
-  report.core = result.core;
+  add_figures(report, result);
   if (!result.findings.empty() || report.harm.any()) report.details = details_of(result);
   report.findings = reports::json_text(examples_of(result));
   return report;

@@ -80,6 +80,14 @@ std::string first_line_of(int fd) {
   return line.substr(0, line.find('\n'));
 }
 
+std::string end_of_file(int fd) {
+  constexpr off_t most_bytes = 20'000;
+  std::string text(most_bytes, '\0');
+  const off_t begin = std::max<off_t>(::lseek(fd, 0, SEEK_END) - most_bytes, 0);
+  text.resize(static_cast<std::size_t>(std::max<ssize_t>(::pread(fd, text.data(), text.size(), begin), 0)));
+  return text;
+}
+
 class Pool {
  public:
   Pool(SeedRange seeds, const std::function<std::string(std::uint64_t)>& work, const PoolEvents& events, Board& board)
@@ -189,6 +197,7 @@ class Pool {
     const Worker worker = workers_[index];
     workers_.erase(workers_.begin() + static_cast<std::ptrdiff_t>(index));
     std::string how = cause_of_death(wait_for_end(worker), worker.words);
+    if (worker.seed && events_.on_last_words) events_.on_last_words(end_of_file(worker.words));
     close_files(worker);
     if (!worker.seed) return;
     events_.on_crash(*worker.seed, std::move(how));

@@ -29,6 +29,8 @@ struct PoolEvents {
   /// Workers write nothing to the stderr of this process. The first line that one wrote about its last seed is added to how it
   /// died.
   bool quiet = false;
+  /// Called before on_crash if the workers are quiet, with the end of what the worker wrote to stderr about that seed.
+  std::function<void(std::string words)> on_last_words{};
 };
 
 /// Runs `work` for every seed, in `jobs` processes. Returns: false if no process could be started.

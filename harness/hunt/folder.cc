@@ -5,8 +5,8 @@
 #include <set>
 
 #include "harness/campaign/files.h"
-#include "harness/report/artifact.h"
 #include "harness/report/index.h"
+#include "harness/scenario/draw.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/why/run_record.h"
 
@@ -32,7 +32,7 @@ Result<bool> fails_again(const fs::path& folder, const Cause& cause) {
   const reports::Summary summary = TRY(reports::summary_in(page));
   const harness::ReadScenario read = harness::read_scenario(summary.scenario, summary.name);
   if (!read.problems.empty() || !summary.seed) return false;
-  return TRY(harness::testimony_of(read.scenario, *summary.seed)).outcome.has(cause.rule);
+  return TRY(record_run(draw(read.scenario, *summary.seed).scenario, *summary.seed)).outcome.has(cause.rule);
 }
 
 Result<Tally> load_tally(const fs::path& folder) {
@@ -68,24 +68,21 @@ Tally inherited_tally(const fs::path& folder, std::span<const harness::Scenario>
 }
 
 Result<> report_cause(const fs::path& folder, const std::string& program, Cause& cause, const Attempt& failure,
-                      harness::WhyOptions why) {
+                      harness::InvestigateOptions why) {
   cause.folder = fmt::format("{}-{:08x}", cause.rule, hash_text(cause.symptoms.front(), failure.seed) >> 32);
   const std::string artifact = (folder / cause.folder).string();
   if (cause.rule == endless_run) {
     return harness::save_text(artifact + "/scenario.toml",
                               fmt::format("# seed {}\n{}", failure.seed, harness::write_scenario(failure.scenario)));
   }
-  harness::Failure found;
-  found.scenario = failure.scenario;
-  found.seed = failure.seed;
-  found.rule = why.rule = cause.rule;
-  found.program = program;
+  const Failure found{.scenario = failure.scenario, .seed = failure.seed, .rule = cause.rule, .program = program};
   // First as it was found: the hunt may be killed while it shrinks.
-  TRY(harness::write_artifact(artifact, found));
-  const Result<harness::Diagnosis> diagnosis = harness::diagnose(failure.scenario, failure.seed, why);
-  if (!diagnosis && diagnosis.error() == Errc::not_found) cause.sentence += "; the same run did NOT fail a second time";
-  return diagnosis ? harness::write_artifact(artifact, harness::failure_of(diagnosis->shrunk, diagnosis->explanation, found))
-                   : Result<>();
+  TRY(investigate(found, {.out = artifact, .must_fail = false}));
+  why.shrinking = InvestigateOptions::Shrinking::within_budget;
+  why.out = artifact;
+  const Result<Failure> known = investigate(found, why);
+  if (!known && known.error() == Errc::not_found) cause.sentence += "; the same run did NOT fail a second time";
+  return !known && known.error() == Errc::io_error ? Result<>(known.error()) : Result<>();
 }
 
 Result<> save_tally(const fs::path& folder, const Tally& tally) {

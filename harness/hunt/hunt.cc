@@ -95,9 +95,9 @@ class Hunt {
       attempts.push_back(plan(profile, strategy));
       origins.emplace_back(&profile, strategy);
     }
-    const Harvests harvests = TRY(runner_.run(attempts));
+    const HuntOutcomes outcomes = TRY(runner_.run(attempts));
     for (std::size_t i = 0; i < attempts.size() && !has_enough(); ++i) {
-      if (harvests[i]) TRY(take(*origins[i].first, origins[i].second, attempts[i], *harvests[i]));
+      if (outcomes[i]) TRY(take(*origins[i].first, origins[i].second, attempts[i], *outcomes[i]));
     }
     return {};
   }
@@ -110,18 +110,18 @@ class Hunt {
     std::vector<harness::Branch> branches(round_size(futures_per_job));
     for (harness::Branch& branch : branches) branch = {.at = lead.at, .seed = static_cast<std::int64_t>(next_seed())};
     profile.planned += branches.size();
-    const Harvests harvests = TRY(runner_.fork(lead.attempt, branches));
+    const HuntOutcomes outcomes = TRY(runner_.fork(lead.attempt, branches));
     for (std::size_t i = 0; i < branches.size() && !has_enough(); ++i) {
-      if (!harvests[i]) continue;
-      Attempt future = lead.attempt;
-      future.scenario.branches.push_back(branches[i]);
+      if (!outcomes[i]) continue;
+      Attempt branch = lead.attempt;
+      branch.scenario.branches.push_back(branches[i]);
       ++tally_.forked;
-      TRY(take(profile, Strategy::novelty, future, *harvests[i]));
+      TRY(take(profile, Strategy::novelty, branch, *outcomes[i]));
     }
     return {};
   }
 
-  Result<> take(Profile& profile, Strategy strategy, const Attempt& attempt, const Harvest& run) {
+  Result<> take(Profile& profile, Strategy strategy, const Attempt& attempt, const HuntOutcome& run) {
     ++tally_.runs;
     tally_.vacuous += run.vacuous ? 1 : 0;
     tally_.harmed += run.harm.any() ? 1 : 0;
@@ -142,7 +142,7 @@ class Hunt {
     return run.symptoms.empty() ? profile.corpus.offer(attempt, states) : take_failure(strategy, attempt, run);
   }
 
-  Result<> take_failure(Strategy strategy, const Attempt& attempt, const Harvest& run) {
+  Result<> take_failure(Strategy strategy, const Attempt& attempt, const HuntOutcome& run) {
     const bool is_new = tally_.add({.symptoms = run.symptoms,
                                     .rule = run.rule,
                                     .sentence = run.sentence,

@@ -16,7 +16,7 @@
 
 namespace faultline::harness {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Harvest, states, marks, events, simulated_ns, vacuous, harm, symptoms, rule, sentence)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HuntOutcome, states, marks, events, simulated_ns, vacuous, harm, symptoms, rule, sentence)
 
 namespace {
 
@@ -32,51 +32,52 @@ harness::RunOptions watched(Coverage& coverage) {
 }
 
 std::string answer_of(const harness::RunResult& result, const Coverage& coverage) {
-  Harvest harvest;
-  for (const auto& [state, at] : coverage.states()) harvest.states[state] = at.count();
-  harvest.marks.assign(coverage.marks().begin(), coverage.marks().end());
-  harvest.events = result.events;
-  harvest.simulated_ns = result.simulated.count();
-  harvest.vacuous = result.outcome == harness::RunResult::Outcome::vacuous;
-  harvest.harm = result.log.harm;
+  HuntOutcome outcome;
+  for (const auto& [state, at] : coverage.states()) outcome.states[state] = at.count();
+  outcome.marks.assign(coverage.marks().begin(), coverage.marks().end());
+  outcome.events = result.events;
+  outcome.simulated_ns = result.simulated.count();
+  outcome.vacuous = result.outcome == harness::RunResult::Outcome::vacuous;
+  outcome.harm = result.log.harm;
   for (const checkers::Finding& finding : result.findings) {
     if (checkers::rule_of(finding.anomaly).severity == checkers::Severity::vacuous) continue;
-    if (harvest.symptoms.empty()) {
-      harvest.rule = finding.anomaly;
-      harvest.sentence = to_text(finding.sentence, result.history.names);
+    if (outcome.symptoms.empty()) {
+      outcome.rule = finding.anomaly;
+      outcome.sentence = to_text(finding.sentence, result.history.names);
     }
     const bool is_general =
         finding.anomaly == checkers::anomaly::surprise || finding.anomaly == checkers::anomaly::property_broken;
-    std::string symptom = is_general ? harness::reason_of(finding) : finding.anomaly;
-    if (std::ranges::count(harvest.symptoms, symptom) == 0) harvest.symptoms.push_back(std::move(symptom));
+    std::string symptom = is_general ? finding.anomaly + ": " + finding.variant : finding.anomaly;
+    if (std::ranges::count(outcome.symptoms, symptom) == 0) outcome.symptoms.push_back(std::move(symptom));
   }
-  return nlohmann::json(harvest).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return nlohmann::json(outcome).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
-Result<Harvests> collect(const Runner& runner, std::size_t count, const std::function<bool(const harness::PoolEvents&)>& start) {
-  Harvests harvests(count);
+Result<HuntOutcomes> collect(const Runner& runner, std::size_t count,
+                             const std::function<bool(const harness::PoolEvents&)>& start) {
+  HuntOutcomes outcomes(count);
   harness::PoolEvents events;
   events.quiet = true;
   events.on_tick = [] {};
   events.on_answer = [&](std::uint64_t place, const std::string& answer) {
-    harvests[place] = nlohmann::json::parse(answer).get<Harvest>();
+    outcomes[place] = nlohmann::json::parse(answer).get<HuntOutcome>();
   };
   events.on_crash = [&](std::uint64_t place, const std::string& how) {
     if (runner.stop()) return;  // the signal that ends the hunt reaches its workers too
-    Harvest& harvest = harvests[place].emplace();
-    harvest.rule = how.starts_with("killed by signal " + std::to_string(SIGVTALRM)) ? endless_run : harness::failure::crash;
-    harvest.symptoms = {how};
-    harvest.sentence = "the process was " + how;
+    HuntOutcome& outcome = outcomes[place].emplace();
+    outcome.rule = how.starts_with("killed by signal " + std::to_string(SIGVTALRM)) ? endless_run : harness::failure::crash;
+    outcome.symptoms = {how};
+    outcome.sentence = "the process was " + how;
   };
-  const auto failed = [](const std::optional<Harvest>& harvest) { return harvest && !harvest->symptoms.empty(); };
-  events.enough = [&] { return runner.stop() || (runner.until_failure && std::ranges::any_of(harvests, failed)); };
+  const auto failed = [](const std::optional<HuntOutcome>& outcome) { return outcome && !outcome->symptoms.empty(); };
+  events.enough = [&] { return runner.stop() || (runner.until_failure && std::ranges::any_of(outcomes, failed)); };
   if (!start(events)) return Error(Errc::resource_exhausted, "no process could be started");
-  return harvests;
+  return outcomes;
 }
 
 }  // namespace
 
-Result<Harvests> Runner::run(std::span<const Attempt> attempts) const {
+Result<HuntOutcomes> Runner::run(std::span<const Attempt> attempts) const {
   const auto work = [&](std::uint64_t place) {
     Coverage coverage;
     return answer_of(harness::run_scenario(attempts[place].scenario, attempts[place].seed, watched(coverage)), coverage);
@@ -86,7 +87,7 @@ Result<Harvests> Runner::run(std::span<const Attempt> attempts) const {
   });
 }
 
-Result<Harvests> Runner::fork(const Attempt& trunk, const std::vector<harness::Branch>& branches) const {
+Result<HuntOutcomes> Runner::fork(const Attempt& trunk, const std::vector<harness::Branch>& branches) const {
   Coverage coverage;
   harness::Branching branching;
   branching.branches = branches;

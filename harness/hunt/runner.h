@@ -15,7 +15,7 @@
 namespace faultline::harness {
 
 /// What a hunt takes from one run.
-struct Harvest {
+struct HuntOutcome {
   std::map<std::uint64_t, std::int64_t> states;  // with the nanoseconds of the trial at which they were reached
   std::vector<Mark> marks;
   std::uint64_t events = 0;
@@ -29,7 +29,7 @@ struct Harvest {
 };
 
 /// In the order of the runs. Nothing for a run that was not made.
-using Harvests = std::vector<std::optional<Harvest>>;
+using HuntOutcomes = std::vector<std::optional<HuntOutcome>>;
 
 struct Runner {
   unsigned jobs = 1;
@@ -37,9 +37,9 @@ struct Runner {
   std::function<bool()> stop;  // asked several times a second
 
   /// Errors, of both: resource_exhausted: no process could be started.
-  Result<Harvests> run(std::span<const Attempt> attempts) const;
+  Result<HuntOutcomes> run(std::span<const Attempt> attempts) const;
   /// Runs `trunk` up to the branches, and forks.
-  Result<Harvests> fork(const Attempt& trunk, const std::vector<harness::Branch>& branches) const;
+  Result<HuntOutcomes> fork(const Attempt& trunk, const std::vector<harness::Branch>& branches) const;
 };
 
 }  // namespace faultline::harness

@@ -18,8 +18,8 @@ inline constexpr std::string_view endless_run = "endless-run";
 
 /// Failures with one cause, as far as their findings tell.
 struct Cause {
-  /// Of the first failure: the rules that it broke, causes before their consequences. A crash, a surprise or a broken
-  /// property comes with its text.
+  /// Of the first failure: the rules that it broke, causes before their consequences. A crash comes with how the
+  /// process died, and a surprise or a broken property with its variant.
   std::vector<std::string> symptoms;
   std::string rule;      // the first of them, by name alone
   std::string sentence;  // its finding

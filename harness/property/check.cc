@@ -19,7 +19,7 @@ namespace faultline::property {
 namespace {
 
 struct Finding {
-  std::string complaint{};
+  Judgement judgement;
   bool idle = false;  // no client achieved anything: most predicates are false then, for another reason than the first run's
 };
 using Attempt = std::function<Finding(const harness::Scenario& scenario, std::uint64_t seed)>;
@@ -29,13 +29,13 @@ constexpr std::string_view cannot_check = "the property cannot be checked: ";
 
 CheckResult refusal(const std::string& why) { return {.text = std::string(cannot_check) + why}; }
 
-std::string complaint_of(const std::function<Judgement()>& predicate) {
+Judgement judgement_of(const std::function<Judgement()>& predicate) {
   try {
-    return predicate().complaint;
+    return predicate();
   } catch (const std::exception& error) {
-    return std::string("an exception: ") + error.what();
+    return {"exception", std::string("an exception: ") + error.what()};
   } catch (...) {
-    return "an exception, or an assertion of the test framework";
+    return {"exception", "an exception, or an assertion of the test framework"};
   }
 }
 
@@ -64,12 +64,12 @@ Search search(const harness::Scenario& scenario, harness::SeedRange seeds, const
   };
   const auto done = [&] { return found.passed == (found.complaint.empty() ? seeds.size() : found.seed - seeds.first); };
   if (jobs == 0) {
-    for (std::uint64_t seed = seeds.first; !done(); ++seed) take(seed, attempt(scenario, seed).complaint);
+    for (std::uint64_t seed = seeds.first; !done(); ++seed) take(seed, attempt(scenario, seed).judgement.complaint);
     return found;
   }
   const auto work = [&](std::uint64_t seed) {
     leave_test_framework();
-    return attempt(scenario, seed).complaint;
+    return attempt(scenario, seed).judgement.complaint;
   };
   harness::run_in_workers(seeds, jobs, work,
                           {.on_answer = take, .on_crash = take, .on_tick = [] {}, .enough = done, .quiet = true});
@@ -87,10 +87,10 @@ Result<harness::Shrunk> shrink(const harness::Scenario& scenario, std::uint64_t 
     leave_test_framework();
     const Finding finding = attempt(smaller, its_seed);
     harness::RunOutcome outcome;
-    if (finding.complaint.empty()) return outcome;
+    if (finding.judgement.complaint.empty()) return outcome;
     if (finding.idle) outcome.failed.emplace_back(checkers::anomaly::vacuous);
     outcome.failed.emplace_back(harness::failure::predicate);
-    outcome.reasons = {harness::reason_of({.anomaly = outcome.failed.back(), .sentence = finding.complaint})};
+    outcome.reasons = {{outcome.failed.back(), finding.judgement.variant}};
     return outcome;
   };
   return harness::shrink(scenario, seed, shrinking);
@@ -159,7 +159,7 @@ CheckResult check_property(const Given& given, harness::SeedRange seeds, const C
   if (harness::is_own_system(given.scenario)) return refusal("a [system] takes a predicate that builds its world");
   const auto attempt = [&](const harness::Scenario& scenario, std::uint64_t seed) {
     const harness::RunResult run = harness::run_scenario(scenario, seed);
-    return Finding{complaint_of([&] { return predicate(run); }), is_idle(run)};
+    return Finding{judgement_of([&] { return predicate(run); }), is_idle(run)};
   };
   CheckResult result = check(given, seeds, attempt, options);
   if (result.counterexample && !options.out.empty()) result.text += page_line(options, write_cluster_page(result, options));
@@ -173,13 +173,14 @@ CheckResult check_property(const Given& given, harness::SeedRange seeds, const W
   const auto attempt = [&](const harness::Scenario& scenario, std::uint64_t seed) {
     const harness::Scenario drawn = harness::draw(scenario, seed).scenario;
     Faults faults(drawn, seed);
-    const std::string complaint = complaint_of([&] { return predicate(harness::world_options_of(drawn, seed), faults); });
-    if (faults.misuse().empty()) return Finding{complaint};
+    const Judgement judgement = judgement_of([&] { return predicate(harness::world_options_of(drawn, seed), faults); });
+    if (faults.misuse().empty()) return Finding{judgement};
+    const std::string& complaint = judgement.complaint;
     return Finding{refusal(faults.misuse() + (complaint.empty() ? "" : "; it said: " + complaint)).text};
   };
   const auto in_fork = [&](const sim::Options& world, Faults& faults) {
     leave_test_framework();
-    return complaint_of([&] { return predicate(world, faults); });
+    return judgement_of([&] { return predicate(world, faults); }).complaint;
   };
   CheckResult result = check(given, seeds, attempt, options);
   if (result.counterexample && !options.out.empty())
@@ -189,7 +190,8 @@ CheckResult check_property(const Given& given, harness::SeedRange seeds, const W
 
 Judgement keeps_all_rules(const harness::RunResult& run) {
   if (run.findings.empty()) return true;
-  return run.findings.front().anomaly + ": " + to_text(run.findings.front().sentence, run.history.names);
+  const checkers::Finding& first = run.findings.front();
+  return {first.anomaly + "/" + first.variant, first.anomaly + ": " + to_text(first.sentence, run.history.names)};
 }
 
 }  // namespace faultline::property

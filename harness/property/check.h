@@ -26,8 +26,11 @@ struct Judgement {
   Judgement(bool holds) : complaint(holds ? "" : "the predicate is false") {}
   Judgement(std::string what_is_wrong) : complaint(std::move(what_is_wrong)) {}
   Judgement(const char* what_is_wrong) : complaint(what_is_wrong) {}
+  /// For a predicate that can be false in several ways. Shrinking keeps the id, and never looks at the text.
+  Judgement(std::string id, std::string what_is_wrong) : complaint(std::move(what_is_wrong)), variant(std::move(id)) {}
 
   std::string complaint;
+  std::string variant;
 };
 
 /// A scenario, or the text of one (docs/testing/scenarios.md).

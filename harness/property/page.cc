@@ -5,10 +5,10 @@
 
 #include "harness/campaign/files.h"
 #include "harness/campaign/own_process.h"
-#include "harness/report/artifact.h"
+#include "harness/faults/words.h"
 #include "harness/scenario/draw.h"
 #include "harness/scenario/own_system.h"
-#include "harness/systems/kafka/explain/words.h"
+#include "harness/why/investigate.h"
 #include "reports/page/page.h"
 
 namespace faultline::property {
@@ -18,6 +18,7 @@ reports::Explanation faults_and_complaint(const CheckResult& failed, Duration en
   constexpr std::size_t faults_told = 8;
   using Kind = reports::Cause::Kind;
   reports::Explanation explanation{};
+  explanation.rule = harness::failure::predicate;
   std::vector<reports::Cause>& chain = explanation.chain;
   for (const harness::FaultSpec& fault : failed.counterexample->scenario.faults) {
     const std::string who = harness::info_of(fault.kind).takes_node ? fault.node + " " : "";
@@ -61,11 +62,13 @@ Result<> capture_and_write(const CheckResult& failed, const WorldPredicate& pred
 
 Result<> write_cluster_page(const CheckResult& failed, const CheckOptions& options) {
   const harness::Shrunk& small = *failed.counterexample;
-  return harness::write_artifact(options.out, {.scenario = small.scenario,
-                                               .seed = small.seed,
-                                               .rule = std::string(harness::failure::predicate),
-                                               .needs = small.needs,
-                                               .explanation = faults_and_complaint(failed, small.scenario.duration)});
+  const harness::Failure failure{.scenario = small.scenario,
+                                 .seed = small.seed,
+                                 .rule = std::string(harness::failure::predicate),
+                                 .needs = small.needs,
+                                 .explanation = faults_and_complaint(failed, small.scenario.duration)};
+  TRY(harness::investigate(failure, {.out = options.out}));
+  return {};
 }
 
 Result<> write_world_page(const CheckResult& failed, const WorldPredicate& predicate, const CheckOptions& options) {

@@ -9,9 +9,9 @@
 #include "harness/campaign/seed_report.h"
 #include "harness/scenario/draw.h"
 #include "harness/scenario/scenario_file.h"
+#include "harness/systems/kafka/explain/hooks.h"
 #include "reports/finding.h"
 #include "reports/json_text.h"
-#include "reports/text.h"
 
 namespace faultline::harness {
 namespace {
@@ -33,14 +33,10 @@ reports::Summary summary_of_setup(const Failure& failure, harness::Scenario draw
                            .explanation = failure.explanation,
                            .scenario = harness::write_scenario(drawn),
                            .seed = failure.seed,
+                           .settings = setup_in_words(drawn),
                            .origin = failure.origin,
                            .needs = failure.needs,
                            .command = failure.command};
-  summary.settings.push_back(fmt::format("brokers={}", drawn.cluster.brokers.low));
-  for (const auto& [key, value] : drawn.cluster.config) summary.settings.push_back(key + "=" + value.text);
-  for (const harness::Topic& topic : drawn.topics) {
-    for (const auto& [key, value] : topic.config) summary.settings.push_back(topic.name + ": " + key + "=" + value.text);
-  }
   for (const std::string& setting : failure.settings) summary.settings.push_back("--set " + setting);
   for (const Exhibit exhibit : drawn.exhibits) {
     const ExhibitCard& card = card_of(exhibit);
@@ -54,15 +50,13 @@ reports::Summary summary_of_setup(const Failure& failure, harness::Scenario draw
 }
 
 reports::Facts covered_by(const harness::RunResult& result) {
-  reports::Facts facts = reports::facts_in(reports::vacuity_text(result.log.vacuity));
+  reports::Facts rows = work_in_words(result);
   std::vector<std::string> kinds;
   for (const harness::FaultCount& fault : result.ordered) kinds.push_back(fmt::format("{} {}", fault.count, fault.kind));
-  if (!kinds.empty()) facts.emplace_back("struck", fmt::to_string(fmt::join(kinds, ", ")));
-  facts.emplace_back("recovered", fmt::format("{} starts of servers, {} acknowledged records looked up in recovered logs",
-                                              result.broker_starts, result.records_looked_up));
-  facts.emplace_back(
-      "simulated", fmt::format("{} events in {:.1f} s", result.events, std::chrono::duration<double>(result.simulated).count()));
-  return facts;
+  if (!kinds.empty()) rows.emplace_back("struck", fmt::to_string(fmt::join(kinds, ", ")));
+  rows.emplace_back("simulated",
+                    fmt::format("{} events in {:.1f} s", result.events, std::chrono::duration<double>(result.simulated).count()));
+  return rows;
 }
 
 }  // namespace
@@ -70,8 +64,8 @@ reports::Facts covered_by(const harness::RunResult& result) {
 checkers::Finding finding_to_report(const Failure& failure, const harness::RunResult& result) {
   const harness::Expect& expect = failure.scenario.expect;
   if (result.findings.empty()) {
-    const auto loss = std::ranges::find_if(result.log.findings, checkers::is_loss, &checkers::Finding::anomaly);
-    return loss == result.log.findings.end() ? checkers::Finding() : *loss;
+    const std::vector<checkers::Finding> losses = tolerated_losses(result);
+    return losses.empty() ? checkers::Finding() : losses.front();
   }
   const auto rank = [&](const checkers::Finding& finding) {
     if (finding.anomaly == (failure.explanation.rule.empty() ? failure.rule : failure.explanation.rule)) return 0;
@@ -96,15 +90,15 @@ reports::Summary summary_of(const Failure& failure, const harness::RunResult& re
     summary.verdict = "property broken";
     summary.headline = failure.explanation.chain.back().text;
   } else if (!finding.anomaly.empty()) {
-    set_finding(summary, finding, &result.history);
+    set_finding(summary, finding, history_of(result));
   }
   if (!finding.failure) summary.promise = summary.source = "";
-  set_harm(summary, result.log.harm, failure.harm_as_found);
+  set_harm(summary, harm_of(result), failure.harm_as_found);
   summary.hash = fmt::format("0x{:016x}", result.hash);
   summary.details = details_of(result);
   summary.covered = covered_by(result);
   nlohmann::ordered_json findings = nlohmann::ordered_json::array();
-  for (const checkers::Finding& each : result.findings) findings.push_back(reports::finding_json(each, &result.history));
+  for (const checkers::Finding& each : result.findings) findings.push_back(reports::finding_json(each, history_of(result)));
   summary.findings = reports::json_text(findings);
   return summary;
 }

@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "harness/report/artifact.h"
 #include "harness/run/run.h"
+#include "harness/why/investigate.h"
 #include "reports/page/summary.h"
 
 namespace faultline::harness {

@@ -93,7 +93,7 @@ std::optional<checkers::Finding> judge_samples(const Property& property, const s
                            .sentence = checkers::say("{} was {} in {} of {} samples, and the worst was {}", name, bound, beyond,
                                                      samples.size(), sample_text(property.measure, worst.value)),
                            .seen = checkers::Sighting{worst.from, worst.until},
-                           .bound = name + " " + bound};
+                           .variant = name + " " + bound};
 }
 
 }  // namespace faultline::harness

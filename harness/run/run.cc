@@ -15,7 +15,7 @@
 #include "harness/systems/kafka/broker_host.h"
 #include "harness/systems/kafka/cluster_plan.h"
 #include "harness/systems/kafka/damage_guard.h"
-#include "harness/systems/kafka/explain/news.h"
+#include "harness/systems/kafka/explain/server_log.h"
 #include "harness/systems/kafka/judge.h"
 #include "harness/systems/kafka/majority_proof.h"
 #include "harness/systems/kafka/monitors/cluster_monitor.h"
@@ -85,21 +85,22 @@ class Trial {
         monitor_(state_),
         cluster_monitor_(state_),
         retention_(state_) {
-    state_.on_happening = options.on_happening;
-    world_.on_news([this](const sim::News& news) {
-      note_news(state_, news);
-      if (const auto batch = event_in<BatchOutOfOrder>(news)) check_refusal(news.node, *batch);
-      if (const auto change = event_in<quorum::LeaderChanged>(news); change && change->leads) check_election();
-      if (news.point != nullptr) check_retention(news);
+    state_.events = EventLog(world_, options.on_event);
+    world_.on_event([this](const sim::TraceEvent& traced) {
+      log_trace_event(state_, traced);
+      if (const auto batch = event_in<BatchOutOfOrder>(traced)) check_refusal(traced.node, *batch);
+      if (const auto change = event_in<quorum::LeaderChanged>(traced); change && change->leads) check_election();
+      if (traced.point != nullptr) check_retention(traced);
     });
     if (drawn_.scenario.checks.invariants) {
-      world_.on_points({&WatermarkMoved::point, &LogCheckpointed::point, &MemberProposed::point}, [this](const sim::News& news) {
-        if (const auto moved = event_in<WatermarkMoved>(news)) check_soon(moved->directory);
-        if (const auto saved = event_in<LogCheckpointed>(news)) check_soon(saved->directory);
-        if (const auto member = event_in<MemberProposed>(news)) {
-          state_.vouched_for.emplace(partition_in(member->directory), member->partition_epoch, member->broker_epoch);
-        }
-      });
+      world_.on_points(
+          {&WatermarkMoved::point, &LogCheckpointed::point, &MemberProposed::point}, [this](const sim::TraceEvent& traced) {
+            if (const auto moved = event_in<WatermarkMoved>(traced)) check_soon(moved->directory);
+            if (const auto saved = event_in<LogCheckpointed>(traced)) check_soon(saved->directory);
+            if (const auto member = event_in<MemberProposed>(traced)) {
+              state_.vouched_for.emplace(partition_in(member->directory), member->partition_epoch, member->broker_epoch);
+            }
+          });
     }
     add_servers();
     add_clients();
@@ -149,7 +150,7 @@ class Trial {
       state_.began = world_.now();
       world_.count_times_from(state_.began);
       if (options_.on_begin) options_.on_begin(state_.began - Time{});
-      state_.note({}, "the trial begins");
+      state_.events.add_phase("phase.workload", "the trial begins");
       work();
       const bool core_is_alive = !core_ || prove_core();
       heal();
@@ -298,9 +299,9 @@ class Trial {
     for (const std::string& log : std::exchange(moved_, {})) cluster_monitor_.check_one(partition_in(log), servers, monitor_);
   }
 
-  void check_retention(const sim::News& news) {
+  void check_retention(const sim::TraceEvent& traced) {
     for (const auto& host : hosts_) {
-      if (host->node() == news.node) retention_.take_note(host->node_id(), host->broker(), news);
+      if (host->node() == traced.node) retention_.take_note(host->node_id(), host->broker(), traced);
     }
   }
 
@@ -366,14 +367,14 @@ class Trial {
 
   // The clients work on meanwhile. Returns: whether what was promised to the core came true.
   bool prove_core() {
-    state_.note({}, "a majority heals, the rest is frozen");
+    state_.events.add_phase("phase.majority", "a majority heals, the rest is frozen");
     core_->draw();
     nemesis_->heal();
     return core_->run();
   }
 
   void heal() {
-    state_.note({}, "the trial is over: all faults end, all servers start");
+    state_.events.add_phase("phase.heal", "the trial is over: all faults end, all servers start");
     state_.stopping = true;
     demand_progress_of_groups(state_);
     if (core_) core_->thaw();
@@ -391,7 +392,7 @@ class Trial {
     world_.run_for(start_time);  // what was down starts, sees that the trial is over, and ends
     clients_finished_ = state_.wait_until(all_finished, deadline);
     if (!clients_finished_) return;
-    state_.note({}, "the clients have finished: each partition must take a write and be read to its end");
+    state_.events.add_phase("phase.prove", "the clients have finished: each partition must take a write and be read to its end");
     world_.restart(reader_, Duration{});
     if (!state_.wait_until([this] { return reads_.done; }, deadline)) return;
     const std::vector<TopicPartition> all = state_.partitions_of({});
@@ -409,7 +410,7 @@ class Trial {
     at_work_ = false;
     state_.auditing = true;
     proved_ = world_.now();
-    state_.note({}, "the audit: all servers lose power once more");
+    state_.events.add_phase(audit_phase, "the audit: all servers lose power once more");
     if (!drawn_.scenario.checks.invariants) return;
     check_producers();
     std::uint64_t starts = 0;
@@ -463,7 +464,7 @@ class Trial {
           {.retention = retention_,
            .reads = reads_,
            .not_converged = not_converged_,
-           .core_failure = core_ ? core_->failure() : std::string(),
+           .core_failure = core_ ? core_->failure() : Shortfall(),
            .proof = {state_.began, proved_},
            .set_up = set_up,
            .clients_finished = clients_finished_,
@@ -521,7 +522,7 @@ class Trial {
   sim::NodeId setup_ = sim::no_node;
   sim::NodeId reader_ = sim::no_node;
   FinalReads reads_;
-  std::string not_converged_;  // when time was up
+  Shortfall not_converged_;  // when time was up
   std::optional<CoreProof> core_;
   std::set<std::string> moved_;  // logs, since the last look at them
   std::vector<Branch> taken_;    // of the branch points

@@ -16,9 +16,9 @@
 #include <string>
 #include <vector>
 
-#include "checkers/happening.h"
 #include "checkers/history.h"
 #include "checkers/verdict.h"
+#include "harness/run/event_log.h"
 #include "harness/run/property_bounds.h"
 #include "harness/scenario/scenario.h"
 #include "sim/trace_log.h"
@@ -54,9 +54,8 @@ struct RunOptions {
   bool keep_trace = false;  // every event, for first_divergence()
   /// The nodes exist and none has run: an observer can tap the world (sim/tap.h). Both arguments last as long as the run.
   std::function<void(sim::World& world, BrokerOn broker_on)> on_built{};
-  /// Told of everything worth knowing at once, so that it is known also of a run that its process does not survive. Times count
-  /// from the start of the trial; those of what is told before on_begin, from the start of the run.
-  std::function<void(const checkers::Happening&)> on_happening{};
+  /// Gets the phases of the run, and what the system adds to its EventLog.
+  EventListener on_event{};
   /// The trial begins, so long after the start of the run.
   std::function<void(Duration set_up_time)> on_begin{};
   /// A fault of the drawn scenario has struck `node`.

@@ -5,8 +5,8 @@
 #include <string_view>
 
 #include "harness/faults/targets.h"
+#include "harness/faults/words.h"
 #include "harness/scenario/enum_names.h"
-#include "harness/systems/kafka/explain/words.h"
 
 namespace faultline::harness {
 namespace {

@@ -3,27 +3,17 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
-#include <nlohmann/json.hpp>
-#include <sstream>
 #include <utility>
 
 #include "base/suggest.h"
-#include "reports/harm_json.h"
+#include "harness/systems/kafka/explain/hooks.h"
 
 namespace faultline::harness {
 namespace {
 
-// Later words are details: lists of nodes, the last error.
-constexpr int words_of_reason = 10;
-
-void add_once(std::vector<std::string>& all, std::string one) {
+template <class T>
+void add_once(std::vector<T>& all, T one) {
   if (std::ranges::find(all, one) == all.end()) all.push_back(std::move(one));
-}
-
-std::string on_one_line(std::string text) {
-  std::ranges::replace(text, '\n', ' ');
-  return text;
 }
 
 std::string list_of(const std::vector<std::string>& rules) { return fmt::format("{}", fmt::join(rules, ", ")); }
@@ -56,31 +46,13 @@ Result<std::string> choose_rule(const RunOutcome& outcome, const harness::Expect
 
 }  // namespace
 
-std::string reason_of(const checkers::Finding& finding) {
-  if (!finding.bound.empty()) return finding.anomaly + ": " + on_one_line(finding.bound);
-  std::stringstream words;
-  for (const checkers::Part& part : finding.sentence.parts()) {
-    if (const auto* text = std::get_if<std::string>(&part)) words << *text << ' ';
-  }
-  std::string reason = finding.anomaly + ":";
-  int count = 0;
-  for (std::string word; count < words_of_reason && words >> word;) {
-    if (word.find_first_of("0123456789") != std::string::npos) continue;
-    std::erase_if(word, [](unsigned char c) { return std::ispunct(c) != 0; });
-    if (word.empty()) continue;
-    reason += " " + word;
-    ++count;
-  }
-  return reason;
-}
-
 bool RunOutcome::has(std::string_view rule) const { return std::ranges::find(failed, rule) != failed.end(); }
 
 RunOutcome outcome_of(const harness::RunResult& result) {
-  RunOutcome outcome{.hash = result.hash, .harm = result.log.harm};
+  RunOutcome outcome{.hash = result.hash, .harm = harm_of(result)};
   for (const checkers::Finding& finding : result.findings) {
     add_once(outcome.failed, finding.anomaly);
-    add_once(outcome.reasons, reason_of(finding));
+    add_once(outcome.reasons, Reason{finding.anomaly, finding.variant});
   }
   return outcome;
 }
@@ -91,26 +63,16 @@ RunOutcome outcome_of_trial(const harness::Scenario& scenario, std::uint64_t see
 
 RunOutcome outcome_of_crash(std::string how) { return {.failed = {std::string(failure::crash)}, .crash = std::move(how)}; }
 
-std::string to_lines(const RunOutcome& outcome) {
-  return fmt::format("{}\n{}\n{}", nlohmann::json(outcome.harm).dump(), fmt::join(outcome.failed, "\n"),
-                     fmt::join(outcome.reasons, "\n"));
+bool Signature::same_reason(const RunOutcome& other) const {
+  if (!other.has(rule) || other.crash != first.crash) return false;
+  const auto reason = std::ranges::find(first.reasons, rule, &Reason::rule);
+  return reason == first.reasons.end() || std::ranges::count(other.reasons, *reason) > 0;
 }
 
-RunOutcome outcome_from_lines(const std::string& lines) {
-  RunOutcome outcome;
-  std::istringstream input(lines);
-  std::string line;
-  if (std::getline(input, line)) nlohmann::json::parse(line).get_to(outcome.harm);
-  while (std::getline(input, line)) {
-    if (!line.empty()) (line.find(':') == std::string::npos ? outcome.failed : outcome.reasons).push_back(line);
-  }
-  return outcome;
-}
+bool Signature::matches(const RunOutcome& other) const { return same_reason(other) && first.has(other.failed.front()); }
 
-bool Signature::matches(const RunOutcome& other) const {
-  if (!other.has(rule) || other.crash != first.crash || !first.has(other.failed.front())) return false;
-  const auto reason = std::ranges::find_if(first.reasons, [&](const std::string& one) { return one.starts_with(rule + ":"); });
-  return reason == first.reasons.end() || std::ranges::find(other.reasons, *reason) != other.reasons.end();
+bool Signature::same_harm(const RunOutcome& other) const {
+  return checkers::is_loss(rule) ? std::ranges::any_of(other.failed, checkers::is_loss) : same_reason(other);
 }
 
 Result<Signature> signature_of(const RunOutcome& outcome, const harness::Expect& expect, const std::string& wanted) {

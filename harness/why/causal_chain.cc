@@ -4,15 +4,13 @@
 #include <map>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 
-#include "harness/systems/kafka/explain/words.h"
+#include "harness/faults/words.h"
 
 namespace faultline::harness {
 namespace {
-
-using harness::Fact;
-using harness::mentions;
 
 // How many links of each kind a reader is given, at most.
 constexpr std::size_t most_faults = 8;
@@ -20,224 +18,228 @@ constexpr std::size_t most_of_trail = 12;
 constexpr std::size_t most_alarming = 4;
 constexpr std::size_t most_reactions = 8;
 constexpr std::size_t notable_beside_trail = 2;
-// Routine fills a chain up to so many reactions; further where nothing wrong happened, and something good did not.
+constexpr std::size_t most_messages = 2;
+// Routine events fill the chain of a safety violation up to so many reactions.
 constexpr std::size_t least_reactions = 4;
-// A fact after the pivot counts as so many times as far from it as one before.
+// An event after the pivot counts as so many times as far from it as an event before it.
 constexpr int later_penalty = 3;
-
-// A finding may quote the whole state of a coordinator.
-std::string abridged(const std::string& text) {
-  constexpr std::size_t longest = 200;
-  return text.size() <= longest ? text : text.substr(0, text.rfind(' ', longest)) + " ...";
-}
-
-bool ranks_between(std::string_view rule, std::string_view first, std::string_view last) {
-  return checkers::rank_of(rule) >= checkers::rank_of(first) && checkers::rank_of(rule) <= checkers::rank_of(last);
-}
-
-bool is_of_partition(const Fact& fact) {
-  return fact.scope == Fact::Scope::partition || fact.scope == Fact::Scope::progress || fact.scope == Fact::Scope::record;
-}
+// A node that handles a request is taken to be done with it within this time.
+constexpr Duration handling_time = 100ms;
 
 class ChainMaker {
  public:
-  ChainMaker(const RunRecord& record, const Violation& violation) : testimony_(record), violation_(violation) {
-    namespace anomaly = checkers::anomaly;
-    partition_ = partition_of(violation);
-    root_ = find_root();
-    if (partition_.empty() && root_ != nullptr) partition_ = partition_of(*root_);
-    of_quorum_ = ranks_between(violation.rule, anomaly::two_votes_in_term, anomaly::metadata_not_restored);
+  ChainMaker(std::span<const RunEvent> events, const Violation& violation) : violation_(violation) {
     const checkers::Rule* rule = checkers::find_rule(violation.rule);
     of_safety_ = rule != nullptr && rule->severity == checkers::Severity::safety;
-    const auto has_transactions = [&](const Fact& fact) {
-      return fact.subject == partition_ && mentions(fact.text, "transaction");
-    };
-    of_coordinator_ = ranks_between(violation.rule, anomaly::split_ownership, anomaly::never_processed) ||
-                      violation.rule == anomaly::coordinator_differs || violation.rule == anomaly::transaction_overdue ||
-                      std::ranges::any_of(record.facts, has_transactions);
-    tells_witness_ = of_coordinator_ || ranks_between(violation.rule, anomaly::deleted_early, anomaly::key_resurrected);
-    followed_ = {violation.offset};
-    for (const Fact& fact : record.facts) {
-      if (fact.subject == partition_ && fact.offsets == std::vector{violation.offset}) followed_.insert(fact.because_of);
+    if (violation.offset) followed_ = {*violation.offset};
+    for (const RunEvent& event : events) {
+      if (event.because_of && violation.offset && event.offsets == std::vector{*violation.offset} && shares_subject(event))
+        followed_.insert(*event.because_of);
     }
+    gather(events);
   }
 
   std::vector<reports::Cause> make(std::optional<reports::Decision> decided) && {
-    gather();
-    pivot_ = decided ? decided->until : first_alarm();
+    pivot_ = decided ? Time(decided->until) : first_alarm();
     choose_trail();
-    // The steps of a record alone do not say what its replicas did meanwhile.
-    const std::size_t least = least_reactions + (tells_witness_ ? 0 : chosen_.size() / 2);
-    choose(Fact::Kind::alarming, chosen_.size() + most_alarming, links_.size());
-    // Once a partition has come to harm, what it does next is aftermath.
-    const bool harmed = of_safety_ && !partition_.empty() && !tells_witness_ && !chosen_.empty();
-    const std::size_t end = harmed && links_[*chosen_.rbegin()].fact.at >= pivot_ ? *chosen_.rbegin() : links_.size();
-    choose(Fact::Kind::notable, std::max(most_reactions, chosen_.size() + notable_beside_trail), end);
-    choose(Fact::Kind::routine, of_safety_ ? least : most_reactions - 1, end);
-    choose(Fact::Kind::fault, chosen_.size() + most_faults, links_.size());
+    // The steps of an item alone do not say what the nodes did meanwhile.
+    const std::size_t least = least_reactions + (tells_witness() ? 0 : chosen_.size() / 2);
+    choose(Weight::alarming, chosen_.size() + most_alarming, links_.size());
+    // Once the subject has come to harm, what happens to it next is aftermath.
+    const bool harmed = of_safety_ && !violation_.subjects.empty() && !tells_witness() && !chosen_.empty();
+    const std::size_t end = harmed && links_[*chosen_.rbegin()].event.at >= pivot_ ? *chosen_.rbegin() : links_.size();
+    choose(Weight::notable, std::max(most_reactions, chosen_.size() + notable_beside_trail), end);
+    choose(Weight::routine, of_safety_ ? least : most_reactions - 1, end);
+    choose_messages();
+    choose_faults();
+
     std::vector<reports::Cause> chain;
-    for (const std::size_t place : chosen_) chain.push_back(cause_at(place));
-    if (root_ != nullptr) {
-      chain.insert(std::ranges::upper_bound(chain, root_->at, {}, &reports::Cause::at),
-                   {reports::Cause::Kind::reaction, root_->at, {}, partition_, abridged(root_->text) + " (" + root_->rule + ")"});
+    for (const std::size_t place : chosen_) chain.push_back(cause_of(links_[place]));
+    if (violation_.root) {
+      const reports::Cause root = cause_of({*violation_.root});
+      chain.insert(std::ranges::upper_bound(chain, root.at, {}, &reports::Cause::at), root);
     }
-    chain.push_back({reports::Cause::Kind::violation, violation_.at, {}, partition_, violation_.text});
+    chain.push_back({reports::Cause::Kind::violation,
+                     violation_.at - Time{},
+                     {},
+                     first_name(violation_.subjects),
+                     violation_.text,
+                     violation_.rule});
     return chain;
   }
 
  private:
+  using Role = RunEvent::Role;
   struct Link {
-    Fact fact;
-    std::vector<std::string> nodes;  // of which the same is true at that instant
+    RunEvent event;
+    bool on_trail = false;             // it is about the very item, transaction or operation of the violation
+    std::vector<std::string> nodes{};  // of which the same is true at that instant
   };
 
-  // The trail: facts about the very record, transactions and operations of the violation. They are told wherever they lie in time.
-  bool is_on_trail(const Fact& fact) const {
-    const auto is_followed = [&](std::int64_t offset) { return followed_.contains(offset); };
-    const auto has_fact = [&](const TransactionSpan& span) {
-      return (fact.subject.empty() || fact.subject == span.client) && span.from < fact.at && fact.at <= span.until;
-    };
-    switch (fact.scope) {
-      case Fact::Scope::witness: return tells_witness_ && fact.subject == violation_.rule;
-      case Fact::Scope::record: return fact.subject == partition_ && std::ranges::any_of(fact.offsets, is_followed);
-      case Fact::Scope::transaction: return std::ranges::any_of(violation_.transactions, has_fact);
-      default: return false;
-    }
+  static std::string first_name(const std::vector<Subject>& subjects) { return subjects.empty() ? "" : subjects[0].plain_name(); }
+  static bool is_message(const RunEvent& event) { return event.role == Role::late_request || event.role == Role::lost_response; }
+  bool tells_witness() const { return !violation_.witness.empty(); }
+  Duration distance(const RunEvent& event) const {
+    return event.at <= pivot_ ? pivot_ - event.at : (event.at - pivot_) * later_penalty;
   }
 
-  // A request that a client repeats is told once. Steps of transactions are the first to give way.
-  void choose_trail() {
-    std::set<std::string> told;
-    for (const bool of_transaction : {false, true}) {
-      for (std::size_t place = 0; place < links_.size() && chosen_.size() < most_of_trail; ++place) {
-        const Fact& fact = links_[place].fact;
-        if (!is_on_trail(fact) || (fact.scope == Fact::Scope::transaction) != of_transaction) continue;
-        if (told.insert(fact.node + fact.text).second) chosen_.insert(place);
-      }
-    }
+  bool shares_subject(const RunEvent& event) const {
+    return std::ranges::any_of(violation_.subjects, [&](const Subject& subject) { return event.is_about(subject); });
   }
 
-  bool bears_on_violation(const Fact& fact) const {
-    switch (fact.scope) {
-      case Fact::Scope::node: return fact.kind != Fact::Kind::routine || !of_quorum_;
-      case Fact::Scope::partition:
-        if (of_coordinator_ && fact.subject.starts_with("__") && fact.kind >= Fact::Kind::alarming) return true;
-        return partition_.empty() ? !of_quorum_ && !of_coordinator_ : fact.subject == partition_;
-      case Fact::Scope::witness:
-      case Fact::Scope::record: return is_on_trail(fact);
-      case Fact::Scope::transaction: return violation_.transactions.empty() ? of_coordinator_ || !of_safety_ : is_on_trail(fact);
-      case Fact::Scope::progress: return !of_safety_ && (partition_.empty() || fact.subject == partition_);
-      case Fact::Scope::quorum:
-        return (partition_.empty() && !of_coordinator_) || (!of_safety_ && fact.kind == Fact::Kind::alarming);
-      case Fact::Scope::coordinator:
-        if (!of_coordinator_) return !of_safety_;
-        return fact.subject.empty() || mentions(violation_.text, "group " + fact.subject) ||
-               violation_.rule == checkers::anomaly::coordinator_differs;
-    }
-    return false;
+  bool is_on_trail(const RunEvent& event) const {
+    if (event.role == Role::step)
+      return shares_subject(event) && std::ranges::any_of(event.offsets, [&](auto offset) { return followed_.contains(offset); });
+    return std::ranges::any_of(violation_.spans, [&](const WitnessSpan& span) {
+      return span.from < event.at && event.at <= span.until && event.is_about(span.subject);
+    });
   }
 
-  void gather() {
-    std::map<std::pair<Duration, std::string>, std::string> circumstances;
-    for (Fact fact : testimony_.facts) {
-      if (fact.at > violation_.at || !bears_on_violation(fact)) continue;
-      if (fact.kind == Fact::Kind::circumstance) {
-        circumstances.try_emplace({fact.at, fact.node}, fact.text);
+  bool is_of_interest(const RunEvent& event) const {
+    if (event.role == Role::step || (event.role == Role::stall && of_safety_)) return false;
+    if (event.role == Role::fault || is_message(event) || event.subjects.empty()) return true;
+    if (violation_.interests.empty()) return violation_.subjects.empty() || shares_subject(event);
+    return std::ranges::any_of(violation_.interests, [&](const Interest& interest) {
+      return event.weight >= interest.least && event.is_about(interest.subject);
+    });
+  }
+
+  void gather(std::span<const RunEvent> events) {
+    std::map<std::pair<Time, std::string>, std::string> circumstances;
+    for (const RunEvent& event : events) {
+      if (event.weight == Weight::detail || event.at < Time{} || event.at > violation_.at) continue;
+      const bool on_trail = is_on_trail(event);
+      if (!on_trail && !is_of_interest(event)) continue;
+      if (event.role == Role::circumstance) {
+        circumstances.try_emplace({event.at, event.node}, event.text);
         continue;
       }
-      if (fact.kind == Fact::Kind::fault) fact.text += std::exchange(circumstances[{fact.at, fact.node}], {});
-      const bool same = !links_.empty() && links_.back().fact.at == fact.at && links_.back().fact.text == fact.text;
-      if (!same) links_.push_back({fact, {}});
-      if (!fact.node.empty() && std::ranges::count(links_.back().nodes, fact.node) == 0) links_.back().nodes.push_back(fact.node);
+      Link link{event, on_trail};
+      if (event.role == Role::fault) link.event.text += std::exchange(circumstances[{event.at, event.node}], {});
+      // Several nodes that do the same at one instant share a line.
+      if (links_.empty() || links_.back().event.at != event.at || links_.back().event.text != link.event.text)
+        links_.push_back(std::move(link));
+      std::vector<std::string>& nodes = links_.back().nodes;
+      if (!event.node.empty() && std::ranges::count(nodes, event.node) == 0) nodes.push_back(event.node);
+    }
+    for (const RunEvent& operation : violation_.witness) {
+      if (operation.at > violation_.at) continue;
+      const auto place = std::ranges::upper_bound(links_, operation.at, {}, [](const Link& link) { return link.event.at; });
+      links_.insert(place, {operation, true, {operation.node}})->event.role = Role::step;
     }
   }
 
-  // Without experiments: the first alarming fact while the witness lasted, or else the last one before it.
-  Duration first_alarm() const {
-    const Duration from = root_ != nullptr && !of_safety_ ? root_->at : violation_.from;
-    Duration alarm = from;
+  // Without experiments the pivot is the first alarming event while the witness lasted, or else the last one before it.
+  Time first_alarm() const {
+    const Time from = violation_.root && !of_safety_ ? violation_.root->at : violation_.from;
+    Time alarm = from;
     for (const Link& link : links_) {
       // Missing progress is noticed when time is up, long after its cause.
-      if (!of_safety_ && from == violation_.at && link.fact.kind == Fact::Kind::fault) alarm = link.fact.at;
+      if (!of_safety_ && from == violation_.at && link.event.role == Role::fault) alarm = link.event.at;
     }
     for (const Link& link : links_) {
-      if (link.fact.kind != Fact::Kind::alarming) continue;
-      alarm = link.fact.at;
+      if (link.event.weight != Weight::alarming) continue;
+      alarm = link.event.at;
       if (alarm >= from) break;
     }
     return alarm;
   }
 
-  // Adds the facts of one kind that are nearest to the pivot. What a node does again and again between two faults is told once.
-  void choose(Fact::Kind kind, std::size_t up_to, std::size_t end) {
-    std::map<std::string, std::pair<Duration, std::size_t>> nearest;
+  // The trail is told wherever it lies in time: first steps and operations, then the rest. A line that repeats is told once.
+  void choose_trail() {
+    std::set<std::pair<std::string, std::string>> told;
+    for (const bool steps : {true, false}) {
+      for (std::size_t place = 0; place < links_.size() && chosen_.size() < most_of_trail; ++place) {
+        const RunEvent& event = links_[place].event;
+        if (!links_[place].on_trail || is_message(event) || (event.role == Role::step) != steps) continue;
+        if (told.emplace(event.node, event.text).second) chosen_.insert(place);
+      }
+    }
+  }
+
+  // Adds the reactions of one weight that are nearest to the pivot. Between two faults, a node has one link of each kind.
+  void choose(Weight weight, std::size_t up_to, std::size_t end) {
+    std::map<std::tuple<std::size_t, bool, std::string, std::string>, std::pair<Duration, std::size_t>> nearest;
     std::size_t faults = 0;
     for (std::size_t place = 0; place < end; ++place) {
-      const Fact& fact = links_[place].fact;
-      if (fact.kind == Fact::Kind::fault) ++faults;
-      if (fact.kind != kind || is_on_trail(fact)) continue;
-      const std::pair entry(fact.at <= pivot_ ? pivot_ - fact.at : (fact.at - pivot_) * later_penalty, place);
-      const std::string shape = std::to_string(faults) + (tells_witness_ && fact.at > pivot_ ? "+" : "-") +
-                                reason_of({.anomaly = fact.node, .sentence = fact.text});
-      auto& best = nearest.try_emplace(shape, entry).first->second;
+      const RunEvent& event = links_[place].event;
+      if (event.role == Role::fault) ++faults;
+      if (event.weight != weight || event.role == Role::fault || is_message(event) || links_[place].on_trail) continue;
+      const std::pair entry(distance(event), place);
+      auto& best =
+          nearest.try_emplace({faults, tells_witness() && event.at > pivot_, event.node, event.kind}, entry).first->second;
       best = std::min(best, entry);
     }
-    std::set<std::pair<Duration, std::size_t>> by_distance;
-    for (const auto& [shape, entry] : nearest) by_distance.insert(entry);
-    for (const auto& [distance, place] : by_distance) {
+    std::set<std::pair<Duration, std::size_t>> ranked;
+    for (const auto& [shape, entry] : nearest) ranked.insert(entry);
+    take_first(ranked, up_to);
+  }
+
+  // Whether `link` is what the server did on a late request, or what it reported in a lost response.
+  static bool is_handling_of(const RunEvent& link, const RunEvent& message) {
+    const Duration gap = message.role == Role::late_request ? link.at - message.at : message.at - link.at;
+    if (link.node != message.node || gap < Duration{} || gap > handling_time) return false;
+    const auto is_client = [](const Subject& subject) { return subject.overlaps(client_subject({})); };
+    return std::ranges::all_of(message.subjects, is_client) ||
+           std::ranges::any_of(message.subjects, [&](const Subject& subject) { return link.is_about(subject); });
+  }
+
+  // Faults make many messages late or lost. One is a cause if it belongs to the witness, or to a link that was chosen.
+  void choose_messages() {
+    std::set<std::pair<std::pair<int, Duration>, std::size_t>> ranked;
+    for (std::size_t place = 0; place < links_.size(); ++place) {
+      const RunEvent& message = links_[place].event;
+      if (!is_message(message)) continue;
+      const bool handled = std::ranges::any_of(chosen_, [&](auto link) { return is_handling_of(links_[link].event, message); });
+      if (!handled && !links_[place].on_trail) continue;
+      const int doubts = (handled ? 0 : 2) + (links_[place].on_trail ? 0 : 1) + (message.role == Role::late_request ? 0 : 2);
+      ranked.insert({{doubts, distance(message)}, place});
+    }
+    take_first(ranked, chosen_.size() + most_messages);
+  }
+
+  void choose_faults() {
+    std::set<std::pair<Duration, std::size_t>> ranked;
+    for (std::size_t place = 0; place < links_.size(); ++place) {
+      if (links_[place].event.role == Role::fault) ranked.emplace(distance(links_[place].event), place);
+    }
+    take_first(ranked, chosen_.size() + most_faults);
+  }
+
+  template <class Rank>
+  void take_first(const std::set<std::pair<Rank, std::size_t>>& ranked, std::size_t up_to) {
+    for (const auto& [rank, place] : ranked) {
       if (chosen_.size() < up_to) chosen_.insert(place);
     }
   }
 
-  reports::Cause cause_at(std::size_t place) const {
-    const auto& [fact, nodes] = links_[place];
-    const std::string who = nodes.empty() ? "" : (nodes.size() > 1 ? "each of " : "") + harness::listed(nodes) + " ";
-    return {.kind = fact.kind == Fact::Kind::fault ? reports::Cause::Kind::fault : reports::Cause::Kind::reaction,
-            .at = fact.at,
-            .node = nodes.size() == 1 ? fact.node : "",
-            .partition = is_of_partition(fact) ? fact.subject : "",
-            .text = who + fact.text};
-  }
-
-  std::string partition_of(const Violation& violation) const {
-    for (const Fact& fact : testimony_.facts) {
-      if (is_of_partition(fact) && (mentions(violation.subject, fact.subject) || mentions(violation.text, fact.subject)))
-        return fact.subject;
-    }
-    return {};
-  }
-
-  // The table of rules lists causes first. The chain takes as its root the first rule that broke earlier on the same subject.
-  const Violation* find_root() const {
-    for (const Violation& root : testimony_.violations) {
-      if (root.rule == violation_.rule) break;
-      const bool elsewhere = !partition_.empty() && !root.subject.empty() && !mentions(root.subject, partition_);
-      if (!elsewhere && root.at <= violation_.at && root.at >= Duration{}) return &root;
-    }
-    return nullptr;
+  static reports::Cause cause_of(const Link& link) {
+    const auto& [event, on_trail, nodes] = link;
+    const bool is_fault = event.role == Role::fault;
+    const std::string who = nodes.empty() ? "" : (nodes.size() > 1 ? "each of " : "") + listed(nodes) + " ";
+    return {.kind = is_fault ? reports::Cause::Kind::fault : reports::Cause::Kind::reaction,
+            .at = event.at - Time{},
+            .node = nodes.size() == 1 ? event.node : "",
+            .subject = is_fault ? "" : first_name(event.subjects),
+            .text = who + event.text,
+            .id = event.kind};
   }
 
   // Constant after construction.
-  const RunRecord& testimony_;
   const Violation& violation_;
-  std::string partition_;            // that the violation is about, if any
-  std::set<std::int64_t> followed_;  // the offset of the violation, and those of the records that superseded it
-  const Violation* root_ = nullptr;
-  bool of_quorum_ = false;
-  bool of_coordinator_ = false;
-  bool tells_witness_ = false;
   bool of_safety_ = false;
+  std::set<std::int64_t> followed_;  // the offset of the violation, and those of the items that superseded it
+  std::vector<Link> links_;          // the events that may be chosen, in the order of time
   // Volatile.
-  std::vector<Link> links_;
-  Duration pivot_{};
+  Time pivot_{};
   std::set<std::size_t> chosen_;
 };
 
 }  // namespace
 
-std::vector<reports::Cause> causal_chain(const RunRecord& record, const Violation& violation,
+std::vector<reports::Cause> causal_chain(std::span<const RunEvent> events, const Violation& violation,
                                          std::optional<reports::Decision> decided) {
-  return ChainMaker(record, violation).make(decided);
+  return ChainMaker(events, violation).make(decided);
 }
 
 }  // namespace faultline::harness

@@ -1,17 +1,19 @@
-// The causal chain: of all facts of a run, the dozen that lead to one violation. A pure function; docs/testing/why.md has its
-// rules.
+// The causal chain: of all events of a run, the dozen that lead to one violation.
+//
+// It is a pure function of the typed fields of events, and knows no system. docs/testing/why.md has its rules.
 #pragma once
 
 #include <optional>
+#include <span>
 #include <vector>
 
-#include "harness/why/run_record.h"
+#include "harness/why/violation.h"
 #include "reports/explanation.h"
 
 namespace faultline::harness {
 
-/// `decided`: what the futures of the run have shown, if they were run.
-std::vector<reports::Cause> causal_chain(const RunRecord& record, const Violation& violation,
-                                         std::optional<reports::Decision> decided);
+/// `events`: in the order of time. `decided`: what the branches of the run have shown, if they were run.
+std::vector<reports::Cause> causal_chain(std::span<const RunEvent> events, const Violation& violation,
+                                         std::optional<reports::Decision> decided = {});
 
 }  // namespace faultline::harness

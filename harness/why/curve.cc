@@ -15,16 +15,16 @@ std::int64_t percent_failed(reports::Odds odds) { return std::int64_t{100} * odd
 
 class Curve {
  public:
-  Curve(const CurvePlan& plan, const RunFutures& run) : plan_(plan), run_(run) {}
+  Curve(const CurvePlan& plan, const RunBranches& run) : plan_(plan), run_(run) {}
 
   void add(Duration at) { points_[at].at = at; }
 
-  /// Runs futures until each instant has `futures` of each kind.
-  void fill(std::uint32_t futures) {
+  /// Runs branches until each instant has `count` of each kind.
+  void fill(std::uint32_t count) {
     std::vector<harness::Branch> branches;
     for (const auto& [at, point] : points_) {
-      for (std::uint32_t i = point.calm.runs; i < futures; ++i) branches.push_back({at, i + 1, true});
-      for (std::uint32_t i = point.as_planned.runs; i < futures && at <= plan_.faults_until; ++i)
+      for (std::uint32_t i = point.calm.runs; i < count; ++i) branches.push_back({at, i + 1, true});
+      for (std::uint32_t i = point.as_planned.runs; i < count && at <= plan_.faults_until; ++i)
         branches.push_back({at, i + 1, false});
     }
     const std::vector<std::optional<bool>> failed = run_(branches);
@@ -48,13 +48,13 @@ class Curve {
 
  private:
   const CurvePlan& plan_;
-  const RunFutures& run_;
+  const RunBranches& run_;
   std::map<Duration, reports::Outlook> points_;
 };
 
 }  // namespace
 
-std::vector<reports::Outlook> measure_curve(const CurvePlan& plan, const RunFutures& run) {
+std::vector<reports::Outlook> measure_curve(const CurvePlan& plan, const RunBranches& run) {
   Curve curve(plan, run);
   for (int i = 0; i <= even_steps; ++i) curve.add(std::chrono::ceil<std::chrono::milliseconds>(plan.end * i / even_steps));
   for (const Duration strike : plan.strikes) {
@@ -62,13 +62,13 @@ std::vector<reports::Outlook> measure_curve(const CurvePlan& plan, const RunFutu
     curve.add(strike + finest_step);
   }
   // Coarse first, so that the curve is whole whenever time runs out.
-  for (std::uint32_t futures = 1; futures < plan.futures; futures *= 4) curve.fill(futures);
-  curve.fill(plan.futures);
+  for (std::uint32_t count = 1; count < plan.branches; count *= 4) curve.fill(count);
+  curve.fill(plan.branches);
   for (int i = 0; i < most_halvings; ++i) {
     const std::optional<reports::Decision> step = decision_in(curve.measured());
     if (!step || step->until - step->from < 2 * finest_step) break;
     curve.add(std::chrono::round<std::chrono::milliseconds>((step->from + step->until) / 2));
-    curve.fill(plan.futures);
+    curve.fill(plan.branches);
   }
   return curve.measured();
 }

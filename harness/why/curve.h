@@ -13,19 +13,19 @@
 
 namespace faultline::harness {
 
-/// For each branch whether its future fails; nothing for those that were not run.
-using RunFutures = std::function<std::vector<std::optional<bool>>(const std::vector<harness::Branch>& branches)>;
+/// For each branch whether it fails; nothing for those that were not run.
+using RunBranches = std::function<std::vector<std::optional<bool>>(const std::vector<harness::Branch>& branches)>;
 
 struct CurvePlan {
   std::vector<Duration> strikes{};  // of the faults that are worth a closer look
-  Duration faults_until{};          // later, a calm future is the planned one
+  Duration faults_until{};          // later, a calm branch is the planned one
   Duration end{};
-  std::uint32_t futures = 1;  // of each kind, for each instant
+  std::uint32_t branches = 1;  // of each kind, for each instant
 };
 
-std::vector<reports::Outlook> measure_curve(const CurvePlan& plan, const RunFutures& run);
+std::vector<reports::Outlook> measure_curve(const CurvePlan& plan, const RunBranches& run);
 
-/// The steepest step of the calm futures; nothing if there is none of a quarter or more.
+/// The steepest step of the calm branches; nothing if there is none of a quarter or more.
 std::optional<reports::Decision> decision_in(const std::vector<reports::Outlook>& curve);
 
 }  // namespace faultline::harness

@@ -11,35 +11,62 @@
 namespace faultline::harness {
 namespace {
 
-class PartTrials {
+constexpr double significance = 0.01;
+constexpr std::uint32_t most_batches = 16;
+
+class PartRemover {
  public:
-  PartTrials(const harness::Scenario& scenario, const MeasureOdds& measure) : scenario_(scenario), measure_(measure) {
-    for (const harness::FaultSpec& fault : scenario.faults) add(fault_text(fault));
+  PartRemover(const Scenario& scenario, std::uint32_t batch, const MeasureOdds& measure)
+      : scenario_(scenario), batch_(batch), measure_(measure) {
+    for (const FaultSpec& fault : scenario.faults) add(fault_text(fault)).fault_id = fault.id;
     for (const Setting& setting : settings_of(scenario)) add(setting_text(setting));
     first_client_ = parts_.size();
-    for (const std::string& client : harness::client_names(scenario)) add("client " + client);
+    for (const std::string& client : client_names(scenario)) add("client " + client);
   }
 
-  std::vector<reports::PartTrial> run() && {
+  PartTrials run() && {
+    measure_whole();
     Out spare;
     for (std::size_t part = 0; part < parts_.size(); ++part) {
-      parts_[part].without = odds_without({part}).value_or(reports::Odds{});
-      if (parts_[part].without.failed == 0) continue;
+      const reports::Odds without = parts_[part].without = odds_without({part});
+      if (is_cured(without)) parts_[part].need = Need::necessary;
+      if (without.failed == 0) continue;
       parts_[part].need = Need::needless;
       spare.insert(part);
     }
     find_stand_ins(spare);
     std::erase_if(parts_, [](const reports::PartTrial& part) { return part.without.runs == 0; });
-    return std::move(parts_);
+    return {whole_, std::move(parts_)};
   }
 
  private:
   using Out = std::set<std::size_t>;
   using Need = reports::PartTrial::Need;
 
-  void add(std::string text) { parts_.emplace_back().part = std::move(text); }
+  reports::PartTrial& add(std::string text) {
+    parts_.emplace_back().part = std::move(text);
+    return parts_.back();
+  }
 
-  std::optional<reports::Odds> odds_without(const Out& out) const {
+  bool is_cured(reports::Odds without) const {
+    return without.failed == 0 && chance_of_none(whole_, without.runs) <= significance;
+  }
+
+  // Returns: false if time has run out.
+  bool add_batch(reports::Odds& odds, const Scenario& scenario, std::uint32_t first) const {
+    const std::optional<reports::Odds> more = measure_(scenario, first + odds.runs, batch_);
+    if (more) odds = {odds.failed + more->failed, odds.runs + more->runs};
+    return more.has_value();
+  }
+
+  // Until as many runs without a failure would be significant. The run that is explained does not count: it was chosen for failing.
+  void measure_whole() {
+    while (whole_.runs < most_batches * batch_ && !is_cured({0, whole_.runs}) && add_batch(whole_, scenario_, 1)) {
+    }
+  }
+
+  // Ends with the first batch that has a failure. No runs: the scenario is invalid without these parts, or time has run out.
+  reports::Odds odds_without(const Out& out) const {
     const auto marks = [&](std::size_t first, std::size_t end) {
       std::vector<bool> marked;
       for (std::size_t part = first; part < end; ++part) marked.push_back(out.contains(part));
@@ -51,7 +78,12 @@ class PartTrials {
       if (!out.contains(part)) smaller.faults.push_back(scenario_.faults[part]);
     }
     smaller = division_of("clients").without(std::move(smaller), marks(first_client_, parts_.size()));
-    return harness::problems_of(smaller).empty() ? measure_(smaller) : std::nullopt;
+    reports::Odds odds;
+    if (!problems_of(smaller).empty()) return odds;
+    const std::uint32_t wanted = is_cured({0, whole_.runs}) ? whole_.runs : batch_;
+    while (odds.failed == 0 && odds.runs < wanted && add_batch(odds, smaller, 0)) {
+    }
+    return odds;
   }
 
   void find_stand_ins(const Out& spare) {
@@ -59,9 +91,9 @@ class PartTrials {
     for (const std::size_t part : spare) {
       out.insert(part);
       if (out.size() == 1) continue;
-      const std::optional<reports::Odds> odds = odds_without(out);
-      if (odds && odds->failed > 0) continue;
-      if (odds) mark_stand_ins(part, out);
+      const reports::Odds odds = odds_without(out);
+      if (odds.failed > 0) continue;
+      if (is_cured(odds)) mark_stand_ins(part, out);
       out.erase(part);
     }
   }
@@ -72,9 +104,9 @@ class PartTrials {
     for (const std::size_t part : out) {
       if (part == last) continue;
       group.erase(part);
-      const std::optional<reports::Odds> odds = odds_without(group);
-      if (!odds) return;
-      if (odds->failed > 0) group.insert(part);
+      const reports::Odds odds = odds_without(group);
+      if (odds.failed == 0 && !is_cured(odds)) return;
+      if (odds.failed > 0) group.insert(part);
     }
     for (const std::size_t part : group) {
       if (std::exchange(parts_[part].need, Need::either) == Need::either) continue;
@@ -85,15 +117,24 @@ class PartTrials {
   }
 
   const harness::Scenario& scenario_;
+  const std::uint32_t batch_;
   const MeasureOdds& measure_;
+  reports::Odds whole_;
   std::vector<reports::PartTrial> parts_;  // faults, settings, clients
   std::size_t first_client_ = 0;
 };
 
 }  // namespace
 
-std::vector<reports::PartTrial> try_parts(const harness::Scenario& scenario, const MeasureOdds& measure) {
-  return PartTrials(scenario, measure).run();
+double chance_of_none(reports::Odds whole, std::uint32_t runs_without) {
+  double chance = 1;
+  for (std::uint32_t i = 0; i < whole.failed; ++i)
+    chance *= static_cast<double>(whole.runs - i) / (whole.runs + runs_without - i);
+  return chance;
+}
+
+PartTrials try_parts(const Scenario& scenario, std::uint32_t batch, const MeasureOdds& measure) {
+  return PartRemover(scenario, batch, measure).run();
 }
 
 }  // namespace faultline::harness

@@ -1,110 +1,133 @@
 #include "harness/why/run_record.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
-#include <nlohmann/json.hpp>
 #include <optional>
 #include <utility>
 
-#include "harness/campaign/candidate_runs.h"
-#include "harness/campaign/mailbox.h"
-#include "harness/systems/kafka/explain/chronicle.h"
-#include "harness/systems/kafka/explain/witness_facts.h"
-#include "harness/systems/kafka/explain/words.h"
-#include "reports/finding.h"
-#include "reports/json_text.h"
+#include "harness/campaign/encoding.h"
+#include "harness/campaign/shared_queue.h"
+#include "harness/campaign/worker_pool.h"
+#include "harness/faults/words.h"
+#include "harness/systems/kafka/explain/hooks.h"
+#include "reports/capture/capture.h"
 
 namespace faultline::harness {
 namespace {
 
-enum LetterTag : std::uint8_t { fact_letter, violation_letter, span_letter };
-
-std::string violation_text(const checkers::Finding& finding, const harness::RunResult& result, Duration lasted) {
-  if (finding.anomaly == checkers::anomaly::write_stall)
-    return finding.subject.name + " took no write for " + harness::in_seconds(lasted);
-  // The other rules of loss have sentences that say why the record had to stay.
-  const bool plain_loss = finding.anomaly == checkers::anomaly::lost_write || finding.anomaly == checkers::anomaly::lost_acks_1 ||
-                          finding.anomaly == checkers::anomaly::lost_acks_0;
-  if (plain_loss && result.log.harm.any()) return harm_text(result.log.harm);
-  return to_text(finding.sentence, result.history.names);
+RunEvent fault_event(const FaultSpec& fault, const std::string& node, Duration time_left) {
+  const FaultInfo& info = info_of(fault.kind);
+  return {.kind = "fault." + std::string(info.name),
+          .node = info.takes_node ? node : "",
+          .text = suffered(fault, time_left),
+          .subjects = {fault_subject(fault.id)},
+          .role = RunEvent::Role::fault};
 }
 
-Violation violation_of(const checkers::Finding& finding, const harness::RunResult& result) {
-  std::vector<Time> times;
-  std::vector<TransactionSpan> transactions;
-  if (finding.seen) times.push_back(finding.seen->at);
-  if (finding.anomaly == checkers::anomaly::property_broken) times.push_back(finding.seen->from);
-  for (const std::uint32_t index : finding.witness) {
-    const checkers::LogOperation& operation = result.history.operations[index];
-    times.push_back(operation.completion_index == checkers::no_event ? operation.invoked : operation.completed);
-    if (operation.kind == checkers::OperationKind::txn)
-      transactions.push_back(
-          {result.history.names.process(operation.process), operation.invoked - Time{}, times.back() - Time{}});
+RunEvent abandoned_event(const reports::Message& message, bool is_request) {
+  const reports::Content& content = message.content;
+  const std::string& client = is_request ? message.from : message.to;
+  RunEvent event{.subjects = {content.subjects.begin(), content.subjects.end()}, .at = message.arrived.value_or(message.sent)};
+  event.subjects.push_back(client_subject(client));
+  if (is_request) {
+    event.kind = "message.late_request";
+    event.role = RunEvent::Role::late_request;
+    event.node = message.to;
+    event.text = fmt::format("got a late {} request, which {} had sent {} earlier and given up on", content.kind, client,
+                             in_seconds(event.at - message.sent));
+  } else {
+    event.kind = "message.lost_response";
+    event.role = RunEvent::Role::lost_response;
+    event.node = message.from;
+    event.text = fmt::format("sent a response to {}{} that {} never got", content.kind,
+                             content.gist.empty() ? "" : " (" + content.gist + ")", client);
   }
-  if (finding.anomaly == checkers::anomaly::write_stall) times.clear();  // its sentence has both ends
-  for (const checkers::Part& part : finding.sentence.parts()) {
-    if (const auto* instant = std::get_if<checkers::part::Instant>(&part)) times.push_back(instant->at);
-  }
-  const Time end = Time{} + result.simulated - result.set_up_time;
-  // That a record is missing shows at the end only.
-  if (times.empty() || finding.anomaly == checkers::anomaly::unseen) times.push_back(end);
-  const auto [from, at] = std::ranges::minmax(times);
-  return {finding.anomaly,        finding.subject.name, violation_text(finding, result, at - from),
-          from - Time{},          at - Time{},          reports::record_of(finding, result.history),
-          std::move(transactions)};
+  return event;
 }
 
-RunOutcome record_run(const harness::Scenario& scenario, std::uint64_t seed, const Mailbox& mailbox) {
-  const auto post = [&](LetterTag tag, const nlohmann::ordered_json& fields) { mailbox.post({tag, reports::json_text(fields)}); };
-  const harness::TellFact tell = [&](const harness::Fact& fact) {
-    post(fact_letter,
-         {fact.kind, fact.scope, fact.node, fact.subject, fact.text, fact.at.count(), fact.offsets, fact.because_of});
-  };
-  const harness::RunResult result = harness::run_chronicled(scenario, seed, tell);
-  std::string_view rule;
+// The first finding of each rule.
+std::vector<Violation> violations_of(const RunResult& result, std::span<const RunEvent> events) {
+  std::vector<Violation> all;
+  std::vector<Violation> firsts;
   for (const checkers::Finding& finding : result.findings) {
-    if (std::exchange(rule, finding.anomaly) != finding.anomaly)
-      std::ranges::for_each(witness_facts(finding, result.history), tell);
-    const Violation violation = violation_of(finding, result);
-    post(violation_letter,
-         {violation.rule, violation.subject, violation.text, violation.from.count(), violation.at.count(), violation.offset});
-    for (const TransactionSpan& span : violation.transactions)
-      post(span_letter, {span.client, span.from.count(), span.until.count()});
+    Violation violation = violation_of(finding, result);
+    if (all.empty() || all.back().rule != finding.anomaly) {
+      Violation& first = firsts.emplace_back(violation);
+      find_root(first, all);
+      focus_chain(first, finding, result, events);
+    }
+    all.push_back(std::move(violation));
   }
-  return outcome_of(result);
+  return firsts;
 }
 
-void take_down(const Mailbox::Letter& letter, RunRecord& record) {
-  const auto fields = nlohmann::ordered_json::parse(letter.text);
-  const auto text = [&](std::size_t i) { return fields[i].get<std::string>(); };
-  const auto number = [&](std::size_t i) { return fields[i].get<std::int64_t>(); };
-  const auto time = [&](std::size_t i) { return Duration(number(i)); };
-  if (letter.tag == span_letter) return record.violations.back().transactions.push_back({text(0), time(1), time(2)});
-  if (letter.tag == violation_letter)
-    return record.violations.push_back({text(0), text(1), text(2), time(3), time(4), number(5)});
-  record.facts.insert(std::ranges::upper_bound(record.facts, time(5), {}, &harness::Fact::at),
-                      harness::Fact{fields[0].get<harness::Fact::Kind>(), fields[1].get<harness::Fact::Scope>(), text(2), text(3),
-                                    text(4), time(5), fields[6].get<std::vector<std::int64_t>>(), number(7)});
+// The events go into `queue` as they happen, so that they outlive this process. The tag of each is the set-up time, once known.
+RunRecord run_with_listeners(const Scenario& drawn, std::uint64_t seed, const SharedQueue& queue) {
+  std::vector<RunEvent> events;
+  Duration set_up_time{};
+  const EventListener listener = [&](RunEvent event) {
+    queue.push({static_cast<std::uint64_t>(set_up_time.count()), encode(event)});
+    events.push_back(std::move(event));
+  };
+  const sim::World* world = nullptr;
+  reports::Decoder decoder;
+  RunOptions options{.on_event = listener, .on_begin = [&](Duration time) { set_up_time = time; }};
+  options.on_built = [&](sim::World& built, const auto&) {
+    world = &built;
+    const auto on_abandoned = [&](const reports::Message& message, bool is_request) {
+      listener(abandoned_event(message, is_request));
+    };
+    // The world keeps the state of a capture alive.
+    const reports::Capture capture(built,
+                                   {.decoder = decoder, .keeps = [](Time) { return false; }, .on_abandoned = on_abandoned});
+  };
+  options.on_strike = [&](const FaultSpec& fault, const std::string& node) {
+    EventLog(*world, listener).add(fault_event(fault, node, Time(set_up_time + drawn.duration) - world->now()));
+  };
+  decoder = add_event_sources(options, drawn);
+  const RunResult result = run_scenario(drawn, seed, options);
+  for (RunEvent& event : events) event.at -= set_up_time;
+  RunRecord record;
+  record.violations = violations_of(result, events);
+  record.outcome = outcome_of(result);
+  record.simulated = result.simulated;
+  record.trace_events = result.events;
+  return record;
 }
 
 }  // namespace
 
-Result<RunRecord> testimony_of(const harness::Scenario& scenario, std::uint64_t seed) {
-  Mailbox mailbox;
-  std::optional<RunOutcome> outcome;
-  const Candidate run{&scenario, seed};
-  run_candidates(std::span(&run, 1), 1,
-                 [&](const harness::Scenario&, std::uint64_t) { return record_run(scenario, seed, mailbox); },
-                 {.on_outcome = [&](std::size_t, const RunOutcome& one) { outcome = one; },
-                  .on_tick = [] {},
-                  .enough = [] { return false; }});
-  if (!outcome || !mailbox.usable()) return Error(Errc::resource_exhausted, "no process could be started");
+const Violation* RunRecord::violation_of(std::string_view rule) const {
+  const auto found = std::ranges::find(violations, rule, &Violation::rule);
+  return found == violations.end() ? nullptr : &*found;
+}
+
+Result<RunRecord> record_run(const Scenario& drawn, std::uint64_t seed) {
+  SharedQueue queue;
   RunRecord record;
-  while (const std::optional<Mailbox::Letter> letter = mailbox.take()) take_down(*letter, record);
-  if (!outcome->crash.empty()) {
-    const Duration last = record.facts.empty() ? Duration{} : record.facts.back().at;
-    record.violations.push_back({std::string(failure::crash), {}, "the run's process was " + outcome->crash, last, last});
+  const bool ran =
+      queue.usable() &&
+      run_in_workers({0, 0}, 1, [&](std::uint64_t) { return encode(run_with_listeners(drawn, seed, queue)); },
+                     {.on_answer = [&](std::uint64_t, const std::string& answer) { decode(answer, record); },
+                      .on_crash = [&](std::uint64_t, std::string how) { record.outcome = outcome_of_crash(std::move(how)); },
+                      .on_tick = [] {},
+                      .quiet = true,
+                      .on_last_words = [&](std::string words) { record.last_words = std::move(words); }});
+  if (!ran) return Error(Errc::resource_exhausted, "no process could be started");
+  while (const std::optional<SharedQueue::Message> message = queue.pop()) {
+    RunEvent event;
+    decode(message->text, event);
+    // A response is known to be lost only some time after it was sent.
+    const auto place = std::ranges::upper_bound(record.events, event.at, {}, &RunEvent::at);
+    record.events.insert(place, std::move(event));
+    record.set_up_time = Duration(message->tag);
   }
-  record.outcome = *std::move(outcome);
+  for (RunEvent& event : record.events) event.at -= record.set_up_time;
+  if (!record.outcome.crash.empty()) {
+    const Time last = record.events.empty() ? Time{} : record.events.back().at;
+    record.violations = {{std::string(failure::crash), {}, "the run's process was " + record.outcome.crash, last, last}};
+  }
   return record;
 }
 

@@ -1,41 +1,35 @@
-// RunRecord: the facts and findings of one run, brought back from the process that made it, even if that process died.
+// RunRecord: the events and violations of one run, brought back from the process that made it, even if that process died.
 #pragma once
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/result.h"
 #include "harness/shrink/reason.h"
-#include "harness/systems/kafka/explain/fact.h"
+#include "harness/why/violation.h"
 
 namespace faultline::harness {
 
-/// A transaction as its client saw it.
-struct TransactionSpan {
-  std::string client;
-  Duration from{};
-  Duration until{};
-};
-
-/// A finding in words.
-struct Violation {
-  std::string rule;
-  std::string subject;
-  std::string text;
-  Duration from{};                              // its witness begins
-  Duration at{};                                // it was seen
-  std::int64_t offset = -1;                     // of the record that it is about; -1: none
-  std::vector<TransactionSpan> transactions{};  // of its witness
-};
-
+/// Times count from the end of the set-up, as those of the scenario do.
 struct RunRecord {
-  std::vector<harness::Fact> facts;   // in the order of time
-  std::vector<Violation> violations;  // causes before their consequences; at least one for each rule of `outcome`
+  std::vector<RunEvent> events;       // in the order of time
+  std::vector<Violation> violations;  // the first of each rule of `outcome`, causes before their consequences
   RunOutcome outcome;
+  Duration set_up_time{};
+  Duration simulated{};            // with the set-up
+  std::uint64_t trace_events = 0;  // how many the simulator made
+  std::string last_words;          // what a process that died has written to stderr
+
+  /// nullptr if the rule is not broken.
+  const Violation* violation_of(std::string_view rule) const;
 };
 
-/// Errors: resource_exhausted: no process could be started.
-Result<RunRecord> testimony_of(const harness::Scenario& scenario, std::uint64_t seed);
+/// The subject of the events of the fault with this id.
+inline Subject fault_subject(std::string id) { return {"fault", std::move(id)}; }
+
+/// Runs the seed in a process of its own. Requires: `drawn` was drawn. Errors: resource_exhausted: no process could be started.
+Result<RunRecord> record_run(const Scenario& drawn, std::uint64_t seed);
 
 }  // namespace faultline::harness

@@ -12,14 +12,21 @@
 namespace faultline::reports {
 
 struct Capture::State {
+  struct InFlight {
+    std::uint64_t end = 0;               // in the bytes of its direction
+    std::optional<std::size_t> place{};  // in the diagram, if it is kept
+    std::optional<Message> watched{};    // for on_abandoned
+  };
   struct Direction {
     std::vector<std::uint8_t> pending;
-    std::uint64_t decoded = 0;                                    // bytes
-    std::deque<std::pair<std::uint64_t, std::size_t>> in_flight;  // where a message ends, and its place in the diagram
+    std::uint64_t decoded = 0;  // bytes
+    std::deque<InFlight> in_flight;
   };
   struct Conversation {
     Decoder decoder;
     std::array<Direction, 2> directions;
+    bool watched = false;  // its last request is of interest to on_abandoned, and has not been reported
+    bool client_closed = false;
   };
 
   Time in_diagram(Time at) const { return at - options.zero.time_since_epoch(); }
@@ -58,28 +65,58 @@ struct Capture::State {
       ENSURE(message->bytes <= pending.size());
       pending.erase(pending.begin(), pending.begin() + static_cast<std::ptrdiff_t>(message->bytes));
       direction.decoded += message->bytes;
-      const Time now = in_diagram(world.now());
-      if (!options.keeps(now)) continue;
-      direction.in_flight.emplace_back(direction.decoded, diagram.messages.size());
-      diagram.messages.push_back(
-          {world.name_of(flow.from), world.name_of(flow.to), now, std::nullopt, std::move(message->content)});
+      if (flow.to_server) conversation.watched = options.on_abandoned && !message->content.routine;
+      send(
+          conversation, direction,
+          {world.name_of(flow.from), world.name_of(flow.to), in_diagram(world.now()), std::nullopt, std::move(message->content)});
+      if (conversation.client_closed) lose_responses(conversation);
     }
   }
 
-  void on_arrival(const sim::Flow& flow, std::uint64_t bytes) {
-    auto& in_flight = conversations[flow.connection].directions[flow.to_server ? 0 : 1].in_flight;
-    for (; !in_flight.empty() && in_flight.front().first <= bytes; in_flight.pop_front())
-      diagram.messages[in_flight.front().second].arrived = in_diagram(world.now());
+  void send(const Conversation& conversation, Direction& direction, Message message) {
+    InFlight sent{.end = direction.decoded};
+    if (conversation.watched) sent.watched = message;
+    if (options.keeps(message.sent)) {
+      sent.place = diagram.messages.size();
+      diagram.messages.push_back(std::move(message));
+    }
+    if (sent.place || sent.watched) direction.in_flight.push_back(std::move(sent));
   }
 
-  void on_news(const sim::News& news) {
+  void on_arrival(const sim::Flow& flow, std::uint64_t bytes) {
+    Conversation& conversation = conversations[flow.connection];
+    auto& in_flight = conversation.directions[flow.to_server ? 0 : 1].in_flight;
+    for (; !in_flight.empty() && in_flight.front().end <= bytes; in_flight.pop_front()) {
+      auto& [end, place, watched] = in_flight.front();
+      if (place) diagram.messages[*place].arrived = in_diagram(world.now());
+      if (!watched || !flow.to_server || !conversation.client_closed) continue;
+      watched->arrived = in_diagram(world.now());
+      conversation.watched = false;
+      options.on_abandoned(*watched, true);
+    }
+  }
+
+  void on_close(const sim::Flow& flow) {
+    if (!flow.to_server) return;
+    Conversation& conversation = conversations[flow.connection];
+    conversation.client_closed = true;
+    lose_responses(conversation);
+  }
+
+  void lose_responses(Conversation& conversation) const {
+    for (InFlight& response : conversation.directions[1].in_flight) {
+      if (const std::optional<Message> lost = std::exchange(response.watched, std::nullopt)) options.on_abandoned(*lost, false);
+    }
+  }
+
+  void on_event(const sim::TraceEvent& traced) {
     // The world lists a fault after it has told of it.
-    if (news.kind == sim::TraceKind::fault) return world.schedule(world.now(), [this] { catch_up(); });
+    if (traced.kind == sim::TraceKind::fault) return world.schedule(world.now(), [this] { catch_up(); });
     catch_up();
-    Mark mark{.at = in_diagram(news.at), .lane = world.name_of(news.node)};
-    mark.text = news.kind == sim::TraceKind::node_start ? "the process starts" : "the process has ended";
-    if (news.point != nullptr) mark.text = fmt::format("{} {}", news.point->name, sim::format_fields(news.fields));
-    for (const TraceField& field : news.fields) {
+    Mark mark{.at = in_diagram(traced.at), .lane = world.name_of(traced.node)};
+    mark.text = traced.kind == sim::TraceKind::node_start ? "the process starts" : "the process has ended";
+    if (traced.point != nullptr) mark.text = fmt::format("{} {}", traced.point->name, sim::format_fields(traced.fields));
+    for (const TraceField& field : traced.fields) {
       if (field.key == "partition" || field.key == "log") mark.subject = field.text;
     }
     diagram.marks.push_back(std::move(mark));
@@ -103,7 +140,8 @@ Capture::Capture(sim::World& world, CaptureOptions options) : state_(std::make_s
   state_->diagram.begin = state_->in_diagram(world.now());
   world.tap().on_write = [state = state_](const sim::Flow& flow, Bytes bytes) { state->on_write(flow, bytes); };
   world.tap().on_arrival = [state = state_](const sim::Flow& flow, std::uint64_t bytes) { state->on_arrival(flow, bytes); };
-  world.on_news([state = state_](const sim::News& news) { state->on_news(news); });
+  world.tap().on_close = [state = state_](const sim::Flow& flow) { state->on_close(flow); };
+  world.on_event([state = state_](const sim::TraceEvent& traced) { state->on_event(traced); });
 }
 
 Diagram Capture::take() {

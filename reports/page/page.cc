@@ -50,9 +50,8 @@ std::string parts_html(const Summary& summary) {
   if (summary.explanation.parts.empty()) return list_items(summary.needs);
   std::string html;
   for (const PartTrial& part : summary.explanation.parts) {
-    const std::string need = part.need == PartTrial::Need::necessary  ? "necessary"
-                             : part.need == PartTrial::Need::needless ? "not needed"
-                                                                      : fmt::format("this or {}", fmt::join(part.others, ", "));
+    const std::string need =
+        part.others.empty() ? std::string(need_text(part.need)) : fmt::format("this or {}", fmt::join(part.others, ", "));
     html += fmt::format("<li>{} <small>{}: {} of {} runs fail without it</small></li>\n", markup(part.part), markup(need),
                         part.without.failed, part.without.runs);
   }

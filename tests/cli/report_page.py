@@ -179,7 +179,7 @@ def a_million_events_open_in_three_seconds():
 
 with tempfile.TemporaryDirectory() as scratch, Browser() as browser:
     os.chdir(scratch)
-    call("why", UNCLEAN, "--no-shrink", "--futures", "1", "--out", "explained")
+    call("why", UNCLEAN, "--no-shrink", "--branches", "1", "--out", "explained")
     for test in (everything_is_visible, without_scripts_the_story_is_there, zoom_and_pan_move_the_view,
                  filters_take_away_what_they_name, a_message_is_decoded_on_hover, the_keyboard_is_enough,
                  light_dark_and_paper_are_readable, histories_of_other_systems_get_the_same_page,

@@ -38,7 +38,7 @@ CHAINS = {
     "kafka-16147": r"was given (orders-\d).*was given \1.*committed offset \d+ for \1",
     "kafka-16352": "held back.*stopped being the coordinator",
     "kafka-16541": "began to lead.*lost power.*counted .* as synced",
-    "kafka-17754": "lost packets.*an abort marker.*asked to end.*committed the transaction",
+    "kafka-17754": "lost packets.*a late EndTxn request.*an abort marker.*asked to end.*committed the transaction",
     "kafka-5600": r"was killed.*read it up to offset (\d+) of (?!\1;).*was told",
     "kafka-6119": r"too long.*PrepareAbort in producer epoch (\d+).*PrepareCommit in producer epoch \1;",
     "kafka-6683": "took back what it had appended.*repetition",
@@ -64,6 +64,16 @@ CHAINS = {
     "tombstone-dropped-early": "sent .*purged the tombstone",
     "unstable-offset-served": "sent offsets.*expelled.*was told.*committed the transaction.*committed the transaction",
 }
+
+OBSERVED = """
+duration = "101ms"
+exhibit = ["kip-101"]
+cluster = { brokers = 2, config = { "min.insync.replicas" = "2" } }
+topic = [{ name = "orders" }]
+producer = [{ name = "writer", every = ["5ms", "50ms"] }]
+consumer = [{ name = "reader" }]
+fault = [{ at = "100ms", kind = "power_loss", node = "all brokers", restart_after = "0s" }]
+"""
 
 
 def wrong_with_chain_of(room):
@@ -92,12 +102,23 @@ with tempfile.TemporaryDirectory() as name:
     assert (folder / "scenario.toml").read_text().count("[[fault]]") == 1
     assert "event for event" in call(0, "run", folder / "report.html")
 
-    said = call(0, "why", folder, "--futures", "5")
+    said = call(0, "why", folder, "--branches", "5")
     assert re.search(r"(?s)necessary +0/5 +disk full.*necessary +0/5 +exhibit.*<- decided here.*Why ", said), said
     assert json.loads((folder / "report.json").read_text())["explanation"]["curve"][0]["calm"]["runs"] == 5
     call(1, "why", *failure, "--set", "exhibit=[]")
     call(1, "why", folder, "--rule", "G1a")
     call(2, "why", "nowhere")
+    assert "--branches" in subprocess.run([program, "why", folder, "--futures", "5"], capture_output=True, text=True).stderr
+
+    # With --shrink the page is of the scenario that the search ended with.
+    call(1, "run", *failure, "--shrink", "--out", "small")
+    assert pathlib.Path("small/kafka-7866-seed-1/scenario.toml").read_text().count("[[fault]]") == 1
+
+    # The reader only observes the loss, which happens without it too.
+    pathlib.Path("observed.toml").write_text(OBSERVED)
+    needs = {part["part"]: part["need"] for part in ask(program, "why", "observed.toml", "--no-shrink", "--branches", 5)
+             ["explanation"]["parts"]}
+    assert (needs["client reader-0"], needs["client writer-0"]) == ("needless", "necessary"), needs
     call(2, "why", folder, "--budget=-1s")
 
 rooms = {room.name: room for room in all_rooms()}

@@ -76,7 +76,8 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
     opened_ = true;
     look_ = &look;
     broker.quorum().on_refusal([this, told = false](const Error& why) mutable {
-      if (!std::exchange(told, true)) state_.surprise(name(), "a member of the quorum is faulty: " + to_string(why));
+      if (!std::exchange(told, true))
+        state_.surprise(name(), "faulty-voter", "a member of the quorum is faulty: " + to_string(why));
     });
     if (!state_.scenario.checks.invariants) return;
     broker.quorum().on_step([this](const raft::Core& core, const raft::Effects& effects) { votes_.stepped(core, effects); });
@@ -123,7 +124,7 @@ void BrokerHost::judge_end(const Error& error) {
   const bool damaged =
       !scenario.exhibits.empty() || state_.damage.struck_quorum(node_id()) || std::ranges::any_of(scenario.faults, endangers);
   if (error.injected || (damaged && error == Errc::corrupt)) return;
-  state_.surprise(name(), "the broker ended: " + to_string(error));
+  state_.surprise(name(), "broker-ended/" + std::string(to_string(error.code)), "the broker ended: " + to_string(error));
 }
 
 void BrokerHost::tick() {
@@ -131,7 +132,8 @@ void BrokerHost::tick() {
   if (broker == nullptr || !ready_ || !broker->config().has_broker_role()) return;
   if (state_.scenario.checks.invariants) monitor_.check(incarnation_, *broker);
   if (level_of(broker->image(), metadata::metadata_version) > broker->config().metadata_version_max) {
-    state_.surprise(name(), "the cluster uses a level of metadata.version that this broker does not know");
+    state_.surprise(name(), "unknown-metadata-version",
+                    "the cluster uses a level of metadata.version that this broker does not know");
   }
   // The broker restores a damaged log by itself, and a restart would only interrupt it.
   const auto is_being_restored = [&](const TopicIdPartition& log) { return broker->replicas().log_state(log).has_value(); };

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "base/topic_partition.h"
+#include "harness/systems/kafka/shortfall.h"
 
 namespace faultline::harness {
 
@@ -27,13 +28,15 @@ struct MemberLife {
 
 struct GroupLedger {
   /// Why the groups have not proven that they work again; empty if they have.
-  std::string missing_progress() const {
+  Shortfall missing_progress() const {
     for (const auto& [group, partitions] : owed) {
       if (partitions.empty()) continue;
       const auto& [partition, offset] = *partitions.begin();
       const auto error = last_errors.find(group);
-      return "group " + group + " had not committed " + to_string(partition) + " up to offset " + std::to_string(offset) +
-             "; the last error was: " + (error == last_errors.end() ? "none" : error->second);
+      return {"group-behind",
+              "group " + group + " had not committed " + to_string(partition) + " up to offset " + std::to_string(offset) +
+                  "; the last error was: " + (error == last_errors.end() ? "none" : error->second),
+              partition};
     }
     return {};
   }

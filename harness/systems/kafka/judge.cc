@@ -49,12 +49,15 @@ class Judgement {
  public:
   explicit Judgement(const Scenario& scenario) : scenario_(scenario) {}
 
-  void add(std::string_view anomaly, checkers::Sentence what, std::optional<checkers::Sighting> seen = {}) {
+  void add(std::string_view anomaly, checkers::Sentence what, std::optional<checkers::Sighting> seen = {},
+           const std::string& variant = {}, const Subject& subject = {}) {
     const bool failure = !tolerates(scenario_, anomaly);
     Broken& rule = broken_[checkers::rank_of(anomaly)];
     if (rule.counts.empty()) rule.counts.push_back({std::string(anomaly), failure, 0});
     ++rule.counts.front().count;
-    if (failure) rule.findings.push_back({.anomaly = std::string(anomaly), .sentence = std::move(what), .seen = seen});
+    if (!failure) return;
+    rule.findings.push_back(
+        {.anomaly = std::string(anomaly), .subject = subject, .sentence = std::move(what), .seen = seen, .variant = variant});
   }
 
   void add(const checkers::Verdict& verdict) {
@@ -62,7 +65,7 @@ class Judgement {
     for (const Finding& finding : verdict.findings) {
       if (finding.failure) broken_[checkers::rank_of(finding.anomaly)].findings.push_back(finding);
     }
-    if (verdict.outcome == checkers::Verdict::Outcome::unknown) add(anomaly::surprise, verdict.reason);
+    if (verdict.outcome == checkers::Verdict::Outcome::unknown) add(anomaly::surprise, verdict.reason, {}, "no-verdict");
   }
 
   /// Causes come before their consequences.
@@ -95,20 +98,28 @@ RunResult::Outcome outcome_of(const std::vector<Finding>& findings) {
 }
 
 /// Why the healed system is not where it should be; empty if it is.
-std::string missing_progress(const Scenario& scenario, const GroupLedger& ledger, const Evidence& evidence) {
+Shortfall missing_progress(const Scenario& scenario, const GroupLedger& ledger, const Evidence& evidence) {
   const std::string bound = format_duration(scenario.liveness.bound);
-  const std::string healed = bound + " after everything had healed, ";
+  const auto after_healing = [&](Shortfall missing) {
+    missing.text = bound + " after everything had healed, " + missing.text;
+    return missing;
+  };
   if (!evidence.set_up)
-    return "the brokers did not start, or the topics could not be created, within " + bound + ", before any fault";
-  if (!evidence.core_failure.empty()) return bound + " after a majority had healed, the rest frozen, " + evidence.core_failure;
-  if (const std::string owed = ledger.missing_progress(); !owed.empty()) return healed + owed;
-  if (!evidence.clients_finished) return "clients were still busy with one operation " + bound + " after everything had healed";
-  if (!evidence.reads.done) {
-    return healed + std::to_string(evidence.reads.written) + " partitions had taken a write and " +
-           std::to_string(evidence.reads.read) + " were read to their end; the last error was: " +
-           (evidence.reads.last_error.empty() ? "none" : evidence.reads.last_error);
+    return {"set-up", "the brokers did not start, or the topics could not be created, within " + bound + ", before any fault"};
+  if (const Shortfall& missing = evidence.core_failure; !missing.empty()) {
+    return {"majority/" + missing.variant, bound + " after a majority had healed, the rest frozen, " + missing.text,
+            missing.partition};
   }
-  return evidence.not_converged.empty() ? std::string() : healed + evidence.not_converged;
+  if (const Shortfall owed = ledger.missing_progress(); !owed.empty()) return after_healing(owed);
+  if (!evidence.clients_finished)
+    return {"clients-busy", "clients were still busy with one operation " + bound + " after everything had healed"};
+  if (!evidence.reads.done) {
+    return after_healing({"final-reads", std::to_string(evidence.reads.written) + " partitions had taken a write and " +
+                                             std::to_string(evidence.reads.read) +
+                                             " were read to their end; the last error was: " +
+                                             (evidence.reads.last_error.empty() ? "none" : evidence.reads.last_error)});
+  }
+  return after_healing(evidence.not_converged);
 }
 
 // What was seen from the inside, with times that count from the start of the trial.
@@ -134,14 +145,15 @@ void judge(RunResult& result, RunState& state, const Evidence& evidence) {
   Judgement judgement(scenario);
   judgement.add(result.log);
   judgement.add(seen_inside(state));
-  if (const std::string missing = missing_progress(scenario, state.groups, evidence); !missing.empty()) {
-    judgement.add(anomaly::no_progress, missing,
-                  checkers::Sighting{state.since_begin(evidence.proof.from), state.since_begin(evidence.proof.at)});
+  if (const Shortfall missing = missing_progress(scenario, state.groups, evidence); !missing.empty()) {
+    judgement.add(anomaly::no_progress, missing.text,
+                  checkers::Sighting{state.since_begin(evidence.proof.from), state.since_begin(evidence.proof.at)},
+                  missing.variant, missing.partition);
   }
   for (const Surprise& surprise : state.surprises) {
     const Time at = state.since_begin(surprise.at);
     judgement.add(anomaly::surprise, say("{}: {}", surprise.node, surprise.what),
-                  checkers::Sighting{after(at, -RunState::sighting_background), at});
+                  checkers::Sighting{after(at, -RunState::sighting_background), at}, surprise.variant);
   }
   if (evidence.set_up && !evidence.clients_achieved) {
     judgement.add(anomaly::vacuous, std::string("during the trial no record was acknowledged to a client, and none was read") +

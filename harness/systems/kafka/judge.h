@@ -11,12 +11,12 @@ namespace faultline::harness {
 struct Evidence {
   const RetentionMonitor& retention;
   const FinalReads& reads;
-  const std::string& not_converged;  // why not all replicas were in sync when time was up; empty if they were
-  std::string core_failure;          // what was promised to the core and did not come; empty if all did
-  checkers::Sighting proof;          // from the begin of the trial to when time was up
-  bool set_up = false;               // the topics came into being
-  bool clients_finished = false;     // within the bound
-  bool clients_achieved = false;     // during the trial: a record was acknowledged, or read
+  const Shortfall& not_converged;  // why not all replicas were in sync when time was up; empty if they were
+  Shortfall core_failure;          // what was promised to the core and did not come; empty if all did
+  checkers::Sighting proof;        // from the begin of the trial to when time was up
+  bool set_up = false;             // the topics came into being
+  bool clients_finished = false;   // within the bound
+  bool clients_achieved = false;   // during the trial: a record was acknowledged, or read
 };
 
 /// Fills in outcome, verdict, findings and counts. Takes the history out of `state`.

@@ -40,9 +40,9 @@ bool CoreProof::run() {
 }
 
 /// What is still missing at the deadline; empty if nothing was before.
-std::string CoreProof::missing_at(Time deadline) {
-  std::string missing;
-  const auto nothing_missing = [&](std::string what) {
+Shortfall CoreProof::missing_at(Time deadline) {
+  Shortfall missing;
+  const auto nothing_missing = [&](Shortfall what) {
     missing = std::move(what);
     return missing.empty();
   };
@@ -51,22 +51,25 @@ std::string CoreProof::missing_at(Time deadline) {
   excused_ = excuses(state_, core_, *newest_image(core_servers()));
   state_.world.restart(admin_, Duration{});
   state_.world.restart(reader_, Duration{});
-  if (!state_.wait_until([this] { return metadata_changed_; }, deadline)) return "no topic could be created and deleted";
+  if (!state_.wait_until([this] { return metadata_changed_; }, deadline))
+    return {"no-metadata-change", "no topic could be created and deleted"};
   if (!state_.wait_until([this] { return reads_.done; }, deadline)) {
-    return fmt::format("of {} partitions that owed progress {} had taken a write and {} were read; the last error was: {}",
-                       demanded_.size(), reads_.written, reads_.read, reads_.last_error);
+    return {"final-reads",
+            fmt::format("of {} partitions that owed progress {} had taken a write and {} were read; the last error was: {}",
+                        demanded_.size(), reads_.written, reads_.read, reads_.last_error)};
   }
   const auto in_core = [this](std::int32_t broker) { return core_.has_broker(broker); };
   state_.wait_until([&] { return nothing_missing(not_converged(demanded_, core_servers(), in_core)); }, deadline);
   return missing;
 }
 
-std::string CoreProof::not_settled() const {
+Shortfall CoreProof::not_settled() const {
   for (const auto& host : hosts_) {
-    if (core_.has(host->name()) && !host->serves()) return host->name() + " did not start";
+    if (core_.has(host->name()) && !host->serves()) return {"server-down", host->name() + " did not start"};
   }
   const metadata::ClusterImage* image = newest_image(core_servers());
-  return image == nullptr ? "no running server knows the cluster's metadata" : harness::not_settled(core_, *image);
+  if (image == nullptr) return {"no-metadata", "no running server knows the cluster's metadata"};
+  return harness::not_settled(core_, *image);
 }
 
 std::vector<RunningServer> CoreProof::core_servers() const {

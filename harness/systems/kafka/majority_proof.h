@@ -10,6 +10,7 @@
 #include "harness/run/run.h"
 #include "harness/systems/kafka/broker_host.h"
 #include "harness/systems/kafka/monitors/cluster_monitor.h"
+#include "harness/systems/kafka/shortfall.h"
 #include "harness/systems/kafka/surviving_majority.h"
 #include "harness/systems/kafka/workloads/setup_load.h"
 
@@ -38,12 +39,12 @@ class CoreProof {
   void thaw();
 
   /// Empty unless run() has failed.
-  const std::string& failure() const { return failure_; }
+  const Shortfall& failure() const { return failure_; }
   CoreReport report() const;
 
  private:
-  std::string missing_at(Time deadline);
-  std::string not_settled() const;
+  Shortfall missing_at(Time deadline);
+  Shortfall not_settled() const;
   std::vector<RunningServer> core_servers() const;
   void freeze(BrokerHost& host);
   std::vector<sim::NodeId> all_but(sim::NodeId one) const;
@@ -60,7 +61,7 @@ class CoreProof {
   std::vector<std::string> excused_;
   FinalReads reads_;
   bool metadata_changed_ = false;
-  std::string failure_;
+  Shortfall failure_;
 };
 
 }  // namespace faultline::harness

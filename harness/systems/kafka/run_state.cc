@@ -91,7 +91,12 @@ void RunState::judge_error(const std::string& node, const client::ClientError& e
   const bool unforeseen = error.code == protocol::ErrorCode::unknown_server_error;
   const bool nonsense = error.is_transport() && (error.transport == Errc::malformed || error.transport == Errc::unsupported ||
                                                  error.transport == Errc::internal);
-  if (unforeseen || nonsense) surprise(node, to_string(error));
+  if (unforeseen || nonsense) surprise_at(node, error);
+}
+
+void RunState::surprise_at(const std::string& node, const client::ClientError& error, const std::string& context) {
+  const std::string_view code = error.is_transport() ? to_string(error.transport.code) : to_string(error.code);
+  surprise(node, "client-error/" + std::string(code), context + to_string(error));
 }
 
 std::vector<TopicPartition> RunState::partitions_of(const std::vector<std::string>& topics) const {

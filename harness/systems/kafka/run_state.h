@@ -19,9 +19,9 @@
 #include "broker/client/error.h"
 #include "broker/client/record.h"
 #include "checkers/finding_list.h"
-#include "checkers/happening.h"
 #include "checkers/history.h"
 #include "checkers/invariants/log_invariants.h"
+#include "harness/run/event_log.h"
 #include "harness/scenario/scenario.h"
 #include "harness/systems/kafka/damage_ledger.h"
 #include "harness/systems/kafka/group_ledger.h"
@@ -35,6 +35,7 @@ namespace faultline::harness {
 struct Surprise {
   Time at;
   std::string node;
+  std::string variant;
   std::string what;
 };
 
@@ -60,17 +61,12 @@ struct RunState {
   std::int32_t new_process(const std::string& client);
   /// The records that have numbers of this client (harness/systems/kafka/workloads/record_number.h) are those of `client`.
   void name_sender(std::uint32_t number, const std::string& client);
-  void surprise(const std::string& node, std::string what) { surprises.push_back({now(), node, std::move(what)}); }
-  /// Adds to the notes on the run, if on_happening is set. What the trial notes of a partition is a milestone.
-  void note(std::string who, std::string what, checkers::Subject partition = {}) const {
-    const bool milestone = !partition.empty();
-    if (on_happening)
-      on_happening({.at = since_begin(now()),
-                    .who = std::move(who),
-                    .what = std::move(what),
-                    .subject = std::move(partition),
-                    .milestone = milestone});
+  /// `variant`: a stable id of what went wrong (checkers/verdict.h).
+  void surprise(const std::string& node, std::string variant, std::string what) {
+    surprises.push_back({now(), node, std::move(variant), std::move(what)});
   }
+  /// The same for an error that a client got. `context` begins the sentence.
+  void surprise_at(const std::string& node, const client::ClientError& error, const std::string& context = {});
   /// `at` as reports have it: since the start of the trial; before that, since the start of the run.
   Time since_begin(Time at) const { return at - (began - Time{}); }
   /// Takes down what a look at the system from the inside has found just now.
@@ -99,7 +95,7 @@ struct RunState {
   const Scenario& scenario;
   const std::uint64_t seed;
   sim::World& world;
-  std::function<void(const checkers::Happening&)> on_happening;  // may be none
+  EventLog events;
   /// The id of the topic of this name, once none but that can take a write.
   std::function<std::optional<Uuid>(const std::string& topic)> sole_topic;
 

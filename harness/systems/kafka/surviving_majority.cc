@@ -110,11 +110,11 @@ std::vector<std::string> excuses(const RunState& state, const Core& core, const 
   return sentences;
 }
 
-std::string not_settled(const Core& core, const metadata::ClusterImage& image) {
+Shortfall not_settled(const Core& core, const metadata::ClusterImage& image) {
   for (const auto& [id, broker] : image.brokers()) {
     const std::string name = "broker " + std::to_string(id);
-    if (core.has_broker(id) && !broker.active()) return name + " of the core is still fenced";
-    if (!core.has_broker(id) && !broker.fenced) return name + ", which is frozen, is not fenced yet";
+    if (core.has_broker(id) && !broker.active()) return {"still-fenced", name + " of the core is still fenced"};
+    if (!core.has_broker(id) && !broker.fenced) return {"not-fenced", name + ", which is frozen, is not fenced yet"};
   }
   return {};
 }

@@ -18,6 +18,7 @@
 #include "broker/client/record.h"
 #include "broker/metadata/image.h"
 #include "harness/systems/kafka/run_state.h"
+#include "harness/systems/kafka/shortfall.h"
 
 namespace faultline::harness {
 
@@ -52,6 +53,6 @@ std::vector<std::string> excuses(const RunState& state, const Core& core, const 
 
 /// What still keeps the metadata from being those of the core: a broker of the core that is fenced, or a frozen one that is not.
 /// Empty if nothing does. From then on only the core changes them, and it is settled which replicas may lead.
-std::string not_settled(const Core& core, const metadata::ClusterImage& image);
+Shortfall not_settled(const Core& core, const metadata::ClusterImage& image);
 
 }  // namespace faultline::harness

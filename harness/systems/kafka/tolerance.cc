@@ -17,15 +17,4 @@ bool tolerates(const Scenario& scenario, std::string_view anomaly) {
   return std::ranges::count(tolerated(scenario), anomaly) > 0;
 }
 
-Scenario forbidding_loss(Scenario scenario) {
-  scenario.checks.log = true;
-  std::erase_if(scenario.checks.tolerate, checkers::is_loss);
-  for (const Producer& producer : scenario.producers) {
-    if (producer.acks == Acks::all) continue;
-    const std::string_view loss = producer.acks == Acks::leader ? checkers::anomaly::lost_acks_1 : checkers::anomaly::lost_acks_0;
-    if (tolerates(scenario, loss)) scenario.checks.forbid.emplace_back(loss);
-  }
-  return scenario;
-}
-
 }  // namespace faultline::harness

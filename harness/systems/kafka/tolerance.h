@@ -14,7 +14,4 @@ std::vector<std::string> tolerated(const Scenario& scenario);
 
 bool tolerates(const Scenario& scenario, std::string_view anomaly);
 
-/// The same scenario, in which every loss of a record is a failure. Its runs are the same, event for event.
-Scenario forbidding_loss(Scenario scenario);
-
 }  // namespace faultline::harness

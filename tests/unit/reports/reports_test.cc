@@ -157,32 +157,33 @@ TEST_CASE("reports: the timeline marks the witness and shows the faults and oper
 
 TEST_CASE("reports: the timeline of what no operation shows has what the system did until it was seen") {
   const LogHistory history = lost_write();
-  const std::vector<checkers::Happening> happenings{
-      {Time(1ms), "broker-1", "starts"},
-      {Time(3ms), "broker-1", "partition.leads partition=t-0", "t-0"},
-      {Time(4ms), "broker-1", "partition.leads partition=u-0", "u-0"},
-      {Time(5ms), "node 0", "crash", "", true},
-      {Time(6ms), "", "the trial is over"},
-      {Time(7ms), "broker-2", "fails"},
-      {Time(8ms), "broker-2", "fails"},
-      {Time(10ms), "broker-2", "starts"},
+  using Role = checkers::RunEvent::Role;
+  const std::vector<checkers::RunEvent> events{
+      {.node = "broker-1", .text = "starts", .at = Time(1ms)},
+      {.node = "broker-1", .text = "partition.leads partition=t-0", .subjects = {"t-0"}, .at = Time(3ms)},
+      {.node = "broker-1", .text = "partition.leads partition=u-0", .subjects = {"u-0"}, .at = Time(4ms)},
+      {.node = "node 0", .text = "crash", .role = Role::fault, .at = Time(5ms)},
+      {.text = "the trial is over", .role = Role::phase, .at = Time(6ms)},
+      {.node = "broker-2", .text = "fails", .at = Time(7ms)},
+      {.node = "broker-2", .text = "fails", .at = Time(8ms)},
+      {.node = "broker-2", .text = "starts", .at = Time(10ms)},
   };
   checkers::Finding finding{.anomaly = "watermark-went-back",
                             .subject = "t-0",
                             .sentence = "from 5 to 3",
                             .seen = checkers::Sighting{Time(2ms), Time(9ms)}};
-  CHECK(timeline_text(history, finding, happenings) ==
+  CHECK(timeline_text(history, finding, events) ==
         "    0.003000 s    broker-1: partition.leads partition=t-0\n"
         "    0.005000 s  ! crash of node \"0\", until 0.008000 s\n"
         "    0.006000 s    --- the trial is over ---\n"
         "    0.007000 s    broker-2: fails (2 times)\n"
         "    0.009000 s  > watermark-went-back: from 5 to 3\n");
-  const std::string picture = spacetime_dot(history, finding, happenings);
+  const std::string picture = spacetime_dot(history, finding, events);
   CHECK(picture.find("\"event2\" [label=\"fails\"") != std::string::npos);
   CHECK(picture.find("\"finding\" [label=\"watermark-went-back\"") != std::string::npos);
   // Nothing is known of the moment: all of it is shown, but for the middle of what is too much.
   finding.seen.reset();
-  CHECK(timeline_text(history, finding, happenings, {.max_faults = 0, .max_happenings = 2}) ==
+  CHECK(timeline_text(history, finding, events, {.max_faults = 0, .max_events = 2}) ==
         "    0.001000 s    broker-1: starts\n"
         "    0.010000 s    broker-2: starts\n"
         "           ...  2 more faults in between\n"

@@ -148,8 +148,8 @@ TEST_CASE("node: a listener to a trace point is told of each of its events, and 
   std::int64_t state = 0;
   std::vector<std::int64_t> told;
   std::vector<std::pair<Time, std::int64_t>> seen;
-  world.on_points({&moved}, [&](const sim::News& news) {
-    told.push_back(news.fields.front().number);
+  world.on_points({&moved}, [&](const sim::TraceEvent& traced) {
+    told.push_back(traced.fields.front().number);
     world.schedule(world.now(), [&] { seen.emplace_back(world.now(), state); });
   });
   world.add_node("node", {}, [&](Env& env) {

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "harness/systems/kafka/explain/subjects.h"
+
 namespace faultline::harness {
 namespace {
 
@@ -38,16 +40,16 @@ ReplicaState state_of(const raft::Core& core) {
   return state;
 }
 
-bool ends_process(const sim::News& news) {
+bool ends_process(const sim::TraceEvent& traced) {
   const auto is = [&](sim::FaultKind kind) {
-    return news.kind == sim::TraceKind::fault && news.number == static_cast<std::uint64_t>(kind);
+    return traced.kind == sim::TraceKind::fault && traced.number == static_cast<std::uint64_t>(kind);
   };
-  return news.kind == sim::TraceKind::node_stop || is(sim::FaultKind::crash) || is(sim::FaultKind::kill);
+  return traced.kind == sim::TraceKind::node_stop || is(sim::FaultKind::crash) || is(sim::FaultKind::kill);
 }
 
 }  // namespace
 
-ClusterObserver::ClusterObserver(const harness::RunResult& run, std::optional<TopicPartition> partition)
+ClusterObserver::ClusterObserver(const RunRecord& run, std::optional<TopicPartition> partition)
     : run_(run),
       partition_(std::move(partition)),
       log_{.name = partition_ ? to_string(*partition_) : "the metadata log", .quorum = !partition_} {}
@@ -56,8 +58,8 @@ void ClusterObserver::attach(sim::World& world, harness::BrokerOn broker_on) {
   world_ = &world;
   broker_on_ = std::move(broker_on);
   world.tap().after_turn = [this](sim::NodeId node) { check_one(node); };
-  world.on_news([this](const sim::News& news) {
-    if (ends_process(news)) note_down(world_->name_of(news.node));
+  world.on_event([this](const sim::TraceEvent& traced) {
+    if (ends_process(traced)) note_down(world_->name_of(traced.node));
   });
 }
 
@@ -67,9 +69,9 @@ void ClusterObserver::add_to(reports::Diagram& diagram) && {
   diagram.plots.push_back(std::move(lag_));
 }
 
-std::vector<std::string> ClusterObserver::names_of(const std::vector<std::int32_t>& ids) const {
+std::vector<std::string> ClusterObserver::names_of(const std::vector<std::int32_t>& ids) {
   std::vector<std::string> names;
-  for (const std::int32_t id : ids) names.push_back(run_.history.names.node(id));
+  for (const std::int32_t id : ids) names.push_back(broker_called(id));
   std::ranges::sort(names);
   return names;
 }
@@ -106,7 +108,7 @@ void ClusterObserver::check_quorum(const std::string& node, const raft::Core& co
 }
 
 void ClusterObserver::note_decision(const std::string& partition, const metadata::PartitionRecord& record) {
-  const reports::Leadership is{now(), record.leader < 0 ? "" : run_.history.names.node(record.leader), record.leader_epoch,
+  const reports::Leadership is{now(), record.leader < 0 ? "" : broker_called(record.leader), record.leader_epoch,
                                names_of(record.replicas), names_of(record.isr)};
   const reports::Leadership was = std::exchange(decided_[partition], is);
   const bool elected = is.leader != was.leader || is.epoch != was.epoch;

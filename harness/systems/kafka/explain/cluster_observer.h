@@ -10,6 +10,7 @@
 #include "broker/node/broker.h"
 #include "harness/run/run.h"
 #include "harness/systems/kafka/explain/kafka_decoder.h"
+#include "harness/why/run_record.h"
 #include "reports/page/diagram.h"
 #include "sim/world.h"
 
@@ -18,7 +19,7 @@ namespace faultline::harness {
 class ClusterObserver {
  public:
   /// `run`: an earlier run of the same seed. `partition`: whose replicas to follow; none: those of the metadata log.
-  ClusterObserver(const harness::RunResult& run, std::optional<TopicPartition> partition);
+  ClusterObserver(const RunRecord& run, std::optional<TopicPartition> partition);
 
   /// Requires: the observer outlives `world`.
   void attach(sim::World& world, harness::BrokerOn broker_on);
@@ -27,7 +28,7 @@ class ClusterObserver {
 
  private:
   Time now() const { return world_->now() - run_.set_up_time; }
-  std::vector<std::string> names_of(const std::vector<std::int32_t>& ids) const;
+  static std::vector<std::string> names_of(const std::vector<std::int32_t>& ids);
   void check_one(sim::NodeId node);
   void check_metadata(const metadata::ClusterImage& image);
   void check_quorum(const std::string& node, const raft::Core& core);
@@ -37,7 +38,7 @@ class ClusterObserver {
   void sample_lag();
 
   // Constant once attached.
-  const harness::RunResult& run_;
+  const RunRecord& run_;
   const std::optional<TopicPartition> partition_;
   sim::World* world_ = nullptr;
   harness::BrokerOn broker_on_;

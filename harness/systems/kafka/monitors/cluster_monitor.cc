@@ -194,10 +194,9 @@ void ClusterMonitor::note(const checkers::PartitionView& view) const {
   const checkers::Names& names = state_.recorder.history().names;
   const auto list = [&](const std::vector<std::int32_t>& brokers) { return to_text(checkers::list_of(brokers), names); };
   const std::string leader = view.leader < 0 ? "no broker" : names.node(view.leader);
-  state_.note("metadata",
-              leader + " leads " + view.partition.name + " in leader epoch " + std::to_string(view.leader_epoch) +
-                  ", ISR: " + list(view.isr) + (view.elr.empty() ? "" : ", ELR: " + list(view.elr)),
-              view.partition);
+  const std::string text = leader + " leads " + view.partition.name + " in leader epoch " + std::to_string(view.leader_epoch) +
+                           ", ISR: " + list(view.isr) + (view.elr.empty() ? "" : ", ELR: " + list(view.elr));
+  state_.events.add({"metadata.partition", "metadata", text, {view.partition}, Weight::detail});
 }
 
 void ClusterMonitor::note_standings(const metadata::ClusterImage& image) {
@@ -206,8 +205,9 @@ void ClusterMonitor::note_standings(const metadata::ClusterImage& image) {
     std::string& before = standings_[id];
     if (before == standing) continue;
     before = standing;
-    state_.note("metadata", state_.recorder.history().names.node(id) + " is " + standing + ", with broker epoch " +
-                                std::to_string(broker.broker_epoch));
+    const std::string text = state_.recorder.history().names.node(id) + " is " + standing + ", with broker epoch " +
+                             std::to_string(broker.broker_epoch);
+    state_.events.add({"metadata.broker", "metadata", text, {}, Weight::detail});
   }
 }
 
@@ -350,36 +350,41 @@ std::vector<std::int32_t> ids_of(const Target& target, std::span<const RunningSe
   return {};
 }
 
-std::string not_converged(std::span<const TopicPartition> partitions, std::span<const RunningServer> servers,
-                          const std::function<bool(std::int32_t broker)>& counts) {
+Shortfall not_converged(std::span<const TopicPartition> partitions, std::span<const RunningServer> servers,
+                        const std::function<bool(std::int32_t broker)>& counts) {
   const metadata::ClusterImage* image = newest_image(servers);
-  if (image == nullptr) return "no process runs that knows the cluster's metadata";
+  if (image == nullptr) return {"no-metadata", "no process runs that knows the cluster's metadata"};
   for (const TopicPartition& partition : partitions) {
     const metadata::TopicImage* topic = image->topic(partition.topic);
-    if (topic == nullptr) return "there is no topic " + partition.topic;
+    if (topic == nullptr) return {"no-topic", "there is no topic " + partition.topic};
     const metadata::PartitionRecord& record = topic->partitions.at(static_cast<std::size_t>(partition.partition));
-    if (record.leader < 0) return to_string(partition) + " has no leader";
+    if (record.leader < 0) return {"leaderless", to_string(partition) + " has no leader", partition};
     const auto wanted = std::count_if(record.replicas.begin(), record.replicas.end(), counts);
     const auto in_sync = std::count_if(record.isr.begin(), record.isr.end(), counts);
     if (in_sync != wanted) {
-      return to_string(partition) + " has " + std::to_string(in_sync) + " of " + std::to_string(wanted) + " replicas in sync";
+      return {"out-of-sync",
+              to_string(partition) + " has " + std::to_string(in_sync) + " of " + std::to_string(wanted) + " replicas in sync",
+              partition};
     }
   }
   return {};
 }
 
-std::string not_as_asked(const Scenario& scenario, std::span<const TopicPartition> partitions,
-                         std::span<const RunningServer> servers) {
+Shortfall not_as_asked(const Scenario& scenario, std::span<const TopicPartition> partitions,
+                       std::span<const RunningServer> servers) {
   const metadata::ClusterImage* image = newest_image(servers);
   for (const TopicPartition& partition : partitions) {
     const auto& record = image->topic(partition.topic)->partitions.at(static_cast<std::size_t>(partition.partition));
     const auto topic = std::ranges::find(scenario.topics, partition.topic, &Topic::name);
     const auto wanted = static_cast<std::size_t>(replication_of(scenario, *topic));
     if (record.replicas.size() != wanted) {
-      return to_string(partition) + " has " + std::to_string(record.replicas.size()) + " replicas, and was to have " +
-             std::to_string(wanted);
+      return {"replica-count",
+              to_string(partition) + " has " + std::to_string(record.replicas.size()) + " replicas, and was to have " +
+                  std::to_string(wanted),
+              partition};
     }
-    if (record.leader != record.replicas.front()) return to_string(partition) + " is not led by its preferred leader";
+    if (record.leader != record.replicas.front())
+      return {"preferred-leader", to_string(partition) + " is not led by its preferred leader", partition};
   }
   return {};
 }

@@ -24,6 +24,7 @@
 #include "harness/systems/kafka/monitors/metadata_monitor.h"
 #include "harness/systems/kafka/monitors/vote_monitor.h"
 #include "harness/systems/kafka/run_state.h"
+#include "harness/systems/kafka/shortfall.h"
 
 namespace faultline::harness {
 
@@ -90,12 +91,12 @@ const metadata::ClusterImage* newest_image(std::span<const RunningServer> server
 std::vector<std::int32_t> ids_of(const Target& target, std::span<const RunningServer> servers, const DamageLedger& damage);
 
 /// What still keeps those replicas of the partitions that count from being all in sync, in a sentence; empty if nothing does.
-std::string not_converged(std::span<const TopicPartition> partitions, std::span<const RunningServer> servers,
-                          const std::function<bool(std::int32_t broker)>& counts);
+Shortfall not_converged(std::span<const TopicPartition> partitions, std::span<const RunningServer> servers,
+                        const std::function<bool(std::int32_t broker)>& counts);
 
 /// Of partitions that have converged: whether one is not yet what was asked for, in a sentence: with all of its replicas, and led
 /// by the first.
-std::string not_as_asked(const Scenario& scenario, std::span<const TopicPartition> partitions,
-                         std::span<const RunningServer> servers);
+Shortfall not_as_asked(const Scenario& scenario, std::span<const TopicPartition> partitions,
+                       std::span<const RunningServer> servers);
 
 }  // namespace faultline::harness

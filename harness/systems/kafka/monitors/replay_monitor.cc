@@ -35,9 +35,11 @@ void check_shard(RunState& state, std::int32_t node, coordinator::Shard& shard) 
   const std::string one = in_memory == held.end() ? "" : *in_memory;
   const std::string other = in_log == logged.end() ? "" : *in_log;
   const auto differs_at = static_cast<std::size_t>(std::ranges::mismatch(one, other).in1 - one.begin());
-  state.report({checkers::finding_about(
+  checkers::Finding finding = checkers::finding_about(
       checkers::anomaly::coordinator_differs, {}, "{} coordinates {} with \"{}\", where a replay of that log gives \"{}\"",
-      checkers::part::Node{node}, shard.partition().name(), gist_of(one, differs_at), gist_of(other, differs_at))});
+      checkers::part::Node{node}, shard.partition().name(), gist_of(one, differs_at), gist_of(other, differs_at));
+  finding.also_about = {shard.partition().topic_partition()};
+  state.report({std::move(finding)});
 }
 
 }  // namespace

@@ -5,7 +5,7 @@
 
 #include "broker/node/disk_reserve.h"
 #include "checkers/invariants/retention_invariants.h"
-#include "harness/systems/kafka/explain/news.h"
+#include "harness/systems/kafka/explain/server_log.h"
 
 namespace faultline::harness {
 namespace {
@@ -19,11 +19,11 @@ std::shared_ptr<Partition> find(Broker* broker, const std::string& directory) {
 
 }  // namespace
 
-void RetentionMonitor::take_note(std::int32_t node, Broker* broker, const sim::News& news) {
-  if (news.point == &trace_log_cleaned) ++compactions_;
-  if (news.point == &trace_disk_has_room) ++disks_freed_;
-  if (const auto decided = event_in<RetentionDecided>(news)) judge(LogName(node, decided->directory), broker, *decided);
-  if (const auto raised = event_in<LogStartRaised>(news)) {
+void RetentionMonitor::take_note(std::int32_t node, Broker* broker, const sim::TraceEvent& traced) {
+  if (traced.point == &trace_log_cleaned) ++compactions_;
+  if (traced.point == &trace_disk_has_room) ++disks_freed_;
+  if (const auto decided = event_in<RetentionDecided>(traced)) judge(LogName(node, decided->directory), broker, *decided);
+  if (const auto raised = event_in<LogStartRaised>(traced)) {
     const LogName log(node, raised->directory);
     count(log, raised->log_start, find(broker, log.second).get());
   }

@@ -23,7 +23,7 @@ class RetentionMonitor {
 
   /// What the log of a broker has just noted; most of it is of no interest here. `broker` is nullptr while it comes or goes.
   /// Does not suspend.
-  void take_note(std::int32_t node, Broker* broker, const sim::News& news);
+  void take_note(std::int32_t node, Broker* broker, const sim::TraceEvent& traced);
 
   /// How often a log start was raised by retention.
   std::uint64_t deletions() const { return deletions_; }

@@ -109,8 +109,9 @@ class ConsumerLoad {
       const auto sent = resumes_at_.find(record.partition);
       if (sent == resumes_at_.end()) continue;
       if (sent->second != record.offset && !state_.remade.any()) {
-        state_.surprise(node_, "sent to offset " + std::to_string(sent->second) + " of " + to_string(record.partition) +
-                                   ", the consumer goes on at " + std::to_string(record.offset));
+        state_.surprise(node_, "wrong-position",
+                        "sent to offset " + std::to_string(sent->second) + " of " + to_string(record.partition) +
+                            ", the consumer goes on at " + std::to_string(record.offset));
       }
       resumes_at_.erase(sent);
     }

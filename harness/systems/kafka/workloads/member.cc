@@ -229,7 +229,7 @@ std::string Member::note(const client::ClientResult<>& result) {
   if (error.is_transport()) {
     state_.judge_error(life_.node, error);
   } else if (!error.retriable() && !is_fencing(error.code) && !lacks_assignor(spec_, error.code)) {
-    state_.surprise(life_.node, to_string(error));
+    state_.surprise_at(life_.node, error);
   }
   return state_.groups.last_errors[spec_.name] = to_string(error);
 }

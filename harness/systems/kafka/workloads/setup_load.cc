@@ -245,7 +245,7 @@ bool insist(Env& env, RunState& state, const Wish& wish, Ask ask) {
     if (answer || answer.error().code == wish.fulfilled_already) return true;
     state.judge_error(wish.node, answer.error());
     if (!answer.error().retriable() && answer.error().code != wish.may_still_come) {
-      state.surprise(wish.node, "cannot " + wish.what + ": " + to_string(answer.error()));
+      state.surprise_at(wish.node, answer.error(), "cannot " + wish.what + ": ");
       return false;
     }
     if (!sleep_until(after(env.clock.now(), between_attempts))) return false;

@@ -70,7 +70,8 @@ TEST_CASE("full disk: records are refused, reads and a new group go on, and each
   CAPTURE(way);
   SmallBroker broker;
   std::vector<const TracePoint*> lines;
-  broker.world.on_points({&trace_disk_full, &trace_disk_has_room}, [&](const sim::News& news) { lines.push_back(news.point); });
+  broker.world.on_points({&trace_disk_full, &trace_disk_has_room},
+                         [&](const sim::TraceEvent& traced) { lines.push_back(traced.point); });
   broker.as_client([&](Env& env) {
     RawClient client(env);
     REQUIRE(create_topic(client, "t") == ErrorCode::none);

@@ -88,7 +88,8 @@ TEST_CASE("members: the key is not sent, and a proof that is replayed, reflected
 TEST_CASE("members: a wrong key fails at both ends, with one line in the log of each") {
   ClusterWorld cluster(brokers);
   int lines = 0;
-  cluster.world.on_news([&](const sim::News& news) { lines += news.point != nullptr && news.point->name == "auth.wrong_key"; });
+  cluster.world.on_event(
+      [&](const sim::TraceEvent& traced) { lines += traced.point != nullptr && traced.point->name == "auth.wrong_key"; });
   cluster.as_client([&](Env& env) {
     quorum::Authenticator other(env, 4, ClusterKey{.secret = {9}, .required = false});
     for (int attempt = 0; attempt < 5; ++attempt)

@@ -25,6 +25,16 @@ TEST_CASE("rules: causes come before their consequences") {
   CHECK(rank_of("no such rule") == all_rules().size());
 }
 
+TEST_CASE("rules: those that a system registers are known once, and come before the built-in ones") {
+  constexpr Rule own[]{{"two-primaries", Severity::safety, "primary-backup", "a view has one primary", "its README"}};
+  register_rules(own);
+  const std::size_t count = all_rules().size();
+  register_rules(own);
+  CHECK(all_rules().size() == count);
+  CHECK(rule_of("two-primaries").checker == "primary-backup");
+  CHECK(rank_of("two-primaries") < rank_of(anomaly::not_linearizable));
+}
+
 TEST_CASE("rules: a name that does not exist is answered with the nearest one") {
   CHECK(misspelt("lost-write").empty());
   CHECK(misspelt("lost-writes") == "unknown finding 'lost-writes'; did you mean 'lost-write'?");

@@ -115,14 +115,14 @@ TEST_CASE("hunt: the same options give the same hunt, and another shard another"
   CHECK(hunt(options)->simulated_seconds != simulated);
 }
 
-TEST_CASE("hunt: a forked future reaches what its scenario reaches from the start") {
+TEST_CASE("hunt: a forked branch reaches what its scenario reaches from the start") {
   Attempt attempt = draw_random(small_profile("chaos.kill.every = '300ms'"), 1);
   const Runner runner{.stop = [] { return false; }};
   const std::vector<harness::Branch> branches{{.at = 200ms, .seed = 1}, {.at = 200ms, .seed = 2}};
-  const Harvests futures = *runner.fork(attempt, branches);
-  CHECK(futures[0].value().states != futures[1].value().states);
+  const HuntOutcomes forked = *runner.fork(attempt, branches);
+  CHECK(forked[0].value().states != forked[1].value().states);
   attempt.scenario.branches = {branches[1]};
-  CHECK(runner.run({&attempt, 1})->front().value().states == futures[1].value().states);
+  CHECK(runner.run({&attempt, 1})->front().value().states == forked[1].value().states);
 }
 
 TEST_CASE("marks: a fault waits for its mark, and strikes its actor or its subject once") {

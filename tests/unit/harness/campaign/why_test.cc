@@ -1,5 +1,3 @@
-#include "harness/why/why.h"
-
 #include <algorithm>
 #include <catch2/catch.hpp>
 #include <cstdlib>
@@ -7,11 +5,13 @@
 #include <set>
 
 #include "harness/campaign/branching.h"
+#include "harness/campaign/encoding.h"
 #include "harness/scenario/draw.h"
-#include "harness/systems/kafka/explain/chronicle.h"
-#include "harness/systems/kafka/explain/words.h"
+#include "harness/why/causal_chain.h"
 #include "harness/why/curve.h"
+#include "harness/why/investigate.h"
 #include "harness/why/parts.h"
+#include "harness/why/run_record.h"
 #include "scenarios.h"
 
 using namespace faultline;
@@ -29,9 +29,27 @@ fault = [{ at = "100ms", kind = "pause", for = "50ms" }, { at = "300ms", kind = 
 )");
 }
 
+std::uint64_t seed_that_fails(const Scenario& scenario, std::string_view rule) {
+  std::uint64_t seed = 1;
+  while (!outcome_of_trial(scenario, seed).has(rule)) REQUIRE(++seed < 20);
+  return seed;
+}
+
+// The scenario fails with every `period`-th set of random streams, as long as it has its power loss.
+PartTrials parts_of_rare_failure(std::uint32_t period) {
+  return try_parts(draw(unsynced_topic(), 1).scenario, 16,
+                   [=](const Scenario& scenario, std::uint32_t first, std::uint32_t count) {
+                     reports::Odds odds{0, count};
+                     if (std::ranges::count(scenario.faults, FaultKind::power_loss, &FaultSpec::kind) == 0) return odds;
+                     for (std::uint32_t streams = first; streams < first + count; ++streams)
+                       odds.failed += streams % period == 0 ? 1 : 0;
+                     return odds;
+                   });
+}
+
 }  // namespace
 
-TEST_CASE("branching: futures differ, and each is repeated by a file without fork()") {
+TEST_CASE("branching: branches differ, and each is repeated by a file without fork()") {
   const Branching branching{.branches = {{700ms, 1, false}, {700ms, 2, false}, {0s, 1, false}, {700ms, 1, true}, {1s, 1, false}},
                             .jobs = 2,
                             .answer = [](std::size_t place, const harness::RunResult& result) {
@@ -57,44 +75,95 @@ TEST_CASE("branching: futures differ, and each is repeated by a file without for
   CHECK(hashes.size() == 5);
 }
 
-TEST_CASE("why: the chronicle leaves the run as it is") {
-  CHECK(harness::run_chronicled(unsynced_topic(), 1, [](const harness::Fact&) {}).hash ==
-        harness::run_scenario(unsynced_topic(), 1).hash);
+TEST_CASE("why: recording the events leaves the run as it is") {
+  CHECK(record_run(draw(unsynced_topic(), 1).scenario, 1).value().outcome.hash == run_scenario(unsynced_topic(), 1).hash);
+}
+
+TEST_CASE("why: rewording every sentence of a run leaves its chain as it is") {
+  const std::uint64_t seed = seed_that_fails(unsynced_topic(), "lost-write");
+  RunRecord record = record_run(draw(unsynced_topic(), seed).scenario, seed).value();
+  const auto links = [&] {
+    std::vector<std::string> all;
+    for (const Violation& violation : record.violations) {
+      for (const reports::Cause& cause : causal_chain(record.events, violation))
+        all.push_back(std::to_string(cause.at.count()) + " " + cause.id + " " + cause.node + " " + cause.subject);
+    }
+    return all;
+  };
+  const std::vector<std::string> before = links();
+  REQUIRE(before.size() > 4);
+  const auto reword = [](std::string& text) { text = "a transaction of group g on orders-7 " + std::to_string(hash_text(text)); };
+  for (RunEvent& event : record.events) reword(event.text);
+  for (Violation& violation : record.violations) reword(violation.text);
+  CHECK(links() == before);
+}
+
+TEST_CASE("why: the chain of a duplicate names the response that was lost") {
+  const Scenario scenario = scenario_from(R"(
+duration = "600ms"
+topic = [{ name = "orders" }]
+producer = [{ name = "writer", idempotent = false, every = "50ms", request_timeout = "100ms" }]
+fault = [{ at = "200ms", kind = "one_way_partition", node = "broker-0", peer = "writer-0", for = "250ms" }]
+checks.forbid = ["duplicate"]
+)");
+  const Failure found = investigate({.scenario = scenario, .seed = seed_that_fails(scenario, "duplicate")}, {}).value();
+  const auto lost = std::ranges::find(found.explanation.chain, "message.lost_response", &reports::Cause::id);
+  REQUIRE(lost != found.explanation.chain.end());
+  CHECK_THAT(lost->text, Catch::Matches("broker-0 sent a response to Produce .* that writer-0 never got"));
 }
 
 TEST_CASE("why: a lost write is decided by the power loss, and needs none of the other faults") {
-  std::uint64_t seed = 1;
-  while (!outcome_of_trial(unsynced_topic(), seed).has("lost-write")) REQUIRE(++seed < 20);
-  const Result<reports::Explanation> found = explain(unsynced_topic(), seed, {.rule = "lost-write", .jobs = 2, .futures = 4});
-  REQUIRE(found.has_value());
-  CHECK(found->complete);
-  REQUIRE(found->decided.has_value());
-  CHECK(found->decided->from == 700ms);
-  CHECK(found->decided->until == 701ms);
+  const Failure failure{
+      .scenario = unsynced_topic(), .seed = seed_that_fails(unsynced_topic(), "lost-write"), .rule = "lost-write"};
+  const reports::Explanation found = investigate(failure, {.budget = 10min, .jobs = 2, .branches = 5}).value().explanation;
+  CHECK(found.complete);
+  REQUIRE(found.decided.has_value());
+  CHECK(found.decided->from == 700ms);
+  CHECK(found.decided->until == 701ms);
   using enum reports::PartTrial::Need;
   std::vector<reports::PartTrial::Need> needs;
-  for (const reports::PartTrial& part : found->parts) needs.push_back(part.need);
+  for (const reports::PartTrial& part : found.parts) needs.push_back(part.need);
   CHECK(needs == std::vector{needless, needless, necessary, necessary, needless, necessary});
   std::string chain;
-  for (const reports::Cause& cause : found->chain) chain += cause.text + "; ";
+  for (const reports::Cause& cause : found.chain) chain += cause.text + "; ";
   CHECK_THAT(chain, Catch::Matches("broker-0 lost power with \\d+ records of orders-0 unsynced; [^;]* may lack records; broker-0 "
                                    "came back without .* gone; "));
 }
 
 TEST_CASE("why: of two faults that stand in for each other, neither is necessary and one is needed") {
-  const auto parts = try_parts(harness::draw(unsynced_topic(), 1).scenario, [](const harness::Scenario& scenario) {
+  const auto measure = [](const Scenario& scenario, std::uint32_t, std::uint32_t count) {
     const bool fails = std::ranges::any_of(scenario.faults, [](const auto& fault) { return fault.at.low != 300ms; });
-    return reports::Odds{fails ? 1u : 0u, 1};
-  });
+    return reports::Odds{fails ? count : 0, count};
+  };
+  const auto parts = try_parts(draw(unsynced_topic(), 1).scenario, 1, measure).parts;
   CHECK(parts[0].need == reports::PartTrial::Need::either);
   CHECK(parts[0].others == std::vector{parts[2].part});
   CHECK(parts[1].need == reports::PartTrial::Need::needless);
   CHECK(parts[2].others == std::vector{parts[0].part});
 }
 
+TEST_CASE("why: the chance of no failure without a part is that of Fisher's exact test") {
+  CHECK(chance_of_none({4, 4}, 4) == Approx(1.0 / 70));
+  CHECK(chance_of_none({4, 16}, 16) == Approx(1820.0 / 35960));
+  CHECK(chance_of_none({0, 16}, 16) == 1);
+}
+
+TEST_CASE("why: a rare failure gets more runs, and of one that is too rare no part is called necessary") {
+  using enum reports::PartTrial::Need;
+  const PartTrials rare = parts_of_rare_failure(10);
+  CHECK(rare.whole.failed >= 7);
+  CHECK(rare.parts[2].need == necessary);
+  CHECK(rare.parts[2].without.runs == rare.whole.runs);
+  for (const std::uint32_t period : {100u, 1000u}) {
+    const PartTrials too_rare = parts_of_rare_failure(period);
+    CHECK(too_rare.parts[0].need == needless);
+    CHECK(too_rare.parts[2].need == unknown);
+  }
+}
+
 TEST_CASE("why: a step between faults is found to the millisecond, and a flat curve has none") {
   const auto decision_with_step_at = [](Duration step) {
-    return decision_in(measure_curve({.end = 10s, .futures = 2}, [&](const std::vector<harness::Branch>& branches) {
+    return decision_in(measure_curve({.end = 10s, .branches = 2}, [&](const std::vector<harness::Branch>& branches) {
       std::vector<std::optional<bool>> failed;
       for (const harness::Branch& branch : branches) failed.emplace_back(branch.at >= step);
       return failed;
@@ -104,15 +173,26 @@ TEST_CASE("why: a step between faults is found to the millisecond, and a flat cu
   CHECK_FALSE(decision_with_step_at(0s).has_value());
 }
 
-TEST_CASE("reason: numbers and names may change, words and causes may not") {
-  const auto outcome = [](std::vector<std::string> failed, const char* text) {
-    return outcome_from_lines(
-        to_lines({.failed = std::move(failed), .reasons = {reason_of({.anomaly = "b", .sentence = text})}}));
+TEST_CASE("reason: the sentence may change, the variant and the causes may not") {
+  const auto outcome = [](std::vector<checkers::Finding> findings) {
+    RunResult result;
+    result.findings = std::move(findings);
+    RunOutcome sent;
+    decode(encode(outcome_of(result)), sent);
+    return sent;
   };
-  const Signature signature{"b", outcome({"b"}, "orders-0 has 2 of 3 replicas in sync")};
-  CHECK(signature.matches(outcome({"b", "c"}, "other-7 has 1 of 2 replicas in sync")));
-  CHECK_FALSE(signature.matches(outcome({"b"}, "orders-0 has no leader")));
-  CHECK_FALSE(signature.matches(outcome({"a", "b"}, "orders-0 has 2 of 3 replicas in sync")));
+  const checkers::Finding first{.anomaly = "b", .sentence = "orders-0 has no leader", .variant = "leaderless"};
+  const Signature signature{"b", outcome({first})};
+  CHECK(signature.matches(outcome({{.anomaly = "b", .sentence = "no broker leads it", .variant = "leaderless"}, {"c"}})));
+  CHECK_FALSE(signature.matches(outcome({{.anomaly = "b", .sentence = first.sentence, .variant = "out-of-sync"}})));
+  CHECK_FALSE(signature.matches(outcome({{"a"}, first})));
+  CHECK(signature.same_harm(outcome({{"a"}, first})));
+}
+
+TEST_CASE("reason: a loss is the same harm whichever rule shows it") {
+  const Signature signature{"lost-write", {.failed = {"lost-write"}}};
+  CHECK(signature.same_harm({.failed = {"unseen"}}));
+  CHECK_FALSE(signature.same_harm({.failed = {"no-progress"}}));
 }
 
 TEST_CASE("reason: a failure that needs a planted mistake is not shrunk to one that needs none") {
@@ -134,26 +214,10 @@ TEST_CASE("reason: a bound stays with the cluster and the load of which it was p
         std::vector<std::string>{"value_bytes=2000 of writer", "producer writer", "3 brokers"});
 }
 
-TEST_CASE("reason: properties that differ only in digits are different reasons") {
-  const auto reason = [](const char* name, int samples) {
-    return reason_of({.anomaly = "property-broken",
-                      .sentence = checkers::say("'{}' was above 5ms in {} samples", name, samples),
-                      .bound = name});
-  };
-  CHECK(reason("p50", 3) == reason("p50", 4));
-  CHECK(reason("p50", 3) != reason("p99", 3));
-}
-
 TEST_CASE("reason: a shrunk scenario that does too little to count is not failed for that") {
   ShrinkOptions options;
   options.run = [](const harness::Scenario&, std::uint64_t) { return RunOutcome{.failed = {"lost-write", "vacuous"}}; };
   const Shrunk shrunk = shrink(unsynced_topic(), 1, options).value();
   CHECK(harness::problems_of(shrunk.scenario).empty());
   CHECK(outcome_of_trial(shrunk.scenario, 1).failed.empty());
-}
-
-TEST_CASE("why: a name inside a longer name is not mentioned") {
-  CHECK(harness::mentions("preorders-0 and orders-0: late", "orders-0"));
-  for (const char* text : {"preorders-0", "old-orders-0", "eu.orders-0", "orders-01"})
-    CHECK_FALSE(harness::mentions(text, "orders-0"));
 }

@@ -124,9 +124,9 @@ TEST_CASE("core: that one is drawn to which most is promised") {
 
 TEST_CASE("core: its metadata are settled when the frozen brokers are fenced, and no others") {
   REQUIRE(not_settled(last_two, image_of({.isr = {1, 2}, .elr = {}})).empty());
-  REQUIRE(not_settled(last_two, image_of({.isr = {1, 2}, .elr = {}}, false)).find("frozen") != std::string::npos);
+  REQUIRE(not_settled(last_two, image_of({.isr = {1, 2}, .elr = {}}, false)).text.find("frozen") != std::string::npos);
   const Core first_two{.servers = {"broker-0", "broker-1"}, .rest = {"broker-2"}};
-  REQUIRE(not_settled(first_two, image_of({.isr = {1, 2}, .elr = {}})).find("broker 0") != std::string::npos);
+  REQUIRE(not_settled(first_two, image_of({.isr = {1, 2}, .elr = {}})).text.find("broker 0") != std::string::npos);
 }
 
 TEST_CASE("core: a cluster proves its liveness without the frozen, and then with them") {

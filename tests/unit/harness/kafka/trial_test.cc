@@ -375,18 +375,12 @@ TEST_CASE("trial: with the page cache for a disk, lost writes are found, and num
 TEST_CASE("trial: who follows a run is told what servers do and what is done to them, and changes nothing by it") {
   const Scenario scenario = read(std::string(calm) + "[cluster]\nbrokers = 3\n[[fault]]\nat = \"1s\"\nkind = \"kill\"\n" +
                                  "node = \"leader of t-0\"\n");
-  std::vector<checkers::Happening> happenings;
-  const RunResult followed =
-      run_scenario(scenario, 1,
-                   {.on_happening = [&](const checkers::Happening& happening) { happenings.push_back(happening); },
-                    .on_begin =
-                        [&](Duration set_up_time) {
-                          for (checkers::Happening& happening : happenings) happening.at -= set_up_time;
-                        }});
+  std::vector<checkers::RunEvent> events;
+  const RunResult followed = run_scenario(scenario, 1, {.on_event = [&](const RunEvent& event) { events.push_back(event); }});
   REQUIRE(followed.hash == run_scenario(scenario, 1).hash);
   const auto told = [&](std::string_view who, std::string_view what) {
-    return std::any_of(happenings.begin(), happenings.end(), [&](const checkers::Happening& happening) {
-      return happening.who.starts_with(who) && happening.what.starts_with(what);
+    return std::any_of(events.begin(), events.end(), [&](const checkers::RunEvent& event) {
+      return event.node.starts_with(who) && event.text.starts_with(what);
     });
   };
   REQUIRE(told("broker-2", "starts (incarnation 1)"));
@@ -396,7 +390,7 @@ TEST_CASE("trial: who follows a run is told what servers do and what is done to 
   REQUIRE(told("", "the trial begins"));
   REQUIRE_FALSE(told("writer", ""));
   REQUIRE_FALSE(told("", "client."));
-  REQUIRE(std::is_sorted(happenings.begin(), happenings.end(), [](const auto& a, const auto& b) { return a.at < b.at; }));
+  REQUIRE(std::is_sorted(events.begin(), events.end(), [](const auto& a, const auto& b) { return a.at < b.at; }));
 }
 
 TEST_CASE("trial: all times of a result count from the start of the trial, as those of its faults do") {

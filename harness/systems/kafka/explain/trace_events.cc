@@ -1,4 +1,4 @@
-#include "harness/systems/kafka/explain/event_facts.h"
+#include "harness/systems/kafka/explain/trace_events.h"
 
 #include <fmt/format.h>
 
@@ -10,62 +10,64 @@
 #include "base/reachable.h"
 #include "broker/log/trace_points.h"
 #include "broker/replica/trace_points.h"
-#include "harness/systems/kafka/explain/news.h"
-#include "harness/systems/kafka/explain/words.h"
+#include "harness/faults/words.h"
+#include "harness/systems/kafka/explain/server_log.h"
 
 namespace faultline::harness {
 namespace {
 
-Fact about(std::string_view partition, bool notable, std::string text) {
+RunEvent of_partition(std::string_view partition, bool is_notable, std::string text) {
   return {
-      notable ? Fact::Kind::notable : Fact::Kind::routine, Fact::Scope::partition, {}, std::string(partition), std::move(text)};
+      .text = std::move(text), .subjects = about::log_of(partition), .weight = is_notable ? Weight::notable : Weight::routine};
 }
 
-Fact removal_of(const RecordCompacted& record) {
-  return {.scope = Fact::Scope::record,
-          .subject = std::string(record.directory),
-          .text = record.newest == record.offset
+RunEvent removal_of(const RecordCompacted& record) {
+  return {.text = record.newest == record.offset
                       ? fmt::format("purged the tombstone at offset {} of {}", record.offset, record.directory)
                       : fmt::format("compacted offset {} of {} away, because offset {} has the same key", record.offset,
                                     record.directory, record.newest),
+          .subjects = about::log_of(record.directory),
+          .role = RunEvent::Role::step,
           .offsets = {record.offset},
           .because_of = record.newest};
 }
 
-std::optional<Fact> typed_fact(const sim::News& news) {
-  if (const auto record = event_in<RecordCompacted>(news)) return removal_of(*record);
-  if (const auto batch = event_in<BatchRepeated>(news)) {
+std::optional<RunEvent> typed_event(const sim::TraceEvent& traced) {
+  if (const auto record = event_in<RecordCompacted>(traced)) return removal_of(*record);
+  if (const auto batch = event_in<BatchRepeated>(traced)) {
     const bool open = batch->last_offset >= batch->watermark;
-    return about(batch->partition, false,
-                 fmt::format("took a batch for a repetition of offset {} of {}{}", batch->last_offset, batch->partition,
-                             open ? ", which was not committed yet" : ""));
+    return of_partition(batch->partition, false,
+                        fmt::format("took a batch for a repetition of offset {} of {}{}", batch->last_offset, batch->partition,
+                                    open ? ", which was not committed yet" : ""));
   }
-  if (const auto batch = event_in<BatchOutOfOrder>(news)) {
-    return about(batch->partition, true,
-                 fmt::format("refused a batch for {} as out of order (sequence {})", batch->partition, batch->first_sequence));
+  if (const auto batch = event_in<BatchOutOfOrder>(traced)) {
+    return of_partition(
+        batch->partition, true,
+        fmt::format("refused a batch for {} as out of order (sequence {})", batch->partition, batch->first_sequence));
   }
-  if (const auto isr = event_in<IsrAnswered>(news)) {
+  if (const auto isr = event_in<IsrAnswered>(traced)) {
     const bool accepted = isr->answer == "NONE";
-    return about(
+    return of_partition(
         isr->partition, !accepted || isr->repeated,
         fmt::format("had asked{} to change the in-sync set of {}, and got the answer {}", isr->repeated ? " more than once" : "",
                     isr->partition, accepted ? "that it was done" : isr->answer));
   }
-  if (const auto fetch = event_in<FetchRefused>(news)) {
+  if (const auto fetch = event_in<FetchRefused>(traced)) {
     const bool late = fetch->asked_epoch < fetch->epoch;
-    return about(
+    return of_partition(
         fetch->partition, late && fetch->error != "NOT_LEADER_OR_FOLLOWER",
         fmt::format(
             "got {} for a fetch of {}{}", fetch->error, fetch->partition,
             late ? fmt::format(" from leader epoch {}, when it followed in epoch {}", fetch->asked_epoch, fetch->epoch) : ""));
   }
-  if (const auto raised = event_in<LogStartRaised>(news)) {
-    return about(raised->directory, false, fmt::format("deleted {} below offset {}", raised->directory, raised->log_start));
+  if (const auto raised = event_in<LogStartRaised>(traced)) {
+    return of_partition(raised->directory, false,
+                        fmt::format("deleted {} below offset {}", raised->directory, raised->log_start));
   }
   return std::nullopt;
 }
 
-// "{key}" stands for the field of that name. An event without words repeats what another fact says.
+// "{key}" stands for the field of that name. An event without words repeats what another event says.
 constexpr auto phrases = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"log.fenced", "gave up its log of {log} ({cause}), synced up to offset {durable_end}"},
     {"log.no_space", "took back what it had appended to {log} from offset {kept} on, for lack of space"},
@@ -107,8 +109,8 @@ constexpr auto phrases = std::to_array<std::pair<std::string_view, std::string_v
     {"replicas.step_failed", ""},
 });
 
-std::string filled(std::string text, const sim::News& news) {
-  for (const TraceField& field : news.fields) {
+std::string filled(std::string text, const sim::TraceEvent& traced) {
+  for (const TraceField& field : traced.fields) {
     const std::string place = "{" + std::string(field.key) + "}";
     const std::size_t at = text.find(place);
     if (at != std::string::npos)
@@ -117,62 +119,73 @@ std::string filled(std::string text, const sim::News& news) {
   return text;
 }
 
-std::string text_field(const sim::News& news, std::initializer_list<std::string_view> keys) {
-  const auto found = std::ranges::find_first_of(news.fields, keys, {}, &TraceField::key);
-  return found == news.fields.end() ? std::string() : std::string(found->text);
+std::string text_field(const sim::TraceEvent& traced, std::initializer_list<std::string_view> keys) {
+  const auto found = std::ranges::find_first_of(traced.fields, keys, {}, &TraceField::key);
+  return found == traced.fields.end() ? std::string() : std::string(found->text);
 }
 
-std::optional<Fact> named_fact(const sim::News& news) {
-  const std::string_view name = news.point->name;
+std::optional<RunEvent> named_event(const sim::TraceEvent& traced) {
+  const std::string_view name = traced.point->name;
   const std::string_view component = name.substr(0, name.find('.'));
   const bool of_coordinator = component == "group" || component == "txn" || component == "coordinator";
   const auto phrase = std::ranges::find_if(phrases, [&](const auto& one) { return one.first == name; });
   const bool known = phrase != phrases.end();
-  if (known ? phrase->second.empty() : !of_coordinator && news.point->level < TraceLevel::warning) return std::nullopt;
-  if (name == "coordinator.loaded" && filled("{epoch}", news) == "0") return std::nullopt;  // the first one succeeds none
-  Fact fact{.kind = news.point->level == TraceLevel::error ? Fact::Kind::alarming : Fact::Kind::notable};
-  fact.text =
-      known ? filled(std::string(phrase->second), news) : fmt::format("reported {} ({})", name, sim::format_fields(news.fields));
-  fact.subject = of_coordinator ? text_field(news, {"group", "id"}) : text_field(news, {"partition", "log"});
-  if (!fact.subject.empty()) fact.scope = Fact::Scope::partition;
-  if (of_coordinator) fact.scope = component == "txn" ? Fact::Scope::transaction : Fact::Scope::coordinator;
-  if (component == "quorum") fact.scope = Fact::Scope::quorum;
-  return fact;
+  if (known ? phrase->second.empty() : !of_coordinator && traced.point->level < TraceLevel::warning) return std::nullopt;
+  if (name == "coordinator.loaded" && filled("{epoch}", traced) == "0") return std::nullopt;  // the first one succeeds none
+  RunEvent event{.weight = traced.point->level == TraceLevel::error ? Weight::alarming : Weight::notable};
+  event.text = known ? filled(std::string(phrase->second), traced)
+                     : fmt::format("reported {} ({})", name, sim::format_fields(traced.fields));
+  const std::string subject = of_coordinator ? text_field(traced, {"group", "id"}) : text_field(traced, {"partition", "log"});
+  if (component == "quorum") {
+    event.subjects = {about::quorum()};
+  } else if (component == "txn") {
+    event.subjects = {about::transaction(subject)};
+  } else if (of_coordinator) {
+    event.subjects = {subject.empty() ? about::coordinator() : about::group(subject)};
+  } else if (!subject.empty()) {
+    event.subjects = about::log_of(subject);
+  }
+  return event;
 }
 
 struct MarkPhrase {
   Mark mark;
-  Fact::Scope scope;
+  bool of_transaction;  // else of a group
   std::string_view text;
 };
 
-// The marks of moments that no other fact tells of.
+// The marks of moments that no other event tells of.
 constexpr auto mark_phrases = std::to_array<MarkPhrase>({
-    {Mark::producer_sends_offsets, Fact::Scope::transaction, "sent offsets into its transaction"},
-    {Mark::producer_ends, Fact::Scope::transaction, "asked to end its transaction"},
-    {Mark::transaction_timed_out, Fact::Scope::transaction, "found that a transaction had taken too long"},
-    {Mark::open_transaction_fenced, Fact::Scope::transaction, "fenced a producer that had a transaction open"},
-    {Mark::decision_resumed, Fact::Scope::transaction, "took up a decision whose markers might be missing"},
-    {Mark::static_return_amid_sync, Fact::Scope::coordinator,
+    {Mark::producer_sends_offsets, true, "sent offsets into its transaction"},
+    {Mark::producer_ends, true, "asked to end its transaction"},
+    {Mark::transaction_timed_out, true, "found that a transaction had taken too long"},
+    {Mark::open_transaction_fenced, true, "fenced a producer that had a transaction open"},
+    {Mark::decision_resumed, true, "took up a decision whose markers might be missing"},
+    {Mark::static_return_amid_sync, false,
      "heard from a restarted static member while its group waited for the leader's assignment"},
 });
 
 }  // namespace
 
-void tell_mark(const std::string& node, Mark mark, const TellFact& tell) {
+void tell_mark(const std::string& node, Mark mark, const EventListener& tell) {
   const auto phrase = std::ranges::find(mark_phrases, mark, &MarkPhrase::mark);
   if (phrase == mark_phrases.end()) return;
-  const bool of_client = mark_cards[static_cast<std::size_t>(mark)].is_of_client();
-  tell({of_client ? Fact::Kind::routine : Fact::Kind::notable, phrase->scope, node, of_client ? node : "",
-        std::string(phrase->text)});
+  const MarkCard& card = mark_cards[static_cast<std::size_t>(mark)];
+  const bool of_client = card.is_of_client();
+  tell({std::string(card.name),
+        node,
+        std::string(phrase->text),
+        {phrase->of_transaction ? about::transaction(of_client ? node : "") : about::coordinator()},
+        of_client ? Weight::routine : Weight::notable});
 }
 
-void tell_event(const std::string& node, const sim::News& news, const TellFact& tell) {
-  std::optional<Fact> fact = typed_fact(news);
-  if (!fact) fact = named_fact(news);
-  if (!fact) return;
-  fact->node = node;
-  tell(*std::move(fact));
+void tell_event(const std::string& node, const sim::TraceEvent& traced, const EventListener& tell) {
+  std::optional<RunEvent> event = typed_event(traced);
+  if (!event) event = named_event(traced);
+  if (!event) return;
+  event->kind = traced.point->name;
+  event->node = node;
+  tell(*std::move(event));
 }
 
 }  // namespace faultline::harness

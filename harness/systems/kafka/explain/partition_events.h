@@ -1,4 +1,4 @@
-// Facts about partitions: which replica leads, which is in sync, and which had records that it has no more.
+// Events about partitions: which replica leads, which is in sync, and which had records that it has no more.
 //
 // Each replica is held against the highest watermark that any leader has reached. No server knows that number; it is what turns
 // "was elected" into "was elected without 161 committed records".
@@ -10,14 +10,14 @@
 #include <string>
 
 #include "broker/node/broker.h"
-#include "harness/systems/kafka/explain/fact.h"
-#include "harness/systems/kafka/explain/transaction_facts.h"
+#include "harness/systems/kafka/explain/subjects.h"
+#include "harness/systems/kafka/explain/transaction_events.h"
 
 namespace faultline::harness {
 
-class PartitionFacts {
+class PartitionEvents {
  public:
-  explicit PartitionFacts(const TellFact& tell) : tell_(tell) {}
+  explicit PartitionEvents(const EventListener& tell) : tell_(tell) {}
 
   void check(Broker& broker, Time now);
   void started(const std::string& node);
@@ -54,7 +54,7 @@ class PartitionFacts {
     std::int32_t led_epoch = -1;    // the newest
     std::int32_t alone_epoch = -1;  // the partition epoch of which it was told that the leader commits alone
     std::map<std::string, Replica> replicas;
-    TransactionFacts transactions;
+    TransactionEvents transactions;
   };
 
   void check_metadata(const metadata::ClusterImage& image);
@@ -64,9 +64,10 @@ class PartitionFacts {
   void check_leader(Story& story, const std::string& node, const Copy& before, const Copy& copy) const;
   void check_appends(Story& story, const std::string& node, const Partition& partition, std::int64_t from) const;
   void check_follower(Story& story, std::int32_t broker, const Copy& before, Time now) const;
-  void say(Fact::Kind kind, const Story& story, std::string node, std::string text) const;
+  void say(std::string kind, Weight weight, const Story& story, std::string node, std::string text,
+           RunEvent::Role role = RunEvent::Role::change) const;
 
-  const TellFact& tell_;
+  const EventListener& tell_;
   std::map<TopicIdPartition, Story> stories_;
   std::map<std::int32_t, bool> fenced_;
   std::int64_t applied_ = -1;  // by the newest image

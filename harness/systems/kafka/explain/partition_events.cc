@@ -1,4 +1,4 @@
-#include "harness/systems/kafka/explain/partition_facts.h"
+#include "harness/systems/kafka/explain/partition_events.h"
 
 #include <fmt/format.h>
 
@@ -6,17 +6,15 @@
 #include <utility>
 #include <vector>
 
-#include "harness/systems/kafka/explain/words.h"
+#include "harness/faults/words.h"
 
 namespace faultline::harness {
 namespace {
 
-using enum Fact::Kind;
+using enum Weight;
 
 // Longer than a healthy cluster of a trial takes to move a replica into the in-sync set or out of it.
 constexpr Duration lasting_time = 3s;
-
-std::string broker_called(std::int32_t id) { return "broker-" + std::to_string(id); }
 
 bool among(const std::vector<std::int32_t>& brokers, std::int32_t id) { return std::ranges::find(brokers, id) != brokers.end(); }
 
@@ -24,44 +22,46 @@ std::string lacking(std::int64_t records) { return records > 0 ? ", without " + 
 
 }  // namespace
 
-bool PartitionFacts::Lasting::is_due(bool holds, Time now) {
+bool PartitionEvents::Lasting::is_due(bool holds, Time now) {
   if (!holds) *this = {};
   if (holds && !since) since = now;
   return holds && now - *since >= lasting_time && !std::exchange(told, true);
 }
 
-void PartitionFacts::say(Fact::Kind kind, const Story& story, std::string node, std::string text) const {
-  tell_({kind, Fact::Scope::partition, std::move(node), story.name, std::move(text)});
+void PartitionEvents::say(std::string kind, Weight weight, const Story& story, std::string node, std::string text,
+                          RunEvent::Role role) const {
+  tell_({std::move(kind), std::move(node), std::move(text), about::log_of(story.name), weight, role});
 }
 
-void PartitionFacts::started(const std::string& node) {
+void PartitionEvents::started(const std::string& node) {
   for (auto& [id, story] : stories_) {
     const auto replica = story.replicas.find(node);
     if (replica != story.replicas.end()) replica->second = {.copy = replica->second.copy, .restarted = true};
   }
 }
 
-void PartitionFacts::ended(const std::string& node, bool role_matters) {
+void PartitionEvents::ended(const std::string& node, bool role_matters) {
   for (const auto& [id, story] : stories_) {
     const auto replica = story.replicas.find(node);
     if (replica == story.replicas.end() || replica->second.restarted) continue;
     const Copy& copy = replica->second.copy;
     if (copy.end > copy.durable) {
-      say(circumstance, story, node,
-          fmt::format(" with {} of {} unsynced", counted(copy.end - copy.durable, "record"), story.name));
+      say("replica.unsynced", routine, story, node,
+          fmt::format(" with {} of {} unsynced", counted(copy.end - copy.durable, "record"), story.name),
+          RunEvent::Role::circumstance);
     } else if (role_matters && copy.leads && story.replicas.size() > 1) {
-      say(circumstance, story, node, " while it led " + story.name);
+      say("replica.was_leader", routine, story, node, " while it led " + story.name, RunEvent::Role::circumstance);
     }
   }
 }
 
-void PartitionFacts::sync_failed(const std::string& node, const std::string& partition) {
+void PartitionEvents::sync_failed(const std::string& node, const std::string& partition) {
   for (auto& [id, story] : stories_) {
     if (story.name == partition) story.replicas[node].sync_failed = true;
   }
 }
 
-void PartitionFacts::check(Broker& broker, Time now) {
+void PartitionEvents::check(Broker& broker, Time now) {
   if (broker.image().applied() > applied_) check_metadata(broker.image());
   if (!broker.config().has_broker_role()) return;
   const std::string node = broker_called(broker.node_id());
@@ -87,11 +87,15 @@ void PartitionFacts::check(Broker& broker, Time now) {
   }
 }
 
-void PartitionFacts::check_metadata(const metadata::ClusterImage& image) {
+void PartitionEvents::check_metadata(const metadata::ClusterImage& image) {
   applied_ = image.applied();
   for (const auto& [id, broker] : image.brokers()) {
     if (!std::exchange(fenced_[id], broker.fenced) && broker.fenced)
-      tell_({.node = broker_called(id), .text = "was fenced by the controller"});
+      tell_({"broker.fenced",
+             broker_called(id),
+             "was fenced by the controller",
+             {about::registration(broker_called(id))},
+             routine});
   }
   for (const auto& [id, topic] : image.topics()) {
     for (const metadata::PartitionRecord& record : topic.partitions) {
@@ -103,57 +107,60 @@ void PartitionFacts::check_metadata(const metadata::ClusterImage& image) {
   }
 }
 
-void PartitionFacts::check_decision(Story& story, const metadata::PartitionRecord& record,
-                                    const metadata::ClusterImage& image) const {
+void PartitionEvents::check_decision(Story& story, const metadata::PartitionRecord& record,
+                                     const metadata::ClusterImage& image) const {
   const metadata::PartitionRecord& before = story.decided;
   if (record.leader == metadata::no_broker) {
-    if (before.leader != record.leader) say(routine, story, {}, story.name + " had no leader");
+    if (before.leader != record.leader) say("partition.leaderless", routine, story, {}, story.name + " had no leader");
     return;
   }
   if (record.leader != before.leader && !among(before.isr, record.leader)) {
     if (!among(before.elr, record.leader))
-      say(alarming, story, broker_called(record.leader), "was elected for " + story.name + " although it was not in sync");
+      say("partition.unclean_election", alarming, story, broker_called(record.leader),
+          "was elected for " + story.name + " although it was not in sync");
     return;
   }
   if (record.isr.size() == 1 && before.isr.size() > 1) {
-    return say(notable, story, broker_called(record.isr.front()), "was the only replica of " + story.name + " in sync");
+    return say("isr.alone", notable, story, broker_called(record.isr.front()),
+               "was the only replica of " + story.name + " in sync");
   }
   for (const std::int32_t id : before.isr) {
-    if (!among(record.isr, id)) say(routine, story, broker_called(id), "left the in-sync set of " + story.name);
+    if (!among(record.isr, id)) say("isr.left", routine, story, broker_called(id), "left the in-sync set of " + story.name);
   }
   for (const std::int32_t id : record.isr) {
     if (among(before.isr, id)) continue;
     const std::string oddity = lacking(story.committed - story.replicas[broker_called(id)].copy.end) +
                                (image.active(id) ? "" : ", although it was fenced");
-    say(oddity.empty() ? routine : alarming, story, broker_called(id), "joined the in-sync set of " + story.name + oddity);
+    say("isr.joined", oddity.empty() ? routine : alarming, story, broker_called(id),
+        "joined the in-sync set of " + story.name + oddity);
   }
 }
 
-void PartitionFacts::check_return(const Story& story, const std::string& node, const Copy& before, const Copy& copy) const {
+void PartitionEvents::check_return(const Story& story, const std::string& node, const Copy& before, const Copy& copy) const {
   if (copy.end < before.end) {
     const std::int64_t synced = before.durable - copy.end;
     const std::int64_t committed = std::min(before.end, story.committed) - copy.end;
     const std::string of_them = synced > 0      ? fmt::format(", of which it had counted {} as synced", synced)
                                 : committed > 0 ? fmt::format(", {} of them committed", committed)
                                                 : "";
-    say(of_them.empty() ? notable : alarming, story, node,
+    say("replica.back_with_less", of_them.empty() ? notable : alarming, story, node,
         fmt::format("came back without {} at the end of {}{}", counted(before.end - copy.end, "record"), story.name, of_them));
   } else if (copy.aborts < before.aborts) {
-    say(alarming, story, node,
+    say("replica.forgot_aborts", alarming, story, node,
         fmt::format("came back, and had forgotten {} of {}", counted(before.aborts - copy.aborts, "aborted transaction"),
                     story.name));
   } else if (copy.durable > before.durable) {
-    say(notable, story, node,
+    say("replica.back_with_unsynced", notable, story, node,
         fmt::format("came back, found {} of {}, and counted the log as durable",
                     counted(copy.durable - before.durable, "unsynced record"), story.name));
   } else {
-    say(routine, story, node, "came back");
+    say("replica.back", routine, story, node, "came back");
   }
 }
 
-void PartitionFacts::check_log(Story& story, const std::string& node, const Copy& before, const Copy& copy) const {
+void PartitionEvents::check_log(Story& story, const std::string& node, const Copy& before, const Copy& copy) const {
   if (copy.durable > before.durable && std::exchange(story.replicas[node].sync_failed, false)) {
-    say(alarming, story, node,
+    say("replica.ignored_failed_sync", alarming, story, node,
         fmt::format("went on after the failed sync, and counted {} as durable up to offset {}", story.name, copy.durable));
   }
   if (copy.end >= before.end || copy.leads || before.start == before.end) return;
@@ -161,60 +168,62 @@ void PartitionFacts::check_log(Story& story, const std::string& node, const Copy
   const auto is_this = [&](std::int32_t id) { return broker_called(id) == node; };
   const bool counts = std::ranges::any_of(story.decided.isr, is_this) || std::ranges::any_of(story.decided.elr, is_this);
   const std::int64_t committed = std::min(before.end, counts ? story.committed : before.watermark) - copy.end;
-  say(committed > 0 ? alarming : notable, story, node,
+  say("replica.truncated", committed > 0 ? alarming : notable, story, node,
       fmt::format("cut {} off its log of {}, back to offset {}{}{}", counted(before.end - copy.end, "record"), story.name,
                   copy.end, committed > 0 && copy.end == before.watermark ? " (its own high watermark)" : "",
                   committed > 0 ? fmt::format(", {} of them committed", committed) : ""));
 }
 
-void PartitionFacts::check_leader(Story& story, const std::string& node, const Copy& before, const Copy& copy) const {
+void PartitionEvents::check_leader(Story& story, const std::string& node, const Copy& before, const Copy& copy) const {
   const bool replicated = story.decided.replicas.size() > 1;
   if (copy.epoch < story.led_epoch) return;
   if (!before.leads || before.epoch != copy.epoch) {
     const bool again = std::exchange(story.led_epoch, copy.epoch) == copy.epoch;
     const std::string oddity = (again ? ", the same epoch as before" : "") + lacking(story.committed - copy.end);
     if (replicated && (copy.epoch > 0 || again))
-      say(oddity.empty() ? notable : alarming, story, node,
+      say("leader.began", oddity.empty() ? notable : alarming, story, node,
           fmt::format("began to lead {} at offset {} in leader epoch {}{}", story.name, copy.end, copy.epoch, oddity));
     story.committed = std::min(story.committed, copy.end);
   }
   if (copy.watermark <= story.committed) return;
   const std::int32_t epoch = story.decided.partition_epoch;
   if (replicated && story.decided.isr.size() == 1 && std::exchange(story.alone_epoch, epoch) != epoch) {
-    say(notable, story, node, fmt::format("committed records of {} alone, from offset {} on", story.name, story.committed));
+    say("leader.committed_alone", notable, story, node,
+        fmt::format("committed records of {} alone, from offset {} on", story.name, story.committed));
   }
   story.committed = copy.watermark;
 }
 
-void PartitionFacts::check_appends(Story& story, const std::string& node, const Partition& partition, std::int64_t from) const {
-  for (Fact& fact : story.transactions.appended(story.name, partition.log().producers(), from)) {
-    fact.node = node;
-    tell_(std::move(fact));
+void PartitionEvents::check_appends(Story& story, const std::string& node, const Partition& partition, std::int64_t from) const {
+  for (RunEvent& event : story.transactions.appended(story.name, partition.log().producers(), from)) {
+    event.node = node;
+    tell_(std::move(event));
   }
 }
 
-void PartitionFacts::check_follower(Story& story, std::int32_t broker, const Copy& before, Time now) const {
+void PartitionEvents::check_follower(Story& story, std::int32_t broker, const Copy& before, Time now) const {
   const auto leader = story.replicas.find(broker_called(story.decided.leader));
   if (leader == story.replicas.end()) return;
   const std::string node = broker_called(broker);
   Replica& replica = story.replicas[node];
   const std::int64_t end = replica.copy.end;
   if (replica.copy.epoch != before.epoch && replica.copy.epoch > 0) {
-    say(routine, story, node,
+    say("follower.began", routine, story, node,
         fmt::format("began to follow in leader epoch {}, with {} up to offset {}", replica.copy.epoch, story.name, end));
   }
   const bool in_sync = among(story.decided.isr, broker);
   const bool copies = end != before.end || end == leader->second.copy.end;
   if (replica.stuck.is_due(!copies, now)) {
-    tell_({in_sync ? alarming : notable, Fact::Scope::progress, node, story.name,
-           fmt::format("had been stuck at offset {} of {} for {}, its leader being at {}{}", end, story.name,
-                       in_seconds(now - *replica.stuck.since), leader->second.copy.end,
-                       in_sync ? ", and still counted as in sync" : "")});
+    say("follower.stuck", in_sync ? alarming : notable, story, node,
+        fmt::format("had been stuck at offset {} of {} for {}, its leader being at {}{}", end, story.name,
+                    in_seconds(now - *replica.stuck.since), leader->second.copy.end,
+                    in_sync ? ", and still counted as in sync" : ""),
+        RunEvent::Role::stall);
   }
   if ((in_sync || copies) && replica.shut_out.is_due(!in_sync && replica.copy.epoch == before.epoch, now) &&
       end >= story.committed) {
-    tell_({notable, Fact::Scope::progress, node, story.name,
-           fmt::format("had caught up on {}, and was not let back into the in-sync set", story.name)});
+    say("follower.shut_out", notable, story, node,
+        fmt::format("had caught up on {}, and was not let back into the in-sync set", story.name), RunEvent::Role::stall);
   }
 }
 

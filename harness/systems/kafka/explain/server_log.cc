@@ -1,10 +1,9 @@
-#include "harness/systems/kafka/explain/news.h"
+#include "harness/systems/kafka/explain/server_log.h"
 
 #include <algorithm>
 #include <array>
 #include <string_view>
 
-#include "broker/log/trace_points.h"
 #include "broker/replica/partition_directories.h"
 #include "harness/systems/kafka/cluster_plan.h"
 #include "sim/faults.h"
@@ -21,10 +20,10 @@ constexpr std::array consequences{sim::FaultKind::torn_page, sim::FaultKind::los
                                   sim::FaultKind::lost_length, sim::FaultKind::buggify};
 
 /// The partition that it is about: "log" and "partition" say it, where either is a name such as "orders-0".
-checkers::Subject partition_of(const sim::News& news) {
-  for (const TraceField& field : news.fields) {
+std::vector<Subject> partition_of(const sim::TraceEvent& traced) {
+  for (const TraceField& field : traced.fields) {
     if (field.key != "partition" && field.key != "log") continue;
-    if (const auto partition = parse_partition_directory(field.text)) return *partition;
+    if (const auto partition = parse_partition_directory(field.text)) return {Subject(*partition)};
   }
   return {};
 }
@@ -37,33 +36,40 @@ TopicPartition partition_in(std::string_view directory) {
   return *partition;
 }
 
-void note_news(const RunState& state, const sim::News& news) {
-  if (!state.on_happening) return;
-  checkers::Happening happening{.at = state.since_begin(news.at), .who = {}, .what = {}};
-  if (news.node != sim::no_node) happening.who = state.world.name_of(news.node);
+void log_trace_event(const RunState& state, const sim::TraceEvent& traced) {
+  if (!state.events.has_listener()) return;
+  RunEvent event{.weight = Weight::detail};
+  if (traced.node != sim::no_node) event.node = state.world.name_of(traced.node);
   const std::vector<std::string> servers = server_names(state.scenario);
-  const bool of_server = std::find(servers.begin(), servers.end(), happening.who) != servers.end();
-  if (!of_server && news.kind != sim::TraceKind::fault) return;
-  switch (news.kind) {
-    case sim::TraceKind::node_start: happening.what = "starts (incarnation " + std::to_string(news.number) + ")"; break;
-    case sim::TraceKind::node_stop: happening.what = "has ended"; break;
+  const bool of_server = std::find(servers.begin(), servers.end(), event.node) != servers.end();
+  if (!of_server && traced.kind != sim::TraceKind::fault) return;
+  switch (traced.kind) {
+    case sim::TraceKind::node_start:
+      event.kind = "node.started";
+      event.text = "starts (incarnation " + std::to_string(traced.number) + ")";
+      break;
+    case sim::TraceKind::node_stop:
+      event.kind = "node.ended";
+      event.text = "has ended";
+      break;
     case sim::TraceKind::fault: {
-      const auto kind = static_cast<sim::FaultKind>(news.number);
+      const auto kind = static_cast<sim::FaultKind>(traced.number);
       if (std::find(consequences.begin(), consequences.end(), kind) != consequences.end()) return;
-      happening.what = std::string(sim::to_string(kind));
-      happening.fault = true;
+      event.text = std::string(sim::to_string(kind));
+      event.kind = "sim." + event.text;
+      event.role = RunEvent::Role::fault;
       break;
     }
     default: {
-      const std::string_view name = news.point->name;
+      const std::string_view name = traced.point->name;
       if (std::any_of(unwanted.begin(), unwanted.end(), [&](std::string_view prefix) { return name.starts_with(prefix); }))
         return;
-      happening.what = std::string(name) + " " + sim::format_fields(news.fields);
-      happening.subject = partition_of(news);
-      happening.milestone = news.point == &trace_log_truncated || news.point->level == TraceLevel::error;
+      event.text = std::string(name) + " " + sim::format_fields(traced.fields);
+      event.kind = name;
+      event.subjects = partition_of(traced);
     }
   }
-  state.on_happening(happening);
+  state.events.add(std::move(event));
 }
 
 }  // namespace faultline::harness

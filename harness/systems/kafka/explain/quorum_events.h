@@ -1,18 +1,18 @@
-// Facts about the quorum: elections, changes of the voters, and entries or terms that a node had and has no more.
+// Events about the quorum: elections, changes of the voters, and entries or terms that a node had and has no more.
 #pragma once
 
 #include <cstddef>
 #include <map>
 #include <string>
 
-#include "harness/systems/kafka/explain/fact.h"
+#include "harness/systems/kafka/explain/subjects.h"
 #include "quorum/raft/core.h"
 
 namespace faultline::harness {
 
-class QuorumFacts {
+class QuorumEvents {
  public:
-  explicit QuorumFacts(const TellFact& tell) : tell_(tell) {}
+  explicit QuorumEvents(const EventListener& tell) : tell_(tell) {}
 
   void check(const std::string& node, const raft::Core& core);
   void started(const std::string& node);
@@ -30,9 +30,9 @@ class QuorumFacts {
 
   void check_leader(const std::string& node, const raft::Core& core, const Seen& before) const;
   void check_losses(const std::string& node, const raft::Core& core, const Seen& before) const;
-  void say(bool alarming, const std::string& node, std::string text) const;
+  void say(std::string kind, bool is_alarming, const std::string& node, std::string text) const;
 
-  const TellFact& tell_;
+  const EventListener& tell_;
   std::map<std::string, Seen> nodes_;
   raft::Position committed_{};  // the last entry that any node has called so
 };

@@ -1,4 +1,4 @@
-#include "harness/systems/kafka/explain/transaction_facts.h"
+#include "harness/systems/kafka/explain/transaction_events.h"
 
 #include <fmt/format.h>
 
@@ -26,11 +26,15 @@ std::string span_text(const std::vector<std::int64_t>& offsets) {
 
 }  // namespace
 
-std::vector<Fact> TransactionFacts::appended(const std::string& partition, const replication::ProducerStates& producers,
-                                             std::int64_t from) {
-  std::vector<Fact> facts;
-  const auto add = [&](const std::vector<std::int64_t>& offsets, std::string text) {
-    facts.push_back({.scope = Fact::Scope::record, .subject = partition, .text = std::move(text), .offsets = offsets});
+std::vector<RunEvent> TransactionEvents::appended(const std::string& partition, const replication::ProducerStates& producers,
+                                                  std::int64_t from) {
+  std::vector<RunEvent> events;
+  const auto add = [&](std::string_view kind, const std::vector<std::int64_t>& offsets, std::string text) {
+    events.push_back({.kind = std::string(kind),
+                      .text = std::move(text),
+                      .subjects = about::log_of(partition),
+                      .role = RunEvent::Role::step,
+                      .offsets = offsets});
   };
   for (const auto& [id, entry] : producers.entries()) {
     if (entry.last_offset < from) continue;
@@ -38,16 +42,18 @@ std::vector<Fact> TransactionFacts::appended(const std::string& partition, const
     std::erase_if(open, [&](std::int64_t offset) { return offset >= from; });  // an earlier leader had them
     if (!open.empty() && entry.transaction_start.value_or(INT64_MAX) > open.back()) {
       const bool aborted = producers.transactions().aborted_at(id, open.back()) != nullptr;
-      add(open, fmt::format("wrote {} marker for {} of {}", aborted ? "an abort" : "a commit", span_text(open), partition));
+      add(aborted ? "marker.abort" : "marker.commit", open,
+          fmt::format("wrote {} marker for {} of {}", aborted ? "an abort" : "a commit", span_text(open), partition));
       open.clear();
     }
     if (!entry.transaction_start) continue;
     const std::vector<std::int64_t> fresh = offsets_since(entry, from);
-    add(fresh, fmt::format("appended {} of {}, which {} a transaction", span_text(fresh), partition,
-                           open.empty() ? "opened" : "continued"));
+    add(transactional_append, fresh,
+        fmt::format("appended {} of {}, which {} a transaction", span_text(fresh), partition,
+                    open.empty() ? "opened" : "continued"));
     open.insert(open.end(), fresh.begin(), fresh.end());
   }
-  return facts;
+  return events;
 }
 
 }  // namespace faultline::harness

@@ -1,9 +1,8 @@
-#include "harness/systems/kafka/explain/words.h"
+#include "harness/faults/words.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 
 namespace faultline::harness {
 namespace {
@@ -69,17 +68,6 @@ std::string listed(const std::vector<std::string>& names) {
   std::string text;
   for (std::size_t i = 0; i < names.size(); ++i) text += (i == 0 ? "" : i + 1 == names.size() ? " and " : ", ") + names[i];
   return text;
-}
-
-bool mentions(const std::string& text, const std::string& name) {
-  const auto is_of_name = [&](std::size_t at) {
-    return at < text.size() &&
-           (std::isalnum(static_cast<unsigned char>(text[at])) != 0 || text[at] == '-' || text[at] == '_' || text[at] == '.');
-  };
-  for (std::size_t at = text.find(name); !name.empty() && at != std::string::npos; at = text.find(name, at + 1)) {
-    if ((at == 0 || !is_of_name(at - 1)) && !is_of_name(at + name.size())) return true;
-  }
-  return false;
 }
 
 std::string peer_text(const std::string& peer) {

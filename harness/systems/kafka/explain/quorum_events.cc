@@ -1,4 +1,4 @@
-#include "harness/systems/kafka/explain/quorum_facts.h"
+#include "harness/systems/kafka/explain/quorum_events.h"
 
 #include <fmt/format.h>
 
@@ -13,44 +13,50 @@ bool lacks_entry(const raft::Core& core, const raft::Position& entry) {
 
 }  // namespace
 
-void QuorumFacts::say(bool alarming, const std::string& node, std::string text) const {
-  tell_({alarming ? Fact::Kind::alarming : Fact::Kind::notable, Fact::Scope::quorum, node, {}, std::move(text)});
+void QuorumEvents::say(std::string kind, bool is_alarming, const std::string& node, std::string text) const {
+  tell_({std::move(kind), node, std::move(text), {about::quorum()}, is_alarming ? Weight::alarming : Weight::notable});
 }
 
-void QuorumFacts::started(const std::string& node) {
+void QuorumEvents::started(const std::string& node) {
   nodes_[node].restarted = true;
   nodes_[node].leads = false;
 }
 
-void QuorumFacts::ended(const std::string& node) {
+void QuorumEvents::ended(const std::string& node) {
   if (std::exchange(nodes_[node].leads, false))
-    tell_({Fact::Kind::circumstance, Fact::Scope::quorum, node, {}, " as the active controller"});
+    tell_({"quorum.was_leader",
+           node,
+           " as the active controller",
+           {about::quorum()},
+           Weight::routine,
+           RunEvent::Role::circumstance});
 }
 
-void QuorumFacts::check(const std::string& node, const raft::Core& core) {
+void QuorumEvents::check(const std::string& node, const raft::Core& core) {
   const Seen before =
       std::exchange(nodes_[node], {core.term(), core.log().last(), core.commit_index(), core.voters().size(), core.leads()});
   if (core.is_voter()) check_losses(node, core, before);
   if (core.leads()) check_leader(node, core, before);
-  if (before.leads && !core.leads()) tell_({Fact::Kind::routine, Fact::Scope::quorum, node, {}, "stopped leading the quorum"});
+  if (before.leads && !core.leads())
+    tell_({"quorum.resigned", node, "stopped leading the quorum", {about::quorum()}, Weight::routine});
   if (core.commit_index() <= committed_.index) return;
   if (const auto term = core.log().term_at(core.commit_index())) committed_ = {*term, core.commit_index()};
 }
 
-void QuorumFacts::check_losses(const std::string& node, const raft::Core& core, const Seen& before) const {
+void QuorumEvents::check_losses(const std::string& node, const raft::Core& core, const Seen& before) const {
   if (core.term() < before.term) {
-    say(true, node,
+    say("quorum.forgot_term", true, node,
         fmt::format("came back in term {}, and had forgotten term {} and any vote in it", core.term().value(),
                     before.term.value()));
   }
   if (before.restarted || !lacks_entry(core, before.last)) return;
   const bool committed = core.log().last().index < before.commit || before.last == committed_;
-  say(committed, node,
+  say("quorum.truncated", committed, node,
       fmt::format("cut the metadata log, which had reached entry {} of term {}{}", before.last.index.value(),
                   before.last.term.value(), committed ? ", and lost committed entries" : ""));
 }
 
-void QuorumFacts::check_leader(const std::string& node, const raft::Core& core, const Seen& before) const {
+void QuorumEvents::check_leader(const std::string& node, const raft::Core& core, const Seen& before) const {
   const std::int64_t term = core.term().value();
   if (!before.leads || before.term != core.term()) {
     std::string oddity;
@@ -58,17 +64,17 @@ void QuorumFacts::check_leader(const std::string& node, const raft::Core& core, 
     for (const auto& [other, seen] : nodes_) {
       if (other != node && seen.leads) oddity += fmt::format(", while {} still led in term {}", other, seen.term.value());
     }
-    return say(!oddity.empty(), node, fmt::format("was elected to lead the quorum in term {}{}", term, oddity));
+    return say("quorum.elected", !oddity.empty(), node, fmt::format("was elected to lead the quorum in term {}{}", term, oddity));
   }
   const raft::Term committed = core.log().term_at(core.commit_index()).value_or(core.term());
   const bool unproven = committed != core.term();
   if (unproven && core.commit_index() > before.commit) {
-    say(true, node,
+    say("quorum.committed_old_term", true, node,
         fmt::format("called entry {} of the older term {} committed, in term {}", core.commit_index().value(), committed.value(),
                     term));
   }
   if (core.voters().size() != before.voters) {
-    say(unproven, node,
+    say("quorum.changed_voters", unproven, node,
         fmt::format("changed the voters from {} to {}{}", before.voters, core.voters().size(),
                     unproven ? ", before it had committed an entry of its term" : ""));
   }

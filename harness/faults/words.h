@@ -18,8 +18,6 @@ std::string in_seconds(Duration time);
 std::string counted(std::int64_t count, std::string_view noun);
 /// "a, b and c".
 std::string listed(const std::vector<std::string>& names);
-/// Whether `text` has `name`, and not only as a part of a longer name.
-bool mentions(const std::string& text, const std::string& name);
 /// The other end of a link, as a fault names it.
 std::string peer_text(const std::string& peer);
 /// What happened to the node that `fault` struck: "was cut off from broker-1 for 2 s". Requires: the fault was drawn.

@@ -1,0 +1,23 @@
+// What a worker process sends to its parent, as JSON. Each struct lists its fields once, for both directions.
+#pragma once
+
+#include <string>
+
+#include "checkers/run_event.h"
+
+namespace faultline::harness {
+
+struct RunOutcome;
+struct RunRecord;
+
+std::string encode(const checkers::RunEvent& event);
+std::string encode(const RunOutcome& outcome);
+/// Without what the parent adds: the events, the set-up time and the last words.
+std::string encode(const RunRecord& record);
+
+/// Requires: `text` was made by encode() from the same type.
+void decode(const std::string& text, checkers::RunEvent& event);
+void decode(const std::string& text, RunOutcome& outcome);
+void decode(const std::string& text, RunRecord& record);
+
+}  // namespace faultline::harness

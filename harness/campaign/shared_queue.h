@@ -1,0 +1,40 @@
+// SharedQueue: a file in memory to which forked processes append messages, and from which their ancestor reads them.
+//
+// Unlike a pipe it never makes a writer wait, and messages of several writers do not mix, whatever their size.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+namespace faultline::harness {
+
+class SharedQueue {
+ public:
+  struct Message {
+    std::uint64_t tag = 0;
+    std::string text;
+  };
+
+  SharedQueue();
+  ~SharedQueue();
+  SharedQueue(const SharedQueue&) = delete;
+  SharedQueue& operator=(const SharedQueue&) = delete;
+
+  /// False if the system had no file to spare.
+  bool usable() const { return usable_; }
+  /// Ends the calling process if the message cannot be written.
+  void push(const Message& message) const;
+  /// The oldest message that was not taken yet.
+  std::optional<Message> pop();
+
+ private:
+  bool read_at(std::size_t position, void* into, std::size_t bytes) const;
+
+  const int fd_;
+  const bool usable_;
+  std::size_t taken_bytes_ = 0;
+};
+
+}  // namespace faultline::harness

@@ -1,0 +1,91 @@
+#include "harness/report/run_diagram.h"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "harness/report/run_summary.h"
+#include "harness/systems/kafka/explain/hooks.h"
+
+namespace faultline::harness {
+namespace {
+
+// Messages are recorded for about so many events of the simulator around the decisive instants.
+constexpr std::uint64_t events_recorded = 300'000;
+
+// The same as reports::decisive_instants(), before there is a diagram.
+std::vector<Time> instants_of(const reports::Explanation& explanation, const RunRecord& record) {
+  std::set<Time> instants;
+  for (const reports::Cause& cause : explanation.chain) instants.emplace(cause.at);
+  if (const Violation* violation = record.violation_of(explanation.rule))
+    instants.insert(violation->witness_times.begin(), violation->witness_times.end());
+  if (instants.empty()) instants.emplace(record.simulated - record.set_up_time);
+  return {instants.begin(), instants.end()};
+}
+
+// The audit and the end of the world kill all processes. The diagram ends before that, unless the finding was made then.
+void add_phases(reports::Diagram& diagram, std::span<const RunEvent> events, Time last_instant) {
+  for (const RunEvent& event : events) {
+    if (event.role != RunEvent::Role::phase) continue;
+    diagram.marks.push_back({.at = event.at, .kind = reports::Mark::Kind::phase, .text = event.text});
+    if (event.kind == audit_phase && event.at >= last_instant) diagram.end = event.at;
+  }
+  const auto too_late = [&](const auto& item) { return item.at >= diagram.end; };
+  std::erase_if(diagram.marks, too_late);
+  std::erase_if(diagram.log.states, too_late);
+  std::erase_if(diagram.log.leaders, too_late);
+  std::erase_if(diagram.messages, [&](const reports::Message& message) { return message.sent >= diagram.end; });
+}
+
+}  // namespace
+
+DrawnRun run_for_diagram(const Failure& failure, const RunRecord& record) {
+  const std::vector<Time> instants = instants_of(failure.explanation, record);
+  reports::Diagram diagram;
+  if (instants.front() < Time{}) diagram.begin = Time(-record.set_up_time);
+  if (record.trace_events > events_recorded)
+    diagram.message_reach =
+        record.simulated / static_cast<std::int64_t>(2 * instants.size() * record.trace_events / events_recorded);
+
+  std::optional<reports::Capture> capture;
+  DiagramSources sources;
+  const auto keeps = [&](Time at) { return reports::distance_to(instants, at, at) <= diagram.message_reach; };
+  RunOptions options{.keep_trace = true};
+  options.on_built = [&](sim::World& world, const auto&) {
+    capture.emplace(world, reports::CaptureOptions{sources.decoder, Time(record.set_up_time), keeps});
+  };
+  sources = add_diagram_sources(options, failure.scenario, record, failure.explanation);
+  RunResult result = run_scenario(failure.scenario, failure.seed, options);
+
+  reports::Diagram captured = capture.value().take();
+  diagram.end = Time(result.simulated - result.set_up_time);
+  diagram.messages = std::move(captured.messages);
+  diagram.marks = std::move(captured.marks);
+  sources.fill(diagram, result, finding_to_report(failure, result));
+  for (const reports::Lane& lane : captured.lanes) {
+    if (std::ranges::count(diagram.lanes, lane.name, &reports::Lane::name) == 0) diagram.lanes.push_back(lane);
+  }
+  add_phases(diagram, record.events, instants.back());
+  return {std::move(result), std::move(diagram)};
+}
+
+reports::Diagram diagram_of_events(std::span<const RunEvent> events) {
+  reports::Diagram diagram;
+  std::set<std::string> lanes;
+  for (const RunEvent& event : events) {
+    diagram.begin = std::min(diagram.begin, event.at);
+    diagram.end = event.at;
+    if (event.node.empty()) continue;
+    lanes.insert(event.node);
+    if (event.role == RunEvent::Role::fault) {
+      diagram.faults.push_back({event.text, event.node, event.at, event.at});
+    } else {
+      diagram.marks.push_back({.at = event.at, .lane = event.node, .text = event.text});
+    }
+  }
+  for (const std::string& lane : lanes) diagram.lanes.push_back({lane, false});
+  return diagram;
+}
+
+}  // namespace faultline::harness

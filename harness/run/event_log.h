@@ -1,0 +1,52 @@
+// EventLog: where the system under test and the harness note the events of a run (checkers/run_event.h).
+//
+//   events.add("backup.promoted", "took over as the primary");
+//   events.add("key.applied", "applied " + key + "=" + value, {{"key", key}}, Weight::routine);
+//
+// Most runs have no listener, and then nothing is kept. Adding an event never changes the run.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "checkers/run_event.h"
+
+namespace faultline::sim {
+class World;
+}
+
+namespace faultline::harness {
+
+using checkers::RunEvent;
+using checkers::Subject;
+using Weight = RunEvent::Weight;
+
+/// Gets each event at once, so that it is known also if the process dies. Times count from the start of the world.
+using EventListener = std::function<void(RunEvent event)>;
+
+/// The kind of the last phase of a run. What the harness does from then on is left out of pictures, unless the finding was made then.
+inline constexpr std::string_view audit_phase = "phase.audit";
+
+class EventLog {
+ public:
+  EventLog() = default;
+  EventLog(const sim::World& world, EventListener listener) : world_(&world), listener_(std::move(listener)) {}
+
+  /// Code on a hot path asks this before it makes the text of an event.
+  bool has_listener() const { return static_cast<bool>(listener_); }
+
+  /// An event of the node whose code is running. `text` continues the name of the node.
+  void add(std::string kind, std::string text, std::vector<Subject> subjects = {}, Weight weight = Weight::notable) const;
+  /// Any other event. The log sets its time.
+  void add(RunEvent event) const;
+  void add_phase(std::string_view kind, std::string text) const;
+
+ private:
+  const sim::World* world_ = nullptr;
+  EventListener listener_;
+};
+
+}  // namespace faultline::harness

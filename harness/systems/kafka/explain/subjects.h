@@ -1,0 +1,36 @@
+// The kinds of subjects of Kafka's events. Without a name, a subject stands for all of its kind.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "harness/run/event_log.h"
+
+namespace faultline::harness {
+
+inline std::string broker_called(std::int32_t id) { return "broker-" + std::to_string(id); }
+
+namespace about {
+
+inline Subject partition(std::string name = {}) { return {"partition", std::move(name)}; }
+inline Subject group(std::string name = {}) { return {"group", std::move(name)}; }
+/// Named by the transactional id, which in a run is the name of the client.
+inline Subject transaction(std::string id = {}) { return {"transaction", std::move(id)}; }
+inline Subject registration(std::string broker = {}) { return {"registration", std::move(broker)}; }
+inline Subject quorum() { return {"quorum", std::string()}; }
+/// A coordinator as a whole, and not one of its groups or transactions.
+inline Subject coordinator() { return {"coordinator", std::string()}; }
+inline Subject coordinator_log() { return {"coordinator-log", std::string()}; }
+
+/// The subjects of an event about the log of a partition.
+inline std::vector<Subject> log_of(std::string_view name) {
+  std::vector<Subject> subjects{partition(std::string(name))};
+  if (name.starts_with("__")) subjects.push_back(coordinator_log());
+  return subjects;
+}
+
+}  // namespace about
+}  // namespace faultline::harness

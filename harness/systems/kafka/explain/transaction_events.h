@@ -1,0 +1,27 @@
+// Events about the transactions of one partition: which offsets belong to each, and which marker ended it.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "broker/replica/rules/producer_state.h"
+#include "harness/systems/kafka/explain/subjects.h"
+
+namespace faultline::harness {
+
+/// The kind of the event that records of a transaction were appended.
+inline constexpr std::string_view transactional_append = "leader.appended_in_transaction";
+
+class TransactionEvents {
+ public:
+  /// The leader has appended from offset `from` on, and `producers` is its state since then. The events have no node yet.
+  std::vector<RunEvent> appended(const std::string& partition, const replication::ProducerStates& producers, std::int64_t from);
+
+ private:
+  std::map<replication::ProducerId, std::vector<std::int64_t>> open_;  // the offsets of each open transaction, ascending
+};
+
+}  // namespace faultline::harness

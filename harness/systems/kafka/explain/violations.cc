@@ -1,0 +1,162 @@
+// The hooks that make a finding about a cluster into a violation, and say which events may explain it.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <string>
+
+#include "harness/faults/words.h"
+#include "harness/systems/kafka/explain/hooks.h"
+#include "harness/systems/kafka/explain/transaction_events.h"
+#include "reports/finding.h"
+#include "reports/scene.h"
+
+namespace faultline::harness {
+namespace {
+
+using checkers::LogOperation;
+using checkers::OperationKind;
+
+// What an operation of a member has of the finding's partition.
+std::string share_text(const checkers::LogHistory& history, const LogOperation& operation, const std::string& partition) {
+  const bool assigns = operation.kind == OperationKind::rebalance;
+  for (const checkers::LogRecord& record : history.records_of(operation)) {
+    if (history.partition_name(record.partition) != partition) continue;
+    if (assigns) return partition;
+    return (record.offset == checkers::no_offset ? "no offset" : fmt::format("offset {}", record.offset)) + " for " + partition;
+  }
+  return (assigns ? "" : "offsets for ") + harness::counted(operation.record_count, "partition");
+}
+
+std::string deed_of(const checkers::LogHistory& history, const LogOperation& operation, const std::string& partition) {
+  const auto by_outcome = [&](const char* ok, const char* failed, const char* unknown) {
+    return operation.told() == checkers::Outcome::ok ? ok : operation.outcome == checkers::Outcome::fail ? failed : unknown;
+  };
+  const char* outcome = by_outcome("", ", in vain", ", and did not learn the outcome");
+  const std::string share = share_text(history, operation, partition);
+  const std::int32_t number = history.details_of(operation).generation;
+  const std::string generation = number < 0 ? "" : fmt::format(" in generation {}", number);
+  switch (operation.kind) {
+    case OperationKind::send: return "sent " + harness::counted(operation.record_count, "record") + outcome;
+    case OperationKind::poll: return "read " + harness::counted(operation.record_count, "record");
+    case OperationKind::rebalance: return "was given " + share + generation;
+    case OperationKind::commit: return "committed " + share + generation + outcome;
+    case OperationKind::offset_fetch: return "was told that its group had committed " + share;
+    case OperationKind::txn:
+      return fmt::format("{} the transaction that it had begun at {}", by_outcome("committed", "aborted", "left in doubt"),
+                         harness::in_seconds(operation.invoked - Time{}));
+    default: return "called " + std::string(to_string(operation.kind));
+  }
+}
+
+void add_last_before(const checkers::LogHistory& history, std::uint32_t index, OperationKind kind,
+                     std::set<std::uint32_t>& told) {
+  const std::int32_t process = history.operations[index].process;
+  while (index-- > 0) {
+    const LogOperation& earlier = history.operations[index];
+    if (earlier.process != process || earlier.kind != kind || earlier.outcome != checkers::Outcome::ok) continue;
+    told.insert(index);
+    return;
+  }
+}
+
+// The operations of the witness. Where the finding is about a group, also the last assignment and the last committed offsets that
+// each of these clients had been given.
+std::vector<RunEvent> witness_events(const checkers::Finding& finding, const checkers::LogHistory& history) {
+  std::set<std::uint32_t> told(finding.witness.begin(), finding.witness.end());
+  for (const std::uint32_t index : finding.witness) {
+    const LogOperation& operation = history.operations[index];
+    if (std::ranges::count(finding.also_about, about::group(history.groups[history.details_of(operation).group])) == 0) continue;
+    if (operation.kind == OperationKind::commit) add_last_before(history, index, OperationKind::rebalance, told);
+    if (has_values(operation.kind)) add_last_before(history, index, OperationKind::offset_fetch, told);
+  }
+  std::vector<RunEvent> events;
+  for (const std::uint32_t index : told) {
+    const LogOperation& operation = history.operations[index];
+    if (operation.final_read || operation.completion_index == checkers::no_event) continue;
+    events.push_back({.kind = "operation." + std::string(to_string(operation.kind)),
+                      .node = history.names.process(operation.process),
+                      .text = fmt::format("{} (op {})", deed_of(history, operation, finding.subject.name), index),
+                      .at = operation.completed});
+  }
+  return events;
+}
+
+// Returns: whether the witness has a transaction.
+bool add_spans(Violation& violation, const checkers::Finding& finding, const checkers::LogHistory& history) {
+  bool has_transaction = false;
+  for (const std::uint32_t index : finding.witness) {
+    const LogOperation& operation = history.operations[index];
+    if (operation.kind == OperationKind::poll) continue;  // a read changes nothing, however late it comes
+    const std::string client = history.names.process(operation.process);
+    violation.spans.push_back({client_subject(client), operation.invoked, reports::end_of(operation)});
+    if (operation.kind != OperationKind::txn) continue;
+    violation.spans.push_back({about::transaction(client), operation.invoked, reports::end_of(operation)});
+    has_transaction = true;
+  }
+  return has_transaction;
+}
+
+// The first of the subjects that is of the kind of `any`.
+std::optional<Subject> first_like(const std::vector<Subject>& subjects, const Subject& any) {
+  const auto found = std::ranges::find(subjects, any.kind, &Subject::kind);
+  return found == subjects.end() ? std::nullopt : std::optional(*found);
+}
+
+bool is_about_removal(std::string_view rule) {
+  using namespace checkers::anomaly;
+  return std::ranges::count(std::array{deleted_early, key_lost, tombstone_lost, compacted_early, key_resurrected}, rule) > 0;
+}
+
+}  // namespace
+
+Violation violation_of(const checkers::Finding& finding, const RunResult& result) {
+  using namespace checkers::anomaly;
+  std::vector<Time> times;
+  if (finding.anomaly != write_stall) {  // its sentence has both ends
+    for (const std::uint32_t index : finding.witness) times.push_back(reports::end_of(result.history.operations[index]));
+  }
+  const Time end(result.simulated - result.set_up_time);
+  Violation violation = plain_violation(finding, result.history.names, std::move(times), end);
+  if (finding.anomaly == unseen) violation.at = end;  // that a record is missing shows at the end only
+  if (finding.anomaly == write_stall)
+    violation.text = finding.subject.name + " took no write for " + in_seconds(violation.at - violation.from);
+  // The other rules of loss have sentences that say why the record had to stay.
+  const bool plain_loss = finding.anomaly == lost_write || finding.anomaly == lost_acks_1 || finding.anomaly == lost_acks_0;
+  if (plain_loss && result.log.harm.any()) violation.text = harm_text(result.log.harm);
+  if (const std::int64_t offset = reports::record_of(finding, result.history); offset != checkers::no_offset)
+    violation.offset = offset;
+  return violation;
+}
+
+void focus_chain(Violation& violation, const checkers::Finding& finding, const RunResult& result,
+                 std::span<const RunEvent> events) {
+  const checkers::Rule& rule = checkers::rule_of(finding.anomaly);
+  const std::optional<Subject> partition = first_like(violation.subjects, about::partition());
+  const std::optional<Subject> group = first_like(finding.also_about, about::group());
+  const auto in_transaction = [&](const RunEvent& event) {
+    return event.kind == transactional_append && event.is_about(*partition);
+  };
+  const bool of_safety = rule.severity == checkers::Severity::safety;
+  const bool of_quorum = finding.subject.empty() && (rule.checker == "quorum" || rule.checker == "metadata");
+  const bool of_all_groups = finding.anomaly == checkers::anomaly::coordinator_differs;
+  const bool of_coordinator = group || of_all_groups || finding.anomaly == checkers::anomaly::transaction_overdue ||
+                              (partition && std::ranges::any_of(events, in_transaction));
+  const bool has_transaction = add_spans(violation, finding, result.history);
+  if (of_coordinator || is_about_removal(finding.anomaly)) violation.witness = witness_events(finding, result.history);
+
+  const auto want = [&](bool wanted, const Subject& subject, Weight least = Weight::routine) {
+    if (wanted) violation.interests.push_back({subject, least});
+  };
+  want(partition || (!of_quorum && !of_coordinator), partition.value_or(about::partition()));
+  want(!of_quorum, about::registration());
+  want(!partition && !of_coordinator, about::quorum());
+  want(!of_safety, about::quorum(), Weight::alarming);
+  want(of_coordinator, about::coordinator_log(), Weight::alarming);
+  want(of_coordinator || !of_safety, about::coordinator());
+  want(!has_transaction && (of_coordinator || !of_safety), about::transaction());
+  want(group || of_all_groups || (!of_coordinator && !of_safety), group.value_or(about::group()));
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,143 @@
+#include "harness/why/experiments.h"
+
+#include <algorithm>
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "harness/campaign/branching.h"
+#include "harness/campaign/candidate_runs.h"
+#include "harness/campaign/encoding.h"
+#include "harness/faults/targets.h"
+#include "harness/why/causal_chain.h"
+#include "harness/why/curve.h"
+#include "harness/why/parts.h"
+
+namespace faultline::harness {
+namespace {
+
+using WallClock = std::chrono::steady_clock;
+
+// Makes the runs of the experiments, and counts those that do the same harm as the first one.
+class Experiments {
+ public:
+  Experiments(const Signature& signature, std::uint64_t seed, const InvestigateOptions& options)
+      : signature_(signature), seed_(seed), options_(options) {}
+
+  void turn_to(std::string_view doing, WallClock::time_point deadline) {
+    doing_ = doing;
+    deadline_ = deadline;
+  }
+
+  std::vector<std::optional<bool>> branch(const harness::Scenario& scenario, const std::vector<harness::Branch>& branches) {
+    std::vector<std::optional<bool>> failed(branches.size());
+    const auto answer = [](std::size_t, const harness::RunResult& result) { return encode(outcome_of(result)); };
+    if (!out_of_time())
+      run_branches(scenario, seed_, {.branches = branches, .jobs = options_.jobs, .answer = answer}, into(failed).of_pool());
+    return failed;
+  }
+
+  /// As MeasureOdds. Fresh streams begin with the workload: the set-up, and so the first leaders, stay the same.
+  std::optional<reports::Odds> odds(const Scenario& scenario, std::uint32_t first, std::uint32_t count) {
+    if (out_of_time()) return std::nullopt;
+    std::vector<Scenario> variants(count, scenario);
+    std::vector<Candidate> candidates;
+    for (Scenario& variant : variants) {
+      if (const std::int64_t streams = first + std::ssize(candidates); streams > 0) variant.branches.push_back({.seed = streams});
+      candidates.push_back({&variant, seed_});
+    }
+    std::vector<std::optional<bool>> failed(candidates.size());
+    run_candidates(candidates, options_.jobs, outcome_of_trial, into(failed));
+    reports::Odds odds{.runs = count};
+    for (const std::optional<bool> one : failed) {
+      if (!one) return std::nullopt;
+      if (*one) ++odds.failed;
+    }
+    return odds;
+  }
+
+  std::uint64_t runs() const { return runs_; }
+  bool complete() const { return complete_; }
+
+ private:
+  bool out_of_time() {
+    const bool over = WallClock::now() >= deadline_ || options_.stop();
+    complete_ = complete_ && !over;
+    return over;
+  }
+
+  OutcomeEvents into(std::vector<std::optional<bool>>& failed) {
+    const auto take = [this, &failed](std::size_t place, const RunOutcome& outcome) {
+      ++runs_;
+      failed[place] = signature_.same_harm(outcome);
+    };
+    return {.on_outcome = take,
+            .on_tick = [this] { options_.on_progress(doing_, runs_); },
+            .enough = [this] { return out_of_time(); }};
+  }
+
+  // Constant after construction.
+  const Signature& signature_;
+  const std::uint64_t seed_;
+  const InvestigateOptions& options_;
+  // Volatile.
+  std::string_view doing_;
+  WallClock::time_point deadline_;
+  std::uint64_t runs_ = 0;
+  bool complete_ = true;
+};
+
+CurvePlan curve_plan(const harness::Scenario& drawn, const std::vector<reports::Cause>& chain, std::uint32_t branches) {
+  CurvePlan plan{.end = std::max(chain.back().at, Duration{}) + 1ns, .branches = branches};
+  for (const reports::Cause& cause : chain) {
+    if (cause.kind == reports::Cause::Kind::fault) plan.strikes.push_back(cause.at);
+  }
+  for (const harness::FaultSpec& fault : drawn.faults) {
+    plan.faults_until = std::max(plan.faults_until, harness::waits_for_target(fault) ? drawn.duration : fault.at.low);
+  }
+  return plan;
+}
+
+// A fault that makes the failure at least twice as likely stays in the chain, although a run can fail without it.
+void forget_needless(std::vector<RunEvent>& events, const reports::Explanation& explanation) {
+  const reports::Odds whole = explanation.whole;
+  for (const reports::PartTrial& part : explanation.parts) {
+    if (part.fault_id.empty() || part.need != reports::PartTrial::Need::needless) continue;
+    if (2 * part.without.failed * whole.runs <= whole.failed * part.without.runs) continue;
+    const std::vector subjects{fault_subject(part.fault_id)};
+    std::erase_if(events, [&](const RunEvent& event) { return event.subjects == subjects; });
+  }
+}
+
+}  // namespace
+
+reports::Explanation explain(const Scenario& drawn, std::uint64_t seed, const RunRecord& record, const Signature& signature,
+                             Duration budget, const InvestigateOptions& options) {
+  const WallClock::time_point started = WallClock::now();
+  const Violation& violation = *record.violation_of(signature.rule);
+  reports::Explanation explanation;
+  explanation.rule = signature.rule;
+  explanation.chain = causal_chain(record.events, violation);
+  if (budget <= Duration{}) return explanation;
+
+  Experiments experiments(signature, seed, options);
+  experiments.turn_to("running branches", started + budget / 2);
+  explanation.curve = measure_curve(curve_plan(drawn, explanation.chain, options.branches),
+                                    [&](const std::vector<Branch>& branches) { return experiments.branch(drawn, branches); });
+  // A step among a few branches may be chance.
+  if (experiments.complete()) explanation.decided = decision_in(explanation.curve);
+  experiments.turn_to("leaving out parts", started + budget);
+  PartTrials trials = try_parts(drawn, options.branches, std::bind_front(&Experiments::odds, &experiments));
+  explanation.whole = trials.whole;
+  explanation.parts = std::move(trials.parts);
+  std::vector<RunEvent> events = record.events;
+  if (experiments.complete()) forget_needless(events, explanation);
+  explanation.chain = causal_chain(events, violation, explanation.decided);
+  explanation.runs = experiments.runs();
+  explanation.complete = experiments.complete();
+  return explanation;
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,18 @@
+// The experiments that explain one failing run: which parts of its scenario it takes, and when it was decided.
+// docs/testing/why.md describes the method. All runs are made in processes of their own.
+#pragma once
+
+#include <cstdint>
+
+#include "harness/why/investigate.h"
+#include "harness/why/run_record.h"
+#include "reports/explanation.h"
+
+namespace faultline::harness {
+
+/// Makes experiments for up to `budget`, and chooses the causal chain by their results.
+/// Requires: `record` is of `drawn` under `seed`, and `signature` is of that record.
+reports::Explanation explain(const Scenario& drawn, std::uint64_t seed, const RunRecord& record, const Signature& signature,
+                             Duration budget, const InvestigateOptions& options);
+
+}  // namespace faultline::harness

@@ -1,0 +1,106 @@
+#include "harness/why/investigate.h"
+
+#include <fmt/format.h>
+
+#include <chrono>
+#include <utility>
+
+#include "harness/report/artifact.h"
+#include "harness/scenario/draw.h"
+#include "harness/systems/kafka/explain/hooks.h"
+#include "harness/why/experiments.h"
+#include "reports/page/assets.h"
+
+namespace faultline::harness {
+namespace {
+
+using Shrinking = InvestigateOptions::Shrinking;
+
+Result<Shrunk> shrink_failure(const Failure& found, const InvestigateOptions& options) {
+  const auto deadline = std::chrono::steady_clock::now() + options.budget * 2 / 3;
+  ShrinkOptions search{.rule = found.rule, .jobs = options.jobs, .max_tries = options.max_tries};
+  search.on_progress = [&](const ShrinkProgress& now) {
+    if (!now.rule.empty())
+      options.on_progress(fmt::format("shrinking {}, {} faults left, leaving out {}", now.rule, now.faults, now.what), now.runs);
+  };
+  search.stop = [&] {
+    return options.stop() || (options.shrinking == Shrinking::within_budget && std::chrono::steady_clock::now() >= deadline);
+  };
+  Result<Shrunk> shrunk = shrink(found.scenario, found.seed, search);
+  const Scenario strict = forbidding_loss(found.scenario);
+  if (shrunk || shrunk.error() != Errc::not_found || strict == found.scenario) return shrunk;
+  return shrink(strict, found.seed, search);
+}
+
+Failure after_shrinking(const Failure& found, const Shrunk& shrunk) {
+  const std::string left = fmt::format(": {} of {} faults are left", shrunk.scenario.faults.size(), shrunk.faults_before);
+  const std::string origin =
+      fmt::format("Shrunk from seed {} of {}{}{}.", found.seed, found.scenario.name, shrunk.faults_before == 0 ? "" : left,
+                  shrunk.minimal ? "" : ", and the search was not finished");
+  return {.scenario = shrunk.scenario,
+          .seed = shrunk.seed,
+          .rule = shrunk.rule,
+          .program = found.program,
+          .settings = found.settings,
+          .origin = found.origin.empty() ? origin : found.origin + " " + origin,
+          .needs = shrunk.needs,
+          .harm_as_found = found.harm_as_found.value_or(shrunk.harm_before),
+          .shrunk = shrunk};
+}
+
+struct Recorded {
+  Scenario drawn;
+  RunRecord record;
+  Result<Signature> signature;
+};
+
+// Both versions of the scenario make the same run, event for event. They differ in what counts as a failure.
+Result<Recorded> record_failure(const Failure& failure) {
+  const auto record_of = [&](const Scenario& scenario) -> Result<Recorded> {
+    Scenario drawn = draw(scenario, failure.seed).scenario;
+    RunRecord record = TRY(record_run(drawn, failure.seed));
+    Result<Signature> signature = signature_of(record.outcome, scenario.expect, failure.rule);
+    return Recorded{std::move(drawn), std::move(record), std::move(signature)};
+  };
+  Recorded recorded = TRY(record_of(failure.scenario));
+  const Scenario strict = forbidding_loss(failure.scenario);
+  if (recorded.signature || !recorded.record.outcome.crash.empty() || strict == failure.scenario) return recorded;
+  return record_of(strict);
+}
+
+}  // namespace
+
+Result<Failure> investigate(Failure failure, const InvestigateOptions& options) {
+  const auto started = std::chrono::steady_clock::now();
+  Duration budget = options.budget;
+  if (options.shrinking == Shrinking::to_the_end || (options.shrinking == Shrinking::within_budget && budget > Duration{})) {
+    const Result<Shrunk> shrunk = shrink_failure(failure, options);
+    if (!shrunk && (options.shrinking == Shrinking::to_the_end || (options.must_fail && shrunk.error() != Errc::cancelled)))
+      return shrunk.error();
+    if (shrunk) failure = after_shrinking(failure, *shrunk);
+    if (options.shrinking == Shrinking::within_budget)
+      budget = shrunk ? budget - (std::chrono::steady_clock::now() - started) : 0s;
+  }
+
+  reports::Explanation& explanation = failure.explanation;
+  bool explained = budget <= Duration{} && !explanation.chain.empty() && explanation.rule == failure.rule;
+  if (failure.shrunk && failure.rule == failure::not_deterministic) {  // experiments rest on a run that can be repeated
+    explanation.rule = failure.rule;
+    explanation.chain = {{reports::Cause::Kind::violation, {}, {}, {}, "two runs of one seed differ", failure.rule}};
+    explained = true;
+  }
+  if (explained && options.out.empty()) return failure;
+  const Recorded recorded = TRY(record_failure(failure));
+  if (!explained && !recorded.signature && options.must_fail) return recorded.signature.error();
+  if (!explained && recorded.signature) {
+    explanation = explain(recorded.drawn, failure.seed, recorded.record, *recorded.signature, budget, options);
+    failure.rule = explanation.rule;
+  }
+
+  const bool improves_page = explanation.complete && failure.build == reports::assets::build;
+  failure.written_to = options.out.empty() && improves_page ? failure.folder : options.out;
+  if (!failure.written_to.empty()) TRY(write_artifact(failure.written_to, failure, recorded.record));
+  return failure;
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,74 @@
+// investigate(): the whole way from a failing seed to its report. It has three stages, each of which can be left out.
+//
+//   shrink    find the smallest scenario that fails in the same way (harness/shrink/shrink.h)
+//   explain   record the events of that run, make experiments with it, and choose the causal chain (experiments.h)
+//   report    write the artifact of that run (harness/report/artifact.h)
+//
+// `run`, `shrink`, `why`, `report`, the hunt and property tests all call it. All runs are made in processes of their own.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "base/time.h"
+#include "harness/scenario/scenario.h"
+#include "harness/shrink/shrink.h"
+#include "reports/explanation.h"
+
+namespace faultline::harness {
+
+/// One run, and what is known about it so far.
+struct Failure {
+  Scenario scenario{};
+  std::uint64_t seed = 1;
+  std::string rule{};                   // to investigate; empty: the worst that is not expected, or else the expected one
+  std::string program = "faultline";    // as it was called
+  std::string command{};                // repeats the failure; if empty, the report names `run report.html`
+  std::vector<std::string> settings{};  // of the command line, which `scenario` has already
+  std::string origin{};                 // in a sentence
+  std::vector<std::string> needs{};
+  reports::Explanation explanation{};
+  std::optional<checkers::Harm> harm_as_found{};  // of the run from which this one was shrunk
+  // Only investigate() sets the following.
+  std::optional<Shrunk> shrunk{};  // how the search went, if there was one
+  std::string written_to{};        // the folder of the artifact, if one was written
+  // Only a failure that was read from a page has the following.
+  std::string folder{};  // of the artifact; empty for a page by itself
+  std::string build{};
+  std::string hash{};
+};
+
+struct InvestigateOptions {
+  enum class Shrinking : std::uint8_t {
+    none,
+    within_budget,  // for up to two thirds of it
+    to_the_end,     // or until `stop`; the budget begins afterwards
+  };
+
+  Shrinking shrinking = Shrinking::none;
+  /// Of wall time. With none the explanation is the one that the failure has already, or else a causal chain from one run.
+  Duration budget{};
+  /// The folder for the artifact. Without one, the artifact that the failure was read from gets a complete explanation of its run.
+  std::string out{};
+  bool must_fail = true;  // else a run with nothing to explain is reported as it is
+  unsigned jobs = 1;
+  std::uint32_t branches = 16;   // runs for each instant of the curve, and at least for each part
+  std::uint64_t max_tries = 64;  // as in ShrinkOptions; with 1 the seed stays
+  /// Called several times a second; `doing`: "leaving out parts".
+  std::function<void(std::string_view doing, std::uint64_t runs)> on_progress = [](std::string_view, std::uint64_t) {};
+  /// Whether to end now, with what is known.
+  std::function<bool()> stop = [] { return false; };
+};
+
+/// Returns: the failure after shrinking, with its explanation. If the run breaks no rule, the loss that it tolerates is
+/// investigated. Requires: problems_of(failure.scenario) is empty.
+/// Errors: not_found: the run does not fail, or not by that rule; cancelled: `stop` came before the first run of a search to the
+/// end was over; resource_exhausted: no process could be started; io_error.
+Result<Failure> investigate(Failure failure, const InvestigateOptions& options);
+
+}  // namespace faultline::harness

@@ -1,0 +1,44 @@
+#include "harness/why/violation.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace faultline::harness {
+namespace {
+
+// A finding may quote the whole state of a node.
+std::string abridged(const std::string& text) {
+  constexpr std::size_t longest = 200;
+  return text.size() <= longest ? text : text.substr(0, text.rfind(' ', longest)) + " ...";
+}
+
+}  // namespace
+
+Violation plain_violation(const checkers::Finding& finding, const checkers::Names& names, std::vector<Time> witness_times,
+                          Time end) {
+  std::vector<Time> times = witness_times;
+  if (finding.seen) times.push_back(finding.seen->at);
+  if (finding.seen && finding.anomaly == checkers::anomaly::property_broken) times.push_back(finding.seen->from);
+  for (const checkers::Part& part : finding.sentence.parts()) {
+    if (const auto* instant = std::get_if<checkers::part::Instant>(&part)) times.push_back(instant->at);
+  }
+  if (times.empty()) times.push_back(end);
+  std::vector<Subject> subjects = finding.also_about;
+  if (!finding.subject.empty()) subjects.insert(subjects.begin(), finding.subject);
+  const auto [from, at] = std::ranges::minmax(times);
+  return {finding.anomaly, std::move(subjects), to_text(finding.sentence, names), from, at, std::move(witness_times)};
+}
+
+void find_root(Violation& violation, std::span<const Violation> earlier) {
+  for (const Violation& root : earlier) {
+    RunEvent event{
+        .kind = root.rule, .text = abridged(root.text) + " (" + root.rule + ")", .subjects = root.subjects, .at = root.at};
+    const bool elsewhere = !violation.subjects.empty() && !root.subjects.empty() && !event.is_about(violation.subjects.front());
+    if (elsewhere || root.at > violation.at || root.at < Time{}) continue;
+    if (violation.subjects.empty()) violation.subjects = root.subjects;
+    violation.root = std::move(event);
+    return;
+  }
+}
+
+}  // namespace faultline::harness
