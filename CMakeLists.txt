@@ -35,11 +35,13 @@ foreach(folder
     lib/runtime
     lib/runtime/asio
     sim
+    lib/quorum/catalog
     lib/quorum/raft
     lib/quorum/wire
     lib/quorum/store
     lib/quorum/auth
     lib/quorum/node
+    broker/catalog
     broker/protocol
     broker/replica/rules
     broker/metadata

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <utility>
 
-#include "base/reachable.h"
+#include "broker/catalog/probes.h"
 #include "broker/protocol/find_coordinator.h"
 
 namespace faultline::client {
@@ -36,21 +36,21 @@ ClientResult<std::int32_t> Coordinator::find(Time deadline) {
 }
 
 // Faults of a trial can wait for these moments.
-void Coordinator::mark_call(protocol::ApiKey api, std::int32_t broker) {
+void Coordinator::reach_probe_of(protocol::ApiKey api, std::int32_t broker) {
   using protocol::ApiKey;
   switch (api) {
-    case ApiKey::join_group: return reachable(Mark::member_joins, broker);
-    case ApiKey::sync_group: return reachable(Mark::member_syncs, broker);
+    case ApiKey::join_group: return reachable(probes::member_joins, broker);
+    case ApiKey::sync_group: return reachable(probes::member_syncs, broker);
     case ApiKey::heartbeat:
-    case ApiKey::consumer_group_heartbeat: return reachable(Mark::member_heartbeats, broker);
-    case ApiKey::leave_group: return reachable(Mark::member_leaves, broker);
-    case ApiKey::offset_commit: return reachable(Mark::member_commits, broker);
-    case ApiKey::offset_fetch: return reachable(Mark::member_fetches_offsets, broker);
-    case ApiKey::init_producer_id: return reachable(Mark::producer_inits, broker);
+    case ApiKey::consumer_group_heartbeat: return reachable(probes::member_heartbeats, broker);
+    case ApiKey::leave_group: return reachable(probes::member_leaves, broker);
+    case ApiKey::offset_commit: return reachable(probes::member_commits, broker);
+    case ApiKey::offset_fetch: return reachable(probes::member_fetches_offsets, broker);
+    case ApiKey::init_producer_id: return reachable(probes::producer_inits, broker);
     case ApiKey::add_partitions_to_txn:
-    case ApiKey::add_offsets_to_txn: return reachable(Mark::producer_adds, broker);
-    case ApiKey::txn_offset_commit: return reachable(Mark::producer_sends_offsets, broker);
-    case ApiKey::end_txn: return reachable(Mark::producer_ends, broker);
+    case ApiKey::add_offsets_to_txn: return reachable(probes::producer_adds, broker);
+    case ApiKey::txn_offset_commit: return reachable(probes::producer_sends_offsets, broker);
+    case ApiKey::end_txn: return reachable(probes::producer_ends, broker);
     default: return;
   }
 }

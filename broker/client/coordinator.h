@@ -60,7 +60,7 @@ class Coordinator {
     if constexpr (requires { Request::last_version_by_name; })
       options.version_max = std::min(options.version_max, Request::last_version_by_name);
     const std::int32_t broker = TRY(find(options.deadline));
-    mark_call(Request::api_key, broker);
+    reach_probe_of(Request::api_key, broker);
     // An answer that the coordinator holds back, as it does that of JoinGroup, must not delay others.
     const Lane lane = options.broker_may_wait > Duration{} ? Lane::fetch : Lane::normal;
     ClientResult<Answer<Request>> answer = cluster_.call(broker, request, options, lane);
@@ -80,7 +80,7 @@ class Coordinator {
   }
 
  private:
-  static void mark_call(protocol::ApiKey api, std::int32_t broker);
+  static void reach_probe_of(protocol::ApiKey api, std::int32_t broker);
   ClientError refused(protocol::ApiKey api, protocol::ErrorCode code);
 
   // Constant after construction.

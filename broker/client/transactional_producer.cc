@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/reachable.h"
+#include "broker/catalog/probes.h"
 #include "broker/client/software.h"
 #include "broker/protocol/add_offsets_to_txn.h"
 #include "broker/protocol/add_partitions_to_txn.h"
@@ -177,7 +177,7 @@ ClientResult<> TransactionalProducer::end(bool commits, Time deadline) {
     const BatchNumber epoch = transaction_.epoch;
     const protocol::EndTxnRequest request{config_.transactional_id, epoch.producer_id, epoch.producer_epoch, commits};
     const auto answer = TRY(ask(coordinator_, request, {.deadline = deadline, .version_max = limit(end_of_version_1)}));
-    reachable(Mark::transaction_ended);
+    reachable(probes::transaction_ended);
     const BatchNumber next{answer.producer_id, answer.producer_epoch, 0};
     if (next.producer_id != protocol::no_producer_id && !next.same_epoch(epoch)) {
       producer_.use_epoch(next);

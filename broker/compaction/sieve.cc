@@ -2,11 +2,13 @@
 
 #include <algorithm>
 
+#include "broker/catalog/bugs.h"
+
 namespace faultline::compaction {
 
 Sieve::Sieve(const SieveConfig& config, const replication::ProducerStates& producers)
     : config_(config), transactions_(producers.transactions()), keys_(config.map), mapped_end_(config.clean_end) {
-  if (config.exhibits.on(Exhibit::compaction_forgets_producer)) return;  // the mistake: no producer counts as live
+  if (bug(bugs::compaction_forgets_producer)) return;  // known bug: no producer counts as live
   for (const auto& [id, entry] : producers.entries()) live_.emplace_hint(live_.end(), id, LastBatches());
 }
 
@@ -42,8 +44,9 @@ void Sieve::note_producer(const BatchView& batch) {
 Result<bool> Sieve::note(const BatchView& batch) {
   note_producer(batch);
   if (batch.next_offset() <= mapped_end_) return true;
-  // The mistake: an aborted record takes the last committed one of its key with it.
-  const bool counts = !is_aborted(batch) || config_.exhibits.on(Exhibit::aborted_record_supersedes);
+  bool counts = !is_aborted(batch);
+  // Known bug: an aborted record takes the last committed one of its key with it.
+  if (bug(bugs::aborted_record_supersedes)) counts = true;
   if (!batch.is_control() && counts) {
     protocol::RecordIterator records = TRY(records_of(batch));
     std::int32_t count = 0;
@@ -73,8 +76,8 @@ std::optional<std::int64_t> Sieve::own_horizon(const BatchView& batch) const {
 }
 
 bool Sieve::is_purge_due(const BatchView& batch, const Moment& moment) const {
-  // The mistake: the pass that removes the older records removes the tombstone too.
-  if (config_.exhibits.on(Exhibit::tombstone_dropped_early)) return batch.next_offset() <= mapped_end_;
+  // Known bug: the pass that removes the older records removes the tombstone too.
+  if (bug(bugs::tombstone_dropped_early)) return batch.next_offset() <= mapped_end_;
   return moment.may_purge && !is_last(batch) && own_horizon(batch).value_or(INT64_MAX) <= moment.now_ms;
 }
 

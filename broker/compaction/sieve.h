@@ -19,7 +19,6 @@
 #include <optional>
 #include <set>
 
-#include "base/exhibit.h"
 #include "broker/compaction/key_map.h"
 #include "broker/compaction/thinned_batch.h"
 #include "broker/replica/rules/producer_state.h"
@@ -32,7 +31,6 @@ struct SieveConfig {
   std::int64_t delete_retention_ms = 0;
   KeyMapConfig map{};
   Pause pause = no_pause;
-  Exhibits exhibits{};
   /// If set, it hears of each record that goes because of its key. `newest` is the last offset of that key: the record's own if
   /// it is a tombstone that is purged.
   std::function<void(std::int64_t offset, std::int64_t newest)> on_removed{};

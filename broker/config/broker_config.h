@@ -12,7 +12,6 @@
 
 #include "base/cluster_key.h"
 #include "base/endpoint.h"
-#include "base/exhibit.h"
 #include "base/result.h"
 #include "base/time.h"
 #include "base/uuid.h"
@@ -110,7 +109,6 @@ struct BrokerConfig {
   std::int32_t log_cleaner_io_buffer_size = 524'288;
   std::string log_cleaner_io_max_bytes_per_second = "Infinity";
   std::int32_t log_cleaner_threads = 1;
-  Exhibits exhibits;                          // has no key: only a simulated run or a test sets it
   std::string host_name = "localhost";        // has no key: the machine's, advertised for a listener without a host
   std::set<std::string> keys_without_effect;  // that set_property() has met
   // Without effect: only checked and kept, as Kafka's administrators change them on running brokers.

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "base/check.h"
-#include "base/mutant.h"
-#include "base/reachable.h"
+#include "broker/catalog/bugs.h"
+#include "broker/catalog/probes.h"
 #include "broker/controller/controller.h"
 #include "broker/controller/reassignment.h"
 
@@ -29,9 +29,11 @@ Outcome<std::vector<BrokerId>> Controller::eligible_isr(const AlterPartition& re
   }
   for (const IsrMember& member : request.isr) {
     const BrokerRecord* broker = image_.broker(member.broker_id);
-    const bool there = broker != nullptr && (broker->active() || config_.exhibits.on(Exhibit::kafka_13916));
-    if (there && broker->broker_epoch != member.broker_epoch) reachable(Mark::old_incarnation_proposed);
-    const bool same_incarnation = there && (broker->broker_epoch == member.broker_epoch || config_.exhibits.on(Exhibit::kip_903));
+    bool there = broker != nullptr && broker->active();
+    if (bug(bugs::kafka_13916)) there = broker != nullptr;
+    if (there && broker->broker_epoch != member.broker_epoch) reachable(probes::old_incarnation_proposed);
+    bool same_incarnation = there && broker->broker_epoch == member.broker_epoch;
+    if (bug(bugs::kip_903)) same_incarnation = there;
     if (!same_incarnation) {
       return Refusal(ErrorCode::ineligible_replica,
                      fmt::format("broker {} is fenced, going down, or not the one that caught up", member.broker_id));
@@ -46,15 +48,14 @@ Outcome<PartitionRecord> Controller::alter_partition(const AlterPartition& reque
   if (found == nullptr) return Refusal(ErrorCode::unknown_topic_id);
   const PartitionRecord partition = *found;
   if (request.leader_epoch > partition.leader_epoch || request.partition_epoch > partition.partition_epoch) {
-    reachable(Mark::controller_behind_leader);
-    // The mistake: a controller that is behind takes a newer epoch for an old one.
-    if (config_.exhibits.on(Exhibit::kafka_14154)) return Refusal(ErrorCode::fenced_leader_epoch);
+    reachable(probes::controller_behind_leader);
+    // Known bug: a controller that is behind takes a newer epoch for an old one.
+    if (bug(bugs::kafka_14154)) return Refusal(ErrorCode::fenced_leader_epoch);
     return Refusal(ErrorCode::not_controller, "the leader knows of a later epoch: this controller is not the active one");
   }
   if (request.leader_epoch < partition.leader_epoch) return Refusal(ErrorCode::fenced_leader_epoch);
   if (partition.leader != request.leader) return Refusal(ErrorCode::invalid_request, "another broker leads the partition");
-  if (request.partition_epoch != partition.partition_epoch && !config_.exhibits.on(Mutant::controller_ignores_partition_epoch))
-    return Refusal(ErrorCode::invalid_update_version);
+  if (request.partition_epoch != partition.partition_epoch) return Refusal(ErrorCode::invalid_update_version);
 
   PartitionChange wanted;
   wanted.isr = TRY(eligible_isr(request, partition));

@@ -99,7 +99,6 @@ ElectionRules Controller::rules_of(const PartitionRecord& partition) const {
   std::vector<BrokerId> established = partition.replicas;
   std::erase_if(established, [&](BrokerId id) { return metadata::contains(partition.adding, id); });
   rules.longest_established = longest_log(id, established);
-  rules.exhibits = config_.exhibits;
   return rules;
 }
 

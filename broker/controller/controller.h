@@ -24,7 +24,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/exhibit.h"
 #include "base/random.h"
 #include "base/time.h"
 #include "broker/controller/election.h"
@@ -52,7 +51,6 @@ struct ControllerConfig {
   MetadataLimits limits;
   /// The features of this program. A new cluster begins with all of them at their highest levels.
   std::vector<metadata::FeatureRange> features = metadata::supported_features();
-  Exhibits exhibits;
   /// Whether these values are legal together: they are all that would be set for the resource. Errors: INVALID_CONFIG.
   std::function<Outcome<>(metadata::ConfigScope, const metadata::ConfigValues&)> check_config;
   /// Whether there is such a setting: for one that is reset to its default, whose name may be misspelt. Errors: INVALID_CONFIG.

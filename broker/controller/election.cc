@@ -2,8 +2,9 @@
 
 #include <algorithm>
 #include <utility>
-#include "base/mutant.h"
-#include "base/reachable.h"
+
+#include "broker/catalog/bugs.h"
+#include "broker/catalog/probes.h"
 
 namespace faultline::controller {
 
@@ -48,7 +49,8 @@ class Settlement {
   bool present(BrokerId id) const { return contains(next_.replicas, id) && rules_.image.active(id); }
   bool lost(BrokerId id) const { return contains(change_.lost_data, id) || contains(change_.lost_disk, id); }
   bool isr_is_large_enough() const {
-    return next_.isr.size() >= replication::effective_min_isr(rules_.min_insync_replicas, next_.replicas.size(), rules_.exhibits);
+    if (bug(bugs::kafka_0_8)) return !next_.isr.empty();
+    return next_.isr.size() >= replication::effective_min_isr(rules_.min_insync_replicas, next_.replicas.size());
   }
 
   void shrink_isr() {
@@ -62,12 +64,11 @@ class Settlement {
   void find_eligible() {
     next_.elr.clear();
     next_.last_known_elr.clear();
-    if (isr_is_large_enough() && !rules_.exhibits.on(Mutant::controller_keeps_elr)) return;
-    const std::vector<BrokerId> had_all =
-        change_.forget_elr || rules_.exhibits.on(Mutant::controller_forgets_elr) ? before_.isr : united(before_.isr, before_.elr);
+    if (isr_is_large_enough()) return;
+    const std::vector<BrokerId> had_all = change_.forget_elr ? before_.isr : united(before_.isr, before_.elr);
     const auto still_has_all = [&](BrokerId id) { return contains(next_.replicas, id) && !contains(next_.isr, id) && !lost(id); };
     next_.elr = filtered(had_all, still_has_all);
-    if (rules_.exhibits.on(Exhibit::kip_966)) trust_the_last();
+    if (bug(bugs::kip_966)) trust_the_last();
     // These replicas had all committed records, and nothing was committed since. If no replica has all of them any more, it is
     // worth waiting for what these have kept.
     const std::vector<BrokerId> worth_asking =
@@ -78,7 +79,7 @@ class Settlement {
     });
   }
 
-  // The mistake: the last member of the ISR may lead again, whatever has happened to its disk, and no other replica may.
+  // Known bug: the last member of the ISR may lead again, whatever has happened to its disk, and no other replica may.
   void trust_the_last() {
     next_.elr.clear();
     if (!next_.isr.empty()) return;
@@ -88,16 +89,15 @@ class Settlement {
 
   BrokerId clean_candidate() const {
     const std::vector<BrokerId>& candidates = next_.isr.empty() ? next_.elr : next_.isr;
-    const bool any = rules_.exhibits.on(Mutant::controller_elects_any_replica);
     const auto first = std::find_if(next_.replicas.begin(), next_.replicas.end(),
-                                    [&](BrokerId id) { return (any || contains(candidates, id)) && present(id); });
+                                    [&](BrokerId id) { return contains(candidates, id) && present(id); });
     return first == next_.replicas.end() ? no_broker : *first;
   }
 
   BrokerId unclean_candidate() const {
     if (change_.elect_unclean != no_broker && present(change_.elect_unclean)) return change_.elect_unclean;
-    const bool allowed =
-        rules_.unclean_allowed || change_.election == Election::unclean || rules_.exhibits.on(Exhibit::kafka_0_8);
+    bool allowed = rules_.unclean_allowed || change_.election == Election::unclean;
+    if (bug(bugs::kafka_0_8)) allowed = true;
     if (!allowed) return no_broker;
     // A replica that is only being added may have almost no records. It leads only if an operator asks for it, who knows that the
     // others are lost.
@@ -113,8 +113,7 @@ class Settlement {
 
   void elect() {
     const bool may_stay = contains(next_.isr, next_.leader);
-    const bool preferred = change_.election == Election::preferred && (contains(next_.isr, next_.replicas.front()) ||
-                                                                       rules_.exhibits.on(Mutant::controller_prefers_lagging));
+    const bool preferred = change_.election == Election::preferred && contains(next_.isr, next_.replicas.front());
     if (preferred) {
       next_.leader = next_.replicas.front();
     } else if (!may_stay) {
@@ -124,7 +123,7 @@ class Settlement {
     if (next_.leader == no_broker) return ask_all_replicas();
     if (contains(next_.isr, next_.leader)) return;
     next_.isr = {next_.leader};
-    reachable(Mark::elected_from_elr, next_.leader);
+    reachable(probes::elected_from_elr, next_.leader);
     std::erase(next_.elr, next_.leader);
     if (!isr_is_large_enough()) return;
     next_.elr.clear();
@@ -143,12 +142,11 @@ class Settlement {
     next_.isr = {next_.leader};
     next_.elr.clear();
     next_.last_known_elr.clear();
-    reachable(Mark::elected_uncleanly);
+    reachable(probes::elected_uncleanly);
     next_.recovering = true;
   }
 
   void number() {
-    if (rules_.exhibits.on(Mutant::controller_reuses_leader_epoch) && before_.leader == no_broker) return;
     const bool replica_removed =
         std::any_of(before_.replicas.begin(), before_.replicas.end(), [&](BrokerId id) { return !contains(next_.replicas, id); });
     if (next_.leader != before_.leader || replica_removed) ++next_.leader_epoch;

@@ -19,7 +19,6 @@
 #include <optional>
 #include <vector>
 
-#include "base/exhibit.h"
 #include "broker/metadata/image.h"
 
 namespace faultline::controller {
@@ -44,7 +43,6 @@ struct ElectionRules {
   // For an unclean election: the replicas with the longest logs, as far as that is known.
   BrokerId longest_log = no_broker;
   BrokerId longest_established = no_broker;  // of those that are not only being added
-  Exhibits exhibits{};
 };
 
 /// A change of a partition. Fields that are not set stay as they are.

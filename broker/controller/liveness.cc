@@ -3,8 +3,7 @@
 
 #include <algorithm>
 
-#include "base/mutant.h"
-#include "base/reachable.h"
+#include "broker/catalog/probes.h"
 #include "broker/controller/log_comparison.h"
 #include "broker/controller/partition_changes.h"
 
@@ -25,7 +24,7 @@ Outcome<HeartbeatAnswer> Controller::heartbeat(Time now, const Heartbeat& reques
   notice_time(now);
   sessions_.touch(broker.broker_id, now, request.applied);
   HeartbeatAnswer answer;
-  answer.caught_up = request.applied > broker.broker_epoch || config_.exhibits.on(Mutant::controller_unfences_early);
+  answer.caught_up = request.applied > broker.broker_epoch;
   if (broker.fenced) {
     if (request.wants_shut_down) {
       answer.may_shut_down = true;
@@ -46,19 +45,18 @@ Outcome<HeartbeatAnswer> Controller::heartbeat(Time now, const Heartbeat& reques
 }
 
 void Controller::fence(BrokerRecord broker) {
-  reachable(Mark::broker_fenced, broker.broker_id);
+  reachable(probes::broker_fenced, broker.broker_id);
   broker.fenced = true;
   broker.shutting_down = false;
   const BrokerId id = broker.broker_id;
   decide(std::move(broker));
   shut_downs_.erase(id);
-  if (config_.exhibits.on(Mutant::controller_fences_in_place)) return;
   change_partitions([&](const PartitionRecord& partition) { return contains(partition.isr, id); },
                     [](const PartitionRecord&) { return PartitionChange{}; });
 }
 
 void Controller::unfence(BrokerRecord broker) {
-  reachable(Mark::broker_unfenced, broker.broker_id);
+  reachable(probes::broker_unfenced, broker.broker_id);
   broker.fenced = false;
   const BrokerId id = broker.broker_id;
   decide(std::move(broker));
@@ -69,7 +67,7 @@ void Controller::unfence(BrokerRecord broker) {
 
 // The broker stays until all brokers know that it does not lead any more.
 void Controller::begin_shut_down(BrokerRecord broker) {
-  reachable(Mark::broker_shuts_down, broker.broker_id);
+  reachable(probes::broker_shuts_down, broker.broker_id);
   broker.shutting_down = true;
   const BrokerId id = broker.broker_id;
   decide(std::move(broker));
@@ -117,7 +115,7 @@ Outcome<> Controller::report_log_end(const LogEndReport& report) {
     if (const std::optional<LogState> state = reported_state(report.partition, replica)) reports.states.emplace(replica, *state);
     reports.acknowledges_unsynced = reports.acknowledges_unsynced || flush_messages(partition->topic_id, replica) > 1;
   }
-  if (!logs_may_be_compared(*partition, reports) && !config_.exhibits.on(Mutant::controller_elects_unheard)) return {};
+  if (!logs_may_be_compared(*partition, reports)) return {};
   std::vector<BrokerId> candidates = partition->last_known_elr;  // of equals, one of these
   candidates.insert(candidates.end(), partition->replicas.begin(), partition->replicas.end());
   PartitionChange elected;
@@ -170,7 +168,6 @@ void Controller::departed(BrokerId broker, BrokerEpoch epoch) {
 }
 
 void Controller::tick(Time now) {
-  if (config_.exhibits.on(Mutant::controller_sessions_never_end)) sessions_.renew_all(now);
   notice_time(now);
   for (const BrokerId id : sessions_.expired(now)) end_session(id);
   finish_upgrade();

@@ -8,8 +8,8 @@
 #include <algorithm>
 #include <set>
 
-#include "base/mutant.h"
-#include "base/reachable.h"
+#include "broker/catalog/bugs.h"
+#include "broker/catalog/probes.h"
 #include "broker/controller/partition_changes.h"
 
 namespace faultline::controller {
@@ -86,10 +86,11 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
 
   const std::optional<BrokerRecord> before = known == nullptr ? std::nullopt : std::optional(*known);
   record.broker_epoch = image_.applied();
-  // The mistake: the new incarnation goes on in the leader epochs of the old one.
-  record.fenced = !(config_.exhibits.on(Exhibit::epoch_led_twice) && before.has_value() && before->active());
+  record.fenced = true;
+  // Known bug: the new incarnation goes on in the leader epochs of the old one.
+  if (bug(bugs::epoch_led_twice) && before.has_value() && before->active()) record.fenced = false;
   decide(record);
-  reachable(Mark::broker_registers, request.broker_id);
+  reachable(probes::broker_registers, request.broker_id);
   sessions_.end(request.broker_id);
   sessions_.touch(request.broker_id, now, 0);
   shut_downs_.erase(request.broker_id);
@@ -103,8 +104,8 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
         if (!before.has_value()) {  // it was unregistered: its earlier directories are not known any more
           change.lost_data = {record.broker_id};
           change.ask_all = true;
-        } else if (before->directories != request.directories && !config_.exhibits.on(Mutant::controller_trusts_new_disk)) {
-          reachable(Mark::eligible_disk_lost);
+        } else if (before->directories != request.directories) {
+          reachable(probes::eligible_disk_lost);
           change.lost_disk = {record.broker_id};
         } else if (may_have_lost_data(request, *before, partition)) {
           change.lost_data = {record.broker_id};
@@ -119,11 +120,10 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
 bool Controller::may_have_lost_data(const Registration& request, const BrokerRecord& before,
                                     const PartitionRecord& partition) const {
   const TopicIdPartition id{partition.topic_id, partition.partition};
-  if (std::find(request.damaged.begin(), request.damaged.end(), id) != request.damaged.end())
-    return !config_.exhibits.on(Mutant::controller_trusts_damaged);
+  if (std::find(request.damaged.begin(), request.damaged.end(), id) != request.damaged.end()) return true;
   const bool is_torn = request.all_torn || std::ranges::find(request.torn, id) != request.torn.end();
   if (is_torn && partition.replicas.size() > 1) return true;
-  const bool clean = request.previous_epoch == before.broker_epoch || config_.exhibits.on(Mutant::controller_trusts_page_cache);
+  const bool clean = request.previous_epoch == before.broker_epoch;
   const bool acknowledges_unsynced = flush_messages(partition.topic_id, request.broker_id) > 1;
   return acknowledges_unsynced && !clean;
 }

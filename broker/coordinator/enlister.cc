@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "broker/catalog/bugs.h"
 #include "broker/client/connection.h"
 #include "broker/coordinator/machine/key_partition.h"
 #include "broker/coordinator/transaction/transaction.h"
@@ -70,8 +71,9 @@ std::vector<Outcome<TransactionGuard>> Enlister::enlist_once(const TransactionCl
     return std::vector<Outcome<TransactionGuard>>(partitions.size(), Refusal(ErrorCode::invalid_producer_id_mapping));
   }
   const metadata::PartitionRecord* coordinating = coordinating_partition(host_.image, claim.transactional_id);
-  // The mistake: a write that arrives behind its marker opens a transaction that the coordinator does not know.
-  const bool trusts = !claim.adds && (!verifies_ || host_.exhibits.on(Exhibit::kafka_14402));
+  bool trusts = !claim.adds && !verifies_;
+  // Known bug: a write that arrives behind its marker opens a transaction that the coordinator does not know.
+  if (bug(bugs::kafka_14402)) trusts = !claim.adds;
   std::vector<Outcome<TransactionGuard>> guards;
   std::vector<std::size_t> asked;
   std::vector<TopicPartition> names;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/catalog/bugs.h"
 #include "broker/client/connection.h"
 #include "broker/coordinator/marker_writer.h"
 #include "broker/replica/replicas.h"
@@ -92,8 +93,10 @@ bool MarkerSender::is_wanted(const Parcel& parcel) {
   if (pending == pending_.end()) return false;
   const std::shared_ptr<Shard> shard = parcel.delivery->shard.lock();
   if (shard != nullptr && shard->check_serving()) return true;
-  // The mistake: the delivery of an earlier coordinator epoch takes that of the present one with it.
-  if (pending->second == parcel.delivery || host_.exhibits.on(Exhibit::kafka_16352)) pending_.erase(pending);
+  bool is_pending = pending->second == parcel.delivery;
+  // Known bug: the delivery of an earlier coordinator epoch takes that of the present one with it.
+  if (bug(bugs::kafka_16352)) is_pending = true;
+  if (is_pending) pending_.erase(pending);
   return false;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "broker/catalog/bugs.h"
 #include "broker/protocol/batch_builder.h"
 #include "broker/replica/partition.h"
 
@@ -125,7 +126,7 @@ void Shard::marker_appended(std::int64_t producer_id, bool committed) {
 }
 
 Outcome<> Shard::wait_committed() {
-  if (host_.exhibits.on(Exhibit::coordinator_answers_early)) return check_leading();
+  if (bug(bugs::coordinator_answers_early)) return check_leading();
   return wait_committed(after(host_.env.clock.now(), host_.commit_timeout));
 }
 

@@ -18,7 +18,6 @@
 #include <type_traits>
 #include <utility>
 
-#include "base/exhibit.h"
 #include "broker/coordinator/machine/state_machine.h"
 #include "broker/log/tickets.h"
 #include "broker/protocol/outcome.h"
@@ -39,7 +38,6 @@ struct CoordinatorHost {
   Replicas& replicas;
   const metadata::ClusterImage& image;
   Duration commit_timeout{};  // offsets.commit.timeout.ms
-  Exhibits exhibits;
 };
 
 class Shard;
@@ -125,7 +123,7 @@ class Shard : public std::enable_shared_from_this<Shard> {
   Outcome<> load();
   Outcome<> run_timers();
   /// Returns: the offset behind the last record that was replayed.
-  Outcome<std::int64_t> replay_into(StateMachine& machine, bool stop_short);
+  Outcome<std::int64_t> replay_into(StateMachine& machine);
   Outcome<> check_leading();
   Refusal end(std::string why);
   Outcome<> append(const protocol::BatchView& batch);

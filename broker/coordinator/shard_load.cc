@@ -1,5 +1,6 @@
 // Loading: a state machine gets the committed records of its partition, in order.
-#include "base/reachable.h"
+#include "broker/catalog/bugs.h"
+#include "broker/catalog/probes.h"
 #include "broker/coordinator/shard.h"
 #include "broker/protocol/marker.h"
 #include "broker/protocol/record.h"
@@ -46,23 +47,30 @@ Result<std::int64_t> replay_batches(StateMachine& machine, const Slice& bytes, c
 
 }  // namespace
 
-Outcome<std::int64_t> Shard::replay_into(StateMachine& machine, bool stop_short) {
-  std::int64_t offset = partition_->log_start_offset();
-  while (offset < last_append_.end_offset) {
+Outcome<std::int64_t> Shard::replay_into(StateMachine& machine) {
+  const auto replay_from = [&](std::int64_t offset, std::size_t bytes_max) -> Outcome<std::int64_t> {
     TRY(wait_committed(no_deadline));
-    const PartitionRead read = TRY(partition_->read(offset, stop_short ? 1024 : load_bytes, true));
+    const PartitionRead read = TRY(partition_->read(offset, bytes_max, true));
     const Result<std::int64_t> end = replay_batches(machine, read.records.joined(), *partition_, host_.env.trace);
     if (!end) return Refusal(end.error());
-    offset = read.records.empty() ? read.high_watermark : *end;
-    if (stop_short) break;  // the mistake: the first read is taken for the whole log
+    return read.records.empty() ? read.high_watermark : *end;
+  };
+  std::int64_t offset = partition_->log_start_offset();
+  while (offset < last_append_.end_offset) {
+    // Known bug: the coordinator takes its first read, a short one, for the whole log. A replay for comparison still reads all.
+    if (bug(bugs::kafka_5600) && &machine == machine_.get()) {
+      offset = TRY(replay_from(offset, 1024));
+      break;
+    }
+    offset = TRY(replay_from(offset, load_bytes));
   }
   TRY(check_leading());
   return offset;
 }
 
 Outcome<> Shard::load() {
-  reachable(Mark::coordinator_loads);
-  const std::int64_t read = TRY(replay_into(*machine_, host_.exhibits.on(Exhibit::kafka_5600)));
+  reachable(probes::coordinator_loads);
+  const std::int64_t read = TRY(replay_into(*machine_));
   loaded_ = true;
   host_.env.trace.emit(shard_loaded,
                        {{"partition", partition_->name()}, {"epoch", epoch_}, {"read", read}, {"end", last_append_.end_offset}});
@@ -71,7 +79,7 @@ Outcome<> Shard::load() {
 
 Outcome<std::unique_ptr<StateMachine>> Shard::replayed() {
   std::unique_ptr<StateMachine> machine = kind_.make_machine();
-  TRY(replay_into(*machine, false));
+  TRY(replay_into(*machine));
   return machine;
 }
 

@@ -1,6 +1,6 @@
 // Appending: a decision that does not wait. The batch gets its offsets and goes into the tail cache and the queue of the writer.
-#include "base/mutant.h"
-#include "base/reachable.h"
+#include "broker/catalog/bugs.h"
+#include "broker/catalog/probes.h"
 #include "broker/compaction/thinned_batch.h"
 #include "broker/log/partition_log.h"
 
@@ -17,7 +17,7 @@ Slice from_offset_on(const Slice& batches, std::int64_t offset) {
 }  // namespace
 
 Result<AppendInfo> PartitionLog::append(const protocol::BatchView& batch, std::int32_t leader_epoch) {
-  if (config_.exhibits.on(Exhibit::kafka_6683)) note_producer_early(batch);
+  if (bug(bugs::kafka_6683)) note_producer_early(batch);
   if (batch.size() > static_cast<std::size_t>(config_.max_message_bytes)) {
     return Error(Errc::too_large, "batch of " + std::to_string(batch.size()) + " bytes");
   }
@@ -39,7 +39,7 @@ Result<AppendInfo> PartitionLog::append_own(const protocol::BatchView& batch, st
   return AppendInfo{header->base_offset, header->last_offset(), {log_end_, taken_back_.generation()}};
 }
 
-// The mistake: a batch that append() refuses afterwards is remembered as appended, so that its retry is answered as a duplicate.
+// Known bug: a batch that append() refuses afterwards is remembered as appended, so that its retry is answered as a duplicate.
 void PartitionLog::note_producer_early(const protocol::BatchView& batch) {
   batch.stamp(log_end_, batch.partition_leader_epoch());
   const Result<BatchHeader> header = read_batch_header(batch);
@@ -54,7 +54,7 @@ Result<AppendInfo> PartitionLog::append_as_follower(const Slice& fetched) {
   std::int64_t expected = first_offset_of(batches);
   // This log may have entered an epoch as a leader and written nothing in it. The log that it follows now does not have that
   // epoch.
-  if (!config_.exhibits.on(Mutant::log_keeps_unused_epoch)) epochs_.truncate_from(log_end_);
+  epochs_.truncate_from(log_end_);
   std::int32_t epoch = epochs_.latest().value_or(0);
   for (std::size_t at = 0; at < batches.size();) {
     const Result<BatchHeader> header = read_batch_header(batches.bytes().subspan(at));
@@ -103,7 +103,7 @@ void PartitionLog::enqueue(const BatchHeader& header, Slice batch) {
   const SegmentPtr& segment = segments_.active();
   segment->last_append = context_.clock.now();
   if (segment->assigned_bytes == 0) segment->first_append = segment->last_append;
-  if (segment->assigned_bytes == 0) reachable(Mark::segment_begins);
+  if (segment->assigned_bytes == 0) reachable(probes::segment_begins);
   segment->assigned_bytes += header.bytes;
   epochs_.assign(header.leader_epoch, header.base_offset);
   batch = tail_.add(header.base_offset, header.next_offset(), std::move(batch));

@@ -3,6 +3,7 @@
 #include <span>
 #include <utility>
 
+#include "broker/catalog/bugs.h"
 #include "broker/log/trace_points.h"
 
 namespace faultline {
@@ -18,9 +19,7 @@ Result<> CheckpointFiles::save(const LogCheckpoint& log) {
 Result<> CheckpointFiles::save(const EpochCache& epochs) {
   if (contents_.epochs == epochs.entries()) return {};
   std::vector<EpochStart> entries = epochs.entries();  // the cache may change during the write
-  // The mistake: without the sync, a power cut can leave the new name without its content.
-  const bool synced = !config_.exhibits.on(Exhibit::kafka_16541);
-  TRY(replace(epoch_file, encode_epochs(epochs), [this] { contents_.epochs.reset(); }, synced));
+  TRY(replace(epoch_file, encode_epochs(epochs), [this] { contents_.epochs.reset(); }));
   contents_.epochs = std::move(entries);
   return {};
 }
@@ -44,7 +43,10 @@ Result<> CheckpointFiles::remove_producers() {
 
 // Calls `unsure` before the rename: from then on the file may have the old or the new content. A failure before that has changed
 // nothing.
-Result<> CheckpointFiles::replace(std::string_view name, const Slice& content, const std::function<void()>& unsure, bool synced) {
+Result<> CheckpointFiles::replace(std::string_view name, const Slice& content, const std::function<void()>& unsure) {
+  bool synced = true;
+  // Known bug: without the syncs, a power cut can leave the new name without its content.
+  if (bug(bugs::kafka_16541) && name == epoch_file) synced = false;
   const Time deadline = this->deadline();
   const std::string path = path_of(name);
   const std::string beside = path + ".tmp";

@@ -65,7 +65,7 @@ class CheckpointFiles {
   Result<> remove_note(std::string_view note);
 
  private:
-  Result<> replace(std::string_view name, const Slice& content, const std::function<void()>& unsure, bool synced = true);
+  Result<> replace(std::string_view name, const Slice& content, const std::function<void()>& unsure);
   std::string path_of(std::string_view name) const { return directory_ + "/" + std::string(name); }
   Time deadline() const { return after(context_.clock.now(), config_.io_timeout()); }
 

@@ -34,7 +34,6 @@ class Compactor::Pass {
                 .delete_retention_ms = log_.config().compaction->delete_retention_ms,
                 .map = budget.map,
                 .pause = give_way,
-                .exhibits = log_.config().exhibits,
                 .on_removed = removal_tracer(log_)},
                log_.producers()),
         pacer_(log_.context().clock, budget.bytes_per_second) {}

@@ -5,8 +5,8 @@
 // after its data, and the durable end only moves when all of that has succeeded.
 #include <algorithm>
 
-#include "base/mutant.h"
-#include "base/reachable.h"
+#include "broker/catalog/bugs.h"
+#include "broker/catalog/probes.h"
 #include "broker/log/own_fiber.h"
 #include "broker/log/partition_log.h"
 #include "broker/log/trace_points.h"
@@ -48,7 +48,6 @@ Result<> PartitionLog::flush_here() {
   const std::int64_t target = written_end_;
   if (target == durable_end_) return {};
   for (const SegmentPtr& segment : segments_.unsynced()) {
-    if (config_.exhibits.on(Mutant::log_syncs_active_only) && segment != segments_.active()) continue;
     if (const Result<> synced = segments_.sync(*segment); !synced) {
       sync_failed(synced.error());
       return synced;
@@ -62,8 +61,8 @@ Result<> PartitionLog::flush_here() {
   }
   if (fence_.has_value()) return *fence_;  // the writer may have failed meanwhile
   durable_end_ = std::min(target, written_end_);
-  // The mistake: batches that were written during the sync count as synced.
-  if (config_.exhibits.on(Exhibit::sync_credited_with_later_writes)) durable_end_ = written_end_;
+  // Known bug: batches that were written during the sync count as synced.
+  if (bug(bugs::sync_credited_with_later_writes)) durable_end_ = written_end_;
   producers_.settle(durable_end_);
   context_.trace.emit(trace_log_synced, {{"log", directory_}, {"durable_end", durable_end_}});
   tell_progress();
@@ -74,15 +73,12 @@ Result<> PartitionLog::flush_here() {
 // written it. Those bytes are never trusted again: they are cut off if that is possible, else the log is fenced.
 void PartitionLog::sync_failed(const Error& cause) {
   if (cause == Errc::cancelled) return;
-  reachable(Mark::sync_failed);
-  if (config_.exhibits.on(Mutant::log_takes_back_shared)) shared_end_ = 0;
+  reachable(probes::sync_failed);
   if (cause == Errc::no_space && config_.group_commit() && std::max(shared_end_, acknowledged_end_) <= durable_end_) {
-    take_back(durable_end_, cause);
-  } else if (config_.exhibits.on(Exhibit::kafka_10778)) {
-    tell_progress();  // the mistake: the log goes on, and trusts the next sync
-  } else {
-    fence(cause);
+    return take_back(durable_end_, cause);
   }
+  if (bug(bugs::kafka_10778)) return tell_progress();  // known bug: the log goes on, and trusts the next sync
+  fence(cause);
 }
 
 }  // namespace faultline

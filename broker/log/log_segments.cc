@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "base/mutant.h"
+#include "broker/catalog/bugs.h"
 #include "broker/log/trace_points.h"
 
 namespace faultline {
@@ -108,11 +108,11 @@ Result<> LogSegments::sync(Segment& segment) {
   const std::uint64_t covered = segment.written_bytes;
   const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, patience()));
   Result<> synced = file->sync(patience().deadline());
-  // The mistake: the second answer is believed, though the disk does not try again to write the pages that failed.
-  if (!synced && config_.exhibits.on(Exhibit::fsync_trap)) synced = file->sync(patience().deadline());
+  // Known bug: the second answer is believed, though the disk does not try again to write the pages that failed.
+  if (bug(bugs::fsync_trap) && !synced) synced = file->sync(patience().deadline());
   TRY(synced);
   if (covered > segment.synced_bytes) TRY(file->check_in_place());
-  if (!segment.name_durable && !config_.exhibits.on(Mutant::log_name_not_synced)) {
+  if (!segment.name_durable) {
     TRY(context_.disk.sync_dir(directory_, patience().deadline()));
     segment.name_durable = true;
   }

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "broker/catalog/bugs.h"
 #include "broker/log/trace_points.h"
 
 namespace faultline {
@@ -147,6 +148,7 @@ void PartitionLog::tell_progress() {
 }
 
 Result<> PartitionLog::begin_epoch(std::int32_t epoch) {
+  if (bug(bugs::kafka_7415)) return {};  // known bug: the epoch is noted only with its first batch
   TRY(check_open());
   if (epochs_.latest().value_or(0) > epoch) {
     return Error(Errc::corrupt, directory_ + ": holds leader epoch " + std::to_string(*epochs_.latest()) +

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "broker/catalog/bugs.h"
 #include "broker/log/bad_batch.h"
 
 namespace faultline {
@@ -89,9 +90,9 @@ Error Recovery::read_failure(const Error& error) {
 }
 
 bool Recovery::lacks_durable() const {
-  // The mistake: only the checkpoint tells what was durable, and it may be minutes old.
-  const bool knows_more = known_ && !config_.exhibits.on(Exhibit::damage_taken_for_torn);
-  const std::int64_t durable_end = std::max(log_.checkpoint.recovery_point, knows_more ? known_->end : 0);
+  std::int64_t durable_end = std::max(log_.checkpoint.recovery_point, known_ ? known_->end : 0);
+  // Known bug: only the checkpoint tells what was durable, and it may be minutes old.
+  if (bug(bugs::damage_taken_for_torn)) durable_end = log_.checkpoint.recovery_point;
   return std::max(end_, log_.checkpoint.log_start) < durable_end;
 }
 
@@ -213,7 +214,7 @@ Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes, 
 
 Result<bool> Recovery::is_damage(File& file, std::uint64_t position, std::uint64_t file_bytes) const {
   if (lacks_durable()) return true;
-  if (config_.exhibits.on(Exhibit::damage_taken_for_torn)) return false;
+  if (bug(bugs::damage_taken_for_torn)) return false;
   return was_written_whole(file, patience_, position, file_bytes);
 }
 
@@ -235,7 +236,8 @@ Result<> Recovery::note_damage() {
 
 // A full disk is a usual reason for a torn end. It must not keep the log from being opened.
 Result<> Recovery::note_torn() {
-  if (report_.torn || config_.exhibits.on(Exhibit::damage_taken_for_torn)) return {};
+  if (report_.torn) return {};
+  if (bug(bugs::damage_taken_for_torn)) return {};
   const Result<bool> noted = leave_note(context_.disk, directory_, torn_file, patience_.deadline());
   if (!noted && noted.error() != Errc::no_space) return noted.error();
   report_.torn = true;
@@ -342,8 +344,9 @@ Result<> Recovery::make_durable() {
   const bool untouched = report_.verdict == RecoveryReport::Verdict::clean && files_.leftovers.empty() && !may_be_new;
   for (const auto& segment : log_.segments) {
     const bool above_recovery_point = segment->next_offset > log_.checkpoint.recovery_point || segment == log_.segments.back();
-    const bool believed = config_.exhibits.on(Exhibit::kafka_10101);  // the mistake: batches that could be read count as synced
-    if (!untouched && above_recovery_point && !believed) {
+    bool needs_sync = !untouched && above_recovery_point;
+    if (bug(bugs::kafka_10101)) needs_sync = false;  // known bug: batches that could be read count as synced
+    if (needs_sync) {
       const std::shared_ptr<File> file = TRY(segment->writable_file(context_.disk, patience_));
       TRY(file->sync(patience_.deadline()));
     }
@@ -393,8 +396,9 @@ Result<RecoveredLog> Recovery::run() {
   log_.epochs.drop_before(log_.checkpoint.log_start);
   const ProducerStates& producers = file_fits ? producers_since_save_ : producers_;
   log_.producers = producers.entries();
-  // The mistake: the records of aborted transactions pass for committed ones.
-  if (!config_.exhibits.on(Exhibit::aborts_forgotten)) log_.ended_transactions = producers.transactions().ended_below(end_);
+  log_.ended_transactions = producers.transactions().ended_below(end_);
+  // Known bug: the records of aborted transactions pass for committed ones.
+  if (bug(bugs::aborts_forgotten)) log_.ended_transactions.clear();
   // A segment that compaction has reached does not grow again. The one behind it has no file until something is written.
   const bool all_closed =
       !log_.segments.empty() && log_.segments.back()->base_offset < log_.compaction.reach && end_ == log_.compaction.reach;

@@ -1,7 +1,6 @@
 // Saving: which state of the log goes into its checkpoint files, and when.
 #include <algorithm>
 
-#include "base/mutant.h"
 #include "broker/log/own_fiber.h"
 #include "broker/log/partition_log.h"
 
@@ -26,13 +25,11 @@ Result<> PartitionLog::save_files(Closing closing, std::int64_t log_start) {
   // The producers as of the durable end: a batch that may still be taken back has not happened yet. Not while the log is being
   // cut below that, or some are missing.
   if (promised_max_ >= durable_end_ && !reading_back_producers_) {
-    const std::int64_t as_of = config_.exhibits.on(Mutant::log_saves_unsynced_producers) ? log_end_ : durable_end_;
-    TRY(checkpoints_.save(
-        ProducerCheckpoint{durable_end_, producers_.entries_at(as_of), producers_.transactions().ended_below(as_of)}));
+    TRY(checkpoints_.save(ProducerCheckpoint{durable_end_, producers_.entries_at(durable_end_),
+                                             producers_.transactions().ended_below(durable_end_)}));
   }
-  const std::int64_t safe_end = config_.exhibits.on(Mutant::log_checkpoint_beyond_sync) ? written_end_ : durable_end_;
   const bool closed = closing == Closing::yes;  // with everything synced
-  TRY(checkpoints_.save(LogCheckpoint{std::max(log_start, log_start_), std::min(safe_end, promised_max_),
+  TRY(checkpoints_.save(LogCheckpoint{std::max(log_start, log_start_), std::min(durable_end_, promised_max_),
                                       std::min(noted_high_watermark(), promised_max_), closed, page_cache_ && !closed}));
   // Still under the lock: the next save must not write the old start again.
   log_start_ = std::max(log_start_, log_start);

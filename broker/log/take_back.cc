@@ -9,6 +9,7 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "broker/catalog/bugs.h"
 #include "broker/log/partition_log.h"
 #include "broker/log/trace_points.h"
 
@@ -67,15 +68,16 @@ Result<> PartitionLog::cut_once() {
   const Mutex::Guard writing = TRY(write_lock_.lock());
   const Mutex::Guard syncing = TRY(sync_lock_.lock());
   if (!cut_to_.has_value()) return {};  // truncate_to() or start_over_at() has cut the files meanwhile
-  if (config_.exhibits.on(Exhibit::kafka_7866)) {
-    segments_.active()->next_offset = *cut_to_;  // the mistake: the end goes back, and the bytes stay in the file
-  } else {
-    TRY(cut_files(*cut_to_));
-    if (const Result<> synced = segments_.sync_all(); !synced) {
-      // What was never durable cannot be trusted any more, and so cannot stay.
-      if (*cut_to_ > durable_end_) sync_failed(synced.error());
-      return synced;
-    }
+  // Known bug: the end goes back, and the bytes stay in the file.
+  if (bug(bugs::kafka_7866)) {
+    segments_.active()->next_offset = *std::exchange(cut_to_, std::nullopt);
+    return {};
+  }
+  TRY(cut_files(*cut_to_));
+  if (const Result<> synced = segments_.sync_all(); !synced) {
+    // What was never durable cannot be trusted any more, and so cannot stay.
+    if (*cut_to_ > durable_end_) sync_failed(synced.error());
+    return synced;
   }
   cut_to_.reset();
   return {};

@@ -2,8 +2,7 @@
 // after a crash a missing first segment either lies below the log start, or is corruption.
 #include <algorithm>
 
-#include "base/mutant.h"
-#include "base/reachable.h"
+#include "broker/catalog/probes.h"
 #include "broker/log/own_fiber.h"
 #include "broker/log/partition_log.h"
 #include "broker/log/trace_points.h"
@@ -32,10 +31,9 @@ Result<> PartitionLog::delete_durable_before(std::int64_t offset) {
 }
 
 Result<> PartitionLog::raise_log_start(std::int64_t offset) {
-  if (config_.exhibits.on(Mutant::log_start_not_saved)) log_start_ = std::max(log_start_, offset);
   if (offset <= log_start_) return {};
   TRY(save_checkpoint(Closing::no, offset));
-  reachable(Mark::log_start_raised);
+  reachable(probes::log_start_raised);
   epochs_.drop_before(log_start_);
   producers_.transactions().drop_before(log_start_);
   count_producers();
@@ -55,7 +53,6 @@ Result<std::uint32_t> PartitionLog::apply_retention(std::int64_t high_watermark)
 
 Result<std::uint32_t> PartitionLog::retire_segments(std::int64_t high_watermark) {
   const Mutex::Guard guard = TRY(segments_.lock());
-  if (config_.exhibits.on(Mutant::log_retention_above_watermark)) high_watermark = log_end_;
   const Segment& active = *segments_.active();
   const bool at_rest = log_end_ == durable_end_ && log_end_ <= high_watermark && !cut_to_.has_value();
   // On a full disk no batch comes that would close a segment of which no record has to stay.

@@ -6,8 +6,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "base/mutant.h"
-#include "base/reachable.h"
+#include "broker/catalog/probes.h"
 #include "broker/log/batch_walker.h"
 #include "broker/log/own_fiber.h"
 #include "broker/log/partition_log.h"
@@ -45,19 +44,19 @@ Result<> PartitionLog::truncate(std::int64_t offset) {
 }
 
 Result<> PartitionLog::truncate_locked(std::int64_t offset) {
-  reachable(Mark::log_truncated);
+  reachable(probes::log_truncated);
   offset = std::min(offset, written_end_);  // queued batches are dropped in any case
   const SegmentPtr last = segments_.holding(offset);
   if (offset < last->next_offset) {
     const Segment::Place place = TRY(last->find(context_.disk, patience(), offset));
     offset = std::max(place.header.base_offset, log_start_);  // the log may start inside that batch
   }
-  if (!config_.exhibits.on(Mutant::log_cut_keeps_checkpoint)) TRY(promise_up_to(offset));
+  TRY(promise_up_to(offset));
   const std::vector<replication::ProducerId> lost = forget_from(offset, Errc::closed);
-  if (!config_.exhibits.on(Mutant::log_cut_keeps_epochs)) epochs_.truncate_from(offset);
-  if (!lost.empty() && !config_.exhibits.on(Mutant::log_cut_forgets_producers)) TRY(read_back_producers(lost, offset));
+  epochs_.truncate_from(offset);
+  if (!lost.empty()) TRY(read_back_producers(lost, offset));
   high_watermark_ = std::min(high_watermark_, offset);
-  if (!config_.exhibits.on(Mutant::log_cut_keeps_saved_producers)) TRY(cut_saved_producers(offset));
+  TRY(cut_saved_producers(offset));
   TRY(cut_files(offset));
   TRY(segments_.sync_all());
   cut_to_.reset();  // an earlier cut for want of space would have been shorter
@@ -121,7 +120,7 @@ Result<> PartitionLog::start_over(std::int64_t offset) {
     files = Files::dropped;
     return move_empty_log(offset);
   };
-  reachable(Mark::log_starts_over);
+  reachable(probes::log_starts_over);
   Result<> started = begin_anew();
   // If the mark cannot be removed, the next opening reports damage where there is none. That costs no more than a new copy.
   if (marked && (started || files == Files::whole)) static_cast<void>(checkpoints_.remove_note(damage_file));
@@ -179,7 +178,7 @@ Result<> PartitionLog::move_empty_log(std::int64_t offset) {
 // Reads the state of the producers `lost` as of `end`: from the saved state, if it is not newer, and the batches after it; else
 // from all batches. Requires: `lost` is sorted.
 Result<> PartitionLog::read_back_producers(const std::vector<replication::ProducerId>& lost, std::int64_t end) {
-  reachable(Mark::producers_read_back);
+  reachable(probes::producers_read_back);
   reading_back_producers_ = true;
   ProducerStates found;
   const Time now = context_.clock.now();

@@ -1,7 +1,6 @@
 // The writer: a fiber that writes the queued batches to the active segment, as many in one call as there are. It runs while
 // batches are queued. There is only one, so that batches reach the file in the order of their offsets.
-#include "base/mutant.h"
-#include "base/reachable.h"
+#include "broker/catalog/probes.h"
 #include "broker/log/partition_log.h"
 
 namespace faultline {
@@ -53,7 +52,7 @@ Result<> PartitionLog::write_group(std::vector<Queued>& group) {
   const auto write = [&]() -> Result<> {
     // The epoch file comes before the first batch of an epoch. A batch has its epoch outside its checksum, and recovery believes
     // it only if the epoch file says the same.
-    if (!config_.exhibits.on(Mutant::log_batch_before_epoch)) TRY(save_epochs());
+    TRY(save_epochs());
     // The log start comes before the first batch of the log.
     const bool is_first = segment == segments_.first() && segment->written_bytes == 0;
     if (is_first && !checkpoints_.contents().log) TRY(save_checkpoint(Closing::no));
@@ -65,7 +64,7 @@ Result<> PartitionLog::write_group(std::vector<Queued>& group) {
   if (cut_to_.has_value()) return *no_room_;
   if (!written) {
     if (written.error() == Errc::no_space) {
-      reachable(Mark::write_taken_back);
+      reachable(probes::write_taken_back);
       take_back(written_end_, written.error());
     } else if (!(written.error() == Errc::cancelled)) {
       fence(written.error());

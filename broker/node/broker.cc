@@ -183,7 +183,6 @@ Result<> Broker::join_quorum() {
   node.raft.heartbeat_interval = node.raft.election_timeout / heartbeats_per_timeout;
   node.raft.max_append_bytes = static_cast<std::size_t>(config_.controller_quorum_fetch_max_bytes);
   node.raft.votes_only = !config_.has_controller_role();
-  node.raft.exhibits = config_.exhibits;
   for (const auto& [id, endpoint] : TRY(config_.bootstrap_servers())) {
     node.bootstrap[raft::NodeId(id)] = endpoint;
     node.raft.bootstrap.push_back(raft::NodeId(id));
@@ -217,7 +216,6 @@ controller::ControllerConfig Broker::controller_config() const {
   config.default_min_insync_replicas = config_.topic_defaults.min_insync_replicas;
   config.default_unclean_election = config_.topic_defaults.unclean_leader_election_enable;
   config.default_flush_messages = config_.topic_defaults.flush_messages;
-  config.exhibits = config_.exhibits;
   // Older programs do not know the secret, and give out plain numbers. None is left when the cluster requires its key.
   if (!config_.trusts_all_peers()) config.producer_id_secret = config_.producer_id_secret;
   config.limits = {.partitions = config_.max_partitions,
@@ -244,7 +242,6 @@ Result<> Broker::open_replicas() {
   replicas.partitions_max = static_cast<std::size_t>(config_.max_partitions_per_broker);
   replicas.producers_max = static_cast<std::size_t>(config_.max_producers_per_partition);
   set_limits(directory_->partitions().commons(), config_);
-  replicas.exhibits = config_.exhibits;
   replicas.topic_config = [this](const metadata::ClusterImage& image, std::string_view topic) {
     return effective_topic_config(config_, image, topic);
   };
@@ -278,7 +275,7 @@ Result<> Broker::open_replicas() {
 }
 
 coordinator::CoordinatorHost Broker::coordinator_host() {
-  return {env_, *replicas_, metadata_.image(), milliseconds(config_.offsets_commit_timeout_ms), config_.exhibits};
+  return {env_, *replicas_, metadata_.image(), milliseconds(config_.offsets_commit_timeout_ms)};
 }
 
 void Broker::open_transactions() {

@@ -9,7 +9,7 @@
 
 namespace faultline {
 
-LogConfig log_config_of(const TopicConfig& config, Duration disk_timeout, Exhibits exhibits) {
+LogConfig log_config_of(const TopicConfig& config, Duration disk_timeout) {
   // Kafka's users write the greatest 64-bit number for "never".
   const auto time = [](std::int64_t ms) { return std::min(ms, longest_ms); };
   LogConfig log;
@@ -29,7 +29,6 @@ LogConfig log_config_of(const TopicConfig& config, Duration disk_timeout, Exhibi
         .lag_ms_max = config.max_compaction_lag_ms,
         .dirty_ppm_min = static_cast<std::int64_t>(decimal_value(config.min_cleanable_dirty_ratio).value() * 1e6)};
   }
-  log.exhibits = exhibits;
   log.io_timeout_ms = std::chrono::ceil<std::chrono::milliseconds>(disk_timeout).count();
   return log;
 }
@@ -191,7 +190,7 @@ void Partition::wake_all() {
 Result<> Partition::configure(const TopicConfig& config) {
   config_ = config;
   configured_ = false;
-  TRY(log_->configure(log_config_of(config, host_.disk_timeout, host_.exhibits)));
+  TRY(log_->configure(log_config_of(config, host_.disk_timeout)));
   configured_ = true;
   plan_flush();
   return {};

@@ -132,7 +132,7 @@ enum class OnDamage : std::uint8_t {
 };
 
 /// The topic's settings as its logs see them.
-LogConfig log_config_of(const TopicConfig& config, Duration disk_timeout, Exhibits exhibits);
+LogConfig log_config_of(const TopicConfig& config, Duration disk_timeout);
 
 /// What a partition needs of its broker. The functions must not suspend.
 struct PartitionHost {
@@ -142,7 +142,6 @@ struct PartitionHost {
   Duration disk_timeout{};
   Duration fetch_backoff{};
   Duration repair_patience{};  // how long a read waits for damage to be repaired
-  Exhibits exhibits;
   /// As this broker knows the committed metadata. Replicas keeps it up to date.
   replication::BrokerStatuses brokers;
   /// Empty if it is not known.

@@ -6,6 +6,7 @@
 // Any other follower that needs them is told to start over. It lacks committed records, so it is neither in sync nor eligible.
 #include <algorithm>
 
+#include "broker/catalog/bugs.h"
 #include "broker/log/compactor.h"
 #include "broker/replica/partition.h"
 
@@ -18,8 +19,8 @@ bool Partition::may_compact() const {
 Compactor Partition::compactor() {
   const auto stable_end = [this]() -> std::int64_t {
     if (!may_compact()) return 0;
-    // The mistake: records of open transactions supersede others, and may be aborted later.
-    if (host_.exhibits.on(Exhibit::compaction_past_last_stable)) return high_watermark();
+    // Known bug: records of open transactions supersede others, and may be aborted later.
+    if (bug(bugs::compaction_past_last_stable)) return high_watermark();
     return log_->last_stable_offset(high_watermark());
   };
   return Compactor(*log_, {.stable_end = stable_end, .may_purge = [this] { return !is_being_copied(); }});
@@ -42,7 +43,7 @@ bool Partition::is_being_copied() const {
 
 // Requires: this replica leads, and has not suspended since it read `batches` for the follower.
 bool Partition::must_start_over(const replication::FollowerFetch& fetch, const std::vector<Slice>& batches) {
-  if (host_.exhibits.on(Exhibit::follower_misses_tombstone)) return false;  // the mistake
+  if (bug(bugs::follower_misses_tombstone)) return false;
   auto& role = std::get<LeaderRole>(role_);
   if (fetch.fetch_offset == fetch.log_start) role.empty_at_purge[fetch.replica] = log_->times_purged();
   // A member of the ISR has all that was purged: such a fetch of its own is an old one.

@@ -1,8 +1,8 @@
 // Producing: a leader appends the batches of clients, and lets their requests wait until the records are safe.
 #include <algorithm>
 
-#include "base/mutant.h"
-#include "base/reachable.h"
+#include "broker/catalog/bugs.h"
+#include "broker/catalog/probes.h"
 #include "broker/protocol/produced_batch.h"
 #include "broker/replica/partition.h"
 #include "broker/replica/produce_rules.h"
@@ -101,7 +101,7 @@ Outcome<std::optional<AppendedBatch>> Partition::judge_producer(const protocol::
   claimed.first_sequence = batch.base_sequence();
   claimed.last_sequence = batch.last_sequence();
   claimed.transactional = batch.is_transactional();
-  const replication::ProducerVerdict verdict = log_->producers().judge(claimed, host_.exhibits);
+  const replication::ProducerVerdict verdict = log_->producers().judge(claimed);
   if (const auto* refusal = std::get_if<replication::ProducerRefusal>(&verdict)) {
     if (*refusal == replication::ProducerRefusal::out_of_order_sequence) {
       emit_event(host_.env.trace,
@@ -110,15 +110,15 @@ Outcome<std::optional<AppendedBatch>> Partition::judge_producer(const protocol::
     return producer_refusal(claimed, *refusal);
   }
   const auto* duplicate = std::get_if<replication::DuplicateBatch>(&verdict);
-  if (duplicate == nullptr || host_.exhibits.on(Mutant::replication_appends_duplicate)) return std::optional<AppendedBatch>();
+  if (duplicate == nullptr) return std::optional<AppendedBatch>();
   AppendedBatch appended;
   appended.base_offset = duplicate->original.base_offset;
   appended.log_append_time_ms = duplicate->original.timestamp_ms;
   emit_event(host_.env.trace, BatchRepeated{name_, duplicate->original.last_offset, high_watermark()});
-  reachable(Mark::duplicate_recognised);
+  reachable(probes::duplicate_recognised);
   // The original may not be safe yet: the retry waits for it, too.
-  const bool early = host_.exhibits.on(Exhibit::duplicate_acknowledged_early);
-  appended.ticket = {log_->ticket_up_to(early ? log_->log_start() : duplicate->original.last_offset + 1), leader_epoch()};
+  appended.ticket = {log_->ticket_up_to(duplicate->original.last_offset + 1), leader_epoch()};
+  if (bug(bugs::duplicate_acknowledged_early)) appended.ticket = {log_->ticket_up_to(log_->log_start()), leader_epoch()};
   return std::optional(appended);
 }
 

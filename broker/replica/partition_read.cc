@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/catalog/bugs.h"
 #include "broker/replica/partition.h"
 #include "broker/replica/rules/read_replica.h"
 
@@ -39,7 +40,7 @@ auto aborted_in(const std::vector<Slice>& batches, const replication::Transactio
 
 std::int64_t Partition::end_for(Reader reader) const {
   if (reader == Reader::follower) return log_->written_end();
-  if (host_.exhibits.on(Exhibit::read_past_last_stable)) return high_watermark();  // the mistake: open transactions are read
+  if (bug(bugs::read_past_last_stable)) return high_watermark();  // known bug: open transactions are read
   return reader == Reader::consumer ? high_watermark() : last_stable_offset();
 }
 

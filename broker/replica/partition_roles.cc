@@ -1,8 +1,7 @@
 // Roles: how a replica begins to lead or to follow, what newer metadata change, and how a role ends.
 #include <utility>
 
-#include "base/mutant.h"
-#include "base/reachable.h"
+#include "broker/catalog/probes.h"
 #include "broker/metadata/topic_name.h"
 #include "broker/replica/durable_extents.h"
 #include "broker/replica/partition.h"
@@ -33,17 +32,14 @@ Result<> Partition::begin_leading(const replication::PartitionState& state) {
   // Records that this replica was still storing as a follower count as its own now: all of them or, if the disk is full, none.
   TRY(log_->wait_acknowledgeable(log_->ticket_up_to(log_->log_end()), no_deadline));
   // A leader's epoch is on the disk before it serves (KAFKA-7415).
-  if (replication::enters_epoch_at_election(host_.exhibits)) TRY(log_->begin_epoch(state.leader_epoch));
-  if (host_.exhibits.on(Mutant::replication_new_leader_commits_all)) high_watermark_ = log_->log_end();
-  const replication::LeaderConfig config{.self = host_.self,
-                                         .min_insync_replicas = config_.min_insync_replicas,
-                                         .lag_time_max = host_.lag_time_max,
-                                         .exhibits = host_.exhibits};
+  TRY(log_->begin_epoch(state.leader_epoch));
+  const replication::LeaderConfig config{
+      .self = host_.self, .min_insync_replicas = config_.min_insync_replicas, .lag_time_max = host_.lag_time_max};
   const Time now = host_.env.clock.now();
   role_.emplace<LeaderRole>(LeaderRole{replication::Leader(config, state, host_.brokers, log_->log_end(),
                                                            std::min(high_watermark_, log_->log_end()), leader_log(), now),
                                        {}});
-  reachable(Mark::leader_begins);
+  reachable(probes::leader_begins);
   in_sync_ = true;
   if (host_.extents != nullptr) host_.extents->sync_soon();  // as when the in-sync set changes
   host_.env.trace.emit(
@@ -63,9 +59,9 @@ Result<> Partition::begin_following(const replication::PartitionState& state) {
   // A follower's log is durable to its end when it fetches. If this replica has led, its last appends become durable now, or are
   // taken back.
   TRY(log_->wait_acknowledgeable(log_->ticket_up_to(log_->log_end()), no_deadline));
-  replication::Follower rules(state.leader_epoch, std::min(high_watermark_, log_->log_end()), host_.exhibits);
+  replication::Follower rules(state.leader_epoch, std::min(high_watermark_, log_->log_end()));
   const replication::FollowerStep first = rules.first_step(follower_log());
-  reachable(Mark::follower_begins, state.leader);
+  reachable(probes::follower_begins, state.leader);
   role_.emplace<FollowerRole>(std::move(rules), state.leader);
   in_sync_ = replication::contains(state.isr, host_.self);
   host_.env.trace.emit(began_following, {{"partition", name_},

@@ -82,7 +82,7 @@ Outcome<CommitTicket> Partition::append_marker(const replication::Marker& marker
   using replication::MarkerVerdict;
   if (!leads()) return Refusal(ErrorCode::not_leader_or_follower);
   const replication::ProducerEntry* entry = log_->producers().find(marker.producer_id);
-  const MarkerVerdict verdict = replication::judge_marker(marker, entry, host_.exhibits);
+  const MarkerVerdict verdict = replication::judge_marker(marker, entry);
   if (verdict == MarkerVerdict::invalid_producer_epoch) return Refusal(ErrorCode::invalid_producer_epoch);
   if (verdict == MarkerVerdict::coordinator_fenced) return Refusal(ErrorCode::transaction_coordinator_fenced);
   // A copy is answered when the original is committed.

@@ -238,7 +238,7 @@ Result<> Replicas::make(const TopicIdPartition& id, Slot& slot, const Target& ta
   names_.insert(target.name);
   TRY(directory_changes_.acquire());
   const HeldPermits place(directory_changes_, 1);
-  const LogConfig config = log_config_of(target.config, config_.disk_timeout, config_.exhibits);
+  const LogConfig config = log_config_of(target.config, config_.disk_timeout);
   std::unique_ptr<PartitionLog> log = TRY(directory_.create_log(target.name, id.topic_id, config));
   slot.partition = std::make_shared<Partition>(host_, id.topic_id, target.name, target.config, std::move(log));
   return slot.partition->configure(target.config);

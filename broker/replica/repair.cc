@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "broker/catalog/bugs.h"
 #include "broker/log/batch_header.h"
 #include "broker/replica/peer_read.h"
 #include "broker/replica/recopy.h"
@@ -92,8 +93,9 @@ std::optional<std::int64_t> Repair::first_unreadable(std::int64_t begin, std::in
 // A leader that alone has a committed batch stays: it can serve all other records.
 /// Returns: the offset of the damage, if the log should be closed.
 std::optional<std::int64_t> Repair::calls_for_closing(const LogDamage& damage) {
-  // In the exhibit, a leader goes on leading with a log that it cannot read, as Kafka's did.
-  if (config_.others.empty() || partition_.log().config().exhibits.on(Exhibit::kafka_8400)) return std::nullopt;
+  if (config_.others.empty()) return std::nullopt;
+  // Known bug, second part: a leader goes on leading with a log that it cannot read, as Kafka's did.
+  if (bug(bugs::kafka_8400)) return std::nullopt;
   const std::optional<std::int64_t> offset = first_unreadable(damage.begin, damage.end);
   if (!offset) return std::nullopt;
   bool any_answers = false;

@@ -32,7 +32,6 @@ Replicas::Replicas(Env& env, PartitionDirectories& directory, const ReplicasConf
             .disk_timeout = config.disk_timeout,
             .fetch_backoff = config.fetch_backoff,
             .repair_patience = config.fetch_timeout,
-            .exhibits = config.exhibits,
             .brokers = {},
             .rack_of =
                 [this](BrokerId id) {
@@ -92,8 +91,7 @@ Result<> Replicas::open_logs() {
 Result<> Replicas::open_one(const TopicIdPartition& id, Slot& slot) {
   const TopicConfig& settings = config_.topic_defaults;
   const PartitionDirectories::FoundDirectory found{slot.name, id.topic_id};
-  PartitionDirectories::FoundLog opened =
-      TRY(directory_.open_log(found, log_config_of(settings, config_.disk_timeout, config_.exhibits)));
+  PartitionDirectories::FoundLog opened = TRY(directory_.open_log(found, log_config_of(settings, config_.disk_timeout)));
   const std::string name = to_string(slot.name);
   if (opened.refused && !slot.damage) {
     const Result<DamagedLog> log = directory_.open_damaged(found);

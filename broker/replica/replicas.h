@@ -50,7 +50,6 @@ struct ReplicasConfig {
   Duration scrub_interval = std::chrono::hours(7 * 24);                // log.scrub.interval.ms
   std::size_t partitions_max = SIZE_MAX;                               // max.partitions.per.broker
   std::size_t producers_max = SIZE_MAX;                                // max.producers.per.partition
-  Exhibits exhibits;
   /// The settings of a topic, if they are more than the defaults above with what is set for the topic on top.
   std::function<TopicConfig(const metadata::ClusterImage&, std::string_view topic)> topic_config;
 };

@@ -10,7 +10,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/reachable.h"
+#include "broker/catalog/probes.h"
 #include "broker/replica/replicas.h"
 #include "broker/replica/salvage.h"
 
@@ -102,7 +102,7 @@ Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target&
       const std::int64_t end = compacted ? survey.gaps.front().begin : TRY(log.first_lacking(survey, copy));
       const bool is_uncommitted = end >= damage.committed_end || all_others_lack(id, target, log, end);
       if (is_uncommitted || other_leads(id, slot, target)) {
-        reachable(Mark::damaged_log_cut);
+        reachable(probes::damaged_log_cut);
         env_.trace.emit(log_cut, {{"partition", to_string(slot.name)}, {"offset", end}});
         if (!is_uncommitted) slot.former_end = damage.former_end;
         TRY(directory_.extents().withdraw(id));
@@ -149,7 +149,7 @@ Result<> Replicas::mend(const TopicIdPartition& id, const DamagedLog& log, const
     if (first < gap.end) TRY(copy(gap, first));
   }
   TRY(log.rewrite(survey, copy, compacted));
-  reachable(Mark::damaged_log_mended);
+  reachable(probes::damaged_log_mended);
   env_.trace.emit(log_mended,
                   {{"partition", to_string(slots_.at(id).name)}, {"segment", survey.file.text()}, {"gaps", survey.gaps.size()}});
   return {};

@@ -25,6 +25,10 @@ bool explain_unknown_subcommand(const CLI::App& app) {
     if (!sub->get_group().empty()) names.push_back(sub->get_name());
   }
   if (names.empty() || unknown.empty() || unknown.front().starts_with('-')) return false;
+  if (asked == &app && unknown.front() == "museum") {
+    std::fputs("faultline: the subcommand 'museum' is now called 'known-bugs'\n", stderr);
+    return true;
+  }
   const std::vector<std::string_view> known(names.begin(), names.end());
   const std::string_view closest = closest_word(unknown.front(), known);
   const std::string whole = asked == &app ? app.get_name() : app.get_name() + " " + asked->get_name();

@@ -10,7 +10,7 @@ namespace faultline::cli {
 namespace {
 
 bool keeps_run(const FailureArgument& argument, const reports::Summary& summary) {
-  return argument.settings.empty() && argument.exhibits.empty() && (!argument.seed || argument.seed == summary.seed);
+  return argument.settings.empty() && argument.bugs.empty() && (!argument.seed || argument.seed == summary.seed);
 }
 
 Result<harness::Failure> failure_in_page(const FailureArgument& argument, const std::string& file, const std::string& page) {
@@ -51,13 +51,13 @@ Result<harness::Failure> load_failure(const FailureArgument& argument) {
   } else {
     failure.scenario = TRY(parse_scenario(text, file, argument.settings));
   }
-  TRY(add_exhibits(failure.scenario, argument.exhibits));
+  TRY(add_bugs(failure.scenario, argument.bugs));
   failure.seed = argument.seed.value_or(failure.seed);
   failure.program = argument.program;
   failure.settings = argument.settings;
   failure.command = shell_quote(argument.program) + " run " + shell_quote(file) + " --seed " + std::to_string(failure.seed);
   for (const std::string& setting : argument.settings) failure.command += " --set " + shell_quote(setting);
-  for (const std::string& exhibit : argument.exhibits) failure.command += " --exhibit " + shell_quote(exhibit);
+  for (const std::string& name : argument.bugs) failure.command += " --bug " + shell_quote(name);
   return failure;
 }
 

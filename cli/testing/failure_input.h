@@ -18,7 +18,7 @@ struct FailureArgument {
   std::string path{};
   std::optional<std::uint64_t> seed{};  // none: that of the page; 1 for a scenario file
   std::vector<std::string> settings{};  // KEY=VALUE
-  std::vector<std::string> exhibits{};  // on top of the scenario's
+  std::vector<std::string> bugs{};      // on top of the scenario's
 };
 
 /// The file that `path` stands for: of a folder, its report.html.

@@ -9,8 +9,7 @@
 #include <thread>
 #include <utility>
 
-#include "base/mutant.h"
-#include "base/reachable.h"
+#include "broker/catalog/catalog.h"
 #include "cli/common/interruption.h"
 #include "cli/common/progress.h"
 #include "cli/common/table.h"
@@ -45,8 +44,7 @@ Result<harness::Scenario> profile_with(const harness::Scenario& profile, std::sp
 }
 
 Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
-  std::vector<std::string> settings = options.settings;
-  if (!options.mutant.empty()) settings.push_back("mutant=" + options.mutant);
+  const std::vector<std::string>& settings = options.settings;
   std::vector<std::string> files = options.focus;
   std::vector<harness::Scenario> profiles;
   for (const harness::Scenario& profile : harness::built_in_profiles()) {
@@ -65,7 +63,7 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
                harness::promises_timing(stated) ? "; its bounds on times and rates are not checked" : "");
   }
   for (harness::Scenario& profile : profiles) {
-    TRY(add_exhibits(profile, options.exhibits));
+    TRY(add_bugs(profile, options.bugs));
     profile.expect = {};  // to a hunt, every failure is a finding
   }
   return profiles;
@@ -112,14 +110,14 @@ void print_hunted_cause(const harness::Cause& cause, const std::string& folder) 
 
 void print_hunt(const harness::Tally& tally, const std::string& folder, bool cut_short) {
   if (tally.harm.any()) fmt::print("{}\n", tally.headline());
-  fmt::print("{} runs in {:.0f} s ({} forked, {} tested nothing), {:.0f} s simulated; {} states, {} of {} marks\n", tally.runs,
-             tally.seconds, tally.forked, tally.vacuous, tally.simulated_seconds, tally.states.size(), tally.marks.size(),
-             std::size(mark_cards));
-  // A hunt that its first finding has cut short has not looked for the other marks.
+  fmt::print("{} runs in {:.0f} s ({} forked, {} tested nothing), {:.0f} s simulated; {} states, {} of {} probes\n", tally.runs,
+             tally.seconds, tally.forked, tally.vacuous, tally.simulated_seconds, tally.states.size(), tally.probes.size(),
+             broker_probes().size());
+  // A hunt that its first finding has cut short has not looked for the other probes.
   const std::vector<std::string> missed = cut_short ? std::vector<std::string>() : tally.never_reached();
   if (!missed.empty()) fmt::print("\nnever reached:\n");
-  for (const MarkCard& card : mark_cards) {
-    if (std::ranges::count(missed, card.name) > 0) fmt::print("  {:<28}{}\n", card.name, card.meaning);
+  for (const Probe* probe : broker_probes()) {
+    if (std::ranges::count(missed, probe->name) > 0) fmt::print("  {:<28}{}\n", probe->name, probe->meaning);
   }
   for (const harness::Cause& cause : tally.causes) print_hunted_cause(cause, folder);
   const std::size_t count = tally.causes.size();
@@ -165,8 +163,8 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
   double save_at = 0;
   plan.stop = [&] { return interruption.requested(); };
   plan.on_progress = [&](const harness::Tally& tally) -> Result<> {
-    progress.show(tally.runs, fmt::format(", {:.0f} s of {}, {} states, {} of {} marks, {} found", tally.seconds, options.budget,
-                                          tally.states.size(), tally.marks.size(), std::size(mark_cards), tally.causes.size()));
+    progress.show(tally.runs, fmt::format(", {:.0f} s of {}, {} states, {} of {} probes, {} found", tally.seconds, options.budget,
+                                          tally.states.size(), tally.probes.size(), broker_probes().size(), tally.causes.size()));
     if (tally.seconds < save_at) return {};
     save_at = tally.seconds + seconds_between_saves;
     return harness::save_tally(folder, tally);
@@ -214,9 +212,7 @@ ExitCode list_for_hunt(const HuntOptions& options) {
   const auto add = [&](std::string_view list, std::string_view name, std::string_view what) {
     if (list == options.listed) table.add({std::string(name), std::string(what)});
   };
-  for (const MarkCard& card : mark_cards) add("marks", card.name, card.meaning);
-  for (const MutantCard& card : mutant_cards) add("mutants", card.name, card.mistake);
-  for (const ExhibitCard& card : exhibit_cards) add("exhibits", card.name, card.wrong);
+  for (const Probe* probe : broker_probes()) add("probes", probe->name, probe->meaning);
   for (const harness::Scenario& profile : harness::built_in_profiles()) {
     add("profiles", profile.name,
         fmt::format("{} with {} families of faults and {} stated faults", harness::format_duration(profile.duration),

@@ -18,8 +18,7 @@ struct HuntOptions {
   std::string strategy = "mixed";
   std::vector<std::string> focus;  // files, or names of built-in profiles; empty: all of those
   std::vector<std::string> settings;
-  std::vector<std::string> exhibits;
-  std::string mutant;
+  std::vector<std::string> bugs;
   std::uint64_t seed = 1;
   std::string shard = "1/1";
   unsigned jobs = 0;   // 0: one per core
@@ -34,7 +33,7 @@ struct HuntOptions {
 
 ExitCode run_hunt(const HuntOptions& options);
 ExitCode merge_hunts(const HuntOptions& options);
-/// Requires: options.listed is "profiles", "marks", "mutants" or "exhibits".
+/// Requires: options.listed is "profiles" or "probes".
 ExitCode list_for_hunt(const HuntOptions& options);
 
 }  // namespace faultline::cli

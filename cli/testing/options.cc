@@ -3,7 +3,7 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/testing/hunt.h"
-#include "cli/testing/museum.h"
+#include "cli/testing/known_bugs.h"
 #include "cli/testing/report.h"
 #include "cli/testing/run.h"
 #include "cli/testing/shrink.h"
@@ -13,13 +13,14 @@ namespace faultline::cli {
 namespace {
 
 // What `run` and `shrink` put on trial besides what the file says.
-void add_changes(CLI::App& sub, std::vector<std::string>& settings, std::vector<std::string>& exhibits) {
+void add_changes(CLI::App& sub, std::vector<std::string>& settings, std::vector<std::string>& bugs) {
   sub.add_option("--set", settings, "Change a value of the file: chaos.power_loss.every=2s, producer[0].count=3")
       ->type_name("KEY=VALUE")
       ->allow_extra_args(false);
-  sub.add_option("--exhibit", exhibits, "Put a known mistake back into every broker: fsync-trap (docs/testing/known-bugs.md)")
+  sub.add_option("--bug", bugs, "Put a known bug back into every broker: fsync-trap (faultline known-bugs --list)")
       ->type_name("NAME")
       ->allow_extra_args(false);
+  sub.add_option("--exhibit")->group("")->check([](const std::string&) { return "this option is now called --bug"; });
 }
 
 void add_failure(CLI::App& sub, FailureArgument& failure) {
@@ -40,7 +41,7 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
   sub->add_flag("--shrink", options.shrink, "Shrink the failure to the end, as `shrink` does; default: for a few seconds");
   sub->add_flag("--no-shrink", options.no_shrink, "Report the failure as it was found")->excludes("--shrink");
   sub->add_flag("--json", options.json, "Report as JSON on stdout");
-  add_changes(*sub, options.settings, options.exhibits);
+  add_changes(*sub, options.settings, options.bugs);
   add_ci_options(*sub, options.ci);
   sub->add_flag("--live", options.live, "Of one seed: a line for each change of state (who leads, who lags, what is cut)");
   sub->add_flag("--check-only", options.check_only, "Read the file, say what is wrong with it, and stop");
@@ -65,7 +66,7 @@ void add_shrink(CLI::App& app, ShrinkOptions& options, Command& command) {
       ->capture_default_str();
   sub->add_option("--jobs,-j", options.jobs, "Processes that share the runs; 0 is one per core")->capture_default_str();
   sub->add_flag("--json", options.json, "Report as JSON on stdout");
-  add_changes(*sub, options.failure.settings, options.failure.exhibits);
+  add_changes(*sub, options.failure.settings, options.failure.bugs);
   sub->footer(
       "Ctrl-C stops the search as well, and what it has is written.\n"
       "Exit status: 0 written, 1 the seed does not fail, or not by that rule, 2 bad usage or file, 5 internal error.");
@@ -88,7 +89,7 @@ void add_why(CLI::App& app, WhyOptions& options, Command& command) {
       ->type_name("DIR");
   sub->add_option("--jobs,-j", options.jobs, "Processes that share the runs; 0 is one per core")->capture_default_str();
   sub->add_flag("--json", options.json, "Report as JSON on stdout");
-  add_changes(*sub, options.failure.settings, options.failure.exhibits);
+  add_changes(*sub, options.failure.settings, options.failure.bugs);
   sub->footer(
       "Ctrl-C ends the experiments, and what is known is told. Guide: docs/testing/why.md\n"
       "Exit status: 0 explained, 1 the seed does not fail, or not by that rule, 2 bad usage or file, 5 internal error.");
@@ -104,22 +105,23 @@ void add_report(CLI::App& app, ReportOptions& options, Command& command) {
   sub->add_option("--format", options.format, "Default: by the ending of --out, else text; for a folder of failures html")
       ->check(CLI::IsMember({"html", "text", "json", "junit", "svg", "github"}));
   sub->add_option("--out,-o", options.out, "Default: stdout; index.html goes into its folder")->type_name("FILE");
-  add_changes(*sub, options.failure.settings, options.failure.exhibits);
+  add_changes(*sub, options.failure.settings, options.failure.bugs);
   sub->footer(
       "Exit status: 0 written, whatever the verdict, 2 bad usage or file, 5 internal error. Guide: docs/testing/reports.md");
   sub->callback([&] { command = [&] { return report(options); }; });
 }
 
-void add_museum(CLI::App& app, MuseumOptions& options, Command& command) {
-  CLI::App* sub = app.add_subcommand("museum", "Put each known mistake back, and see whether the checkers find it");
-  sub->add_option("--seeds", options.seeds, "Seeds to hunt through for each exhibit, at most")->capture_default_str();
-  sub->add_option("--clean", options.clean, "Seeds to run without the exhibit, which must all be valid")->capture_default_str();
-  sub->add_option("--only", options.only, "One exhibit")->type_name("NAME")->allow_extra_args(false);
+void add_known_bugs(CLI::App& app, KnownBugsOptions& options, Command& command) {
+  CLI::App* sub = app.add_subcommand("known-bugs", "Put each known bug back, and see whether the checkers find it");
+  sub->add_flag("--list", options.list, "Run nothing: print the name, the mistake and the rule of each bug");
+  sub->add_option("--seeds", options.seeds, "Seeds to hunt through for each bug, at most")->capture_default_str();
+  sub->add_option("--clean", options.clean, "Seeds to run without the bug, which must all be valid")->capture_default_str();
+  sub->add_option("--only", options.only, "One bug; may be repeated")->type_name("NAME")->allow_extra_args(false);
   sub->add_option("--folder", options.folder, "Its scenarios")->type_name("DIR")->capture_default_str();
   sub->add_option("--jobs,-j", options.jobs, "Processes that share the seeds; 0 is one per core")->capture_default_str();
   sub->add_flag("--json", options.json, "Report as JSON");
   sub->footer("Exit status: 0 each was found and nothing without it, 1 not so, 2 bad usage or file.");
-  sub->callback([&] { command = [&] { return museum(options); }; });
+  sub->callback([&] { command = [&] { return known_bugs(options); }; });
 }
 
 void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
@@ -132,8 +134,7 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
       ->allow_extra_args(false);
   sub->add_option("--strategy", options.strategy, "random, swarm, novelty, priority, or all of them mixed")
       ->capture_default_str();
-  add_changes(*sub, options.settings, options.exhibits);
-  sub->add_option("--mutant", options.mutant, "Plant a small mistake (hunt list mutants)")->type_name("NAME");
+  add_changes(*sub, options.settings, options.bugs);
   sub->add_option("--seed", options.seed, "Another seed is another hunt")->capture_default_str();
   sub->add_option("--shard", options.shard, "Be one of N independent hunts, for hunt merge")->type_name("I/N");
   sub->add_option("--jobs,-j", options.jobs, "Processes; 0 is one per core")->check(CLI::Range(0, 1024));
@@ -148,8 +149,8 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
     each->footer(
         "Exit status: 0 nothing was found, 1 a finding or no run proved anything, 2 bad usage or file, 5 internal error.");
   }
-  CLI::App* list = sub->add_subcommand("list", "Print the built-in profiles, the marks, the mutants or the exhibits");
-  list->add_option("WHAT", options.listed)->required()->check(CLI::IsMember({"profiles", "marks", "mutants", "exhibits"}));
+  CLI::App* list = sub->add_subcommand("list", "Print the built-in profiles, or the coverage probes");
+  list->add_option("WHAT", options.listed)->required()->check(CLI::IsMember({"profiles", "probes"}));
   sub->require_subcommand(0, 1);
   sub->callback([&, merge, list] {
     const auto action = merge->parsed() ? merge_hunts : list->parsed() ? list_for_hunt : run_hunt;
@@ -171,7 +172,7 @@ void add_testing_commands(CLI::App& app, CommandLine& line) {
   add_shrink(app, shrink_options, line.command);
   add_why(app, why_options, line.command);
   add_report(app, report_options, line.command);
-  add_museum(app, line.keep<MuseumOptions>(), line.command);
+  add_known_bugs(app, line.keep<KnownBugsOptions>(), line.command);
   add_hunt(app, hunt_options, line.command);
 }
 

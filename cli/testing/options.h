@@ -1,4 +1,4 @@
-// Options and help of the commands of the harness: run, shrink, why, report, museum, hunt.
+// Options and help of the commands of the harness: run, shrink, why, report, known-bugs, hunt.
 #pragma once
 
 #include "cli/common/command_line.h"

@@ -25,7 +25,7 @@ std::string report_format(const ReportOptions& options, const char* otherwise) {
 }
 
 bool names_a_run(const FailureArgument& argument) {
-  return argument.seed || !argument.settings.empty() || !argument.exhibits.empty();
+  return argument.seed || !argument.settings.empty() || !argument.bugs.empty();
 }
 
 Result<std::string> page_of(const FailureArgument& argument) {
@@ -60,8 +60,7 @@ Result<std::string> index_report(const ReportOptions& options) {
   const std::filesystem::path folder = options.failure.path;
   const std::string format = report_format(options, "html");
   if (format == "svg" || names_a_run(options.failure))
-    return Error(Errc::invalid_argument,
-                 folder.string() + " has no report.html: svg, --seed, --set and --exhibit need one failure");
+    return Error(Errc::invalid_argument, folder.string() + " has no report.html: svg, --seed, --set and --bug need one failure");
   if (format == "html") {
     if (!options.out.empty()) return Error(Errc::invalid_argument, "--out: an index is always written beside its reports");
     TRY(harness::write_index(folder));

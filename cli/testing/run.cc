@@ -84,7 +84,7 @@ std::string command_for(const RunOptions& options, const std::string& file, std:
   if (options.twice) command += " --twice";
   if (!with_settings) return command;
   for (const std::string& setting : options.settings) command += " --set " + shell_quote(setting);
-  for (const std::string& exhibit : options.exhibits) command += " --exhibit " + shell_quote(exhibit);
+  for (const std::string& name : options.bugs) command += " --bug " + shell_quote(name);
   return command;
 }
 
@@ -183,7 +183,7 @@ ExitCode run(const RunOptions& options) {
   }
   const Result<harness::Failure> input =
       load_failure({options.program, options.file, options.seeds.empty() ? std::nullopt : std::optional(seeds->first),
-                    options.settings, options.exhibits});
+                    options.settings, options.bugs});
   if (!input) {
     std::fprintf(stderr, "%s\n", input.error().detail.c_str());
     return ExitCode::usage;

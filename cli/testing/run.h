@@ -24,7 +24,7 @@ struct RunOptions {
   bool json = false;
   CiOptions ci;
   std::vector<std::string> settings;  // KEY=VALUE
-  std::vector<std::string> exhibits;  // names of base/exhibit.h, on top of the scenario's
+  std::vector<std::string> bugs;      // names of known bugs, on top of the scenario's
   bool check_only = false;            // read the file and say whether it is right
 };
 

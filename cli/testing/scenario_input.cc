@@ -8,6 +8,7 @@
 #include <memory>
 
 #include "base/suggest.h"
+#include "broker/catalog/catalog.h"
 #include "harness/scenario/own_system.h"
 #include "harness/scenario/scenario_file.h"
 
@@ -53,25 +54,17 @@ Result<harness::Scenario> parse_scenario(const std::string& text, const std::str
   return Error(Errc::invalid_argument, all);
 }
 
-Result<> add_exhibits(harness::Scenario& scenario, std::span<const std::string> names) {
+Result<> add_bugs(harness::Scenario& scenario, std::span<const std::string> names) {
   for (const std::string& name : names) {
-    const std::optional<Exhibit> exhibit = exhibit_named(name);
-    if (!exhibit) {
+    if (find_bug(broker_bugs(), name) == nullptr) {
       std::vector<std::string_view> known;
-      for (const ExhibitCard& card : exhibit_cards) known.push_back(card.name);
-      const std::string_view closest = closest_word(name, known);
-      std::string text = "there is no exhibit '" + name + "'; ";
-      if (closest.empty()) {
-        text += "there are:";
-        for (const std::string_view one : known) text += " " + std::string(one);
-      } else {
-        text += "did you mean '" + std::string(closest) + "'?";
-      }
-      return Error(Errc::invalid_argument, text);
+      for (const Bug* one : broker_bugs()) known.push_back(one->name);
+      const std::string closest(closest_word(name, known));
+      const std::string hint =
+          closest.empty() ? "`faultline known-bugs --list` has their names" : "did you mean '" + closest + "'?";
+      return Error(Errc::invalid_argument, "there is no known bug '" + name + "'; " + hint);
     }
-    if (std::find(scenario.exhibits.begin(), scenario.exhibits.end(), *exhibit) == scenario.exhibits.end()) {
-      scenario.exhibits.push_back(*exhibit);
-    }
+    if (std::ranges::count(scenario.bugs, name) == 0) scenario.bugs.push_back(name);
   }
   return {};
 }

@@ -47,12 +47,6 @@ std::string counts_text(const std::map<std::string, std::uint64_t>& counts) {
   return text.empty() ? "nothing\n" : text + "\n";
 }
 
-std::vector<std::string_view> exhibit_names(const harness::Scenario& scenario) {
-  std::vector<std::string_view> names;
-  for (const Exhibit exhibit : scenario.exhibits) names.push_back(card_of(exhibit).name);
-  return names;
-}
-
 std::string seeds_text(std::uint64_t count) { return fmt::format("{} seed{}", count, count == 1 ? "" : "s"); }
 
 // The rule and the sentence of what a seed was not expected to do.
@@ -249,7 +243,7 @@ std::string Campaign::text(double wall_seconds) const {
   std::size_t width = std::max<std::size_t>(22, scenario_.name.size());
   for (const auto& [rank, total] : totals) width = std::max(width, total.anomaly.size());
   std::string text = fmt::format("\n{:<{}}  {:>8}\n", scenario_.name, width, "seeds");
-  for (const Exhibit exhibit : scenario_.exhibits) text += exhibit_text(exhibit);
+  for (const std::string& name : scenario_.bugs) text += bug_text(name);
   for (const auto& [verdict, count] : verdicts) text += fmt::format("  {:<{}}{:>8}\n", verdict, width, count);
   for (const auto& [rank, total] : totals) {
     text += fmt::format("  {:<{}}{:>8}  {} in all{}{}\n", total.anomaly, width, total.seeds.size(), total.count,
@@ -265,7 +259,7 @@ std::string Campaign::text(double wall_seconds) const {
 
 nlohmann::ordered_json Campaign::json(double wall_seconds) const {
   nlohmann::ordered_json json{{"scenario", scenario_.name},
-                              {"exhibits", exhibit_names(scenario_)},
+                              {"bugs", scenario_.bugs},
                               {"as_expected", exit_code() == ExitCode::ok},
                               {"exit_code", static_cast<int>(exit_code())},
                               {"expectation", expectation_text()},

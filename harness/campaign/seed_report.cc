@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "broker/catalog/catalog.h"
 #include "harness/scenario/enum_names.h"
 #include "harness/scenario/text_values.h"
 #include "harness/systems/kafka/explain/hooks.h"
@@ -58,9 +59,9 @@ bool SeedReport::failed(std::string_view anomaly) const {
                      [&](const checkers::AnomalyCount& count) { return count.failure && count.anomaly == anomaly; });
 }
 
-std::string exhibit_text(Exhibit exhibit) {
-  const ExhibitCard& card = card_of(exhibit);
-  return fmt::format("  exhibit {}: {} (right: {})\n", card.name, card.wrong, card.right);
+std::string bug_text(std::string_view name) {
+  const Bug& known = *find_bug(broker_bugs(), name);
+  return fmt::format("  bug {}: {} (right: {})\n", known.name, known.mistake, known.rule);
 }
 
 std::string details_of(const harness::RunResult& result) {
@@ -69,7 +70,7 @@ std::string details_of(const harness::RunResult& result) {
   std::ranges::move(tolerated_losses(result), std::back_inserter(all.findings));
   all.counts = result.counts;
   std::string text;
-  for (const Exhibit exhibit : result.drawn.exhibits) text += exhibit_text(exhibit);
+  for (const std::string& name : result.drawn.bugs) text += bug_text(name);
   text += reports::findings_text(all, history_of(result));
   if (!result.drawn.faults.empty()) text += fmt::format("\nfaults of seed {}:\n", result.seed);
   std::size_t lines = 0;

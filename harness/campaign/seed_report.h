@@ -46,7 +46,7 @@ SeedReport seed_report_from_json(const std::string& text);
 nlohmann::ordered_json public_json(const SeedReport& report);
 
 /// A line for people: which mistake is on, and what would be right.
-std::string exhibit_text(Exhibit exhibit);
+std::string bug_text(std::string_view name);
 
 /// The findings of a run in prose, with their witnesses, and what was done to the system.
 std::string details_of(const harness::RunResult& result);

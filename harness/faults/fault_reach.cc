@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include "base/reachable.h"
 #include "base/topic_partition.h"
+#include "broker/catalog/catalog.h"
 #include "broker/log/compaction_checkpoint.h"
 #include "broker/log/log_checkpoint.h"
 #include "broker/log/producer_checkpoint.h"
@@ -106,8 +106,8 @@ std::optional<Miss> FaultReach::miss(FaultKind kind, const FaultParameters& faul
   const FaultInfo& info = info_of(kind);
   if (std::optional<Miss> found = miss_of_values(fault)) return found;
   if (!info.takes_node) return std::nullopt;
-  const bool actor_is_client =
-      fault.node == "actor" && fault.when && mark_cards[static_cast<std::size_t>(*fault.when)].is_of_client();
+  const Probe* awaited = find_probe(broker_probes(), fault.when);
+  const bool actor_is_client = fault.node == "actor" && awaited != nullptr && awaited->on_client;
   if (std::optional<Miss> found = miss_of_node(kind, actor_is_client ? "clients" : fault.node)) return found;
   if (info.takes_peer) return miss_of_peer(fault);
   return info.takes_path ? miss_of_path(fault.path) : std::nullopt;

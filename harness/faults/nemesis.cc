@@ -76,7 +76,7 @@ void Nemesis::schedule(Time start) {
 void Nemesis::begin(std::size_t index) {
   if (ceased_) return;
   const FaultSpec& fault = scenario_.faults[index];
-  if (fault.when) return waiting_.push_back(index);
+  if (!fault.when.empty()) return waiting_.push_back(index);
   const std::vector<std::string> names = targets_of(fault);
   if (!waits_for_target(fault)) return strike(index, names);
   if (names.empty()) {
@@ -86,8 +86,8 @@ void Nemesis::begin(std::size_t index) {
   }
 }
 
-void Nemesis::reached(Mark mark, const std::string& actor, const std::string& subject) {
-  const auto is_due = [&](std::size_t index) { return scenario_.faults[index].when == mark; };
+void Nemesis::reached(const Probe& probe, const std::string& actor, const std::string& subject) {
+  const auto is_due = [&](std::size_t index) { return scenario_.faults[index].when == probe.name; };
   for (const std::size_t index : waiting_) {
     if (!is_due(index)) continue;
     world_.schedule(after(world_.now(), scenario_.faults[index].delay->low), [this, index, actor, subject] {

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "base/probe.h"
 #include "harness/faults/targets.h"
 #include "harness/scenario/scenario.h"
 #include "harness/systems/kafka/monitors/snapshot.h"
@@ -40,8 +41,8 @@ class Nemesis {
   void schedule(Time start);
   /// Lets no further fault begin.
   void cease() { ceased_ = true; }
-  /// The server `actor` has reached a mark; `subject` may be empty. Faults that wait for it strike after the server's turn.
-  void reached(Mark mark, const std::string& actor, const std::string& subject);
+  /// The server `actor` has reached a probe; `subject` may be empty. Faults that wait for it strike after the server's turn.
+  void reached(const Probe& probe, const std::string& actor, const std::string& subject);
   /// Ends every fault, starts every node that is down, and lets no further fault begin.
   void heal();
 
@@ -116,7 +117,7 @@ class Nemesis {
   std::function<void(const std::string& node)> before_end_;
   std::vector<Active> active_;         // by index of the fault
   std::vector<std::size_t> in_force_;  // indices, in the order in which they began
-  std::vector<std::size_t> waiting_;   // for their marks
+  std::vector<std::size_t> waiting_;   // for their probes
   std::map<std::string, Applied> applied_;
   std::map<FaultKind, std::uint64_t> begun_;
   std::vector<Interval> unlisted_;

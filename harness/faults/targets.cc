@@ -39,7 +39,7 @@ std::optional<Target> parse_target(std::string_view text) {
 
 bool waits_for_target(const FaultParameters& fault) {
   const std::optional<Target> target = parse_target(fault.node);
-  return fault.when || (target && target->kind == Kind::next_controller);
+  return !fault.when.empty() || (target && target->kind == Kind::next_controller);
 }
 
 bool endangers_data(const Scenario& scenario, FaultKind kind, const FaultParameters& fault) {

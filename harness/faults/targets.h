@@ -23,8 +23,8 @@ struct Target {
     group_coordinator,  // "coordinator of billing": of this group or pipeline
     transaction_coordinator,  // "transaction coordinator of copier-0": of this transactional id
     replaceable_broker,       // "replaceable broker": one whose disk holds no last copy; without one, the strike is left out
-    actor,                    // "actor": the node that has reached the mark for which the fault waited
-    subject,                  // "subject": the other server that this mark is about
+    actor,                    // "actor": the node that has reached the probe for which the fault waited
+    subject,                  // "subject": the other server that this probe is about
     all_brokers,              // "all brokers"
     all_servers,              // "all servers": controllers of their own included
     all_voters,               // "all voters"

@@ -19,8 +19,7 @@ constexpr int tournament_size = 4;
 
 // A corpus serves any hunt in its profile, whichever mistake is planted.
 std::string text_without_mistakes(harness::Scenario scenario) {
-  scenario.exhibits.clear();
-  scenario.mutant.reset();
+  scenario.bugs.clear();
   return harness::write_scenario(scenario);
 }
 
@@ -41,8 +40,7 @@ void Corpus::load(const std::filesystem::path& file, const harness::Scenario& pr
   harness::ReadScenario read = harness::read_scenario(*text, profile.name);
   if (!read.problems.empty()) return;
   Attempt attempt{std::move(read.scenario)};
-  attempt.scenario.exhibits = profile.exhibits;
-  attempt.scenario.mutant = profile.mutant;
+  attempt.scenario.bugs = profile.bugs;
   std::istringstream head(text->substr(0, text->find('\n')));
   std::string word;
   head >> word >> word >> attempt.seed >> word;

@@ -26,7 +26,7 @@ constexpr std::array mixture{Strategy::swarm,   Strategy::swarm,    Strategy::no
 struct Profile {
   const harness::Scenario* scenario;
   Corpus corpus;
-  std::vector<Mark> marks{};  // that were reached here
+  std::vector<std::string> probes{};  // that were reached here
   std::uint64_t planned = 0;
   std::uint64_t finished = 0;
   std::uint64_t events = 0;
@@ -79,7 +79,7 @@ class Hunt {
     // Mutations keep the cluster and its settings, so novelty needs fresh draws as well.
     if (strategy == Strategy::novelty && profile.corpus.size() >= mature_corpus_size && random_.chance({2, 3})) {
       const Corpus::Lead lead = profile.corpus.pick(random_);
-      Attempt child = mutate(*profile.scenario, lead.attempt, lead.at, profile.marks, random_);
+      Attempt child = mutate(*profile.scenario, lead.attempt, lead.at, profile.probes, random_);
       if (child != lead.attempt) return child;
     }
     return draw_swarm(*profile.scenario, next_seed());
@@ -129,9 +129,9 @@ class Hunt {
     tally_.simulated_seconds += std::chrono::duration<double>(Duration(run.simulated_ns)).count();
     ++profile.finished;
     profile.events += run.events > 0 ? run.events : profile.guess();
-    for (const Mark mark : run.marks) {
-      ++tally_.marks[std::string(harness::name_of(mark))];
-      if (std::ranges::count(profile.marks, mark) == 0) profile.marks.push_back(mark);
+    for (const std::string& probe : run.probes) {
+      ++tally_.probes[probe];
+      if (std::ranges::count(profile.probes, probe) == 0) profile.probes.push_back(probe);
     }
     States states;
     for (const auto& [state, at] : run.states) {

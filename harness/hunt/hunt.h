@@ -2,7 +2,7 @@
 // and merges what fails by its cause. docs/testing/hunting.md is the guide.
 //
 // It goes in rounds, whose results are taken in the order in which they were planned. So the same options, corpus and build give
-// the same runs, and only the clock decides how many. No choice depends on which exhibit or mutant is planted.
+// the same runs, and only the clock decides how many. No choice depends on which known bug is armed.
 #pragma once
 
 #include <array>

@@ -25,16 +25,16 @@ class Mutation {
     donors_ = harness::draw(other, random.next()).scenario.faults;
   }
 
-  void step(std::span<const Mark> marks) {
+  void step(std::span<const std::string> probes) {
     if (donors_.empty()) return;
     const harness::FaultSpec donor = any_of(donors_);
     if (!is_of_family(donor)) return draw_again(donor);
     if (promises_timing(profile_)) return;
     switch (random_.below(5)) {
       case 0: return add(donor);
-      case 1: return add(aimed(donor, marks));
+      case 1: return add(aimed(donor, probes));
       case 2: return add(own_or(donor));
-      case 3: return add(aimed(own_or(donor), marks));
+      case 3: return add(aimed(own_or(donor), probes));
       default: return thin_out();
     }
   }
@@ -64,9 +64,9 @@ class Mutation {
     return random_.between(Duration{}, longest / (std::int64_t{1} << halvings));
   }
 
-  harness::FaultSpec aimed(harness::FaultSpec fault, std::span<const Mark> marks) {
-    if (marks.empty() || harness::waits_for_target(fault)) return fault;
-    fault.when = random_.pick(marks);
+  harness::FaultSpec aimed(harness::FaultSpec fault, std::span<const std::string> probes) {
+    if (probes.empty() || harness::waits_for_target(fault)) return fault;
+    fault.when = random_.pick(probes);
     const Duration delay = up_to(50ms);
     fault.delay = {delay, delay};
     return fault;
@@ -75,7 +75,7 @@ class Mutation {
   void add(harness::FaultSpec fault) {
     const Duration last = profile_.chaos.until.value_or(child_.duration) - 1ns;
     const Duration distance = up_to(1s);
-    const Duration at = std::clamp(fault.when ? near_ - distance : near_ + distance, profile_.chaos.from, last);
+    const Duration at = std::clamp(fault.when.empty() ? near_ + distance : near_ - distance, profile_.chaos.from, last);
     fault.at = {at, at};
     fault.id = family_of(fault) + "-" + std::to_string(random_.next() >> 24);
     child_.faults.push_back(std::move(fault));
@@ -97,10 +97,10 @@ class Mutation {
 
 }  // namespace
 
-Attempt mutate(const harness::Scenario& profile, const Attempt& parent, Duration near, std::span<const Mark> marks,
+Attempt mutate(const harness::Scenario& profile, const Attempt& parent, Duration near, std::span<const std::string> probes,
                RandomStream& random) {
   Mutation mutation(profile, parent.scenario, near, random);
-  for (std::int64_t left = random.between(1, mutation_steps_max); left > 0; --left) mutation.step(marks);
+  for (std::int64_t left = random.between(1, mutation_steps_max); left > 0; --left) mutation.step(probes);
   return {harness::draw(mutation.child(), parent.seed).scenario, parent.seed};
 }
 

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "broker/catalog/catalog.h"
 #include "checkers/rules.h"
 #include "harness/campaign/branching.h"
 #include "harness/hunt/tally.h"
@@ -16,7 +17,7 @@
 
 namespace faultline::harness {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HuntOutcome, states, marks, events, simulated_ns, vacuous, harm, symptoms, rule, sentence)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HuntOutcome, states, probes, events, simulated_ns, vacuous, harm, symptoms, rule, sentence)
 
 namespace {
 
@@ -34,7 +35,9 @@ harness::RunOptions watched(Coverage& coverage) {
 std::string answer_of(const harness::RunResult& result, const Coverage& coverage) {
   HuntOutcome outcome;
   for (const auto& [state, at] : coverage.states()) outcome.states[state] = at.count();
-  outcome.marks.assign(coverage.marks().begin(), coverage.marks().end());
+  for (const Probe* probe : broker_probes()) {
+    if (coverage.probes().contains(probe->name)) outcome.probes.emplace_back(probe->name);
+  }
   outcome.events = result.events;
   outcome.simulated_ns = result.simulated.count();
   outcome.vacuous = result.outcome == harness::RunResult::Outcome::vacuous;

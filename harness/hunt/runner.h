@@ -17,7 +17,7 @@ namespace faultline::harness {
 /// What a hunt takes from one run.
 struct HuntOutcome {
   std::map<std::uint64_t, std::int64_t> states;  // with the nanoseconds of the trial at which they were reached
-  std::vector<Mark> marks;
+  std::vector<std::string> probes;
   std::uint64_t events = 0;
   std::int64_t simulated_ns = 0;
   bool vacuous = false;

@@ -27,9 +27,9 @@ Attempt draw_swarm(const harness::Scenario& profile, std::uint64_t seed);
 /// ASPLOS 2010; for messages Ozkan et al., OOPSLA 2018). In a world with clocks, a lower priority is a longer delay.
 Attempt draw_priorities(const harness::Scenario& profile, std::uint64_t seed);
 
-/// `parent` with other faults around the time `near`; some wait for one of `marks`. The seed stays, and so does the run up to the
+/// `parent` with other faults around the time `near`; some wait for one of `probes`. The seed stays, and so does the run up to the
 /// first change. Requires: `parent` comes from `profile`.
-Attempt mutate(const harness::Scenario& profile, const Attempt& parent, Duration near, std::span<const Mark> marks,
+Attempt mutate(const harness::Scenario& profile, const Attempt& parent, Duration near, std::span<const std::string> probes,
                RandomStream& random);
 
 }  // namespace faultline::harness

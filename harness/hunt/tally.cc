@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "base/reachable.h"
+#include "broker/catalog/catalog.h"
 #include "reports/harm_json.h"
 
 namespace faultline::harness {
@@ -13,7 +13,7 @@ namespace faultline::harness {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Cause, symptoms, rule, sentence, profile, strategy, first_run, first_seconds, failures, folder,
                                    harm)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Tally, profiles, runs, forked, vacuous, harmed, harm, seconds, simulated_seconds, states,
-                                   marks, causes)
+                                   probes, causes)
 
 bool Cause::explains(const Cause& other) const {
   return std::ranges::count(symptoms, other.symptoms.front()) + std::ranges::count(other.symptoms, symptoms.front()) > 0;
@@ -38,13 +38,13 @@ void Tally::add_figures(const Tally& other) {
   seconds += other.seconds;
   simulated_seconds += other.simulated_seconds;
   states.insert(other.states.begin(), other.states.end());
-  for (const auto& [mark, count] : other.marks) marks[mark] += count;
+  for (const auto& [probe, count] : other.probes) probes[probe] += count;
 }
 
 std::vector<std::string> Tally::never_reached() const {
   std::vector<std::string> names;
-  for (const MarkCard& card : mark_cards) {
-    if (!marks.contains(std::string(card.name))) names.emplace_back(card.name);
+  for (const Probe* probe : broker_probes()) {
+    if (!probes.contains(std::string(probe->name))) names.emplace_back(probe->name);
   }
   return names;
 }

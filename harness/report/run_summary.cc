@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "base/mutant.h"
+#include "broker/catalog/catalog.h"
 #include "harness/campaign/seed_report.h"
 #include "harness/scenario/draw.h"
 #include "harness/scenario/scenario_file.h"
@@ -38,13 +38,9 @@ reports::Summary summary_of_setup(const Failure& failure, harness::Scenario draw
                            .needs = failure.needs,
                            .command = failure.command};
   for (const std::string& setting : failure.settings) summary.settings.push_back("--set " + setting);
-  for (const Exhibit exhibit : drawn.exhibits) {
-    const ExhibitCard& card = card_of(exhibit);
-    summary.mistakes.push_back(fmt::format("{}: {} (right: {})", card.name, card.wrong, card.right));
-  }
-  if (drawn.mutant) {
-    const MutantCard& card = *std::ranges::find(mutant_cards, *drawn.mutant, &MutantCard::mutant);
-    summary.mistakes.push_back(fmt::format("{}: {}", card.name, card.mistake));
+  for (const std::string& name : drawn.bugs) {
+    const Bug& known = *find_bug(broker_bugs(), name);
+    summary.mistakes.push_back(fmt::format("{}: {} (right: {})", known.name, known.mistake, known.rule));
   }
   return summary;
 }

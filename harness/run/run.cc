@@ -7,7 +7,7 @@
 #include <set>
 #include <utility>
 
-#include "base/reachable.h"
+#include "broker/catalog/catalog.h"
 #include "broker/log/trace_points.h"
 #include "broker/replica/trace_points.h"
 #include "harness/faults/nemesis.h"
@@ -139,7 +139,7 @@ class Trial {
   Trial& operator=(const Trial&) = delete;
 
   RunResult run() {
-    const MarkListener marks([this](Mark mark, std::int32_t subject) { reached(mark, subject); });
+    const ProbeListener listener([this](const Probe& probe, std::int32_t subject) { reached(probe, subject); });
     if (options_.on_built) options_.on_built(world_, [this](sim::NodeId node) { return broker_on(node); });
     const Duration bound = drawn_.scenario.liveness.bound;
     // Topics are spread over the brokers that there are: all of them first.
@@ -271,12 +271,12 @@ class Trial {
     world_.schedule(after(world_.now(), tick_interval), [this] { tick(); });
   }
 
-  void reached(Mark mark, std::int32_t subject) {
+  void reached(const Probe& probe, std::int32_t subject) {
     if (!at_work_ || world_.current_node() == sim::no_node) return;
     const std::string& actor = world_.name_of(world_.current_node());
     const auto other = std::ranges::find_if(hosts_, [&](const auto& host) { return host->node_id() == subject; });
-    nemesis_->reached(mark, actor, other == hosts_.end() ? std::string() : (*other)->name());
-    if (options_.on_mark) options_.on_mark(world_.now() - state_.began, mark, actor);
+    nemesis_->reached(probe, actor, other == hosts_.end() ? std::string() : (*other)->name());
+    if (options_.on_probe) options_.on_probe(world_.now() - state_.began, probe, actor);
   }
 
   void check_refusal(sim::NodeId node, const BatchOutOfOrder& batch) {
@@ -549,6 +549,9 @@ std::string_view to_string(RunResult::Outcome outcome) {
 sim::Options world_options_of(const Scenario& drawn, std::uint64_t seed) { return world_options(drawn, seed, {}); }
 
 RunResult run_scenario(const Scenario& scenario, std::uint64_t seed, const RunOptions& options) {
+  std::vector<const Bug*> named;
+  for (const std::string& name : scenario.bugs) named.push_back(find_bug(broker_bugs(), name));
+  const ArmedBugs armed(std::move(named));
   return std::make_unique<Trial>(scenario, seed, options)->run();
 }
 

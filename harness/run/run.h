@@ -16,6 +16,7 @@
 #include <string>
 #include <vector>
 
+#include "base/probe.h"
 #include "checkers/history.h"
 #include "checkers/verdict.h"
 #include "harness/run/event_log.h"
@@ -60,8 +61,8 @@ struct RunOptions {
   std::function<void(Duration set_up_time)> on_begin{};
   /// A fault of the drawn scenario has struck `node`.
   std::function<void(const FaultSpec& fault, const std::string& node)> on_strike{};
-  /// Told of each mark that a server reaches from the start of the trial to the audit; `at` counts from the former.
-  std::function<void(Duration at, Mark mark, const std::string& server)> on_mark{};
+  /// Told of each probe that a server reaches from the start of the trial to the audit; `at` counts from the former.
+  std::function<void(Duration at, const Probe& probe, const std::string& server)> on_probe{};
   /// Shown the cluster ten times a second, in the same span (harness/systems/kafka/monitors/snapshot.h).
   std::function<void(const Snapshot&)> on_snapshot{};
   /// Told at the end what was measured for each [[property]].

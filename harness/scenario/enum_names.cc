@@ -2,8 +2,6 @@
 
 #include <array>
 #include <vector>
-#include "base/mutant.h"
-#include "base/reachable.h"
 
 namespace faultline::harness {
 namespace {
@@ -39,19 +37,6 @@ std::vector<Name<FaultKind>> fault_names() {
   return names;
 }
 
-std::vector<Name<Exhibit>> exhibit_names() {
-  std::vector<Name<Exhibit>> names;
-  for (const ExhibitCard& card : exhibit_cards) names.emplace_back(card.exhibit, card.name);
-  return names;
-}
-
-template <class Enum, class Cards>
-std::vector<Name<Enum>> names_on(const Cards& cards) {
-  std::vector<Name<Enum>> names;
-  for (const auto& [value, name, text] : cards) names.emplace_back(value, name);
-  return names;
-}
-
 }  // namespace
 
 EnumNames<Acks> names_of(Acks) { return acks; }
@@ -75,18 +60,6 @@ EnumNames<Measure> names_of(Measure) {
 }
 EnumNames<FaultKind> names_of(FaultKind) {
   static const std::vector<Name<FaultKind>> names = fault_names();
-  return names;
-}
-EnumNames<Exhibit> names_of(Exhibit) {
-  static const std::vector<Name<Exhibit>> names = exhibit_names();
-  return names;
-}
-EnumNames<Mutant> names_of(Mutant) {
-  static const std::vector<Name<Mutant>> names = names_on<Mutant>(mutant_cards);
-  return names;
-}
-EnumNames<Mark> names_of(Mark) {
-  static const std::vector<Name<Mark>> names = names_on<Mark>(mark_cards);
   return names;
 }
 

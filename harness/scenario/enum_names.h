@@ -20,9 +20,6 @@ EnumNames<StartAt> names_of(StartAt);
 EnumNames<AdminAction> names_of(AdminAction);
 EnumNames<SwarmGroup> names_of(SwarmGroup);
 EnumNames<FaultKind> names_of(FaultKind);
-EnumNames<Exhibit> names_of(Exhibit);
-EnumNames<Mutant> names_of(Mutant);
-EnumNames<Mark> names_of(Mark);
 EnumNames<Measure> names_of(Measure);
 EnumNames<CoreKind> names_of(CoreKind);
 

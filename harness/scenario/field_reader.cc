@@ -33,6 +33,7 @@ void Reading::complain(const std::string& path, Position at, std::string message
 }
 
 void Reading::unknown_key(const std::string& path, const Node::Entry& entry, const std::vector<std::string_view>& known) {
+  if (path.empty() && entry.key == "exhibit") return complain("bug", entry.at, "the key 'exhibit' is now called 'bug'");
   problems.push_back({entry.at, path, unknown_word("key", entry.key, known)});
   const std::string_view meant = closest_word(entry.key, known);
   unread.push_back(path_below(path, meant.empty() ? entry.key : meant));

@@ -266,8 +266,7 @@ template <class V>
 void describe(V& v, std::type_identity<Scenario>) {
   v("name", &Scenario::name);
   v("duration", &Scenario::duration, Limits{.min = 1'000'000});
-  v("exhibit", &Scenario::exhibits);
-  v("mutant", &Scenario::mutant);
+  v("bug", &Scenario::bugs);
   v("swarm", &Scenario::swarm);
   v("buggify", &Scenario::buggify);
   v("random_schedule", &Scenario::random_schedule);

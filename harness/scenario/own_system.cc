@@ -22,7 +22,7 @@ struct OwnSystemCheck {
 
   void check(const std::string& path, std::optional<FaultKind> kind, const FaultParameters& fault) {
     if (kind == FaultKind::stop || kind == FaultKind::rename_host) refuse(path + ".kind");
-    if (fault.when) refuse(path + ".when");
+    if (!fault.when.empty()) refuse(path + ".when");
     const std::optional<Target> target = parse_target(fault.node);
     if (fault.node == "controllers" || (target && target->kind != Target::Kind::all_servers)) refuse(path + ".node");
     if (fault.peer == "controllers" || fault.peer == "all voters") refuse(path + ".peer");

@@ -12,16 +12,11 @@
 #include <string_view>
 #include <vector>
 
-#include "base/exhibit.h"
 #include "base/random.h"
 #include "base/time.h"
 #include "checkers/verdict.h"
 #include "harness/faults/fault_kind.h"
 #include "harness/systems/kafka/group_spec.h"
-
-namespace faultline {
-enum class Mark : std::uint8_t;  // base/reachable.h
-}
 
 namespace faultline::harness {
 
@@ -144,8 +139,8 @@ struct Admin {
 struct FaultParameters {
   std::string node;  // "broker-0", "reader-1", one of "brokers", "controllers", "clients", or a target; empty: one of the brokers
   std::string peer;  // the other end of a link, or all other "servers", "all brokers", "all voters"; empty: all other nodes
-  std::optional<Mark> when;              // the fault waits until a server reaches it
-  std::optional<Range<Duration>> delay;  // from the moment when the awaited mark or target is there to the fault
+  std::string when;  // a coverage probe: the fault waits until a node reaches it; empty: it does not wait
+  std::optional<Range<Duration>> delay;  // from the moment when the awaited probe or target is there to the fault
   std::optional<Range<Duration>> lasts;
   std::optional<Range<Duration>> restart_after;
   std::optional<Range<Duration>> latency;
@@ -287,9 +282,8 @@ struct Liveness {
 struct Scenario {
   std::string name;         // that of the file unless it is stated
   Duration duration = 30s;  // of the trial; healing and final reads come after it
-  /// Mistakes that every broker of the run makes.
-  std::vector<Exhibit> exhibits;
-  std::optional<Mutant> mutant;
+  /// The names of the known bugs that are armed in the run.
+  std::vector<std::string> bugs;
   /// Servers now and then do something rare that they are free to do at any time (Buggify in runtime/env.h).
   bool buggify = false;
   /// Of several fibers of a process that are ready, any may be the next; else the one that has waited longest.

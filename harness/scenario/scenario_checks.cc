@@ -3,7 +3,7 @@
 #include <functional>
 #include <set>
 
-#include "base/reachable.h"
+#include "broker/catalog/catalog.h"
 #include "broker/config/broker_config.h"
 #include "broker/config/topic_config.h"
 #include "harness/faults/fault_reach.h"
@@ -27,6 +27,13 @@ bool is_within(std::string_view inner, std::string_view outer) {
   return outer.empty() || inner.size() == outer.size() || inner[outer.size()] == '.' || inner[outer.size()] == '[';
 }
 
+template <class Entry>
+std::vector<std::string_view> names_in(std::span<const Entry* const> catalog) {
+  std::vector<std::string_view> names;
+  for (const Entry* entry : catalog) names.push_back(entry->name);
+  return names;
+}
+
 class Checker {
  public:
   Checker(const Scenario& scenario, std::span<const std::string> unread)
@@ -44,6 +51,7 @@ class Checker {
 
   std::vector<Problem> run() && {
     check_names();
+    check_bugs();
     check_cluster();
     check_config();
     check_clients("producer", scenario_.producers);
@@ -232,11 +240,14 @@ class Checker {
 
   void check_fault(const std::string& path, const FaultParameters& fault, FaultKind kind) {
     const std::size_t problems = problems_.size();
+    if (!fault.when.empty() && find_probe(broker_probes(), fault.when) == nullptr) {
+      return complain(path + ".when", unknown_word("probe", fault.when, names_in(broker_probes())));
+    }
     check_parameters(path, fault, kind);
     if (!nodes_are_known_) return;
     if (const std::optional<Target> target = parse_target(fault.node)) {
       check_target(path + ".node", *target);
-      check_mark(path + ".node", *target, fault.when);
+      check_probe(path + ".node", *target, fault.when);
     } else {
       check_node(path + ".node", fault.node, {"brokers", "controllers", "clients"}, target_words());
     }
@@ -272,13 +283,20 @@ class Checker {
     }
   }
 
-  void check_mark(const std::string& path, const Target& target, std::optional<Mark> when) {
-    if (when && target.kind == Target::Kind::next_controller) complain(path, "a fault waits for it or for 'when', not for both");
+  void check_bugs() {
+    for (std::size_t i = 0; i < scenario_.bugs.size(); ++i) {
+      if (find_bug(broker_bugs(), scenario_.bugs[i]) != nullptr) continue;
+      complain("bug[" + std::to_string(i) + "]", unknown_word("bug", scenario_.bugs[i], names_in(broker_bugs())));
+    }
+  }
+
+  void check_probe(const std::string& path, const Target& target, const std::string& when) {
+    if (!when.empty() && target.kind == Target::Kind::next_controller)
+      complain(path, "a fault waits for it or for 'when', not for both");
     if (target.kind != Target::Kind::actor && target.kind != Target::Kind::subject) return;
-    if (!when) return complain(path, "it is a server of a mark: say which mark with when = ...");
-    const MarkCard& card = mark_cards[static_cast<std::size_t>(*when)];
-    if (target.kind == Target::Kind::subject && !card.has_subject())
-      complain(path, "'" + std::string(card.name) + "' has no subject");
+    if (when.empty()) return complain(path, "it is a server of a probe: say which probe with when = ...");
+    if (target.kind == Target::Kind::subject && !find_probe(broker_probes(), when)->has_subject)
+      complain(path, "'" + when + "' has no subject");
   }
 
   void check_target(const std::string& path, const Target& target) {

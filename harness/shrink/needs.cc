@@ -41,14 +41,14 @@ std::string fault_text(const harness::FaultSpec& fault) {
   } else if (!of_all) {
     text += " of " + node_text(fault.node);
   }
-  text += fault.when ? fmt::format(" at the first {} after ", harness::name_of(*fault.when)) : " at ";
+  text += fault.when.empty() ? " at " : fmt::format(" at the first {} after ", fault.when);
   text += in_seconds(fault.at.low);
   return fault.lasts ? text + " for " + in_seconds(fault.lasts->low) : text;
 }
 
 std::string setting_text(const Setting& setting) {
   if (setting.key == allows_unclean_election && setting.value == "true") return "unclean election";
-  if (setting.key == "exhibit") return "exhibit " + setting.value;
+  if (setting.key == "bug") return "bug " + setting.value;
   if (setting.value == "true") return spoken(setting.key);
   const std::string text = setting.key + "=" + setting.value;
   const bool is_known_by_its_key = setting.owner.empty() || setting.owner.ends_with("config");

@@ -102,8 +102,7 @@ harness::Scenario tidied(harness::Scenario scenario) {
 using Remedy = harness::Scenario (*)(harness::Scenario scenario);
 
 harness::Scenario with_no_mistake(harness::Scenario scenario) {
-  scenario.exhibits.clear();
-  scenario.mutant.reset();
+  scenario.bugs.clear();
   return scenario;
 }
 

@@ -1,4 +1,4 @@
-"""How long a blind hunt takes to find a planted mistake: `./dev bench hunt` for exhibits, `./dev mutants` for mutants.
+"""How long a blind hunt takes to find a planted mistake: `./dev bench hunt` for known bugs, `./dev mutants` for mutants.
 
 Every mistake gets a short hunt first. Those that are left get longer ones, which go on from their corpus, so that the table
 means something whenever the budget ends. Results are saved after each hunt, and hold for as long as the libraries are the same.
@@ -15,7 +15,9 @@ import statistics
 import subprocess
 import sys
 import time
+import tomllib
 
+MUTANTS = pathlib.Path(__file__).resolve().parents[1] / "mutation/mutants.toml"
 STRATEGIES = ["mixed", "random", "swarm", "novelty", "priority"]
 FIRST_SECONDS = 4
 
@@ -40,9 +42,13 @@ class Bench:
             self.folder.mkdir(parents=True)
         self.file = self.folder / "results.json"
         self.results = json.loads(self.file.read_text()) if self.file.exists() else {}
-        listed = subprocess.check_output([self.program, "hunt", "list", options.kind + "s"], text=True).splitlines()[1:]
-        self.names = [name for name, *_ in map(str.split, listed) if re.search(options.only, name)]
-        self.strategies = options.strategy or (STRATEGIES if options.kind == "exhibit" else STRATEGIES[:1])
+        if options.kind == "bug":
+            names = [one["bug"] for one in json.loads(subprocess.check_output([self.program, "known-bugs", "--list", "--json"]))]
+        else:
+            self.tests = {name: test for test, names in tomllib.loads(MUTANTS.read_text()).items() for name in names}
+            names = self.tests
+        self.names = [name for name in names if re.search(options.only, name)]
+        self.strategies = options.strategy or (STRATEGIES if options.kind == "bug" else STRATEGIES[:1])
 
     def cell(self, name, strategy):
         return self.results.setdefault(name, {}).setdefault(strategy, {"runs": 0, "seconds": 0, "hunts": 0, "found": None})
@@ -60,9 +66,10 @@ class Bench:
         cell = self.cell(name, strategy)
         seconds = min(max(FIRST_SECONDS, cell["seconds"]), self.options.each - cell["seconds"], self.left())
         out = self.folder / f"{name}-{strategy}"
-        ran = subprocess.run([self.program, "hunt", f"--{self.options.kind}", name, "--strategy", strategy, "--first",
-                              "--no-reports", "--json", "--seed", str(cell["hunts"] + 1), "--out", out,
-                              "--budget", f"{max(1, round(seconds))}s"], capture_output=True, text=True)
+        arguments, environment = (["--bug", name], {}) if self.options.kind == "bug" else ([], {"FAULTLINE_MUTANT": name})
+        ran = subprocess.run([self.program, "hunt", *arguments, "--strategy", strategy, "--first", "--no-reports", "--json",
+                              "--seed", str(cell["hunts"] + 1), "--out", out, "--budget", f"{max(1, round(seconds))}s"],
+                             env=os.environ | environment, capture_output=True, text=True)
         if ran.returncode not in (0, 1):
             sys.exit(f"the hunt for {name} ended with status {ran.returncode}:\n{ran.stderr}")
         tally = json.loads(ran.stdout)
@@ -73,13 +80,13 @@ class Bench:
         self.note(name, strategy)
 
     def run_test(self, test, environment):
-        folder = self.options.build / "tests" / test
-        return subprocess.run([folder / f"test_{test}", "--abort"], cwd=folder, env=os.environ | environment,
+        program = next((self.options.build / "tests").rglob(f"test_{test}"))
+        return subprocess.run([program, "--abort"], cwd=program.parent, env=os.environ | environment,
                               capture_output=True, text=True, errors="replace", timeout=max(1, self.left()))
 
     def test(self, name, strategy):
         cell = self.cell(name, strategy)
-        test = name.split("_")[0]
+        test = self.tests[name]
         if self.run_test(test, {"FAULTLINE_MUTANT": name}).returncode != 0:
             # A test that fails without the mutant, too, has found nothing.
             passes = self.folder / f"{test}.passes"
@@ -129,17 +136,17 @@ def cell_text(cell):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("kind", choices=["exhibit", "mutant"])
+    parser.add_argument("kind", choices=["bug", "mutant"])
     parser.add_argument("--build", type=lambda path: pathlib.Path(path).resolve(), required=True, help="the build folder")
     parser.add_argument("--budget", type=duration, default="10m", help="of this call (10m); the next call goes on")
-    parser.add_argument("--each", type=duration, help="for one mistake and strategy, over all calls (exhibits 5m, mutants 10m)")
+    parser.add_argument("--each", type=duration, help="for one mistake and strategy, over all calls (bugs 5m, mutants 10m)")
     parser.add_argument("--only", default="", metavar="REGEX", help="mistakes whose names match")
     parser.add_argument("--strategy", action="append", choices=STRATEGIES)
     parser.add_argument("--no-tests", action="store_true", help="leave the mutants to the hunt alone")
     parser.add_argument("--fresh", action="store_true", help="forget earlier results")
     parser.add_argument("--json", action="store_true")
     options = parser.parse_args()
-    options.each = options.each or (300 if options.kind == "exhibit" else 600)
+    options.each = options.each or (300 if options.kind == "bug" else 600)
     bench = Bench(options)
     if not bench.names:
         parser.error(f"no {options.kind} matches '{options.only}'")

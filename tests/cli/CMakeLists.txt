@@ -16,9 +16,9 @@ set_tests_properties(why_program PROPERTIES LABELS program)
 add_test(NAME loss_program COMMAND ${FAULTLINE_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/loss_program.py $<TARGET_FILE:faultline>)
 set_tests_properties(loss_program PROPERTIES LABELS program)
 
-# Every exhibit is found, and none prints a failed assertion on the way; the seeds without it are many elsewhere.
-add_test(NAME museum COMMAND faultline museum --folder ${PROJECT_SOURCE_DIR}/scenarios/known-bugs --clean 3)
-set_tests_properties(museum PROPERTIES LABELS program FAIL_REGULAR_EXPRESSION "ENSURE")
+# Every known bug is found, and none prints a failed assertion on the way; the seeds without it are many elsewhere.
+add_test(NAME known_bugs COMMAND faultline known-bugs --folder ${PROJECT_SOURCE_DIR}/scenarios/known-bugs --clean 3)
+set_tests_properties(known_bugs PROPERTIES LABELS program FAIL_REGULAR_EXPRESSION "ENSURE")
 
 add_test(NAME hunt_program
   COMMAND ${FAULTLINE_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/hunt_program.py $<TARGET_FILE:faultline> ${PROJECT_SOURCE_DIR})

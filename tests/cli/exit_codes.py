@@ -75,23 +75,30 @@ with tempfile.TemporaryDirectory() as name:
         mistyped = subprocess.run([program, *words], capture_output=True, text=True)
         expect(" ".join(words), mistyped, 2)
         assert message in mistyped.stderr, mistyped.stderr
-    nowhere = subprocess.run([program, "museum", "--folder", scratch / "nowhere"], capture_output=True, text=True)
-    expect("a museum that is not there", nowhere, 2)
+    nowhere = subprocess.run([program, "known-bugs", "--folder", scratch / "nowhere"], capture_output=True, text=True)
+    expect("a folder of known bugs that is not there", nowhere, 2)
     assert "--folder" in nowhere.stderr, nowhere.stderr
 
-    expect("an exhibit", run(file(CALM), "--exhibit", "kip-101"), 0)
-    mistyped = run(file(CALM), "--exhibit", "fsync-tarp")
-    expect("an exhibit that is not there", mistyped, 2)
-    assert "there is no exhibit 'fsync-tarp'; did you mean 'fsync-trap'?" in mistyped.stderr, mistyped.stderr
-    without_finding = scratch / "museum"
+    expect("a known bug", run(file(CALM), "--bug", "kip-101"), 0)
+    mistyped = run(file(CALM), "--bug", "fsync-tarp")
+    expect("a known bug that is not there", mistyped, 2)
+    assert "there is no known bug 'fsync-tarp'; did you mean 'fsync-trap'?" in mistyped.stderr, mistyped.stderr
+    for old, new in ((run(file(CALM), "--exhibit", "kip-101"), "--bug"), (run(file('exhibit = ["kip-101"]\n' + CALM)), "'bug'"),
+                     (subprocess.run([program, "museum"], capture_output=True, text=True), "'known-bugs'")):
+        expect("an old word", old, 2)
+        assert f"is now called {new}" in old.stderr, old.stderr
+    listed = subprocess.run([program, "known-bugs", "--list", "--json"], capture_output=True, text=True)
+    expect("the list of known bugs", listed, 0)
+    assert {one["bug"] for one in json.loads(listed.stdout)} == {one.stem for one in (folder / "known-bugs").glob("*.toml")}
+    without_finding = scratch / "known-bugs"
     without_finding.mkdir()
-    (without_finding / "calm.toml").write_text('exhibit = ["kip-101"]\n' + CALM)
-    visit = subprocess.run([program, "museum", "--folder", without_finding], capture_output=True, text=True)
-    expect("a museum whose scenario expects nothing", visit, 2)
-    (without_finding / "calm.toml").write_text('exhibit = ["kip-101"]\n' + CALM + '[expect]\nfinding = "lost-write"\n')
-    visit = subprocess.run([program, "museum", "--folder", without_finding, "--seeds", "3", "--clean", "1", "--json"],
+    (without_finding / "calm.toml").write_text('bug = ["kip-101"]\n' + CALM)
+    visit = subprocess.run([program, "known-bugs", "--folder", without_finding], capture_output=True, text=True)
+    expect("a known bug whose scenario expects nothing", visit, 2)
+    (without_finding / "calm.toml").write_text('bug = ["kip-101"]\n' + CALM + '[expect]\nfinding = "lost-write"\n')
+    visit = subprocess.run([program, "known-bugs", "--folder", without_finding, "--seeds", "3", "--clean", "1", "--json"],
                            capture_output=True, text=True)
-    expect("an exhibit that no seed finds", visit, 1)
+    expect("a known bug that no seed finds", visit, 1)
     assert json.loads(visit.stdout)[0]["found"] is False, visit.stdout
 
     expect("an expected finding that is not there", run(file(CALM + '[expect]\nfinding = "lost-write"\n')), 1)
@@ -105,7 +112,7 @@ with tempfile.TemporaryDirectory() as name:
     expect("the first command of the README", run(folder / "unclean-election.toml"), 0)
 
     inside = scratch / "inside"
-    expect("a finding that no client saw", run(folder / "museum" / "kafka-7786.toml", "--seeds", "1..8", "--out", inside), 0)
+    expect("a finding that no client saw", run(folder / "known-bugs" / "kafka-7786.toml", "--seeds", "1..8", "--out", inside), 0)
     timeline = next(inside.iterdir()).joinpath("timeline.txt").read_text()
     for part in ("no-progress:\n", "! partition of ", "the trial is over", "broker-0 is fenced",
                  "leads orders-0 in leader epoch", "> no-progress: "):

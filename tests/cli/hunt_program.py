@@ -27,12 +27,12 @@ class Hunt(unittest.TestCase):
     def tally(self, name="hunt"):
         return json.loads((self.folder / name / "hunt.json").read_text())
 
-    def test_a_sound_broker_gives_no_finding_and_unreached_marks_are_listed(self):
+    def test_a_sound_broker_gives_no_finding_and_unreached_probes_are_listed(self):
         self.assertRegex(self.call(0, "hunt", "--runs", "64", "--jobs", "2"), r"64 runs(.|\n)*never reached:")
-        self.assertIn("log_truncated", self.tally()["marks"])
+        self.assertIn("log_truncated", self.tally()["probes"])
 
     def test_shards_under_gnu_parallel_merge_into_one_finding_whose_page_fails_again(self):
-        self.call(1, "--focus", "disk", "--exhibit", "sync-credited-with-later-writes", "--first", "--budget", "12s",
+        self.call(1, "--focus", "disk", "--bug", "sync-credited-with-later-writes", "--first", "--budget", "12s",
                   program=ROOT / "examples/hunt/parallel.sh", FAULTLINE=PROGRAM, SHARDS="2")
         first, second, merged = self.tally("hunt-1"), self.tally("hunt-2"), self.tally()
         self.assertNotEqual(first["causes"][0]["folder"], second["causes"][0]["folder"])
@@ -73,7 +73,7 @@ class Hunt(unittest.TestCase):
 
     def test_a_finding_is_kept_until_the_profiles_change_and_a_damaged_page_stops_nothing(self):
         hunt = ["hunt", "--focus", "disk", "--first", "--budget", "12s"]
-        mistake = ["--exhibit", "sync-credited-with-later-writes"]
+        mistake = ["--bug", "sync-credited-with-later-writes"]
         self.call(1, *hunt, *mistake)
         (cause,) = self.tally()["causes"]
         self.assertIn("still fails", self.call(1, *hunt, *mistake, "--junit", "hunt.xml"))
@@ -87,7 +87,7 @@ class Hunt(unittest.TestCase):
 
     def test_mistakes_in_the_command_are_named(self):
         for option, value in [("--budget", "soon"), ("--shard", "3/2"), ("--shard", "7"), ("--strategy", "luck"),
-                              ("--focus", "absent.toml"), ("--mutant", "raft_vots_twice"), ("--out", "/dev/null/x"),
+                              ("--focus", "absent.toml"), ("--bug", "kip-1001"), ("--out", "/dev/null/x"),
                               ("--corpus", "/proc"), ("merge", "absent")]:
             self.assertIn(value, self.call(2, "hunt", option, value))
 

@@ -20,7 +20,7 @@ for file in files:
         print(ran.stdout + ran.stderr)
         failed.append(file.stem)
 # This scenario proves something only if its topics do begin below their minimum: a broker without a minimum is caught there.
-mistaken = [program, "run", str(folder / "create-while-down.toml"), "--exhibit", "kafka-0.8", "--set", "admin[0].every=5ms"]
+mistaken = [program, "run", str(folder / "create-while-down.toml"), "--bug", "kafka-0.8", "--set", "admin[0].every=5ms"]
 reports = (subprocess.run([*mistaken, "--no-shrink", "--seed", str(seed)], capture_output=True, text=True).stdout for seed in range(1, 21))
 if not any("in partition epoch 0," in " ".join(report.split()) for report in reports):
     failed.append("create-while-down with kafka-0.8")

@@ -1,4 +1,4 @@
-"""`faultline why` names the events around the mistake of every exhibit; `run` shrinks and explains a failure by itself."""
+"""`faultline why` names the events around the mistake of every known bug; `run` shrinks and explains a failure by itself."""
 
 import concurrent.futures
 import json
@@ -11,7 +11,7 @@ import tempfile
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "bench" / "shrink"))
-from rooms import MUSEUM, all_rooms, ask, failing_seed  # noqa: E402
+from known_bugs import KNOWN_BUGS, all_known_bugs, ask, failing_seed  # noqa: E402
 
 program = os.path.abspath(sys.argv[1])
 
@@ -67,7 +67,7 @@ CHAINS = {
 
 OBSERVED = """
 duration = "101ms"
-exhibit = ["kip-101"]
+bug = ["kip-101"]
 cluster = { brokers = 2, config = { "min.insync.replicas" = "2" } }
 topic = [{ name = "orders" }]
 producer = [{ name = "writer", every = ["5ms", "50ms"] }]
@@ -76,13 +76,13 @@ fault = [{ at = "100ms", kind = "power_loss", node = "all brokers", restart_afte
 """
 
 
-def wrong_with_chain_of(room):
-    seed = failing_seed(program, room.by_hand(), room.rule, most=300)
+def wrong_with_chain_of(bug):
+    seed = failing_seed(program, bug.by_hand(), bug.rule, most=300)
     if seed is None:
-        return f"{room.name}: its scenario in bench/shrink/by_hand.toml does not fail"
-    chain = ask(program, "why", *room.by_hand(), "--seed", seed, "--rule", room.rule, "--budget", "0s")["explanation"]["chain"]
+        return f"{bug.name}: its scenario in bench/shrink/by_hand.toml does not fail"
+    chain = ask(program, "why", *bug.by_hand(), "--seed", seed, "--rule", bug.rule, "--budget", "0s")["explanation"]["chain"]
     told = "; ".join(link["text"] for link in chain[:-1])
-    return None if re.search(CHAINS[room.name], told) and len(chain) <= 18 else f"{room.name}, seed {seed}: {told}"
+    return None if re.search(CHAINS[bug.name], told) and len(chain) <= 18 else f"{bug.name}, seed {seed}: {told}"
 
 
 def call(status, *arguments):
@@ -94,7 +94,7 @@ def call(status, *arguments):
 with tempfile.TemporaryDirectory() as name:
     os.chdir(name)
     # The invariant needs one fault. The loss, which would be followed first, needs two.
-    failure = [MUSEUM / "kafka-7866.toml", "--set", "expect={}", "--set", "duration=5s", "--set", "checks.log=false"]
+    failure = [KNOWN_BUGS / "kafka-7866.toml", "--set", "expect={}", "--set", "duration=5s", "--set", "checks.log=false"]
     assert "Shrunk" not in call(1, "run", *failure, "--no-shrink")
     said = call(1, "run", *failure, "--out", "found")
     assert re.search(r"(?s)Shrunk from seed 1 .*: 1 of \d+ faults.*Why .*had a full disk.*before shrinking", said), said
@@ -103,9 +103,9 @@ with tempfile.TemporaryDirectory() as name:
     assert "event for event" in call(0, "run", folder / "report.html")
 
     said = call(0, "why", folder, "--branches", "5")
-    assert re.search(r"(?s)necessary +0/5 +disk full.*necessary +0/5 +exhibit.*<- decided here.*Why ", said), said
+    assert re.search(r"(?s)necessary +0/5 +disk full.*necessary +0/5 +bug.*<- decided here.*Why ", said), said
     assert json.loads((folder / "report.json").read_text())["explanation"]["curve"][0]["calm"]["runs"] == 5
-    call(1, "why", *failure, "--set", "exhibit=[]")
+    call(1, "why", *failure, "--set", "bug=[]")
     call(1, "why", folder, "--rule", "G1a")
     call(2, "why", "nowhere")
     assert "--branches" in subprocess.run([program, "why", folder, "--futures", "5"], capture_output=True, text=True).stderr
@@ -121,7 +121,7 @@ with tempfile.TemporaryDirectory() as name:
     assert (needs["client reader-0"], needs["client writer-0"]) == ("needless", "necessary"), needs
     call(2, "why", folder, "--budget=-1s")
 
-rooms = {room.name: room for room in all_rooms()}
+bugs = {bug.name: bug for bug in all_known_bugs()}
 with concurrent.futures.ThreadPoolExecutor(2) as pool:
-    wrong = [one for one in pool.map(wrong_with_chain_of, (rooms[name] for name in CHAINS)) if one]
+    wrong = [one for one in pool.map(wrong_with_chain_of, (bugs[name] for name in CHAINS)) if one]
 assert not wrong, "\n".join(wrong)

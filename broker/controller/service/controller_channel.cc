@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "broker/catalog/bugs.h"
+
 namespace faultline::control {
 
 namespace {
@@ -30,11 +32,11 @@ ControllerChannel::Addressee ControllerChannel::addressee() const {
   return {core.leader() ? std::optional(core.leader()->node) : std::nullopt, local_ != nullptr && local_->active()};
 }
 
-// The second half of exhibit kafka-14154: Kafka's brokers kept the controller that had last answered until a call failed. If a
-// broker always looks up the present controller, it never asks one that knows less than itself, and the mistake does not show.
 std::optional<raft::NodeId> ControllerChannel::controller() const {
+  // Known bug, second part: Kafka's brokers kept the controller that had last responded until a call failed. A broker that always
+  // looks up the present controller never asks one that knows less than the broker does, and the mistake does not show.
+  if (bug(bugs::kafka_14154) && asked_) return asked_;
   const raft::Core& core = node_.core();
-  if (asked_ && core.config().exhibits.on(Exhibit::kafka_14154)) return asked_;
   return core.leader() ? std::optional(core.leader()->node) : std::nullopt;
 }
 

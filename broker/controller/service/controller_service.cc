@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "base/check.h"
+#include "broker/catalog/bugs.h"
 #include "broker/controller/service/decisions.h"
 #include "broker/metadata/records.h"
 
@@ -135,10 +136,8 @@ Outcome<> ControllerService::commit(Time deadline, Knowledge needed) {
 }
 
 Outcome<> ControllerService::confirm_leadership(Time deadline) {
-  // Exhibits kafka-14154 and raft-single-server-change need the answers and changes of a controller that is behind, so it must
-  // not refuse here.
-  const Exhibits& exhibits = node_.core().config().exhibits;
-  if (exhibits.on(Exhibit::kafka_14154) || exhibits.on(Exhibit::raft_single_server_change)) return {};
+  // These known bugs show only if a controller that is behind goes on responding and deciding.
+  if (bug(bugs::kafka_14154) || bug(bugs::raft_single_server_change)) return {};
   if (node_.read_index(deadline)) return {};
   return Refusal(ErrorCode::not_controller, "no majority confirms that this node leads the quorum");
 }

@@ -88,7 +88,7 @@ class ClassicGroup {
   // classic_rebalance.cc
   Outcome<> admit(Turn& turn, const Join& join, ClassicMember* known);
   Outcome<> check_record(Turn& turn, std::size_t removed, std::size_t added) const;
-  bool can_return_quietly(const Turn& turn, const ClassicMember& known, const Join& join) const;
+  bool can_return_quietly(const ClassicMember& known, const Join& join) const;
   void store_member_id(Turn& turn, const ClassicMember& member);
   void prepare_rebalance(Turn& turn);
   void complete_join(Turn& turn);

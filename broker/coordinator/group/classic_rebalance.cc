@@ -4,8 +4,8 @@
 #include <set>
 #include <utility>
 
-#include "base/mutant.h"
-#include "base/reachable.h"
+#include "broker/catalog/bugs.h"
+#include "broker/catalog/probes.h"
 #include "broker/coordinator/group/classic_group.h"
 #include "broker/protocol/consumer_protocol.h"
 
@@ -66,7 +66,7 @@ Outcome<> ClassicGroup::admit(Turn& turn, const Join& join, ClassicMember* known
   protocol_type_ = request.protocol_type;
 
   const bool is_new = known == nullptr;
-  const bool quietly = !is_new && gets_id && can_return_quietly(turn, *known, join);
+  const bool quietly = !is_new && gets_id && can_return_quietly(*known, join);
   const std::string leader_before = leader_;
   if (!is_new) {
     turn_away(turn, *known, gets_id ? ErrorCode::fenced_instance_id : ErrorCode::rebalance_in_progress);
@@ -101,10 +101,10 @@ Outcome<> ClassicGroup::check_record(Turn& turn, std::size_t removed, std::size_
 }
 
 /// Whether a static member that has restarted can go on with the assignment that it had.
-bool ClassicGroup::can_return_quietly(const Turn& turn, const ClassicMember& known, const Join& join) const {
-  if (state_ == State::completing) reachable(Mark::static_return_amid_sync);
-  // The mistake: the leader's assignment, which is on its way, names the old member id.
-  if (state_ == State::completing) return turn.config.exhibits.on(Exhibit::kafka_9801);
+bool ClassicGroup::can_return_quietly(const ClassicMember& known, const Join& join) const {
+  if (state_ == State::completing) reachable(probes::static_return_amid_sync);
+  // Known bug: the leader's assignment, which is on its way, names the old member id.
+  if (bug(bugs::kafka_9801) && state_ == State::completing) return true;
   if (state_ != State::stable) return false;
   return protocol_type_ != protocol::consumer_protocol_type ||
          topics_in(known.terms.protocols.front()) == topics_in(join.protocols.front());
@@ -113,7 +113,7 @@ bool ClassicGroup::can_return_quietly(const Turn& turn, const ClassicMember& kno
 // A coordinator that takes over during the rebalance must know the instance's new id. Otherwise it would answer
 // FENCED_INSTANCE_ID, at which clients give up.
 void ClassicGroup::store_member_id(Turn& turn, const ClassicMember& member) {
-  if (!stored_ || turn.config.exhibits.on(Mutant::group_forgets_static_id)) return;
+  if (!stored_) return;
   for (ClassicMemberValue& value : stored_->members) {
     if (value.instance_id != member.instance_id) continue;
     value.member_id = member.id;

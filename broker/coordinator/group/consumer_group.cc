@@ -1,7 +1,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/mutant.h"
 #include "broker/config/group_config.h"
 #include "broker/coordinator/group/consumer_group.h"
 #include "broker/coordinator/group/memory.h"
@@ -138,7 +137,6 @@ bool ConsumerGroup::reconcile(Turn& turn, ConsumerMember& member, std::int32_t k
   next->previous_epoch = known_epoch;
   member.must_act_by = next->revoking.empty() ? no_deadline : turn.timer(member.profile.rebalance_timeout_ms);
   hold(member, std::move(*next));
-  if (turn.config.exhibits.on(Mutant::group_assignment_not_written)) return true;
   turn.write(RecordType::current, member.id, member.holding.value());
   return true;
 }

@@ -61,7 +61,6 @@ struct ConsumerMember {
 
 class ConsumerGroup {
  public:
-  explicit ConsumerGroup(const Turn& turn) : ownership_(turn.config.exhibits) {}
   /// Takes in the last record of a key; they come in the order of their keys. Returns: false if its member or pattern is missing.
   bool restore(Turn& turn, const Key& key, Value value);
 

@@ -1,7 +1,6 @@
 #include <fmt/format.h>
 #include <algorithm>
 
-#include "base/mutant.h"
 #include "broker/coordinator/group/machine.h"
 
 namespace faultline::group {
@@ -67,7 +66,7 @@ void GroupMachine::replay_marker(std::int64_t producer_id, bool committed) {
   for (auto at = transactions_.lower_bound({producer_id, {}}); at != transactions_.end() && at->first == producer_id;) {
     const auto group = groups_.find(at->second);
     at = transactions_.erase(at);
-    group->second.offsets.end_transaction(producer_id, committed || config_.exhibits.on(Mutant::group_keeps_aborted_offsets));
+    group->second.offsets.end_transaction(producer_id, committed);
     settle(group, group->second.wakes);
   }
 }
@@ -88,7 +87,7 @@ void GroupMachine::restore(Group& group, Turn& turn) {
       group.classic = std::make_unique<ClassicGroup>(turn, std::move(*classic));
       continue;
     }
-    if (key.type == RecordType::group_epoch && !group.classic) group.consumer = std::make_unique<ConsumerGroup>(turn);
+    if (key.type == RecordType::group_epoch && !group.classic) group.consumer = std::make_unique<ConsumerGroup>();
     if (!group.consumer || !group.consumer->restore(turn, key, std::move(record.mapped()))) turn.erase(key.type, key.name);
   }
 }

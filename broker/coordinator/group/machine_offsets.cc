@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/mutant.h"
+#include "broker/catalog/bugs.h"
 #include "broker/coordinator/group/machine.h"
 #include "broker/protocol/consumer_protocol.h"
 
@@ -55,9 +55,9 @@ struct GroupMachine::Commit {
 
 Outcome<> GroupMachine::check_committer(Group& group, Turn& turn, const Commit& commit) const {
   const bool transactional = commit.producer_id != no_transaction;
-  if (config_.exhibits.on(Exhibit::commit_of_old_generation)) return {};
+  if (bug(bugs::commit_of_old_generation)) return {};
   // Producers from before KIP-447 do not say for which member they commit.
-  if (transactional && (commit.claim.anonymous() || config_.exhibits.on(Mutant::group_zombie_commits_in_transaction))) return {};
+  if (transactional && commit.claim.anonymous()) return {};
   if (!group.has_members()) {
     if (commit.claim.generation < 0) return {};
     if (!group.is_blank()) return Refusal(ErrorCode::unknown_member_id);
@@ -83,8 +83,7 @@ Outcome<> GroupMachine::store(Group& group, Turn& turn, Commit& commit) {
     return Refusal(ErrorCode::invalid_commit_offset_size);
   for (auto& [partition, value] : commit.offsets) {
     turn.step.write(encode({{turn.group_id, RecordType::offset, partition.topic, partition.partition}, value}));
-    const bool at_once = config_.exhibits.on(Mutant::group_commits_before_marker);
-    group.offsets.put(partition, std::move(value), at_once ? no_transaction : commit.producer_id);
+    group.offsets.put(partition, std::move(value), commit.producer_id);
   }
   if (commit.producer_id != no_transaction) transactions_.emplace(commit.producer_id, turn.group_id);
   return {};
@@ -145,7 +144,7 @@ protocol::TxnOffsetCommitResponse GroupMachine::commit(Step& step, const protoco
 
 protocol::OffsetFetchResponse::Group GroupMachine::fetch(const Step& step, const protocol::OffsetFetchRequest::Group& request,
                                                          bool require_stable) const {
-  if (config_.exhibits.on(Exhibit::unstable_offset_served)) require_stable = false;
+  if (bug(bugs::unstable_offset_served)) require_stable = false;
   protocol::OffsetFetchResponse::Group answer{request.group_id, {}};
   const Group* group = find(request.group_id);
   const std::string member_id = request.member_id.value_or("");

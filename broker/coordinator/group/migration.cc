@@ -117,7 +117,7 @@ Outcome<std::unique_ptr<ConsumerGroup>> ConsumerGroup::upgraded(Turn& turn, cons
     if (classic.protocol_type() != protocol::consumer_protocol_type) return stays_classic("its members are not consumers");
     if (std::ssize(classic.members()) > turn.config.group_consumer_max_size) return stays_classic("it has too many members");
   }
-  auto group = std::make_unique<ConsumerGroup>(turn);
+  auto group = std::make_unique<ConsumerGroup>();
   group->group_.epoch = group->target_epoch_ = classic.generation();
   TRY(group->adopt(turn, classic));
   std::vector<coordinator::StateRecord> records;

@@ -1,6 +1,8 @@
 
 #include "broker/coordinator/group/ownership.h"
 
+#include "broker/catalog/bugs.h"
+
 namespace faultline::group {
 namespace {
 
@@ -52,7 +54,7 @@ std::optional<std::int32_t> Holding::owned_since(const TopicIdPartition& partiti
 
 void Ownership::add(const Holding& holding) {
   for (const auto& [partition, epoch] : holding.assigned) owned_.insert(partition);
-  if (forgets_revoking_) return;
+  if (bug(bugs::kafka_16147)) return;
   for (const auto& [partition, epoch] : holding.revoking) owned_.insert(partition);
 }
 

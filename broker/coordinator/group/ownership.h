@@ -11,7 +11,6 @@
 #include <set>
 #include <vector>
 
-#include "base/exhibit.h"
 #include "base/topic_partition.h"
 #include "broker/coordinator/group/records.h"
 
@@ -63,8 +62,6 @@ struct Holding {
 /// The partitions that the members of one group own.
 class Ownership {
  public:
-  explicit Ownership(Exhibits exhibits) : forgets_revoking_(exhibits.on(Exhibit::kafka_16147)) {}
-
   void add(const Holding& holding);
   void remove(const Holding& holding);
   bool taken(const TopicIdPartition& partition) const { return owned_.contains(partition); }
@@ -75,7 +72,6 @@ class Ownership {
                               const std::optional<Partitions>& reported) const;
 
  private:
-  bool forgets_revoking_;
   std::set<TopicIdPartition> owned_;
 };
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <iterator>
 
-#include "base/mutant.h"
-#include "base/reachable.h"
+#include "broker/catalog/bugs.h"
+#include "broker/catalog/probes.h"
 #include "broker/coordinator/transaction/transactions.h"
 #include "broker/metadata/topic_name.h"
 
@@ -49,13 +49,12 @@ Outcome<Producer> Transactions::init(Step& step, const std::string& id, std::int
     if (expected != Producer() && !repeated && !is_holder(next, expected)) return Refusal(ErrorCode::producer_fenced);
     if (next.is_prepared()) return Refusal(ErrorCode::concurrent_transactions);
     if (next.state == State::ongoing) {
-      reachable(Mark::open_transaction_fenced);
+      reachable(probes::open_transaction_fenced);
       next.previous = expected;
-      prepare(step, id, std::move(next), commons_.exhibits.on(Mutant::txn_init_commits), true);
+      prepare(step, id, std::move(next), /*commit=*/false, /*bumps=*/true);
       return Refusal(ErrorCode::concurrent_transactions);
     }
-    if (!repeated && next.producer.epoch < exhausted_epoch && !commons_.exhibits.on(Mutant::txn_init_keeps_epoch))
-      ++next.producer.epoch;
+    if (!repeated && next.producer.epoch < exhausted_epoch) ++next.producer.epoch;
   } else {
     TRY(check_excess(id, next));
     TRY(make_room_for_id(step));
@@ -69,8 +68,7 @@ Outcome<Producer> Transactions::init(Step& step, const std::string& id, std::int
 Outcome<const Transaction*> Transactions::held_by(std::string_view id, Producer producer) const {
   const Entry* entry = find(id);
   if (entry == nullptr) return Refusal(ErrorCode::invalid_producer_id_mapping);
-  if (!is_holder(entry->transaction, producer) && !commons_.exhibits.on(Mutant::txn_accepts_zombie))
-    return not_the_holder(entry->transaction, producer);
+  if (!is_holder(entry->transaction, producer)) return not_the_holder(entry->transaction, producer);
   if (entry->transaction.is_prepared()) return Refusal(ErrorCode::concurrent_transactions);
   return &entry->transaction;
 }
@@ -83,7 +81,6 @@ Outcome<> Transactions::add(Step& step, const std::string& id, Producer producer
   Transaction next = *present;
   next.partitions.clear();
   std::ranges::set_union(present->partitions, partitions, std::back_inserter(next.partitions));
-  if (commons_.exhibits.on(Mutant::txn_forgets_partitions)) next.partitions = partitions;
   if (record_bytes(id, next) > commons_.record_bytes_max) return Refusal(ErrorCode::policy_violation);
   TRY(check_excess(id, next));
   // Wide transactions leave an eighth of the memory to the usual ones.
@@ -107,10 +104,11 @@ Outcome<Producer> Transactions::end(Step& step, const std::string& id, const End
   if (entry == nullptr) return Refusal(ErrorCode::invalid_producer_id_mapping);
   Transaction next = entry->transaction;
   const bool has_ended = next.state != State::empty && next.state != State::ongoing;
-  // The mistake: the next transaction has the same epoch, and a late copy of this request ends that one.
-  const bool bumps = ending.bumps && !commons_.exhibits.on(Exhibit::kafka_17754);
+  bool bumps = ending.bumps;
+  // Known bug: the next transaction has the same epoch, and a late copy of this request ends that one.
+  if (bug(bugs::kafka_17754)) bumps = false;
   if (has_ended && (bumps ? was_holder(next, ending.producer) : is_holder(next, ending.producer))) {
-    reachable(Mark::end_repeated);
+    reachable(probes::end_repeated);
     return end_again(step, id, std::move(next), ending.commit, fresh);
   }
   TRY(held_by(id, ending.producer));
@@ -123,8 +121,7 @@ Outcome<Producer> Transactions::end(Step& step, const std::string& id, const End
 }
 
 Outcome<Producer> Transactions::end_again(Step& step, const std::string& id, Transaction ended, bool commit, FreshId fresh) {
-  if (ended.commits() != commit && !commons_.exhibits.on(Mutant::txn_confirms_other_end))
-    return Refusal(ErrorCode::invalid_txn_state);
+  if (ended.commits() != commit) return Refusal(ErrorCode::invalid_txn_state);
   if (ended.holder().epoch != exhausted_epoch) return ended.holder();
   // The timeout has used up the last epoch, and had no fresh id.
   if (ended.is_prepared()) return Refusal(ErrorCode::concurrent_transactions);

@@ -6,8 +6,8 @@
 #include <algorithm>
 
 #include "base/check.h"
-#include "base/mutant.h"
-#include "base/reachable.h"
+#include "broker/catalog/bugs.h"
+#include "broker/catalog/probes.h"
 
 namespace faultline::txn {
 namespace {
@@ -87,9 +87,9 @@ void Transactions::write(Step& step, const std::string& id, Transaction transact
   const bool ongoing = transaction.state == State::ongoing;
   const Time since = ongoing && before->transaction.state == State::ongoing ? before->since : step.now;
   transaction.updated_ms = step.wall_ms;
-  // The mistake: the next coordinator does not know of the partitions, and sends them no marker.
-  const bool memory_only = ongoing && commons_.exhibits.on(Exhibit::redpanda_6018);
-  const std::int64_t offset = memory_only ? before->offset : step.write({encode_key(id), encode_value(transaction)});
+  // Known bug: the next coordinator does not know of the partitions, and sends them no marker.
+  if (bug(bugs::redpanda_6018) && ongoing) return put(id, {std::move(transaction), before->offset, since});
+  const std::int64_t offset = step.write({encode_key(id), encode_value(transaction)});
   if (transaction.is_prepared()) decisions_.push_back({id, transaction, offset});
   put(id, {std::move(transaction), offset, since});
 }
@@ -155,9 +155,10 @@ void Transactions::loaded(Step& step) {
                                   ? age_within(transaction.started_ms, step.wall_ms, milliseconds(transaction.timeout_ms))
                                   : age_within(transaction.updated_ms, step.wall_ms, commons_.id_expiration));
     track(item, true);
-    // The mistake: the markers are taken to have been written by the coordinator before.
-    if (transaction.is_prepared() && !commons_.exhibits.on(Exhibit::prepare_not_resumed)) {
-      reachable(Mark::decision_resumed);
+    // Known bug: the markers are taken to have been written by the coordinator before.
+    if (bug(bugs::prepare_not_resumed)) continue;
+    if (transaction.is_prepared()) {
+      reachable(probes::decision_resumed);
       decisions_.push_back({item.first, transaction, entry.offset});
     }
   }
@@ -170,13 +171,13 @@ Time Transactions::next_deadline() const {
 void Transactions::tick(Step& step) {
   if (!idle_.empty() && idle_.begin()->first <= step.now) expire_oldest(step);
   if (ongoing_.empty() || ongoing_.begin()->first > step.now) return;
-  reachable(Mark::transaction_timed_out);
+  reachable(probes::transaction_timed_out);
   const std::string id(ongoing_.begin()->second);
   Transaction transaction = entries_.at(id).transaction;
-  // The mistake: the producer is not fenced, and commits the rest of its transaction as if it were the whole.
-  const bool bumps = !commons_.exhibits.on(Exhibit::kafka_6119);
-  if (bumps) transaction.previous = transaction.producer;
-  prepare(step, id, std::move(transaction), commons_.exhibits.on(Mutant::txn_timeout_commits), bumps);
+  // Known bug: the producer is not fenced, and commits the rest of its transaction as if it were the whole.
+  if (bug(bugs::kafka_6119)) return prepare(step, id, std::move(transaction), /*commit=*/false, /*bumps=*/false);
+  transaction.previous = transaction.producer;
+  prepare(step, id, std::move(transaction), /*commit=*/false, /*bumps=*/true);
 }
 
 std::vector<std::string> Transactions::durable_state() const {

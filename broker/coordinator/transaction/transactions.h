@@ -17,7 +17,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/exhibit.h"
 #include "broker/coordinator/machine/excess.h"
 #include "broker/coordinator/machine/state_machine.h"
 #include "broker/coordinator/transaction/transaction.h"
@@ -33,7 +32,6 @@ struct Commons {
   Duration id_expiration{};            // transactional.id.expiration.ms
   std::int64_t bytes_max = INT64_MAX;  // transaction.coordinator.max.bytes
   std::size_t record_bytes_max = SIZE_MAX;
-  Exhibits exhibits{};
   std::int64_t bytes = 0;
   coordinator::Excess excess{4 << 10};  // an ordinary id has a transaction of some 20 partitions
 };

@@ -1,1 +1,1 @@
-faultline_component(replication broker/replica/rules DEPS base)
+faultline_component(replication broker/replica/rules DEPS broker_catalog base)

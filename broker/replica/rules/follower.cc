@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "base/check.h"
-#include "base/mutant.h"
-#include "base/reachable.h"
+#include "broker/catalog/bugs.h"
+#include "broker/catalog/probes.h"
 #include "broker/replica/rules/fetch_check.h"
 #include "broker/replica/rules/leader.h"
 
@@ -18,35 +18,31 @@ bool all_deleted(std::int64_t end, const FetchAnswer& answer, const FollowerLog&
 
 // An empty log without an epoch cannot be compared with the leader's. It is left when a crash comes after a cut, and before the
 // epoch is noted.
-bool cannot_be_compared(const FollowerLog& log, const Exhibits& exhibits) {
-  return notes_epoch_after_cut(log, exhibits) && !log.epochs.latest();
-}
+bool cannot_be_compared(const FollowerLog& log) { return notes_epoch_after_cut(log) && !log.epochs.latest(); }
 
 }  // namespace
 
-Follower::Follower(std::int32_t leader_epoch, std::int64_t high_watermark, Exhibits exhibits)
-    : leader_epoch_(leader_epoch),
-      high_watermark_(high_watermark),
-      // Before KIP-101 a follower truncated to its own watermark, and did not ask the leader.
-      settled_(exhibits.on(Exhibit::kip_101)),
-      exhibits_(exhibits) {}
+Follower::Follower(std::int32_t leader_epoch, std::int64_t high_watermark)
+    : leader_epoch_(leader_epoch), high_watermark_(high_watermark) {}
 
 FollowerStep Follower::first_step(const FollowerLog& log) const {
-  if (settled_ && high_watermark_ < log.end) return TruncateLog{high_watermark_};
+  // Known bug: before KIP-101 a follower truncated to its own high watermark, and did not ask the leader.
+  if (bug(bugs::kip_101) && high_watermark_ < log.end) return TruncateLog{high_watermark_};
   return FetchAgain{};
 }
 
 FetchPosition Follower::position(const FollowerLog& log) const {
-  const std::int32_t last = log.epochs.last_written(log.start, log.end).value_or(-1);
-  return {leader_epoch_, log.end, settled_ || exhibits_.on(Mutant::replication_fetches_without_epoch) ? -1 : last};
+  if (bug(bugs::kip_101) || stopped_asking_) return {leader_epoch_, log.end, -1};
+  return {leader_epoch_, log.end, log.epochs.last_written(log.start, log.end).value_or(-1)};
 }
 
 FollowerStep Follower::judge(const FetchPosition& asked, const FetchAnswer& answer, const FollowerLog& log) {
-  const bool late = asked.leader_epoch != leader_epoch_ || asked.fetch_offset != log.end;
-  if (late) reachable(Mark::fetch_answer_late);
-  if (late && !exhibits_.on(Exhibit::kafka_7786)) return IgnoreAnswer{};
+  bool late = asked.leader_epoch != leader_epoch_ || asked.fetch_offset != log.end;
+  if (late) reachable(probes::fetch_answer_late);
+  if (bug(bugs::kafka_7786)) late = false;
+  if (late) return IgnoreAnswer{};
   const bool tells_start = answer.kind == FetchAnswer::Kind::records || answer.kind == FetchAnswer::Kind::out_of_range;
-  if (tells_start && cannot_be_compared(log, exhibits_)) return StartOver{answer.log_start};
+  if (tells_start && cannot_be_compared(log)) return StartOver{answer.log_start};
   switch (answer.kind) {
     case FetchAnswer::Kind::records: {
       const bool does_not_fit = answer.first_offset.value_or(log.end) < log.end;
@@ -54,17 +50,19 @@ FollowerStep Follower::judge(const FetchPosition& asked, const FetchAnswer& answ
       return AppendRecords{};
     }
     case FetchAnswer::Kind::diverging: {
-      // Before KIP-279 the answer did not name its epoch. The follower took it for the epoch in its request, and did not ask
-      // again.
-      settled_ = exhibits_.on(Exhibit::kip_279);
-      const std::int64_t point =
-          settled_ ? std::min(answer.diverging.end_offset, log.end) : truncation_point(answer.diverging, log);
+      std::int64_t point = truncation_point(answer.diverging, log);
+      // Known bug: before KIP-279 the response did not name its epoch. The follower took it for the epoch in its request, and did
+      // not ask again.
+      if (bug(bugs::kip_279)) {
+        point = std::min(answer.diverging.end_offset, log.end);
+        stopped_asking_ = true;
+      }
       if (all_deleted(point, answer, log)) return StartOver{answer.log_start};
       if (point < log.start) return StartOver{point};
       return TruncateLog{point};
     }
     case FetchAnswer::Kind::out_of_range:
-      if (answer.log_start > log.end && !exhibits_.on(Mutant::replication_never_starts_over)) return StartOver{answer.log_start};
+      if (answer.log_start > log.end) return StartOver{answer.log_start};
       return FetchAgain{};
     case FetchAnswer::Kind::fenced_leader_epoch: awaits_metadata_ = true; return AwaitMetadata{};
     case FetchAnswer::Kind::other_error: return FetchAgain{};
@@ -74,15 +72,14 @@ FollowerStep Follower::judge(const FetchPosition& asked, const FetchAnswer& answ
 
 void Follower::appended(std::int64_t log_end, std::int64_t leader_watermark) {
   high_watermark_ = std::max(high_watermark_, std::min(leader_watermark, log_end));
-  if (exhibits_.on(Mutant::replication_follower_commits_all)) high_watermark_ = log_end;
   ENSURE(high_watermark_ <= log_end);
 }
 
 void Follower::truncated(std::int64_t log_end) { high_watermark_ = std::min(high_watermark_, log_end); }
 
-bool notes_epoch_after_cut(const FollowerLog& log, const Exhibits& exhibits) {
-  // If leaders do not enter their epochs either, they would not know this one.
-  return log.start == log.end && log.end > 0 && enters_epoch_at_election(exhibits);
+bool notes_epoch_after_cut(const FollowerLog& log) {
+  if (bug(bugs::kafka_7415)) return false;  // leaders do not note their epochs either, so they would not know this one
+  return log.start == log.end && log.end > 0;
 }
 
 std::int32_t epoch_held(const FollowerLog& log, std::int64_t high_watermark) {
@@ -97,7 +94,7 @@ std::int64_t truncation_point(const EpochEnd& leaders, const FollowerLog& log) {
   // Undefined: the leader's epoch is above all epochs of this log, so that the leader may have all of its records.
   const std::int64_t own_end = own == EpochEnd() ? log.end : own.end_offset;
   if (own.epoch != leaders.epoch && own != EpochEnd()) {
-    reachable(Mark::epoch_unknown_to_follower);
+    reachable(probes::epoch_unknown_to_follower);
     return std::min(own_end, log.end);
   }
   return std::min({leaders.end_offset, own_end, log.end});

@@ -23,7 +23,6 @@
 #include <optional>
 #include <variant>
 
-#include "base/exhibit.h"
 #include "broker/replica/rules/epoch_cache.h"
 
 namespace faultline::replication {
@@ -74,7 +73,7 @@ using FollowerStep = std::variant<IgnoreAnswer, AppendRecords, TruncateLog, Star
 class Follower {
  public:
   /// One per leader epoch. Before the first fetch, do what first_step() says.
-  Follower(std::int32_t leader_epoch, std::int64_t high_watermark, Exhibits exhibits = {});
+  Follower(std::int32_t leader_epoch, std::int64_t high_watermark);
 
   FollowerStep first_step(const FollowerLog& log) const;
   bool awaits_metadata() const { return awaits_metadata_; }
@@ -93,13 +92,12 @@ class Follower {
  private:
   const std::int32_t leader_epoch_;
   std::int64_t high_watermark_;
-  bool settled_;  // only in exhibits: the follower does not ask whether its log diverges
+  bool stopped_asking_ = false;  // only under the known bug kip-279: the follower no longer asks whether its log diverges
   bool awaits_metadata_ = false;
-  const Exhibits exhibits_;
 };
 
 /// Whether a follower, after a cut, enters its leader's epoch at its log end, durably, before it fetches.
-bool notes_epoch_after_cut(const FollowerLog& log, const Exhibits& exhibits);
+bool notes_epoch_after_cut(const FollowerLog& log);
 
 /// The leader epoch by which the controller compares this log with others, to find the most complete one; no_epoch: the log has
 /// no records of any epoch.

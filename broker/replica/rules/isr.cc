@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "base/check.h"
-#include "base/mutant.h"
-#include "base/reachable.h"
+#include "broker/catalog/bugs.h"
+#include "broker/catalog/probes.h"
 
 namespace faultline::replication {
 
@@ -37,20 +37,20 @@ IsrProposal Isr::propose(std::vector<IsrMember> isr) {
 std::optional<IsrProposal> Isr::answered(const IsrAnswer& answer) {
   if (in_flight_ != answer.number) return std::nullopt;
   const bool overtaken = !pending_.has_value();
-  if (overtaken) reachable(Mark::isr_answer_overtaken);
+  if (overtaken) reachable(probes::isr_answer_overtaken);
   // Newer metadata came before the answer, and have decided the proposal. The answer ends the request all the same (KAFKA-12751).
-  if (overtaken && exhibits_.on(Exhibit::kafka_12751)) return std::nullopt;
+  if (bug(bugs::kafka_12751) && overtaken) return std::nullopt;
   in_flight_.reset();
   if (overtaken) return std::nullopt;
   switch (answer.kind) {
     case IsrAnswer::Kind::accepted: commit(answer); return std::nullopt;
     case IsrAnswer::Kind::ineligible_replica:
-      reachable(Mark::isr_member_ineligible);
-      if ((sent_again_ || answer.repeated) && !exhibits_.on(Mutant::replication_forgets_doubt)) doubtful_ = maximal();
+      reachable(probes::isr_member_ineligible);
+      if (sent_again_ || answer.repeated) doubtful_ = maximal();
       pending_.reset();
       return std::nullopt;
     case IsrAnswer::Kind::retriable:
-      reachable(Mark::isr_proposal_repeated);
+      reachable(probes::isr_proposal_repeated);
       in_flight_ = pending_->number;
       sent_again_ = true;
       return pending_;
@@ -74,7 +74,7 @@ void Isr::settle() {
 
 bool Isr::learned(const PartitionState& state) {
   ENSURE(state.leader_epoch == committed_.leader_epoch);
-  if (state.partition_epoch <= committed_.partition_epoch && !exhibits_.on(Mutant::replication_takes_old_metadata)) return false;
+  if (state.partition_epoch <= committed_.partition_epoch) return false;
   committed_ = state;
   settle();
   return true;

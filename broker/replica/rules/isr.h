@@ -18,7 +18,6 @@
 #include <optional>
 #include <vector>
 
-#include "base/exhibit.h"
 #include "broker/replica/rules/partition_state.h"
 
 namespace faultline::replication {
@@ -56,7 +55,7 @@ struct IsrAnswer {
 
 class Isr {
  public:
-  explicit Isr(PartitionState committed, Exhibits exhibits = {}) : committed_(std::move(committed)), exhibits_(exhibits) {}
+  explicit Isr(PartitionState committed) : committed_(std::move(committed)) {}
 
   const PartitionState& committed() const { return committed_; }
   bool in_maximal(BrokerId id) const;
@@ -85,7 +84,6 @@ class Isr {
   bool sent_again_ = false;                 // pending_ was
   BrokerIds doubtful_;                      // members of proposals of which a copy may still be accepted
   std::uint64_t last_number_ = 0;
-  const Exhibits exhibits_;
 };
 
 }  // namespace faultline::replication

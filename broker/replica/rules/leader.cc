@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "base/check.h"
-#include "base/mutant.h"
-#include "base/reachable.h"
+#include "broker/catalog/bugs.h"
+#include "broker/catalog/probes.h"
 
 namespace faultline::replication {
 
@@ -17,7 +17,7 @@ Leader::Leader(const LeaderConfig& config, const PartitionState& committed, cons
       min_insync_replicas_(config.min_insync_replicas),
       learned_epoch_(committed.partition_epoch),
       log_(log),
-      isr_(committed, config.exhibits),
+      isr_(committed),
       high_watermark_(std::clamp(high_watermark, std::min(log.start, log.end), log.end)) {
   ENSURE(epoch_start <= log.durable_end);
   for (const BrokerId id : committed.replicas) {
@@ -29,19 +29,17 @@ bool Leader::knows(const FollowerFetch& fetch) const {
   if (!followers_.contains(fetch.replica)) return false;
   const auto broker = brokers_.find(fetch.replica);
   if (fetch.broker_epoch == unknown_broker_epoch || broker == brokers_.end()) return true;
-  return fetch.broker_epoch >= broker->second.epoch || config_.exhibits.on(Mutant::replication_serves_old_incarnation);
+  return fetch.broker_epoch >= broker->second.epoch;
 }
 
 LeaderEffects Leader::fetched(const FollowerFetch& fetch, ReadOutcome read, const LeaderLog& log, Time now) {
   ENSURE(knows(fetch));
   log_ = log;
   FollowerProgress& follower = followers_.at(fetch.replica);
-  if (read == ReadOutcome::failed) reachable(Mark::follower_read_failed);
-  if (read == ReadOutcome::done) {
-    follower.fetched(fetch, log.end, now);
-  } else if (config_.exhibits.on(Exhibit::kafka_8400)) {
-    // The mistake: the answer was never filled. The fetch offset -1 has reached the end -1, so that the follower counts as caught
-    // up.
+  if (read == ReadOutcome::failed) reachable(probes::follower_read_failed);
+  if (read == ReadOutcome::done) follower.fetched(fetch, log.end, now);
+  // Known bug: the response was never filled. The fetch offset -1 has reached the end -1, so the follower counts as caught up.
+  if (bug(bugs::kafka_8400) && read != ReadOutcome::done) {
     follower.fetched({fetch.replica, fetch.broker_epoch, -1, -1}, -1, now);
   }
   return settle(now);
@@ -72,8 +70,7 @@ LeaderEffects Leader::answered(const IsrAnswer& answer, Time now) {
   LeaderEffects effects;
   // Replicas that have left the ISR while it was below this minimum stay eligible: nothing may be committed without them.
   const bool news = answer.kind == IsrAnswer::Kind::accepted && answer.partition_epoch > learned_epoch_;
-  if (news && !config_.exhibits.on(Mutant::replication_ignores_told_minimum))
-    told_ = {answer.min_insync_replicas, answer.partition_epoch};
+  if (news) told_ = {answer.min_insync_replicas, answer.partition_epoch};
   effects.propose = isr_.answered(answer);
   effects.watermark_moved = advance_watermark(now);
   effects.isr_changed = isr_.committed().partition_epoch != before;
@@ -89,7 +86,7 @@ LeaderEffects Leader::learned(const PartitionState& state, std::int32_t min_insy
     if (id != config_.self) followers_.try_emplace(id);
   }
   std::erase_if(followers_, [&](const auto& entry) { return !contains(isr_.committed().replicas, entry.first); });
-  if (!config_.exhibits.on(Mutant::replication_keeps_old_position)) forget_old_incarnations(now);
+  forget_old_incarnations(now);
   LeaderEffects effects = settle(now);
   effects.isr_changed = newer || other_minimum;
   return effects;
@@ -126,16 +123,14 @@ LeaderEffects Leader::settle(Time now) {
 
 bool Leader::enough_replicas() const {
   const PartitionState& committed = isr_.committed();
-  return committed.isr.size() >= effective_min_isr(minimum(), committed.replicas.size(), config_.exhibits);
+  if (bug(bugs::kafka_0_8)) return !committed.isr.empty();  // Kafka 0.8 had no minimum
+  return committed.isr.size() >= effective_min_isr(minimum(), committed.replicas.size());
 }
 
 bool Leader::advance_watermark(Time now) {
-  if (!enough_replicas() && !config_.exhibits.on(Mutant::replication_commits_below_minimum)) return false;
-  std::int64_t least = config_.exhibits.on(Mutant::replication_commits_unsynced) ? log_.end : log_.durable_end;
+  if (!enough_replicas()) return false;
+  std::int64_t least = log_.durable_end;
   for (const auto& [id, follower] : followers_) {
-    if (config_.exhibits.on(Mutant::replication_shrinks_alone) && lags(id, now)) continue;
-    if (config_.exhibits.on(Mutant::replication_ignores_joining) && !contains(isr_.committed().isr, id)) continue;
-    if (config_.exhibits.on(Mutant::replication_ignores_silent) && !follower.log_end()) continue;
     const bool waited_for =
         isr_.in_maximal(id) || (follower.caught_up(log_.end, now, config_.lag_time_max) && may_join(id, follower));
     if (waited_for) least = std::min(least, follower.log_end().value_or(-1));
@@ -154,13 +149,11 @@ bool Leader::may_join(BrokerId id, const FollowerProgress& progress) const {
 }
 
 // Otherwise records that a client has deleted could be read again when that follower leads.
-bool Leader::has_log_start(const FollowerProgress& progress) const {
-  return progress.log_start().value_or(-1) >= log_.start || config_.exhibits.on(Mutant::replication_joins_with_deleted);
-}
+bool Leader::has_log_start(const FollowerProgress& progress) const { return progress.log_start().value_or(-1) >= log_.start; }
 
 // While the ISR is below the minimum, replicas that have left it may still be eligible, and lead when they are back.
 std::optional<std::int64_t> Leader::low_watermark() const {
-  const bool others_eligible = !enough_replicas() && !config_.exhibits.on(Mutant::replication_deletes_without_elr);
+  const bool others_eligible = !enough_replicas();
   std::int64_t least = log_.start;
   for (const auto& [id, follower] : followers_) {
     const auto broker = brokers_.find(id);
@@ -183,8 +176,8 @@ bool Leader::belongs(BrokerId id, Time now) const {
   if (contains(isr_.committed().isr, id)) return true;
   const FollowerProgress& follower = followers_.at(id);
   const std::int64_t end = follower.log_end().value_or(-1);
-  const bool has_committed = end >= high_watermark_ || config_.exhibits.on(Mutant::replication_joins_below_watermark);
-  const bool in_epoch = end >= epoch_start_ || config_.exhibits.on(Mutant::replication_joins_before_epoch);
+  const bool has_committed = end >= high_watermark_;
+  const bool in_epoch = end >= epoch_start_;
   return has_committed && in_epoch && has_log_start(follower) && may_join(id, follower);
 }
 
@@ -203,8 +196,8 @@ std::optional<IsrProposal> Leader::propose_change(Time now) {
   if (std::ranges::all_of(committed.replicas, stays_as_it_is) && !isr_.must_propose()) return std::nullopt;
   std::vector<IsrMember> wanted;
   for (const BrokerId id : committed.replicas) {
-    if (!stays_as_it_is(id) && belongs(id, now)) reachable(Mark::isr_grows, id);
-    if (!stays_as_it_is(id) && !belongs(id, now)) reachable(Mark::isr_shrinks, id);
+    if (!stays_as_it_is(id) && belongs(id, now)) reachable(probes::isr_grows, id);
+    if (!stays_as_it_is(id) && !belongs(id, now)) reachable(probes::isr_shrinks, id);
     if (belongs(id, now)) wanted.push_back(member(id));
   }
   return isr_.propose(std::move(wanted));
@@ -212,7 +205,6 @@ std::optional<IsrProposal> Leader::propose_change(Time now) {
 
 Completion Leader::completion_of(std::int32_t leader_epoch, std::int64_t end_offset) const {
   if (leader_epoch != this->leader_epoch()) return Completion::not_leader_or_follower;
-  if (config_.exhibits.on(Mutant::replication_acknowledges_one_early)) --end_offset;
   if (high_watermark_ < end_offset) return Completion::waiting;
   return enough_replicas() ? Completion::done : Completion::not_enough_replicas_after_append;
 }

@@ -15,7 +15,6 @@
 #include <map>
 #include <optional>
 
-#include "base/exhibit.h"
 #include "base/time.h"
 #include "broker/replica/rules/follower_progress.h"
 #include "broker/replica/rules/isr.h"
@@ -27,7 +26,6 @@ struct LeaderConfig {
   BrokerId self = no_broker;
   std::int32_t min_insync_replicas = 1;
   Duration lag_time_max = std::chrono::seconds(30);  // replica.lag.time.max.ms
-  Exhibits exhibits;
 };
 
 /// The offsets of the leader's log. With flush.messages above 1, `durable_end` is the end of what is written.
@@ -48,9 +46,6 @@ struct LeaderEffects {
 };
 
 enum class Completion : std::uint8_t { waiting, done, not_enough_replicas_after_append, not_leader_or_follower };
-
-/// Whether a new leader enters (epoch, log end) into its log's epoch cache before it serves.
-inline bool enters_epoch_at_election(const Exhibits& exhibits) { return !exhibits.on(Exhibit::kafka_7415); }
 
 class Leader {
  public:

@@ -10,7 +10,6 @@
 
 #include <cstdint>
 
-#include "base/exhibit.h"
 #include "broker/replica/rules/producer_state.h"
 
 namespace faultline::replication {
@@ -27,6 +26,6 @@ struct Marker {
 enum class MarkerVerdict : std::uint8_t { append, needless, invalid_producer_epoch, coordinator_fenced };
 
 /// `entry`: of the marker's producer, or nullptr.
-MarkerVerdict judge_marker(const Marker& marker, const ProducerEntry* entry, const Exhibits& exhibits = {});
+MarkerVerdict judge_marker(const Marker& marker, const ProducerEntry* entry);
 
 }  // namespace faultline::replication

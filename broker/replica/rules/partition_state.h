@@ -7,8 +7,6 @@
 #include <map>
 #include <vector>
 
-#include "base/exhibit.h"
-
 namespace faultline::replication {
 
 using BrokerId = std::int32_t;
@@ -44,9 +42,7 @@ using BrokerStatuses = std::map<BrokerId, BrokerStatus>;
 
 /// How many in-sync replicas a partition needs to commit. If the topic's minimum is above its number of replicas, all of them.
 /// Leaders (watermark, acks=all) and the controller (eligible leader replicas, KIP-966) use this one definition.
-inline std::size_t effective_min_isr(std::int32_t min_insync_replicas, std::size_t replica_count, const Exhibits& exhibits = {}) {
-  // Kafka 0.8 had no minimum: a leader on its own acknowledged everything.
-  if (exhibits.on(Exhibit::kafka_0_8)) return 1;
+inline std::size_t effective_min_isr(std::int32_t min_insync_replicas, std::size_t replica_count) {
   return std::clamp<std::size_t>(static_cast<std::size_t>(std::max(min_insync_replicas, 1)), 1,
                                  std::max<std::size_t>(replica_count, 1));
 }

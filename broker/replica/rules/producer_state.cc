@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "base/check.h"
-#include "base/mutant.h"
 #include "base/sequence.h"
+#include "broker/catalog/bugs.h"
 
 namespace faultline::replication {
 
@@ -23,15 +23,16 @@ bool ProducerEntry::operator==(const ProducerEntry& other) const {
          std::ranges::equal(batches(), other.batches());
 }
 
-ProducerVerdict ProducerStates::judge(const ProducerBatch& batch, const Exhibits& exhibits) const {
+ProducerVerdict ProducerStates::judge(const ProducerBatch& batch) const {
   const auto found = entries_.find(batch.producer_id);
   if (found == entries_.end()) return AcceptBatch{};
   const ProducerEntry& entry = found->second;
-  if (batch.epoch < entry.epoch && !exhibits.on(Mutant::replication_accepts_old_producer))
-    return ProducerRefusal::invalid_producer_epoch;
+  if (batch.epoch < entry.epoch) return ProducerRefusal::invalid_producer_epoch;
   const bool same_epoch = batch.epoch == entry.epoch;
-  // The mistake: without the remembered batches, a repeated batch looks out of order.
-  if (same_epoch && !exhibits.on(Exhibit::redpanda_3039)) {
+  bool may_be_retry = same_epoch;
+  // Known bug: without the remembered batches, a retried batch looks out of order.
+  if (bug(bugs::redpanda_3039)) may_be_retry = false;
+  if (may_be_retry) {
     for (const RememberedBatch& known : entry.batches()) {
       const bool same = known.first_sequence == batch.first_sequence && known.last_sequence == batch.last_sequence;
       if (same) return DuplicateBatch{known};
@@ -40,8 +41,7 @@ ProducerVerdict ProducerStates::judge(const ProducerBatch& batch, const Exhibits
   if (entry.transaction_start && !batch.transactional) return ProducerRefusal::transaction_open;
   const bool starts = !same_epoch || entry.batches().empty();
   const std::int32_t expected = starts ? 0 : sequence_after(entry.batches().back().last_sequence, 1);
-  if (batch.first_sequence != expected && !exhibits.on(Mutant::replication_accepts_sequence_gap))
-    return ProducerRefusal::out_of_order_sequence;
+  if (batch.first_sequence != expected) return ProducerRefusal::out_of_order_sequence;
   return AcceptBatch{};
 }
 

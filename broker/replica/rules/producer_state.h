@@ -25,7 +25,6 @@
 #include <variant>
 #include <vector>
 
-#include "base/exhibit.h"
 #include "base/time.h"
 #include "broker/replica/rules/transaction_index.h"
 
@@ -99,7 +98,7 @@ using ProducerEntries = std::map<ProducerId, ProducerEntry>;
 class ProducerStates {
  public:
   /// Whether to accept a client's batch, before it is appended. Changes nothing.
-  ProducerVerdict judge(const ProducerBatch& batch, const Exhibits& exhibits = {}) const;
+  ProducerVerdict judge(const ProducerBatch& batch) const;
 
   /// A batch has been appended, by a client or by replication, or was found in the log. Requires: batch.producer_id >= 0.
   void appended(const ProducerBatch& batch, Time now);

@@ -122,7 +122,7 @@ void BrokerHost::judge_end(const Error& error) {
   const Scenario& scenario = state_.scenario;
   const auto endangers = [&](const FaultSpec& fault) { return endangers_data(scenario, fault.kind, fault); };
   const bool damaged =
-      !scenario.exhibits.empty() || state_.damage.struck_quorum(node_id()) || std::ranges::any_of(scenario.faults, endangers);
+      !scenario.bugs.empty() || state_.damage.struck_quorum(node_id()) || std::ranges::any_of(scenario.faults, endangers);
   if (error.injected || (damaged && error == Errc::corrupt)) return;
   state_.surprise(name(), "broker-ended/" + std::string(to_string(error.code)), "the broker ended: " + to_string(error));
 }

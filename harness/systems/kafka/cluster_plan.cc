@@ -58,8 +58,6 @@ class Plan {
       join(server);
     }
     for (const auto& [key, value] : scenario_.cluster.config) TRY(set_broker_config(config, key, value.text));
-    for (const Exhibit exhibit : scenario_.exhibits) config.exhibits.insert(exhibit);
-    if (scenario_.mutant) config.exhibits.insert(*scenario_.mutant);
     TRY(config.validate());
     return server;
   }

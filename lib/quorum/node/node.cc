@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/bug.h"
 #include "base/check.h"
 #include "quorum/node/trace_points.h"
 #include "quorum/node/waiters.h"
@@ -132,7 +133,7 @@ std::optional<raft::ProposalOutcome> Node::step(raft::Input input) {
 std::optional<raft::ProposalOutcome> Node::carry_out(raft::Effects effects) {
   if (const std::optional<std::string> broken = core_.check_invariants()) {
     env_.trace.emit(invariant_broken, {{"what", *broken}});
-    ENSURE(!config_.raft.exhibits.none());  // only a planted mistake can break the core: the node ends, not the process
+    ENSURE(any_bug_armed());  // only a known bug can break the core: the node ends, not the process
     fail(Error(Errc::internal, *broken));
     return std::nullopt;
   }

@@ -1,1 +1,1 @@
-faultline_component(raft quorum/raft DEPS base)
+faultline_component(raft quorum/raft DEPS quorum_catalog base)

@@ -4,8 +4,8 @@
 // and only an entry of the leader's own term is counted, which commits all before it.
 
 #include "base/check.h"
-#include "base/mutant.h"
-#include "base/reachable.h"
+#include "quorum/catalog/bugs.h"
+#include "quorum/catalog/probes.h"
 #include "quorum/raft/core.h"
 
 namespace faultline::raft {
@@ -27,7 +27,7 @@ void Core::appended_since(Index first) {
 
 /// The greatest index up to which a majority of the voters has the log durably.
 Index Core::durable_on_majority(const Leader& leader) const {
-  const Index own = config_.exhibits.on(Mutant::raft_leader_counts_unsynced) ? log_.last().index : durability_.log_end();
+  const Index own = durability_.log_end();
   return voters().reached_by_majority(
       [&](const Voter& voter) { return voter.key == self_ ? own : leader.peers.at(voter.key).match; });
 }
@@ -36,9 +36,11 @@ void Core::try_commit() {
   auto& leader = std::get<Leader>(role_);
   const Index index = durable_on_majority(leader);
   if (index <= commit_) return;
-  if (log_.term_at(index) != term()) reachable(Mark::older_term_on_majority);
-  // Exhibit raft-figure-8: a later leader without the entry can still be elected, and overwrite it.
-  if (log_.term_at(index) != term() && !config_.exhibits.on(Exhibit::raft_figure_8)) return;
+  bool of_this_term = log_.term_at(index) == term();
+  if (!of_this_term) reachable(probes::older_term_on_majority);
+  // Known bug: a later leader without the entry can still be elected, and overwrite it.
+  if (bug(bugs::raft_figure_8)) of_this_term = true;
+  if (!of_this_term) return;
   commit_to(index);
   send_to_all(Send::news);
   finish_read_round(leader);  // with fewer voters, the answers may already be a majority
@@ -53,8 +55,8 @@ void Core::commit_to(Index index) {
 
 /// A leader that is not one of the committed voters resigns (thesis 4.2.2).
 void Core::leave_if_removed() {
-  if (is_voter() || voters_.changed_at() > commit_ || config_.exhibits.on(Mutant::raft_removed_leader_stays)) return;
-  reachable(Mark::removed_leader_resigns);
+  if (is_voter() || voters_.changed_at() > commit_) return;
+  reachable(probes::removed_leader_resigns);
   const std::optional<ReplicaKey> next = successor(std::get<Leader>(role_), {});
   if (next) send(*next, TimeoutNow());
   become_follower(std::nullopt);

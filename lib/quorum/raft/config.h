@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <vector>
 
-#include "base/exhibit.h"
 #include "base/result.h"
 #include "base/time.h"
 #include "quorum/raft/types.h"
@@ -28,7 +27,6 @@ struct Config {
   bool votes_only = false;
   /// Nodes an observer asks for the leader while it knows no voters.
   std::vector<NodeId> bootstrap;
-  Exhibits exhibits;
 
   /// A leader that no majority has answered for this long resigns: 1.5 fetch timeouts (KIP-595, KAFKA-15489).
   Duration check_quorum_timeout() const { return election_timeout + election_timeout / 2; }

@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "base/check.h"
-#include "base/mutant.h"
-#include "base/reachable.h"
+#include "quorum/catalog/bugs.h"
+#include "quorum/catalog/probes.h"
 #include "quorum/raft/core.h"
 
 namespace faultline::raft {
@@ -61,7 +61,7 @@ void Core::election_timed_out() {
   auto* candidate = std::get_if<Candidate>(&role_);
   // The last vote is still being written. Another candidacy would only mean more to write.
   if (!durability_.hard_state_durable()) {
-    reachable(Mark::vote_outlasts_election);
+    reachable(probes::vote_outlasts_election);
     (candidate != nullptr ? candidate->deadline : std::get<Follower>(role_).deadline) = draw_election_deadline();
     return;
   }
@@ -138,7 +138,7 @@ void Core::begin_prevote() {
 }
 
 void Core::begin_election() {
-  reachable(Mark::candidate_stands);
+  reachable(probes::candidate_stands);
   set_hard_state({term() + 1, self_});
   ++leaderless_terms_;
   Candidate candidate;
@@ -150,7 +150,7 @@ void Core::begin_election() {
 /// If the candidate's own vote is durable now, it counts, and the candidate asks the other voters.
 void Core::ask_for_votes() {
   auto& candidate = std::get<Candidate>(role_);
-  if (candidate.asked || (!durability_.hard_state_durable() && !config_.exhibits.on(Mutant::raft_candidate_asks_early))) return;
+  if (candidate.asked || !durability_.hard_state_durable()) return;
   candidate.asked = true;
   candidate.deadline = draw_election_deadline();
   candidate.granted.insert(self_);
@@ -164,7 +164,6 @@ void Core::count_votes() {
   const auto& candidate = std::get<Candidate>(role_);
   std::size_t votes = 0;
   for (const Voter& voter : voters()) votes += candidate.granted.contains(voter.key) ? 1 : 0;
-  if (config_.exhibits.on(Mutant::raft_half_elects) && 2 * votes == voters().size()) ++votes;
   if (votes < voters().majority()) return;
   if (candidate.kind == VoteKind::pre) {
     begin_election();
@@ -174,7 +173,7 @@ void Core::count_votes() {
 }
 
 void Core::become_leader() {
-  reachable(Mark::controller_elected);
+  reachable(probes::controller_elected);
   role_ = Leader();
   auto& leader = std::get<Leader>(role_);
   leaderless_terms_ = 0;
@@ -195,30 +194,29 @@ std::optional<ReplicaKey> Core::leader_heard() const {
 
 bool Core::grants(const ReplicaKey& candidate, const VoteRequest& request) const {
   if (request.last < lost_end_ && lacks_lost_entries()) return false;
-  const bool up_to_date = request.last >= log_.last() || config_.exhibits.on(Mutant::raft_vote_ignores_log);  // section 5.4.1
-  if (config_.exhibits.on(Mutant::raft_vote_for_longer_log) && !hard_state_.vote && request.last.index > log_.last().index)
-    return !leader_heard();
-  if (request.kind == VoteKind::pre)
-    return up_to_date && (!leader_heard() || config_.exhibits.on(Mutant::raft_prevote_ignores_leader));
-  if (hard_state_.vote && !config_.exhibits.on(Mutant::raft_votes_twice)) return *hard_state_.vote == candidate;
+  const bool up_to_date = request.last >= log_.last();  // section 5.4.1
+  if (request.kind == VoteKind::pre) return up_to_date && !leader_heard();
+  if (hard_state_.vote) return *hard_state_.vote == candidate;
   return up_to_date && !leader();
 }
 
 /// The candidate need not be a voter by this node's log: the entry that has made it one may not be here yet (thesis 4.1).
 void Core::on(const ReplicaKey& from, const VoteRequest& request) {
   const bool granted = grants(from, request);
-  if (request.kind == VoteKind::real && !granted && hard_state_.vote) reachable(Mark::votes_split);
+  if (request.kind == VoteKind::real && !granted && hard_state_.vote) reachable(probes::votes_split);
   if (request.kind == VoteKind::pre || !granted) {
     send(from, VoteReply{.kind = request.kind, .granted = granted, .leader = leader_heard()});
     return;
   }
   if (!hard_state_.vote) {
-    reachable(Mark::vote_given, from.node.value());
+    reachable(probes::vote_given, from.node.value());
     set_hard_state({term(), from});
     become_follower(std::nullopt);
   }
-  // Exhibit raft-vote-not-persisted: a crash forgets the vote, and another candidate of the same term gets one too.
-  if (durability_.hard_state_durable() || config_.exhibits.on(Exhibit::raft_vote_not_persisted)) {
+  bool may_answer = durability_.hard_state_durable();
+  // Known bug: a crash forgets the vote, and another candidate of the same term gets one too.
+  if (bug(bugs::raft_vote_not_persisted)) may_answer = true;
+  if (may_answer) {
     send(from, VoteReply{.kind = VoteKind::real, .granted = true, .leader = std::nullopt});
   } else if (auto* follower = std::get_if<Follower>(&role_)) {
     follower->owed_vote = from;
@@ -234,7 +232,7 @@ void Core::on(const ReplicaKey& from, const VoteReply& reply) {
     return;
   }
   auto* candidate = std::get_if<Candidate>(&role_);
-  if (candidate == nullptr || (candidate->kind != reply.kind && !config_.exhibits.on(Mutant::raft_prevote_counts))) return;
+  if (candidate == nullptr || candidate->kind != reply.kind) return;
   candidate->granted.insert(from);
   count_votes();
 }

@@ -8,8 +8,8 @@
 #include <algorithm>
 
 #include "base/check.h"
-#include "base/mutant.h"
-#include "base/reachable.h"
+#include "quorum/catalog/bugs.h"
+#include "quorum/catalog/probes.h"
 #include "quorum/raft/core.h"
 
 namespace faultline::raft {
@@ -36,8 +36,6 @@ void Core::on(const ReplicaKey& from, AppendRequest& request) {
   Follower* follower = follow(from, request.read_round);
   if (follower == nullptr) return;
   if (!skip_discarded(request)) return;
-  if (config_.exhibits.on(Mutant::raft_previous_term_ignored))
-    request.previous.term = log_.term_at(request.previous.index).value_or(Term());
   if (!log_.has(request.previous)) {
     const Position hint = log_.last_not_after(request.previous);
     send(from, AppendRejected{.previous = request.previous.index, .hint = hint, .read_round = follower->read_round});
@@ -46,7 +44,7 @@ void Core::on(const ReplicaKey& from, AppendRequest& request) {
   const Index end = request.previous.index + static_cast<std::int64_t>(request.entries.size());
   if (!accept_entries(request.entries, end)) return;
   follower->received = std::max(follower->received, end);
-  commit_to(std::min(request.commit, config_.exhibits.on(Mutant::raft_commits_unmatched) ? log_.last().index : end));
+  commit_to(std::min(request.commit, end));
   answer_leader();
 }
 
@@ -61,10 +59,10 @@ bool Core::skip_discarded(AppendRequest& request) const {
 }
 
 bool Core::accept_entries(std::vector<Entry>& entries, Index end) {
-  if (!entries.empty() && end < log_.last().index) reachable(Mark::append_overtaken);
-  // Exhibit redpanda-17731: the end of a delayed append is taken for the end of the log.
-  const bool cut = config_.exhibits.on(Exhibit::redpanda_17731) && !entries.empty() && end < log_.last().index;
-  if (cut && !truncate_behind(end)) return false;
+  const bool overtaken = !entries.empty() && end < log_.last().index;
+  if (overtaken) reachable(probes::append_overtaken);
+  // Known bug: the end of a delayed append is taken for the end of the log.
+  if (bug(bugs::redpanda_17731) && overtaken && !truncate_behind(end)) return false;
   const auto news = std::ranges::find_if_not(entries, [this](const Entry& entry) { return log_.has(entry.at); });
   if (news == entries.end()) return true;
   if (news->at.index <= log_.last().index && !truncate_behind(before(news->at.index))) return false;
@@ -78,12 +76,12 @@ bool Core::truncate_behind(Index index) {
     fail(fmt::format("asked to truncate to {}, but {} is committed", index.value(), commit_.value()));
     return false;
   }
-  reachable(Mark::entries_truncated);
-  if (voters_.changed_at() > index) reachable(Mark::voter_change_truncated);
+  reachable(probes::entries_truncated);
+  if (voters_.changed_at() > index) reachable(probes::voter_change_truncated);
   write_sequence();
   effects_.writes.truncate_to = index;
   log_.truncate_to(index);
-  if (!config_.exhibits.on(Mutant::raft_keeps_cut_voters)) voters_.truncate_to(index);
+  voters_.truncate_to(index);
   durability_.truncated_to(index);
   auto& follower = std::get<Follower>(role_);
   follower.received = std::min(follower.received, index);
@@ -94,10 +92,9 @@ bool Core::truncate_behind(Index index) {
 /// durable.
 void Core::answer_leader() {
   auto& follower = std::get<Follower>(role_);
-  follower.owes_answer = !durability_.hard_state_durable() && !config_.exhibits.on(Mutant::raft_answers_in_unsynced_term);
+  follower.owes_answer = !durability_.hard_state_durable();
   if (follower.owes_answer) return;
   follower.acknowledged = std::min(follower.received, durability_.log_end());
-  if (config_.exhibits.on(Mutant::raft_acknowledges_unsynced)) follower.acknowledged = follower.received;
   send(*follower.leader, AppendAccepted{.received = follower.received,
                                         .durable = follower.acknowledged,
                                         .read_round = follower.read_round,

@@ -6,8 +6,8 @@
 #include <algorithm>
 
 #include "base/check.h"
-#include "base/mutant.h"
-#include "base/reachable.h"
+#include "quorum/catalog/bugs.h"
+#include "quorum/catalog/probes.h"
 #include "quorum/raft/core.h"
 
 namespace faultline::raft {
@@ -16,16 +16,15 @@ Refusal Core::may_change_voters() const {
   const auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr) return Refusal::not_leader;
   if (leader->transfer) return Refusal::transferring;
-  if (voters_.changed_at() > commit_ && !config_.exhibits.on(Mutant::raft_two_voter_changes)) return Refusal::change_in_progress;
-  // Exhibit raft-single-server-change.
-  const bool committed_in_term = commit_ >= leader->first;
-  if (!committed_in_term && !config_.exhibits.on(Exhibit::raft_single_server_change)) return Refusal::term_not_committed;
+  if (voters_.changed_at() > commit_) return Refusal::change_in_progress;
+  if (bug(bugs::raft_single_server_change)) return Refusal::none;
+  if (commit_ < leader->first) return Refusal::term_not_committed;
   return Refusal::none;
 }
 
 void Core::change_voters(VoterSet voters) {
   const Index first = next_after(log_.last().index);
-  reachable(Mark::voters_change);
+  reachable(probes::voters_change);
   append(VotersChanged{std::move(voters)});
   track_voters();
   appended_since(first);
@@ -39,8 +38,7 @@ void Core::on(const AddVoter& add) {
   const auto peer = peers.find(add.voter.key);
   if (peer != peers.end() && peer->second.votes_only) return outcome(Refusal::votes_only);
   // A voter that has to catch up first would stop commits until it has (thesis 4.2.1).
-  const bool caught_up =
-      peer != peers.end() && (peer->second.match >= commit_ || config_.exhibits.on(Mutant::raft_adds_lagging_voter));
+  const bool caught_up = peer != peers.end() && peer->second.match >= commit_;
   if (!caught_up || !has_answered_since_asked(peer->first, peer->second)) return outcome(Refusal::not_caught_up);
   change_voters(voters().with(add.voter));
 }
@@ -48,8 +46,8 @@ void Core::on(const AddVoter& add) {
 /// Whether the observer has answered since it was first asked to become a voter. If it died just before, and there are only two
 /// voters with it, nothing could be committed any more, not even its removal.
 bool Core::has_answered_since_asked(const ReplicaKey& key, Progress& peer) {
-  // Exhibit raft-single-server-change: a leader in whose term nothing is committed yet would seldom come to change anything.
-  if (config_.exhibits.on(Exhibit::raft_single_server_change)) return true;
+  // Known bug, second part: with this wait, a leader would seldom change the voters before it has committed in its term.
+  if (bug(bugs::raft_single_server_change)) return true;
   const bool answered = peer.to_vote_since != 0 && peer.read_round >= peer.to_vote_since;
   const bool was_lately = now_ < after(peer.to_vote_asked, config_.election_timeout);
   if (answered && was_lately) {
@@ -72,8 +70,7 @@ void Core::on(const RemoveVoter& remove) {
   // The remaining voters are in force at once. If a majority of them does not answer, there can be no leader any more to correct
   // the mistake.
   const VoterSet left = voters().without(remove.voter);
-  if (!majority_answers(left) && !config_.exhibits.on(Mutant::raft_removes_needed_voter))
-    return outcome(Refusal::majority_silent);
+  if (!majority_answers(left)) return outcome(Refusal::majority_silent);
   if (!any_may_lead(left)) return outcome(Refusal::none_would_lead);
   change_voters(left);
 }
@@ -111,8 +108,8 @@ void Core::track_voters() {
 
 /// When the leader has to resign unless more voters answer (check quorum: thesis 6.2, KIP-595).
 Time Core::quorum_lost_at(const Leader& leader) const {
-  // Exhibit kafka-15489: a leader that is cut off with some clients leads for ever and commits nothing.
-  if (config_.exhibits.on(Exhibit::kafka_15489)) return no_deadline;
+  // Known bug: a leader that is cut off with some clients leads for ever and commits nothing.
+  if (bug(bugs::kafka_15489)) return no_deadline;
   const Time heard = voters().reached_by_majority(
       [&](const Voter& voter) { return voter.key == self_ ? no_deadline : leader.peers.at(voter.key).heard; });
   return after(heard, config_.check_quorum_timeout());

@@ -3,7 +3,6 @@
 //
 // Its commit index is only known to be complete once an entry of its own term is committed (section 8 of the paper); reads wait
 // for that.
-#include "base/mutant.h"
 #include "quorum/raft/core.h"
 
 namespace faultline::raft {
@@ -20,9 +19,7 @@ void Core::on(const ReadIndex& read) {
 
 void Core::begin_read_round(Leader& leader) {
   PendingReads& reads = leader.reads;
-  if (reads.waiting.empty() || !reads.in_round.empty() ||
-      (commit_ < leader.first && !config_.exhibits.on(Mutant::raft_reads_before_commit)))
-    return;
+  if (reads.waiting.empty() || !reads.in_round.empty() || commit_ < leader.first) return;
   reads.in_round.swap(reads.waiting);
   reads.index = commit_;
   ++leader.read_round;
@@ -39,7 +36,7 @@ void Core::finish_read_round(Leader& leader) {
     const bool confirmed = voter.key == self_ || leader.peers.at(voter.key).read_round >= leader.read_round;
     answered += confirmed ? 1 : 0;
   }
-  if (answered < voters().majority() && !config_.exhibits.on(Mutant::raft_reads_unconfirmed)) return;
+  if (answered < voters().majority()) return;
   for (const std::uint64_t id : leader.reads.in_round) effects_.reads.push_back({.id = id, .index = leader.reads.index});
   leader.reads.in_round.clear();
   begin_read_round(leader);

@@ -6,15 +6,14 @@
 #include <algorithm>
 
 #include "base/check.h"
-#include "base/mutant.h"
-#include "base/reachable.h"
+#include "quorum/catalog/probes.h"
 #include "quorum/raft/core.h"
 
 namespace faultline::raft {
 
 void Core::leader_timed_out(Leader& leader) {
   if (now_ >= quorum_lost_at(leader)) {
-    reachable(Mark::quorum_lost);
+    reachable(probes::quorum_lost);
     become_follower(std::nullopt);
     return;
   }
@@ -93,7 +92,7 @@ void Core::on(const ReplicaKey& from, const AppendAccepted& reply) {
   if (peer == nullptr || reply.received > log_.last().index) return;
   peer->votes_only = reply.votes_only;
   if (reply.durable > peer->match) peer->doubted_since = 0;
-  peer->match = std::max(peer->match, config_.exhibits.on(Mutant::raft_counts_received) ? reply.received : reply.durable);
+  peer->match = std::max(peer->match, reply.durable);
   peer->next = std::max(peer->next, next_after(peer->match));
   if (auto* replicating = std::get_if<Replicate>(&peer->state)) {
     while (!replicating->inflight.empty() && replicating->inflight.front() <= reply.received) replicating->inflight.pop_front();

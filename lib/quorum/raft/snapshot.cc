@@ -4,8 +4,7 @@
 #include <algorithm>
 
 #include "base/check.h"
-#include "base/mutant.h"
-#include "base/reachable.h"
+#include "quorum/catalog/probes.h"
 #include "quorum/raft/core.h"
 
 namespace faultline::raft {
@@ -64,7 +63,7 @@ void Core::transfer_snapshot(const ReplicaKey& key, Transferring& state, Send wh
     state = Transferring();
     state.snapshot = snapshot_;
   }
-  if (lost) reachable(Mark::snapshot_chunk_lost);
+  if (lost) reachable(probes::snapshot_chunk_lost);
   if (!state.asked || lost) send_chunk(key, state);
   if (what == Send::news) return;
   // Position 0 matches every log, so that this message only says that the leader is alive.
@@ -126,8 +125,8 @@ void Core::on(const ReplicaKey& from, SnapshotChunk& chunk) {
 /// Section 7: a log that has the snapshot's last entry keeps the entries after it. Any other log is replaced.
 void Core::install(const SnapshotMeta& snapshot) {
   const Position last = snapshot.last;
-  const bool keep_log = log_.has(last) && !config_.exhibits.on(Mutant::raft_snapshot_drops_log);
-  reachable(Mark::snapshot_installed);
+  const bool keep_log = log_.has(last);
+  reachable(probes::snapshot_installed);
   effects_.writes.install = snapshot;
   durability_.installed(keep_log ? last.index : commit_, last.index, keep_log, write_sequence());
   if (keep_log) {
@@ -136,7 +135,7 @@ void Core::install(const SnapshotMeta& snapshot) {
     effects_.writes.discard_to = last.index;
   } else {
     log_.reset(last);
-    voters_ = VoterHistory(last.index, config_.exhibits.on(Mutant::raft_snapshot_keeps_voters) ? voters() : snapshot.voters);
+    voters_ = VoterHistory(last.index, snapshot.voters);
     effects_.writes.reset_log = last;
   }
   snapshot_ = snapshot;

@@ -6,6 +6,8 @@
 #include <exception>
 #include <utility>
 
+#include "base/bug.h"
+#include "base/check.h"
 #include "runtime/asio/file_lane.h"
 #include "runtime/asio/posix_error.h"
 #include "runtime/asio/reactor.h"
@@ -59,6 +61,7 @@ RealWorld::RealWorld(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {}
 RealWorld::~RealWorld() = default;
 
 Result<std::unique_ptr<RealWorld>> RealWorld::open(RealOptions options) {
+  ENSURE(!any_bug_armed());  // known bugs are for simulated runs only
   auto parts = std::make_unique<Parts>();
   const std::uint64_t seed = TRY(random_seed());
   parts->stacks = std::make_unique<FiberStackPool>();

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "base/random.h"
-#include "harness/scenario/enum_names.h"
 
 namespace faultline::harness {
 
@@ -62,10 +61,10 @@ harness::RunOptions Coverage::listeners() {
     states_.try_emplace(quorum_state_of(snapshot), snapshot.at);
     for (const Snapshot::Partition& partition : snapshot.partitions) states_.try_emplace(state_of(partition), snapshot.at);
   };
-  options.on_mark = [this](Duration at, Mark mark, const std::string& server) {
-    marks_.insert(mark);
-    const std::string_view name = harness::name_of(mark);
-    const State before = std::exchange(last_marks_[server], hash_text(name));
+  options.on_probe = [this](Duration at, const Probe& probe, const std::string& server) {
+    const std::string_view name = probe.name;
+    probes_.insert(name);
+    const State before = std::exchange(last_probes_[server], hash_text(name));
     states_.try_emplace(hash_text(name, before), at);
   };
   return options;

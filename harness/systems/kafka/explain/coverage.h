@@ -1,7 +1,7 @@
 // What a run has reached, as a set of abstract states (after Meng et al., "Greybox Fuzzing of Distributed Systems", CCS 2023).
 //
 // A state leaves out names and numbers, and keeps relations: which replica is ahead of its leader, which voter is in an older
-// term. Otherwise every run would be new. Two marks in a row on one server are a state as well.
+// term. Otherwise every run would be new. Two probes in a row on one server are a state as well.
 #pragma once
 
 #include <cstdint>
@@ -28,12 +28,12 @@ class Coverage {
   harness::RunOptions listeners();
 
   const States& states() const { return states_; }
-  const std::set<Mark>& marks() const { return marks_; }
+  const std::set<std::string_view>& probes() const { return probes_; }
 
  private:
   States states_;
-  std::set<Mark> marks_;
-  std::map<std::string, State> last_marks_;  // by server
+  std::set<std::string_view> probes_;
+  std::map<std::string, State> last_probes_;  // by server
 };
 
 }  // namespace faultline::harness

@@ -40,7 +40,7 @@ class EventSources {
 
   const TopicNames& topics() const { return topics_; }
   void begin(Duration set_up_time) { began_ = Time{} + set_up_time; }
-  void reached(Mark mark, const std::string& node) const { tell_mark(node, mark, tell_); }
+  void reached(const Probe& probe, const std::string& node) const { tell_probe(node, probe, tell_); }
 
   void attach(sim::World& world, BrokerOn broker_on) {
     world_ = &world;
@@ -136,7 +136,7 @@ reports::Decoder add_event_sources(RunOptions& options, const Scenario& drawn) {
     if (earlier) earlier(set_up_time);
     sources->begin(set_up_time);
   };
-  options.on_mark = [sources](Duration, Mark mark, const std::string& node) { sources->reached(mark, node); };
+  options.on_probe = [sources](Duration, const Probe& probe, const std::string& node) { sources->reached(probe, node); };
   return kafka_decoder(sources->topics());
 }
 

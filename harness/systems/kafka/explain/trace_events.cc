@@ -7,7 +7,7 @@
 #include <optional>
 #include <utility>
 
-#include "base/reachable.h"
+#include "broker/catalog/probes.h"
 #include "broker/log/trace_points.h"
 #include "broker/replica/trace_points.h"
 #include "harness/faults/words.h"
@@ -148,35 +148,33 @@ std::optional<RunEvent> named_event(const sim::TraceEvent& traced) {
   return event;
 }
 
-struct MarkPhrase {
-  Mark mark;
+struct ProbePhrase {
+  const Probe* probe;
   bool of_transaction;  // else of a group
   std::string_view text;
 };
 
-// The marks of moments that no other event tells of.
-constexpr auto mark_phrases = std::to_array<MarkPhrase>({
-    {Mark::producer_sends_offsets, true, "sent offsets into its transaction"},
-    {Mark::producer_ends, true, "asked to end its transaction"},
-    {Mark::transaction_timed_out, true, "found that a transaction had taken too long"},
-    {Mark::open_transaction_fenced, true, "fenced a producer that had a transaction open"},
-    {Mark::decision_resumed, true, "took up a decision whose markers might be missing"},
-    {Mark::static_return_amid_sync, false,
+// The probes of moments that no other event tells of.
+constexpr auto probe_phrases = std::to_array<ProbePhrase>({
+    {&probes::producer_sends_offsets, true, "sent offsets into its transaction"},
+    {&probes::producer_ends, true, "asked to end its transaction"},
+    {&probes::transaction_timed_out, true, "found that a transaction had taken too long"},
+    {&probes::open_transaction_fenced, true, "fenced a producer that had a transaction open"},
+    {&probes::decision_resumed, true, "took up a decision whose markers might be missing"},
+    {&probes::static_return_amid_sync, false,
      "heard from a restarted static member while its group waited for the leader's assignment"},
 });
 
 }  // namespace
 
-void tell_mark(const std::string& node, Mark mark, const EventListener& tell) {
-  const auto phrase = std::ranges::find(mark_phrases, mark, &MarkPhrase::mark);
-  if (phrase == mark_phrases.end()) return;
-  const MarkCard& card = mark_cards[static_cast<std::size_t>(mark)];
-  const bool of_client = card.is_of_client();
-  tell({std::string(card.name),
+void tell_probe(const std::string& node, const Probe& probe, const EventListener& tell) {
+  const auto phrase = std::ranges::find(probe_phrases, &probe, &ProbePhrase::probe);
+  if (phrase == probe_phrases.end()) return;
+  tell({std::string(probe.name),
         node,
         std::string(phrase->text),
-        {phrase->of_transaction ? about::transaction(of_client ? node : "") : about::coordinator()},
-        of_client ? Weight::routine : Weight::notable});
+        {phrase->of_transaction ? about::transaction(probe.on_client ? node : "") : about::coordinator()},
+        probe.on_client ? Weight::routine : Weight::notable});
 }
 
 void tell_event(const std::string& node, const sim::TraceEvent& traced, const EventListener& tell) {

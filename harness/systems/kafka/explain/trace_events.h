@@ -10,14 +10,14 @@
 #include "sim/trace_log.h"
 
 namespace faultline {
-enum class Mark : std::uint8_t;
+struct Probe;
 }
 
 namespace faultline::harness {
 
 /// Requires: `traced` is of a trace point.
 void tell_event(const std::string& node, const sim::TraceEvent& traced, const EventListener& tell);
-/// The same for a mark that the code of `node` has reached.
-void tell_mark(const std::string& node, Mark mark, const EventListener& tell);
+/// The same for a probe that the code of `node` has reached.
+void tell_probe(const std::string& node, const Probe& probe, const EventListener& tell);
 
 }  // namespace faultline::harness

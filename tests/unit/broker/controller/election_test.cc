@@ -1,4 +1,5 @@
 // Leaders, ISR and ELR through losses of brokers and of data (KIP-966), and what a leader may report (KIP-841, KIP-903).
+#include "broker/catalog/bugs.h"
 #include "cluster_fixture.h"
 
 namespace faultline::controller::testing {
@@ -356,9 +357,8 @@ TEST_CASE("controller: a replica that reported no log is waited for all the same
 
 TEST_CASE("controller: with KIP-966 put back, the last one in sync leads again though it has lost data") {
   for (const bool mistaken : {false, true}) {
-    ControllerConfig config = test_config();
-    if (mistaken) config.exhibits = {Exhibit::kip_966};
-    Cluster cluster = three_brokers(config);
+    const ArmedBugs armed(mistaken ? std::vector{&bugs::kip_966} : std::vector<const Bug*>());
+    Cluster cluster = three_brokers(test_config());
     const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3}, {{"min.insync.replicas", "2"}, {"flush.messages", "100"}});
     REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());
     cluster.fall_silent(1);
@@ -498,18 +498,16 @@ TEST_CASE("controller: a report that changes nothing is accepted once all the sa
 }
 
 TEST_CASE("controller: with KAFKA-14154 put back, a controller that is behind fences a leader that is not") {
-  ControllerConfig config = test_config();
-  config.exhibits = {Exhibit::kafka_14154};
-  Cluster cluster = three_brokers(config);
+  const ArmedBugs armed({&bugs::kafka_14154});
+  Cluster cluster = three_brokers(test_config());
   AlterPartition ahead = cluster.isr_change(cluster.topic("orders", {1, 2}), {1});
   ++ahead.leader_epoch;
   CHECK(cluster.alter(ahead).error().code == ErrorCode::fenced_leader_epoch);
 }
 
 TEST_CASE("controller: with Kafka 0.8 put back, a replica that was left behind is elected though that is not allowed") {
-  ControllerConfig config = test_config();
-  config.exhibits = {Exhibit::kafka_0_8};
-  Cluster cluster = three_brokers(config);
+  const ArmedBugs armed({&bugs::kafka_0_8});
+  Cluster cluster = three_brokers(test_config());
   const TopicIdPartition orders = cluster.topic("orders", {1, 2}, two_in_sync);
   REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());
   cluster.fall_silent(1);

@@ -8,6 +8,7 @@
 #include <deque>
 #include <set>
 
+#include "broker/catalog/bugs.h"
 #include "cluster_fixture.h"
 
 namespace faultline::controller::testing {
@@ -31,7 +32,7 @@ struct Ghost {
 
 class Model {
  public:
-  Model(std::uint64_t seed, Exhibits exhibits) : cluster_(with(exhibits)), random_(seed) {
+  explicit Model(std::uint64_t seed) : cluster_(test_config()), random_(seed) {
     for (BrokerId id = 0; id < brokers; ++id) cluster_.join(id);
     for (const int min_isr : {1, 2}) {
       Ghost ghost;
@@ -57,12 +58,6 @@ class Model {
 
  private:
   static constexpr BrokerId brokers = 4;
-
-  static ControllerConfig with(Exhibits exhibits) {
-    ControllerConfig config = test_config();
-    config.exhibits = exhibits;
-    return config;
-  }
 
   BrokerId any_broker() { return static_cast<BrokerId>(random_.below(brokers)); }
   Ghost& any_ghost() { return ghosts_[random_.below(ghosts_.size())]; }
@@ -272,7 +267,7 @@ TEST_CASE("controller: nothing committed is lost by a clean election, whatever h
   int unclean = 0;
   int commits = 0;
   for (std::uint64_t seed = 1; seed <= 6000; ++seed) {
-    Model model(seed, {});
+    Model model(seed);
     INFO("seed " << seed);
     REQUIRE(model.run(steps) == "");
     clean += model.clean_elections();
@@ -285,16 +280,17 @@ TEST_CASE("controller: nothing committed is lost by a clean election, whatever h
 }
 
 TEST_CASE("controller: the model notices each mistake that others made here") {
-  const auto found_within = [](Exhibit exhibit, std::uint64_t seeds) {
+  const auto found_within = [](const Bug& known, std::uint64_t seeds) {
+    const ArmedBugs armed({&known});
     for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
-      if (!Model(seed, {exhibit}).run(steps).empty()) return true;
+      if (!Model(seed).run(steps).empty()) return true;
     }
     return false;
   };
-  CHECK(found_within(Exhibit::kip_903, 2000));
-  CHECK(found_within(Exhibit::kip_966, 2000));
-  CHECK(found_within(Exhibit::kafka_13916, 2000));
-  CHECK(found_within(Exhibit::epoch_led_twice, 2000));
+  CHECK(found_within(bugs::kip_903, 2000));
+  CHECK(found_within(bugs::kip_966, 2000));
+  CHECK(found_within(bugs::kafka_13916, 2000));
+  CHECK(found_within(bugs::epoch_led_twice, 2000));
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 // Which controller is asked, and which nodes vote.
 #include <algorithm>
 
+#include "broker/catalog/bugs.h"
 #include "cluster.h"
 #include "quorum/wire/convert.h"
 
@@ -85,8 +86,8 @@ TEST_CASE("control: the caller learns that there was more than one attempt, of w
 
 TEST_CASE("control: with KAFKA-14154 put back, a broker that knows of a new controller goes on asking the old one") {
   const bool wrong = GENERATE(false, true);
-  const Exhibits exhibits = wrong ? Exhibits{Exhibit::kafka_14154} : Exhibits();
-  Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config(), .exhibits = exhibits});
+  const ArmedBugs armed(wrong ? std::vector{&bugs::kafka_14154} : std::vector<const Bug*>());
+  Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   Cluster::Process& broker = cluster.process(11);
   Cluster::Process& old = *cluster.active();

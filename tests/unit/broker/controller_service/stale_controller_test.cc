@@ -3,17 +3,18 @@
 #include <deque>
 #include <optional>
 
+#include "broker/catalog/bugs.h"
 #include "cluster.h"
 
 namespace faultline::control::testing {
 namespace {
 
-Cluster three_controllers(int brokers, const Exhibits& exhibits = {}) {
-  return Cluster({.controllers = 3, .brokers = brokers, .controller = controller_config(), .exhibits = exhibits});
+Cluster three_controllers(int brokers) {
+  return Cluster({.controllers = 3, .brokers = brokers, .controller = controller_config()});
 }
 
 /// With KAFKA-14154 put back a controller answers whatever it believes, and brokers go on asking the one that they had.
-Exhibits exhibits_if(bool wrong) { return wrong ? Exhibits{Exhibit::kafka_14154} : Exhibits(); }
+ArmedBugs armed_if(bool wrong) { return ArmedBugs(wrong ? std::vector{&bugs::kafka_14154} : std::vector<const Bug*>()); }
 
 bool has_successor(Cluster& cluster, const Cluster::Process& old) {
   return std::ranges::any_of(cluster.processes(), [&](const Cluster::Process& process) {
@@ -73,7 +74,8 @@ std::uint64_t read_rounds(Cluster& cluster) { return std::get<raft::Leader>(clus
 
 TEST_CASE("control: a controller that has a successor answers no question from what it knows") {
   const bool wrong = GENERATE(false, true);
-  Cluster cluster = three_controllers(1, exhibits_if(wrong));
+  const ArmedBugs armed = armed_if(wrong);
+  Cluster cluster = three_controllers(1);
   cluster.settle();
   cluster.topic(cluster.process(11), "a", {11});
   Cluster::Process& old = *cluster.active();
@@ -115,7 +117,8 @@ TEST_CASE("control: heartbeats with nothing to say cost the voters no round, and
 
 TEST_CASE("control: a caller that waits for a controller that stands still is answered by its successor") {
   const bool wrong = GENERATE(false, true);
-  Cluster cluster = three_controllers(2, exhibits_if(wrong));
+  const ArmedBugs armed = armed_if(wrong);
+  Cluster cluster = three_controllers(2);
   cluster.settle();
   Cluster::Process& broker = cluster.process(11);
   cluster.topic(broker, "a", {11, 12});

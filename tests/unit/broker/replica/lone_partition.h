@@ -21,7 +21,6 @@ struct LonePartition {
              .disk_timeout = 60s,
              .fetch_backoff = 200ms,
              .repair_patience = 1s,
-             .exhibits = {},
              .brokers = {},
              .rack_of = [](BrokerId) { return std::string_view(); },
              .propose = [](Partition&, const replication::IsrProposal&) {},
@@ -30,7 +29,7 @@ struct LonePartition {
              .repair = [](Partition& replica) { replica.repairs().ended(); }},
         config(settings) {
     RecoveryReport report;
-    const LogConfig log_config = log_config_of(config, host.disk_timeout, {});
+    const LogConfig log_config = log_config_of(config, host.disk_timeout);
     auto log =
         PartitionLog::open(LogContext::of(env), "orders-" + std::to_string(index), LogOpen::create, log_config, report).value();
     partition = std::make_shared<Partition>(host, Uuid::of(1, 1), TopicPartition{"orders", index}, config, std::move(log));

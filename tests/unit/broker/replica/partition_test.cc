@@ -154,9 +154,9 @@ TEST_CASE("partition: a time that never ends, as Kafka's users write it, is as l
   config.retention_ms = INT64_MAX;
   config.segment_ms = INT64_MAX;
   config.file_delete_delay_ms = INT64_MAX;
-  const LogConfig log = log_config_of(config, 30s, {});
+  const LogConfig log = log_config_of(config, 30s);
   CHECK(log.validate().has_value());
   CHECK(log.retention_ms > std::int64_t{100} * 365 * 24 * 3600 * 1000);
   config.retention_ms = -1;
-  CHECK(log_config_of(config, 30s, {}).retention_ms == -1);
+  CHECK(log_config_of(config, 30s).retention_ms == -1);
 }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/catalog/bugs.h"
+
 namespace faultline::replication::model {
 
 namespace {
@@ -189,7 +191,7 @@ void Cluster::follow_step(Replica& replica, const FollowerStep& step, const Fetc
     if (cut != nullptr) replica.truncate(cut->offset);
     if (start_over != nullptr) replica.start_over(start_over->offset);
     const bool note_is_lost = random_.chance({1, 16});  // with a crash, or a full disk
-    if (notes_epoch_after_cut(replica.follower_log(), options_.exhibits) && !note_is_lost) {
+    if (notes_epoch_after_cut(replica.follower_log()) && !note_is_lost) {
       replica.epochs.assign(replica.follower->leader_epoch(), replica.end());
       replica.saved_epochs = replica.epochs;
     }
@@ -248,13 +250,12 @@ void Cluster::begin_leading(BrokerId id) {
   // What it appended as a follower is synced before it serves.
   replica.durable_end = replica.end();
   const std::int32_t epoch = replica.metadata.partition.leader_epoch;
-  if (enters_epoch_at_election(options_.exhibits)) replica.epochs.assign(epoch, replica.end());
+  if (!bug(bugs::kafka_7415)) replica.epochs.assign(epoch, replica.end());
   replica.saved_epochs = replica.epochs;
   LeaderConfig config;
   config.self = id;
   config.min_insync_replicas = options_.min_insync_replicas;
   config.lag_time_max = lag_time;
-  config.exhibits = options_.exhibits;
   replica.leader = std::make_unique<Leader>(config, replica.metadata.partition, replica.metadata.brokers, replica.end(),
                                             watermark, log_of(replica), now_);
   check_new_leader(id);
@@ -267,7 +268,7 @@ void Cluster::begin_following(BrokerId id) {
   replica.waiting.clear();
   replica.leader.reset();
   replica.follows = replica.metadata.partition.leader;
-  replica.follower = std::make_unique<Follower>(replica.metadata.partition.leader_epoch, watermark, options_.exhibits);
+  replica.follower = std::make_unique<Follower>(replica.metadata.partition.leader_epoch, watermark);
   if (replica.follows != no_broker) {
     follow_step(replica, replica.follower->first_step(replica.follower_log()), nullptr);
   }

@@ -76,7 +76,6 @@ struct Options {
   BrokerId replicas = 3;
   std::int32_t min_insync_replicas = 2;
   int steps = 400;
-  Exhibits exhibits;
   bool unclean_election = false;
 };
 

@@ -1,6 +1,7 @@
 // The cores together, in the cluster of cluster_model.h: right with the rules as they are, wrong with any one of them broken.
 #include <catch2/catch.hpp>
 
+#include "broker/catalog/bugs.h"
 #include "cluster_model.h"
 
 using namespace faultline;
@@ -9,7 +10,7 @@ using namespace faultline::replication;
 namespace {
 
 constexpr std::uint64_t right_seeds = 5000;
-constexpr std::uint64_t exhibit_seeds = 5000;
+constexpr std::uint64_t bug_seeds = 5000;
 
 model::Options options_for(std::uint64_t seed) {
   model::Options options;
@@ -18,12 +19,11 @@ model::Options options_for(std::uint64_t seed) {
   return options;
 }
 
-/// The first seed that fails with the exhibit on, and how. Empty if none does.
-std::string found(Exhibit exhibit) {
-  for (std::uint64_t seed = 1; seed <= exhibit_seeds; ++seed) {
-    model::Options options = options_for(seed);
-    options.exhibits.insert(exhibit);
-    std::string failure = model::Cluster(seed, options).run();
+/// How the first seed fails that fails with the bug armed. Empty if none does.
+std::string found(const Bug& known) {
+  const ArmedBugs armed({&known});
+  for (std::uint64_t seed = 1; seed <= bug_seeds; ++seed) {
+    std::string failure = model::Cluster(seed, options_for(seed)).run();
     if (!failure.empty()) return failure;
   }
   return {};
@@ -49,10 +49,10 @@ TEST_CASE("replication: what is acknowledged after an unclean election is kept l
   }
 }
 
-TEST_CASE("replication: the model finds the exhibits") {
-  for (const Exhibit exhibit : {Exhibit::kip_101, Exhibit::kip_279, Exhibit::kafka_7415, Exhibit::kafka_7786, Exhibit::kafka_8400,
-                                Exhibit::kafka_12751, Exhibit::epoch_led_twice}) {
-    INFO(card_of(exhibit).name);
-    CHECK(found(exhibit) != "");
+TEST_CASE("replication: the model finds the known bugs") {
+  for (const Bug* known : {&bugs::kip_101, &bugs::kip_279, &bugs::kafka_7415, &bugs::kafka_7786, &bugs::kafka_8400,
+                           &bugs::kafka_12751, &bugs::epoch_led_twice}) {
+    INFO(known->name);
+    CHECK(found(*known) != "");
   }
 }

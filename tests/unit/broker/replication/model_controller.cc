@@ -1,6 +1,7 @@
 // The controller of the model: elections, fencing, incarnations and AlterPartition, as short as they can be.
 #include <algorithm>
 
+#include "broker/catalog/bugs.h"
 #include "cluster_model.h"
 
 namespace faultline::replication::model {
@@ -61,7 +62,7 @@ void Cluster::fence(BrokerId id) {
 void Cluster::register_broker(BrokerId id) {
   truth_.brokers[id] = {++last_broker_epoch_, true, false};
   at(id).broker_epoch = last_broker_epoch_;
-  if (truth_.partition.leader == id && !options_.exhibits.on(Exhibit::epoch_led_twice)) {
+  if (truth_.partition.leader == id && !bug(bugs::epoch_led_twice)) {
     change_leader(no_broker);
     elect_if_needed();
   }

@@ -4,6 +4,7 @@
 
 #include "base/random.h"
 #include "base/sequence.h"
+#include "broker/catalog/bugs.h"
 #include "broker/replica/rules/producer_state.h"
 
 using namespace faultline;
@@ -79,7 +80,8 @@ TEST_CASE("producer: the last five batches are known again, and answered with th
   }
   CHECK(refused(log.states.judge(Log::batch(1, 2, 10, 10))) == out_of_order);
   CHECK(refused(log.states.judge(Log::batch(1, 2, 60, 5))) == out_of_order);  // the same start, another length
-  CHECK(refused(log.states.judge(Log::batch(1, 2, 60, 10), {Exhibit::redpanda_3039})) == out_of_order);
+  const ArmedBugs armed({&bugs::redpanda_3039});
+  CHECK(refused(log.states.judge(Log::batch(1, 2, 60, 10))) == out_of_order);
 }
 
 TEST_CASE("producer: an older epoch is fenced, a newer one starts at zero") {

@@ -1,6 +1,7 @@
 // Idempotent producers from outside: ids, duplicates, sequences and epochs, through restarts and power loss.
 #include <set>
 
+#include "broker/catalog/bugs.h"
 #include "requests.h"
 
 namespace faultline {
@@ -139,9 +140,8 @@ TEST_CASE("produce: a gap is OUT_OF_ORDER_SEQUENCE_NUMBER, an old epoch INVALID_
 
 TEST_CASE("produce: a duplicate is not acknowledged before its original is safe") {
   const bool early = GENERATE(false, true);
-  BrokerConfig config = test_config();
-  if (early) config.exhibits.insert(Exhibit::duplicate_acknowledged_early);
-  BrokerWorld broker(config);
+  const ArmedBugs armed(early ? std::vector{&bugs::duplicate_acknowledged_early} : std::vector<const Bug*>());
+  BrokerWorld broker(test_config());
   broker.as_client([&](Env& env) {
     RawClient first(env);
     RawClient second(env);

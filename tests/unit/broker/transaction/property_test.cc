@@ -2,6 +2,7 @@
 // the epochs. In version 2 a producer's id and epoch name one transaction, which the model follows.
 #include <set>
 
+#include "broker/catalog/bugs.h"
 #include "desk.h"
 
 namespace faultline::txn {
@@ -52,8 +53,7 @@ struct RandomHistory : Desk {
     }
   }
 
-  bool holds(std::uint64_t seed, Exhibits exhibits) {
-    commons.exhibits = exhibits;
+  bool holds(std::uint64_t seed) {
     random = RandomStream(seed);
     holders = {start_at(exhausted_epoch - 4)};
     for (int i = 0; i < 120; ++i) act();
@@ -61,14 +61,14 @@ struct RandomHistory : Desk {
     mark();
     for (const auto& [name, partitions] : added) sound &= marked.contains(name) && marked[name] == told[name];
     for (const auto& [name, committed] : told) sound &= !committed || marked[name];
-    if (exhibits.none()) fail_over();
+    if (!any_bug_armed()) fail_over();
     return sound;
   }
 };
 
-bool all_histories_hold(Exhibits exhibits) {
+bool all_histories_hold() {
   for (std::uint64_t seed = 1; seed <= 300; ++seed) {
-    if (!RandomHistory().holds(seed, exhibits)) return false;
+    if (!RandomHistory().holds(seed)) return false;
   }
   return true;
 }
@@ -76,11 +76,11 @@ bool all_histories_hold(Exhibits exhibits) {
 }  // namespace
 
 TEST_CASE("txn: each transaction gets its markers once, on all of its partitions, and they say what its client was told") {
-  CHECK(all_histories_hold({}));
-  for (const Exhibit exhibit :
-       {Exhibit::kafka_6119, Exhibit::kafka_17754, Exhibit::redpanda_6018, Exhibit::prepare_not_resumed}) {
-    CAPTURE(card_of(exhibit).name);
-    CHECK(!all_histories_hold({exhibit}));
+  CHECK(all_histories_hold());
+  for (const Bug* known : {&bugs::kafka_6119, &bugs::kafka_17754, &bugs::redpanda_6018, &bugs::prepare_not_resumed}) {
+    CAPTURE(known->name);
+    const ArmedBugs armed({known});
+    CHECK(!all_histories_hold());
   }
 }
 

@@ -7,7 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/reachable.h"
 #include "harness/hunt/corpus.h"
 #include "harness/hunt/profiles.h"
 #include "harness/hunt/runner.h"
@@ -34,11 +33,11 @@ Cause cause_with(std::vector<std::string> symptoms) {
 
 TEST_CASE("hunt: every strategy makes scenarios that are valid files, in every profile") {
   RandomStream random(1);
-  const std::vector marks{Mark::isr_grows};
+  const std::vector<std::string> probes{"isr_grows"};
   for (const harness::Scenario& profile : built_in_profiles()) {
     for (const auto draw : {draw_random, draw_swarm, draw_priorities}) {
       Attempt attempt = draw(profile, random.next());
-      for (int i = 0; i < 5; ++i) attempt = mutate(profile, attempt, profile.duration * i / 4, marks, random);
+      for (int i = 0; i < 5; ++i) attempt = mutate(profile, attempt, profile.duration * i / 4, probes, random);
       CHECK(harness::scenario_from(harness::write_scenario(attempt.scenario)) == attempt.scenario);
     }
   }
@@ -125,7 +124,7 @@ TEST_CASE("hunt: a forked branch reaches what its scenario reaches from the star
   CHECK(runner.run({&attempt, 1})->front().value().states == forked[1].value().states);
 }
 
-TEST_CASE("marks: a fault waits for its mark, and strikes its actor or its subject once") {
+TEST_CASE("probes: a fault waits for its probe, and strikes its actor or its subject once") {
   std::vector<std::string> struck;
   harness::RunOptions options;
   options.on_strike = [&](const harness::FaultSpec&, const std::string& node) { struck.push_back(node); };

@@ -197,12 +197,12 @@ TEST_CASE("reason: a loss is the same harm whichever rule shows it") {
 
 TEST_CASE("reason: a failure that needs a planted mistake is not shrunk to one that needs none") {
   harness::Scenario scenario = unsynced_topic();
-  scenario.exhibits = {Exhibit::kip_101};
+  scenario.bugs = {"kip-101"};
   ShrinkOptions options;
   options.run = [](const harness::Scenario& run, std::uint64_t) {
-    return run.exhibits.empty() && !run.producers.empty() ? RunOutcome{} : RunOutcome{.failed = {"lost-write"}};
+    return run.bugs.empty() && !run.producers.empty() ? RunOutcome{} : RunOutcome{.failed = {"lost-write"}};
   };
-  CHECK(shrink(scenario, 1, options).value().needs == std::vector<std::string>{"exhibit kip-101", "producer writer"});
+  CHECK(shrink(scenario, 1, options).value().needs == std::vector<std::string>{"bug kip-101", "producer writer"});
 }
 
 TEST_CASE("reason: a bound stays with the cluster and the load of which it was promised") {

@@ -333,15 +333,15 @@ TEST_CASE("trial: a topic that is made again under clients is a log of its own")
 }
 
 TEST_CASE("trial: a known mistake that is put back is found, and nothing without it") {
-  Scenario scenario = read_file("museum/duplicate-acknowledged-early");
+  Scenario scenario = read_file("known-bugs/duplicate-acknowledged-early");
   std::uint64_t found = 0;
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
     const RunResult result = run_scenario(scenario, seed);
-    REQUIRE(result.drawn.exhibits == scenario.exhibits);
+    REQUIRE(result.drawn.bugs == scenario.bugs);
     found += count_of(result, checkers::anomaly::acknowledged_not_durable);
   }
   REQUIRE(found > 0);
-  scenario.exhibits.clear();
+  scenario.bugs.clear();
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
     const RunResult result = run_scenario(scenario, seed);
     INFO(first_finding(result));

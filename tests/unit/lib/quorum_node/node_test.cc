@@ -322,15 +322,6 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("quorum node: planted mistakes reach the core") {
-  Cluster cluster({}, {.voters = 1, .raft = [] {
-                         raft::Config config = raft_config(300ms);
-                         config.exhibits.insert(Exhibit::raft_figure_8);
-                         return config;
-                       }()});
-  CHECK(await_leader(cluster).node->core().config().exhibits.on(Exhibit::raft_figure_8));
-}
-
 TEST_CASE("quorum node: a hundred observers cost little more than their heartbeats") {
   sim::Options options;
   options.trace_keep = sim::TraceKeep::none;

@@ -32,7 +32,6 @@ WorldOptions draw_world(const ChaosOptions& options, RandomStream& random) {
   world.voters = static_cast<int>(random.between(3, 7));
   if (options.voters != 0) world.voters = options.voters;
   world.observers = world.voters <= 5 ? static_cast<int>(random.between(0, 2)) : 0;
-  world.config.exhibits = options.exhibits;
   // Half of the time an entry a message, so that a leader's own entry travels apart from those of its predecessors.
   world.config.max_append_bytes = random.chance({1, 2}) ? 1 : static_cast<std::size_t>(random.between(40, 400));
   world.config.max_inflight_appends = static_cast<std::size_t>(random.between(1, 6));

@@ -14,7 +14,6 @@ namespace faultline::raft::testing {
 
 struct ChaosOptions {
   std::uint64_t seed = 1;
-  Exhibits exhibits = {};
   Duration faults = 4s;
   /// Strikes each new leader within milliseconds of its election, at random in a third of the seeds. The mistakes that need
   /// several short-lived leaders in a row are out of reach of faults that come when they like.

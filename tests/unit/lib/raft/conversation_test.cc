@@ -1,4 +1,5 @@
 // Conversations with one core, message by message: the rules of the paper where timing and luck play no part.
+#include "quorum/catalog/bugs.h"
 #include "talk.h"
 
 using namespace faultline;
@@ -225,7 +226,8 @@ TEST_CASE("raft 5.3, Redpanda 17731: late and repeated appends cut nothing off t
   talk.hear(2, 1, append(at(0, 1), {entry(1, 2)}));
   CHECK(talk.core().log().last() == at(1, 4));
   CHECK_FALSE(talk.last().writes.truncate_to.has_value());
-  Talk mistaken(1, {1, 1, 1}, config_with({Exhibit::redpanda_17731}));
+  const ArmedBugs armed({&bugs::redpanda_17731});
+  Talk mistaken(1, {1, 1, 1});
   mistaken.hear(2, 1, append(at(0, 1), {entry(1, 2)}));
   CHECK(mistaken.core().log().last() == at(1, 2));
 }
@@ -259,7 +261,8 @@ TEST_CASE("raft 5.3: a follower commits no further than it matches, whatever the
 
 TEST_CASE("raft 5.4.2, figure 8: a leader counts replicas only of entries of its own term") {
   for (const bool mistaken : {false, true}) {
-    Talk talk(2, {2}, config_with(mistaken ? Exhibits{Exhibit::raft_figure_8} : Exhibits()));
+    const ArmedBugs armed(mistaken ? std::vector{&bugs::raft_figure_8} : std::vector<const Bug*>());
+    Talk talk(2, {2});
     talk.lead();
     talk.synced();
     const int term = talk.core().term().value();

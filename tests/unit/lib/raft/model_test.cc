@@ -1,8 +1,9 @@
 // The model test: hundreds of clusters of 3 to 7 cores in bad weather, all of Raft's promises checked after every step; and the
-// proof that these checks see something: each mistake of the museum that lives in the core is found by the same hunt.
+// proof that these checks see something: each known bug that lives in the core is found by the same hunt.
 #include <catch2/catch.hpp>
 
 #include "chaos.h"
+#include "quorum/catalog/bugs.h"
 
 using namespace faultline;
 using namespace faultline::raft;
@@ -24,7 +25,7 @@ void add(ChaosResult& total, const ChaosResult& result) {
 }
 
 struct Hunt {
-  Exhibit exhibit;
+  const Bug* known;
   std::uint64_t seeds;
   Rule expected;
   ChaosOptions options;
@@ -32,11 +33,11 @@ struct Hunt {
 
 /// Only what a user would suffer counts: two leaders, lost entries, a cluster that stands still.
 std::optional<std::uint64_t> first_seed(const Hunt& hunt, bool planted) {
+  const ArmedBugs armed(planted ? std::vector{hunt.known} : std::vector<const Bug*>());
   for (std::uint64_t seed = 1; seed <= hunt.seeds; ++seed) {
     ChaosOptions options = hunt.options;
     options.seed = seed;
     options.outcomes_only = true;
-    if (planted) options.exhibits = {hunt.exhibit};
     const ChaosResult result = run_chaos(options);
     if (result.violation && result.violation->rule == hunt.expected) return seed;
   }
@@ -69,18 +70,18 @@ TEST_CASE("model: no seed breaks a promise of figure 3 of the paper, and the hea
   CHECK(total.judged_progress > seeds * 9 / 10);
 }
 
-TEST_CASE("model: each mistake of the museum is found, and the same hunt without it finds nothing") {
+TEST_CASE("model: each known bug is found, and the same hunt without it finds nothing") {
   const ChaosOptions fixed_voters{.churn = true, .voters = 5, .members_change = false, .wipes = false};
   const ChaosOptions changing_voters{.churn = true, .voters = 4, .members_change = true, .wipes = false};
   const std::vector<Hunt> hunts{
-      {Exhibit::raft_figure_8, 1000, Rule::leader_completeness, fixed_voters},
-      {Exhibit::raft_single_server_change, 1000, Rule::leader_completeness, changing_voters},
-      {Exhibit::raft_vote_not_persisted, 1000, Rule::election_safety, fixed_voters},
-      {Exhibit::redpanda_17731, 1000, Rule::leader_completeness, fixed_voters},
-      {Exhibit::kafka_15489, 1000, Rule::progress, ChaosOptions()},
+      {&bugs::raft_figure_8, 1000, Rule::leader_completeness, fixed_voters},
+      {&bugs::raft_single_server_change, 1000, Rule::leader_completeness, changing_voters},
+      {&bugs::raft_vote_not_persisted, 1000, Rule::election_safety, fixed_voters},
+      {&bugs::redpanda_17731, 1000, Rule::leader_completeness, fixed_voters},
+      {&bugs::kafka_15489, 1000, Rule::progress, ChaosOptions()},
   };
   for (const Hunt& hunt : hunts) {
-    INFO(card_of(hunt.exhibit).name);
+    INFO(hunt.known->name);
     const std::optional<std::uint64_t> seed = first_seed(hunt, true);
     REQUIRE(seed.has_value());
     Hunt control = hunt;

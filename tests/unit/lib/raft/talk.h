@@ -31,12 +31,6 @@ inline std::vector<Entry> entries(std::initializer_list<int> terms) {
   return result;
 }
 
-inline Config config_with(Exhibits exhibits) {
-  Config config;
-  config.exhibits = exhibits;
-  return config;
-}
-
 /// Voter 1 of three, and all that it said since it was last listened to.
 class Talk {
  public:

@@ -37,8 +37,7 @@ struct WorldOptions {
                    .max_append_bytes = 200,
                    .max_inflight_appends = 4,
                    .snapshot_chunk_bytes = 16,
-                   .bootstrap = {},
-                   .exhibits = {}};
+                   .bootstrap = {}};
 };
 
 struct Node {

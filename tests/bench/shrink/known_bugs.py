@@ -1,4 +1,4 @@
-"""The rooms of the museum with the faults that were written for them by hand, and the search for a seed that fails."""
+"""The scenarios of the known bugs with the faults that were written for them by hand, and the search for a seed that fails."""
 
 import dataclasses
 import json
@@ -7,11 +7,11 @@ import subprocess
 import tomllib
 
 HERE = pathlib.Path(__file__).resolve().parent
-MUSEUM = HERE.parents[2] / "scenarios" / "known-bugs"
+KNOWN_BUGS = HERE.parents[2] / "scenarios" / "known-bugs"
 
 
 @dataclasses.dataclass
-class Room:
+class KnownBug:
     name: str
     file: str
     rule: str
@@ -25,12 +25,12 @@ class Room:
         return [self.file, *(f"--set={setting}" for setting in settings)]
 
 
-def all_rooms():
+def all_known_bugs():
     by_hand = tomllib.loads((HERE / "by_hand.toml").read_text())
-    for file in sorted(MUSEUM.glob("*.toml")):
+    for file in sorted(KNOWN_BUGS.glob("*.toml")):
         entry = by_hand.get(file.stem, {})
         rule = entry.get("rule") or tomllib.loads(file.read_text())["expect"]["finding"]
-        yield Room(file.stem, str(file), rule, entry.get("faults"), entry.get("set", []))
+        yield KnownBug(file.stem, str(file), rule, entry.get("faults"), entry.get("set", []))
 
 
 def ask(program, *arguments):

@@ -1,6 +1,7 @@
-// The mistakes of others, one by one: with its exhibit off a log is right, and with it on the same story ends badly.
+// The mistakes of others, one by one: without the bug a log is right, and with it the same story ends badly.
 #include <catch2/catch.hpp>
 
+#include "broker/catalog/bugs.h"
 #include "log_fixture.h"
 #include "producer_batches.h"
 
@@ -9,13 +10,14 @@ using namespace faultline::testing;
 
 namespace {
 
-struct ExhibitFixture : LogFixture {
+struct KnownBugFixture : LogFixture {
   /// Whether this run makes the mistake.
   bool wrong = false;
+  std::optional<ArmedBugs> armed;
 
-  void show(Exhibit exhibit) {
+  void show(const Bug& known) {
     wrong = GENERATE(false, true);
-    if (wrong) config.exhibits = {exhibit};
+    if (wrong) armed.emplace(std::vector{&known});
   }
   /// How many batches are left after a power cut; -1 if the log is refused.
   std::int64_t left_after_power_loss() { return reopen_after_power_loss() ? log->log_end() : -1; }
@@ -23,8 +25,8 @@ struct ExhibitFixture : LogFixture {
 
 }  // namespace
 
-TEST_CASE_METHOD(ExhibitFixture, "exhibit: kafka-7866, after an append that failed its offset is given twice in the file") {
-  show(Exhibit::kafka_7866);
+TEST_CASE_METHOD(KnownBugFixture, "known bug: kafka-7866, after an append that failed its offset is given twice in the file") {
+  show(bugs::kafka_7866);
   REQUIRE(open().has_value());
   REQUIRE(append_stable(make_batch()).has_value());
   disk.fail_next(DiskCall::sync, Errc::no_space);
@@ -37,8 +39,8 @@ TEST_CASE_METHOD(ExhibitFixture, "exhibit: kafka-7866, after an append that fail
   CHECK((report.cut_bytes != 0) == wrong);
 }
 
-TEST_CASE_METHOD(ExhibitFixture, "exhibit: kafka-10778, a log whose sync failed goes on, and acknowledges what is not there") {
-  show(Exhibit::kafka_10778);
+TEST_CASE_METHOD(KnownBugFixture, "known bug: kafka-10778, a log whose sync failed goes on, and acknowledges what is not there") {
+  show(bugs::kafka_10778);
   disk.drops_after_failed_sync = true;
   REQUIRE(open().has_value());
   REQUIRE(append_stable(make_batch()).has_value());
@@ -49,8 +51,8 @@ TEST_CASE_METHOD(ExhibitFixture, "exhibit: kafka-10778, a log whose sync failed 
   CHECK(left_after_power_loss() == 1);
 }
 
-TEST_CASE_METHOD(ExhibitFixture, "exhibit: kafka-16541, an epoch without a batch is forgotten in a power cut") {
-  show(Exhibit::kafka_16541);
+TEST_CASE_METHOD(KnownBugFixture, "known bug: kafka-16541, an epoch without a batch is forgotten in a power cut") {
+  show(bugs::kafka_16541);
   REQUIRE(lead(3).has_value());
   REQUIRE(append_stable(make_batch(), 3).has_value());
   in_fiber([&] { REQUIRE(log->begin_epoch(5).has_value()); });
@@ -59,8 +61,8 @@ TEST_CASE_METHOD(ExhibitFixture, "exhibit: kafka-16541, an epoch without a batch
   CHECK((log->latest_epoch() == 5) != wrong);
 }
 
-TEST_CASE_METHOD(ExhibitFixture, "exhibit: kafka-10101, what recovery found in the page cache is lost in the next power cut") {
-  show(Exhibit::kafka_10101);
+TEST_CASE_METHOD(KnownBugFixture, "known bug: kafka-10101, what recovery found in the page cache is lost in the next power cut") {
+  show(bugs::kafka_10101);
   REQUIRE(open().has_value());
   REQUIRE(append_stable(make_batch()).has_value());
   disk.syncs_pass.reset();
@@ -72,8 +74,8 @@ TEST_CASE_METHOD(ExhibitFixture, "exhibit: kafka-10101, what recovery found in t
   CHECK(left_after_power_loss() == (wrong ? -1 : 2));
 }
 
-TEST_CASE_METHOD(ExhibitFixture, "exhibit: fsync-trap, a sync that is tried again succeeds, and the data is gone") {
-  show(Exhibit::fsync_trap);
+TEST_CASE_METHOD(KnownBugFixture, "known bug: fsync-trap, a sync that is tried again succeeds, and the data is gone") {
+  show(bugs::fsync_trap);
   disk.drops_after_failed_sync = true;
   REQUIRE(open().has_value());
   REQUIRE(append_stable(make_batch()).has_value());
@@ -83,9 +85,9 @@ TEST_CASE_METHOD(ExhibitFixture, "exhibit: fsync-trap, a sync that is tried agai
   CHECK(left_after_power_loss() == 1);
 }
 
-TEST_CASE_METHOD(ExhibitFixture,
-                 "exhibit: sync-credited-with-later-writes, what was written during a sync is acknowledged with it") {
-  show(Exhibit::sync_credited_with_later_writes);
+TEST_CASE_METHOD(KnownBugFixture,
+                 "known bug: sync-credited-with-later-writes, what was written during a sync is acknowledged with it") {
+  show(bugs::sync_credited_with_later_writes);
   REQUIRE(open().has_value());
   REQUIRE(append_stable(make_batch()).has_value());
   disk.syncs_pass.reset();
@@ -104,8 +106,8 @@ TEST_CASE_METHOD(ExhibitFixture,
   CHECK(log->log_end() == 2);
 }
 
-TEST_CASE_METHOD(ExhibitFixture, "exhibit: kafka-6683, a batch that was refused is remembered as appended") {
-  show(Exhibit::kafka_6683);
+TEST_CASE_METHOD(KnownBugFixture, "known bug: kafka-6683, a batch that was refused is remembered as appended") {
+  show(bugs::kafka_6683);
   config.max_message_bytes = 100;
   REQUIRE(open().has_value());
   const Slice small = producer_batch(7, 0, 0);

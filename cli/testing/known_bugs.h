@@ -1,0 +1,24 @@
+// `faultline known-bugs`: arms each known bug in its scenario, and tests that the checkers find it, and find nothing without it.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "reports/exit_code.h"
+
+namespace faultline::cli {
+
+struct KnownBugsOptions {
+  std::string folder = "scenarios/known-bugs";
+  std::uint64_t seeds = 1000;     // to hunt through at most
+  std::uint64_t clean = 20;       // to run without the bug
+  std::vector<std::string> only;  // names of bugs; empty: all
+  unsigned jobs = 0;              // 0: one per core
+  bool list = false;              // print the bugs instead of running their scenarios
+  bool json = false;
+};
+
+ExitCode known_bugs(const KnownBugsOptions& options);
+
+}  // namespace faultline::cli

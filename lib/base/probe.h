@@ -1,0 +1,47 @@
+// Coverage probes: a branch that is rare, or that begins a delicate moment, says so with reachable(probes::...). The models are
+// FoundationDB's CODE_PROBE and the reachability assertions of Antithesis.
+//
+// A hunt steers towards probes and lists those that it never reached. A fault can wait for a probe (`when` in
+// docs/testing/scenarios.md). Pure cores have no Env, so the listener belongs to the thread, as the context of ENSURE does. Nothing
+// flows back to the code that has the probe. Outside a simulated run there is no listener.
+//
+// Each system lists its probes in a catalog of its own, such as broker/catalog/probes.h.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <span>
+#include <string_view>
+
+namespace faultline {
+
+/// Declared as `inline constexpr`, because a probe is identified by its address.
+struct Probe {
+  std::string_view name;
+  std::string_view meaning;
+  bool on_client = false;    // a client reaches the probe, not a server
+  bool has_subject = false;  // reachable() is told which other node the moment is about
+};
+
+/// The code has come to `probe`. `subject`: the id of the other node that the moment is about, if there is one.
+void reachable(const Probe& probe, std::int32_t subject = -1);
+
+/// Returns: nullptr if no probe in `catalog` has that name.
+const Probe* find_probe(std::span<const Probe* const> catalog, std::string_view name);
+
+/// Hears the probes of its thread while it is the youngest listener. `hear` is called inside decisions: it must not suspend.
+class ProbeListener {
+ public:
+  using Hear = std::function<void(const Probe& probe, std::int32_t subject)>;
+
+  explicit ProbeListener(Hear hear);
+  ~ProbeListener();
+  ProbeListener(const ProbeListener&) = delete;
+  ProbeListener& operator=(const ProbeListener&) = delete;
+
+ private:
+  const Hear hear_;
+  const Hear* const older_;
+};
+
+}  // namespace faultline

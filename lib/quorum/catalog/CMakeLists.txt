@@ -1,0 +1,1 @@
+faultline_component(quorum_catalog quorum/catalog DEPS base)

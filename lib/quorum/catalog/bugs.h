@@ -1,0 +1,25 @@
+// The known bugs of the quorum (base/bug.h): name, mistake, and the rule that the mistake breaks.
+#pragma once
+
+#include <array>
+
+#include "base/bug.h"
+
+namespace faultline::bugs {
+
+inline constexpr Bug kafka_15489{"kafka-15489", "a leader that hears from no majority stays leader", "it resigns (check quorum)"};
+inline constexpr Bug raft_figure_8{"raft-figure-8", "an entry of an older term is committed by counting replicas",
+                                   "only entries of the current term are committed by counting"};
+inline constexpr Bug raft_single_server_change{"raft-single-server-change",
+                                               "voters may change before an entry of the leader's term is committed",
+                                               "voters change only after an entry of the leader's term is committed"};
+inline constexpr Bug raft_vote_not_persisted{"raft-vote-not-persisted", "a vote is answered before it is on the disk",
+                                             "a vote is answered after it is on the disk"};
+inline constexpr Bug redpanda_17731{"redpanda-17731", "a delayed append cuts off entries that match it",
+                                    "an append skips the entries that are there already"};
+
+/// Every constant above, in the order in which commands list them.
+inline constexpr std::array of_quorum{&kafka_15489, &raft_figure_8, &raft_single_server_change, &raft_vote_not_persisted,
+                                      &redpanda_17731};
+
+}  // namespace faultline::bugs
