@@ -1,7 +1,7 @@
 // A node's two clocks as functions of virtual time: monotonic = base + elapsed * rate, wall = monotonic + start + offset.
 //
 // The rate differs from one by the drift; arithmetic is exact in 128-bit integers, so that the conversion in both directions
-// agrees on every machine. A frozen clock stands still and its timers do not fire until it runs again.
+// agrees on every machine. A frozen clock does not advance, and its timers do not fire until it runs again.
 #pragma once
 
 #include <cstdint>

@@ -63,8 +63,8 @@ struct TraceRecord {
   std::uint64_t hash;  // of the run, up to and including this event
 };
 
-/// An event that an operator would write down: a process starts or has ended, a fault strikes, or code on trial emits something
-/// above debug level. Valid during the call only.
+/// An event that an operator would write down: a process starts or has ended, a fault strikes, or the code under test emits
+/// something above debug level. Valid during the call only.
 struct TraceEvent {
   Time at;
   NodeId node;

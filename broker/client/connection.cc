@@ -68,7 +68,7 @@ ClientResult<Version> Connection::try_version(Version version, Time deadline) {
   std::int16_t code = 0;
   if (!peek.integer(code)) return not_understood(ApiKey::api_versions, peek.error());
   const bool refused = static_cast<ErrorCode>(code) == ErrorCode::unsupported_version;
-  // The broker always writes a refusal in version 0.
+  // The broker always writes an error response in version 0.
   const Result<protocol::ApiVersionsResponse> answer =
       protocol::decode<protocol::ApiVersionsResponse>(body, refused ? Version{0} : version);
   if (!answer) return not_understood(ApiKey::api_versions, answer.error());

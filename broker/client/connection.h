@@ -33,7 +33,7 @@ struct CallOptions {
   Duration broker_may_wait{};                       // how long the broker was asked to hold the answer back
 };
 
-/// Opens the stream of a connection in place of Network::connect: brokers prove their membership to each other first.
+/// Opens the stream of a connection in place of Network::connect: brokers authenticate each other first.
 using OpenStream = std::function<Result<std::unique_ptr<Stream>>(const Endpoint&, Time deadline)>;
 
 class Connection {

@@ -35,7 +35,7 @@ ClientResult<std::int32_t> Coordinator::find(Time deadline) {
   return answer->coordinators.empty() ? take(*answer) : take(answer->coordinators.front());
 }
 
-// Faults of a trial can wait for these moments.
+// Faults of a simulated run can wait for these moments.
 void Coordinator::reach_probe_of(protocol::ApiKey api, std::int32_t broker) {
   using protocol::ApiKey;
   switch (api) {

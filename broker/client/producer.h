@@ -43,8 +43,9 @@ class Producer {
   Producer(const Producer&) = delete;
   Producer& operator=(const Producer&) = delete;
 
-  /// Hands a record over. Suspends until the topic is known and there is room, block_max at most.
-  /// Errors: all definite. MESSAGE_TOO_LARGE, UNKNOWN_TOPIC_OR_PARTITION, ...; resource_exhausted (no room); closed; cancelled.
+  /// Hands a record over. Suspends until the topic is known and the buffer has space, block_max at most.
+  /// Errors: all definite. MESSAGE_TOO_LARGE, UNKNOWN_TOPIC_OR_PARTITION, ...; resource_exhausted (the buffer is full); closed;
+  /// cancelled.
   ClientResult<Delivery> send(ProducerRecord record);
 
   /// send(), then the outcome.

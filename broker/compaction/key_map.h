@@ -21,7 +21,7 @@ struct cmac_aes128_ctx;
 namespace faultline::compaction {
 
 struct KeyMapConfig {
-  std::size_t bytes_max = 128 << 20;  // log.cleaner.dedupe.buffer.size; there is room for one key in any case
+  std::size_t bytes_max = 128 << 20;  // log.cleaner.dedupe.buffer.size; one key always fits
   std::size_t load_percent = 90;      // log.cleaner.io.buffer.load.factor
   std::array<std::uint64_t, 2> secret{};
 };
@@ -31,7 +31,7 @@ class KeyMap {
   explicit KeyMap(const KeyMapConfig& config);
   ~KeyMap();
 
-  /// Returns: false if the key is new and there is no room for it. Requires: offset >= 0.
+  /// Returns: false if the key is new and the map is full. Requires: offset >= 0.
   bool put(Bytes key, std::int64_t offset);
   /// The offset that was put last; -1 for an unknown key.
   std::int64_t newest(Bytes key);

@@ -1,4 +1,5 @@
-// Sieve: what one pass of compaction keeps of each batch. It is shown the log twice, from its start: note(), then sift().
+// Sieve: decides what one pass of compaction keeps of each batch. It reads the log twice from the start: first with note(), then
+// with apply().
 //
 //   a record       goes if a later committed record has its key, if its transaction was aborted, or if it has no key
 //   a tombstone    gets a delete horizon in the pass that removes the older records of its key; a later pass purges it once the

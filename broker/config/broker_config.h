@@ -127,7 +127,7 @@ struct BrokerConfig {
   std::size_t coordinator_record_bytes_max() const;
   /// Whether this process is a cluster by itself.
   bool is_alone() const;
-  /// Whether peers count as members without a proof: in a cluster from before there were keys, until it requires one.
+  /// Whether unauthenticated peers count as nodes. This is so in a cluster that was created without a key, until it requires one.
   bool trusts_all_peers() const { return !is_alone() && !(cluster_key && cluster_key->required); }
   /// Errors: invalid_argument.
   Result<Endpoint> controller_listen_endpoint() const;

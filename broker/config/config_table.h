@@ -1,5 +1,5 @@
 // A configuration is a plain struct. Its ConfigTable maps Kafka's names to the members, with type, range and documentation.
-// Parsing, printing, DescribeConfigs and the refusal of unknown keys all read the same table.
+// Parsing, printing, DescribeConfigs and the rejection of unknown keys all read the same table.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,6 @@
-// AddPartitionsToTxn in the coordinator. A request of another broker has the transactions of many clients. So all records are
-// appended before the first commit is waited for, and a transaction that is in trouble delays the others only briefly.
+// The coordinator's side of AddPartitionsToTxn. A request from another broker carries the transactions of many clients. The
+// coordinator therefore appends all records before it waits for the first commit, and uses short timeouts, so that one slow
+// transaction does not delay the others for long.
 #include <algorithm>
 #include <utility>
 
@@ -63,11 +64,11 @@ AdditionResult take_addition(Shard& shard, const Addition& addition) {
 Outcome<> wait_until_certain(Shard& shard, const AdditionResult& result, Time deadline) {
   if (has_code(result, ErrorCode::none)) {
     const txn::Transactions::Entry* entry = shard.machine<txn::Transactions>().find(result.transactional_id);
-    // Later records are of other ids, and need not be waited for.
+    // Later records belong to other transactional ids, so this request does not need to wait for them.
     if (entry != nullptr && entry->offset < shard.partition().high_watermark()) return shard.check_serving();
     return shard.wait_committed(deadline);
   }
-  // These end a client, or its transaction: a coordinator that has been replaced must not say them.
+  // These errors are fatal for the client or its transaction. The coordinator first confirms that it has not been replaced.
   const bool grave = has_code(result, ErrorCode::producer_fenced) || has_code(result, ErrorCode::invalid_producer_id_mapping) ||
                      has_code(result, ErrorCode::transaction_abortable);
   return grave ? shard.confirm_leading() : Outcome<>();

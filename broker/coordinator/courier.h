@@ -1,6 +1,7 @@
-// Courier: takes small items to other brokers in batches, without a timer. An item leaves at once if a lane to its broker is
-// free; else it leaves with all others that have gathered when one becomes free. A broker answers the requests of a connection in
-// order, so each lane has a connection of its own, and a slow batch holds up only itself.
+// RequestBatcher: sends small items to other brokers in batches, without a timer. It sends an item at once if a lane to the
+// broker is free. Otherwise it queues the item, and sends the whole queue when a lane becomes free. Each lane has its own
+// connection, because a broker responds to the requests of one connection in order, and a slow batch must not delay other
+// batches.
 #pragma once
 
 #include <cstddef>
@@ -28,7 +29,7 @@ struct Route {
   int lane = 0;
 };
 
-/// The connection of a route, as a member of the cluster. Suspends, unless it is open.
+/// Returns the connection of a route, authenticated as a node of the cluster. Suspends, unless the connection is already open.
 using Connect = std::function<client::ClientResult<std::shared_ptr<client::Connection>>(Route, Time deadline)>;
 
 struct Lanes {
@@ -44,7 +45,7 @@ class Courier {
  public:
   using Carry = std::function<void(Route, const std::vector<Item>&)>;
 
-  /// `carry` runs on fibers of `tasks`, which must end before this does.
+  /// `send_batch` runs on fibers of `tasks`. These fibers must end before the batcher is destroyed.
   Courier(TaskGroup& tasks, Lanes lanes, Carry carry) : tasks_(tasks), lanes_(lanes), carry_(std::move(carry)) {}
 
   /// Does not suspend.

@@ -49,7 +49,8 @@ Enlister::Enlister(const TransactionHost& host, TaskGroup& tasks, bool verifies,
       ask_here_(std::move(ask_here)),
       courier_(tasks, enlisting_lanes, std::bind_front(&Enlister::carry, this)) {}
 
-// A guard is often broken once: by the marker of the transaction before, which the coordinator has waited for.
+// The marker of the previous transaction often invalidates the first guard, because the coordinator waits for that marker before
+// it responds. So this function tries twice.
 std::vector<Outcome<TransactionGuard>> Enlister::enlist(const TransactionClaim& claim, std::span<Partition* const> partitions) {
   for (bool again = false;; again = true) {
     std::vector<Outcome<TransactionGuard>> guards = enlist_once(claim, partitions);
@@ -80,7 +81,8 @@ std::vector<Outcome<TransactionGuard>> Enlister::enlist_once(const TransactionCl
   for (const Partition* partition : partitions) {
     Outcome<TransactionGuard>& guard = guards.emplace_back(partition->take_guard(claim.producer_id, claim.producer_epoch));
     if (!guard || guard->open) continue;
-    // A coordinator from before the last marker's would take the transaction that the marker has ended for ongoing.
+    // Do not ask a coordinator whose epoch is older than that of the last marker. It would report the finished transaction as
+    // open.
     if (coordinating == nullptr || coordinating->leader_epoch < guard->coordinator_epoch) {
       guard = Refusal(ErrorCode::coordinator_load_in_progress);
     } else if (!trusts) {

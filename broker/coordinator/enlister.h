@@ -1,6 +1,7 @@
-// Enlister: before a partition's leader lets a batch open a transaction, it makes sure that the transaction's coordinator knows
-// the partition (KIP-890). In version 2 of the protocol that adds the partition; in version 1 the client has added it, and the
-// leader only verifies. Questions for one broker share requests; those for this broker need none.
+// AddPartitionsToTxnManager: before the leader of a partition lets a batch open a transaction, it makes sure that the
+// transaction's coordinator knows the partition (KIP-890). In version 2 of the transaction protocol, the leader adds the
+// partition. In version 1, the client has added it, and the leader only verifies this. The manager batches the requests for each
+// remote coordinator, and calls a local coordinator directly.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +26,7 @@ struct TransactionClaim {
 };
 
 using Addition = protocol::AddPartitionsToTxnRequest::Transaction;
-/// In the order of its Addition.
+/// The result lists the partitions in the same order as the Addition.
 using AdditionResult = protocol::AddPartitionsToTxnResponse::Transaction;
 
 class Enlister {
@@ -35,13 +36,14 @@ class Enlister {
   /// `host` outlives this; the fibers of `tasks` end before it. `verifies`: transaction.partition.verification.enable.
   Enlister(const TransactionHost& host, TaskGroup& tasks, bool verifies, AskHere ask_here);
 
-  /// A guard for each partition, which holds when this returns. Suspends, unless the transaction is open in all of them.
-  /// Errors: TRANSACTION_ABORTABLE (not in the transaction), INVALID_PRODUCER_ID_MAPPING, CONCURRENT_TRANSACTIONS,
-  /// COORDINATOR_LOAD_IN_PROGRESS (any trouble that passes); as Partition::take_guard().
+  /// Returns a guard for each partition. The guards are valid when the call returns. Suspends, unless the transaction is already
+  /// open in all of the partitions.
+  /// Errors: TRANSACTION_ABORTABLE (the partition is not in the transaction), INVALID_PRODUCER_ID_MAPPING,
+  /// CONCURRENT_TRANSACTIONS, COORDINATOR_LOAD_IN_PROGRESS (for any temporary problem); as Partition::take_guard().
   std::vector<Outcome<TransactionGuard>> enlist(const TransactionClaim& claim, std::span<Partition* const> partitions);
 
  private:
-  /// Shared with the courier, since the asking fiber may give up first.
+  /// The calling fiber and the batcher share this object, because the caller may time out before the response arrives.
   struct Question {
     Addition addition;
     AdditionResult result;

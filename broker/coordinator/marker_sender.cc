@@ -18,7 +18,8 @@ constexpr TracePoint transaction_decided{"txn.decided", TraceLevel::debug};
 constexpr TracePoint transaction_completed{"txn.completed", TraceLevel::debug};
 
 constexpr Duration marker_request_timeout = 2s;
-// A lost packet holds up its connection for long, and another connection is not affected.
+// The first attempt times out early, because a lost packet blocks its connection for a long time, and a retry uses another
+// connection.
 constexpr Duration first_answer_timeout = 500ms;
 constexpr Duration marker_retry_pause = 50ms;
 
@@ -105,7 +106,8 @@ void MarkerSender::route(const Parcel& parcel, Courier<Parcel>& courier) {
   const metadata::TopicImage* topic = host_.image.topic(parcel.partition->topic);
   const metadata::PartitionRecord* record =
       topic == nullptr ? nullptr : host_.image.partition(topic->id, parcel.partition->partition);
-  // The topic was deleted: a coordinator's metadata are newer than those with which its predecessors added the partition.
+  // The topic was deleted. It cannot be a topic that this broker does not know yet, because a coordinator's metadata are at least
+  // as new as those with which earlier coordinators added the partition.
   if (record == nullptr) return delivered(parcel);
   if (record->leader == replication::no_broker) return retry_later(parcel);
   courier.post(record->leader, parcel);
@@ -124,7 +126,8 @@ void MarkerSender::carry(Route route, const std::vector<Parcel>& parcels) {
   const client::ClientResult<WriteTxnMarkersResponse> response = ask_leader(host_, route, request);
   const std::vector<ErrorCode> codes = response ? codes_of(*response) : std::vector<ErrorCode>();
   for (std::size_t i = 0; i < parcels.size(); ++i) {
-    // A partition with a later epoch of the producer is past this transaction.
+    // INVALID_PRODUCER_EPOCH counts as success: a partition that knows a later epoch of the producer has already ended this
+    // transaction.
     if (codes.size() == parcels.size() && (codes[i] == ErrorCode::none || codes[i] == ErrorCode::invalid_producer_epoch)) {
       delivered(parcels[i]);
     } else {

@@ -1,8 +1,9 @@
-// MarkerSender: the second phase of a commit. It has the marker of each decided transaction written to each of its partitions,
-// for as long as that takes, and then completes the transaction.
+// MarkerSender: the second phase of a transaction's commit or abort, like Kafka's TransactionMarkerChannelManager. It sends the
+// marker of each decided transaction to each of its partitions, retries until all are written, and then completes the
+// transaction.
 //
-// Markers for one broker share requests; those for this broker need none. A marker that has failed travels on a lane apart from
-// then on, so that a partition without enough replicas does not delay the transactions that have nothing to do with it.
+// The sender batches the markers for each remote broker, and writes local markers directly. Retries use a separate lane, so that
+// a partition without enough replicas does not delay unrelated transactions.
 #pragma once
 
 #include <cstddef>
@@ -26,7 +27,8 @@ class MarkerSender {
   void collect(Shard& shard);
 
  private:
-  /// Shared by its parcels. It is given up when its shard is over: the next one loads the decision again.
+  /// The markers of one transaction share this object. It is dropped when its shard ends, because the next shard loads the
+  /// decision from the log again.
   struct Delivery {
     std::weak_ptr<Shard> shard;
     std::int32_t coordinator_epoch;

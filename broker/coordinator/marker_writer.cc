@@ -9,7 +9,7 @@
 namespace faultline::coordinator {
 namespace {
 
-// Short, because the answer for the other partitions of a request waits too. The coordinator sends the marker again.
+// This timeout is short, because the other partitions of the request wait for the same response. The coordinator then retries.
 constexpr Duration marker_commit_patience = 250ms;
 
 struct AppendedMarker {

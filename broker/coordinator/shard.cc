@@ -102,7 +102,8 @@ Outcome<> Shard::append(const protocol::BatchView& batch) {
   return {};
 }
 
-// A single replica has no rival. Else only a commit proves that no other replica leads, and an empty batch changes nothing.
+// If the partition has a single replica, no other broker can lead it. Otherwise only a committed append proves that this broker
+// still leads. The batch is empty, so it does not change the state.
 Outcome<> Shard::confirm_leading() {
   TRY(check_not_stalled());
   if (partition_->leading()->isr().committed().replicas.size() == 1) return {};
@@ -138,7 +139,8 @@ Outcome<> Shard::wait_committed(Time deadline) {
   const Outcome<> committed = partition_->wait_committed({wanted, epoch_}, acks_all, deadline);
   if (committed) return {};
   TRY(check_leading());
-  // The in-sync set has shrunk since, but the watermark only moves while that is large enough.
+  // The ISR may have shrunk after the records were committed. They are still safe, because the high watermark only advances while
+  // the ISR is large enough.
   if (partition_->high_watermark() >= wanted.end_offset) return {};
   if (host_.env.clock.now() < deadline) return Refusal(ErrorCode::not_coordinator, committed.error().message);
   overdue_end_ = std::max(overdue_end_, wanted.end_offset);

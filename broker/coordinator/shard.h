@@ -4,9 +4,10 @@
 //   serving   takes steps for requests and timers, and appends their records
 //   over      the leader epoch has ended, or the log has lost an append                       NOT_COORDINATOR
 //
-// A step and its append happen without a suspension, so the machine always equals the replay of the log up to its end. An answer
-// leaves when the watermark has passed everything that the machine knew at its step. After a timeout the state stays: the records
-// may still be committed. Decision: docs/internals/decisions/0016-coordinators.md.
+// The shard does not suspend between a step and its append, so the machine's state always equals a replay of the whole log. A
+// response is sent when the high watermark has passed all records that the machine knew at its step. In this file, "committed"
+// always has this meaning. After a timeout the machine keeps its state, because the records may still be committed. Decision:
+// docs/internals/decisions/0016-coordinators.md.
 #pragma once
 
 #include <cstdint>
@@ -32,7 +33,7 @@ class Replicas;
 
 namespace faultline::coordinator {
 
-/// What coordinators need of their broker. All of it outlives them.
+/// The parts of the broker that coordinators use. All of them outlive the coordinators.
 struct CoordinatorHost {
   Env& env;
   Replicas& replicas;
@@ -50,7 +51,7 @@ struct ShardKind {
   std::function<void(Shard&)> stepped = {};
 };
 
-/// Shared with the requests that wait on it.
+/// A shard is held by shared_ptr, because requests may still wait on it after it has ended.
 class Shard : public std::enable_shared_from_this<Shard> {
  public:
   /// Requires: `partition` leads. `host`, `kind` and `random` outlive this.
@@ -58,7 +59,7 @@ class Shard : public std::enable_shared_from_this<Shard> {
 
   /// Loads, then runs the machine's timers until the shard is over. Suspends. Returns: why it is over.
   Refusal run();
-  /// Makes run() look at the partition's role and at the metadata.
+  /// Makes run() check the partition's role and the metadata again.
   void wake() { news_.set(); }
 
   Partition& partition() const { return *partition_; }
@@ -68,14 +69,14 @@ class Shard : public std::enable_shared_from_this<Shard> {
   Outcome<> check_serving();
   /// The same, and COORDINATOR_NOT_AVAILABLE while records that have timed out are still not committed.
   Outcome<> check_not_stalled();
-  /// Requires: `Machine` is what the kind makes.
+  /// Requires: `Machine` is the type that ShardKind::make_machine creates.
   template <class Machine>
   Machine& machine() const {
     return static_cast<Machine&>(*machine_);
   }
 
-  /// Calls `decision(machine, step)` and appends its records. Does not suspend. Returns: what it returned, which may rest on
-  /// records that are not committed. Errors: as check_serving().
+  /// Calls `decision(machine, step)` and appends its records. Does not suspend.
+  /// Returns: the result of `decision`, which may depend on records that are not committed yet. Errors: as check_serving().
   template <class Machine, class Decision>
   Outcome<std::invoke_result_t<Decision, Machine&, Step&>> step(Decision&& decision) {
     const NoSuspend atomic;
@@ -91,7 +92,7 @@ class Shard : public std::enable_shared_from_this<Shard> {
     }
   }
 
-  /// step(), then wait_committed(). While records that have timed out are still not committed, it takes no step.
+  /// Calls step(), then wait_committed(). Takes no step while records that have timed out are still not committed.
   template <class Machine, class Decision>
   Outcome<std::invoke_result_t<Decision, Machine&, Step&>> decide(Decision&& decision) {
     TRY(check_not_stalled());
@@ -105,11 +106,12 @@ class Shard : public std::enable_shared_from_this<Shard> {
   Outcome<> wait_committed();
   Outcome<> wait_committed(Time deadline);
 
-  /// Proves that no other broker had taken over when this was called. Reads that must not be stale call it first: a broker that is
-  /// cut off does not learn of its successor. Suspends. Errors: as wait_committed().
+  /// Proves that no other broker had taken over at the time of the call. Reads that must not be stale call this first, because a
+  /// broker that is cut off does not learn that it was replaced. Suspends. Errors: as wait_committed().
   Outcome<> confirm_leading();
 
-  /// Suspends until a step wakes `ticket`, the shard is over, or other code sets `wakeup`; the caller then asks the machine.
+  /// Suspends until a step wakes `request_id`, the shard ends, or other code sets `wakeup`. The caller must then check the
+  /// machine.
   /// Errors: NOT_COORDINATOR (also if cancelled), REQUEST_TIMED_OUT.
   Outcome<> wait_woken(Ticket ticket, Event& wakeup, Time deadline = no_deadline);
 
@@ -140,9 +142,9 @@ class Shard : public std::enable_shared_from_this<Shard> {
   // Volatile.
   bool loaded_ = false;
   std::string why_over_;             // empty until the shard is over
-  AppendTicket last_append_;         // what the machine knows of the log
-  std::int64_t overdue_end_ = 0;     // of the records that a request has waited for in vain
-  Time sleeps_until_ = no_deadline;  // run()
+  AppendTicket last_append_;         // the last append that the machine's state includes
+  std::int64_t overdue_end_ = 0;     // the end offset of records whose commit has timed out
+  Time sleeps_until_ = no_deadline;  // when run() wakes for the next timer
   Event news_;
   std::multimap<Ticket, Event*> waiting_;
 };

@@ -8,10 +8,10 @@
 namespace faultline::coordinator {
 namespace {
 
-// From the decision on. Markers that take longer wait for a failover.
+// How long after the decision a request waits for the markers. Markers that take longer are probably waiting for a failover.
 constexpr Duration patience_with_markers = 500ms;
 
-// Whether the answer would be harmless from a coordinator that has been replaced without knowing it.
+// Whether this error does no harm if it comes from a coordinator that has been replaced and does not know it yet.
 bool may_be_stale(ErrorCode code) {
   return code == ErrorCode::concurrent_transactions || code == ErrorCode::throttling_quota_exceeded ||
          code == ErrorCode::invalid_transaction_timeout;

@@ -1,11 +1,13 @@
 // TransactionCoordinator: this broker's part in transactions. docs/broker/transactions.md has the whole journey of one.
 //
-//   Shards of txn::Transactions   decide, for the partitions of __transaction_state that this broker leads
-//   MarkerSender                  carries out their decisions
-//   Enlister, write_markers()     the two ends of that in the leaders of all other partitions
+//   Shards of TransactionMachine   decide, for the partitions of __transaction_state that this broker leads
+//   MarkerSender                   sends the markers of decided transactions
+//   write_markers()                appends markers to the partitions that this broker leads
+//   AddPartitionsToTxnManager      asks the coordinator before a write opens a transaction in one of those partitions
 //
-// A client is answered when the decision is committed, and begins its next transaction while the markers are on their way. Its
-// request waits for them here: CONCURRENT_TRANSACTIONS would make it pause for many times as long as they take.
+// The coordinator responds to EndTxn when the decision is committed, so the client begins its next transaction while the markers
+// are still being written. The coordinator lets that request wait for the markers. If it returned CONCURRENT_TRANSACTIONS, the
+// client would back off for much longer than the markers take.
 #pragma once
 
 #include <cstdint>
@@ -36,12 +38,13 @@ class TransactionCoordinator {
   Shards& shards() { return shards_; }
   Enlister& enlister() { return enlister_; }
 
-  // These suspend. Errors: INVALID_REQUEST (the id is empty or too long); as Shards::of_key(), Shard::decide(), txn::Transactions.
+  // These suspend. Errors: INVALID_REQUEST (the id is empty or too long); as Shards::of_key(), Shard::decide(),
+  // txn::Transactions.
   Outcome<txn::Producer> init(const std::string& id, std::int32_t timeout_ms, txn::Producer expected);
   Outcome<txn::Producer> end(const std::string& id, const txn::Ending& ending);
   /// Adds or verifies the partitions of several transactions side by side (additions.cc).
   std::vector<AdditionResult> add(std::span<const Addition> additions);
-  /// About what a change of the id's transaction writes; 0 if this broker does not know the id. Does not suspend.
+  /// The approximate size of the id's record, or 0 if this broker does not know the id. Does not suspend.
   std::size_t record_bytes(const std::string& id) const;
 
   /// Enlister::enlist() for a partition of __consumer_offsets, with errors that fit TxnOffsetCommit.
@@ -58,7 +61,7 @@ class TransactionCoordinator {
   const TransactionHost host_;
   txn::Commons commons_;
   Shards shards_;
-  TaskGroup tasks_;  // of the two below; stop() ends it before them
+  TaskGroup tasks_;  // runs the fibers of the two members below; stop() ends them first
   MarkerSender markers_;
   Enlister enlister_;
 };

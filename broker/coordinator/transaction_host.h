@@ -1,4 +1,4 @@
-// TransactionHost: what the parts of the transaction coordinator need of their broker. All of it outlives them.
+// TransactionHost: the parts of the broker that the transaction coordinator uses. All of them outlive the coordinator.
 #pragma once
 
 #include <cstdint>

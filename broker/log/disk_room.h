@@ -1,5 +1,6 @@
-// DiskRoom: how much room the disk under a broker's logs has, and which writes it is still enough for. The node's DiskReserve
-// (broker/node/disk_reserve.h) keeps the numbers up to date, so that a write only compares them. Without one all fits.
+// DiskRoom: how much free space the disk of a broker's logs has, and which kinds of writes may still use it. The node's
+// DiskReserve (broker/node/disk_reserve.h) keeps the numbers up to date, so that a write only compares them. Without one all
+// fits.
 //
 //   spare bytes    reserve + headroom      below it, clients' records are refused: the disk counts as full
 //                  reserve + headroom / 2  below it, followers store no more of them
@@ -22,7 +23,7 @@ struct DiskRoom {
   std::int64_t spare_bytes = INT64_MAX;        // free on the volume, or held by the reserve's file
   std::int64_t reserve_bytes = 0;              // that the reserve's file is to hold
   std::int64_t headroom_bytes = 0;             // that are to stay free beside it
-  std::int64_t segment_bytes_max = INT64_MAX;  // only whole segments give room back, so a small disk needs small ones
+  std::int64_t segment_bytes_max = INT64_MAX;  // only whole segments free space, so a small disk needs small ones
   bool full = false;                           // ends only well above the level at which it began
 
   std::int64_t full_below() const { return reserve_bytes + headroom_bytes; }

@@ -12,9 +12,9 @@
 // Failures. If the disk is full, the log takes appends back: after a failed write those that are not written, after a failed sync
 // those that are not durable (but not with flush.messages > 1, where they may have been acknowledged). They fail with no_space,
 // the file is cut, the cut is synced (take_back.cc), and the log goes on. Every other failure or timeout of a write or sync
-// *fences* the log: it accepts no more appends, durable_end stands still, waiting appends fail with io_error, and what is durable
-// can still be read. After a failed sync it is unknown what the disk holds (KAFKA-10778 and the fsync trap), so that only a new
-// opening, with recovery, ends the fence.
+// *fences* the log: it accepts no more appends, durable_end stops advancing, waiting appends fail with io_error, and what is
+// durable can still be read. After a failed sync it is unknown what the disk holds (KAFKA-10778 and the fsync trap), so that only
+// a new opening, with recovery, ends the fence.
 //
 // The log consists of
 //
@@ -24,8 +24,8 @@
 //   Retention        which segments are too old or too many                               (retention.h)
 //   DeletedFiles     removes the files of segments that are gone                          (deleted_files.h)
 //
-// and this class decides where the log ends, and when, and carries it out with them. Compaction is a class of its own (compactor.h),
-// which replaces closed segments through a LogRewrite.
+// and this class decides where the log ends, and when, and carries it out with them. Compaction is a class of its own
+// (compactor.h), which replaces closed segments through a LogRewrite.
 //
 // Formats: docs/internals/formats/segment.md, docs/internals/formats/checkpoint.md. Decision: docs/internals/decisions/ on the
 // durable end.

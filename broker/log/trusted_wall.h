@@ -15,7 +15,8 @@ class TrustedWall {
  public:
   TrustedWall(Time now, WallTime wall) : believed_at_(now), believed_(wall) {}
 
-  /// Requires: `now` does not go back. Call it more often than once in `patience`, so that a jump can be trusted after that time.
+  /// Requires: `now` does not go back. Call it more often than once in `trust_delay`, so that a jump can be trusted after that
+  /// time.
   WallTime at(Time now, WallTime wall);
 
   /// Long enough for an operator to notice a wrong clock.

@@ -6,7 +6,7 @@
 //   ControllerService  decides, while this node leads the quorum (role controller)
 //   Replicas           the partitions that the metadata give to this broker (role broker)
 //   Lifecycle          registration, heartbeats, leaving in good order (role broker)
-//   DiskReserve        room for all of them on a full disk
+//   DiskReserve        reserves space for all of them on a full disk
 #pragma once
 
 #include <cstdint>
@@ -47,7 +47,7 @@ class Broker {
 
   /// Takes the data directory, recovers its logs and joins the quorum. A directory that was never formatted is formatted: as the
   /// only voter of a cluster of its own, or as a newcomer to the cluster that the configuration names.
-  /// On a full disk of whose reserve nothing is left, it waits for room until `stop` is set.
+  /// If the disk is full and the reserve is used up, it waits for space until `stop` is set.
   /// Errors: locked (another broker runs on it), corrupt, io_error, no_space, invalid_argument (the configuration), cancelled.
   static Result<std::unique_ptr<Broker>> open(Env& env, const BrokerConfig& config, const Event& stop);
 
@@ -64,7 +64,7 @@ class Broker {
   /// Suspends until this broker has carried out the first `applied` metadata records. Requires: the role of a broker.
   /// Errors: timed_out, cancelled.
   Result<> wait_metadata(std::int64_t applied, Time deadline);
-  /// Gives its leaderships to other brokers, if they can take them, and waits at most `patience` for that. After that it leads
+  /// Gives its leaderships to other brokers, if they can take them, and waits at most `timeout` for that. After that it leads
   /// nothing any more. A voter stays a little longer for other brokers that are leaving too, and need a majority for it. The
   /// leader of the quorum hands that role over last. Suspends.
   void leave(Duration patience);

@@ -13,7 +13,7 @@ constexpr std::string_view reserve_file = "reserve";
 
 constexpr Duration measure_pause = 1s;
 constexpr Duration full_disk_pause = 100ms;
-// The operation for which room was released must get it before the reserve takes it back.
+// The operation for which space was released must get it before the reserve takes it back.
 constexpr Duration refill_delay = 1s;
 
 // A write needs whole blocks, and the file system needs some for itself.
@@ -138,7 +138,7 @@ void DiskReserve::judge() {
 
 // --- the file ---
 
-// It leaves some room free: that may be what another node on this volume has just released for itself.
+// It leaves some space free: that may be what another node on this volume has just released for itself.
 Result<> DiskReserve::refill() {
   const std::int64_t more = std::min(room_->reserve_bytes - held_bytes_, free_bytes_ - base_bytes_ / 8);
   if (more <= 0 || env_.clock.now() < refill_from_) return {};

@@ -1,9 +1,9 @@
-// DiskReserve: keeps room on a node's disk for what has to go on when the disk is full
+// DiskReserve: keeps space on a node's disk for what has to go on when the disk is full
 // (docs/internals/decisions/0024-full-disks.md).
 //
 // It does so in two ways. It measures the volume, and tells the logs when to refuse clients' records (broker/log/disk_room.h):
 // that leaves headroom on a disk that records fill. And it holds a file, which it shortens when an operation finds no space:
-// that leaves room on a disk that another program fills. The file grows again when there is room.
+// that leaves space on a disk that another program fills. The file grows again when there is space.
 //
 // The volume is measured once a second, and sooner when a part of what was left has been written. A write only subtracts.
 #pragma once
@@ -26,7 +26,7 @@ inline constexpr TracePoint trace_disk_has_room{"disk.has_room", TraceLevel::war
 enum class DiskClaim : std::uint8_t {
   records,  // small writes only, and not the last quarter
   notes,    // checkpoints and names, without which no record can be deleted: all of it
-  quorum,   // all of it, and then the operation waits for room
+  quorum,   // all of it, and then the operation waits for space
 };
 
 /// The numbers for a volume of that size, of which nothing is known to be free. `setting` is disk.reserve.bytes.
@@ -37,8 +37,8 @@ class DiskReserve {
   /// Does nothing before open().
   DiskReserve(Env& env, std::int64_t setting, Duration disk_timeout) : env_(env), setting_(setting), timeout_(disk_timeout) {}
 
-  /// Takes the reserve's file, and fills it if there is room. From now on `room` is kept up to date. Until node_started() every
-  /// operation waits for room, unless `stop` is set. Suspends. Requires: the data directory is locked. Errors: cancelled.
+  /// Takes the reserve's file, and fills it if there is space. From now on `budget` is kept up to date. Until node_started()
+  /// every operation waits for space, unless `stop` is set. Suspends. Requires: the data directory is locked. Errors: cancelled.
   Result<> open(DiskRoom& room, const Event& stop);
   void node_started() { stop_ = nullptr; }
   /// Whether there is a reserve: not if it is set to 0, nor on a volume without a limit.
@@ -48,7 +48,8 @@ class DiskReserve {
   /// Suspends until the disk is full, or until `deadline`. Errors: cancelled.
   Result<> wait_until_full(Time deadline);
 
-  /// Calls `attempt(deadline)`, which needs about `bytes`, again for as long as it fails with no_space and room can be made.
+  /// Calls `attempt(deadline)`, which needs about `bytes`, again for as long as it fails with no_space and the reserve can
+  /// release space.
   template <class Attempt>
   auto with_room(DiskClaim claim, std::uint64_t bytes, Time deadline, const Attempt& attempt) -> decltype(attempt(deadline)) {
     for (Need need{claim, static_cast<std::int64_t>(bytes)};;) {
@@ -98,13 +99,13 @@ class DiskReserve {
   std::int64_t base_bytes_ = 0;  // the reserve without the part for the quorum's files
   // Volatile.
   const Event* stop_ = nullptr;  // while the node starts
-  std::unique_ptr<File> file_;   // none if there was no room to create it
+  std::unique_ptr<File> file_;   // none if there was no space to create it
   std::int64_t held_bytes_ = 0;
   std::int64_t free_bytes_ = 0;
   std::int64_t measure_after_bytes_ = 0;
   std::uint64_t releases_ = 0;
   Time refill_from_{};
-  Time deadline_after_wait_{};  // several operations share a deadline, which a wait for room must not use up
+  Time deadline_after_wait_{};  // several operations share a deadline, which a wait for space must not use up
   Mutex resizing_;
   Event measure_now_;
   Event full_;

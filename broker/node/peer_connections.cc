@@ -63,7 +63,7 @@ Result<protocol::FetchResponse> PeerConnections::call(Connections& connections, 
   return Error(Errc::malformed, to_string(answer.error()));
 }
 
-// A broker ends the long poll of a member when an ApiVersions request waits behind it (broker/server/dispatch.cc).
+// A broker ends the long poll of another node when an ApiVersions request waits behind it (broker/server/dispatch.cc).
 void PeerConnections::interrupt_fetch(metadata::BrokerId broker) {
   std::shared_ptr<client::Connection> connection = replication_[broker].current();
   if (connection == nullptr) return;

@@ -25,7 +25,7 @@ Refusal producer_refusal(const replication::ProducerBatch& batch, replication::P
                  who + ": sequence " + std::to_string(batch.first_sequence) + " does not follow the last one");
 }
 
-// Clients try again after this code, so that their writes resume when there is room.
+// Clients try again after this code, so that their writes resume when there is space.
 Refusal disk_is_full(BrokerId broker) {
   return Refusal(ErrorCode::kafka_storage_error,
                  "the disk of broker " + std::to_string(broker) + " is full: no space for records");

@@ -1,6 +1,6 @@
 // Admission: which connections a process keeps, on all of its listeners, and the memory that they share.
 //
-// Clients count against max.connections and max.connections.per.ip, members of the cluster do not. But a member looks like a
+// Clients count against max.connections and max.connections.per.ip, the nodes of the cluster do not. But a node looks like a
 // client until it has proved itself. So a connection beyond the limits is kept for a moment, *on probation*: it may do the
 // handshake and nothing else. When there are too many of those, the oldest is closed, once it has had the time for a handshake.
 #pragma once
@@ -27,9 +27,9 @@ class Admission {
     Seat& operator=(const Seat&) = delete;
 
     bool on_probation() const { return !limit_reached_.empty(); }
-    /// Whether the connection is to be closed at once: a cluster of one has no other members.
+    /// Whether the connection is to be closed at once: a cluster of one has no other nodes.
     bool refused() const { return on_probation() && admission_.config_.is_alone(); }
-    /// The peer has proved that it is a member.
+    /// The peer has proved that it is a node of the cluster.
     void promote(PeerMemory& memory);
 
    private:

@@ -42,14 +42,14 @@ using quorum::NextFrame;
 class RequestStarter {
  public:
   virtual ~RequestStarter() = default;
-  /// Tells members from strangers.
+  /// Distinguishes the nodes of the cluster from unauthenticated peers.
   virtual quorum::Authenticator& authenticator() = 0;
-  /// Whether a peer without a proof counts as a member: BrokerConfig::trusts_all_peers().
+  /// Whether an unauthenticated peer counts as a node: BrokerConfig::trusts_all_peers().
   virtual bool trusts_all_peers() const = 0;
   /// Does the first half of a request. Waits in the second half end when the polls of `caller` do.
   /// Errors: anything; the connection is closed after the answers before it.
   virtual Result<FinishRequest> start(const Slice& frame, Caller& caller) = 0;
-  /// Whether a member's first frame is not of Kafka's protocol. In that case this serves the stream, and returns when it can be
+  /// Whether a node's first frame is not of Kafka's protocol. In that case this serves the stream, and returns when it can be
   /// closed. Suspends.
   virtual bool take_over(Stream& /*stream*/, const Slice& /*first_frame*/, const NextFrame& /*next*/) { return false; }
 };

@@ -58,7 +58,7 @@ Result<FinishRequest> start_decision(ControllerCall call) {
   };
   const auto decision = std::make_shared<Decision>();  // shared with the connection, which may be gone before the decision
   protocol::Reader reader(call.body);
-  reader.be_lenient();  // in a cluster without a key, clients count as members
+  reader.be_lenient();  // in a cluster without a key, clients count as nodes
   decision->request = TRY(protocol::decode<Request>(reader, call.header.api_version));
   call.context.decisions.spawn("decision", [decision, &service = *call.context.broker.controller_service()] {
     if (!control::may_be_repeated<Request>) give_way_before(control::usual_decision_time);  // a client's, passed on

@@ -1,6 +1,7 @@
 // ControllerServer: a controller on the network. One port accepts the brokers' requests to the active controller, in Kafka's
 // protocol, and the streams of the metadata quorum. The first frame tells them apart (quorum/wire/frame.h).
-// Both are for members. Other peers can only ask for descriptions here; admin clients change the cluster through a broker.
+// Both are for the nodes of the cluster. Other peers can only ask for descriptions here; admin clients change the cluster through
+// a broker.
 #pragma once
 
 #include "broker/node/broker.h"

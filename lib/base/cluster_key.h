@@ -1,4 +1,4 @@
-// ClusterKey: the secret that makes a node a member of its cluster. quorum/auth proves it to other nodes.
+// ClusterKey: the secret that shows that a node belongs to its cluster. quorum/auth proves it to other nodes.
 #pragma once
 
 #include <array>
@@ -8,7 +8,7 @@ namespace faultline {
 
 struct ClusterKey {
   std::array<std::uint8_t, 32> secret{};
-  /// False while a running cluster gets its first key, node by node: peers without a proof still count as members.
+  /// False while a running cluster gets its first key, node by node: unauthenticated peers still count as nodes.
   bool required = true;
 };
 

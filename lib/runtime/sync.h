@@ -143,9 +143,9 @@ Result<> sleep_until(Time time);
 /// Lets every other ready fiber run first. Errors: cancelled.
 Result<> yield();
 
-/// A place in long work at which other fibers may run. Returns at once unless the loop has been busy for a millisecond. Else it
-/// suspends, also a cancelled fiber, and of the fibers that have given way the one that has had the least time goes on first.
-/// Fibers that never give way go before all of them.
+/// Lets other fibers run during long work. Returns at once unless the loop has been busy for a millisecond. Otherwise it
+/// suspends, even if the fiber is cancelled. Among the fibers that have yielded here, the one with the least CPU time continues
+/// first. Fibers that never call this function run before all of them.
 void give_way();
 /// The same before a step that is expected to take this long.
 void give_way_before(Duration expected);

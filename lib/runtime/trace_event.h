@@ -1,8 +1,8 @@
-// Typed events of the trace: those that programs read, such as the probes of a trial.
+// Typed events of the trace: those that programs read, such as the monitors of a simulated run.
 //
 // Such an event is a struct with its TracePoint `point` and a table `fields` of keys and members. The code that emits it and the
-// code that reads it use the same members, so a field that is renamed or removed is an error of compilation, and not a probe that
-// silently sees zero. In the trace it looks like any other event.
+// code that reads it use the same members, so a field that is renamed or removed is an error of compilation, and not a monitor
+// that silently sees zero. In the trace it looks like any other event.
 #pragma once
 
 #include <cstddef>

@@ -2,7 +2,7 @@
 //
 // The decisions are broker/controller's; this is their driver. One request is one decision and one entry of the quorum's log,
 // made without a suspension in between, and is answered when that entry is applied here, and so is on the disks of a majority. An
-// answer without a decision (a refusal, a read) also waits until earlier decisions are applied, since it is based on them. And a
+// answer without a decision (an error, a read) also waits until earlier decisions are applied, since it is based on them. And a
 // majority has to confirm that this node still leads (quorum::Node::read_index): a leader that is cut off does not know the
 // decisions of its successor.
 //
@@ -103,7 +103,7 @@ class ControllerService {
   /// The course of every request; defined in decisions.h. `needs(response)` is a Knowledge.
   template <class Decide, class Refuse, class Needs = decltype(always_current)>
   auto decided(Time deadline, Decide&& decide, Refuse&& refuse, const Needs& needs = always_current);
-  /// A change of the quorum's voters. It is proposed again while the reason for a refusal may pass.
+  /// A change of the quorum's voters. It is proposed again while the error may be temporary.
   template <class Propose>
   Outcome<> change_voters(Time deadline, Propose&& propose);
 

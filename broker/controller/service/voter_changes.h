@@ -37,7 +37,7 @@ Outcome<> ControllerService::change_voters(Time deadline, Propose&& propose) {
     if (outcome.refusal == raft::Refusal::none) return wait_committed(outcome.last, deadline);
     Refusal refusal = refusal_of(outcome.refusal);
     const bool may_pass = refusal.code == ErrorCode::request_timed_out;
-    if (!may_pass) TRY(confirm_leadership(deadline));  // the refusal is based on the voters that this node knows
+    if (!may_pass) TRY(confirm_leadership(deadline));  // the error is based on the voters that this node knows
     const Time next = after(env_.clock.now(), pause);
     if (!may_pass || next > deadline || !sleep_until(next)) return refusal;
   }

@@ -1,7 +1,8 @@
 // The assignors that the broker runs for consumer groups (KIP-848): which member should get which partition.
 //
-// Topics, subscriptions and members are numbers here. Members with the same topics share one subscription, so the work grows with
-// the partitions and with the sizes of the different subscriptions, not with members times topics.
+// The assignors identify topics, subscriptions and members by numbers. Members with the same topics share one subscription. The
+// work therefore grows with the number of partitions and the sizes of the distinct subscriptions, and not with members times
+// topics.
 #pragma once
 
 #include <compare>
@@ -32,10 +33,12 @@ struct AssignmentProblem {
   std::vector<Member> members;
 };
 
-/// Shares whose sizes are as equal as the subscriptions allow. Members keep what they had unless that goal needs it elsewhere.
+/// Makes the shares as equal in size as the subscriptions allow. A member keeps its previous partitions unless the balance
+/// requires that they move.
 std::vector<Share> assign_uniform(const AssignmentProblem& problem);
 
-/// Cuts each topic into runs for its subscribers, in the order of the members; the first runs are the longer ones.
+/// Divides each topic into consecutive ranges, one for each subscriber, in the order of the members. The first ranges are the
+/// longer ones.
 std::vector<Share> assign_range(const AssignmentProblem& problem);
 
 }  // namespace faultline::group

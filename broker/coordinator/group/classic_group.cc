@@ -100,7 +100,7 @@ void ClassicGroup::remove(Turn& turn, ClassicMember& member) {
   prepare_rebalance(turn);
 }
 
-// A member that waits for an answer cannot send heartbeats, so its session begins again with the answer.
+// A member cannot send heartbeats while it waits for a response, so its session timer restarts when it gets the response.
 void ClassicGroup::renew(Turn& turn, ClassicMember& member) {
   if (member.joining == no_ticket && member.syncing == no_ticket) member.expires = turn.timer(member.terms.session_timeout_ms);
 }

@@ -1,9 +1,11 @@
-// ClassicGroup: members that agree on a generation and a leader, which assigns their work. The broker passes the bytes on.
+// ClassicGroup: a group whose members agree on a generation and a leader. The leader computes the assignment, and the broker only
+// forwards its bytes to the members.
 //
 //   empty -> preparing (collects JoinGroup) -> completing (waits for the leader's SyncGroup) -> stable
 //
-// The group is written when a rebalance ends. A new coordinator goes on from there: no member has got an assignment of a later
-// generation. Sources: KIP-62 (the two timeouts), KIP-134 (the first delay), KIP-345 and KIP-814 (static members).
+// The coordinator writes the group's record when a rebalance ends. A new coordinator can continue from that record, because no
+// member has received an assignment of a later generation. Sources: KIP-62 (session and rebalance timeouts), KIP-134 (initial
+// rebalance delay), KIP-345 and KIP-814 (static members).
 #pragma once
 
 #include <algorithm>
@@ -34,7 +36,7 @@ struct ClassicMember {
   bool synced = true;  // in this generation
 
   std::size_t bytes() const;
-  /// Its part of the group's record, whichever protocol is chosen.
+  /// An upper bound on the member's part of the group's record, whichever protocol the group chooses.
   std::size_t record_bytes() const;
 };
 
@@ -43,20 +45,20 @@ class ClassicGroup {
   enum class State : std::uint8_t { empty, preparing, completing, stable };
 
   ClassicGroup() = default;
-  /// Goes on from a record. All sessions begin now.
+  /// Restores the group from its record. The session timers of all members start now.
   ClassicGroup(Turn& turn, ClassicValue stored);
 
-  /// These two answer the ticket, now or later, unless they return an error.
+  /// join() and sync() respond through DeferredResponses, in this step or a later one, unless they return an error.
   Outcome<> join(Turn& turn, const Join& join);
   Outcome<> sync(Turn& turn, const protocol::SyncGroupRequest& request, Ticket ticket);
   Outcome<> heartbeat(Turn& turn, const Claim& claim);
   /// The caller calls advance() when all members of the request have left.
   Outcome<> leave(Turn& turn, const std::string& member_id, const InstanceId& instance_id);
-  /// Ends the collection of JoinGroup requests if it has nothing to wait for.
+  /// Completes the join phase of the rebalance if there is no member left to wait for.
   void advance(Turn& turn);
   Outcome<> check_commit(Turn& turn, const Claim& claim, bool transactional);
   void tick(Turn& turn);
-  /// Removes the group's record, and makes the members that wait join again.
+  /// Deletes the group's record, and tells the members that wait for a response to join again.
   void dissolve(Turn& turn);
 
   State state() const { return state_; }
@@ -65,12 +67,12 @@ class ClassicGroup {
   const std::string& protocol_type() const { return protocol_type_; }
   std::int32_t generation() const { return generation_; }
   const Roster<ClassicMember>& members() const { return members_; }
-  /// Whether it has never had a member.
+  /// Whether the group has never had a member.
   bool unused() const { return state_ == State::empty && !stored_; }
-  /// None if the members' bytes do not say.
+  /// Returns nullopt if the subscriptions cannot be decoded from the members' metadata.
   std::optional<std::set<std::string>> subscribed_topics() const;
   void describe(protocol::DescribeGroupsResponse::Group& description) const;
-  /// What the log holds of the group.
+  /// The group's record as it is stored in the log.
   std::optional<ClassicValue> durable() const;
   std::size_t bytes() const;
 
@@ -111,7 +113,7 @@ class ClassicGroup {
   std::optional<ClassicValue> stored_;
   ProtocolSupport support_;
   std::size_t joined_count_ = 0;
-  Time phase_ends_ = no_deadline;      // for members that have not joined, or not synced
+  Time phase_ends_ = no_deadline;      // the deadline for members to join, or to sync
   std::optional<Time> gathers_until_;  // the first rebalance waits for more members
   std::size_t member_bytes_ = 0;
   std::size_t record_bytes_ = 0;  // of the members

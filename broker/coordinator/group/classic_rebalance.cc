@@ -12,7 +12,7 @@
 namespace faultline::group {
 namespace {
 
-/// A new member whose client has gone would otherwise wait, without a session, as long as the rebalance takes.
+/// A new member has no session timer yet. Without this timeout, it would stay for the whole rebalance after its client has gone.
 constexpr std::int64_t first_join_timeout_ms = 300'000;
 
 std::set<std::string> topics_in(const Protocol& offer) {
@@ -40,7 +40,8 @@ Outcome<> ClassicGroup::join(Turn& turn, const Join& join) {
   if (request.member_id.empty() || turn.promised.expects(join)) return admit(turn, join, known);
 
   TRY(members_.identify(request.member_id, request.group_instance_id));
-  // A leader joins a stable group when it wants to assign again. Other members that say nothing new have lost their answer.
+  // The leader joins a stable group when it wants to compute a new assignment. If another member joins with unchanged protocols,
+  // it has only lost the previous response, so no rebalance is needed.
   const bool rebalances = state_ == State::preparing || (state_ == State::stable && known->id == leader_);
   if (rebalances || known->terms.protocols != join.protocols) return admit(turn, join, known);
   renew(turn, *known);
@@ -48,7 +49,7 @@ Outcome<> ClassicGroup::join(Turn& turn, const Join& join) {
   return {};
 }
 
-/// Puts the sender of `join` into the group, in the place of `known` if there is one.
+/// Adds the sender of `join` to the group. It replaces the member `known`, if that is not null.
 Outcome<> ClassicGroup::admit(Turn& turn, const Join& join, ClassicMember* known) {
   const protocol::JoinGroupRequest& request = join.request;
   const bool gets_id = request.member_id.empty();
@@ -76,7 +77,7 @@ Outcome<> ClassicGroup::admit(Turn& turn, const Join& join, ClassicMember* known
   if (quietly && elect_protocol() == protocol_) {
     if (state_ == State::stable) store(turn);
     renew(turn, member);
-    // A leader that cannot be told to skip the assignment is not told that it leads.
+    // Before version 9 the response cannot tell the leader to skip the assignment, so it names the previous leader id instead.
     protocol::JoinGroupResponse answer = join_answer(member, join.client.version >= 9 ? leader_ : leader_before);
     answer.skip_assignment = answer.leader == member.id;
     turn.held.give(turn.step, join.ticket, std::move(answer));
@@ -94,13 +95,14 @@ Outcome<> ClassicGroup::admit(Turn& turn, const Join& join, ClassicMember* known
   return {};
 }
 
-/// Each return of a static member writes the whole group again. A group that was loaded above the bound goes on without growing.
+/// Limits the size of the group's record, because each restart of a static member writes the whole record again. A group that was
+/// already above the limit when it was loaded keeps working, but cannot grow.
 Outcome<> ClassicGroup::check_record(Turn& turn, std::size_t removed, std::size_t added) const {
   if (added <= removed) return {};
   return turn.check_write(turn.group_id.size() + record_bytes_ - removed + added, "the group's record");
 }
 
-/// Whether a static member that has restarted can go on with the assignment that it had.
+/// Whether a static member that has restarted can keep its assignment without a rebalance.
 bool ClassicGroup::can_return_quietly(const ClassicMember& known, const Join& join) const {
   if (state_ == State::completing) reachable(probes::static_return_amid_sync);
   // Known bug: the leader's assignment, which is on its way, names the old member id.
@@ -110,8 +112,8 @@ bool ClassicGroup::can_return_quietly(const ClassicMember& known, const Join& jo
          topics_in(known.terms.protocols.front()) == topics_in(join.protocols.front());
 }
 
-// A coordinator that takes over during the rebalance must know the instance's new id. Otherwise it would answer
-// FENCED_INSTANCE_ID, at which clients give up.
+// A coordinator that takes over during the rebalance must know the new member id of the instance. Otherwise it would respond with
+// FENCED_INSTANCE_ID, which is fatal for clients.
 void ClassicGroup::store_member_id(Turn& turn, const ClassicMember& member) {
   if (!stored_) return;
   for (ClassicMemberValue& value : stored_->members) {
@@ -133,7 +135,7 @@ void ClassicGroup::advance(Turn& turn) {
   if (state_ != State::preparing) return;
   if (gathers_until_ && turn.due(*gathers_until_)) gathers_until_.reset();
   if (turn.due(phase_ends_)) {
-    // A static member keeps its place until its session ends.
+    // A static member stays in the group until its session expires.
     for (auto at = members_.begin(); at != members_.end();) {
       ClassicMember& member = (at++)->second;
       if (member.joining == no_ticket && !member.instance_id) turn.note(Note::expelled, generation_, take(member).id);
@@ -167,7 +169,7 @@ void ClassicGroup::complete_join(Turn& turn) {
   }
 }
 
-/// The leader so far if it has joined, else the member that has joined first.
+/// Returns the current leader if it has joined again, and otherwise the member that joined first.
 std::string ClassicGroup::elect_leader() const {
   const ClassicMember* first = nullptr;
   for (const auto& [id, member] : members_) {
@@ -179,7 +181,7 @@ std::string ClassicGroup::elect_leader() const {
   return first->id;
 }
 
-/// Each member votes for the first of its protocols that all know.
+/// Each member votes for the first of its protocols that all members support.
 std::string ClassicGroup::elect_protocol() const {
   std::map<std::string_view, std::size_t> votes;
   for (const auto& [id, member] : members_) ++votes[support_.first_common(member.terms.protocols)->name];

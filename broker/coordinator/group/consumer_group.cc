@@ -10,7 +10,7 @@ namespace {
 
 std::size_t key_bytes(const Turn& turn, const ConsumerMember& member) { return turn.group_id.size() + member.id.size(); }
 
-/// Both ids are in the keys of three records.
+/// The group id and the member id count three times, because they are in the keys of three records.
 std::size_t member_bytes(const Turn& turn, const ConsumerMember& member) {
   const Profile& profile = member.profile;
   return 3 * key_bytes(turn, member) + 2 * bytes_of(member.instance_id) + bytes_of(profile.rack_id) + profile.client_id.size() +
@@ -57,7 +57,7 @@ ConsumerMember& ConsumerGroup::add(const Turn& turn, ConsumerMember member, Subs
   return members_.add(std::move(member));
 }
 
-/// The member's subscription and partitions still count.
+/// Removes the member from the roster only. The caller must release or reuse its subscription and its partitions.
 ConsumerMember ConsumerGroup::take(Turn& turn, ConsumerMember& member) {
   member_bytes_ -= member_bytes(turn, member);
   key_bytes_ -= key_bytes(turn, member);
@@ -65,7 +65,7 @@ ConsumerMember ConsumerGroup::take(Turn& turn, ConsumerMember& member) {
   return members_.take(member);
 }
 
-/// Puts `fresh` into the group. It takes the place and the partitions of `known`, if there is one.
+/// Adds `fresh` to the group. If `known` is not null, `fresh` replaces that member and inherits its partitions.
 Outcome<ConsumerMember*> ConsumerGroup::enrol(Turn& turn, ConsumerMember fresh, Subscription subscription,
                                               ConsumerMember* known) {
   if (known == nullptr && std::ssize(members_) >= turn.config.group_consumer_max_size) {
@@ -94,14 +94,15 @@ Outcome<ConsumerMember*> ConsumerGroup::enrol(Turn& turn, ConsumerMember fresh, 
   return &member;
 }
 
-/// A heartbeat that changes one field writes the member's whole record again, and may change the target of every member.
+/// Limits the size of the records, because a heartbeat that changes one field writes the member's whole record again, and may
+/// also change the target of every member.
 Outcome<> ConsumerGroup::check_records(Turn& turn, const ConsumerMember& fresh, const Subscription& subscription,
                                        const ConsumerMember* known) const {
   TRY(turn.check_write(member_bytes(turn, fresh) + record_bytes(subscription.topics) + subscription.pattern.size(),
                        "the member's record"));
   const std::size_t replaced = known == nullptr ? 0 : key_bytes(turn, *known);
   if (key_bytes(turn, fresh) <= replaced) return {};
-  // The keys get half of the room: the other half is for the partitions.
+  // The keys may use half of the size limit. The other half is for the partitions.
   return turn.check_write(2 * (key_bytes_ - replaced + key_bytes(turn, fresh)), "the targets of all members");
 }
 
@@ -129,7 +130,7 @@ void ConsumerGroup::hold(ConsumerMember& member, Holding holding) {
   ownership_.add(member.holding);
 }
 
-/// Returns: whether the member has taken a step.
+/// Returns: whether the member's epoch, state or partitions have changed.
 bool ConsumerGroup::reconcile(Turn& turn, ConsumerMember& member, std::int32_t known_epoch,
                               const std::optional<Partitions>& reported) {
   std::optional<Holding> next = ownership_.next(member.holding, member.target, target_epoch_, reported);
@@ -146,7 +147,8 @@ Outcome<> ConsumerGroup::leave(Turn& turn, const std::string& member_id, const I
   return {};
 }
 
-// A commit may cross the heartbeat that brings a new epoch. It is good for partitions that the member has had since (KIP-1251).
+// An offset commit may be in flight while a heartbeat raises the member's epoch. The group accepts the old epoch if the member
+// has owned all committed partitions since that epoch (KIP-1251).
 Outcome<> ConsumerGroup::check_commit(const Claim& claim, const Partitions& partitions, bool transactional, bool knows_epochs) {
   const ConsumerMember& member = *TRY(members_.identify(claim.member_id, std::nullopt));
   const bool as_generation = (transactional && !knows_epochs) || member.profile.classic;

@@ -1,8 +1,9 @@
 // ConsumerGroup: a group whose partitions the broker assigns (KIP-848).
 //
-// The group's epoch grows when its members, their subscriptions or their topics change. The next heartbeat computes the target for
-// that epoch, and each member moves towards it with its own heartbeats (ownership.h). Everything but the timers is in the log.
-// Members of the classic protocol can take part, so that a group changes its protocol one member at a time.
+// The group epoch rises when the members, their subscriptions or the subscribed topics change. The next heartbeat computes the
+// target assignment for that epoch. Each member then moves towards its target with its own heartbeats (ownership.h). All state
+// except the timers is stored in the log. Members of the classic protocol can take part, so that a group can change its protocol
+// one member at a time.
 #pragma once
 
 #include <memory>
@@ -23,12 +24,13 @@ namespace faultline::group {
 
 class ClassicGroup;
 
-/// Member epochs with a meaning of their own.
+/// Member epochs that have a special meaning in a heartbeat.
 inline constexpr std::int32_t joining_epoch = 0;
 inline constexpr std::int32_t leaving_epoch = -1;
 inline constexpr std::int32_t away_epoch = -2;  // a static member that will come back
 
-/// Checks what can be checked without the group. Errors: INVALID_REQUEST, UNSUPPORTED_ASSIGNOR, INVALID_REGULAR_EXPRESSION.
+/// Validates the parts of the request that do not depend on the group's state.
+/// Errors: INVALID_REQUEST, UNSUPPORTED_ASSIGNOR, INVALID_REGULAR_EXPRESSION.
 Outcome<> check_heartbeat(const protocol::ConsumerGroupHeartbeatRequest& request, const Client& client,
                           const BrokerConfig& config);
 
@@ -53,15 +55,16 @@ struct ConsumerMember {
   Holding holding = {};
 
   Time expires = no_deadline;
-  Time must_act_by = no_deadline;  // give partitions up; a classic member: join, or sync
-  Time remind_at = no_deadline;    // of an assignment that it has not reported back
+  Time must_act_by = no_deadline;  // the deadline to revoke partitions; for a classic member, to join or sync
+  Time remind_at = no_deadline;    // when to resend an assignment that the member has not acknowledged
 
   MemberValue value() const;
 };
 
 class ConsumerGroup {
  public:
-  /// Takes in the last record of a key; they come in the order of their keys. Returns: false if its member or pattern is missing.
+  /// Applies the last record of a key. Requires: the calls come in the order of the keys.
+  /// Returns: false if the record refers to a member or a pattern that does not exist.
   bool restore(Turn& turn, const Key& key, Value value);
 
   Outcome<protocol::ConsumerGroupHeartbeatResponse> heartbeat(Turn& turn, const protocol::ConsumerGroupHeartbeatRequest& request,
@@ -74,11 +77,12 @@ class ConsumerGroup {
   /// Removes the group's records. Requires: empty() or should_downgrade().
   void dissolve(Turn& turn) const;
 
-  // Classic members, as in ClassicGroup: migration.cc.
+  // The requests of classic members, with the same contracts as in ClassicGroup (migration.cc).
   Outcome<> join(Turn& turn, const Join& join);
   Outcome<> sync(Turn& turn, const protocol::SyncGroupRequest& request, Ticket ticket);
   Outcome<> heartbeat(Turn& turn, const Claim& claim);
-  /// A group with the members and assignments of `classic`; writes its records. Errors: GROUP_ID_NOT_FOUND, with the reason.
+  /// Creates a group with the members and assignments of `classic`, and writes its records.
+  /// Errors: GROUP_ID_NOT_FOUND, with the reason in the message.
   static Outcome<std::unique_ptr<ConsumerGroup>> upgraded(Turn& turn, const ClassicGroup& classic);
   bool should_downgrade(const BrokerConfig& config) const;
   /// Requires: empty() or should_downgrade().
@@ -89,16 +93,16 @@ class ConsumerGroup {
   std::set<std::string> subscribed_topics() const { return subscriptions_.topics(); }
   void describe(const BrokerConfig& config, const metadata::ClusterImage& image,
                 protocol::ConsumerGroupDescribeResponse::Group& description) const;
-  /// What describe() takes beyond bytes(): it repeats what members share.
+  /// The memory that describe() needs in addition to bytes(), because it copies a shared subscription for each member.
   std::size_t repeated_bytes() const { return subscriptions_.repeated_bytes(); }
-  /// What the log holds of the group.
+  /// The group's records as they are stored in the log.
   std::vector<Record> records(const std::string& group_id) const;
   std::size_t bytes() const;
 
  private:
-  /// For a partition in a target, a holding and the ownership.
+  /// The estimated memory of one partition: its entries in a target, a Holding and the Ownership.
   static constexpr std::size_t partition_bytes = 192;
-  /// For a member, apart from its texts.
+  /// The estimated memory of one member without its strings.
   static constexpr std::size_t bare_member_bytes = 640;
 
   ConsumerMember& add(const Turn& turn, ConsumerMember member, Subscription subscription);
@@ -139,7 +143,7 @@ class ConsumerGroup {
   Ownership ownership_;
   ProtocolSupport classic_support_;
   std::int64_t topics_as_of_ = -1;  // when the hash of the topics was last compared
-  Time rests_until_ = Time::min();  // no target is computed before
+  Time rests_until_ = Time::min();  // the earliest time for the next target computation
   std::size_t target_count_ = 0;
   std::size_t member_bytes_ = 0;  // of the members' texts
   std::size_t key_bytes_ = 0;     // of one record for each member

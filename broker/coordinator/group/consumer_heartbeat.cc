@@ -1,4 +1,5 @@
-// ConsumerGroupHeartbeat: with this one request a member joins, reports, learns its partitions, and leaves.
+// ConsumerGroupHeartbeat: a member uses this one request to join, to report the partitions that it owns, to receive its
+// assignment, and to leave.
 #include <algorithm>
 #include <utility>
 
@@ -12,7 +13,8 @@ namespace {
 using protocol::ConsumerGroupHeartbeatRequest;
 using protocol::ConsumerGroupHeartbeatResponse;
 
-/// While its pattern is being matched or its target is not computed, a member is asked to come back soon.
+/// The coordinator asks a member for an early heartbeat while it is still matching the member's pattern or has not computed its
+/// target.
 constexpr Duration quickest_interval = 20ms;
 
 /// Returns: what is wrong with the request; empty if nothing is.
@@ -37,7 +39,8 @@ std::string_view flaw_of(const ConsumerGroupHeartbeatRequest& request, codec::Ve
   return {};
 }
 
-/// The previous epoch is that of a member that has lost an answer, if it has no partition that is not its own.
+/// A member that has lost a response still sends its previous epoch. The group accepts that epoch if the member reports only
+/// partitions that it owns.
 Outcome<> check_epoch(const Holding& holding, std::int32_t epoch, const std::optional<Partitions>& reported) {
   if (epoch == holding.epoch) return {};
   const auto is_own = [&](const TopicIdPartition& partition) { return holding.owned_since(partition).has_value(); };
@@ -46,8 +49,9 @@ Outcome<> check_epoch(const Holding& holding, std::int32_t epoch, const std::opt
                  "the member has epoch " + std::to_string(holding.epoch) + ": give all partitions up and join again");
 }
 
-/// A request that its client has given up on can still arrive and move the member, and the client never learns that it has missed
-/// an answer. So an assignment is repeated, once in a heartbeat interval, until the member reports it back.
+/// A heartbeat that has timed out in the client can still arrive and change the member's assignment. The client never learns that
+/// it has missed that response. The coordinator therefore repeats the assignment once per heartbeat interval, until the member
+/// reports that it owns these partitions.
 void tell_assignment(Time now, ConsumerMember& member, bool tells, const std::optional<Partitions>& reported,
                      ConsumerGroupHeartbeatResponse& response) {
   const bool has_it = reported && *reported == partitions_in(member.holding.assigned);
@@ -105,21 +109,21 @@ Outcome<ConsumerGroupHeartbeatResponse> ConsumerGroup::heartbeat(Turn& turn, con
     const auto soon_ms = static_cast<std::int32_t>((news_at - turn.step.now + quickest_interval) / 1ms);
     response.heartbeat_interval_ms = std::min(response.heartbeat_interval_ms, soon_ms);
   }
-  // A client says everything again after an error, since it may have missed an answer.
+  // After an error a client sends all fields again, because it may have missed a response. It then gets its assignment again.
   const bool says_all = subscribes && reported && request.rebalance_timeout_ms >= 0;
   const bool tells = moved || says_all || request.member_epoch != member.holding.epoch;
   tell_assignment(turn.step.now, member, tells, reported, response);
   return response;
 }
 
-/// Returns: the member whose place the joiner takes, or nullptr.
+/// Returns: the member that the joining member replaces, or nullptr.
 Outcome<ConsumerMember*> ConsumerGroup::find_joiner(const std::string& member_id, const InstanceId& instance_id) {
   if (ConsumerMember* same = members_.find(member_id)) {
     if (same->instance_id == instance_id) return same;
     return Refusal(ErrorCode::invalid_request, "the member has joined with another instance id");
   }
   ConsumerMember* predecessor = members_.find_instance(instance_id);
-  // A classic static member does not say that it leaves.
+  // A static member of the classic protocol does not announce that it leaves, so it can be replaced at any time.
   if (predecessor == nullptr || predecessor->holding.epoch == away_epoch || predecessor->profile.classic) return predecessor;
   return Refusal(ErrorCode::unreleased_instance_id, "member " + predecessor->id + " still has this instance id");
 }

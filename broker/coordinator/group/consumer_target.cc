@@ -1,4 +1,4 @@
-// The target of a consumer group: when it is computed anew, and from what.
+// The target assignment of a consumer group: when the group computes it again, and from which inputs.
 #include <algorithm>
 #include <map>
 #include <utility>
@@ -8,7 +8,8 @@
 namespace faultline::group {
 namespace {
 
-/// A large group waits some ten times as long as its assignment takes. Members that arrive meanwhile share the next one.
+/// After an assignment, a large group pauses about ten times as long as the computation takes. All members that join during the
+/// pause are handled by the next computation.
 Duration rest_after(std::size_t members, const NumberedTopics& topics) {
   const Duration rest = 200ns * static_cast<std::int64_t>(50 * members + 20 * topics.partition_count + topics.names_seen);
   return rest < 5ms ? 0ms : rest;
@@ -16,16 +17,17 @@ Duration rest_after(std::size_t members, const NumberedTopics& topics) {
 
 }  // namespace
 
-/// Changes that no target has been computed for share one epoch.
+/// All changes between two target computations share one group epoch.
 void ConsumerGroup::raise_epoch(Turn& turn) {
   if (group_.epoch != target_epoch_) return;
   group_.epoch = next_epoch(group_.epoch);
   turn.write(RecordType::group_epoch, {}, group_);
 }
 
-/// Brings the topics of the member's pattern and the target up to date. Returns: when there is more to do, or no_deadline.
-/// If there is no room for them, the group goes on with the old target. A member that `has_news` is taken for the cause: it is
-/// removed and gets the error.
+/// Updates the topics that the member's pattern matches, and the group's target. If the memory budget does not allow this, the
+/// group keeps its old target. If the member has just changed its subscription (`has_news`), it is taken to be the cause: the
+/// group removes it and returns the error.
+/// Returns: the time at which more work is due, or no_deadline.
 Outcome<Time> ConsumerGroup::refresh(Turn& turn, ConsumerMember& member, bool has_news) {
   const Outcome<Subscriptions::Match> match = subscriptions_.match(turn, member.subscription->first.pattern);
   if (match && *match == Subscriptions::Match::changed) raise_epoch(turn);

@@ -49,7 +49,8 @@ void Group::tick(Turn& turn) {
   promised.tick(turn);
   if (classic) classic->tick(turn);
   if (consumer) consumer->tick(turn);
-  // A tick looks at all members. In a large group the timers are less exact, so that ticks take a small share of the time.
+  // A tick visits all members. A large group therefore ticks less often, which makes its timers less exact but limits the CPU
+  // time.
   constexpr Duration rest_per_byte = 4ns;
   turn.wakes = std::max(turn.wakes, turn.step.now + rest_per_byte * static_cast<std::int64_t>(bytes()));
 }

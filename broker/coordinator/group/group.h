@@ -1,4 +1,5 @@
-// Group: all that belongs to one group id. Its offsets outlast its members, and a change from one kind of group to the other.
+// Group: all state of one group id. The offsets stay when the members leave, and when the group changes between the classic and
+// the consumer protocol.
 #pragma once
 
 #include <memory>
@@ -17,24 +18,24 @@ struct Group {
   explicit Group(const std::string& id) : offsets(id.size()) {}
 
   Offsets offsets;
-  /// At most one of the two. A group with neither only keeps offsets.
+  /// At most one of `classic` and `consumer` is set. A group with neither only stores offsets.
   std::unique_ptr<ClassicGroup> classic;
   std::unique_ptr<ConsumerGroup> consumer;
   PromisedIds promised;
-  bool had_offsets = false;  // an admin that has deleted them still finds the group, until the next expiry
+  bool had_offsets = false;  // keeps the group visible after its offsets were deleted, until the next expiry check
 
-  // What the machine has noted of the group.
+  // The entries that GroupMachine has made for this group in its timers and in the memory budget.
   Time wakes = no_deadline;
   std::size_t charged_bytes = 0;
 
   bool has_members() const { return classic ? !classic->members().empty() : consumer && !consumer->empty(); }
-  /// Whether nothing would be lost with it.
+  /// Whether the group has no state, so that it can be removed from memory.
   bool is_blank() const {
     return !classic && !consumer && !had_offsets && promised.empty() && offsets.entries().empty() && !offsets.in_transaction();
   }
   std::string_view state_name() const;
   std::string_view protocol_type() const;
-  /// None if that is not known.
+  /// Returns nullopt if the subscriptions are unknown.
   std::optional<std::set<std::string>> subscribed_topics() const;
   std::size_t bytes() const;
 
@@ -52,7 +53,7 @@ struct Group {
   void delete_all(Turn& turn);
 };
 
-/// Whether the topic that the offset was committed for still exists; another one of its name does not count.
+/// Whether the topic that the offset was committed for still exists. A new topic with the same name does not count.
 bool topic_lives(const std::string& name, const OffsetValue& value, const metadata::ClusterImage& image);
 
 }  // namespace faultline::group

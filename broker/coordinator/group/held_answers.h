@@ -1,4 +1,5 @@
-// HeldAnswers: the answers to JoinGroup and SyncGroup, which often come from the step of another member or of a timer.
+// DeferredResponses: holds the responses to JoinGroup and SyncGroup until their handlers collect them. Such a response is often
+// produced by a later step, for the request of another member or for a timer.
 #pragma once
 
 #include <map>
@@ -21,10 +22,10 @@ class HeldAnswers {
   using Answer = std::variant<std::monostate, protocol::JoinGroupResponse, protocol::SyncGroupResponse>;
 
   Ticket open() { return answers_.try_emplace(++last_).first->first; }
-  /// An answer that comes later is dropped.
+  /// Ends the wait. A response that is given after this call is dropped.
   void close(Ticket ticket) { answers_.erase(ticket); }
 
-  /// nullptr while there is none. Requires: `ticket` is open.
+  /// Returns nullptr while the request has no response. Requires: `request_id` is open.
   template <class Response>
   Response* answer(Ticket ticket) {
     return std::get_if<Response>(&answers_.at(ticket));

@@ -1,4 +1,4 @@
-// What both kinds of groups need to admit a member that sends JoinGroup.
+// The parts of JoinGroup that classic groups and consumer groups share.
 #pragma once
 
 #include <cstddef>
@@ -10,7 +10,7 @@
 
 namespace faultline::group {
 
-/// A JoinGroup whose form has been checked.
+/// A JoinGroup request that has passed check_join().
 struct Join {
   const protocol::JoinGroupRequest& request;
   const Client& client;
@@ -18,7 +18,7 @@ struct Join {
   std::vector<Protocol> protocols;  // each name once
   std::int32_t rebalance_timeout_ms;
 
-  /// That of the request, or a new one: the instance id or the client id, and a random UUID.
+  /// Returns the member id of the request. If that is empty, makes a new id from the instance id or client id and a random UUID.
   std::string member_id(Turn& turn) const;
 };
 
@@ -27,17 +27,17 @@ Outcome<Join> check_join(const protocol::JoinGroupRequest& request, const Client
                          const BrokerConfig& config);
 
 std::size_t bytes_of(const std::vector<Protocol>& protocols);
-/// nullptr if there is none of that name.
+/// Returns nullptr if no protocol has that name.
 const Protocol* find_protocol(const std::vector<Protocol>& protocols, const std::string& name);
 
-/// How many members know each protocol. Invariant: one protocol is known to all.
+/// Counts how many members support each protocol. Invariant: at least one protocol is supported by all members.
 class ProtocolSupport {
  public:
   void add(const std::vector<Protocol>& protocols);
   void remove(const std::vector<Protocol>& protocols);
   std::size_t members() const { return members_; }
 
-  /// The first of `protocols` that all members know, or nullptr. The member that has offered `replaced` does not count.
+  /// Returns the first of `protocols` that all members support, or nullptr. Ignores the member whose protocols are `replaced`.
   const Protocol* first_common(const std::vector<Protocol>& protocols, const std::vector<Protocol>* replaced = nullptr) const;
 
  private:
@@ -45,7 +45,8 @@ class ProtocolSupport {
   std::map<std::string, std::size_t> supporters_;
 };
 
-/// Member ids that were given out and have not joined yet (KIP-394). A client that never gets its answer leaves no member behind.
+/// Member ids that the coordinator has given out, and that have not joined yet (KIP-394). They are not members, so a client that
+/// never receives its id leaves no member behind.
 class PromisedIds {
  public:
   static bool needed_by(const Join& join);

@@ -14,7 +14,7 @@ const Group* GroupMachine::find(const std::string& group_id) const {
   return found == groups_.end() ? nullptr : &found->second;
 }
 
-/// The id of a new group is a part of its first growth.
+/// Returns how many bytes the group may grow. A new group must also pay for its id.
 std::size_t GroupMachine::room_for(const std::string& group_id, const Group& group) const {
   const std::size_t room = memory_.room_for(group.charged_bytes);
   return group.charged_bytes > 0 ? room : room - std::min(room, group_id.size());
@@ -22,14 +22,14 @@ std::size_t GroupMachine::room_for(const std::string& group_id, const Group& gro
 
 void GroupMachine::end_turn(Groups::iterator at, Turn& turn) {
   Group& group = at->second;
-  // The batch of a transaction has offsets only: other records would be lost with an abort.
+  // Do not downgrade within a transactional batch, because an abort would discard the group's records with the offsets.
   if (group.consumer && turn.step.producer_id == no_transaction && group.consumer->should_downgrade(config_))
     group.make_classic(turn);
   if (group.classic && group.classic->unused()) group.classic.reset();
   settle(at, turn.wakes);
 }
 
-/// Notes the size and the next tick of a group that may have changed.
+/// Updates the memory charge and the timer of a group that may have changed. Removes the group if it is blank.
 void GroupMachine::settle(Groups::iterator at, Time wakes) {
   auto& [id, group] = *at;
   const bool blank = group.is_blank();
@@ -78,7 +78,8 @@ void GroupMachine::loaded(Step& step) {
   metadata_changed(step);
 }
 
-// A replica that was away for longer than tombstones are kept can have records whose group or member is gone. They are deleted.
+// A replica that was offline for longer than tombstones are retained can still have records of a deleted group or member. This
+// function writes new tombstones for them.
 void GroupMachine::restore(Group& group, Turn& turn) {
   while (!replayed_.empty() && replayed_.begin()->first.group == turn.group_id) {
     const auto record = replayed_.extract(replayed_.begin());

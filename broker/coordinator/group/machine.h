@@ -1,7 +1,8 @@
-// GroupMachine: the decisions about the groups of one partition of __consumer_offsets. Pure. docs/broker/groups.md has the rules.
+// GroupMachine: the state machine of the group coordinator for one partition of __consumer_offsets. It does no I/O. It
+// corresponds to Kafka's GroupMetadataManager and OffsetMetadataManager together. docs/broker/groups.md has the rules.
 //
-// A request finds its group by one look-up and touches no other. A load collects the last record of each key and builds the groups
-// from those when it ends, so it does not matter which of the earlier records compaction has left.
+// A request looks up its own group and touches no other group. During a load the machine collects the last record of each key,
+// and it builds the groups at the end. So it does not matter which of the earlier records compaction has removed.
 #pragma once
 
 #include <cstdint>
@@ -25,13 +26,13 @@
 
 namespace faultline::group {
 
-/// Kafka holds offset.metadata.max.bytes against the length of a Java string, in units of UTF-16. Each takes at most
-/// so many bytes of UTF-8.
+/// Kafka compares offset.metadata.max.bytes with the length of a Java string, which counts UTF-16 units. One unit takes at most
+/// this many bytes in UTF-8.
 inline constexpr std::size_t bytes_per_character_max = 3;
 
 class GroupMachine final : public coordinator::StateMachine {
  public:
-  /// Both outlive this.
+  /// `config` and `memory` outlive the machine.
   GroupMachine(const BrokerConfig& config, GroupMemory& memory) : config_(config), memory_(memory) {}
   GroupMachine(const GroupMachine&) = delete;
   GroupMachine& operator=(const GroupMachine&) = delete;
@@ -44,10 +45,10 @@ class GroupMachine final : public coordinator::StateMachine {
   void tick(Step& step) override;
   void metadata_changed(Step& step) override;
   std::vector<std::string> durable_state() const override;
-  /// Of the steps since the last call.
+  /// Returns the notes that steps have made since the last call.
   std::vector<Note> take_notes() { return std::exchange(notes_, {}); }
 
-  // Members: machine_members.cc. join() and sync() answer a ticket of held(), in this step or in a later one.
+  // Members (group_machine_members.cc). join() and sync() respond through deferred(), in this step or a later one.
   HeldAnswers& held() { return held_; }
   void join(Step& step, const protocol::JoinGroupRequest& request, const Client& client, Ticket ticket);
   void sync(Step& step, const protocol::SyncGroupRequest& request, Ticket ticket);
@@ -57,7 +58,7 @@ class GroupMachine final : public coordinator::StateMachine {
   Outcome<protocol::ConsumerGroupHeartbeatResponse> heartbeat(Step& step, const protocol::ConsumerGroupHeartbeatRequest& request,
                                                               const Client& client);
 
-  // Offsets: machine_offsets.cc. Requires: group ids of at most name_bytes_max.
+  // Offsets (group_machine_offsets.cc). Requires: group ids have at most name_bytes_max bytes.
   protocol::OffsetCommitResponse commit(Step& step, const protocol::OffsetCommitRequest& request, codec::Version version);
   /// Requires: the partition is in the producer's transaction.
   protocol::TxnOffsetCommitResponse commit(Step& step, const protocol::TxnOffsetCommitRequest& request, codec::Version version);
@@ -65,13 +66,13 @@ class GroupMachine final : public coordinator::StateMachine {
                                              bool require_stable) const;
   protocol::OffsetDeleteResponse delete_offsets(Step& step, const protocol::OffsetDeleteRequest& request);
 
-  // Admins: machine_admin.cc.
+  // Administration (group_machine_admin.cc).
   protocol::DescribeGroupsResponse::Group describe_classic(const std::string& group_id, codec::Version version) const;
   protocol::ConsumerGroupDescribeResponse::Group describe_consumer(const Step& step, const std::string& group_id) const;
   void list(const protocol::ListGroupsRequest& request, std::vector<protocol::ListGroupsResponse::Group>& listed) const;
   ErrorCode delete_group(Step& step, const std::string& group_id);
 
-  /// About how large the answers of describe_*(), fetch() and list() can be.
+  /// Estimated upper bounds on the sizes of the responses of describe_*(), fetch() and list().
   std::size_t description_bytes(const std::string& group_id) const;
   std::size_t fetch_bytes(const protocol::OffsetFetchRequest::Group& request) const;
   std::size_t list_bytes() const;
@@ -83,7 +84,7 @@ class GroupMachine final : public coordinator::StateMachine {
 
   const Group* find(const std::string& group_id) const;
   Groups::iterator find_or_add(const std::string& group_id) { return groups_.try_emplace(group_id, group_id).first; }
-  /// Gives a group its turn: `action(group, turn)`. The group is made for it if there is none, and removed if it is blank after it.
+  /// Calls `action(group, context)`. Creates the group first if it does not exist, and removes it afterwards if it is blank.
   template <class Action>
   Outcome<> with_group(Step& step, const std::string& group_id, Action action) {
     const auto at = find_or_add(group_id);
@@ -114,17 +115,17 @@ class GroupMachine final : public coordinator::StateMachine {
   GroupMemory& memory_;
   // Durable.
   Groups groups_;
-  std::map<Key, Value> replayed_;  // until loaded(): all but offsets
-  // Volatile. The views are of the keys of groups_.
+  std::map<Key, Value> replayed_;  // until loaded(): all records except offsets
+  // Volatile. The string views point to the keys of groups_.
   std::set<std::pair<std::int64_t, std::string_view>> transactions_;  // the groups in which each producer has offsets
   std::set<std::pair<Time, std::string_view>> timers_;
   HeldAnswers held_;
   std::vector<Note> notes_;
 
-  /// A walk over all groups, a slice in each tick. It removes the offsets of deleted topics.
+  /// A pass over all groups that removes the offsets of deleted topics. Each tick handles a slice of the groups.
   struct Sweep {
     std::string next_group;
-    bool expires = false;  // and what is past its retention
+    bool expires = false;  // whether it also removes offsets that are past their retention
   };
   std::optional<Sweep> sweep_;
   Time next_slice_ = no_deadline;

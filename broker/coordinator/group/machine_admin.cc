@@ -1,4 +1,4 @@
-// What admins ask about groups, and their deletion.
+// The decisions for the requests that list, describe and delete groups.
 #include <algorithm>
 #include <map>
 
@@ -7,8 +7,8 @@
 namespace faultline::group {
 namespace {
 
-/// Names of states or types, in any case. An empty filter lets all pass.
-/// A request can have thousands of names and goes to every shard, so they are not copied, and searched once for each state.
+/// Filters by the names of states or types, ignoring case. An empty filter accepts every name. A request can have thousands of
+/// names and goes to every shard, so the filter does not copy the names, and caches the result for each state.
 class NameFilter {
  public:
   /// `names` outlive this.

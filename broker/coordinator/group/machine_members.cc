@@ -1,4 +1,4 @@
-// The requests of members find the kind of group that serves them.
+// Routes the requests of members to the classic group or the consumer group of their group id.
 
 #include "broker/coordinator/group/machine.h"
 
@@ -58,7 +58,7 @@ Outcome<protocol::ConsumerGroupHeartbeatResponse> GroupMachine::heartbeat(Step& 
         return Refusal(ErrorCode::group_id_not_found, "there is no consumer group of this id");
       TRY(group.make_consumer(turn));
     }
-    group.promised.remove(request.member_id);  // no two members get one id
+    group.promised.remove(request.member_id);  // so that no other member can join with this id
     response = TRY(group.consumer->heartbeat(turn, request, client));
     return {};
   });

@@ -1,4 +1,5 @@
-// Commit, fetch and deletion of offsets. Sources: KIP-447 (transactions, require_stable), KIP-496 (OffsetDelete).
+// The decisions for the requests that commit, fetch and delete offsets. In this file, "commit" means an offset commit.
+// Sources: KIP-447 (transactions, require_stable), KIP-496 (OffsetDelete).
 #include <algorithm>
 #include <utility>
 
@@ -9,7 +10,7 @@
 namespace faultline::group {
 namespace {
 
-/// nullptr if there is no such partition.
+/// Returns nullptr if the topic or the partition does not exist.
 const metadata::TopicImage* topic_with(const metadata::ClusterImage& image, const std::string& name, std::int32_t index) {
   const metadata::TopicImage* topic = image.topic(name);
   return topic != nullptr && index >= 0 && index < std::ssize(topic->partitions) ? topic : nullptr;
@@ -25,7 +26,7 @@ bool is_too_long(const std::string& text, std::size_t characters_max) {
   return characters > characters_max;
 }
 
-/// The name of a topic that a request gives by its name or by its id. Nothing for an unknown id.
+/// Returns the name of a topic that a request identifies by name or by id, or nullptr if the id is unknown.
 template <class Topic>
 const std::string* name_in(const metadata::ClusterImage& image, const Topic& wanted) {
   if (wanted.topic_id.is_zero()) return &wanted.name;
@@ -89,7 +90,7 @@ Outcome<> GroupMachine::store(Group& group, Turn& turn, Commit& commit) {
   return {};
 }
 
-/// The partitions that have no error of their own are committed together, or refused together.
+/// All partitions that pass their own checks are stored together, or fail together with the same error.
 template <class Response, class Request>
 Response GroupMachine::commit_all(Step& step, const Request& request, Commit commit) {
   Response response;
@@ -153,7 +154,7 @@ protocol::OffsetFetchResponse::Group GroupMachine::fetch(const Step& step, const
     if (answer.error_code != ErrorCode::none) return answer;
   }
   if (request.topics) {
-    // A partition that is asked for twice is answered once: its metadata can be far larger than the question.
+    // A partition that the request names twice is returned once, because its metadata can be much larger than the request.
     std::set<std::pair<std::string_view, std::int32_t>> answered;
     for (const auto& wanted : *request.topics) {
       answer.topics.push_back({wanted.name, {}, wanted.topic_id});

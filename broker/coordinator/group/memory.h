@@ -1,9 +1,9 @@
-// GroupMemory: the one budget of all groups of a broker (group.coordinator.max.bytes).
+// GroupMemory: the memory budget that all groups of a broker share (group.coordinator.max.bytes).
 //
-// Groups estimate their size from above: memory, and the records that would remove them. So the bound on one group is also the
-// bound on the batch of one step. As the budget runs out, new groups are refused first, then the growth of large ones, so that a
-// flood of groups does not stop the ones that are at work. Large groups together get about half of the budget (excess.h), so that
-// they do not stop new ones. What is loaded from a log is always taken.
+// A group estimates an upper bound on its size, which includes the tombstones that would delete it. The limit on one group
+// therefore also limits the batch of one step. When the budget runs low, the coordinator first rejects new groups, and then the
+// growth of large groups, so that a flood of new groups does not stop the active ones. All large groups together get about half
+// of the budget (excess.h), so that they do not block new groups. Groups that are loaded from the log are always accepted.
 #pragma once
 
 #include <algorithm>
@@ -16,7 +16,7 @@
 namespace faultline::group {
 
 inline constexpr std::size_t group_bytes_max = 32 << 20;
-/// The most names of topics that one step looks at.
+/// The maximum number of topic names that one step examines.
 inline constexpr std::size_t topic_names_max = 1'000'000;
 
 struct GroupMemory {
@@ -31,7 +31,7 @@ struct GroupMemory {
     excess.add(after);
   }
 
-  /// By how much a group of that size may grow; a new group has size 0.
+  /// Returns how many bytes a group of that size may grow. A new group has size 0.
   std::size_t room_for(std::size_t group_bytes) const {
     constexpr std::size_t small_group_bytes = 256 << 10;
     const auto room = [&](std::size_t of_group, std::size_t of_all) {
@@ -44,7 +44,7 @@ struct GroupMemory {
   }
 };
 
-/// Of a string on the heap, with its place in a container.
+/// The estimated memory of a string on the heap, including its slot in a container.
 inline std::size_t bytes_of(const std::string& text) { return 48 + text.size(); }
 inline std::size_t bytes_of(const std::optional<std::string>& text) { return text ? bytes_of(*text) : 0; }
 

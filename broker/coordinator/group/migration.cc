@@ -1,7 +1,8 @@
 // Classic members in a consumer group, and the change of a live group from one kind to the other (KIP-848).
 //
-// For a classic member the broker plays a group in which it never leads. JoinGroup reports what the member has and moves it one
-// step, SyncGroup fetches the result, and Heartbeat announces a rebalance when there is a step to take. Its epoch is its generation.
+// For a classic member the broker emulates a classic group in which that member is never the leader. JoinGroup reports the
+// member's partitions and moves it one step towards its target. SyncGroup fetches the resulting assignment. Heartbeat announces a
+// rebalance when another step is possible. The member epoch serves as the generation.
 #include <algorithm>
 #include <utility>
 
@@ -21,7 +22,7 @@ Partitions partitions_named(const std::vector<protocol::ConsumerProtocolTopic>& 
   return partitions_in(known);
 }
 
-/// In the version of the member's subscription.
+/// Encodes the assignment in the same version as the member's subscription.
 Blob classic_assignment(const Grants& grants, const Protocol& offer, const metadata::ClusterImage& image) {
   protocol::ConsumerProtocolAssignment assignment;
   if (const auto subscription = protocol::decode_subscription(offer.metadata)) assignment.version = subscription->version;
@@ -159,7 +160,7 @@ Outcome<> ConsumerGroup::adopt(Turn& turn, const ClassicGroup& classic) {
     if (names > topic_names_max || bytes() > classic.bytes() + turn.room_bytes) return stays_classic("it would be too large");
     adopted.emplace_back(&member, &metadata);
   }
-  // Between the two rounds of a cooperative rebalance a member still has partitions that are in no assignment.
+  // Between the two rounds of a cooperative rebalance, a member still owns partitions that are in no member's assignment.
   for (const auto& [member, metadata] : adopted) {
     Grants revoking = free_of(protocol::decode_subscription(*metadata)->owned_partitions);
     if (revoking.empty()) continue;
@@ -170,12 +171,13 @@ Outcome<> ConsumerGroup::adopt(Turn& turn, const ClassicGroup& classic) {
 
 bool ConsumerGroup::should_downgrade(const BrokerConfig& config) const {
   if (members_.empty() || classic_support_.members() != members_.size()) return false;
-  if (member_bytes_ > config.coordinator_record_bytes_max()) return false;  // the broker goes on assigning for such a group
+  if (member_bytes_ > config.coordinator_record_bytes_max()) return false;  // too large for one classic record
   return policy_allows(config, "downgrade") && std::ssize(members_) <= config.group_max_size &&
          classic_support_.first_common(members_.begin()->second.profile.classic->protocols) != nullptr;
 }
 
-// No member has an epoch above the target's, so generations go on from there. The record names no leader: the group rebalances.
+// No member has an epoch above the target epoch, so the generations continue from that epoch. The record names no leader, which
+// makes the classic group rebalance.
 ClassicValue ConsumerGroup::downgraded(const Turn& turn) const {
   ClassicValue value{
       std::string(protocol::consumer_protocol_type), target_epoch_, std::nullopt, std::nullopt, turn.step.wall_ms, {}};

@@ -1,6 +1,7 @@
-// Offsets: what one group has committed, and what open transactions want to commit.
+// Offsets: the committed offsets of one group, and the pending offsets of open transactions.
 //
-// Of two commits the one whose record is later in the log wins, whichever transaction ends first: compaction keeps that one too.
+// If two commits name the same partition, the one whose record is later in the log wins, whichever transaction ends first. This
+// agrees with compaction, which keeps the later record.
 #pragma once
 
 #include <cstdint>
@@ -28,17 +29,17 @@ class Offsets {
     std::optional<OffsetValue> committed;
     std::vector<Pending> pending;  // in the order of the log
 
-    /// Of the last record, which says what topic the entry is about.
+    /// Returns the value of the last record. Its topic id says which topic the entry belongs to.
     const OffsetValue& latest() const {
       return pending.empty() || (committed && pending.back().superseded) ? *committed : pending.back().value;
     }
   };
 
-  /// The key of each record has the group's id, of `group_id_bytes`.
+  /// `group_id_bytes`: the length of the group id, which is part of each record's key.
   explicit Offsets(std::size_t group_id_bytes) : group_id_bytes_(group_id_bytes) {}
 
   void put(const TopicPartition& partition, OffsetValue value, std::int64_t producer_id);
-  /// Pending offsets go too. Returns: whether there was any.
+  /// Erases the committed and the pending offsets of the partition. Returns: whether there were any.
   bool erase(const TopicPartition& partition);
   void end_transaction(std::int64_t producer_id, bool committed);
 
@@ -49,7 +50,7 @@ class Offsets {
 
   std::size_t bytes() const { return bytes_; }
   std::size_t bytes_of(const TopicPartition& partition, const OffsetValue& value, std::int64_t producer_id) const;
-  /// What put() would set free.
+  /// The number of bytes that put() would free.
   std::size_t bytes_replaced(const TopicPartition& partition, std::int64_t producer_id) const;
 
  private:

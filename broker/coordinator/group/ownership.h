@@ -1,7 +1,8 @@
-// How a member of a consumer group gets from the partitions that it has to those that it should have (KIP-848).
+// Reconciliation: how a member of a consumer group moves from its current partitions to its target partitions (KIP-848).
 //
-// It first gives up what is not its own any more, and keeps its epoch until it has reported that. Then it gets the target's epoch,
-// and each partition of its target as soon as no other member has it. So a partition has one owner, and no member waits for all.
+// The member first revokes the partitions that are not in its target, and keeps its epoch until it has reported this. Then it
+// gets the target epoch, and each partition of its target as soon as no other member owns it. So a partition has at most one
+// owner, and no member has to wait for the whole group.
 #pragma once
 
 #include <algorithm>
@@ -16,12 +17,12 @@
 
 namespace faultline::group {
 
-/// Sorted.
+/// A sorted list of partitions.
 using Partitions = std::vector<TopicIdPartition>;
 /// Partitions, each with the epoch in which the member got it.
 using Grants = std::map<TopicIdPartition, std::int32_t>;
 
-/// From a list of topics of a message or a record.
+/// Collects the partitions from the topic list of a message or a record.
 template <class Topic>
 Partitions partitions_in(const std::vector<Topic>& topics) {
   Partitions partitions;
@@ -43,10 +44,10 @@ std::vector<Topic> by_topic(const Partitions& partitions) {
   return topics;
 }
 
-/// Where one member stands.
+/// The current assignment of one member: its epoch, its state and the partitions that it owns.
 struct Holding {
   std::int32_t epoch = 0;
-  std::int32_t previous_epoch = 0;  // what the member still has if the last answer was lost
+  std::int32_t previous_epoch = 0;  // the epoch that the member still sends if the last response was lost
   MemberState state = MemberState::stable;
   Grants assigned = {};
   Grants revoking = {};
@@ -67,7 +68,8 @@ class Ownership {
   bool taken(const TopicIdPartition& partition) const { return owned_.contains(partition); }
   std::size_t size() const { return owned_.size(); }
 
-  /// The member's next step towards `target`; none if it has none to take. `reported`: what the member says that it has.
+  /// Returns the member's next state on the way to `target`, or nullopt if it cannot advance.
+  /// `reported`: the partitions that the member says it owns.
   std::optional<Holding> next(const Holding& holding, const Partitions& target, std::int32_t target_epoch,
                               const std::optional<Partitions>& reported) const;
 

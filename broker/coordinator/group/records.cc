@@ -8,7 +8,7 @@ namespace faultline::group {
 namespace {
 
 constexpr codec::Format key_format{0, false};
-/// Of offsets and classic groups. Version 4 is flexible, and Burrow does not read it.
+/// The record version for offsets and classic groups. Version 4 is flexible, and Burrow cannot read it.
 constexpr codec::Version plain_version = 3;
 
 bool has_name(RecordType type) {

@@ -87,7 +87,7 @@ struct ClassicValue {
   std::string protocol_type;
   std::int32_t generation = 0;
   std::optional<std::string> protocol;
-  std::optional<std::string> leader;  // none in a group with members: it has to rebalance
+  std::optional<std::string> leader;  // absent although there are members: the group must rebalance
   std::int64_t state_since_ms = -1;
   std::vector<ClassicMemberValue> members;
 
@@ -115,7 +115,7 @@ struct GroupEpochValue {
   }
 };
 
-/// A way to assign that a classic member knows, and the member's bytes for it.
+/// An assignment protocol that a classic member supports, with the member's metadata for it.
 struct Protocol {
   std::string name;
   Blob metadata;
@@ -258,7 +258,7 @@ struct Record {
 coordinator::StateRecord encode(const Record& record);
 /// Errors: truncated, malformed, unsupported (a type or a version that this program does not know).
 Result<Record> decode(const coordinator::LoggedRecord& logged);
-/// One line that differs for records that differ.
+/// Prints the record as one line. Different records give different lines.
 std::string to_string(const Record& record);
 
 }  // namespace faultline::group

@@ -9,7 +9,7 @@
 
 namespace faultline::group {
 
-/// A Member has `id` and `instance_id`, which stay as they are while it is in the roster.
+/// `Member` has the fields `id` and `instance_id`. They must not change while the member is in the roster.
 template <class Member>
 class Roster {
  public:

@@ -1,5 +1,5 @@
-// Subscriptions: what the members of a consumer group want to read. Members that want the same share one entry, and a regular
-// expression is matched once for the group. A match against many topics is spread over several heartbeats.
+// Subscriptions: the topics that the members of a consumer group subscribe to. Members with equal subscriptions share one entry,
+// and the group matches each regular expression only once. If there are many topics, matching is spread over several heartbeats.
 #pragma once
 
 #include <compare>
@@ -23,10 +23,10 @@ struct Subscription {
   static Subscription of(std::vector<std::string> topics, std::string pattern);
 };
 
-/// About what a list of topics takes in a record.
+/// The approximate size of a list of topics in a record.
 std::size_t record_bytes(const std::vector<std::string>& topics);
 
-/// The subscribed topics that exist, in the numbers of the assignors.
+/// The subscribed topics that exist, numbered for the assignors.
 struct NumberedTopics {
   AssignmentProblem problem;  // without members
   std::vector<Uuid> ids;
@@ -43,7 +43,7 @@ class Subscriptions {
   };
   using Entry = std::pair<const Subscription, Use>;
 
-  /// What add() would take.
+  /// The memory that add() would use.
   std::size_t bytes_to_add(const Turn& turn, const Subscription& subscription) const;
   /// The entry is valid until its remove().
   Entry* add(const Turn& turn, Subscription subscription);
@@ -52,7 +52,8 @@ class Subscriptions {
   bool restore(const std::string& pattern, PatternValue value);
 
   enum class Match : std::uint8_t { unchanged, changed, unfinished };
-  /// Goes on matching `pattern` if the cluster's topics have changed. Errors: GROUP_MAX_SIZE_REACHED.
+  /// Starts to match `pattern` if the cluster's topics have changed, or continues an unfinished match.
+  /// Errors: GROUP_MAX_SIZE_REACHED.
   Outcome<Match> match(Turn& turn, const std::string& pattern);
 
   /// Errors: GROUP_MAX_SIZE_REACHED, if the different subscriptions have too many topics together.
@@ -60,7 +61,7 @@ class Subscriptions {
   std::set<std::string> topics() const;
   void add_records(const std::string& group_id, std::vector<Record>& records) const;
   std::size_t bytes() const { return bytes_; }
-  /// What more it would take if each member had its own copy.
+  /// The additional memory that would be needed if each member had its own copy of its subscription.
   std::size_t repeated_bytes() const;
 
  private:

@@ -1,4 +1,5 @@
-// Turn: what the parts of one group may know and do during one step.
+// GroupContext: narrows a Step (broker/coordinator/machine/state_machine.h) to one group. The code of a group uses it to write
+// records under the group's id, to set the group's timer, and to draw on the group's memory budget.
 #pragma once
 
 #include <cstddef>
@@ -23,7 +24,7 @@ struct Client {
   std::string_view address;
   codec::Version version = 0;  // of the request
 
-  /// As Kafka's tools show it.
+  /// The address in the format that Kafka's tools show.
   std::string host() const { return "/" + std::string(address); }
 };
 
@@ -33,11 +34,11 @@ struct Claim {
   const InstanceId& instance_id;
   std::int32_t generation = -1;  // or the member's epoch
 
-  /// Of an admin, or of a consumer that chooses its partitions itself.
+  /// Whether the sender is not a member: an admin client, or a consumer that assigns its partitions manually.
   bool anonymous() const { return generation < 0 && member_id.empty() && !instance_id; }
 };
 
-/// What an operator should learn from the broker's log.
+/// An event that the coordinator writes to the broker's log for operators.
 struct Note {
   enum Kind : std::uint8_t { rebalanced, expelled, migrated, out_of_room, too_large };
   Kind kind = rebalanced;
@@ -55,8 +56,9 @@ struct Turn {
   std::vector<Note>& notes;
   const std::string& group_id;
   PromisedIds& promised;
-  std::size_t room_bytes;  // by which the group may still grow
-  /// When the group's tick is due. It may be too early: a session that is renewed leaves it as it is, and a tick finds the next.
+  std::size_t room_bytes;  // how much the group may still grow
+  /// The time of the group's next tick. It may be too early, because renewing a session does not move it. The tick then computes
+  /// the next deadline.
   Time wakes;
 
   void write(RecordType type, const std::string& name, Value value);
@@ -68,13 +70,13 @@ struct Turn {
   /// Whether `deadline` has passed. If not, the group gets a tick then.
   bool due(Time deadline);
 
-  /// Takes the room for something that grows from `before` to `after` bytes. Errors: GROUP_MAX_SIZE_REACHED.
+  /// Charges the budget for state that grows from `before` to `after` bytes. Errors: GROUP_MAX_SIZE_REACHED.
   Outcome<> grow(std::size_t before, std::size_t after);
-  /// For something that a short request can make the group write again in one piece. Errors: GROUP_MAX_SIZE_REACHED.
+  /// Limits the size of state that a small request can make the group write again as a whole. Errors: GROUP_MAX_SIZE_REACHED.
   Outcome<> check_write(std::size_t bytes, std::string_view what);
 };
 
-/// Of generations too.
+/// Returns the epoch or generation that follows `epoch`. It wraps around to 1.
 constexpr std::int32_t next_epoch(std::int32_t epoch) { return epoch == INT32_MAX ? 1 : epoch + 1; }
 
 template <class Response>

@@ -1,7 +1,8 @@
-// The uniform assignor works in three passes. Members keep what they may keep. Each free partition goes to the subscriber that has
-// the fewest. Then the assignor moves partitions from the fullest member, along a chain if need be, to a member with at least
-// two fewer. When no such chain is left the balance is the best possible (Harvey, Ladner, Lovász, Tamir: "Semi-matchings for
-// bipartite graphs and load balancing", 2006).
+// The uniform assignor works in three passes. First, members keep the previous partitions that they still subscribe to. Second,
+// each free partition goes to the subscriber with the fewest partitions. Third, the assignor moves partitions from the member
+// with the most partitions to a member with at least two fewer, if necessary along a chain of members. When no such chain is left
+// the balance is the best possible (Harvey, Ladner, Lovász, Tamir: "Semi-matchings for bipartite graphs and load balancing",
+// 2006).
 #include <algorithm>
 #include <functional>
 #include <numeric>
@@ -39,14 +40,15 @@ class UniformAssignor {
   }
 
  private:
-  /// The size of a member's share in the upper half, the member in the lower one.
+  /// A sort key: the upper 32 bits hold the size of a member's share, and the lower 32 bits hold the member's index.
   using Rank = std::uint64_t;
-  /// A partition that a member could give away: its place in the member's share.
+  /// A partition that a member could give away, identified by its index in the member's share.
   struct Offer {
     std::uint32_t member = 0;
     std::size_t place = 0;
   };
-  /// Subscriptions can be made so that the best balance takes seconds. The next assignment goes on where this one stops.
+  /// With unfavourable subscriptions, finding the best balance takes seconds. So the work is limited, and the next assignment
+  /// continues from this result.
   static constexpr std::size_t balance_steps_max = 8'000'000;
   static constexpr std::uint32_t settled = UINT32_MAX;
 
@@ -73,7 +75,8 @@ class UniformAssignor {
         kept[topic][partition] = true;
         share.push_back({topic, partition});
       }
-      // A member gives from the end of its share. In this order it gives some of each topic, not one topic as a whole.
+      // A member gives partitions away from the end of its share. With this order it gives some of each topic, and not a whole
+      // topic.
       std::sort(share.begin(), share.end(), [](NumberedPartition a, NumberedPartition b) {
         return std::pair(a.partition, a.topic) < std::pair(b.partition, b.topic);
       });
@@ -183,7 +186,7 @@ class UniformAssignor {
   std::vector<std::vector<std::uint32_t>> subscriptions_of_;  // by topic
   std::vector<Share> shares_;
   std::vector<std::set<Rank>> ranks_;  // the members of each subscription
-  std::vector<Rank> lightest_;         // the first of each
+  std::vector<Rank> lightest_;         // the member with the fewest partitions in each subscription
 
   // The search for a taker.
   std::size_t steps_ = 0;

@@ -1,8 +1,10 @@
-// Excess: what the large keys of a coordinator (groups, transactional ids) take beyond the size of an ordinary one.
+// Excess: counts the memory that the large keys of a coordinator (groups, transactional ids) use beyond the size of an ordinary
+// key.
 //
-// Clients have no credentials, so a coordinator cannot share its budget by client. It shares it by size: the excess of all keys
-// together gets half of the budget at most. To use up the rest takes thousands of requests, because each adds one ordinary key.
-// The last part of that half is given out in shrinking shares, so a few huge keys leave room for many that are merely large.
+// Clients have no credentials, so a coordinator cannot divide its budget by client. It divides it by key size: the excess of all
+// keys together may use at most half of the budget. Using up the other half takes thousands of requests, because each request
+// adds only one ordinary key. Near the limit, each key gets a shrinking share of what is left, so that a few huge keys leave
+// memory for many moderately large ones.
 // Source: Choudhury and Hahne, "Dynamic queue length thresholds for shared-memory packet switches" (1998).
 #pragma once
 
@@ -18,7 +20,7 @@ class Excess {
   void add(std::size_t key_bytes) { bytes_ += left(key_bytes, ordinary_bytes_); }
   void remove(std::size_t key_bytes) { bytes_ -= left(key_bytes, ordinary_bytes_); }
 
-  /// By how much a key of that size may grow. A new key has size 0.
+  /// Returns how many bytes a key of that size may grow. A new key has size 0.
   std::size_t room_for(std::size_t key_bytes, std::size_t budget_bytes) const {
     constexpr std::size_t shares = 256;
     const std::size_t of_any_size = left(ordinary_bytes_, key_bytes) + left(budget_bytes / 8 * 3, bytes_);

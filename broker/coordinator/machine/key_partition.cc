@@ -18,7 +18,7 @@ std::int32_t partition_of_key(std::string_view key, std::size_t partition_count)
     const char16_t* end = utf::utf_traits<char16_t>::encode(point, units);
     for (const char16_t* unit = units; unit != end; ++unit) hash = hash * 31 + *unit;
   }
-  // The least 32-bit number has no absolute value, and counts as 0.
+  // INT32_MIN has no absolute value in 32 bits. Kafka maps it to 0.
   const std::uint32_t magnitude = (hash > INT32_MAX ? 0 - hash : hash) & INT32_MAX;
   return static_cast<std::int32_t>(magnitude % partition_count);
 }

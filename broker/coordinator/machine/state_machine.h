@@ -1,9 +1,9 @@
-// StateMachine: the decisions of a coordinator about the keys of one partition of its internal topic. Pure.
+// StateMachine: the state and the decisions of a coordinator for one partition of its internal topic. It does no I/O.
 //
-// A machine is made empty, is given the partition's log, and then takes steps. In a step it changes its state and writes the
-// records that make the same change when they are replayed. It never undoes anything: if records do not reach the log, the driver
-// (broker/coordinator/shard.h) drops the machine and loads a new one. The state is therefore ahead of what is committed, and the
-// driver holds answers back until the high watermark has caught up.
+// A machine starts empty, replays the partition's log, and then takes steps. In a step it changes its state, and writes records
+// whose replay makes the same change. It never rolls back: if records do not reach the log, the driver
+// (broker/coordinator/shard.h) discards the machine and loads a new one. The state is therefore ahead of the committed log, and
+// the driver delays each response until the high watermark has caught up.
 //
 // The log is compacted. A replay sees the last record of each key, any of the earlier ones, and tombstones of unknown keys.
 #pragma once
@@ -25,7 +25,7 @@ namespace faultline::coordinator {
 struct StateRecord {
   Blob key;
   std::optional<Blob> value;  // none: a tombstone
-  Blob header = {};           // what Kafka's format of the value has no room for; stored as a record header unless it is empty
+  Blob header = {};           // data for which Kafka's value format has no field; stored as a record header unless empty
 
   bool operator==(const StateRecord&) const = default;
 };
@@ -39,10 +39,10 @@ struct LoggedRecord {
   Bytes header = {};
 };
 
-/// Names a request whose answer a later step gives. The machine chooses the numbers.
+/// Identifies a request that waits for a later step. The machine chooses the numbers.
 using Ticket = std::uint64_t;
 
-/// What one decision may know, and what follows from it.
+/// The inputs and outputs of one decision of a state machine.
 struct Step {
   Time now;
   std::int64_t wall_ms = 0;
@@ -50,12 +50,12 @@ struct Step {
   RandomStream& random;
   std::int64_t base_offset = 0;  // of the first record
 
-  /// Appended as one batch: all of them last, or none.
+  /// The driver appends these records as one batch, so that either all of them survive a crash or none.
   std::vector<StateRecord> records = {};
   /// If set, the batch belongs to this producer's open transaction.
   std::int64_t producer_id = -1;
   std::int16_t producer_epoch = -1;
-  /// Requests whose answers are ready.
+  /// The waiting requests that this step has completed. The driver wakes their handlers.
   std::vector<Ticket> woken = {};
 
   /// Returns: the offset that the record gets.
@@ -83,8 +83,8 @@ class StateMachine {
   /// `step.image` is newer than at the last call, or at loaded().
   virtual void metadata_changed(Step& /*step*/) {}
 
-  /// The part of the state that records hold, a line for each item, in any order. It is made from the state that answers requests,
-  /// and equals that of a machine that has only replayed the log.
+  /// Prints the state that is stored in records, one line per item, in any order. The lines are computed from the live state that
+  /// serves requests, and must equal those of a machine that has only replayed the log.
   virtual std::vector<std::string> durable_state() const = 0;
 };
 

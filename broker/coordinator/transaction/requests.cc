@@ -1,5 +1,5 @@
-// What producers may ask of their transactional id. Clients repeat a request whose answer was lost, so each rule has to tell a
-// repetition from a zombie.
+// The decisions of TransactionMachine for the requests of producers. A client retries a request whose response was lost, so each
+// rule must distinguish a retry from the request of a zombie (a fenced producer).
 #include <algorithm>
 #include <iterator>
 
@@ -83,12 +83,12 @@ Outcome<> Transactions::add(Step& step, const std::string& id, Producer producer
   std::ranges::set_union(present->partitions, partitions, std::back_inserter(next.partitions));
   if (record_bytes(id, next) > commons_.record_bytes_max) return Refusal(ErrorCode::policy_violation);
   TRY(check_excess(id, next));
-  // Wide transactions leave an eighth of the memory to the usual ones.
+  // Transactions with many partitions may use only seven eighths of the memory. The rest is reserved for ordinary transactions.
   constexpr std::size_t usual_partitions_max = 64;
   const std::int64_t limit = next.partitions.size() > usual_partitions_max ? commons_.bytes_max / 8 * 7 : commons_.bytes_max;
   if (commons_.bytes >= limit) return Refusal(ErrorCode::throttling_quota_exceeded);
   if (std::exchange(next.state, State::ongoing) != State::ongoing) next.started_ms = step.wall_ms;
-  next.previous = {};  // the client has got its last answer
+  next.previous = {};  // the client has received the last response, so it will not retry that request
   write(step, id, std::move(next));
   return {};
 }
@@ -123,7 +123,7 @@ Outcome<Producer> Transactions::end(Step& step, const std::string& id, const End
 Outcome<Producer> Transactions::end_again(Step& step, const std::string& id, Transaction ended, bool commit, FreshId fresh) {
   if (ended.commits() != commit) return Refusal(ErrorCode::invalid_txn_state);
   if (ended.holder().epoch != exhausted_epoch) return ended.holder();
-  // The timeout has used up the last epoch, and had no fresh id.
+  // A transaction timeout has used the last epoch. The timer could not allocate a new producer id, so this request does it.
   if (ended.is_prepared()) return Refusal(ErrorCode::concurrent_transactions);
   ended.producer = {fresh.value(), 0};
   write(step, id, ended);

@@ -13,12 +13,12 @@
 
 namespace faultline::txn {
 
-/// With their numbers in the log.
+/// The numeric values are those that the log stores.
 enum class State : std::int8_t { empty, ongoing, prepare_commit, prepare_abort, complete_commit, complete_abort };
 
 /// Kafka's name: "PrepareCommit".
 std::string_view name_of(State state);
-/// Also for the two states that only Kafka's coordinator has.
+/// Also accepts the two states that only Kafka's coordinator has.
 bool is_state_name(std::string_view name);
 
 /// One holder of a transactional id.
@@ -29,12 +29,12 @@ struct Producer {
   bool operator==(const Producer&) const = default;
 };
 
-/// No client gets this epoch: it is kept for the markers that fence the one before it.
+/// No client gets this epoch. It is reserved for the markers that fence the previous epoch.
 inline constexpr std::int16_t exhausted_epoch = INT16_MAX;
 inline constexpr std::size_t transactional_id_bytes_max = INT16_MAX;
 
 struct Transaction {
-  Producer producer;  // in Prepare*, as the markers have it
+  Producer producer;  // in Prepare*: the id and epoch that the markers carry
   Producer previous;  // may repeat the request that raised the epoch, or recover from a timeout (KIP-360, KIP-588)
   std::int64_t next_producer_id = -1;  // in Prepare*: takes over from an id whose epochs are exhausted
   std::int32_t timeout_ms = 0;
@@ -46,22 +46,22 @@ struct Transaction {
 
   bool is_prepared() const { return state == State::prepare_commit || state == State::prepare_abort; }
   bool commits() const { return state == State::prepare_commit || state == State::complete_commit; }
-  /// What the client has to name in its requests.
+  /// The producer id and epoch that the client must send in its requests.
   Producer holder() const { return next_producer_id < 0 ? producer : Producer{next_producer_id, 0}; }
 
   bool operator==(const Transaction&) const = default;
 };
 
-/// Requires: at most transactional_id_bytes_max.
+/// Requires: the id has at most transactional_id_bytes_max bytes.
 Blob encode_key(const std::string& transactional_id);
 Blob encode_value(const Transaction& transaction);
-/// About the size of key and value together.
+/// The approximate size of the record's key and value together.
 std::size_t record_bytes(const std::string& transactional_id, const Transaction& transaction);
 /// Errors: truncated, malformed, too_large, unsupported (a later type or version).
 Result<std::string> decode_key(Bytes key);
 Result<Transaction> decode_value(Bytes value);
 
-/// `partitions` as messages have them, in the same order. `Topic` has two members: a name, and a vector of indexes.
+/// Groups `partitions` by topic, as messages do, and keeps their order. `Topic` has two fields: a name and a vector of indexes.
 template <class Topic>
 std::vector<Topic> by_topic(const std::vector<TopicPartition>& partitions) {
   std::vector<Topic> topics;

@@ -1,4 +1,4 @@
-// The state: its records, its timers and its memory. What requests may do to it is in requests.cc.
+// The records, timers and memory accounting of TransactionMachine. The rules for requests are in transaction_machine_requests.cc.
 #include "broker/coordinator/transaction/transactions.h"
 
 #include <fmt/format.h>
@@ -14,14 +14,14 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// With the copies that the sender of markers makes.
+// The estimated memory of one transactional id, including the copies that MarkerSender makes.
 std::size_t bytes_of(const std::string& id, const Transaction& transaction) {
   std::size_t bytes = 512 + 2 * id.size();
   for (const TopicPartition& partition : transaction.partitions) bytes += 128 + 2 * partition.topic.size();
   return bytes;
 }
 
-// The timestamp is of another broker's clock, which may be ahead or behind by any amount.
+// The age is clamped, because the timestamp comes from another broker's clock, which may be ahead or behind by any amount.
 Duration age_within(std::int64_t then_ms, std::int64_t now_ms, Duration limit) {
   return milliseconds(now_ms - std::clamp<std::int64_t>(then_ms, now_ms - limit / 1ms, now_ms));
 }
@@ -116,8 +116,8 @@ void Transactions::expire_oldest(Step& step) {
   erase(id);
 }
 
-// New ids leave a quarter of the memory to the transactions of known ones. In a crowd an id expires as soon as it has been idle
-// for longer than any transaction may take.
+// New ids may use only three quarters of the memory. The rest is reserved for the transactions of known ids. When memory is
+// short, an id expires as soon as it has been idle for longer than the maximum transaction timeout.
 Outcome<> Transactions::make_room_for_id(Step& step) {
   constexpr std::size_t expired_max = 16;
   while (commons_.bytes >= commons_.bytes_max / 4 * 3) {

@@ -1,10 +1,12 @@
-// Transactions: the decisions of a transaction coordinator about the ids of one partition of __transaction_state. Pure.
+// TransactionMachine: the state machine of the transaction coordinator for one partition of __transaction_state. It does no I/O.
+// It corresponds to Kafka's TransactionStateManager and the rules in Kafka's TransactionCoordinator.
 //
 //   Empty, Complete*  --add()-->  Ongoing  --end(), init(), the timeout-->  Prepare*  --complete()-->  Complete*
 //
-// A committed Prepare* record is the decision. The driver then has a marker written to each partition, and calls complete().
-// In version 1 of the protocol (KIP-98) a producer keeps its epoch over many transactions. In version 2 (KIP-890) each ending
-// raises it, so that a late request cannot reach the next transaction. The version belongs to the ending, not to the id.
+// The outcome is final when the Prepare* record is committed. The driver then writes a marker to each partition, and calls
+// complete(). In version 1 of the protocol (KIP-98) a producer keeps its epoch over many transactions. In version 2 (KIP-890)
+// each commit or abort raises the epoch, so that a late request cannot affect the next transaction. Each EndTxn request chooses
+// its version; the transactional id has no fixed version.
 #pragma once
 
 #include <cstdint>
@@ -59,8 +61,8 @@ class Transactions final : public coordinator::StateMachine {
  public:
   struct Entry {
     Transaction transaction;
-    std::int64_t offset = 0;  // of its record; in Prepare* also the ticket that complete() wakes
-    Time since{};             // in this state, by this broker's clock
+    std::int64_t offset = 0;  // of its record; in Prepare* also the RequestId that complete() wakes
+    Time since{};             // when it entered this state, by this broker's clock
   };
   using Entries = std::map<std::string, Entry, std::less<>>;
 
@@ -70,12 +72,14 @@ class Transactions final : public coordinator::StateMachine {
   Transactions(const Transactions&) = delete;
   Transactions& operator=(const Transactions&) = delete;
 
-  // --- requests (requests.cc). CONCURRENT_TRANSACTIONS: the id is in Prepare*; the caller may ask again after complete() ---
+  // --- requests (transaction_machine_requests.cc) ---
+  // CONCURRENT_TRANSACTIONS means that the id is in Prepare*. The caller may try again after complete().
 
   /// Whether init() or end() may need a FreshId.
   bool needs_producer_id(std::string_view id) const;
-  /// InitProducerId: fences earlier holders, and aborts what they have left open. `expected`: what a client has that only wants
-  /// a new epoch (KIP-360). Errors: INVALID_TRANSACTION_TIMEOUT, PRODUCER_FENCED, THROTTLING_QUOTA_EXCEEDED (no memory).
+  /// InitProducerId: fences earlier producers of the id, and aborts their open transaction. `expected` is the current id and
+  /// epoch of a client that only wants a new epoch (KIP-360).
+  /// Errors: INVALID_TRANSACTION_TIMEOUT, PRODUCER_FENCED, THROTTLING_QUOTA_EXCEEDED (no memory).
   Outcome<Producer> init(Step& step, const std::string& id, std::int32_t timeout_ms, Producer expected, FreshId fresh);
   /// Adds all of `partitions` or none. Requires: they pass check_partition().
   /// Errors: INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED, THROTTLING_QUOTA_EXCEEDED, POLICY_VIOLATION (too large a record).
@@ -97,7 +101,7 @@ class Transactions final : public coordinator::StateMachine {
 
   const Entries& entries() const { return entries_; }
   const Entry* find(std::string_view id) const;
-  /// An estimate from above of this machine's memory.
+  /// An upper bound on the memory of this machine.
   std::int64_t bytes() const { return bytes_; }
 
   Result<> replay(const coordinator::LoggedRecord& record) override;
@@ -109,11 +113,11 @@ class Transactions final : public coordinator::StateMachine {
  private:
   using Timers = std::set<std::pair<Time, std::string_view>>;  // the names are keys of entries_
 
-  // requests.cc
+  // transaction_machine_requests.cc
   Outcome<const Transaction*> held_by(std::string_view id, Producer producer) const;
   Outcome<Producer> end_again(Step& step, const std::string& id, Transaction ended, bool commit, FreshId fresh);
 
-  // transactions.cc
+  // transaction_machine.cc
   void prepare(Step& step, const std::string& id, Transaction transaction, bool commit, bool bumps);
   void write(Step& step, const std::string& id, Transaction transaction);
   void put(const std::string& id, Entry entry);

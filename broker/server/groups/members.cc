@@ -23,14 +23,14 @@ std::size_t payload_bytes(const protocol::JoinGroupResponse& response) {
   return bytes;
 }
 
-/// An answer that is made cannot wait for memory: it would hold as much meanwhile. The client asks again.
+/// Does not wait for memory, because the response already exists and would hold its memory during the wait. The client retries.
 Outcome<> charge_answer(GroupCall& call, std::size_t bytes) {
   if (call.memory.try_grow(2 * bytes)) return {};
   return Refusal(ErrorCode::coordinator_not_available, "the broker has no memory for the answer");
 }
 
-/// Takes the step `ask(machine, step, ticket)`, and suspends until the ticket has its answer and that is committed. The wait ends
-/// early if the client has gone, the broker stops, or other clients need the memory of a large request.
+/// Takes the step `ask(machine, step, request_id)`, and suspends until the request has a response and its records are committed.
+/// The wait ends early if the client has gone, the broker stops, or other clients need the memory that this request holds.
 template <class Response, class Ask>
 Outcome<Response> held_answer(GroupCall& call, const std::string& group_id, Ask ask) {
   constexpr Duration look_interval = 5s;
@@ -60,7 +60,8 @@ Outcome<Response> held_answer(GroupCall& call, const std::string& group_id, Ask 
 
 Outcome<protocol::ConsumerGroupHeartbeatResponse> consumer_heartbeat(GroupCall& call,
                                                                      const protocol::ConsumerGroupHeartbeatRequest& request) {
-  // Only the coordinator says that the feature is off, at which clients give up: a broker that has just started has old metadata.
+  // Only the group's coordinator reports that the feature is off, because that error is fatal for clients, and another broker may
+  // have just started with old metadata.
   if (const Outcome<> served = check_consumer_groups(call); !served) {
     TRY(shard_of_group(call, request.group_id));
     return served.error();
@@ -93,12 +94,13 @@ protocol::SyncGroupResponse handle(GroupCall& call, const protocol::SyncGroupReq
   auto response = held_answer<Response>(
       call, request.group_id, [&](GroupMachine& machine, Step& step, Ticket ticket) { machine.sync(step, request, ticket); });
   if (response) return std::move(*response);
-  // Clients do not expect to hear of a load here. The rebalance has ended with the old coordinator anyway.
+  // Clients do not expect COORDINATOR_LOAD_IN_PROGRESS here. They must join again anyway, because the coordinator has changed.
   const ErrorCode error = response.error().code;
   return group::refused<Response>(error == ErrorCode::coordinator_load_in_progress ? ErrorCode::rebalance_in_progress : error);
 }
 
-// The answer grants nothing, so it does not wait for the log. During a load it is NONE: else all members would join again.
+// A heartbeat response grants nothing, so it does not wait for a commit. While the shard loads, the error code is NONE, because
+// any other code would make all members join again.
 protocol::HeartbeatResponse handle(GroupCall& call, const protocol::HeartbeatRequest& request) {
   const Outcome<ShardRef> shard = shard_of_named_group(call, request.group_id);
   if (!shard)

@@ -47,7 +47,7 @@ std::vector<OffsetFetchResponse::Group> fetch_offsets(GroupCall& call, const std
   for (const OffsetFetchRequest::Group& one : wanted) groups.ids.push_back(one.group_id);
   std::vector<OffsetFetchResponse::Group> answers;
   for (auto [i, error] : decide_each(call, groups)) {
-    // Consumers before 3.9 retry only the second.
+    // Consumers before Kafka 3.9 retry after NOT_COORDINATOR, but not after COORDINATOR_NOT_AVAILABLE.
     if (error == ErrorCode::coordinator_not_available) error = ErrorCode::not_coordinator;
     answers.push_back(error == ErrorCode::none ? std::move(fetched[i])
                                                : OffsetFetchResponse::Group{wanted[i].group_id, {}, error});
@@ -87,7 +87,7 @@ OffsetFetchResponse handle(GroupCall& call, const OffsetFetchRequest& request) {
   response.topics = std::move(answers.front().topics);
   response.error_code = answers.front().error_code;
   if (response.error_code == ErrorCode::none || call.header.api_version >= 2 || !request.topics) return response;
-  // Version 1 has errors of partitions only.
+  // Version 1 has no top-level error code, so each partition carries the error.
   for (const auto& [name, indexes, no_id] : *request.topics) {
     response.topics.push_back({name, {}});
     for (const std::int32_t index : indexes)

@@ -21,7 +21,8 @@ struct Caller {
   std::int64_t checked_producer_id = -1;
   /// Whether the peer may speak as a node of this cluster. Decided before its first request.
   bool member = false;
-  /// Set with the answer that refuses a request for members. The connection ends after it: a member proves itself on a new one.
+  /// Set when the broker rejects a request that only nodes may send. The connection closes after the response, so that a node can
+  /// authenticate on a new connection.
   bool dismissed = false;
   LongPolls polls;
   /// The name of the listener that the peer came through. It learns the addresses that brokers have under this name.

@@ -14,7 +14,7 @@ namespace {
 
 using protocol::FetchRequest;
 
-/// Room that every answer gets: for a batch of the usual greatest size.
+/// The memory that every response gets: enough for one batch of the default maximum size.
 constexpr std::int64_t least_share = 1 << 20;
 
 /// How much of the free memory one answer may take. A quarter, so that a few slow consumers leave some of it to all others.
@@ -179,7 +179,7 @@ Result<FetchAnswer> handle_consumer_fetch(HandlerContext context, const FetchReq
                   [&] { return readable_bytes(targets, min_bytes, reader) >= min_bytes; }));
   }
   // A consumer's fetch holds its memory while the batches that it asks for are repaired. The fetches of that repair are a
-  // member's, and so do not wait for that memory.
+  // node's, and so do not wait for that memory.
   most = std::min(most, share_of(context.caller.memory.records.pool()));
   const std::size_t charged = answer_bytes_max(targets, most);
   most = std::min(most, charged);

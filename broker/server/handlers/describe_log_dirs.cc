@@ -1,5 +1,5 @@
 // DescribeLogDirs: the size of each replica in this broker's data directory, and how far its log end is behind the high
-// watermark; the directory's path, and the room on its volume (KIP-827). A tagged field tells the progress of compaction.
+// watermark; the directory's path, and the free space on its volume (KIP-827). A tagged field tells the progress of compaction.
 #include <algorithm>
 #include <map>
 #include <vector>

@@ -64,7 +64,7 @@ Result<client::Answer<Request>> ask_controller(HandlerContext context, const Req
   }
 }
 
-/// The controller's answer, or a refusal. Suspends.
+/// The controller's answer, or an error response. Suspends.
 template <class Request>
 client::Answer<Request> forward(HandlerContext context, const Request& request) {
   Result<client::Answer<Request>> answer = Error(Errc::timed_out, "the controller was not reached in time");

@@ -1,4 +1,4 @@
-// The memory of requests and answers. Clients have one set of pools, the members of the cluster another.
+// The memory of requests and answers. Clients have one set of pools, the nodes of the cluster another.
 //
 // A connection keeps what it has of one pool while it waits for a later one, and never the other way round. So connections do not
 // wait for each other in a circle.

@@ -5,7 +5,7 @@
 // ends the wait too (Partition::has_new_bounds_for), but first waits a few milliseconds for records. Under load they come soon,
 // and without this pause half of all answers would have none.
 //
-// The answer takes its memory from the pool of the members: producers, who wait for the followers, must not be held up by a
+// The answer takes its memory from the pool for nodes: producers, who wait for the followers, must not be held up by a
 // consumer that reads slowly.
 #include <algorithm>
 #include <optional>

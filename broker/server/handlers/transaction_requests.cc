@@ -1,5 +1,5 @@
 // The requests that make up a transaction: AddPartitionsToTxn, AddOffsetsToTxn, EndTxn and WriteTxnMarkers. The coordinator
-// decides; here are the differences between versions, and between members and strangers.
+// decides; here are the differences between versions, and between nodes and unauthenticated peers.
 #include "broker/coordinator/machine/key_partition.h"
 #include "broker/coordinator/marker_writer.h"
 #include "broker/coordinator/transaction_coordinator.h"

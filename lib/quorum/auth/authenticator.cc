@@ -27,7 +27,7 @@ constexpr std::size_t hello_bytes = nonce_at + digest_bytes;
 constexpr std::string_view connector_role = "connector";
 constexpr std::string_view acceptor_role = "acceptor";
 
-// A stranger can claim any node id.
+// An unauthenticated peer can claim any node id.
 constexpr std::size_t reported_max = 1024;
 
 Result<> write_frame(Stream& stream, std::initializer_list<Bytes> parts, Time deadline) {

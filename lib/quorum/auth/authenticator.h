@@ -34,12 +34,12 @@ class Authenticator {
   /// `self`: this node's id. Without a key, connect() proves nothing and accept() fails.
   Authenticator(Env& env, std::int32_t self, const std::optional<ClusterKey>& key);
 
-  /// A stream to the member `node`. If the key is not required and the peer has none, the stream is a plain one. Suspends.
+  /// A stream to `node`. If the key is not required and the peer has none, the stream is a plain one. Suspends.
   /// Errors: as Network::connect and Stream; invalid_argument (the peer has another key); truncated or malformed (the peer has no
   /// key, or is another node).
   Result<std::unique_ptr<Stream>> connect(std::int32_t node, const Endpoint& endpoint, Time deadline);
 
-  /// The acceptor's side. Succeeds if the peer is a member. Requires: is_hello(hello). Suspends.
+  /// The acceptor's side. Succeeds if the peer is a node of the cluster. Requires: is_hello(hello). Suspends.
   /// Errors: as Stream and `next`; invalid_argument (a wrong proof, or the peer wants another node); unsupported (no key here).
   Result<> accept(Stream& stream, Bytes hello, const NextFrame& next, Time deadline);
 

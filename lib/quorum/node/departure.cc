@@ -1,6 +1,6 @@
 // Departures: a process that has ended is noticed in milliseconds, without a timeout.
 //
-// The kernel closes the connections of such a process and refuses new ones. A process that only stands still keeps both, and a
+// The kernel closes the connections of such a process and refuses new ones. A process that is only paused keeps both, and a
 // machine without power says nothing: those are left to the timeouts. A wrong verdict costs an election or a failover, never a
 // record. Decision: docs/internals/decisions/0015-failover.md.
 #include <array>
@@ -15,7 +15,7 @@ constexpr TracePoint departed{"quorum.departed", TraceLevel::info};
 // Before each probe. A living follower opens a new stream meanwhile. The listener of a process that is ending may outlive its
 // connections, with io_uring by tens of milliseconds.
 constexpr std::array<Duration, 8> probe_pauses{10ms, 10ms, 20ms, 20ms, 40ms, 40ms, 100ms, 100ms};
-// In a row: a single refusal may come from a firewall that is being reloaded.
+// In a row: a single refused connection may come from a firewall that is being reloaded.
 constexpr int refusals_needed = 2;
 
 }  // namespace

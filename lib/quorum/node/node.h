@@ -64,7 +64,7 @@ class Node {
   Result<> run();
 
   /// Takes part in an accepted stream whose first frame is_message_frame(). Suspends until the stream or run() ends; the caller
-  /// then closes the stream. Requires: the peer is a member (authenticator()); the node outlives the call.
+  /// then closes the stream. Requires: the peer is authenticated (authenticator()); the node outlives the call.
   void serve(Stream& stream, const Slice& first_frame, const NextFrame& next);
 
   // --- proposals: none of them suspends ---
@@ -91,17 +91,17 @@ class Node {
   /// From now on `listener` sees every step, before its effects leave this node. It must not suspend or change anything.
   void on_step(std::function<void(const raft::Core&, const raft::Effects&)> listener) { step_listener_ = std::move(listener); }
 
-  /// From now on `listener` gets the reason for each message that is refused and each entry that is ignored: a member is faulty.
+  /// From now on `listener` gets the reason for each message that is refused and each entry that is ignored: a node is faulty.
   void on_refusal(std::function<void(const Error&)> listener) { refusal_listener_ = std::move(listener); }
 
   // --- other nodes ---
 
-  /// For all connections of this process to other members, and from them.
+  /// For all connections of this process to other nodes, and from them.
   Authenticator& authenticator() { return authenticator_; }
   /// From now on `listener` is told when the last stream to a node has ended. It must not suspend.
   void on_link_lost(std::function<void(raft::NodeId)> listener) { link_listener_ = std::move(listener); }
-  /// Whether the process of `node` has ended: there is no stream to it, and `listener`, one of its addresses, refuses connections.
-  /// False says nothing: its machine may have lost power. Suspends, for some 20 ms if the process has ended.
+  /// Whether the process of `node` has ended: there is no stream to it, and `listener`, one of its addresses, refuses
+  /// connections. False says nothing: its machine may have lost power. Suspends, for some 20 ms if the process has ended.
   bool has_departed(raft::NodeId node, const Endpoint& listener);
 
   // --- what is known ---

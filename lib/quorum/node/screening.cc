@@ -1,4 +1,4 @@
-// Screening: a member's message reaches the core, and so the disk, only if a correct node could have sent it.
+// Screening: a peer's message reaches the core, and so the disk, only if a correct node could have sent it.
 //
 // quorum/wire checks each message by itself, quorum/raft/plausibility.h checks it against this node's log, and the state machine
 // checks commands and snapshots. A committed command that cannot be read would end every node, at every start.

@@ -1,7 +1,7 @@
 // Plausibility: whether a correct node can have sent a message, given what the receiver knows.
 //
-// Raft trusts its members, and the core stops when a message contradicts what is committed. A driver asks here first, so that one
-// faulty member does not end all the others. This is no defence against a member that lies with care.
+// Raft trusts its nodes, and the core stops when a message contradicts what is committed. A driver asks here first, so that one
+// faulty node does not end all the others. This is no defence against a node that lies with care.
 #pragma once
 
 #include "base/result.h"
