@@ -43,7 +43,7 @@ foreach(folder
     lib/quorum/node
     broker/catalog
     broker/protocol
-    broker/replica/rules
+    broker/replica/replication
     broker/metadata
     broker/controller
     broker/config
@@ -52,13 +52,13 @@ foreach(folder
     broker/replica
     broker/client
     broker/controller/service
-    broker/coordinator/machine
+    broker/coordinator/common
     broker/coordinator/group
     broker/coordinator/transaction
     broker/coordinator
     broker/node
     broker/server/handlers
-    broker/server/groups
+    broker/server/handlers/groups
     broker/server
     checkers
     checkers/invariants

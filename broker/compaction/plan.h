@@ -12,7 +12,7 @@
 #include <string_view>
 
 #include "broker/compaction/policy.h"
-#include "broker/compaction/sieve.h"
+#include "broker/compaction/record_filter.h"
 
 namespace faultline::compaction {
 

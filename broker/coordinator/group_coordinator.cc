@@ -1,6 +1,6 @@
 #include <memory>
 
-#include "broker/coordinator/group/machine.h"
+#include "broker/coordinator/group/group_machine.h"
 #include "broker/coordinator/group_coordinator.h"
 #include "broker/metadata/topic_name.h"
 

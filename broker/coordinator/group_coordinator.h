@@ -1,5 +1,5 @@
-// GroupCoordinator: the groups of one broker. It has a GroupMachine (broker/coordinator/group/machine.h) for each partition of
-// __consumer_offsets that the broker leads, and the memory that they share.
+// GroupCoordinator: the groups of one broker. It has a GroupMachine (broker/coordinator/group/group_machine.h) for each partition
+// of __consumer_offsets that the broker leads, and the memory that they share.
 #pragma once
 
 #include "broker/config/broker_config.h"

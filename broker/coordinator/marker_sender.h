@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/coordinator/transaction/transactions.h"
+#include "broker/coordinator/transaction/transaction_machine.h"
 #include "broker/coordinator/transaction_host.h"
 
 namespace faultline::coordinator {

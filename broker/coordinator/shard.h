@@ -19,7 +19,7 @@
 #include <type_traits>
 #include <utility>
 
-#include "broker/coordinator/machine/state_machine.h"
+#include "broker/coordinator/common/state_machine.h"
 #include "broker/log/tickets.h"
 #include "broker/protocol/outcome.h"
 #include "broker/protocol/record_batch.h"

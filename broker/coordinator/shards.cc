@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "broker/coordinator/machine/key_partition.h"
+#include "broker/coordinator/common/key_partition.h"
 #include "broker/replica/replicas.h"
 
 namespace faultline::coordinator {

@@ -16,10 +16,10 @@
 #include <vector>
 
 #include "broker/config/broker_config.h"
-#include "broker/coordinator/enlister.h"
+#include "broker/coordinator/add_partitions_to_txn_manager.h"
 #include "broker/coordinator/marker_sender.h"
 #include "broker/coordinator/shards.h"
-#include "broker/coordinator/transaction/transactions.h"
+#include "broker/coordinator/transaction/transaction_machine.h"
 
 namespace faultline::coordinator {
 
@@ -42,7 +42,7 @@ class TransactionCoordinator {
   // txn::Transactions.
   Outcome<txn::Producer> init(const std::string& id, std::int32_t timeout_ms, txn::Producer expected);
   Outcome<txn::Producer> end(const std::string& id, const txn::Ending& ending);
-  /// Adds or verifies the partitions of several transactions side by side (additions.cc).
+  /// Adds or verifies the partitions of several transactions side by side (transaction_coordinator_add.cc).
   std::vector<AdditionResult> add(std::span<const Addition> additions);
   /// The approximate size of the id's record, or 0 if this broker does not know the id. Does not suspend.
   std::size_t record_bytes(const std::string& id) const;

@@ -5,7 +5,7 @@
 #include <functional>
 #include <memory>
 
-#include "broker/coordinator/courier.h"
+#include "broker/coordinator/request_batcher.h"
 #include "broker/coordinator/shard.h"
 
 namespace faultline::coordinator {

@@ -3,7 +3,7 @@
 #include <limits>
 #include <string>
 
-#include "broker/log/batch_header.h"
+#include "broker/log/segment/batch_header.h"
 
 namespace faultline {
 

@@ -41,15 +41,15 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/log/checkpoint_files.h"
+#include "broker/log/checkpoint/checkpoint_files.h"
+#include "broker/log/checkpoint/epoch_checkpoint.h"
+#include "broker/log/checkpoint/producer_checkpoint.h"
 #include "broker/log/config.h"
 #include "broker/log/context.h"
-#include "broker/log/deleted_files.h"
-#include "broker/log/epoch_checkpoint.h"
-#include "broker/log/log_segments.h"
-#include "broker/log/producer_checkpoint.h"
-#include "broker/log/recovery.h"
+#include "broker/log/recovery/recovery.h"
 #include "broker/log/retention.h"
+#include "broker/log/segment/deleted_files.h"
+#include "broker/log/segment/log_segments.h"
 #include "broker/log/tail_cache.h"
 #include "broker/log/tickets.h"
 #include "broker/protocol/record_batch.h"

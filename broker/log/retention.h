@@ -8,7 +8,7 @@
 
 #include "broker/log/config.h"
 #include "broker/log/context.h"
-#include "broker/log/log_segments.h"
+#include "broker/log/segment/log_segments.h"
 #include "broker/log/trusted_wall.h"
 
 namespace faultline {

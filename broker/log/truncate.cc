@@ -7,9 +7,9 @@
 
 #include "base/check.h"
 #include "broker/catalog/probes.h"
-#include "broker/log/batch_walker.h"
 #include "broker/log/own_fiber.h"
 #include "broker/log/partition_log.h"
+#include "broker/log/segment/batch_walker.h"
 #include "broker/log/trace_points.h"
 
 namespace faultline {

@@ -17,7 +17,7 @@
 #include "base/result.h"
 #include "base/slice.h"
 #include "base/uuid.h"
-#include "broker/replica/rules/partition_state.h"
+#include "broker/replica/replication/partition_state.h"
 #include "codec/schema.h"
 
 namespace faultline::metadata {

@@ -1,1 +1,2 @@
-faultline_component(replica broker/replica DEPS config controller metadata replication log protocol codec runtime base)
+faultline_component(replica broker/replica SUBFOLDERS . repair
+  DEPS config controller metadata replication log protocol codec runtime base)

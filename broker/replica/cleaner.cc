@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "broker/config/value_text.h"
-#include "broker/log/compactor.h"
+#include "broker/log/compaction/compactor.h"
 #include "broker/replica/partition.h"
 
 namespace faultline {

@@ -1,8 +1,8 @@
 // FollowerRole: when a replica may fetch from its leader, in one leader epoch.
 //
 // It fetches only when its log is durable to the end and no cut is under way, because the offset of a fetch tells the leader what
-// this replica has. What to do with an answer is decided by the rules (broker/replica/rules/follower.h). Partition does that, and
-// reports it here.
+// this replica has. What to do with an answer is decided by the rules (broker/replica/replication/follower.h). Partition does
+// that, and reports it here.
 //
 //   fetching -- records are appended ----> storing -- they are durable --------> fetching
 //   fetching -- the log has to be cut ---> cutting -- the cut is durable ------> fetching
@@ -14,8 +14,8 @@
 
 #include "base/time.h"
 #include "broker/log/partition_log.h"
-#include "broker/replica/rules/follower.h"
-#include "broker/replica/rules/partition_state.h"
+#include "broker/replica/replication/follower.h"
+#include "broker/replica/replication/partition_state.h"
 
 namespace faultline {
 

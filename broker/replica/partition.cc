@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "broker/config/value_text.h"
-#include "broker/replica/durable_extents.h"
+#include "broker/replica/repair/durable_extents.h"
 #include "broker/replica/trace_points.h"
 
 namespace faultline {

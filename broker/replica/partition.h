@@ -1,7 +1,7 @@
 // Partition: one replica of one partition, on top of its log. Handlers and fetchers work with partitions through this class.
 //
-// A replica leads, follows, or does neither. The rules of both roles are pure (broker/replica/rules): this class tells them what
-// the log does, and carries out what they decide. A role belongs to one leader epoch. It ends as soon as the metadata name
+// A replica leads, follows, or does neither. The rules of both roles are pure (broker/replica/replication): this class tells them
+// what the log does, and carries out what they decide. A role belongs to one leader epoch. It ends as soon as the metadata name
 // another epoch, even if the same broker leads again: produce requests that still wait get NOT_LEADER_OR_FOLLOWER, since it is
 // unknown what becomes of their records. The next role begins when the log is ready for it: durable to its end and, for a leader,
 // with the new epoch on the disk.
@@ -29,19 +29,19 @@
 #include "base/time.h"
 #include "base/topic_partition.h"
 #include "broker/config/topic_config.h"
-#include "broker/log/compaction_progress.h"
+#include "broker/log/compaction/compaction_progress.h"
 #include "broker/log/partition_log.h"
 #include "broker/metadata/records.h"
 #include "broker/protocol/fetch.h"
 #include "broker/protocol/outcome.h"
 #include "broker/replica/batch_checker.h"
 #include "broker/replica/follower_role.h"
-#include "broker/replica/read_repair.h"
 #include "broker/replica/record_search.h"
-#include "broker/replica/rules/fetch_check.h"
-#include "broker/replica/rules/follower.h"
-#include "broker/replica/rules/leader.h"
-#include "broker/replica/rules/marker_rules.h"
+#include "broker/replica/repair/read_repair.h"
+#include "broker/replica/replication/fetch_check.h"
+#include "broker/replica/replication/follower.h"
+#include "broker/replica/replication/leader.h"
+#include "broker/replica/replication/marker_rules.h"
 #include "broker/replica/watchers.h"
 #include "codec/records.h"
 #include "codec/schema.h"
@@ -207,7 +207,8 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// Errors: CORRUPT_MESSAGE, INVALID_RECORD, MESSAGE_TOO_LARGE, UNSUPPORTED_COMPRESSION_TYPE, NOT_ENOUGH_REPLICAS (acks is -1
   /// and the in-sync set is too small), NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR, OUT_OF_ORDER_SEQUENCE_NUMBER,
   /// INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, RECORD_LIST_TOO_LARGE, INVALID_TIMESTAMP, THROTTLING_QUOTA_EXCEEDED (too many
-  /// producers). Nothing was appended then. A transactional batch needs a `guard` whose transaction the coordinator has confirmed.
+  /// producers). Nothing was appended then. A transactional batch needs a `guard` whose transaction the coordinator has
+  /// confirmed.
   Outcome<AppendedBatch> append(const protocol::Records& records, std::int16_t acks, protocol::Version produce_version,
                                 const TransactionGuard* guard = nullptr);
 
@@ -282,7 +283,8 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   // --- trimming (partition_trim.cc) and settings (partition.cc) ---
 
   /// Makes everything below `offset` unreadable here, durably; -1 means the watermark. Suspends.
-  /// Errors: NOT_LEADER_OR_FOLLOWER, OFFSET_OUT_OF_RANGE (beyond the watermark), KAFKA_STORAGE_ERROR, POLICY_VIOLATION (the topic is only compacted).
+  /// Errors: NOT_LEADER_OR_FOLLOWER, OFFSET_OUT_OF_RANGE (beyond the watermark), KAFKA_STORAGE_ERROR, POLICY_VIOLATION (the topic
+  /// is only compacted).
   Outcome<Deletion> delete_records_before(std::int64_t offset);
   /// Waits until all replicas that may lead next have deleted it too. Suspends. Returns: the low watermark.
   /// Errors: NOT_LEADER_OR_FOLLOWER (the role has ended: unknown), REQUEST_TIMED_OUT (still to come).

@@ -7,7 +7,7 @@
 #include <algorithm>
 
 #include "broker/catalog/bugs.h"
-#include "broker/log/compactor.h"
+#include "broker/log/compaction/compactor.h"
 #include "broker/replica/partition.h"
 
 namespace faultline {

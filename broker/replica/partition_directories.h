@@ -21,9 +21,9 @@
 #include "base/result.h"
 #include "base/topic_partition.h"
 #include "base/uuid.h"
-#include "broker/log/damaged_log.h"
 #include "broker/log/partition_log.h"
-#include "broker/replica/durable_extents.h"
+#include "broker/log/recovery/damaged_log.h"
+#include "broker/replica/repair/durable_extents.h"
 #include "runtime/env.h"
 #include "runtime/sync.h"
 

@@ -4,8 +4,8 @@
 
 #include "base/endian.h"
 #include "broker/metadata/topic_name.h"
-#include "broker/replica/durable_extents.h"
 #include "broker/replica/partition.h"
+#include "broker/replica/repair/durable_extents.h"
 
 namespace faultline {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "broker/catalog/bugs.h"
 #include "broker/replica/partition.h"
-#include "broker/replica/rules/read_replica.h"
+#include "broker/replica/replication/read_replica.h"
 
 namespace faultline {
 namespace {

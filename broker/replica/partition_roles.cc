@@ -3,8 +3,8 @@
 
 #include "broker/catalog/probes.h"
 #include "broker/metadata/topic_name.h"
-#include "broker/replica/durable_extents.h"
 #include "broker/replica/partition.h"
+#include "broker/replica/repair/durable_extents.h"
 
 namespace faultline {
 namespace {

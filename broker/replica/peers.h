@@ -7,7 +7,7 @@
 #include "base/time.h"
 #include "broker/protocol/alter_partition.h"
 #include "broker/protocol/fetch.h"
-#include "broker/replica/rules/partition_state.h"
+#include "broker/replica/replication/partition_state.h"
 
 namespace faultline {
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/replica/repair.h"
+#include "broker/replica/repair/repair.h"
 
 namespace faultline {
 namespace {

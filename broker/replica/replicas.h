@@ -27,9 +27,9 @@
 #include "broker/replica/isr_updates.h"
 #include "broker/replica/partition.h"
 #include "broker/replica/partition_directories.h"
-#include "broker/replica/peer_read.h"
+#include "broker/replica/repair/peer_read.h"
+#include "broker/replica/repair/scrubber.h"
 #include "broker/replica/replica_fetcher.h"
-#include "broker/replica/scrubber.h"
 #include "runtime/env.h"
 #include "runtime/sync.h"
 

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "broker/protocol/frame.h"
-#include "broker/server/answer_size.h"
 #include "broker/server/handlers/caller.h"
+#include "broker/server/response_size.h"
 #include "runtime/sync.h"
 
 namespace faultline {

@@ -4,10 +4,10 @@
 
 #include "base/endian.h"
 #include "broker/server/dispatch_table.h"
-#include "broker/server/groups/handlers.h"
 #include "broker/server/handlers/cluster_view.h"
 #include "broker/server/handlers/forward.h"
-#include "broker/server/handlers/transaction_handlers.h"
+#include "broker/server/handlers/groups/handlers.h"
+#include "broker/server/handlers/transactions/handlers.h"
 
 namespace faultline {
 namespace {

@@ -5,7 +5,7 @@
 #include <set>
 #include <string_view>
 
-#include "broker/client/admin.h"
+#include "broker/client/admin/admin.h"
 #include "cli/client/client_session.h"
 
 namespace faultline::cli {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "broker/client/admin_groups.h"
+#include "broker/client/admin/admin_groups.h"
 #include "cli/admin/admin_command.h"
 #include "cli/admin/group_reset.h"
 #include "cli/admin/listing.h"

@@ -6,7 +6,7 @@
 #include <cstdio>
 #include <ctime>
 
-#include "broker/client/admin_groups.h"
+#include "broker/client/admin/admin_groups.h"
 #include "cli/admin/listing.h"
 #include "harness/scenario/text_values.h"
 

@@ -2,7 +2,7 @@
 
 #include <fmt/core.h>
 
-#include "broker/client/admin_transactions.h"
+#include "broker/client/admin/admin_transactions.h"
 #include "cli/admin/admin_command.h"
 #include "cli/admin/listing.h"
 

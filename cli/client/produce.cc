@@ -4,8 +4,8 @@
 
 #include <deque>
 
-#include "broker/client/producer.h"
-#include "broker/client/transactional_producer.h"
+#include "broker/client/producer/producer.h"
+#include "broker/client/producer/transactional_producer.h"
 #include "cli/client/interruptible.h"
 #include "cli/client/line_input.h"
 

@@ -1,11 +1,12 @@
 // RecordSource: where `faultline consume` gets its records from: the partitions that it was told, or those of a group's member.
 //
-// A member commits what the command has printed, and nothing beyond: once a second, before it gives partitions up, and at the end.
+// A member commits what the command has printed, and nothing beyond: once a second, before it gives partitions up, and at the
+// end.
 #pragma once
 
 #include <optional>
 
-#include "broker/client/group_consumer.h"
+#include "broker/client/consumer/group_consumer.h"
 #include "cli/client/consume.h"
 
 namespace faultline::cli {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "broker/client/admin.h"
+#include "broker/client/admin/admin.h"
 #include "cli/client/client_session.h"
 
 namespace faultline::cli {

@@ -11,7 +11,7 @@
 #include "broker/config/broker_config.h"
 #include "broker/metadata/topic_name.h"
 #include "broker/node/format.h"
-#include "broker/replica/salvage.h"
+#include "broker/replica/repair/salvage.h"
 #include "runtime/asio/real_world.h"
 
 namespace faultline::cli {

@@ -6,8 +6,8 @@
 #include <sstream>
 #include <utility>
 
-#include "broker/client/admin.h"
-#include "broker/client/producer.h"
+#include "broker/client/admin/admin.h"
+#include "broker/client/producer/producer.h"
 #include "harness/run/run.h"
 #include "harness/scenario/scenario_file.h"
 #include "runtime/sync.h"

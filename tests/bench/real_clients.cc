@@ -1,6 +1,6 @@
 #include "tests/bench/real_clients.h"
 
-#include "broker/client/admin.h"
+#include "broker/client/admin/admin.h"
 #include "runtime/asio/real_world.h"
 
 namespace faultline::bench {

@@ -1,8 +1,8 @@
 // Any bytes as the records of a batch that is compacted, as a compaction checkpoint, and as the name of a segment file.
 #include "base/check.h"
-#include "broker/compaction/sieve.h"
-#include "broker/log/compaction_checkpoint.h"
-#include "broker/log/segment_name.h"
+#include "broker/compaction/record_filter.h"
+#include "broker/log/checkpoint/compaction_checkpoint.h"
+#include "broker/log/segment/segment_name.h"
 #include "broker/protocol/batch_builder.h"
 #include "broker/protocol/produced_batch.h"
 #include "codec/text_checkpoint.h"

@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "broker/coordinator/group/machine.h"
+#include "broker/coordinator/group/group_machine.h"
 #include "broker/protocol/consumer_protocol.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

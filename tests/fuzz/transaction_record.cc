@@ -1,7 +1,7 @@
 // Any bytes as a record of __transaction_state. They are refused, or mean the same when they are written again, and a coordinator
 // that has loaded them comes to rest.
 #include "base/check.h"
-#include "broker/coordinator/transaction/transactions.h"
+#include "broker/coordinator/transaction/transaction_machine.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace faultline;

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/coordinator/group/turn.h"
+#include "broker/coordinator/group/group_context.h"
 
 namespace faultline::group {
 

@@ -11,7 +11,7 @@
 #include <optional>
 #include <string>
 
-#include "broker/coordinator/machine/excess.h"
+#include "broker/coordinator/common/excess.h"
 
 namespace faultline::group {
 

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/uuid.h"
-#include "broker/coordinator/machine/state_machine.h"
+#include "broker/coordinator/common/state_machine.h"
 #include "codec/schema.h"
 
 namespace faultline::group {

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "broker/coordinator/group/turn.h"
+#include "broker/coordinator/group/group_context.h"
 
 namespace faultline::group {
 

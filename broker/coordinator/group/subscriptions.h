@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "broker/coordinator/group/assignor.h"
-#include "broker/coordinator/group/turn.h"
+#include "broker/coordinator/group/group_context.h"
 
 namespace faultline::group {
 

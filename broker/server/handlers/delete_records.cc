@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "broker/metadata/topic_name.h"
-#include "broker/server/handlers/answer_each.h"
+#include "broker/server/handlers/for_each_partition.h"
 #include "broker/server/handlers/handler.h"
 
 namespace faultline {

@@ -4,7 +4,7 @@
 #include <map>
 #include <vector>
 
-#include "broker/log/compactor.h"
+#include "broker/log/compaction/compactor.h"
 #include "broker/server/handlers/handler.h"
 
 namespace faultline {

@@ -1,7 +1,7 @@
 // FindCoordinator: the coordinator of a key is the leader of its partition of an internal topic. The first request has that topic
 // created. While that fails, as with too few brokers, clients get COORDINATOR_NOT_AVAILABLE with the reason, and ask again.
 #include "broker/config/internal_topics.h"
-#include "broker/coordinator/machine/key_partition.h"
+#include "broker/coordinator/common/key_partition.h"
 #include "broker/metadata/features.h"
 #include "broker/metadata/topic_name.h"
 #include "broker/server/handlers/cluster_view.h"

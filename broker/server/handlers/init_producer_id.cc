@@ -1,7 +1,7 @@
 // InitProducerId: a producer id and epoch. A transactional id has them from its coordinator. Without one the answer is always a
 // new id: such a producer increments its epoch by itself (KIP-360).
 #include "broker/coordinator/transaction_coordinator.h"
-#include "broker/server/handlers/transaction_handlers.h"
+#include "broker/server/handlers/transactions/handlers.h"
 
 namespace faultline {
 namespace {

@@ -1,7 +1,7 @@
 // ListOffsets: the offset that belongs to a timestamp, or to a special one: latest, earliest, the greatest timestamp.
 #include <array>
 
-#include "broker/server/handlers/answer_each.h"
+#include "broker/server/handlers/for_each_partition.h"
 #include "broker/server/handlers/handler.h"
 
 namespace faultline {

@@ -1,5 +1,5 @@
 // OffsetForLeaderEpoch: where a leader epoch ends in the leader's log. A consumer cuts back to there what it has read (KIP-320).
-#include "broker/server/handlers/answer_each.h"
+#include "broker/server/handlers/for_each_partition.h"
 #include "broker/server/handlers/handler.h"
 
 namespace faultline {

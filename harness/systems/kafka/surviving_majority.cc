@@ -5,7 +5,7 @@
 #include <span>
 
 #include "broker/controller/reassignment.h"
-#include "broker/replica/rules/partition_state.h"
+#include "broker/replica/replication/partition_state.h"
 #include "harness/systems/kafka/cluster_plan.h"
 
 namespace faultline::harness {

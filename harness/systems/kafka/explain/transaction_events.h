@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/replica/rules/producer_state.h"
+#include "broker/replica/replication/producer_state.h"
 #include "harness/systems/kafka/explain/subjects.h"
 
 namespace faultline::harness {

@@ -4,7 +4,7 @@
 #include <variant>
 
 #include "base/random.h"
-#include "broker/coordinator/machine/key_partition.h"
+#include "broker/coordinator/common/key_partition.h"
 #include "broker/metadata/topic_name.h"
 #include "checkers/invariants/partition_finding.h"
 #include "harness/systems/kafka/cluster_plan.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "broker/client/admin.h"
+#include "broker/client/admin/admin.h"
 #include "broker/protocol/elect_leaders.h"
 #include "harness/systems/kafka/cluster_plan.h"
 #include "harness/systems/kafka/workloads/setup_load.h"

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "broker/client/consumer.h"
+#include "broker/client/consumer/consumer.h"
 #include "harness/systems/kafka/run_state.h"
 #include "runtime/env.h"
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/client/group_consumer.h"
+#include "broker/client/consumer/group_consumer.h"
 #include "harness/systems/kafka/run_state.h"
 
 namespace faultline::harness {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <memory>
 
-#include "broker/client/transactional_producer.h"
+#include "broker/client/producer/transactional_producer.h"
 #include "broker/protocol/partitioner.h"
 #include "harness/systems/kafka/workloads/consumer_load.h"
 #include "harness/systems/kafka/workloads/member.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <memory>
 
-#include "broker/client/producer.h"
+#include "broker/client/producer/producer.h"
 #include "broker/protocol/partitioner.h"
 #include "harness/scenario/enum_names.h"
 #include "harness/systems/kafka/cluster_plan.h"

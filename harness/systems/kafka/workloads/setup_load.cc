@@ -6,9 +6,9 @@
 #include <set>
 #include <utility>
 
-#include "broker/client/admin.h"
-#include "broker/client/consumer.h"
-#include "broker/client/producer.h"
+#include "broker/client/admin/admin.h"
+#include "broker/client/consumer/consumer.h"
+#include "broker/client/producer/producer.h"
 #include "harness/run/run.h"
 #include "harness/systems/kafka/topic_settings.h"
 #include "harness/systems/kafka/workloads/consumer_load.h"

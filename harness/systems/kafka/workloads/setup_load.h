@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "broker/client/admin.h"
+#include "broker/client/admin/admin.h"
 #include "harness/systems/kafka/run_state.h"
 #include "runtime/env.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "broker/client/fetched.h"
+#include "broker/client/consumer/fetched.h"
 #include "broker/protocol/fetch.h"
 #include "broker/protocol/offset_for_leader_epoch.h"
 #include "harness/run/run.h"

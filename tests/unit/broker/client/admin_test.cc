@@ -1,4 +1,4 @@
-#include "broker/client/admin.h"
+#include "broker/client/admin/admin.h"
 
 #include "broker/protocol/add_raft_voter.h"
 #include "broker/protocol/alter_partition_reassignments.h"

@@ -1,4 +1,4 @@
-#include "broker/client/assignors.h"
+#include "broker/client/consumer/assignors.h"
 
 #include <algorithm>
 #include <catch2/catch.hpp>

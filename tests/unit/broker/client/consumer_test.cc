@@ -1,11 +1,11 @@
 // The consumer against brokers that drop, refuse and send damaged batches: nothing is lost, repeated or made up.
-#include "broker/client/consumer.h"
+#include "broker/client/consumer/consumer.h"
 
 #include <catch2/catch.hpp>
 #include <string>
 #include <vector>
 
-#include "broker/client/batch.h"
+#include "broker/client/producer/batch.h"
 #include "broker/protocol/record_batch.h"
 #include "simulated.h"
 

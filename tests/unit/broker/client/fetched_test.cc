@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "broker/client/batch.h"
-#include "broker/client/fetched.h"
+#include "broker/client/consumer/fetched.h"
+#include "broker/client/producer/batch.h"
 #include "broker/protocol/batch_builder.h"
 
 using namespace faultline;

@@ -4,7 +4,7 @@
 
 #include "broker/client/error.h"
 #include "broker/client/metadata.h"
-#include "broker/client/partitioner.h"
+#include "broker/client/producer/partitioner.h"
 #include "runtime/backoff.h"
 
 using namespace faultline;

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "producer_trial.h"
+#include "producer_fixture.h"
 
 using namespace faultline;
 using namespace faultline::client;

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "producer_trial.h"
+#include "producer_fixture.h"
 
 using namespace faultline;
 using namespace faultline::client;

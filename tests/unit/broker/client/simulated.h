@@ -6,9 +6,9 @@
 #include <string>
 
 #include "broker/client/config.h"
-#include "broker/client/consumer_config.h"
+#include "broker/client/consumer/consumer_config.h"
 #include "broker/client/error.h"
-#include "broker/client/producer_config.h"
+#include "broker/client/producer/producer_config.h"
 #include "fake_broker.h"
 #include "sim/world.h"
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/coordinator/group/machine.h"
+#include "broker/coordinator/group/group_machine.h"
 #include "broker/protocol/consumer_protocol.h"
 
 namespace faultline::group {

@@ -2,8 +2,8 @@
 #include <catch2/catch.hpp>
 
 #include "broker/compaction/plan.h"
-#include "broker/log/batch_header.h"
-#include "broker/log/segment_name.h"
+#include "broker/log/segment/batch_header.h"
+#include "broker/log/segment/segment_name.h"
 #include "keyed_batches.h"
 
 using namespace faultline;

@@ -1,5 +1,5 @@
 // Compaction of a log on a disk: what is read afterwards, and what is left when any call of the disk fails.
-#include "broker/log/compactor.h"
+#include "broker/log/compaction/compactor.h"
 
 #include <catch2/catch.hpp>
 

@@ -1,5 +1,5 @@
 // A log that recovery has refused: its gaps are found, and filled with another replica's batches or with empty ones.
-#include "broker/log/damaged_log.h"
+#include "broker/log/recovery/damaged_log.h"
 
 #include <catch2/catch.hpp>
 

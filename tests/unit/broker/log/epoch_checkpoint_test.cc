@@ -1,9 +1,9 @@
 // The small text files, on their own.
 #include <catch2/catch.hpp>
 
-#include "broker/log/epoch_checkpoint.h"
-#include "broker/log/log_checkpoint.h"
-#include "broker/log/producer_checkpoint.h"
+#include "broker/log/checkpoint/epoch_checkpoint.h"
+#include "broker/log/checkpoint/log_checkpoint.h"
+#include "broker/log/checkpoint/producer_checkpoint.h"
 #include "broker/log/tickets.h"
 
 using namespace faultline;

@@ -1,5 +1,5 @@
 // Replicas that compact at different times: followers that were away, unclean elections, and repairs.
-#include "broker/log/compactor.h"
+#include "broker/log/compaction/compactor.h"
 #include "keyed_batches.h"
 #include "lone_partition.h"
 

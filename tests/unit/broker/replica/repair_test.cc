@@ -1,5 +1,5 @@
 // Repairs: what one replica's disk has lost comes back from the others, while it leads or follows on.
-#include "broker/replica/scrubber.h"
+#include "broker/replica/repair/scrubber.h"
 #include "lone_partition.h"
 
 using namespace faultline;

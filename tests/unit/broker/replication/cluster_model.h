@@ -1,6 +1,6 @@
-// A partition with three to five replicas, moved one random step at a time: the cores of broker/replica/rules with logs that are
-// vectors, a network that loses, doubles and reorders, disks that forget what was not synced, and a controller that is a page
-// long.
+// A partition with three to five replicas, moved one random step at a time: the cores of broker/replica/replication with logs
+// that are vectors, a network that loses, doubles and reorders, disks that forget what was not synced, and a controller that is a
+// page long.
 //
 // Records are deleted from the front, too, down to an empty log, and a stale replica may be elected where that is allowed.
 //
@@ -22,9 +22,9 @@
 #include <vector>
 
 #include "base/random.h"
-#include "broker/replica/rules/fetch_check.h"
-#include "broker/replica/rules/follower.h"
-#include "broker/replica/rules/leader.h"
+#include "broker/replica/replication/fetch_check.h"
+#include "broker/replica/replication/follower.h"
+#include "broker/replica/replication/leader.h"
 
 namespace faultline::replication::model {
 

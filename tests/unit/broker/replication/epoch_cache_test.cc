@@ -1,7 +1,7 @@
 // The epoch cache, by KIP-101 and KIP-279.
 #include <catch2/catch.hpp>
 
-#include "broker/replica/rules/epoch_cache.h"
+#include "broker/replica/replication/epoch_cache.h"
 
 using namespace faultline::replication;
 

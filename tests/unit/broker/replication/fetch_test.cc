@@ -1,9 +1,9 @@
 // Both ends of a fetch: what the leader checks, what the follower makes of the answer, and which replica a consumer is sent to.
 #include <catch2/catch.hpp>
 
-#include "broker/replica/rules/fetch_check.h"
-#include "broker/replica/rules/follower.h"
-#include "broker/replica/rules/read_replica.h"
+#include "broker/replica/replication/fetch_check.h"
+#include "broker/replica/replication/follower.h"
+#include "broker/replica/replication/read_replica.h"
 
 using namespace faultline;
 using namespace faultline::replication;

@@ -1,7 +1,7 @@
 // What a leader decides, rule by rule.
 #include <catch2/catch.hpp>
 
-#include "broker/replica/rules/leader.h"
+#include "broker/replica/replication/leader.h"
 
 using namespace faultline;
 using namespace faultline::replication;

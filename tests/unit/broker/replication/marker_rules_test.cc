@@ -1,5 +1,5 @@
 // Which markers a leader appends, and what they do to the producer's state.
-#include "broker/replica/rules/marker_rules.h"
+#include "broker/replica/replication/marker_rules.h"
 
 #include <catch2/catch.hpp>
 

@@ -5,7 +5,7 @@
 #include "base/random.h"
 #include "base/sequence.h"
 #include "broker/catalog/bugs.h"
-#include "broker/replica/rules/producer_state.h"
+#include "broker/replica/replication/producer_state.h"
 
 using namespace faultline;
 using namespace faultline::replication;

@@ -1,8 +1,8 @@
 // The client library against the broker, with power cuts in between.
 #include <set>
 
-#include "broker/client/consumer.h"
-#include "broker/client/producer.h"
+#include "broker/client/consumer/consumer.h"
+#include "broker/client/producer/producer.h"
 #include "requests.h"
 
 namespace faultline {

@@ -1,5 +1,6 @@
-// The driver of the coordinators, seen through committed offsets: internal topics, failover, and what a log that fails may answer.
-#include "broker/coordinator/machine/key_partition.h"
+// The driver of the coordinators, seen through committed offsets: internal topics, failover, and what a log that fails may
+// answer.
+#include "broker/coordinator/common/key_partition.h"
 #include "cluster_world.h"
 #include "requests.h"
 

@@ -1,8 +1,8 @@
 // What `faultline topic describe` shows while brokers die.
 #include <catch2/catch.hpp>
 
-#include "broker/client/admin.h"
-#include "broker/client/producer.h"
+#include "broker/client/admin/admin.h"
+#include "broker/client/producer/producer.h"
 #include "cluster_world.h"
 
 using namespace faultline;

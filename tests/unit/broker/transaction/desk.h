@@ -5,7 +5,7 @@
 #include <map>
 #include <memory>
 
-#include "broker/coordinator/transaction/transactions.h"
+#include "broker/coordinator/transaction/transaction_machine.h"
 
 namespace faultline::txn {
 

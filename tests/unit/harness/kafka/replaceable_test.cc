@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <catch2/catch.hpp>
 
-#include "broker/client/admin.h"
-#include "broker/client/producer.h"
+#include "broker/client/admin/admin.h"
+#include "broker/client/producer/producer.h"
 #include "cluster_world.h"
 #include "harness/systems/kafka/monitors/cluster_monitor.h"
 

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "broker/client/admin.h"
-#include "broker/client/consumer.h"
-#include "broker/client/producer.h"
+#include "broker/client/admin/admin.h"
+#include "broker/client/consumer/consumer.h"
+#include "broker/client/producer/producer.h"
 #include "cluster_world.h"
 
 using namespace faultline;

@@ -1,0 +1,64 @@
+// GroupAdmin: lists, describes and deletes consumer groups, and reads and changes their offsets.
+//
+// Classic groups and those of KIP-848 have different requests, and one description here. Calls suspend, try again and fail as
+// those of Admin do.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "broker/client/admin/admin.h"
+#include "broker/client/consumer/group_config.h"
+
+namespace faultline::client {
+
+struct GroupSummary {
+  std::string type;           // "classic", or "consumer" for KIP-848
+  std::string protocol_type;  // "consumer", "connect"; empty if the group only keeps offsets
+  std::string state;
+  std::int32_t coordinator = -1;
+};
+
+struct GroupDescription {
+  struct Member {
+    std::string id;
+    std::optional<std::string> instance_id;
+    std::string client_id;
+    std::string host;
+    PartitionSet assignment;
+    // Only with KIP-848.
+    std::optional<std::int32_t> epoch;
+    std::optional<PartitionSet> target;
+  };
+  GroupSummary summary;
+  std::string assignor;
+  std::optional<std::int32_t> epoch;  // only with KIP-848
+  std::vector<Member> members;
+};
+
+class GroupAdmin {
+ public:
+  /// Requires: `admin` outlives this.
+  explicit GroupAdmin(Admin& admin) : cluster_(admin.cluster()) {}
+
+  ClientResult<std::map<std::string, GroupSummary>> list(Time deadline);
+  /// Errors: GROUP_ID_NOT_FOUND.
+  ClientResult<GroupDescription> describe(const std::string& group, Time deadline);
+  /// Deletes the group and its offsets. Errors: GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP.
+  ClientResult<> remove(const std::string& group, Time deadline);
+
+  /// All committed offsets. Does not wait for those of open transactions.
+  ClientResult<Offsets> offsets(const std::string& group, Time deadline);
+  /// Creates the group if need be. Errors: UNKNOWN_MEMBER_ID while the group has members.
+  ClientResult<> set_offsets(const std::string& group, const Offsets& offsets, Time deadline);
+  /// Errors of a partition: GROUP_SUBSCRIBED_TO_TOPIC.
+  ClientResult<PartitionOutcomes> remove_offsets(const std::string& group, const PartitionSet& partitions, Time deadline);
+
+ private:
+  Cluster& cluster_;
+};
+
+}  // namespace faultline::client

@@ -1,0 +1,104 @@
+// Finds transactions that hang, without a guess from their age. A coordinator knows of a partition from before the transaction's
+// first record until after its marker. So a transaction hangs if it is open both before and after a moment at which no
+// coordinator knows of it.
+#include <algorithm>
+#include <utility>
+
+#include "broker/client/admin/admin_error.h"
+#include "broker/client/admin/admin_transactions.h"
+#include "broker/client/coordinator.h"
+#include "broker/protocol/describe_producers.h"
+#include "broker/protocol/write_txn_markers.h"
+
+namespace faultline::client {
+namespace {
+
+using protocol::ErrorCode;
+using OpenTransactions = std::vector<OpenTransaction>;
+
+ClientResult<> collect_open(const protocol::DescribeProducersResponse& answer, OpenTransactions& open) {
+  for (const auto& topic : answer.topics) {
+    for (const auto& said : topic.partitions) {
+      const TopicPartition partition{topic.name, said.partition_index};
+      if (said.error_code != ErrorCode::none) return ClientError(said.error_code, to_string(partition));
+      for (const auto& producer : said.active_producers) {
+        if (producer.current_txn_start_offset < 0) continue;
+        open.push_back({partition, producer.current_txn_start_offset, producer.producer_id,
+                        static_cast<std::int16_t>(producer.producer_epoch), producer.coordinator_epoch, producer.last_timestamp});
+      }
+    }
+  }
+  return {};
+}
+
+/// One attempt, with one request for the metadata of all topics and one to each leader.
+ClientResult<OpenTransactions> ask_for_open(Cluster& cluster, const std::set<TopicPartition>& partitions, Time deadline) {
+  const Metadata metadata = TRY(cluster.describe(std::nullopt, deadline));
+  std::map<std::int32_t, protocol::DescribeProducersRequest> requests;
+  for (const TopicPartition& partition : partitions) {
+    const PartitionMetadata* known = metadata.partition(partition);
+    if (known == nullptr) continue;  // its topic has been deleted
+    if (known->leader < 0) return ClientError(ErrorCode::leader_not_available, to_string(partition));
+    auto& topics = requests[known->leader].topics;
+    if (topics.empty() || topics.back().name != partition.topic) topics.push_back({partition.topic, {}});
+    topics.back().partition_indexes.push_back(partition.partition);
+  }
+  OpenTransactions open;
+  for (const auto& [broker, request] : requests) {
+    const auto answer = TRY(cluster.call(broker, request, {.deadline = deadline}));
+    TRY(collect_open(answer, open));
+  }
+  return open;
+}
+
+std::pair<TopicPartition, std::int64_t> first_record_of(const OpenTransaction& open) {
+  return {open.partition, open.start_offset};
+}
+
+}  // namespace
+
+ClientResult<OpenTransactions> TransactionAdmin::open_in(const std::set<TopicPartition>& partitions, Time deadline) {
+  const auto attempt = [&] { return ask_for_open(cluster_, partitions, deadline); };
+  OpenTransactions open = TRY(cluster_.retrying(deadline, attempt));
+  std::ranges::sort(open, {}, first_record_of);
+  return open;
+}
+
+ClientResult<OpenTransactions> TransactionAdmin::hanging_in(const std::set<TopicPartition>& partitions, Time deadline) {
+  OpenTransactions suspects = TRY(open_in(partitions, deadline));
+  if (suspects.empty()) return suspects;
+  std::vector<std::int64_t> producer_ids;
+  for (const OpenTransaction& open : suspects) producer_ids.push_back(open.producer_id);
+  for (const auto& [id, summary] : TRY(list(deadline, producer_ids))) {
+    if (!summary.is_open()) continue;
+    const TransactionDescription known = TRY(describe(id, deadline));
+    std::erase_if(suspects, [&](const OpenTransaction& open) {
+      return open.producer_id == known.summary.producer_id && known.partitions.contains(open.partition);
+    });
+  }
+  const OpenTransactions still_open = TRY(open_in(partitions, deadline));
+  std::erase_if(suspects, [&](const OpenTransaction& open) {
+    return !std::ranges::binary_search(still_open, first_record_of(open), {}, first_record_of);
+  });
+  return suspects;
+}
+
+ClientResult<> TransactionAdmin::abort_hanging(const OpenTransaction& transaction, Time deadline) {
+  const TopicPartition& partition = transaction.partition;
+  protocol::WriteTxnMarkersRequest request;
+  request.markers.push_back({.producer_id = transaction.producer_id,
+                             .producer_epoch = transaction.producer_epoch,
+                             .transaction_result = false,
+                             .topics = {{partition.topic, {partition.partition}}},
+                             .coordinator_epoch = std::max(transaction.coordinator_epoch, 0)});
+  return cluster_.retrying(deadline, [&]() -> ClientResult<> {
+    cluster_.mark_stale(partition.topic);
+    const Leader leader = TRY(cluster_.leader(partition, deadline));
+    const auto answer = TRY(cluster_.call(leader.broker, request, {.deadline = deadline}));
+    const ErrorCode code =
+        answer.markers.empty() ? ErrorCode::unknown_server_error : FirstPartitionError()(answer.markers.front());
+    return code == ErrorCode::none ? ClientResult<>() : refusal(code, to_string(partition));
+  });
+}
+
+}  // namespace faultline::client

@@ -1,0 +1,70 @@
+// TransactionAdmin: transactions as their coordinators and as partitions see them, and the means to abort one (KIP-664).
+//
+// A transaction hangs if it is open in a partition and no coordinator will ever end it. It holds back the last stable offset, and
+// with it all read_committed consumers. Calls suspend, try again and fail as those of Admin do.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "broker/client/admin/admin.h"
+
+namespace faultline::client {
+
+struct TransactionSummary {
+  std::int64_t producer_id = -1;
+  std::string state;
+  std::int32_t coordinator = -1;
+
+  /// Whether markers are still to be written.
+  bool is_open() const { return state == "Ongoing" || state.starts_with("Prepare"); }
+};
+
+struct TransactionDescription {
+  TransactionSummary summary;
+  std::int16_t producer_epoch = -1;
+  std::int32_t timeout_ms = 0;
+  std::int64_t start_time_ms = -1;  // since 1970
+  std::set<TopicPartition> partitions;
+};
+
+/// A transaction that has records in a partition, and no marker yet.
+struct OpenTransaction {
+  TopicPartition partition;
+  std::int64_t start_offset = -1;
+  std::int64_t producer_id = -1;
+  std::int16_t producer_epoch = -1;
+  std::int32_t coordinator_epoch = -1;  // of the producer's last marker
+  std::int64_t last_timestamp_ms = -1;
+};
+
+class TransactionAdmin {
+ public:
+  /// Requires: `admin` outlives this.
+  explicit TransactionAdmin(Admin& admin) : cluster_(admin.cluster()) {}
+
+  // At coordinators (admin_transactions.cc).
+
+  /// By transactional id; only those with one of `producer_ids`, unless that is empty.
+  ClientResult<std::map<std::string, TransactionSummary>> list(Time deadline, const std::vector<std::int64_t>& producer_ids = {});
+  /// Errors: TRANSACTIONAL_ID_NOT_FOUND.
+  ClientResult<TransactionDescription> describe(const std::string& id, Time deadline);
+  /// Takes the id away from its producer, and waits until its transaction has ended: by an abort, unless a commit was under way.
+  /// `timeout_ms` is the transaction timeout that the id keeps.
+  ClientResult<> fence(const std::string& id, std::int32_t timeout_ms, Time deadline);
+
+  // At partitions (admin_hanging.cc).
+
+  ClientResult<std::vector<OpenTransaction>> open_in(const std::set<TopicPartition>& partitions, Time deadline);
+  ClientResult<std::vector<OpenTransaction>> hanging_in(const std::set<TopicPartition>& partitions, Time deadline);
+  /// Writes an abort marker into the one partition. Requires: the transaction hangs, or else a part of it may still be committed.
+  ClientResult<> abort_hanging(const OpenTransaction& transaction, Time deadline);
+
+ private:
+  Cluster& cluster_;
+};
+
+}  // namespace faultline::client

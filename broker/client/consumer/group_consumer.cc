@@ -1,0 +1,153 @@
+#include "broker/client/consumer/group_consumer.h"
+
+#include <algorithm>
+#include <iterator>
+
+#include "broker/protocol/offset_commit.h"
+#include "broker/protocol/offset_fetch.h"
+
+namespace faultline::client {
+
+using protocol::ErrorCode;
+
+Result<> GroupConfig::validate() const {
+  if (group_id.empty()) return Error(Errc::invalid_argument, "group.id must not be empty");
+  if (instance_id.has_value() && instance_id->empty())
+    return Error(Errc::invalid_argument, "group.instance.id must not be empty");
+  if (std::max(group_id.size(), instance_id.value_or("").size()) > INT16_MAX) {
+    return Error(Errc::invalid_argument, "group.id and group.instance.id: expected at most 32767 bytes");
+  }
+  if (topics.empty() && !pattern.has_value()) return Error(Errc::invalid_argument, "a member needs a topic to subscribe to");
+  if (protocol != GroupProtocol::consumer && (pattern.has_value() || assignor.has_value())) {
+    return Error(Errc::invalid_argument, "a pattern and group.remote.assignor need group.protocol=consumer");
+  }
+  TRY(require_positive(rebalance_timeout, "max.poll.interval.ms"));
+  TRY(require_positive(heartbeat_interval, "heartbeat.interval.ms"));
+  if (heartbeat_interval < session_timeout) return {};
+  return Error(Errc::invalid_argument, "heartbeat.interval.ms must be less than session.timeout.ms");
+}
+
+GroupConsumer::GroupConsumer(const Env& env, const ConsumerConfig& config, GroupConfig group, GroupHooks hooks,
+                             std::string_view name)
+    : cluster_config_(config.cluster),
+      config_(std::move(group)),
+      hooks_(std::move(hooks)),
+      cluster_(env, config.cluster, std::string(name) + ".group"),
+      coordinator_(cluster_, CoordinatorKind::group, config_.group_id),
+      consumer_(env, config, name),
+      parts_{config_, cluster_config_, cluster_, coordinator_, membership_},
+      tasks_(env.tasks) {
+  ENSURE(config_.validate().has_value());
+  membership_.identity.group_id = config_.group_id;
+  membership_.identity.instance_id = config_.instance_id;
+  membership_.wake_user = [this] { consumer_.wake(); };
+  tasks_.spawn("consumer.member", [this, ids = env.random.child(name).stream("client.member_id")] { keep_membership(ids); });
+}
+
+void GroupConsumer::keep_membership(RandomStream ids) {
+  ended_ = config_.protocol == GroupProtocol::consumer ? keep_consumer_membership(parts_, ids) : keep_classic_membership(parts_);
+  membership_.is_joined = false;
+  membership_.lost = true;
+  membership_.assign({});
+}
+
+ClientResult<Polled> GroupConsumer::poll(Duration wait_max, std::size_t records_max) {
+  follow_assignment();
+  if (ended_.has_value()) return *ended_;
+  if (const ClientResult<> placed = place_new_partitions(); !placed) {
+    if (!placed.error().retriable()) return placed.error();
+    membership_.retrying = placed.error();
+  }
+  if (!membership_.settled) return Polled();
+  Polled polled = TRY(consumer_.poll(wait_max, records_max));
+  if (membership_.retrying.has_value()) polled.retrying = std::exchange(membership_.retrying, std::nullopt);
+  return polled;
+}
+
+void GroupConsumer::follow_assignment() {
+  if (membership_.settled) return;
+  if (!membership_.lost && !std::ranges::includes(membership_.assigned, membership_.owned)) hooks_.before_revoking();
+  membership_.owned = membership_.assigned;
+  std::erase_if(placed_, [this](const TopicPartition& partition) { return !owned().contains(partition); });
+  consumer_.assign({placed_.begin(), placed_.end()});
+  membership_.settled = true;
+  membership_.lost = false;
+  membership_.followed.notify_all();
+  if (hooks_.after_change) hooks_.after_change();
+}
+
+ClientResult<> GroupConsumer::place_new_partitions() {
+  if (placed_.size() == owned().size()) return {};
+  PartitionSet fresh;
+  std::ranges::set_difference(owned(), placed_, std::inserter(fresh, fresh.end()));
+  const Places places = TRY(hooks_.find_places(fresh));
+  placed_ = owned();
+  consumer_.assign({placed_.begin(), placed_.end()});
+  for (const auto& [partition, place] : places) consumer_.seek(partition, place);
+  return {};
+}
+
+Offsets GroupConsumer::positions() const {
+  Offsets offsets;
+  for (const TopicPartition& partition : placed_) {
+    if (const std::optional<std::int64_t> position = consumer_.position(partition)) offsets[partition] = *position;
+  }
+  return offsets;
+}
+
+void GroupConsumer::rewind() {
+  placed_.clear();
+  consumer_.assign({});
+}
+
+ClientResult<> GroupConsumer::leave(Time deadline) {
+  if (!membership_.lost && !owned().empty()) hooks_.before_revoking();
+  tasks_.cancel();
+  tasks_.join();
+  follow_assignment();
+  ended_ = Error(Errc::closed, "the consumer has left its group");
+  if (identity().member_id.empty()) return {};
+  const bool is_classic = config_.protocol != GroupProtocol::consumer;
+  const ClientResult<> left = is_classic ? end_classic_membership(parts_, deadline) : end_consumer_membership(parts_, deadline);
+  if (left || left.error().code == ErrorCode::unknown_member_id || left.error().code == ErrorCode::group_id_not_found) return {};
+  return left.error();
+}
+
+ClientResult<> GroupConsumer::commit(const Offsets& offsets, Time deadline) {
+  const auto request = commit_request<protocol::OffsetCommitRequest>(identity(), offsets);
+  bool any_taken = false;
+  const auto error_of = [&](const protocol::OffsetCommitResponse& answer) {
+    for (const auto& topic : answer.topics) {
+      for (const auto& partition : topic.partitions) any_taken = any_taken || partition.error_code == ErrorCode::none;
+    }
+    return FirstPartitionError()(answer);
+  };
+  auto answer = coordinator_.call(request, {.deadline = deadline}, error_of);
+  if (!answer) return std::move(answer).error().indefinite_if(any_taken);
+  return {};
+}
+
+ClientResult<Offsets> GroupConsumer::committed(const PartitionSet& partitions, Time deadline) {
+  protocol::OffsetFetchRequest request;
+  request.group_id = config_.group_id;
+  request.topics = by_topic<protocol::OffsetFetchRequest::Topic>(partitions);
+  request.groups.push_back({config_.group_id, std::nullopt, -1, request.topics});
+  request.require_stable = true;
+  const auto error_of = [](const protocol::OffsetFetchResponse& answer) {
+    const auto in = [](const auto& group) {
+      return group.error_code != ErrorCode::none ? group.error_code : FirstPartitionError()(group);
+    };
+    return answer.groups.empty() ? in(answer) : in(answer.groups.front());
+  };
+  const protocol::OffsetFetchResponse answer = TRY(coordinator_.ask(request, {.deadline = deadline}, error_of));
+  Offsets offsets;
+  for (const auto& topic : answer.groups.empty() ? answer.topics : answer.groups.front().topics) {
+    for (const auto& said : topic.partitions) {
+      const TopicPartition partition{topic.name, said.partition_index};
+      if (said.committed_offset >= 0 && partitions.contains(partition)) offsets[partition] = said.committed_offset;
+    }
+  }
+  return offsets;
+}
+
+}  // namespace faultline::client

@@ -1,0 +1,82 @@
+// GroupConsumer: reads the partitions that its group gives it, and keeps its positions with the group's coordinator.
+//
+// Partitions change hands inside poll() and leave() only, and the user's hooks are called from there. Nothing is committed unless
+// the user asks for it: only the user knows when a record has been dealt with. Members of all three protocols can be in one
+// group, also with members that were written with Kafka's own libraries.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+
+#include "broker/client/consumer/consumer.h"
+#include "broker/client/consumer/membership.h"
+
+namespace faultline::client {
+
+using Places = std::map<TopicPartition, Place>;
+
+struct GroupHooks {
+  /// Where to begin in each of these partitions, which the member was given: usually at GroupConsumer::committed(). May suspend.
+  /// After an error that passes, the next poll() asks again.
+  std::function<ClientResult<Places>(const PartitionSet&)> find_places;
+  /// Partitions are about to go to other members: the last moment to commit their positions. May suspend. It is not called if the
+  /// group has already moved on without this member.
+  std::function<void()> before_revoking;
+  /// The member has followed an assignment. Does not suspend. May be empty.
+  std::function<void()> after_change;
+};
+
+class GroupConsumer {
+ public:
+  /// Begins to join. Requires: both configurations are valid; `env` outlives this; the node had no other consumer of this `name`.
+  GroupConsumer(const Env& env, const ConsumerConfig& config, GroupConfig group, GroupHooks hooks,
+                std::string_view name = "member");
+  GroupConsumer(const GroupConsumer&) = delete;
+  GroupConsumer& operator=(const GroupConsumer&) = delete;
+
+  /// As Consumer::poll(). Returns early when partitions are to change hands.
+  /// Errors: those that end the membership, such as FENCED_INSTANCE_ID or INCONSISTENT_GROUP_PROTOCOL; cancelled.
+  ClientResult<Polled> poll(Duration wait_max, std::size_t records_max = 500);
+  /// Gives up all partitions and tells the coordinator. After that poll() fails. Suspends.
+  ClientResult<> leave(Time deadline);
+
+  const MemberIdentity& identity() const { return membership_.identity; }
+  const PartitionSet& owned() const { return membership_.owned; }
+  /// Whether the member owns what the group gave it last, and is not between two generations.
+  bool is_joined() const { return membership_.is_joined && membership_.settled; }
+  /// Of those owned partitions whose position is known.
+  Offsets positions() const;
+  /// Forgets all positions, so that the next poll() finds places again: after a transaction was aborted.
+  void rewind();
+  /// For seeks, and for the ends of partitions.
+  Consumer& reader() { return consumer_; }
+
+  /// One attempt, since a repeated one could overtake a later commit. Suspends.
+  /// Errors: ILLEGAL_GENERATION, STALE_MEMBER_EPOCH, UNKNOWN_MEMBER_ID, REBALANCE_IN_PROGRESS: the group has moved on; others.
+  ClientResult<> commit(const Offsets& offsets, Time deadline);
+  /// Of those of the partitions for which the group has an offset. Suspends, also while a transaction that would change one of
+  /// them is open (KIP-447).
+  ClientResult<Offsets> committed(const PartitionSet& partitions, Time deadline);
+
+ private:
+  void keep_membership(RandomStream ids);
+  void follow_assignment();
+  ClientResult<> place_new_partitions();
+
+  // Constant after construction.
+  const ClusterConfig cluster_config_;
+  const GroupConfig config_;
+  const GroupHooks hooks_;
+  // Volatile.
+  Cluster cluster_;
+  Coordinator coordinator_;
+  Consumer consumer_;
+  Membership membership_;
+  const MemberParts parts_;
+  PartitionSet placed_;               // owned, and being read
+  std::optional<ClientError> ended_;  // why this is no member any more
+  TaskGroup tasks_;
+};
+
+}  // namespace faultline::client

@@ -1,0 +1,141 @@
+// A member of a group under the consumer protocol (KIP-848). Each heartbeat says what the member holds, and the answer what it
+// may hold. The coordinator gives a partition to another member only after this one has stopped reporting it.
+#include <algorithm>
+
+#include "broker/client/consumer/membership.h"
+#include "broker/protocol/consumer_group_heartbeat.h"
+
+namespace faultline::client {
+namespace {
+
+using protocol::ConsumerGroupHeartbeatRequest;
+using protocol::ConsumerGroupHeartbeatResponse;
+using protocol::ErrorCode;
+
+constexpr std::int32_t joining_epoch = 0;
+constexpr std::int32_t leaving_epoch = -1;
+constexpr std::int32_t pausing_epoch = -2;  // of a static member that will come back
+
+ConsumerGroupHeartbeatRequest heartbeat_of(const MemberIdentity& identity, std::int32_t epoch) {
+  ConsumerGroupHeartbeatRequest request;
+  request.group_id = identity.group_id;
+  request.member_id = identity.member_id;
+  request.instance_id = identity.instance_id;
+  request.member_epoch = epoch;
+  return request;
+}
+
+class HeartbeatingMember {
+ public:
+  explicit HeartbeatingMember(const MemberParts& parts) : parts_(parts), config_(parts.config), member_(parts.membership) {}
+
+  ClientResult<> step() {
+    std::erase_if(held_,
+                  [this](const auto& entry) { return !target_.contains(entry.second) && !member_.owned.contains(entry.first); });
+    if (reported_ == held_ && parts_.cluster.clock().now() < next_heartbeat_) {
+      TRY(member_.rest_until(next_heartbeat_));
+      return {};
+    }
+    const ClientResult<ConsumerGroupHeartbeatResponse> answer = parts_.coordinator.call(request(), {});
+    if (answer) return accept(*answer);
+    reported_.reset();
+    const ErrorCode code = answer.error().code;
+    const bool is_out =
+        code == ErrorCode::unknown_member_id || code == ErrorCode::fenced_member_epoch || code == ErrorCode::group_id_not_found;
+    if (!is_out || epoch_ == joining_epoch) return answer.error();
+    epoch_ = joining_epoch;
+    target_.clear();
+    TRY(member_.lose_everything());
+    return {};
+  }
+
+ private:
+  using Held = std::map<TopicPartition, TopicIdPartition>;
+
+  // Leaves out what the coordinator is known to have.
+  ConsumerGroupHeartbeatRequest request() const {
+    ConsumerGroupHeartbeatRequest request = heartbeat_of(member_.identity, epoch_);
+    if (!reported_.has_value()) {
+      request.rebalance_timeout_ms = wire_milliseconds(config_.rebalance_timeout);
+      request.subscribed_topic_names = config_.topics;
+      request.subscribed_topic_regex = config_.pattern;
+      request.server_assignor = config_.assignor;
+    }
+    if (reported_ == held_ && !owes_report_) return request;
+    auto& topics = request.topic_partitions.emplace();
+    for (const auto& [name, id] : held_) {
+      if (topics.empty() || topics.back().topic_id != id.topic_id) topics.push_back({id.topic_id, {}});
+      topics.back().partitions.push_back(id.partition);
+    }
+    return request;
+  }
+
+  ClientResult<> accept(const ConsumerGroupHeartbeatResponse& answer) {
+    reported_ = held_;
+    owes_report_ = answer.assignment.has_value();
+    next_heartbeat_ = parts_.within(std::chrono::milliseconds(std::max(answer.heartbeat_interval_ms, 1)));
+    epoch_ = member_.identity.generation = answer.member_epoch;
+    if (answer.member_id.has_value()) member_.identity.member_id = *answer.member_id;
+    if (answer.assignment.has_value()) {
+      target_.clear();
+      for (const auto& topic : answer.assignment->topic_partitions) {
+        for (const std::int32_t index : topic.partitions) target_.insert({topic.topic_id, index});
+      }
+    }
+    if (offer_target()) return {};
+    const auto topics = config_.pattern.has_value() ? std::nullopt : std::optional(config_.topics);
+    const Metadata metadata = TRY(parts_.cluster.describe(topics, parts_.request_deadline()));
+    for (const auto& [name, topic] : metadata.topics) names_[topic.id] = name;
+    offer_target();
+    return {};
+  }
+
+  /// Lets the user have the target. Returns: whether the names of all its topics were known.
+  bool offer_target() {
+    PartitionSet assigned;
+    bool all_known = true;
+    for (const TopicIdPartition& id : target_) {
+      const auto name = names_.find(id.topic_id);
+      all_known = all_known && name != names_.end();
+      if (name == names_.end()) continue;
+      // The partition of a deleted topic is given up before that of a new topic of the same name is taken.
+      const auto entry = held_.try_emplace({name->second, id.partition}, id).first;
+      if (entry->second == id) assigned.insert(entry->first);
+    }
+    const bool was_joined = std::exchange(member_.is_joined, all_known);
+    if (assigned != member_.assigned || was_joined != all_known) member_.assign(std::move(assigned));
+    return all_known;
+  }
+
+  // Constant after construction.
+  const MemberParts& parts_;
+  const GroupConfig& config_;
+  Membership& member_;
+  // Volatile.
+  std::int32_t epoch_ = joining_epoch;
+  std::set<TopicIdPartition> target_;  // what the coordinator lets the member have
+  Held held_;                          // what the user owns, or may take at any moment
+  std::optional<Held> reported_;       // nothing after a heartbeat that failed
+  bool owes_report_ = false;           // the coordinator may wait for a partition that the user never took
+  std::map<Uuid, std::string> names_;
+  Time next_heartbeat_{};
+};
+
+}  // namespace
+
+ClientError keep_consumer_membership(const MemberParts& parts, RandomStream ids) {
+  const std::uint64_t high = ids.next();
+  const std::uint64_t low = ids.next();
+  parts.membership.identity.member_id = to_string(Uuid::of(high, low));
+  HeartbeatingMember member(parts);
+  return parts.repeat([&] { return member.step(); });
+}
+
+ClientResult<> end_consumer_membership(const MemberParts& parts, Time deadline) {
+  const MemberIdentity& identity = parts.membership.identity;
+  const std::int32_t epoch = identity.instance_id.has_value() ? pausing_epoch : leaving_epoch;
+  TRY(parts.coordinator.ask(heartbeat_of(identity, epoch), {.deadline = deadline}));
+  return {};
+}
+
+}  // namespace faultline::client

@@ -1,0 +1,127 @@
+// How an idempotent producer numbers its batches: a batch gets its number when it is first sent and keeps it under all retries,
+// so that brokers recognise it (KIP-98). After a gap in the numbers a new epoch begins (KIP-360).
+#include "base/sequence.h"
+#include "broker/client/producer/producer.h"
+#include "broker/protocol/init_producer_id.h"
+
+namespace faultline::client {
+
+using protocol::ErrorCode;
+
+/// Whether the queue's next batch can be numbered; if not, a producer id is asked for.
+bool Producer::can_number(Queue& queue) {
+  if (!queue.numbering.has_value() && transaction_.has_value()) queue.numbering = transaction_->epoch;
+  if (queue.numbering.has_value()) return true;
+  if (producer_id_.has_value()) {
+    queue.numbering = BatchNumber{*producer_id_, 0, 0};
+    return true;
+  }
+  if (!std::exchange(asking_producer_id_, true)) tasks_.spawn("producer.id", [this] { ask_producer_id(); });
+  return false;
+}
+
+/// Gives the batch the next number, unless it has one that may be in a log.
+void Producer::number(Queue& queue, Batch& batch) const {
+  if (batch.number.has_value() && (batch.maybe_appended || batch.number->same_epoch(*queue.numbering))) return;
+  batch.number = *queue.numbering;
+  batch.place = queue.numbered++;
+  batch.encoded.reset();
+  queue.numbering->base_sequence = sequence_after(queue.numbering->base_sequence, batch.records.size());
+}
+
+/// Suspends until there is an id, or it is certain that there will be none. Then the batches that wait for one fail.
+void Producer::ask_producer_id() {
+  protocol::InitProducerIdRequest request;
+  request.transaction_timeout_ms = INT32_MAX;  // there is no transaction
+  const Time deadline = after(clock_.now(), config_.delivery_timeout);
+  std::optional<std::int32_t> asked;  // a broker without a connection to the controller may have no ids left
+  const auto attempt = [&]() -> ClientResult<std::int64_t> {
+    const protocol::InitProducerIdResponse answer = TRY(cluster_.call_next(asked, request, {.deadline = deadline}));
+    if (answer.error_code != ErrorCode::none) return ClientError(answer.error_code, "InitProducerId");
+    return answer.producer_id;
+  };
+  const ClientResult<std::int64_t> id = cluster_.retrying(deadline, attempt);
+  asking_producer_id_ = false;
+  if (id) {
+    producer_id_ = *id;
+  } else if (id.error().is_cancelled()) {
+    return;
+  } else {
+    // A batch without a number was never sent, so the error is definite for its records.
+    ClientError error = id.error();
+    error.definite = true;
+    for (auto& [partition, queue] : queues_) {
+      if (queue.numbering.has_value()) continue;
+      const std::deque<std::shared_ptr<Batch>> waiting = queue.batches;
+      for (const auto& batch : waiting) {
+        if (!batch->number.has_value()) finish(queue, *batch, error);
+      }
+    }
+  }
+  changed_.notify_all();
+}
+
+/// Whether a batch may be sent again after `error`. Numbers follow each other. If a broker refuses a batch because it lacks the
+/// one before it,
+///   - and this producer still has earlier batches that are not settled, all of them are sent again, in order;
+///   - else the broker has lost the earlier batch, or has forgotten this producer. If the refused batch is certainly in no log,
+///     it is sent under a new epoch. If it may be in one, the broker may be a deposed leader, and the next leader would append
+///     the batch a second time under a new epoch. So it is sent again as it is, to the present leader, for as long as one request
+///     may take. After that its outcome is unknown. (Kafka's own client uses a new epoch here, too, and may write the batch
+///     twice.)
+bool Producer::goes_again(Queue& queue, Batch& batch, const ClientError& error) {
+  const bool gap = error.code == ErrorCode::out_of_order_sequence_number || error.code == ErrorCode::unknown_producer_id;
+  const bool fenced = error.code == ErrorCode::invalid_producer_epoch;
+  if (!batch.number.has_value() || !(gap || fenced)) return error.retriable();
+  // This producer has ended the batch's epoch while the batch was under way.
+  const bool outdated = !queue.numbering.has_value() || !batch.number->same_epoch(*queue.numbering);
+  if (outdated && !batch.maybe_appended) return true;
+  if (fenced) return false;
+  if (&batch != queue.batches.front().get()) return true;
+  if (batch.maybe_appended) {
+    cluster_.mark_stale(queue.partition.topic);
+    if (!batch.gap_patience) batch.gap_patience = after(clock_.now(), config_.cluster.connection.request_timeout);
+    return clock_.now() < *batch.gap_patience;
+  }
+  if (transaction_.has_value()) return false;
+  begin_epoch(queue);
+  return true;
+}
+
+/// A batch has failed for good. If it is certainly not there, and none behind it was numbered, its numbers are the next batch's;
+/// else the row is broken.
+void Producer::numbers_left_over(Queue& queue, const Batch& batch, const ClientError& error) {
+  if (transaction_.has_value()) return transaction_->fail(error);
+  if (!batch.number.has_value() || !queue.numbering.has_value() || !batch.number->same_epoch(*queue.numbering)) return;
+  const bool fenced = error.code == ErrorCode::invalid_producer_epoch;
+  const bool was_last = batch.place + 1 == queue.numbered;
+  if (error.definite && !fenced && was_last) {
+    queue.numbering->base_sequence = batch.number->base_sequence;
+  } else {
+    begin_epoch(queue);
+  }
+}
+
+void Producer::begin_epoch(Queue& queue) {
+  BatchNumber& numbering = *queue.numbering;
+  queue.known_by.reset();
+  if (numbering.producer_epoch == INT16_MAX) {
+    queue.numbering.reset();
+    producer_id_.reset();
+    return;
+  }
+  ++numbering.producer_epoch;
+  numbering.base_sequence = 0;
+}
+
+/// Requires: the producer is transactional, and all its batches are settled.
+void Producer::use_epoch(const BatchNumber& epoch) {
+  transaction_->epoch = epoch;
+  for (auto& [partition, queue] : queues_) {
+    ENSURE(queue.batches.empty());
+    queue.numbering.reset();
+    queue.known_by.reset();
+  }
+}
+
+}  // namespace faultline::client

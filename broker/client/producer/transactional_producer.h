@@ -1,0 +1,85 @@
+// TransactionalProducer: writes records, and a group's offsets, so that readers of committed data get all of them or none.
+//
+//   version 1   the producer adds each partition to the transaction before it writes there. The epoch stays (KIP-98)
+//   version 2   the partition's leader does that, and each transaction ends with a new epoch (KIP-890)
+//
+// Under version 1 brokers cannot tell a delayed request of one transaction from a request of the next (KAFKA-17754). So after a
+// request whose outcome is not known, this producer asks for a new epoch before it begins another transaction.
+//
+// After an error inside a transaction, abort() it. If that fails, or commit() does, only init() helps: it ends the open
+// transaction, and fences every other producer of the transactional id. One fiber at a time calls this class; all calls suspend.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "broker/client/consumer/group_config.h"
+#include "broker/client/coordinator.h"
+#include "broker/client/producer/producer.h"
+
+namespace faultline::client {
+
+struct TransactionConfig {
+  std::string transactional_id;         // transactional.id
+  Duration timeout{60s};                // transaction.timeout.ms: the coordinator aborts a transaction that takes longer
+  std::optional<std::int16_t> version;  // 1 or 2; by default the cluster's feature transaction.version decides
+
+  /// Errors: invalid_argument; the detail names the setting.
+  Result<> validate(const ProducerConfig& producer) const;
+};
+
+class TransactionalProducer {
+ public:
+  /// Requires: both configurations are valid; `env` outlives this.
+  TransactionalProducer(const Env& env, const ProducerConfig& producer, TransactionConfig config,
+                        std::string_view name = "producer");
+
+  /// Takes over the transactional id. Errors: INVALID_TRANSACTION_TIMEOUT; those that pass, at the deadline.
+  ClientResult<> init(Time deadline);
+  /// Whether begin() may be called: init(), commit() or abort() has succeeded last.
+  bool is_ready() const { return state_ == State::ready; }
+  /// Requires: is_ready(). Errors: as init(); PRODUCER_FENCED.
+  ClientResult<> begin(Time deadline);
+
+  // The following require an open transaction.
+
+  /// As Producer::send().
+  ClientResult<Delivery> send(ProducerRecord record);
+  /// The offsets become those of the member's group if the transaction commits. Errors: as GroupConsumer::commit().
+  ClientResult<> send_offsets(const MemberIdentity& member, const Offsets& offsets, Time deadline);
+  /// Waits for all records. Errors: the first one of this transaction, which can only be aborted then.
+  ClientResult<> flush(Time deadline);
+  /// Errors: after a definite one the transaction will never commit.
+  ClientResult<> commit(Time deadline);
+  ClientResult<> abort(Time deadline);
+
+ private:
+  enum class State : std::uint8_t { without_epoch, ready, open };
+
+  template <class Request, class ErrorOf = TopLevelError>
+  ClientResult<Answer<Request>> ask(Coordinator& coordinator, const Request& request, const CallOptions& options,
+                                    ErrorOf error_of = {});
+  ClientResult<std::int16_t> version_of_cluster(Time deadline);
+  ClientResult<> ask_for_epoch(const BatchNumber& expected, Time deadline);
+  ClientResult<Delivery> add_and_send(ProducerRecord record);
+  ClientResult<> add(const TopicPartition& partition, Time deadline);
+  ClientResult<> end(bool commits, Time deadline);
+  protocol::Version limit(protocol::Version of_version_1) const { return version_ == 1 ? of_version_1 : highest_version; }
+
+  // Constant after construction.
+  const TransactionConfig config_;
+  // Volatile.
+  Producer producer_;
+  Producer::Transaction& transaction_;
+  Coordinator coordinator_;
+  std::optional<Coordinator> group_coordinator_;
+  State state_ = State::without_epoch;
+  std::int16_t version_ = 1;
+  bool needs_epoch_ = false;  // before the next transaction
+  // Of the open transaction.
+  bool is_empty_ = true;
+  PartitionSet added_;
+};
+
+}  // namespace faultline::client

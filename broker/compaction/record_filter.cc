@@ -1,0 +1,150 @@
+#include "broker/compaction/record_filter.h"
+
+#include <algorithm>
+
+#include "broker/catalog/bugs.h"
+
+namespace faultline::compaction {
+
+Sieve::Sieve(const SieveConfig& config, const replication::ProducerStates& producers)
+    : config_(config), transactions_(producers.transactions()), keys_(config.map), mapped_end_(config.clean_end) {
+  if (bug(bugs::compaction_forgets_producer)) return;  // known bug: no producer counts as live
+  for (const auto& [id, entry] : producers.entries()) live_.emplace_hint(live_.end(), id, LastBatches());
+}
+
+bool Sieve::is_aborted(const BatchView& batch) const {
+  return batch.is_transactional() && transactions_.aborted_at(batch.producer_id(), batch.last_offset()) != nullptr;
+}
+
+// Many clients commit the offset behind the last record that they were given, which is not the marker that follows it.
+bool Sieve::is_last(const BatchView& batch) const {
+  const bool is_committed_data = batch.is_transactional() && !batch.is_control() && !is_aborted(batch);
+  return batch.next_offset() == config_.stable_end || (is_committed_data && batch.next_offset() + 1 == config_.stable_end);
+}
+
+// An earlier pass may have given the batch another base timestamp. A record of seven bytes then grows by up to nine.
+Result<protocol::RecordIterator> Sieve::records_of(const BatchView& batch) const {
+  return protocol::RecordIterator::open(batch, 3 * protocol::decompressed_bytes_max_default, config_.pause);
+}
+
+// --- the first reading ---
+
+// The last batches of this pass, not those that the log remembers: batches behind the pass may still be truncated.
+void Sieve::note_producer(const BatchView& batch) {
+  const auto found = live_.find(batch.producer_id());
+  if (found == live_.end()) return;
+  LastBatches& last = found->second;
+  if (batch.is_control()) {
+    last.marker = batch.base_offset();
+  } else {
+    *std::shift_left(last.data.begin(), last.data.end(), 1) = batch.base_offset();
+  }
+}
+
+Result<bool> Sieve::note(const BatchView& batch) {
+  note_producer(batch);
+  if (batch.next_offset() <= mapped_end_) return true;
+  bool counts = !is_aborted(batch);
+  // Known bug: an aborted record takes the last committed one of its key with it.
+  if (bug(bugs::aborted_record_supersedes)) counts = true;
+  if (!batch.is_control() && counts) {
+    protocol::RecordIterator records = TRY(records_of(batch));
+    std::int32_t count = 0;
+    for (protocol::RawRecord record; TRY(records.next(record));) {
+      if (++count % protocol::records_per_slice == 0) config_.pause();
+      const std::int64_t offset = records.offset_of(record);
+      if (offset < mapped_end_ || !record.key || keys_.put(*record.key, offset)) continue;
+      mapped_end_ = offset;
+      return false;
+    }
+  }
+  mapped_end_ = batch.next_offset();
+  return true;
+}
+
+// --- the second reading ---
+
+bool Sieve::holds_producer_state(const BatchView& batch) const {
+  const auto found = live_.find(batch.producer_id());
+  if (found == live_.end()) return false;
+  return batch.base_offset() >= (batch.is_control() ? found->second.marker : found->second.data.front());
+}
+
+// A horizon above the clean end came from another replica, or from a pass that failed: older records may still be here.
+std::optional<std::int64_t> Sieve::own_horizon(const BatchView& batch) const {
+  return batch.next_offset() <= config_.clean_end ? delete_horizon_of(batch) : std::nullopt;
+}
+
+bool Sieve::is_purge_due(const BatchView& batch, const Moment& moment) const {
+  // Known bug: the pass that removes the older records removes the tombstone too.
+  if (bug(bugs::tombstone_dropped_early)) return batch.next_offset() <= mapped_end_;
+  return moment.may_purge && !is_last(batch) && own_horizon(batch).value_or(INT64_MAX) <= moment.now_ms;
+}
+
+std::int64_t Sieve::keep_until(const BatchView& batch, const Moment& moment) {
+  const std::int64_t horizon_ms = own_horizon(batch).value_or(moment.now_ms + config_.delete_retention_ms);
+  // No pass is due for the last batch: it could not purge it.
+  if (!is_last(batch)) last_horizon_ms_ = std::max(last_horizon_ms_, horizon_ms);
+  return horizon_ms;
+}
+
+BatchView Sieve::without_records(const BatchView& batch, bool purged) const {
+  if (holds_producer_state(batch)) return emptied(batch, purged);
+  return filler(batch.base_offset(), batch.next_offset(), batch.partition_leader_epoch(), purged || batch.is_purged());
+}
+
+Result<BatchView> Sieve::sift(const BatchView& batch, const Moment& moment) {
+  if (batch.base_offset() >= mapped_end_ || is_filler(batch)) return batch;
+  if (batch.is_control()) return sift_marker(batch, moment);
+  Result<BatchView> kept = batch;
+  if (!is_aborted(batch)) {
+    kept = sift_records(batch, moment);
+  } else if (!is_last(batch)) {
+    kept = without_records(batch, false);
+  }
+  if (kept && kept->is_transactional()) needs_marker_.insert(batch.producer_id());
+  return kept;
+}
+
+Result<BatchView> Sieve::sift_marker(const BatchView& batch, const Moment& moment) {
+  const bool has_batches = needs_marker_.erase(batch.producer_id()) != 0;
+  const bool needed = has_batches || holds_producer_state(batch);
+  if (!needed && is_purge_due(batch, moment)) {
+    ++purged_count_;
+    return without_records(batch, true);
+  }
+  const std::optional<std::int64_t> horizon_ms = needed ? std::nullopt : std::optional(keep_until(batch, moment));
+  if (horizon_ms == delete_horizon_of(batch)) return batch;
+  const protocol::RecordIterator records = TRY(records_of(batch));
+  return thinned(batch, records, {.keeps = {true}, .delete_horizon_ms = horizon_ms}, config_.pause);
+}
+
+Result<BatchView> Sieve::sift_records(const BatchView& batch, const Moment& moment) {
+  const protocol::RecordIterator all = TRY(records_of(batch));
+  const bool purges = is_purge_due(batch, moment);
+  Thinning thinning;
+  std::int32_t values = 0;
+  std::int32_t tombstones = 0;
+  protocol::RecordIterator records = all;
+  for (protocol::RawRecord record; TRY(records.next(record));) {
+    const std::int64_t offset = records.offset_of(record);
+    const std::int64_t newest = record.key ? std::max(keys_.newest(*record.key), offset) : -1;
+    const bool is_newest = newest == offset || offset + 1 == config_.stable_end;
+    if (is_newest) ++(record.value ? values : tombstones);
+    thinning.keeps.push_back(is_newest && (record.value || !purges));
+    if (config_.on_removed && record.key && !thinning.keeps.back()) config_.on_removed(offset, newest);
+    if (thinning.keeps.size() % protocol::records_per_slice == 0) config_.pause();
+  }
+  if (tombstones > 0 && purges) {
+    thinning.purged = true;
+    purged_count_ += tombstones;
+  } else if (tombstones > 0 && batch.next_offset() <= mapped_end_) {
+    thinning.delete_horizon_ms = keep_until(batch, moment);
+  }
+  const std::int32_t kept = values + (purges ? 0 : tombstones);
+  if (kept == 0) return without_records(batch, thinning.purged);
+  if (kept == batch.count() && thinning.delete_horizon_ms == delete_horizon_of(batch)) return batch;
+  return thinned(batch, all, thinning, config_.pause);
+}
+
+}  // namespace faultline::compaction

@@ -1,0 +1,96 @@
+// Sieve: decides what one pass of compaction keeps of each batch. It reads the log twice from the start: first with note(), then
+// with apply().
+//
+//   a record       goes if a later committed record has its key, if its transaction was aborted, or if it has no key
+//   a tombstone    gets a delete horizon in the pass that removes the older records of its key; a later pass purges it once the
+//                  horizon has passed, so that a consumer that has read an older record has time to read the tombstone too
+//   a marker       the same, from the pass on in which no batch of its transaction is left
+//   a producer     that the log remembers keeps its last five batches, if need be empty, and its last marker: a replica that
+//                  copies the log must come to the same producer state
+//   the last batch below the last stable offset keeps its last record, whatever that is: many clients move their position only
+//                  with a record, and would never reach the end of the log. If it is a marker, the record before it stays too
+//
+// Sources: Kafka's documentation on log compaction; KIP-98 for producers and markers; KIP-534 for the delete horizon.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+
+#include "broker/compaction/key_map.h"
+#include "broker/compaction/thinned_batch.h"
+#include "broker/replica/replication/producer_state.h"
+
+namespace faultline::compaction {
+
+struct SieveConfig {
+  std::int64_t clean_end = 0;           // earlier passes have mapped the keys below it
+  std::int64_t stable_end = INT64_MAX;  // the last stable offset when the pass began
+  std::int64_t delete_retention_ms = 0;
+  KeyMapConfig map{};
+  Pause pause = no_pause;
+  /// If set, it hears of each record that goes because of its key. `newest` is the last offset of that key: the record's own if
+  /// it is a tombstone that is purged.
+  std::function<void(std::int64_t offset, std::int64_t newest)> on_removed{};
+};
+
+/// What may change while a pass goes on.
+struct Moment {
+  std::int64_t now_ms = 0;  // since 1970
+  bool may_purge = true;
+};
+
+class Sieve {
+ public:
+  /// `producers` are those of the log, and outlive this. All batches that are shown lie below its last stable offset.
+  Sieve(const SieveConfig& config, const replication::ProducerStates& producers);
+
+  /// Returns: whether to go on; false if the map is full. Errors: as RecordIterator.
+  Result<bool> note(const BatchView& batch);
+  /// The keys below it are mapped: the next pass's clean end. It may lie inside a batch.
+  std::int64_t mapped_end() const { return mapped_end_; }
+  const KeyMap& keys() const { return keys_; }
+
+  /// What takes the batch's place: itself, a thinned one or a filler. Errors: as RecordIterator and compress().
+  Result<BatchView> sift(const BatchView& batch, const Moment& moment);
+  /// The latest delete horizon of the mapped batches that were kept, but for the last batch of the log; -1 if none has one.
+  std::int64_t last_horizon_ms() const { return last_horizon_ms_; }
+  /// Tombstones and markers, so far.
+  std::int64_t purged_count() const { return purged_count_; }
+
+ private:
+  /// Base offsets; -1 where there are fewer.
+  struct LastBatches {
+    std::array<std::int64_t, replication::remembered_batches> data{-1, -1, -1, -1, -1};  // oldest first
+    std::int64_t marker = -1;
+  };
+
+  void note_producer(const BatchView& batch);
+  bool holds_producer_state(const BatchView& batch) const;
+  bool is_last(const BatchView& batch) const;
+  bool is_aborted(const BatchView& batch) const;
+  Result<protocol::RecordIterator> records_of(const BatchView& batch) const;
+  std::optional<std::int64_t> own_horizon(const BatchView& batch) const;
+  bool is_purge_due(const BatchView& batch, const Moment& moment) const;
+  std::int64_t keep_until(const BatchView& batch, const Moment& moment);
+  BatchView without_records(const BatchView& batch, bool purged) const;
+  Result<BatchView> sift_marker(const BatchView& batch, const Moment& moment);
+  Result<BatchView> sift_records(const BatchView& batch, const Moment& moment);
+
+  // Constant after construction.
+  const SieveConfig config_;
+  const replication::TransactionIndex& transactions_;
+  // Filled by note().
+  KeyMap keys_;
+  std::map<replication::ProducerId, LastBatches> live_;
+  std::int64_t mapped_end_;
+  // Changed by sift().
+  std::set<replication::ProducerId> needs_marker_;  // a batch of the producer's present transaction was kept
+  std::int64_t last_horizon_ms_ = -1;
+  std::int64_t purged_count_ = 0;
+};
+
+}  // namespace faultline::compaction

@@ -1,0 +1,93 @@
+// GroupContext: narrows a Step (broker/coordinator/common/state_machine.h) to one group. The code of a group uses it to write
+// records under the group's id, to set the group's timer, and to draw on the group's memory budget.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "broker/config/broker_config.h"
+#include "broker/coordinator/group/deferred_responses.h"
+#include "broker/coordinator/group/records.h"
+#include "broker/protocol/outcome.h"
+
+namespace faultline::group {
+
+using InstanceId = std::optional<std::string>;
+
+/// The sender of a request.
+struct Client {
+  std::string_view id;
+  std::string_view address;
+  codec::Version version = 0;  // of the request
+
+  /// The address in the format that Kafka's tools show.
+  std::string host() const { return "/" + std::string(address); }
+};
+
+/// The member that a request says it comes from.
+struct Claim {
+  const std::string& member_id;
+  const InstanceId& instance_id;
+  std::int32_t generation = -1;  // or the member's epoch
+
+  /// Whether the sender is not a member: an admin client, or a consumer that assigns its partitions manually.
+  bool anonymous() const { return generation < 0 && member_id.empty() && !instance_id; }
+};
+
+/// An event that the coordinator writes to the broker's log for operators.
+struct Note {
+  enum Kind : std::uint8_t { rebalanced, expelled, migrated, out_of_room, too_large };
+  Kind kind = rebalanced;
+  std::string group_id;
+  std::int64_t number = 0;
+  std::string text;
+};
+
+class PromisedIds;
+
+struct Turn {
+  Step& step;
+  const BrokerConfig& config;
+  HeldAnswers& held;
+  std::vector<Note>& notes;
+  const std::string& group_id;
+  PromisedIds& promised;
+  std::size_t room_bytes;  // how much the group may still grow
+  /// The time of the group's next tick. It may be too early, because renewing a session does not move it. The tick then computes
+  /// the next deadline.
+  Time wakes;
+
+  void write(RecordType type, const std::string& name, Value value);
+  void erase(RecordType type, const std::string& name = {});
+  void note(Note::Kind kind, std::int64_t number, std::string_view text = {});
+
+  /// Returns: the time `ms` from now, at which the group gets a tick.
+  Time timer(std::int64_t ms);
+  /// Whether `deadline` has passed. If not, the group gets a tick then.
+  bool due(Time deadline);
+
+  /// Charges the budget for state that grows from `before` to `after` bytes. Errors: GROUP_MAX_SIZE_REACHED.
+  Outcome<> grow(std::size_t before, std::size_t after);
+  /// Limits the size of state that a small request can make the group write again as a whole. Errors: GROUP_MAX_SIZE_REACHED.
+  Outcome<> check_write(std::size_t bytes, std::string_view what);
+};
+
+/// Returns the epoch or generation that follows `epoch`. It wraps around to 1.
+constexpr std::int32_t next_epoch(std::int32_t epoch) { return epoch == INT32_MAX ? 1 : epoch + 1; }
+
+template <class Response>
+Response refused(ErrorCode code) {
+  Response response;
+  response.error_code = code;
+  return response;
+}
+
+protocol::JoinGroupResponse refused_join(ErrorCode code, const std::string& member_id);
+
+inline ErrorCode code_of(const Outcome<>& outcome) { return outcome ? ErrorCode::none : outcome.error().code; }
+
+}  // namespace faultline::group

@@ -1,0 +1,212 @@
+// The decisions for the requests that commit, fetch and delete offsets. In this file, "commit" means an offset commit.
+// Sources: KIP-447 (transactions, require_stable), KIP-496 (OffsetDelete).
+#include <algorithm>
+#include <utility>
+
+#include "broker/catalog/bugs.h"
+#include "broker/coordinator/group/group_machine.h"
+#include "broker/protocol/consumer_protocol.h"
+
+namespace faultline::group {
+namespace {
+
+/// Returns nullptr if the topic or the partition does not exist.
+const metadata::TopicImage* topic_with(const metadata::ClusterImage& image, const std::string& name, std::int32_t index) {
+  const metadata::TopicImage* topic = image.topic(name);
+  return topic != nullptr && index >= 0 && index < std::ssize(topic->partitions) ? topic : nullptr;
+}
+
+bool is_too_long(const std::string& text, std::size_t characters_max) {
+  if (text.size() > std::min<std::size_t>(bytes_per_character_max * characters_max, INT16_MAX)) return true;
+  std::size_t characters = 0;
+  for (const std::uint8_t byte : as_bytes(text)) {
+    const bool begins_one = (byte & 0xC0) != 0x80;
+    characters += byte >= 0xF0 ? 2 : std::size_t{begins_one};
+  }
+  return characters > characters_max;
+}
+
+/// Returns the name of a topic that a request identifies by name or by id, or nullptr if the id is unknown.
+template <class Topic>
+const std::string* name_in(const metadata::ClusterImage& image, const Topic& wanted) {
+  if (wanted.topic_id.is_zero()) return &wanted.name;
+  const metadata::TopicImage* topic = image.topic(wanted.topic_id);
+  return topic == nullptr ? nullptr : &topic->name;
+}
+
+protocol::OffsetFetchResponse::Topic::Partition fetched(const TopicPartition& partition, const Offsets::Entry* entry,
+                                                        const metadata::ClusterImage& image, bool require_stable) {
+  if (entry != nullptr && require_stable && !entry->pending.empty())
+    return {partition.partition, -1, -1, "", ErrorCode::unstable_offset_commit};
+  if (entry == nullptr || !entry->committed || !topic_lives(partition.topic, *entry->committed, image))
+    return {partition.partition, -1, -1, ""};
+  return {partition.partition, entry->committed->offset, entry->committed->leader_epoch, entry->committed->metadata};
+}
+
+}  // namespace
+
+struct GroupMachine::Commit {
+  Claim claim;
+  bool knows_epochs = false;
+  bool by_id = false;
+  std::int64_t producer_id = no_transaction;
+  std::int64_t expire_ms = -1;
+  std::map<TopicPartition, OffsetValue> offsets = {};
+};
+
+Outcome<> GroupMachine::check_committer(Group& group, Turn& turn, const Commit& commit) const {
+  const bool transactional = commit.producer_id != no_transaction;
+  if (bug(bugs::commit_of_old_generation)) return {};
+  // Producers from before KIP-447 do not say for which member they commit.
+  if (transactional && commit.claim.anonymous()) return {};
+  if (!group.has_members()) {
+    if (commit.claim.generation < 0) return {};
+    if (!group.is_blank()) return Refusal(ErrorCode::unknown_member_id);
+    return Refusal(commit.knows_epochs ? ErrorCode::group_id_not_found : ErrorCode::illegal_generation);
+  }
+  if (group.classic) return group.classic->check_commit(turn, commit.claim, transactional);
+  Partitions partitions;
+  for (const auto& [partition, value] : commit.offsets) partitions.push_back({value.topic_id, partition.partition});
+  return group.consumer->check_commit(commit.claim, partitions, transactional, commit.knows_epochs);
+}
+
+Outcome<> GroupMachine::store(Group& group, Turn& turn, Commit& commit) {
+  TRY(check_committer(group, turn, commit));
+  std::size_t repeated = 0;  // each record has the group's id and the topic's name, which the request has once
+  std::size_t before = 0;
+  std::size_t after = 0;
+  for (const auto& [partition, value] : commit.offsets) {
+    repeated += turn.group_id.size() + partition.topic.size();
+    before += group.offsets.bytes_replaced(partition, commit.producer_id);
+    after += group.offsets.bytes_of(partition, value, commit.producer_id);
+  }
+  if (!turn.check_write(repeated, "the keys of a commit") || !turn.grow(before, after))
+    return Refusal(ErrorCode::invalid_commit_offset_size);
+  for (auto& [partition, value] : commit.offsets) {
+    turn.step.write(encode({{turn.group_id, RecordType::offset, partition.topic, partition.partition}, value}));
+    group.offsets.put(partition, std::move(value), commit.producer_id);
+  }
+  if (commit.producer_id != no_transaction) transactions_.emplace(commit.producer_id, turn.group_id);
+  return {};
+}
+
+/// All partitions that pass their own checks are stored together, or fail together with the same error.
+template <class Response, class Request>
+Response GroupMachine::commit_all(Step& step, const Request& request, Commit commit) {
+  Response response;
+  for (const auto& wanted : request.topics) {
+    response.topics.push_back({wanted.name, {}, wanted.topic_id});
+    const metadata::TopicImage* topic = commit.by_id ? step.image.topic(wanted.topic_id) : step.image.topic(wanted.name);
+    for (const auto& [index, offset, leader_epoch, text] : wanted.partitions) {
+      ErrorCode error = ErrorCode::none;
+      if (topic == nullptr && commit.by_id) {
+        error = ErrorCode::unknown_topic_id;
+      } else if (topic == nullptr || index < 0 || index >= std::ssize(topic->partitions)) {
+        error = ErrorCode::unknown_topic_or_partition;
+      } else if (text && is_too_long(*text, static_cast<std::size_t>(config_.offset_metadata_max_bytes))) {
+        error = ErrorCode::offset_metadata_too_large;
+      } else {
+        commit.offsets[{topic->name, index}] = {offset,       leader_epoch,     text.value_or(""),
+                                                step.wall_ms, commit.expire_ms, topic->id};
+      }
+      response.topics.back().partitions.push_back({index, error});
+    }
+  }
+  if (commit.offsets.empty()) return response;
+  const ErrorCode error =
+      code_of(with_group(step, request.group_id, [&](Group& group, Turn& turn) { return store(group, turn, commit); }));
+  for (auto& topic : response.topics) {
+    for (auto& partition : topic.partitions) {
+      if (partition.error_code == ErrorCode::none) partition.error_code = error;
+    }
+  }
+  return response;
+}
+
+protocol::OffsetCommitResponse GroupMachine::commit(Step& step, const protocol::OffsetCommitRequest& request,
+                                                    codec::Version version) {
+  const Claim claim{request.member_id, request.group_instance_id, request.generation_id_or_member_epoch};
+  const std::int64_t expire_ms =
+      request.retention_time_ms < 0 ? -1 : step.wall_ms + std::min(request.retention_time_ms, INT64_MAX / 2);
+  const bool by_id = version > protocol::OffsetCommitRequest::last_version_by_name;
+  return commit_all<protocol::OffsetCommitResponse>(
+      step, request, {.claim = claim, .knows_epochs = version >= 9, .by_id = by_id, .expire_ms = expire_ms});
+}
+
+protocol::TxnOffsetCommitResponse GroupMachine::commit(Step& step, const protocol::TxnOffsetCommitRequest& request,
+                                                       codec::Version version) {
+  step.producer_id = request.producer_id;
+  step.producer_epoch = request.producer_epoch;
+  const Claim claim{request.member_id, request.group_instance_id, request.generation_id_or_member_epoch};
+  const bool by_id = version > protocol::TxnOffsetCommitRequest::last_version_by_name;
+  return commit_all<protocol::TxnOffsetCommitResponse>(
+      step, request, {.claim = claim, .knows_epochs = by_id, .by_id = by_id, .producer_id = request.producer_id});
+}
+
+protocol::OffsetFetchResponse::Group GroupMachine::fetch(const Step& step, const protocol::OffsetFetchRequest::Group& request,
+                                                         bool require_stable) const {
+  if (bug(bugs::unstable_offset_served)) require_stable = false;
+  protocol::OffsetFetchResponse::Group answer{request.group_id, {}};
+  const Group* group = find(request.group_id);
+  const std::string member_id = request.member_id.value_or("");
+  if (group != nullptr && group->consumer && (!member_id.empty() || request.member_epoch >= 0)) {
+    answer.error_code = code_of(group->consumer->check_fetch(member_id, request.member_epoch));
+    if (answer.error_code != ErrorCode::none) return answer;
+  }
+  if (request.topics) {
+    // A partition that the request names twice is returned once, because its metadata can be much larger than the request.
+    std::set<std::pair<std::string_view, std::int32_t>> answered;
+    for (const auto& wanted : *request.topics) {
+      answer.topics.push_back({wanted.name, {}, wanted.topic_id});
+      const std::string* name = name_in(step.image, wanted);
+      if (name == nullptr) {
+        for (const std::int32_t index : wanted.partition_indexes)
+          answer.topics.back().partitions.push_back({index, -1, -1, "", ErrorCode::unknown_topic_id});
+        continue;
+      }
+      TopicPartition partition{*name};
+      for (const std::int32_t index : wanted.partition_indexes) {
+        partition.partition = index;
+        const Offsets::Entry* entry = group == nullptr ? nullptr : group->offsets.find(partition);
+        if (entry == nullptr || answered.emplace(*name, index).second)
+          answer.topics.back().partitions.push_back(fetched(partition, entry, step.image, require_stable));
+      }
+    }
+  } else if (group != nullptr) {
+    for (const auto& [partition, entry] : group->offsets.entries()) {
+      if (!entry.committed || !topic_lives(partition.topic, *entry.committed, step.image)) continue;
+      if (answer.topics.empty() || answer.topics.back().name != partition.topic)
+        answer.topics.push_back({partition.topic, {}, step.image.topic(partition.topic)->id});
+      answer.topics.back().partitions.push_back(fetched(partition, &entry, step.image, require_stable));
+    }
+  }
+  return answer;
+}
+
+protocol::OffsetDeleteResponse GroupMachine::delete_offsets(Step& step, const protocol::OffsetDeleteRequest& request) {
+  protocol::OffsetDeleteResponse response;
+  response.error_code = code_of(with_group(step, request.group_id, [&](Group& group, Turn& turn) -> Outcome<> {
+    if (group.is_blank()) return Refusal(ErrorCode::group_id_not_found);
+    if (group.has_members() && group.protocol_type() != protocol::consumer_protocol_type)
+      return Refusal(ErrorCode::non_empty_group);
+    const std::optional<std::set<std::string>> in_use = group.subscribed_topics();
+    for (const auto& [name, partitions] : request.topics) {
+      response.topics.push_back({name, {}});
+      for (const auto& [index] : partitions) {
+        ErrorCode error = ErrorCode::none;
+        if (topic_with(step.image, name, index) == nullptr) {
+          error = ErrorCode::unknown_topic_or_partition;
+        } else if (!in_use || in_use->contains(name)) {
+          error = ErrorCode::group_subscribed_to_topic;
+        } else {
+          group.delete_offset(turn, {name, index});
+        }
+        response.topics.back().partitions.push_back({index, error});
+      }
+    }
+    return {};
+  }));
+  return response;
+}
+
+}  // namespace faultline::group

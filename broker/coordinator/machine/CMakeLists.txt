@@ -1,1 +1,0 @@
-faultline_component(machine broker/coordinator/machine DEPS metadata protocol base)

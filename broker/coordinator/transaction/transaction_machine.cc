@@ -1,0 +1,195 @@
+// The records, timers and memory accounting of TransactionMachine. The rules for requests are in transaction_machine_requests.cc.
+#include "broker/coordinator/transaction/transaction_machine.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/check.h"
+#include "broker/catalog/bugs.h"
+#include "broker/catalog/probes.h"
+
+namespace faultline::txn {
+namespace {
+
+using std::chrono::milliseconds;
+
+// The estimated memory of one transactional id, including the copies that MarkerSender makes.
+std::size_t bytes_of(const std::string& id, const Transaction& transaction) {
+  std::size_t bytes = 512 + 2 * id.size();
+  for (const TopicPartition& partition : transaction.partitions) bytes += 128 + 2 * partition.topic.size();
+  return bytes;
+}
+
+// The age is clamped, because the timestamp comes from another broker's clock, which may be ahead or behind by any amount.
+Duration age_within(std::int64_t then_ms, std::int64_t now_ms, Duration limit) {
+  return milliseconds(now_ms - std::clamp<std::int64_t>(then_ms, now_ms - limit / 1ms, now_ms));
+}
+
+Transaction completed(Transaction transaction) {
+  transaction.state = transaction.commits() ? State::complete_commit : State::complete_abort;
+  transaction.producer = transaction.holder();
+  transaction.next_producer_id = -1;
+  transaction.partitions = std::vector<TopicPartition>();
+  return transaction;
+}
+
+}  // namespace
+
+Transactions::~Transactions() {
+  commons_.bytes -= bytes_;
+  for (const auto& [id, entry] : entries_) commons_.excess.remove(bytes_of(id, entry.transaction));
+}
+
+const Transactions::Entry* Transactions::find(std::string_view id) const {
+  const auto found = entries_.find(id);
+  return found == entries_.end() ? nullptr : &found->second;
+}
+
+void Transactions::track(const Entries::value_type& item, bool present) {
+  const auto& [id, entry] = item;
+  const std::size_t size = bytes_of(id, entry.transaction);
+  if (present) {
+    commons_.excess.add(size);
+  } else {
+    commons_.excess.remove(size);
+  }
+  const std::int64_t bytes = (present ? 1 : -1) * static_cast<std::int64_t>(size);
+  bytes_ += bytes;
+  commons_.bytes += bytes;
+  if (entry.transaction.is_prepared()) return;
+  const bool ongoing = entry.transaction.state == State::ongoing;
+  Timers& timers = ongoing ? ongoing_ : idle_;
+  const Time due = entry.since + (ongoing ? milliseconds(entry.transaction.timeout_ms) : commons_.id_expiration);
+  if (present) {
+    timers.emplace(due, id);
+  } else {
+    timers.erase({due, id});
+  }
+}
+
+void Transactions::put(const std::string& id, Entry entry) {
+  const auto [place, fresh] = entries_.try_emplace(id);
+  if (!fresh) track(*place, false);
+  place->second = std::move(entry);
+  track(*place, true);
+}
+
+void Transactions::erase(const std::string& id) {
+  const auto found = entries_.find(id);
+  if (found == entries_.end()) return;
+  track(*found, false);
+  entries_.erase(found);
+}
+
+void Transactions::write(Step& step, const std::string& id, Transaction transaction) {
+  const Entry* before = find(id);
+  const bool ongoing = transaction.state == State::ongoing;
+  const Time since = ongoing && before->transaction.state == State::ongoing ? before->since : step.now;
+  transaction.updated_ms = step.wall_ms;
+  // Known bug: the next coordinator does not know of the partitions, and sends them no marker.
+  if (bug(bugs::redpanda_6018) && ongoing) return put(id, {std::move(transaction), before->offset, since});
+  const std::int64_t offset = step.write({encode_key(id), encode_value(transaction)});
+  if (transaction.is_prepared()) decisions_.push_back({id, transaction, offset});
+  put(id, {std::move(transaction), offset, since});
+}
+
+void Transactions::prepare(Step& step, const std::string& id, Transaction transaction, bool commit, bool bumps) {
+  ENSURE(transaction.producer.epoch < exhausted_epoch);
+  transaction.state = commit ? State::prepare_commit : State::prepare_abort;
+  transaction.bumped = bumps;
+  if (bumps) ++transaction.producer.epoch;
+  if (transaction.partitions.empty()) transaction = completed(std::move(transaction));
+  write(step, id, std::move(transaction));
+}
+
+void Transactions::complete(Step& step, const std::string& id) {
+  const Entry& entry = entries_.at(id);
+  ENSURE(entry.transaction.is_prepared());
+  step.woken.push_back(static_cast<coordinator::Ticket>(entry.offset));
+  write(step, id, completed(entry.transaction));
+}
+
+void Transactions::expire_oldest(Step& step) {
+  const std::string id(idle_.begin()->second);
+  step.write({encode_key(id), std::nullopt});
+  erase(id);
+}
+
+// New ids may use only three quarters of the memory. The rest is reserved for the transactions of known ids. When memory is
+// short, an id expires as soon as it has been idle for longer than the maximum transaction timeout.
+Outcome<> Transactions::make_room_for_id(Step& step) {
+  constexpr std::size_t expired_max = 16;
+  while (commons_.bytes >= commons_.bytes_max / 4 * 3) {
+    const bool has_old = !idle_.empty() && step.now - find(idle_.begin()->second)->since > commons_.timeout_max;
+    if (!has_old || step.records.size() >= expired_max) return Refusal(ErrorCode::throttling_quota_exceeded);
+    expire_oldest(step);
+  }
+  return {};
+}
+
+Outcome<> Transactions::check_excess(const std::string& id, const Transaction& next) const {
+  const Entry* entry = find(id);
+  const std::size_t before = entry == nullptr ? 0 : bytes_of(id, entry->transaction);
+  if (bytes_of(id, next) <= before + commons_.excess.room_for(before, static_cast<std::size_t>(commons_.bytes_max))) return {};
+  return Refusal(ErrorCode::throttling_quota_exceeded);
+}
+
+Result<> Transactions::replay(const coordinator::LoggedRecord& record) {
+  const std::string id = TRY(decode_key(record.key));
+  if (record.value) {
+    Transaction transaction = TRY(decode_value(*record.value));
+    put(id, {std::move(transaction), record.offset});
+  } else {
+    erase(id);
+  }
+  return {};
+}
+
+void Transactions::loaded(Step& step) {
+  for (Entries::value_type& item : entries_) {
+    Entry& entry = item.second;
+    const Transaction& transaction = entry.transaction;
+    track(item, false);
+    entry.since = step.now - (transaction.state == State::ongoing
+                                  ? age_within(transaction.started_ms, step.wall_ms, milliseconds(transaction.timeout_ms))
+                                  : age_within(transaction.updated_ms, step.wall_ms, commons_.id_expiration));
+    track(item, true);
+    // Known bug: the markers are taken to have been written by the coordinator before.
+    if (bug(bugs::prepare_not_resumed)) continue;
+    if (transaction.is_prepared()) {
+      reachable(probes::decision_resumed);
+      decisions_.push_back({item.first, transaction, entry.offset});
+    }
+  }
+}
+
+Time Transactions::next_deadline() const {
+  return std::min(ongoing_.empty() ? no_deadline : ongoing_.begin()->first, idle_.empty() ? no_deadline : idle_.begin()->first);
+}
+
+void Transactions::tick(Step& step) {
+  if (!idle_.empty() && idle_.begin()->first <= step.now) expire_oldest(step);
+  if (ongoing_.empty() || ongoing_.begin()->first > step.now) return;
+  reachable(probes::transaction_timed_out);
+  const std::string id(ongoing_.begin()->second);
+  Transaction transaction = entries_.at(id).transaction;
+  // Known bug: the producer is not fenced, and commits the rest of its transaction as if it were the whole.
+  if (bug(bugs::kafka_6119)) return prepare(step, id, std::move(transaction), /*commit=*/false, /*bumps=*/false);
+  transaction.previous = transaction.producer;
+  prepare(step, id, std::move(transaction), /*commit=*/false, /*bumps=*/true);
+}
+
+std::vector<std::string> Transactions::durable_state() const {
+  std::vector<std::string> lines;
+  for (const auto& [id, entry] : entries_) {
+    const Transaction& t = entry.transaction;
+    lines.push_back(fmt::format("{} at {}: {}, producer {}/{} after {}/{} before {}, bumped {}, {} ms from {}, updated {}:", id,
+                                entry.offset, name_of(t.state), t.producer.id, t.producer.epoch, t.previous.id, t.previous.epoch,
+                                t.next_producer_id, t.bumped, t.timeout_ms, t.started_ms, t.updated_ms));
+    for (const TopicPartition& partition : t.partitions) lines.back() += " " + to_string(partition);
+  }
+  return lines;
+}
+
+}  // namespace faultline::txn

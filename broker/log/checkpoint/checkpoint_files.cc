@@ -1,0 +1,71 @@
+#include "broker/log/checkpoint/checkpoint_files.h"
+
+#include <span>
+#include <utility>
+
+#include "broker/catalog/bugs.h"
+#include "broker/log/trace_points.h"
+
+namespace faultline {
+
+Result<> CheckpointFiles::save(const LogCheckpoint& log) {
+  if (contents_.log == log) return {};
+  TRY(replace(checkpoint_file, log.encode(), [this] { contents_.log.reset(); }));
+  contents_.log = log;
+  emit_event(context_.trace, LogCheckpointed{directory_, log.recovery_point});
+  return {};
+}
+
+Result<> CheckpointFiles::save(const EpochCache& epochs) {
+  if (contents_.epochs == epochs.entries()) return {};
+  std::vector<EpochStart> entries = epochs.entries();  // the cache may change during the write
+  TRY(replace(epoch_file, encode_epochs(epochs), [this] { contents_.epochs.reset(); }));
+  contents_.epochs = std::move(entries);
+  return {};
+}
+
+Result<> CheckpointFiles::save(ProducerCheckpoint producers) {
+  const std::optional<ProducerCheckpoint>& saved = contents_.producers;
+  const bool same = saved && producers.entries == saved->entries && producers.ended == saved->ended;
+  if (same && saved->end_offset <= producers.end_offset) return {};
+  TRY(replace(producer_file, producers.encode(), [this] { contents_.producers.reset(); }));
+  contents_.producers = std::move(producers);
+  return {};
+}
+
+Result<> CheckpointFiles::remove_producers() {
+  const Result<> removed = context_.disk.remove(path_of(producer_file), deadline());
+  if (!removed && !(removed.error() == Errc::not_found)) return removed.error();
+  TRY(context_.disk.sync_dir(directory_, deadline()));
+  contents_.producers = ProducerCheckpoint();
+  return {};
+}
+
+// Calls `unsure` before the rename: from then on the file may have the old or the new content. A failure before that has changed
+// nothing.
+Result<> CheckpointFiles::replace(std::string_view name, const Slice& content, const std::function<void()>& unsure) {
+  bool synced = true;
+  // Known bug: without the syncs, a power cut can leave the new name without its content.
+  if (bug(bugs::kafka_16541) && name == epoch_file) synced = false;
+  const Time deadline = this->deadline();
+  const std::string path = path_of(name);
+  const std::string beside = path + ".tmp";
+  {
+    const std::unique_ptr<File> file = TRY(context_.disk.open(beside, OpenMode::create, deadline));
+    TRY(file->truncate(0, deadline));
+    TRY(file->write_at(0, std::span<const Slice>(&content, 1), deadline));
+    if (synced) TRY(file->sync(deadline));
+  }
+  unsure();
+  TRY(context_.disk.rename(beside, path, deadline));
+  return synced ? context_.disk.sync_dir(directory_, deadline) : Result<>();
+}
+
+Result<> CheckpointFiles::remove_note(std::string_view note) {
+  const Result<> removed = context_.disk.remove(path_of(note), deadline());
+  if (!removed && removed.error() == Errc::not_found) return {};
+  TRY(removed);
+  return context_.disk.sync_dir(directory_, deadline());
+}
+
+}  // namespace faultline

@@ -1,0 +1,198 @@
+#include "broker/log/compaction/compactor.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/log/compaction/log_rewrite.h"
+#include "broker/log/pacer.h"
+#include "broker/log/trace_points.h"
+
+namespace faultline {
+namespace {
+
+// Requests wait while a read is copied and checked, and a write this small needs no other thread.
+constexpr std::size_t pass_read_bytes_max = 16 << 10;
+constexpr std::size_t pass_write_bytes_max = 16 << 10;
+
+std::int64_t in_ms(Duration time) { return std::chrono::duration_cast<std::chrono::milliseconds>(time).count(); }
+
+}  // namespace
+
+class Compactor::Pass {
+ public:
+  Pass(const Compactor& compactor, LogRewrite& rewrite, const compaction::Plan& plan, const CompactorBudget& budget,
+       CompactionProgress& progress)
+      : compactor_(compactor),
+        log_(compactor.log_),
+        rewrite_(rewrite),
+        plan_(plan),
+        segments_(compactor.closed_segments()),
+        read_bytes_(std::min(budget.buffer_bytes / 2, pass_read_bytes_max)),
+        progress_(progress),
+        sieve_({.clean_end = compactor.clean_end(),
+                .stable_end = compactor.host_.stable_end(),
+                .delete_retention_ms = log_.config().compaction->delete_retention_ms,
+                .map = budget.map,
+                .pause = give_way,
+                .on_removed = removal_tracer(log_)},
+               log_.producers()),
+        pacer_(log_.context().clock, budget.bytes_per_second) {}
+
+  Result<> run() {
+    const LogContext& context = log_.context();
+    const Time began = context.clock.now();
+    context.trace.emit(trace_log_cleaning, {{"log", log_.directory()},
+                                            {"reason", to_string(plan_.reason)},
+                                            {"end", plan_.end},
+                                            {"clean_bytes", plan_.clean_bytes},
+                                            {"dirty_bytes", plan_.dirty_bytes}});
+    progress_.percent = 0;
+    TRY(rewrite_.begin(plan_.end));
+    TRY(read(log_.log_start(), plan_.end, [this](const protocol::BatchView& batch) { return sieve_.note(batch); }));
+    TRY(rewrite_segments());
+    TRY(rewrite_.finish(sieve_.mapped_end(), sieve_.last_horizon_ms()));
+    ++progress_.passes;
+    context.trace.emit(trace_log_cleaned, {{"log", log_.directory()},
+                                           {"clean_end", sieve_.mapped_end()},
+                                           {"removed", records_removed_},
+                                           {"purged", sieve_.purged_count()},
+                                           {"log_bytes", log_.size_bytes()},
+                                           {"keys", sieve_.keys().key_count()},
+                                           {"map_bytes", sieve_.keys().bytes()},
+                                           {"ms", in_ms(context.clock.now() - began)}});
+    return {};
+  }
+
+ private:
+  static std::function<void(std::int64_t, std::int64_t)> removal_tracer(const PartitionLog& log) {
+    if (!log.context().trace.enabled(RecordCompacted::point.level)) return {};
+    return [&log](std::int64_t offset, std::int64_t newest) {
+      emit_event(log.context().trace, RecordCompacted{log.directory(), offset, newest});
+    };
+  }
+
+  /// Shows the batches to `visit` until it returns false.
+  Result<> read(std::int64_t offset, std::int64_t end, const std::function<Result<bool>(const protocol::BatchView&)>& visit) {
+    while (offset < end) {
+      const Result<ReadResult> found = log_.read(offset, {.upper_bound = end, .max_bytes = read_bytes_});
+      TRY(rewrite_.check());
+      if (offset < log_.log_start() || !log_.config().compaction)
+        return Error(Errc::closed, "the log was trimmed, or its policy changed");
+      if (!found) return found.error();
+      ENSURE(found->next_offset > offset);
+      moment_ = compactor_.moment();
+      for (const Slice& bytes : found->batches) {
+        TRY(pacer_.step(bytes.size()));
+        const protocol::BatchView batch = TRY(protocol::BatchView::parse(bytes));
+        if (!TRY(visit(batch))) return {};
+      }
+      offset = found->next_offset;
+      bytes_read_ += static_cast<std::int64_t>(found->bytes);
+      progress_.percent = static_cast<std::int8_t>(100 * bytes_read_ / (2 * (plan_.clean_bytes + plan_.dirty_bytes)));
+    }
+    return {};
+  }
+
+  Result<> rewrite_segments() {
+    std::int64_t offset = log_.log_start();
+    for (const compaction::SegmentFacts& segment : segments_) {
+      if (offset >= sieve_.mapped_end()) break;
+      if (segment.next_offset <= offset) continue;
+      if (rewrite_.draft() != nullptr && !joins_draft(segment)) TRY(install());
+      TRY(read(offset, segment.next_offset, [this](const protocol::BatchView& batch) { return sift(batch); }));
+      offset = segment.next_offset;
+    }
+    return rewrite_.draft() == nullptr ? Result<>() : install();
+  }
+
+  bool joins_draft(const compaction::SegmentFacts& segment) const {
+    const LogConfig& config = log_.config();
+    const bool expires = config.deletes && config.retention_ms >= 0;
+    const std::int64_t period_ms = expires ? std::clamp<std::int64_t>(config.retention_ms, 1, config.segment_ms) : INT64_MAX;
+    const std::int64_t bytes_max = std::min(config.segment_bytes, log_.context().disk_room().segment_bytes_max);
+    return may_join(compactor_.facts_of(*rewrite_.draft()), segment, bytes_max, period_ms);
+  }
+
+  Result<bool> sift(const protocol::BatchView& batch) {
+    const protocol::BatchView kept = TRY(sieve_.sift(batch, moment_));
+    records_removed_ += batch.count() - kept.count();
+    TRY(pacer_.step(compaction::is_filler(kept) ? 0 : kept.size()));
+    TRY(rewrite_.add(kept));
+    return true;
+  }
+
+  Result<> install() {
+    return rewrite_.install(std::exchange(purged_installed_, sieve_.purged_count()) != sieve_.purged_count());
+  }
+
+  // Constant after construction.
+  const Compactor& compactor_;
+  PartitionLog& log_;
+  LogRewrite& rewrite_;
+  const compaction::Plan plan_;
+  const std::vector<compaction::SegmentFacts> segments_;
+  const std::size_t read_bytes_;
+  // Volatile.
+  CompactionProgress& progress_;
+  compaction::Sieve sieve_;
+  Pacer pacer_;
+  compaction::Moment moment_;
+  std::int64_t bytes_read_ = 0;
+  std::int64_t records_removed_ = 0;
+  std::int64_t purged_installed_ = 0;
+};
+
+compaction::SegmentFacts Compactor::facts_of(const Segment& segment) const {
+  return {.next_offset = segment.next_offset,
+          .bytes = static_cast<std::int64_t>(segment.written_bytes),
+          .newest_ms = segment.index.max_timestamp(),
+          .age_ms = in_ms(log_.context().clock.now() - segment.first_append)};
+}
+
+std::vector<compaction::SegmentFacts> Compactor::closed_segments() const {
+  std::vector<compaction::SegmentFacts> closed;
+  const std::vector<SegmentPtr>& all = log_.segments().all();
+  for (std::size_t i = 0; i + 1 < all.size() && all[i]->next_offset == all[i + 1]->base_offset; ++i) {
+    if (all[i]->next_offset > log_.log_start()) closed.push_back(facts_of(*all[i]));
+  }
+  return closed;
+}
+
+std::int64_t Compactor::clean_end() const { return std::max(log_.compaction().clean_end, log_.log_start()); }
+
+compaction::Plan Compactor::plan() const {
+  if (!log_.config().compaction) return {};
+  const std::vector<compaction::SegmentFacts> closed = closed_segments();
+  const compaction::LogFacts facts{.closed = closed,
+                                   .stable_end = host_.stable_end(),
+                                   .clean_end = clean_end(),
+                                   .reach = log_.compaction().reach,
+                                   .last_horizon_ms = log_.compaction().last_horizon_ms};
+  return plan_pass(facts, *log_.config().compaction, moment());
+}
+
+void Compactor::close_overdue_segment() {
+  const std::optional<compaction::Policy>& policy = log_.config().compaction;
+  if (!policy) return;
+  const compaction::SegmentFacts active = facts_of(*log_.segments().active());
+  // On a full disk no batch comes that would close the segment, and only closed ones are compacted.
+  const DiskRoom room = log_.context().disk_room();
+  const bool takes_room = room.full && active.bytes >= room.segment_bytes_max / 16;
+  if (takes_room || is_overdue(active, *policy, log_.wall_ms())) log_.close_active_segment();
+}
+
+Result<> Compactor::run(const CompactorBudget& budget, CompactionProgress& progress) {
+  const std::size_t write_bytes = std::clamp(budget.buffer_bytes / 2, batch_header_bytes, pass_write_bytes_max);
+  Result<> done = LogRewrite::run(log_, write_bytes, [&](LogRewrite& rewrite) {
+    const compaction::Plan due = plan();
+    return due.reason == compaction::Reason::none ? Result<>() : Pass(*this, rewrite, due, budget, progress).run();
+  });
+  progress.percent = -1;
+  progress.failure.reset();
+  if (done || done.error() == Errc::closed || done.error() == Errc::cancelled) return done;
+  progress.failure = done.error();
+  log_.context().trace.emit(trace_log_cleaning_failed, {{"log", log_.directory()}, {"why", to_string(done.error())}});
+  return done;
+}
+
+}  // namespace faultline

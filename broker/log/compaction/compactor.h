@@ -1,0 +1,57 @@
+// Compactor: carries out one pass of compaction over a log. The rules are pure (broker/compaction); LogRewrite changes the files.
+//
+// A pass reads the closed, stable segments twice, as a consumer would: once to learn the newest offset of each key, once to write
+// what stays. New segments are installed oldest first, and the pass ends at its first failure. So a tombstone or a marker is
+// never gone while an older segment has a record that needs it. Guide: docs/broker/compaction.md.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <vector>
+
+#include "broker/compaction/plan.h"
+#include "broker/log/compaction/compaction_progress.h"
+#include "broker/log/partition_log.h"
+
+namespace faultline {
+
+/// What one pass may use.
+struct CompactorBudget {
+  compaction::KeyMapConfig map{};
+  std::size_t buffer_bytes = 512 << 10;       // log.cleaner.io.buffer.size: at most half to read, and half to write
+  std::int64_t bytes_per_second = INT64_MAX;  // log.cleaner.io.max.bytes.per.second: read and written
+};
+
+/// What only the owner of the log knows. The functions must not suspend.
+struct CompactorHost {
+  std::function<std::int64_t()> stable_end;  // the last stable offset
+  std::function<bool()> may_purge;
+};
+
+class Compactor {
+ public:
+  /// `log` outlives this.
+  Compactor(PartitionLog& log, CompactorHost host) : log_(log), host_(std::move(host)) {}
+
+  /// What a pass would do now; nothing if the log is not to be compacted. Does not suspend.
+  compaction::Plan plan() const;
+  /// Closes the active segment if its records have waited for max.compaction.lag.ms. Does not suspend.
+  void close_overdue_segment();
+  /// One pass, if one is due. Suspends.
+  /// Errors: closed (the log was cut, trimmed, closed, or is not to be compacted any more); corrupt (PartitionLog::take_damage()
+  /// says where); else as the disk. The log is sound after each of them, and partly compacted.
+  Result<> run(const CompactorBudget& budget, CompactionProgress& progress);
+
+ private:
+  class Pass;
+
+  compaction::Moment moment() const { return {log_.wall_ms(), host_.may_purge()}; }
+  compaction::SegmentFacts facts_of(const Segment& segment) const;
+  std::vector<compaction::SegmentFacts> closed_segments() const;
+  std::int64_t clean_end() const;
+
+  PartitionLog& log_;
+  const CompactorHost host_;
+};
+
+}  // namespace faultline

@@ -1,0 +1,123 @@
+// Finding the gaps of a damaged log. Filling them: damaged_log_rewrite.cc.
+#include "broker/log/recovery/damaged_log.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/log/recovery/bad_batch.h"
+#include "broker/log/recovery/zero_filling_file.h"
+
+namespace faultline {
+namespace {
+
+constexpr std::int64_t no_next_segment = INT64_MAX;
+// Offsets inside a segment are 32-bit (LogSegments::must_roll).
+constexpr std::int64_t segment_offsets_max = INT32_MAX;
+
+}  // namespace
+
+Result<DamagedLog> DamagedLog::open(Disk& disk, DiskPatience patience, std::string directory,
+                                    const std::optional<DurableExtent>& known) {
+  LogFiles files = TRY(LogFiles::read(disk, patience, directory, known));
+  DamagedLog log(disk, patience, std::move(directory), known, std::move(files));
+  return log;
+}
+
+/// All offsets below it have been on the disk.
+std::int64_t DamagedLog::durable_end() const { return std::max(files_.checkpoint.recovery_point, known_ ? known_->end : 0); }
+
+std::optional<std::int64_t> DamagedLog::noted_high_watermark() const {
+  return known_ ? std::optional(std::max(files_.checkpoint.high_watermark, known_->high_watermark)) : std::nullopt;
+}
+
+// The leader epoch of a batch lies outside its checksum.
+bool DamagedLog::has_right_epoch(const BatchHeader& header, std::int32_t epoch_before) const {
+  if (header.leader_epoch < std::max(epoch_before, 0)) return false;
+  const std::optional<std::int32_t> saved = files_.epochs.epoch_at(header.base_offset);
+  return saved ? *saved == header.leader_epoch : !(known_ && known_->rules_out(header));
+}
+
+Result<SegmentSurvey> DamagedLog::survey(std::int64_t offset) const {
+  const auto next = std::ranges::upper_bound(files_.segments, offset, {}, &SegmentName::base_offset);
+  const std::int64_t next_segment = next == files_.segments.end() ? no_next_segment : next->base_offset;
+  SegmentSurvey survey;
+  survey.file = next == files_.segments.begin() ? LogFiles::SegmentFile{{files_.checkpoint.log_start}} : *std::prev(next);
+  survey.end = survey.file.base_offset;
+  const std::unique_ptr<ZeroFillingFile> file =
+      TRY(ZeroFillingFile::open(disk_, path_of(survey.file.text()), patience_.deadline()));
+  BatchWalker walker(*file, patience_, 0, survey.file.bytes);
+  while (survey.end < next_segment) {
+    walker.seek(survey.end_position);
+    const Result<std::optional<BatchHeader>> header = walker.next(BatchWalker::Depth::checksums);
+    if (!header && header.error() != Errc::corrupt) return header.error();
+    if (header && *header && (*header)->base_offset == survey.end && has_right_epoch(**header, survey.last_epoch)) {
+      survey.end = (*header)->next_offset();
+      survey.end_position = walker.position();
+      survey.last_epoch = (*header)->leader_epoch;
+      continue;
+    }
+    // As in recovery, anything else is the end of the log, or an interrupted write.
+    const bool has_bytes = survey.end_position < survey.file.bytes;
+    const bool is_damage = std::max(survey.end, files_.checkpoint.log_start) < durable_end() ||
+                           (has_bytes && file->has_filled()) ||
+                           (has_bytes && TRY(was_written_whole(*file, patience_, survey.end_position, survey.file.bytes)));
+    if (!is_damage) break;
+    const bool falls = header && *header && (*header)->base_offset == survey.end && (*header)->leader_epoch < survey.last_epoch;
+    if (falls && !files_.epochs.epoch_at(survey.end - 1)) survey.epoch_falls = true;
+    const LogGap& gap = survey.gaps.emplace_back(TRY(gap_behind(survey, *file, next_segment)));
+    survey.end = gap.end;
+    survey.end_position += gap.bytes;
+  }
+  survey.unreadable = file->has_filled();
+  return survey;
+}
+
+/// The gap that begins where the survey has come to.
+Result<LogGap> DamagedLog::gap_behind(const SegmentSurvey& survey, File& file, std::int64_t next_segment) const {
+  LogGap gap{.begin = survey.end, .position = survey.end_position, .epoch_before = std::max(survey.last_epoch, 0)};
+  const auto header_at = [&](std::uint64_t position) -> Result<std::optional<BatchHeader>> {
+    const Result<BatchHeader> header = read_batch_header(TRY(file.read_at(position, batch_header_bytes, patience_.deadline())));
+    return header ? std::optional(*header) : std::nullopt;
+  };
+  const std::optional<BatchHeader> bad = TRY(header_at(gap.position));
+  // The base offset lies outside the checksum, and a misdirected write leaves a good batch in a wrong place. So a neighbour has
+  // to confirm the offset: the bad batch, the next batch, or the known end of the segment.
+  const auto may_follow = [&](const FoundBatch& found) -> Result<bool> {
+    const BatchHeader& header = found.header;
+    if (header.base_offset < gap.begin || header.base_offset - gap.begin > segment_offsets_max ||
+        header.next_offset() > next_segment || !has_right_epoch(header, survey.last_epoch)) {
+      return false;
+    }
+    if (bad && gap.position + bad->bytes == found.position && gap.begin + bad->last_offset_delta + 1 == header.base_offset)
+      return true;
+    if (const std::optional<BatchHeader> next = TRY(header_at(found.position + header.bytes)))
+      if (next->base_offset == header.next_offset()) return true;
+    if (found.position + header.bytes != survey.file.bytes) return false;
+    if (next_segment != no_next_segment) return header.next_offset() == next_segment;
+    // After a power loss the known end may be out of date. Behind a lost write, nothing else could confirm the last batch.
+    return header.next_offset() == durable_end() || (!bad && header.next_offset() > durable_end());
+  };
+  const std::optional<FoundBatch> later = TRY(find_later_batch(file, patience_, gap.position, survey.file.bytes, may_follow));
+  gap.bytes = (later ? later->position : survey.file.bytes) - gap.position;
+  gap.end = later ? later->header.base_offset : next_segment;
+  if (later) gap.epoch_after = later->header.leader_epoch;
+  if (gap.end != no_next_segment) return gap;
+
+  gap.ends_log = true;
+  gap.end = durable_end();
+  if (known_ && known_->end == gap.end) gap.epoch_after = known_->leader_epoch;
+  if (gap.end > gap.begin) return gap;
+  // Only the damaged batch itself says how many offsets it has.
+  gap.end = bad && !bad->thinned ? gap.begin + bad->last_offset_delta + 1 : gap.begin + 1;
+  return gap;
+}
+
+Result<DurableExtent> DamagedLog::former_extent() const {
+  const SegmentSurvey last = TRY(survey(INT64_MAX));
+  const std::int64_t start = files_.checkpoint.log_start;
+  const std::int64_t end = std::max({last.end, durable_end(), start});
+  const std::int32_t seen = std::max(last.last_epoch, known_ ? known_->leader_epoch : -1);
+  return DurableExtent{.log_start = start, .end = end, .leader_epoch = files_.epochs.last_written(start, end).value_or(seen)};
+}
+
+}  // namespace faultline

@@ -1,0 +1,106 @@
+// DamagedLog: the files of a log that is not open because it is damaged. It finds the gaps in a segment, and writes the segment
+// anew with other batches in their place.
+//
+//   survey()    reads a segment with all checksums. A gap reaches from a bad batch to the next good one
+//   rewrite()   copies the good batches to a new file, fills the gaps, and renames the file over the old one
+//   cut()       ends the log at a gap
+//
+// The gaps are filled with the same batches from another replica, or with empty batches if an operator gives the records up. A
+// new file needs none of the old one's sectors, so this also repairs a sector that cannot be read, and a file that is short or
+// gone. After a crash the old file is there or the new one, and recovery judges it like any other.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "broker/log/recovery/log_files.h"
+
+namespace faultline {
+
+/// Offsets whose batches a segment has lost. There are none if the bad bytes lie between two batches that follow each other.
+struct LogGap {
+  std::int64_t begin = 0;
+  std::int64_t end = 0;
+  std::uint64_t position = 0;  // of the bad bytes in the file
+  std::uint64_t bytes = 0;
+  std::int32_t epoch_before = 0;  // of the batch before the gap
+  std::int32_t epoch_after = -1;  // of the batch behind it; -1: unknown
+  bool ends_log = false;          // no good batch follows: the log may have had more than `end` says
+};
+
+struct SegmentSurvey {
+  LogFiles::SegmentFile file;
+  std::vector<LogGap> gaps;
+  std::int64_t end = 0;            // behind the last batch or gap
+  std::uint64_t end_position = 0;  // the bytes from here on are torn, or do not belong to the segment
+  std::int32_t last_epoch = -1;    // of the last good batch
+  bool epoch_falls = false;        // between two good batches, and nothing shows which of the two is right
+  bool unreadable = false;         // the disk has failed to read a part of the file
+
+  bool is_whole() const { return gaps.empty() && !unreadable && end_position == file.bytes; }
+};
+
+/// All functions with a Result suspend, and have the errors of the disk.
+class DamagedLog {
+ public:
+  /// Requires: no PartitionLog uses the directory for as long as this lives.
+  static Result<DamagedLog> open(Disk& disk, DiskPatience patience, std::string directory,
+                                 const std::optional<DurableExtent>& known);
+
+  const LogFiles& files() const { return files_; }
+  /// The highest watermark that this replica has noted; nothing if its newest note is lost. Later records may be committed too.
+  std::optional<std::int64_t> noted_high_watermark() const;
+  /// The segment that holds `offset`, or should.
+  Result<SegmentSurvey> survey(std::int64_t offset) const;
+  /// Where the log ended before it was damaged, as far as that is known. Reads the last segment.
+  Result<DurableExtent> former_extent() const;
+
+  /// A source returns one or more whole batches for a gap. The first batch holds `offset`.
+  using Source = std::function<Result<Slice>(const LogGap& gap, std::int64_t offset)>;
+  /// Of another replica's batches from `offset` on, those that were in the gap. (leader epoch, offset) identifies a batch.
+  /// Errors: not_found (none).
+  Result<Slice> originals(const LogGap& gap, std::int64_t offset, const Slice& batches) const;
+  /// Empty batches for the gap from `offset` on, one for each leader epoch.
+  Slice fillers(const LogGap& gap, std::int64_t offset) const;
+  /// `compacted`: the log may have removed records, which must not come back. So a gap in its middle is only filled with as many
+  /// bytes as it had. Errors: as `source`; not_found (the batches have another length).
+  Result<> rewrite(const SegmentSurvey& survey, const Source& source, bool compacted) const;
+
+  /// Whether the log can end at the first gap of the segment and keep what lies before it.
+  bool can_cut(const SegmentSurvey& survey) const;
+  /// The first offset of the gaps that `source` does not have; the begin of the first gap if it has all. Requires: can_cut().
+  Result<std::int64_t> first_lacking(const SegmentSurvey& survey, const Source& source) const;
+  /// Ends the log at `end`, which lies in a gap, and fills what is missing before it.
+  /// Requires: can_cut(); the DurableExtent was withdrawn. Errors: as rewrite().
+  Result<> cut(SegmentSurvey survey, std::int64_t end, const Source& source) const;
+  /// Deletes the records below `offset`, as retention does. Open the log anew afterwards. Requires: a batch begins there.
+  Result<> raise_start(std::int64_t offset) const;
+  /// Writes LogFiles::checkpoint, to replace a checkpoint file that is missing or damaged.
+  Result<> replace_checkpoint() const;
+  /// Leaves the note that an operator gives up records of this log.
+  Result<> note_salvage() const;
+
+ private:
+  class Draft;
+
+  DamagedLog(Disk& disk, DiskPatience patience, std::string directory, const std::optional<DurableExtent>& known, LogFiles files)
+      : disk_(disk), patience_(patience), directory_(std::move(directory)), known_(known), files_(std::move(files)) {}
+
+  std::int64_t durable_end() const;
+  std::optional<std::int32_t> epoch_in(const LogGap& gap, std::int64_t offset) const;
+  Result<LogGap> gap_behind(const SegmentSurvey& survey, File& file, std::int64_t next_segment) const;
+  bool has_right_epoch(const BatchHeader& header, std::int32_t epoch_before) const;
+  Result<> fill(Draft& draft, const LogGap& gap, const Source& source) const;
+  std::string path_of(std::string_view name) const { return directory_ + "/" + std::string(name); }
+
+  Disk& disk_;
+  const DiskPatience patience_;
+  const std::string directory_;
+  const std::optional<DurableExtent> known_;
+  const LogFiles files_;
+};
+
+}  // namespace faultline

@@ -1,0 +1,205 @@
+// Filling the gaps of a damaged log, or ending the log at one.
+#include <algorithm>
+#include <utility>
+
+#include "broker/compaction/thinned_batch.h"
+#include "broker/log/checkpoint/producer_checkpoint.h"
+#include "broker/log/recovery/damaged_log.h"
+#include "broker/log/recovery/zero_filling_file.h"
+
+namespace faultline {
+
+/// The new file of a segment. It takes batches whose offsets follow each other.
+class DamagedLog::Draft {
+ public:
+  Draft(File& file, DiskPatience patience, std::int64_t base_offset) : file_(file), patience_(patience), end_(base_offset) {}
+
+  std::int64_t end() const { return end_; }
+  std::uint64_t bytes() const { return written_bytes_ + pending_bytes_; }
+
+  /// Requires: the checksums are verified. Errors: corrupt (an offset does not follow); as the disk.
+  Result<> add(const Slice& batches) {
+    constexpr std::size_t write_bytes = 256 << 10;
+    for (Slice rest = batches; !rest.empty();) {
+      const BatchHeader header = TRY(read_batch_header(rest));
+      if (header.base_offset != end_) return Error(Errc::corrupt, "the segment has changed since it was surveyed");
+      end_ = header.next_offset();
+      rest = rest.from(header.bytes);
+    }
+    pending_.push_back(batches);
+    pending_bytes_ += batches.size();
+    return pending_bytes_ < write_bytes ? Result<>() : flush();
+  }
+
+  /// Adds the good batches that lie in `old` between two positions.
+  Result<> copy(File& old, std::uint64_t from, std::uint64_t to) {
+    BatchWalker walker(old, patience_, from, to);
+    while (TRY(walker.next(BatchWalker::Depth::checksums))) TRY(add(walker.batch()));
+    return {};
+  }
+
+  Result<> flush() {
+    if (pending_.empty()) return {};
+    const std::vector<Slice> joined{concatenate(std::exchange(pending_, {}))};
+    TRY(file_.write_at(written_bytes_, joined, patience_.deadline()));
+    written_bytes_ += std::exchange(pending_bytes_, 0);
+    return {};
+  }
+
+ private:
+  File& file_;
+  const DiskPatience patience_;
+  std::int64_t end_;
+  std::uint64_t written_bytes_ = 0;
+  std::vector<Slice> pending_;
+  std::size_t pending_bytes_ = 0;
+};
+
+// Epochs never fall. So without the epoch file, the epoch is still known if it is the same on both sides of the gap.
+std::optional<std::int32_t> DamagedLog::epoch_in(const LogGap& gap, std::int64_t offset) const {
+  if (const std::optional<std::int32_t> saved = files_.epochs.epoch_at(offset)) return saved;
+  return gap.epoch_before == gap.epoch_after ? std::optional(gap.epoch_before) : std::nullopt;
+}
+
+Result<Slice> DamagedLog::originals(const LogGap& gap, std::int64_t offset, const Slice& batches) const {
+  std::size_t bytes = 0;
+  for (std::int64_t next = offset; next < gap.end;) {
+    const Result<BatchHeader> header = read_batch_header(batches.from(bytes));
+    if (!header || header->bytes > batches.size() - bytes || header->thinned) break;
+    const bool holds_start =
+        next == files_.checkpoint.log_start && header->base_offset >= gap.begin && header->base_offset < next;
+    const bool fits = (header->base_offset == next || holds_start) && header->next_offset() > next &&
+                      (header->next_offset() <= gap.end || gap.ends_log);
+    if (!fits || epoch_in(gap, header->last_offset()) != header->leader_epoch) break;
+    if (!batch_checksum_matches(batches.part(bytes, header->bytes))) break;
+    bytes += header->bytes;
+    next = header->next_offset();
+  }
+  if (bytes == 0) return Error(Errc::not_found, "the other replica does not have the batch that was written here");
+  return batches.part(0, bytes);
+}
+
+Slice DamagedLog::fillers(const LogGap& gap, std::int64_t offset) const {
+  std::vector<Slice> batches;
+  while (offset < gap.end) {
+    std::int64_t end = offset + std::min<std::int64_t>(gap.end - offset, INT32_MAX);
+    for (const EpochStart& entry : files_.epochs.entries()) {
+      if (entry.start_offset > offset) end = std::min(end, entry.start_offset);
+    }
+    batches.push_back(compaction::filler(offset, end, epoch_in(gap, offset).value_or(gap.epoch_before), false).bytes());
+    offset = end;
+  }
+  return concatenate(batches);
+}
+
+// Batches below the log start are deleted, and no replica has to have them. Empty ones keep their place.
+Result<> DamagedLog::fill(Draft& draft, const LogGap& gap, const Source& source) const {
+  const std::int64_t start = files_.checkpoint.log_start;
+  if (gap.begin == gap.end) return {};
+  if (gap.end <= start) return draft.add(fillers(gap, gap.begin));
+  while (draft.end() < gap.end) {
+    const Slice batches = TRY(source(gap, std::max(draft.end(), start)));
+    LogGap deleted = gap;
+    deleted.end = TRY(read_batch_header(batches)).base_offset;
+    if (deleted.end > draft.end()) TRY(draft.add(fillers(deleted, draft.end())));
+    TRY(draft.add(batches));
+  }
+  return {};
+}
+
+Result<> DamagedLog::rewrite(const SegmentSurvey& survey, const Source& source, bool compacted) const {
+  const std::string path = path_of(survey.file.text());
+  const std::string draft_path = path + std::string(draft_suffix);
+  const auto write_draft = [&]() -> Result<> {
+    const std::unique_ptr<ZeroFillingFile> old = TRY(ZeroFillingFile::open(disk_, path, patience_.deadline()));
+    const std::unique_ptr<File> file = TRY(disk_.open(draft_path, OpenMode::create, patience_.deadline()));
+    TRY(file->truncate(0, patience_.deadline()));
+    Draft draft(*file, patience_, survey.file.base_offset);
+    std::uint64_t position = 0;
+    for (const LogGap& gap : survey.gaps) {
+      TRY(draft.copy(*old, position, gap.position));
+      const std::uint64_t before = draft.bytes();
+      TRY(fill(draft, gap, source));
+      const bool may_differ = !compacted || gap.ends_log || gap.end <= std::max(gap.begin, files_.checkpoint.log_start);
+      if (!may_differ && draft.bytes() - before != gap.bytes) return Error(Errc::not_found, "the batches here were compacted");
+      position = gap.position + gap.bytes;
+    }
+    TRY(draft.copy(*old, position, survey.end_position));
+    TRY(draft.flush());
+    return file->sync(patience_.deadline());
+  };
+  if (Result<> written = write_draft(); !written) {
+    static_cast<void>(disk_.remove(draft_path, patience_.deadline()));  // else the next opening removes it
+    return written;
+  }
+  const bool drops_end = survey.end_position < survey.file.bytes || (!survey.gaps.empty() && survey.gaps.back().ends_log);
+  if (drops_end) TRY(leave_note(disk_, directory_, torn_file, patience_.deadline()));
+  TRY(disk_.rename(draft_path, path, patience_.deadline()));
+  return disk_.sync_dir(directory_, patience_.deadline());
+}
+
+// A compacted log cannot be cut: records may be missing in favour of later ones. Nor may a log end with a wrong leader epoch.
+bool DamagedLog::can_cut(const SegmentSurvey& survey) const {
+  return files_.checkpoint_state == LogFiles::Checkpoint::read && !survey.gaps.empty() && !survey.epoch_falls &&
+         survey.gaps.front().begin >= std::max(files_.checkpoint.log_start, files_.compaction.reach);
+}
+
+Result<std::int64_t> DamagedLog::first_lacking(const SegmentSurvey& survey, const Source& source) const {
+  for (const LogGap& gap : survey.gaps) {
+    for (std::int64_t offset = gap.begin; offset < gap.end;) {
+      const Result<Slice> batches = source(gap, offset);
+      if (!batches) return batches.error() == Errc::not_found ? Result<std::int64_t>(offset) : batches.error();
+      for (Slice rest = *batches; !rest.empty();) {
+        const BatchHeader header = TRY(read_batch_header(rest));
+        offset = header.next_offset();
+        rest = rest.from(header.bytes);
+      }
+    }
+  }
+  return survey.gaps.front().begin;
+}
+
+// The checkpoint comes first, so that it never claims more than the log has.
+Result<> DamagedLog::cut(SegmentSurvey survey, std::int64_t end, const Source& source) const {
+  TRY(leave_note(disk_, directory_, torn_file, patience_.deadline()));
+  LogCheckpoint lowered = files_.checkpoint;
+  lowered.recovery_point = std::min(lowered.recovery_point, end);
+  lowered.high_watermark = std::min(lowered.high_watermark, end);
+  lowered.clean = false;
+  TRY(replace_file(disk_, path_of(checkpoint_file), lowered.encode(), patience_.deadline()));
+  // Recovery does not verify the headers that the producer file covers, so that file must not cover more than the log.
+  const std::optional<Slice> saved = TRY(read_log_file(disk_, patience_, path_of(producer_file)));
+  if (const auto producers = ProducerCheckpoint::decode(saved.value_or(Slice())); producers && producers->end_offset > end) {
+    TRY(disk_.remove(path_of(producer_file), patience_.deadline()));
+  }
+  std::erase_if(survey.gaps, [&](const LogGap& gap) { return gap.begin > end; });
+  LogGap& last = survey.gaps.back();
+  last.end = end;
+  last.bytes = 0;
+  last.ends_log = false;
+  survey.end_position = last.position;
+  for (auto later = files_.segments.rbegin(); later != files_.segments.rend() && later->base_offset > survey.file.base_offset;
+       ++later)
+    TRY(disk_.remove(path_of(later->text()), patience_.deadline()));
+  return rewrite(survey, source, false);
+}
+
+Result<> DamagedLog::raise_start(std::int64_t offset) const {
+  LogCheckpoint raised = files_.checkpoint;
+  raised.log_start = std::max(raised.log_start, offset);
+  raised.recovery_point = std::max(raised.recovery_point, offset);
+  raised.high_watermark = std::max(raised.high_watermark, offset);
+  raised.clean = false;
+  return replace_file(disk_, path_of(checkpoint_file), raised.encode(), patience_.deadline());
+}
+
+Result<> DamagedLog::note_salvage() const {
+  TRY(leave_note(disk_, directory_, salvage_file, patience_.deadline()));
+  return {};
+}
+
+Result<> DamagedLog::replace_checkpoint() const {
+  return replace_file(disk_, path_of(checkpoint_file), files_.checkpoint.encode(), patience_.deadline());
+}
+
+}  // namespace faultline

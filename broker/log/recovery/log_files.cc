@@ -1,0 +1,90 @@
+#include "broker/log/recovery/log_files.h"
+
+#include <algorithm>
+
+#include "broker/log/segment/segment.h"
+#include "runtime/small_files.h"
+
+namespace faultline {
+namespace {
+
+Result<> find_segments(Disk& disk, DiskPatience patience, const std::string& directory, LogFiles& files) {
+  std::vector<SegmentName> names;
+  for (const std::string& name : files.names) {
+    if (const std::optional<SegmentName> segment = SegmentName::parse(name)) names.push_back(*segment);
+    if (name.ends_with(".tmp") || name.ends_with(deleted_suffix)) files.leftovers.push_back(name);
+  }
+  for (const SegmentName& replaced : take_replaced(names)) files.leftovers.push_back(replaced.text());
+  for (const SegmentName& name : names) {
+    const std::unique_ptr<File> file = TRY(disk.open(directory + "/" + name.text(), OpenMode::read, patience.deadline()));
+    const std::uint64_t bytes = TRY(file->size());
+    files.compaction.reach = std::max(files.compaction.reach, name.next_offset);
+    // An empty segment in the middle is a leftover, or has lost its content. The offsets of the next segment show which.
+    if (bytes == 0 && name != names.back()) {
+      files.leftovers.push_back(name.text());
+    } else {
+      files.segments.push_back({name, bytes});
+    }
+  }
+  return {};
+}
+
+Result<> read_checkpoint(Disk& disk, DiskPatience patience, const std::string& directory,
+                         const std::optional<DurableExtent>& known, LogFiles& files) {
+  if (files.has(checkpoint_file)) {
+    const std::optional<Slice> bytes = TRY(read_log_file(disk, patience, directory + "/" + std::string(checkpoint_file)));
+    const Result<LogCheckpoint> checkpoint = LogCheckpoint::decode(bytes.value_or(Slice()));
+    files.checkpoint_state = checkpoint ? LogFiles::Checkpoint::read : LogFiles::Checkpoint::damaged;
+    if (checkpoint) files.checkpoint = *checkpoint;
+    if (checkpoint) return {};
+  }
+  std::int64_t start = files.segments.empty() ? 0 : files.segments.front().base_offset;
+  if (known) start = std::max(start, known->log_start);
+  // It is unknown whether the log has acknowledged records before their sync.
+  files.checkpoint = {.log_start = start,
+                      .recovery_point = known ? std::max(start, known->end) : start,
+                      .high_watermark = start,
+                      .page_cache = known.has_value()};
+  if (known) files.checkpoint_state = LogFiles::Checkpoint::restored;
+  return {};
+}
+
+// The removal of these segments was undone by a crash, or was still to come.
+void drop_segments_below_start(LogFiles& files) {
+  std::size_t dead = 0;
+  while (dead + 1 < files.segments.size() && files.segments[dead + 1].base_offset <= files.checkpoint.log_start)
+    files.leftovers.push_back(files.segments[dead++].text());
+  files.segments_below_start = static_cast<std::uint32_t>(dead);
+  files.segments.erase(files.segments.begin(), files.segments.begin() + static_cast<std::ptrdiff_t>(dead));
+}
+
+}  // namespace
+
+Result<std::optional<Slice>> read_log_file(Disk& disk, DiskPatience patience, const std::string& path) {
+  const Result<Slice> bytes = read_with_retries(disk, patience.clock, path, checkpoint_bytes_max, patience.timeout);
+  if (bytes) return std::optional(*bytes);
+  if (content_is_lost(bytes.error())) return std::optional<Slice>();
+  return bytes.error();
+}
+
+bool LogFiles::has(std::string_view name) const { return std::ranges::find(names, name) != names.end(); }
+
+Result<LogFiles> LogFiles::read(Disk& disk, DiskPatience patience, const std::string& directory,
+                                const std::optional<DurableExtent>& known) {
+  LogFiles files;
+  for (DirectoryEntry& entry : TRY(disk.list(directory, patience.deadline()))) {
+    if (!entry.is_directory) files.names.push_back(std::move(entry.name));
+  }
+  const auto content_of = [&](std::string_view name) -> Result<Slice> {
+    if (!files.has(name)) return Slice();
+    return TRY(read_log_file(disk, patience, directory + "/" + std::string(name))).value_or(Slice());
+  };
+  if (Result<EpochCache> epochs = decode_epochs(TRY(content_of(epoch_file)))) files.epochs = std::move(*epochs);
+  if (const auto compaction = CompactionCheckpoint::decode(TRY(content_of(compaction_file)))) files.compaction = *compaction;
+  TRY(find_segments(disk, patience, directory, files));
+  TRY(read_checkpoint(disk, patience, directory, known, files));
+  drop_segments_below_start(files);
+  return files;
+}
+
+}  // namespace faultline

@@ -1,0 +1,429 @@
+#include "broker/log/recovery/recovery.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "broker/catalog/bugs.h"
+#include "broker/log/recovery/bad_batch.h"
+
+namespace faultline {
+
+namespace {
+
+class Recovery {
+ public:
+  Recovery(const LogContext& context, std::string_view directory, LogOpen mode, const LogConfig& config, RecoveryReport& report,
+           const std::optional<DurableExtent>& known)
+      : context_(context),
+        directory_(directory),
+        mode_(mode),
+        config_(config),
+        patience_{context.clock, config.io_timeout()},
+        known_(known),
+        report_(report) {}
+
+  Result<RecoveredLog> run();
+
+ private:
+  Result<> read_files();
+  Result<> read_producers();
+  Result<> drop_half_dropped();
+  Result<> walk_all();
+  Result<> close_walked(Segment& segment);
+  Result<std::optional<BatchHeader>> next_durable(BatchWalker& walker) const;
+  Result<bool> walk_segment(Segment& segment, std::uint64_t file_bytes, std::int64_t must_end_at);
+  Result<> check_batch(const BatchHeader& header, std::int64_t expected) const;
+  void note_producer(const BatchHeader& header);
+  Result<bool> is_damage(File& file, std::uint64_t position, std::uint64_t file_bytes) const;
+  Result<> check_appendable();
+  Result<> note_damage();
+  Result<> note_torn();
+  Duration age_of(const BatchHeader& first) const;
+  Result<> cut(std::size_t first_removed);
+  Result<> drop_all();
+  Result<> make_durable();
+  /// Whether the checkpoint promises any records: those below the log start do not count.
+  bool promises() const { return log_.checkpoint.recovery_point > log_.checkpoint.log_start; }
+  /// Whether the log is known to have had records from `end_` on.
+  bool lacks_durable() const;
+  Error corrupt(std::string detail);
+  Error read_failure(const Error& error);
+  std::shared_ptr<Segment> make_segment(std::int64_t base_offset) const {
+    const auto interval = static_cast<std::uint64_t>(config_.index_interval_bytes);
+    return std::make_shared<Segment>(directory_, base_offset, interval, context_.clock.now());
+  }
+  std::string path_of(std::string_view name) const { return fmt::format("{}/{}", directory_, name); }
+
+  // Constant after construction.
+  const LogContext context_;
+  const std::string directory_;
+  const LogOpen mode_;
+  const LogConfig config_;
+  const DiskPatience patience_;
+  const std::optional<DurableExtent> known_;
+  // Volatile.
+  RecoveryReport& report_;
+  LogFiles files_;
+  RecoveredLog log_;
+  bool producers_lost_ = false;          // their file is damaged
+  ProducerStates producers_;             // by the batches alone
+  ProducerStates producers_since_save_;  // by the file, and the batches behind its end
+  std::int64_t end_ = 0;                 // of the good prefix so far
+  std::uint64_t tail_file_bytes_ = 0;    // size of the file that the last good batch is in
+  std::size_t segments_written_ = 0;     // walked ones, above the recovery point
+};
+
+Error Recovery::corrupt(std::string detail) {
+  report_.verdict = RecoveryReport::Verdict::corrupt;
+  report_.detail = detail;
+  return Error(Errc::corrupt, directory_ + ": " + std::move(detail));
+}
+
+// A sector that cannot be read is damage. So is a passing failure, until the next attempt shows what it was.
+Error Recovery::read_failure(const Error& error) {
+  if (error != Errc::io_error) return error;
+  report_.unreadable = true;
+  Error refusal = corrupt(to_string(error));
+  refusal.injected = error.injected;
+  return refusal;
+}
+
+bool Recovery::lacks_durable() const {
+  std::int64_t durable_end = std::max(log_.checkpoint.recovery_point, known_ ? known_->end : 0);
+  // Known bug: only the checkpoint tells what was durable, and it may be minutes old.
+  if (bug(bugs::damage_taken_for_torn)) durable_end = log_.checkpoint.recovery_point;
+  return std::max(end_, log_.checkpoint.log_start) < durable_end;
+}
+
+Result<> Recovery::read_files() {
+  files_ = TRY(LogFiles::read(context_.disk, patience_, directory_, known_));
+  log_.checkpoint = files_.checkpoint;
+  log_.has_checkpoint = files_.checkpoint_state == LogFiles::Checkpoint::read;
+  log_.saved_epochs = files_.epochs.entries();
+  log_.compaction = files_.compaction;
+  report_.log_start = report_.damaged_segment = log_.checkpoint.log_start;
+  report_.recovery_point = log_.checkpoint.recovery_point;
+  report_.segments_removed = files_.segments_below_start;
+  report_.damaged = files_.has(damage_file);
+  report_.torn = files_.has(torn_file);
+  report_.salvaged = files_.has(salvage_file);
+  return files_.has(producer_file) ? read_producers() : Result<>();
+}
+
+// A damaged producer file is removed: the batches name their producers.
+Result<> Recovery::read_producers() {
+  const std::optional<Slice> bytes = TRY(read_log_file(context_.disk, patience_, path_of(producer_file)));
+  Result<ProducerCheckpoint> producers = ProducerCheckpoint::decode(bytes.value_or(Slice()));
+  producers_lost_ = !producers;
+  if (producers) log_.saved_producers = std::move(*producers);
+  producers_since_save_.restore(log_.saved_producers.entries, {}, log_.saved_producers.ended);
+  return {};
+}
+
+void Recovery::note_producer(const BatchHeader& header) {
+  if (!header.has_producer()) return;
+  producers_.appended(header.producer(), {});
+  if (header.next_offset() > log_.saved_producers.end_offset) producers_since_save_.appended(header.producer(), {});
+  producers_.settle(end_);
+  producers_since_save_.settle(end_);
+  producers_.transactions().watermark_reached(log_.checkpoint.high_watermark);
+  producers_since_save_.transactions().watermark_reached(log_.checkpoint.high_watermark);
+}
+
+Result<> Recovery::check_batch(const BatchHeader& header, std::int64_t expected) const {
+  if (header.base_offset != expected) {
+    return Error(Errc::corrupt, fmt::format("offset {} where {} was expected", header.base_offset, expected));
+  }
+  if (header.damaged_marker && header.next_offset() > log_.saved_producers.end_offset) {
+    return Error(Errc::corrupt, fmt::format("the marker at offset {} is damaged", header.base_offset));
+  }
+  const std::optional<std::int32_t> latest = log_.epochs.latest();
+  const std::optional<std::int32_t> saved = files_.epochs.epoch_at(expected);
+  if (header.leader_epoch < latest.value_or(0) || (!saved && known_ && known_->rules_out(header))) {
+    return Error(Errc::corrupt, fmt::format("leader epoch {} at offset {}", header.leader_epoch, expected));
+  }
+  if (saved.has_value() && *saved != header.leader_epoch) {
+    return Error(Errc::corrupt,
+                 fmt::format("leader epoch {} at offset {}, where the epoch file has {}", header.leader_epoch, expected, *saved));
+  }
+  return {};
+}
+
+// Without this, on a broker that is restarted now and then, a segment that grows slowly would never be old enough to be closed,
+// and retention could never remove it. A greater age than segment.ms does not matter.
+Duration Recovery::age_of(const BatchHeader& first) const {
+  if (first.max_timestamp < 0) return {};
+  const std::int64_t age_ms = to_unix_ms(context_.clock.wall_now()) - first.max_timestamp;
+  return std::chrono::milliseconds(std::clamp(age_ms, std::int64_t{0}, config_.segment_ms));
+}
+
+// The header is enough, unless it is to say something new about a producer: a damaged one must not.
+Result<std::optional<BatchHeader>> Recovery::next_durable(BatchWalker& walker) const {
+  const std::uint64_t position = walker.position();
+  const std::optional<BatchHeader> header = TRY(walker.next(BatchWalker::Depth::headers));
+  if (!header || !header->has_producer() || header->next_offset() <= log_.saved_producers.end_offset) return header;
+  walker.seek(position);
+  return walker.next(BatchWalker::Depth::checksums);
+}
+
+// Walks one segment. Returns: whether the log goes on behind it. `must_end_at` is the recovery point as far as it lies in here.
+Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes, std::int64_t must_end_at) {
+  const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, patience_));
+  BatchWalker walker(*file, patience_, 0, file_bytes);
+  tail_file_bytes_ = file_bytes;
+  for (;;) {
+    const bool durable = end_ < must_end_at;
+    const std::uint64_t position = walker.position();
+    const Result<std::optional<BatchHeader>> next = durable ? next_durable(walker) : walker.next(BatchWalker::Depth::checksums);
+    if (!next && !(next.error() == Errc::corrupt)) return read_failure(next.error());
+    Result<> sound = next.has_value() ? Result<>() : Result<>(next.error());
+    if (next.has_value() && next->has_value()) sound = check_batch(**next, end_);
+    const bool crosses = next.has_value() && next->has_value() && durable && (*next)->next_offset() > must_end_at;
+    if (crosses && !promises()) {  // the log starts inside this batch, which was never promised to be durable
+      must_end_at = end_;
+      walker.seek(position);
+      continue;
+    }
+    if (crosses) {
+      sound = Error(Errc::corrupt, "a batch lies across the recovery point");
+    }
+    const bool at_end = next.has_value() && !next->has_value();
+    if (at_end && !durable) return true;
+    if (at_end) sound = Error(Errc::corrupt, "the file ends before the recovery point");
+    if (!sound) {
+      report_.detail = fmt::format("{} at {}: {}", segment.path, position, sound.error().detail);
+      const Result<bool> damaged = is_damage(*file, position, file_bytes);
+      if (!damaged) return read_failure(damaged.error());
+      if (*damaged) return corrupt(report_.detail);
+      return false;
+    }
+    if (!durable) {
+      report_.checked_bytes += (*next)->bytes;
+      const Slice batch = walker.batch();
+      // See recovery.h: bytes in the page cache need not be on the disk.
+      TRY(file->write_at(position, std::span<const Slice>(&batch, 1), patience_.deadline()));
+    }
+    log_.epochs.assign((*next)->leader_epoch, end_);
+    if (segment.written_bytes == 0) segment.first_append = context_.clock.now() - age_of(**next);
+    segment.add(**next);
+    end_ = (*next)->next_offset();
+    note_producer(**next);
+  }
+}
+
+Result<bool> Recovery::is_damage(File& file, std::uint64_t position, std::uint64_t file_bytes) const {
+  if (lacks_durable()) return true;
+  if (bug(bugs::damage_taken_for_torn)) return false;
+  return was_written_whole(file, patience_, position, file_bytes);
+}
+
+// A disk cannot add bytes to a sector that it cannot read. A walk by headers may have skipped the last one.
+Result<> Recovery::check_appendable() {
+  if (log_.segments.empty() || log_.segments.back()->written_bytes == 0) return {};
+  Segment& last = *log_.segments.back();
+  const std::shared_ptr<File> file = TRY(last.file(context_.disk, patience_));
+  const Result<Slice> last_byte = file->read_at(last.written_bytes - 1, 1, patience_.deadline());
+  return last_byte ? Result<>() : read_failure(last_byte.error());
+}
+
+// Durable before the repair: if another crash comes before the cluster knows, the repaired log shows no damage any more.
+Result<> Recovery::note_damage() {
+  if (!report_.damaged) TRY(leave_note(context_.disk, directory_, damage_file, patience_.deadline()));
+  report_.damaged = true;
+  return {};
+}
+
+// A full disk is a usual reason for a torn end. It must not keep the log from being opened.
+Result<> Recovery::note_torn() {
+  if (report_.torn) return {};
+  if (bug(bugs::damage_taken_for_torn)) return {};
+  const Result<bool> noted = leave_note(context_.disk, directory_, torn_file, patience_.deadline());
+  if (!noted && noted.error() != Errc::no_space) return noted.error();
+  report_.torn = true;
+  return {};
+}
+
+// A log may have more segments than the process has descriptors. Only a few that were written anew stay open until
+// make_durable(). Others are synced first: the error of a write may be forgotten when its file is closed.
+Result<> Recovery::close_walked(Segment& segment) {
+  constexpr std::size_t kept_open_max = 8;
+  if (segment.next_offset > log_.checkpoint.recovery_point) {
+    if (++segments_written_ <= kept_open_max) return {};
+    const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, patience_));
+    TRY(file->sync(patience_.deadline()));
+  }
+  segment.seal();
+  return {};
+}
+
+Result<> Recovery::walk_all() {
+  const LogCheckpoint& checkpoint = log_.checkpoint;
+  end_ = files_.segments.empty() ? checkpoint.log_start : files_.segments.front().base_offset;
+  if (!files_.segments.empty() && files_.segments.front().base_offset > checkpoint.log_start) {
+    // Below the recovery point nothing may be missing. Above it, the first file can be a leftover of an undone truncation.
+    end_ = checkpoint.log_start;
+    if (lacks_durable()) return corrupt("the first segment is missing");
+  }
+  std::size_t index = 0;
+  for (bool goes_on = true; goes_on && index < files_.segments.size(); ++index) {
+    const LogFiles::SegmentFile& found = files_.segments[index];
+    if (found.base_offset != end_) {
+      if (lacks_durable()) return corrupt(fmt::format("no segment starts at {}", end_));
+      break;
+    }
+    if (!log_.segments.empty()) TRY(close_walked(*log_.segments.back()));
+    report_.damaged_segment = found.base_offset;
+    auto segment = make_segment(found.base_offset);
+    segment->path = path_of(found.text());
+    segment->generation = found.generation;
+    const bool last = index + 1 == files_.segments.size();
+    const std::int64_t limit = last ? INT64_MAX : files_.segments[index + 1].base_offset;
+    goes_on = TRY(walk_segment(*segment, found.bytes, std::min(checkpoint.recovery_point, limit)));
+    log_.segments.push_back(std::move(segment));
+  }
+  if (lacks_durable()) return corrupt(fmt::format("the log ends at {}, and has had more on its disk", end_));
+  TRY(check_appendable());
+  TRY(cut(index));
+  if (end_ < log_.compaction.reach) TRY(drop_half_dropped());
+  return end_ < checkpoint.log_start ? drop_all() : Result<>();
+}
+
+// The crash came while the log started over. What is left may lack records in favour of others that are gone.
+Result<> Recovery::drop_half_dropped() {
+  if (promises()) return corrupt(fmt::format("the log ends at {}, and was compacted up to {}", end_, log_.compaction.reach));
+  if (end_ > log_.checkpoint.log_start) TRY(note_damage());
+  files_.leftovers.emplace_back(compaction_file);
+  files_.leftovers.emplace_back(producer_file);
+  log_.compaction = {};
+  log_.saved_producers = {};
+  producers_ = producers_since_save_ = ProducerStates();
+  return drop_all();
+}
+
+// Leaves an empty log at the log start.
+Result<> Recovery::drop_all() {
+  for (const auto& segment : log_.segments) {
+    report_.cut_bytes += segment->written_bytes;
+    ++report_.segments_removed;
+    TRY(context_.disk.remove(segment->path, patience_.deadline()));
+  }
+  log_.segments.clear();
+  log_.epochs = {};
+  end_ = log_.checkpoint.log_start;
+  return {};
+}
+
+// Cuts the last good segment behind its last good batch and marks the files from `first_removed` on for removal.
+Result<> Recovery::cut(std::size_t first_removed) {
+  for (std::size_t i = files_.segments.size(); i > first_removed; --i) {
+    report_.cut_bytes += files_.segments[i - 1].bytes;
+    if (files_.segments[i - 1].bytes != 0) TRY(note_torn());
+    ++report_.segments_removed;
+    TRY(context_.disk.remove(path_of(files_.segments[i - 1].text()), patience_.deadline()));
+  }
+  if (log_.segments.empty()) return {};
+  Segment& last = *log_.segments.back();
+  if (last.written_bytes == tail_file_bytes_) return {};
+  report_.cut_bytes += tail_file_bytes_ - last.written_bytes;
+  TRY(note_torn());
+  const std::shared_ptr<File> file = TRY(last.writable_file(context_.disk, patience_));
+  return file->truncate(last.written_bytes, patience_.deadline());
+}
+
+Result<> Recovery::make_durable() {
+  // A process may have been killed between the rename of a rewritten segment and the sync of its name.
+  if (log_.compaction.reach != 0 && !files_.leftovers.empty()) TRY(context_.disk.sync_dir(directory_, patience_.deadline()));
+  for (const std::string& name : files_.leftovers) {
+    // Not found: an operation of a killed process may have removed the file meanwhile.
+    const Result<> removed = context_.disk.remove(path_of(name), patience_.deadline());
+    if (!removed && !(removed.error() == Errc::not_found)) return removed.error();
+  }
+  // An empty last segment may have been created after the close, by a process that was killed before it wrote anything.
+  const bool may_be_new = !log_.segments.empty() && log_.segments.back()->written_bytes == 0;
+  const bool untouched = report_.verdict == RecoveryReport::Verdict::clean && files_.leftovers.empty() && !may_be_new;
+  for (const auto& segment : log_.segments) {
+    const bool above_recovery_point = segment->next_offset > log_.checkpoint.recovery_point || segment == log_.segments.back();
+    bool needs_sync = !untouched && above_recovery_point;
+    if (bug(bugs::kafka_10101)) needs_sync = false;  // known bug: batches that could be read count as synced
+    if (needs_sync) {
+      const std::shared_ptr<File> file = TRY(segment->writable_file(context_.disk, patience_));
+      TRY(file->sync(patience_.deadline()));
+    }
+    segment->synced_bytes = segment->assigned_bytes = segment->written_bytes;
+    segment->name_durable = true;
+    if (segment != log_.segments.back()) {
+      segment->seal();
+    }
+  }
+  if (!untouched) TRY(context_.disk.sync_dir(directory_, patience_.deadline()));
+  return {};
+}
+
+Result<RecoveredLog> Recovery::run() {
+  TRY(read_files());
+  // The checkpoint is written before the first segment: without it this is no log, or one that has lost files.
+  const bool is_new = files_.checkpoint_state == LogFiles::Checkpoint::missing;
+  if (files_.checkpoint_state == LogFiles::Checkpoint::damaged) return corrupt("the checkpoint is damaged");
+  if (is_new && !files_.segments.empty()) return corrupt("segments without a checkpoint");
+  if (is_new && mode_ == LogOpen::existing) return corrupt("no checkpoint");
+  TRY(walk_all());
+
+  log_.log_end = end_;
+  report_.log_end = end_;
+  if (end_ < log_.checkpoint.high_watermark || log_.checkpoint.page_cache) TRY(note_damage());
+  const bool closed_here = log_.checkpoint.clean && end_ == log_.checkpoint.recovery_point;
+  using Verdict = RecoveryReport::Verdict;
+  report_.verdict = is_new                   ? Verdict::created
+                    : report_.cut_bytes != 0 ? Verdict::torn_tail
+                    : closed_here            ? Verdict::clean
+                                             : Verdict::recovered;
+  // If the producer file is newer than the log's end, the log has lost batches since. The file is removed, or recovery would
+  // believe it once the log is as long again.
+  const bool file_fits = !producers_lost_ && log_.saved_producers.end_offset <= end_;
+  if (!file_fits) {
+    files_.leftovers.emplace_back(producer_file);
+    log_.saved_producers = {};
+  }
+  TRY(make_durable());
+
+  // Epochs without batches are only in the epoch file.
+  EpochCache epochs;
+  for (const EpochStart& entry : log_.saved_epochs) {
+    if (entry.start_offset <= end_) epochs.assign(entry.epoch, entry.start_offset);
+  }
+  log_.epochs.merge_noted(epochs, end_);
+  log_.epochs.drop_before(log_.checkpoint.log_start);
+  const ProducerStates& producers = file_fits ? producers_since_save_ : producers_;
+  log_.producers = producers.entries();
+  log_.ended_transactions = producers.transactions().ended_below(end_);
+  // Known bug: the records of aborted transactions pass for committed ones.
+  if (bug(bugs::aborts_forgotten)) log_.ended_transactions.clear();
+  // A segment that compaction has reached does not grow again. The one behind it has no file until something is written.
+  const bool all_closed =
+      !log_.segments.empty() && log_.segments.back()->base_offset < log_.compaction.reach && end_ == log_.compaction.reach;
+  if (all_closed) log_.segments.back()->seal();
+  if (all_closed || log_.segments.empty()) log_.segments.push_back(make_segment(end_));
+  return std::move(log_);
+}
+
+}  // namespace
+
+std::string_view to_string(RecoveryReport::Verdict verdict) {
+  switch (verdict) {
+    case RecoveryReport::Verdict::created: return "created";
+    case RecoveryReport::Verdict::clean: return "clean";
+    case RecoveryReport::Verdict::recovered: return "recovered";
+    case RecoveryReport::Verdict::torn_tail: return "torn_tail";
+    case RecoveryReport::Verdict::corrupt: return "corrupt";
+  }
+  return "?";
+}
+
+Result<RecoveredLog> recover_log(const LogContext& context, std::string_view directory, LogOpen mode, const LogConfig& config,
+                                 RecoveryReport& report, const std::optional<DurableExtent>& known) {
+  report = RecoveryReport();
+  return Recovery(context, directory, mode, config, report, known).run();
+}
+
+}  // namespace faultline

@@ -1,0 +1,69 @@
+// Repair: damaged batches are written again, in place, from another replica's copy (repair_place.h).
+#include <algorithm>
+
+#include "broker/log/own_fiber.h"
+#include "broker/log/partition_log.h"
+#include "broker/log/recovery/repair_place.h"
+#include "broker/log/trace_points.h"
+
+namespace faultline {
+
+Result<bool> PartitionLog::repair(const Slice& batches) {
+  TRY(check_open());
+  return on_own_fiber(tasks_, "log.mender", [this, batches]() -> Result<bool> {
+    const Mutex::Guard trimming = TRY(segments_.lock());
+    const Mutex::Guard writing = TRY(write_lock_.lock());
+    const Mutex::Guard syncing = TRY(sync_lock_.lock());
+    TRY(check_open());
+    if (cut_to_.has_value()) return *no_room_;
+    return repair_locked(batches);
+  });
+}
+
+// Requires: segments_.lock(), write_lock_ and sync_lock_ are held, so that the batches stay where they are.
+Result<bool> PartitionLog::repair_locked(const Slice& batches) {
+  const RepairPlace place = TRY(repair_place(batches, segments_, epochs_, written_end_, directory_));
+  Segment& segment = *place.segment;
+  const std::shared_ptr<File> readable = TRY(segment.file(context_.disk, patience()));
+  // A write to a part of a sector that cannot be read would fail, and fence the log.
+  const Slice old = TRY(readable->read_at(place.position, batches.size(), patience().deadline()));
+  if (std::ranges::equal(old.bytes(), batches.bytes())) return false;
+
+  const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, patience()));
+  const Result<> written = file->write_at(place.position, std::span<const Slice>(&batches, 1), patience().deadline());
+  if (!written) {
+    // A write for which there was no space changes nothing later. After another failure the write may still happen, when other
+    // batches may be in its place.
+    const bool is_over = written.error() == Errc::no_space || written.error() == Errc::cancelled;
+    if (!is_over) fence(written.error());
+    return written.error();
+  }
+  if (const Result<> synced = file->sync(patience().deadline()); !synced) {
+    sync_failed(synced.error());  // it was also the sync of new batches in this file
+    return synced.error();
+  }
+  context_.trace.emit(trace_log_mended, {{"log", directory_}, {"offset", place.begin}, {"bytes", batches.size()}});
+  // Reads may have met the damage again meanwhile.
+  segment.suspects.erase(segment.suspects.lower_bound(place.begin), segment.suspects.lower_bound(place.end));
+  // If the damage is older than this opening, the index was made from damaged batches. It stays as it is if there is more damage
+  // in the segment.
+  if (misleads_index(old, batches)) static_cast<void>(segment.index_again(context_.disk, patience()));
+  segments_.close_file(place.segment);
+  return true;
+}
+
+Result<std::int64_t> PartitionLog::scrub(std::int64_t offset, std::size_t bytes) {
+  offset = std::max(offset, log_start_);
+  if (offset >= durable_end_) return offset;
+  const SegmentPtr segment = segments_.holding(offset);
+  const std::int64_t behind = segment->run_of(offset).next_offset;
+  const Result<ReadResult> found = read(offset, {.upper_bound = durable_end_, .max_bytes = bytes, .from_disk = true});
+  segments_.close_file(segment);
+  if (found.has_value()) return found->next_offset;
+  // Damage, a sector that cannot be read, or retention has removed the segment meanwhile: what follows may be sound.
+  const Error& why = found.error();
+  if (why == Errc::corrupt || why == Errc::io_error || why == Errc::not_found || why == Errc::invalid_argument) return behind;
+  return why;
+}
+
+}  // namespace faultline

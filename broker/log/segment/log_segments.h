@@ -1,0 +1,129 @@
+// LogSegments: the segments of one log in the order of their offsets, and everything that happens to their files.
+//
+// There is always at least one segment. Only the last one, the active segment, grows. The others are closed: complete, and soon
+// synced. A closed segment can be read at any time, repaired in place, and removed from the front or, when the log is cut, from
+// the end.
+//
+// lock() is held by code that removes segments or changes closed ones: retention, deletion of records, truncation, repair,
+// rewrites. Reads take no lock: they share the segment, whose open file outlives its removal.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "broker/log/config.h"
+#include "broker/log/context.h"
+#include "broker/log/segment/deleted_files.h"
+#include "broker/log/segment/segment.h"
+#include "runtime/sync.h"
+
+namespace faultline {
+
+using SegmentPtr = std::shared_ptr<Segment>;  // shared with the reads that are under way
+
+/// A stretch of the log in which a read has found other bytes than were written, or none.
+struct LogDamage {
+  std::int64_t begin = 0;   // where a batch begins, or the log start
+  std::int64_t met_at = 0;  // the damage is here or soon after
+  std::int64_t end = 0;     // where a batch begins, or the log end
+  std::size_t bytes = 0;    // of all batches in the stretch, at most
+  bool unreadable = false;  // the disk has failed a read somewhere in the stretch, which cannot be repaired in place
+};
+
+class LogSegments {
+ public:
+  /// `config` is that of the log, also after changes, and outlives this. Requires: at least one segment.
+  LogSegments(const LogContext& context, const std::string& directory, const LogConfig& config, std::vector<SegmentPtr> segments);
+
+  const std::vector<SegmentPtr>& all() const { return segments_; }
+  const SegmentPtr& first() const { return segments_.front(); }
+  const SegmentPtr& active() const { return segments_.back(); }
+  /// The segment that holds `offset`, or will. Requires: offset is not below the first segment.
+  SegmentPtr holding(std::int64_t offset) const;
+  /// Whether no batch is in any of them, nor on its way.
+  bool empty() const { return segments_.size() == 1 && segments_.back()->assigned_bytes == 0; }
+  /// Of all batches, written or on their way.
+  std::uint64_t size_bytes() const;
+  /// About how many bytes lie between two offsets, by the sparse index; never 0. Requires: offset < end.
+  std::uint64_t bytes_between(std::int64_t offset, std::int64_t end) const;
+
+  Result<Mutex::Guard> lock() { return lock_.lock(); }
+
+  // --- growing ---
+
+  /// Whether the batch has to begin a new segment: the active one is full, or old.
+  bool must_roll(const BatchHeader& header) const;
+  /// Closes the active segment and begins another one, which has no file until something is written.
+  void roll(std::int64_t base_offset);
+  /// Puts one new segment in the place of all. Requires: empty(), or the files are gone.
+  void begin_at(std::int64_t base_offset);
+
+  // --- files; all suspend, with the errors of the disk ---
+
+  /// Writes batches behind what is written. Segment::add() is the caller's business, once this has succeeded.
+  Result<> write(Segment& segment, std::span<const Slice> batches);
+  /// Those with written batches that are not synced, oldest first.
+  std::vector<SegmentPtr> unsynced() const;
+  /// Makes a segment durable as far as it was written when this was called, and its name.
+  Result<> sync(Segment& segment);
+  /// Makes all of them durable, and what has happened to their names.
+  Result<> sync_all();
+  /// Cuts the files so that the log ends at `end`. Not durable before sync_all().
+  /// Requires: lock() is held or `end` is in the active segment; nothing is written meanwhile; `end` is a batch's start, the
+  /// log's start, or its end.
+  /// Returns: whether the log does end there. If not, the log starts inside the batch that was cut off, and the batches before it
+  /// lie below its start.
+  Result<bool> cut(std::int64_t end);
+  /// Removes all files, newest first, durably. Requires: begin_at() follows.
+  Result<> remove_files();
+  /// Removes the segments that end at or below `log_start`; their files are renamed now and go to `deleted`. Requires: lock() is
+  /// held.
+  /// Returns: how many were removed.
+  Result<std::uint32_t> remove_below(std::int64_t log_start, DeletedFiles& deleted);
+  /// Closes the file of a segment that will not be written to soon: there can be thousands of closed segments.
+  void close_file(const SegmentPtr& segment);
+
+  // --- rewriting (replace_segments.cc); those with a Result suspend, and require that lock() is held ---
+
+  /// An empty segment of a new generation, with the path of its temporary file. It is not part of the log.
+  SegmentPtr make_draft(std::int64_t base_offset);
+  /// Gives the synced file of `draft` its name, durably, and puts it in the place of the closed segments that it covers.
+  /// Returns: those, whose files are still there.
+  Result<std::vector<SegmentPtr>> install(const SegmentPtr& draft, std::int64_t log_start);
+  /// How often that has happened. What was read from a replaced segment is read again.
+  std::uint64_t times_replaced() const { return times_replaced_; }
+  /// A file that is not there is no error.
+  Result<> remove_file(const std::string& path);
+  /// Removes, durably, the files that rewrites up to `end` have made or replaced and that are not part of the log.
+  Result<> remove_stray_files(std::int64_t end);
+
+  // --- damage ---
+
+  /// The next damage that was not taken yet, above `log_start`. A read that meets the same damage again reports it again.
+  std::optional<LogDamage> take_damage(std::int64_t log_start);
+  bool has_damage() const;
+
+  /// Nothing, or what is wrong. For a log that is not being cut.
+  std::optional<std::string> check_invariants(std::int64_t log_start, std::int64_t durable_end, std::int64_t written_end) const;
+
+ private:
+  DiskPatience patience() const { return {context_.clock, config_.io_timeout()}; }
+  SegmentPtr make(std::int64_t base_offset) const;
+
+  // Constant after construction.
+  const LogContext context_;
+  const std::string directory_;
+  const LogConfig& config_;
+  // Durable, but for the end of the active one.
+  std::vector<SegmentPtr> segments_;  // by base offset; at least one
+  // Volatile.
+  std::int64_t generation_ = 0;  // the newest
+  std::uint64_t times_replaced_ = 0;
+  Mutex lock_;
+};
+
+}  // namespace faultline

@@ -1,0 +1,264 @@
+#include "broker/log/segment/segment.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace faultline {
+
+namespace {
+// Closed segments are read in long runs: one index entry for so many bytes is enough.
+constexpr std::uint64_t sealed_index_interval_bytes = 64 << 10;
+}  // namespace
+
+Segment::Segment(std::string_view directory, std::int64_t base, std::uint64_t index_interval_bytes, Time now)
+    : base_offset(base),
+      path(fmt::format("{}/{}", directory, segment_file_name(base))),
+      next_offset(base),
+      first_append(now),
+      last_append(now),
+      index(index_interval_bytes) {}
+
+Segment::~Segment() {
+  if (commons_ != nullptr) std::erase(commons_->read_files, this);
+}
+
+void Segment::count_in(LogCommons* commons) {
+  commons_ = commons;
+  counted_ = Counted(commons, &LogCommons::segments, 1);
+}
+
+void Segment::add(const BatchHeader& header) {
+  ENSURE(header.base_offset == next_offset);
+  index.add(header.base_offset, written_bytes, header.newest_record_ms());
+  written_bytes += header.bytes;
+  thinned = thinned || header.thinned;
+  purged = purged || header.purged;
+  largest_batch_bytes = std::max<std::size_t>(largest_batch_bytes, header.bytes);
+  next_offset = header.next_offset();
+}
+
+Result<> Segment::create(Disk& disk, DiskPatience patience) {
+  ENSURE(written_bytes == 0);
+  std::shared_ptr<File> made = TRY(disk.open(path, OpenMode::create, patience.deadline()));
+  // An earlier attempt has left the file when the disk was full.
+  if (TRY(made->size()) != 0) TRY(made->truncate(0, patience.deadline()));
+  file_ = std::move(made);
+  writable_ = true;
+  return {};
+}
+
+void Segment::seal() {
+  index.thin(sealed_index_interval_bytes);
+  file_.reset();
+  writable_ = false;
+  closing_ = {};
+}
+
+void Segment::keep_for_reads(std::shared_ptr<File> opened) {
+  if (commons_ != nullptr) {
+    if (commons_->read_files.size() >= commons_->read_files_max) {
+      Segment& oldest = *commons_->read_files.front();
+      if (!oldest.writable_) oldest.file_.reset();
+      commons_->read_files.pop_front();
+    }
+    commons_->read_files.push_back(this);
+  }
+  file_ = std::move(opened);
+}
+
+Result<std::shared_ptr<File>> Segment::file(Disk& disk, DiskPatience patience) {
+  if (file_ == nullptr) {
+    std::shared_ptr<File> opened = TRY(disk.open(path, OpenMode::read, patience.deadline()));
+    if (file_ == nullptr) keep_for_reads(std::move(opened));  // another fiber may have been quicker
+  }
+  return file_;
+}
+
+Result<std::shared_ptr<File>> Segment::writable_file(Disk& disk, DiskPatience patience) {
+  if (!writable_) {
+    file_ = TRY(disk.open(path, OpenMode::write, patience.deadline()));
+    writable_ = true;
+  }
+  return file_;
+}
+
+Error Segment::corrupt_at(std::uint64_t position, std::string_view what) const {
+  return Error(Errc::corrupt, fmt::format("{} at {}: {}", path, position, what));
+}
+
+// Calls visit(position, header) for batch after batch from `position`, where `expected` starts, until it returns false or the
+// written part ends. The headers must follow each other. Where one does not, it may be damaged, or the one
+// that led to it.
+template <class Visit>
+Result<> Segment::walk(Disk& disk, DiskPatience patience, std::uint64_t position, std::int64_t expected, Visit&& visit,
+                       BatchWalker::Depth depth) {
+  const std::shared_ptr<File> opened = TRY(file(disk, patience));
+  BatchWalker walker(*opened, patience, position, written_bytes);
+  for (std::int64_t before = expected;;) {
+    const std::uint64_t at = walker.position();
+    const Result<std::optional<BatchHeader>> next = walker.next(depth);
+    if (!next && !(next.error() == Errc::corrupt)) return next.error();
+    if (next.has_value() && !next->has_value()) return {};
+    if (!next || (*next)->base_offset != expected) {
+      suspects.insert({before, expected});
+      return corrupt_at(at, next ? "not the batch that was written here" : next.error().detail);
+    }
+    const BatchHeader& header = **next;
+    if (!visit(at, header)) return {};
+    before = expected;
+    expected = header.next_offset();
+  }
+}
+
+Result<Segment::Place> Segment::find(Disk& disk, DiskPatience patience, std::int64_t offset) {
+  ENSURE(offset >= base_offset);
+  ENSURE(offset < next_offset);
+  const SparseIndex::Entry* entry = index.at_or_before(offset);
+  std::optional<Place> place;
+  TRY(walk(disk, patience, entry == nullptr ? 0 : entry->position, entry == nullptr ? base_offset : entry->offset,
+           [&](std::uint64_t position, const BatchHeader& header) {
+             if (offset < header.next_offset()) place = Place{position, header};
+             return !place.has_value();
+           }));
+  if (!place.has_value()) return corrupt_at(written_bytes, "the segment ends too early");
+  return *place;
+}
+
+Result<ReadResult> Segment::read(Disk& disk, DiskPatience patience, std::int64_t offset, const ReadLimits& limits) {
+  ENSURE(offset >= base_offset);
+  ENSURE(offset < next_offset);
+  const std::uint64_t cuts = cuts_;
+  std::uint64_t start = read_on_position_;
+  std::int64_t expected = offset;  // where one reads on a batch begins; else the one that holds `offset` may begin before it
+  if (offset != read_on_offset_) {
+    const Place place = TRY(find(disk, patience, offset));
+    start = place.position;
+    expected = place.header.base_offset;
+  }
+  const std::shared_ptr<File> file = TRY(this->file(disk, patience));
+
+  const std::uint64_t left = written_bytes - start;
+  std::size_t wanted = static_cast<std::size_t>(std::min<std::uint64_t>(std::max(limits.max_bytes, batch_header_bytes), left));
+  Slice run = TRY(file->read_at(start, wanted, patience.deadline()));
+  if (limits.min_one_batch && run.size() >= batch_header_bytes) {
+    const Result<BatchHeader> first = read_batch_header(run);
+    if (first.has_value() && first->bytes > run.size() && first->bytes <= left) {
+      wanted = first->bytes;
+      run = TRY(file->read_at(start, wanted, patience.deadline()));
+    }
+  }
+  if (run.size() < wanted) return corrupt_at(start + run.size(), "the file is shorter than what was written");
+
+  ReadResult result;
+  result.next_offset = offset;
+  std::size_t at = 0;
+  while (run.size() - at >= batch_header_bytes) {
+    const Result<BatchHeader> header = read_batch_header(run.from(at));
+    const bool whole = header.has_value() && header->bytes <= run.size() - at;
+    if (header.has_value() && !whole && header->bytes <= left - at) break;  // larger than what was asked for
+    const bool in_place = whole && header->base_offset == expected;
+    if (!in_place || !batch_checksum_matches(run.part(at, header->bytes))) {
+      // The batches before it are sound. The next read starts here and reports the damage.
+      if (!result.batches.empty()) break;
+      return corrupt_at(start + at, "not the batch that was written here, or damaged");
+    }
+    if (header->next_offset() > limits.upper_bound) break;
+    if (header->bytes > limits.max_bytes && !(limits.min_one_batch && result.batches.empty())) break;
+    result.batches.push_back(run.part(at, header->bytes));
+    result.bytes += header->bytes;
+    result.next_offset = header->next_offset();
+    expected = header->next_offset();
+    at += header->bytes;
+  }
+  // A reader is charged for the batches that it gets, so they must not keep much more in memory.
+  if (at < run.size() / 2) {
+    for (Slice& batch : result.batches) batch = Slice::copy_of(batch.bytes());
+  }
+  // Not after a cut: these batches may be gone. Not if nothing was read: no batch need begin at `offset`.
+  if (cuts == cuts_ && !result.batches.empty()) {
+    read_on_offset_ = result.next_offset;
+    read_on_position_ = start + at;
+  }
+  return result;
+}
+
+Result<std::int64_t> Segment::batch_at_timestamp(Disk& disk, DiskPatience patience, std::int64_t timestamp, std::int64_t from) {
+  if (index.max_timestamp() < timestamp || from >= next_offset) return next_offset;
+  const SparseIndex::Entry* entry = index.before_timestamp(timestamp);
+  std::uint64_t position = entry == nullptr ? 0 : entry->position;
+  std::int64_t expected = entry == nullptr ? base_offset : entry->offset;
+  // Batches below `from` may be deleted. No replica can repair them, so their checksums must not stop the search.
+  if (from > expected) {
+    const Place first = TRY(find(disk, patience, from));
+    position = first.position;
+    expected = first.header.base_offset;
+  }
+  std::int64_t found = next_offset;
+  // Only its checksum shows that the timestamp of a batch is damaged, and the search would pass over that batch.
+  TRY(walk(
+      disk, patience, position, expected,
+      [&](std::uint64_t, const BatchHeader& header) {
+        const bool here = header.newest_record_ms() >= timestamp;
+        if (here) found = header.base_offset;
+        return !here;
+      },
+      BatchWalker::Depth::checksums));
+  return found;
+}
+
+Result<Segment::Newest> Segment::newest_batch(Disk& disk, DiskPatience patience, std::int64_t from, std::int64_t to) {
+  // The end of that batch is not known, but a whole segment below `to` needs no walk.
+  if (index.max_timestamp_offset() >= from && next_offset <= to)
+    return Newest{index.max_timestamp(), index.max_timestamp_offset()};
+  Newest newest;
+  TRY(walk(disk, patience, 0, base_offset, [&](std::uint64_t, const BatchHeader& header) {
+    if (header.next_offset() > to) return false;
+    if (header.next_offset() > from && header.newest_record_ms() > newest.timestamp)
+      newest = {header.newest_record_ms(), header.base_offset};
+    return true;
+  }));
+  return newest;
+}
+
+Result<> Segment::cut(Disk& disk, DiskPatience patience, std::int64_t offset) {
+  const Place place = TRY(find(disk, patience, offset));
+  const std::shared_ptr<File> opened = TRY(writable_file(disk, patience));
+  ++cuts_;
+  const Result<> truncated = opened->truncate(place.position, patience.deadline());
+  ++cuts_;
+  TRY(truncated);
+  index.clear();
+  read_on_offset_ = -1;
+  written_bytes = place.position;
+  assigned_bytes = place.position;
+  next_offset = place.header.base_offset;
+  return index_again(disk, patience);
+}
+
+Result<> Segment::index_again(Disk& disk, DiskPatience patience) {
+  SparseIndex fresh = index;
+  fresh.clear();
+  TRY(walk(disk, patience, 0, base_offset, [&](std::uint64_t position, const BatchHeader& header) {
+    fresh.add(header.base_offset, position, header.newest_record_ms());
+    return true;
+  }));
+  index = std::move(fresh);
+  return {};
+}
+
+Segment::Run Segment::run_of(std::int64_t offset) const {
+  ENSURE(offset >= base_offset);
+  ENSURE(offset < next_offset);
+  const SparseIndex::Entry* begin = index.at_or_before(offset);
+  const SparseIndex::Entry* end = index.first_after(offset);
+  const std::uint64_t from = begin == nullptr ? 0 : begin->position;
+  const std::uint64_t to = end == nullptr ? written_bytes : end->position;
+  return {.base_offset = begin == nullptr ? base_offset : begin->offset,
+          .next_offset = end == nullptr ? next_offset : end->offset,
+          .position = from,
+          .bytes = to - from};
+}
+
+}  // namespace faultline

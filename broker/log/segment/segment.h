@@ -1,0 +1,141 @@
+// Segment: one file of a partition's log, batches back to back, named after the offset of its first.
+//
+// A segment knows how far its file is written and how far it is synced; it decides nothing. Only the last segment of a log grows.
+// Every read checks that a batch has the expected offset (which finds misdirected writes) and the right checksum (which finds bit
+// rot), and else fails with `corrupt`.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "broker/log/log_commons.h"
+#include "broker/log/segment/batch_walker.h"
+#include "broker/log/segment/segment_name.h"
+#include "broker/log/segment/sparse_index.h"
+#include "broker/log/tail_cache.h"
+#include "runtime/disk.h"
+
+namespace faultline {
+
+/// The end of a removed segment's file name, until the file is removed.
+inline constexpr std::string_view deleted_suffix = ".deleted";
+
+class Segment {
+ public:
+  Segment(std::string_view directory, std::int64_t base_offset, std::uint64_t index_interval_bytes, Time now);
+  ~Segment();
+  Segment(const Segment&) = delete;
+  Segment& operator=(const Segment&) = delete;
+
+  /// From now on the segment and its open file count in `commons`, if there are any.
+  void count_in(LogCommons* commons);
+  /// Call it when the segment does not grow any more, but cannot be sealed before a sync.
+  void begin_closing() { closing_ = Counted(commons_, &LogCommons::closing_segments, 1); }
+
+  // Constant after construction.
+  const std::int64_t base_offset;
+
+  // Constant once the segment is in a log.
+  std::string path;
+  std::int64_t generation = 0;  // SegmentName
+
+  // Volatile.
+  std::int64_t next_offset;          // of what is written
+  std::uint64_t written_bytes = 0;   // of whole batches in the file
+  std::uint64_t synced_bytes = 0;    // of these, covered by a successful sync
+  std::uint64_t assigned_bytes = 0;  // written, being written, or queued
+  std::size_t largest_batch_bytes = 0;
+  bool name_durable = false;
+  bool thinned = false;  // one of its batches is
+  bool purged = false;   // the same
+  Time first_append;     // by the monotonic clock; after a restart, by the timestamp of the first batch
+  Time last_append;
+  SparseIndex index;
+  std::set<std::int64_t> suspects;             // offsets at or near which a read has found other bytes than were written
+  std::optional<std::int64_t> read_failed_at;  // the offset of a read that the disk has failed
+
+  /// Adds a batch whose write has completed.
+  void add(const BatchHeader& header);
+
+  /// Opens the file for reading and writing: creates it, or empties an existing one. Requires: nothing is written yet.
+  Result<> create(Disk& disk, DiskPatience patience);
+  /// The open file, to read from. Opens it for reading only, if it is not open: a read-only disk still allows that.
+  /// Errors: as Disk::open.
+  Result<std::shared_ptr<File>> file(Disk& disk, DiskPatience patience);
+  /// The same, to change it.
+  Result<std::shared_ptr<File>> writable_file(Disk& disk, DiskPatience patience);
+  bool is_open() const { return file_ != nullptr; }
+  /// Whether a file of its name may be there.
+  bool has_file() const { return written_bytes != 0 || is_open(); }
+  /// Call it when the segment does not grow any more: thins the index and closes the file, once running reads have ended.
+  void seal();
+
+  /// Whole batches from the one that holds `offset` on.
+  /// Requires: base_offset <= offset < next_offset.
+  /// Errors: corrupt (a batch is not what it must be; nothing of it is given); else as File::read_at.
+  Result<ReadResult> read(Disk& disk, DiskPatience patience, std::int64_t offset, const ReadLimits& limits);
+
+  /// The base offset of the first batch that ends after `from` and whose newest timestamp is at least `timestamp`; next_offset if
+  /// there is none. Errors: as find.
+  Result<std::int64_t> batch_at_timestamp(Disk& disk, DiskPatience patience, std::int64_t timestamp, std::int64_t from);
+  /// The first batch with the greatest timestamp among those that end after `from` and at or before `to`.
+  struct Newest {
+    std::int64_t timestamp = SparseIndex::no_timestamp;
+    std::int64_t batch_offset = 0;
+  };
+  Result<Newest> newest_batch(Disk& disk, DiskPatience patience, std::int64_t from, std::int64_t to);
+  /// Cuts the file so that `offset`, or the start of the batch that holds it, is the end, and indexes again what is left. No
+  /// sync.
+  /// Requires: base_offset <= offset < next_offset.
+  Result<> cut(Disk& disk, DiskPatience patience, std::int64_t offset);
+  /// How many cuts have begun and how many have ended, taken together: odd while the file may be shorter than written_bytes says.
+  std::uint64_t cuts() const { return cuts_; }
+
+  /// Indexes the file again, by the headers in it. Errors: as find; the index has not changed then.
+  Result<> index_again(Disk& disk, DiskPatience patience);
+
+  /// The batches from one entry of the index to the next. Their position is known without reading them.
+  struct Run {
+    std::int64_t base_offset = 0;
+    std::int64_t next_offset = 0;
+    std::uint64_t position = 0;
+    std::uint64_t bytes = 0;
+  };
+  /// The one that holds `offset`. Requires: base_offset <= offset < next_offset.
+  Run run_of(std::int64_t offset) const;
+
+  /// Whether the index and the place of the last read lie inside the file.
+  bool knows_its_bytes() const {
+    return index.ends_below(written_bytes) && (read_on_offset_ < 0 || read_on_position_ <= written_bytes);
+  }
+
+  /// Where the batch that holds `offset` starts, and its header. Errors: corrupt; else as File::read_at.
+  struct Place {
+    std::uint64_t position = 0;
+    BatchHeader header;
+  };
+  Result<Place> find(Disk& disk, DiskPatience patience, std::int64_t offset);
+
+ private:
+  template <class Visit>
+  Result<> walk(Disk& disk, DiskPatience patience, std::uint64_t position, std::int64_t expected, Visit&& visit,
+                BatchWalker::Depth depth = BatchWalker::Depth::headers);
+  Error corrupt_at(std::uint64_t position, std::string_view what) const;
+  void keep_for_reads(std::shared_ptr<File> opened);
+
+  LogCommons* commons_ = nullptr;
+  Counted counted_;
+  Counted closing_;
+  std::shared_ptr<File> file_;  // shared with reads under way, which outlive a deletion
+  bool writable_ = false;
+  std::uint64_t cuts_ = 0;
+  // Where the last read from the file ended: a consumer that reads on starts there without a search.
+  std::int64_t read_on_offset_ = -1;
+  std::uint64_t read_on_position_ = 0;
+};
+
+}  // namespace faultline

@@ -1,0 +1,40 @@
+#include "broker/replica/repair/peer_read.h"
+
+#include <limits>
+#include <string>
+#include <utility>
+
+#include "broker/protocol/outcome.h"
+
+namespace faultline {
+
+Result<PeerAnswer> read_from_peer(const Peers& peers, replication::BrokerId replica, const PeerRead& read, Time deadline) {
+  protocol::FetchRequest request;
+  request.replica_state = {replication::no_broker, read.self_epoch};
+  request.max_bytes = read.bytes_max;
+  request.isolation_level = read.committed ? 1 : 0;
+  auto& topic = request.topics.emplace_back();
+  topic.topic_id = read.partition.topic_id;
+  auto& wanted = topic.partitions.emplace_back();
+  wanted.partition = read.partition.partition;
+  wanted.current_leader_epoch = read.leader_epoch;
+  wanted.fetch_offset = read.offset;
+  wanted.partition_max_bytes = read.bytes_max;
+  protocol::FetchResponse response = TRY(peers.read(replica, request, deadline));
+  if (response.responses.empty() || response.responses.front().partitions.empty()) return Error(Errc::malformed, "no answer");
+  return std::move(response.responses.front().partitions.front());
+}
+
+// By asking for what no log has: a leader knows that it has not, while a follower may just be behind.
+Result<> confirm_leader(const Peers& peers, const TopicIdPartition& partition, const replication::PartitionState& state,
+                        metadata::BrokerEpoch self_epoch, Time deadline) {
+  const PeerRead read{.partition = partition,
+                      .self_epoch = self_epoch,
+                      .leader_epoch = state.leader_epoch,
+                      .offset = std::numeric_limits<std::int64_t>::max()};
+  const PeerAnswer answer = TRY(read_from_peer(peers, state.leader, read, deadline));
+  if (answer.error_code == ErrorCode::offset_out_of_range) return {};
+  return Error(Errc::not_found, "the leader answers " + std::string(to_string(answer.error_code)));
+}
+
+}  // namespace faultline

@@ -1,0 +1,31 @@
+// Reads from another replica for a repair. They take no part in replication there (Fetcher::repairs()).
+#pragma once
+
+#include <cstdint>
+
+#include "base/topic_partition.h"
+#include "broker/metadata/records.h"
+#include "broker/replica/peers.h"
+#include "broker/replica/replication/fetch_check.h"
+
+namespace faultline {
+
+struct PeerRead {
+  TopicIdPartition partition;
+  metadata::BrokerEpoch self_epoch = metadata::no_broker_epoch;
+  std::int32_t leader_epoch = replication::no_epoch;  // in which the other has to lead or follow; none: it needs no role
+  std::int64_t offset = 0;
+  std::int32_t bytes_max = 0;
+  bool committed = false;  // read_committed; else all that the other replica has
+};
+
+using PeerAnswer = protocol::FetchResponse::Topic::Partition;
+
+/// Returns: the answer, which may have an error code. Suspends. Errors: whatever keeps it from coming.
+Result<PeerAnswer> read_from_peer(const Peers& peers, replication::BrokerId replica, const PeerRead& read, Time deadline);
+
+/// Whether the leader itself says that it leads the partition in that epoch. Suspends. Errors: whatever else comes of asking.
+Result<> confirm_leader(const Peers& peers, const TopicIdPartition& partition, const replication::PartitionState& state,
+                        metadata::BrokerEpoch self_epoch, Time deadline);
+
+}  // namespace faultline

@@ -1,0 +1,104 @@
+#include "broker/replica/repair/recopy.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "base/random.h"
+#include "broker/compaction/thinned_batch.h"
+#include "broker/log/compaction/log_rewrite.h"
+
+namespace faultline {
+namespace {
+
+using VisitBatch = std::function<Result<>(const protocol::BatchView&)>;
+
+/// Tells the aborted batches of one fetch answer, which are shown in order.
+class AbortedBatches {
+ public:
+  explicit AbortedBatches(const protocol::FetchResponse::Topic::Partition& answer) {
+    if (!answer.aborted_transactions) return;
+    for (const auto& aborted : *answer.aborted_transactions) firsts_.emplace(aborted.producer_id, aborted.first_offset);
+  }
+
+  bool includes(const protocol::BatchView& batch) {
+    const auto begin = firsts_.lower_bound({batch.producer_id(), INT64_MIN});
+    const auto end = firsts_.upper_bound({batch.producer_id(), batch.last_offset()});
+    if (!batch.is_control()) return batch.is_transactional() && begin != end;
+    firsts_.erase(begin, end);
+    return false;
+  }
+
+ private:
+  std::set<std::pair<std::int64_t, std::int64_t>> firsts_;  // producer and first offset
+};
+
+/// What a reading has met of purged batches: a checksum over theirs, or 0.
+using PurgeDigest = std::uint64_t;
+
+/// Shows the other replica's batches from `begin` to `end`. Aborted ones are emptied: this log may have forgotten that they are.
+Result<PurgeDigest> read_copy(const PartitionLog& log, const ReadCommitted& read, std::int64_t begin, std::int64_t end,
+                              const VisitBatch& visit) {
+  PurgeDigest digest = 0;
+  for (std::int64_t offset = begin; offset < end;) {
+    const auto answer = TRY(read(offset));
+    if (answer.records.empty()) return Error(Errc::not_found, "the other replica does not know all of it to be stable");
+    AbortedBatches aborted(answer);
+    for (Slice rest = answer.records.joined(); !rest.empty() && offset < end;) {
+      give_way();
+      TRY(read_batch_header(rest));
+      const protocol::BatchView given = TRY(protocol::BatchView::parse(rest));
+      const protocol::BatchView batch = compaction::clipped(given, offset, end);
+      const bool follows = batch.base_offset() == offset || (batch.base_offset() < offset && offset <= log.log_start());
+      const bool fits = follows && offset < batch.next_offset() && batch.next_offset() <= end;
+      if (!given.crc_matches() || !fits || log.epochs().epoch_at(batch.last_offset()) != batch.partition_leader_epoch()) {
+        return Error(Errc::malformed, "not the batches that were written here");
+      }
+      if (batch.is_purged()) digest = mix64(digest ^ batch.crc(), static_cast<std::uint64_t>(offset) + 1) | 1;
+      TRY(visit(aborted.includes(batch) ? compaction::emptied(batch, false) : batch));
+      rest = rest.from(given.size());
+      offset = batch.next_offset();
+    }
+  }
+  return digest;
+}
+
+/// Where the copy has to end. Closes the active segment if it is a part of the copy.
+std::int64_t close_for_copy(PartitionLog& log, std::int64_t damaged_offset) {
+  SegmentPtr last;
+  for (const SegmentPtr& segment : log.segments().all()) {
+    if (segment->base_offset <= damaged_offset || segment->purged) last = segment;
+  }
+  if (last == log.segments().active()) log.close_active_segment();
+  const auto next = std::ranges::find(log.segments().all(), last) + 1;
+  return next == log.segments().all().end() ? INT64_MAX : (*next)->base_offset;
+}
+
+}  // namespace
+
+// The other replica may purge while it is read. So it is read twice, and must have purged the same both times.
+Result<> recopy(Partition& partition, std::int64_t damaged_offset, const ReadCommitted& read) {
+  constexpr std::size_t write_bytes = 256 << 10;
+  PartitionLog& log = partition.log();
+  return LogRewrite::run(log, write_bytes, [&](LogRewrite& rewrite) -> Result<> {
+    if (partition.being_cut() || damaged_offset < log.log_start() || damaged_offset >= log.written_end()) {
+      return Error(Errc::closed, "the log was cut or trimmed");
+    }
+    const std::int64_t end = close_for_copy(log, damaged_offset);
+    if (end > log.last_stable_offset(partition.high_watermark())) return Error(Errc::not_found, "the segment is not stable yet");
+    std::int64_t begin = std::max(log.segments().holding(damaged_offset)->base_offset, log.log_start());
+    TRY(rewrite.begin(end, log.log_start()));
+    const VisitBatch look = [&](const protocol::BatchView&) { return rewrite.check(); };
+    PurgeDigest before = TRY(read_copy(log, read, begin, end, look));
+    if (before != 0 && begin > log.log_start()) {
+      begin = log.log_start();
+      before = TRY(read_copy(log, read, begin, end, look));
+    }
+    const VisitBatch add = [&](const protocol::BatchView& batch) { return rewrite.add(batch); };
+    if (TRY(read_copy(log, read, begin, end, add)) != before)
+      return Error(Errc::not_found, "the other replica has purged meanwhile");
+    return rewrite.install(true);
+  });
+}
+
+}  // namespace faultline

@@ -1,0 +1,189 @@
+#include "broker/replica/repair/repair.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "broker/catalog/bugs.h"
+#include "broker/log/segment/batch_header.h"
+#include "broker/replica/repair/peer_read.h"
+#include "broker/replica/repair/recopy.h"
+#include "broker/replica/repair/salvage.h"
+#include "runtime/small_files.h"
+
+namespace faultline {
+namespace {
+
+constexpr TracePoint repair_began{"repair.began", TraceLevel::warning};
+constexpr TracePoint repair_done{"repair.done", TraceLevel::warning};
+constexpr TracePoint repair_failed{"repair.failed", TraceLevel::error};
+
+constexpr Duration second_chance = 1s;
+
+// The topic may have been compacted under an earlier policy.
+bool was_compacted(const PartitionLog& log) { return log.config().compaction || log.compaction().reach != 0; }
+
+// A damaged header can make a segment look thinned.
+bool may_be_compacted(const PartitionLog& log) {
+  return was_compacted(log) || std::ranges::any_of(log.segments().all(), &Segment::thinned);
+}
+
+}  // namespace
+
+Repair::Repair(Env& env, const Peers& peers, Partition& partition, RepairConfig config)
+    : env_(env), peers_(peers), partition_(partition), config_(std::move(config)) {}
+
+std::optional<std::int64_t> Repair::run() {
+  std::optional<std::int64_t> beyond_repair;
+  std::set<std::int64_t> given_up;  // others that read here may meet the same again and again, while they are asked
+  while (const std::optional<LogDamage> damage = beyond_repair ? std::nullopt : partition_.log().take_damage()) {
+    if (given_up.contains(damage->begin)) continue;
+    Result<> repaired = attempt(*damage);
+    // Replicas that are catching up, and disks that fail for a moment, get a second chance.
+    if (!repaired && calls_for_closing(*damage) && sleep_until(after(env_.clock.now(), second_chance))) {
+      repaired = attempt(*damage);
+      if (!repaired) beyond_repair = calls_for_closing(*damage);
+    }
+    if (repaired) continue;
+    given_up.insert(damage->begin);
+    if (!beyond_repair) report_failure(*damage, repaired.error());
+  }
+  partition_.repairs().ended();
+  return beyond_repair;
+}
+
+Result<> Repair::attempt(const LogDamage& damage) {
+  if (damage.unreadable) return Error(Errc::io_error, "the disk has failed a read");
+  if (partition_.repairs().last_failure() != damage.begin)
+    env_.trace.emit(repair_began, {{"partition", partition_.name()}, {"begin", damage.begin}, {"end", damage.end}});
+  const BrokerId from = TRY(repair(damage));
+  env_.trace.emit(repair_done, {{"partition", partition_.name()}, {"begin", damage.begin}, {"from", from}});
+  partition_.repairs().progressed();
+  return {};
+}
+
+/// Logs damage that is still there, and only once, however often readers meet it.
+void Repair::report_failure(const LogDamage& damage, const Error& cause) {
+  if (partition_.repairs().last_failure() == damage.begin) return;
+  const std::optional<std::int64_t> offset = first_unreadable(damage.begin, damage.end);
+  if (!offset) return;
+  const std::string why = to_string(cause);
+  env_.trace.emit(repair_failed,
+                  {{"partition", partition_.name()}, {"offset", *offset}, {"why", why}, {"remedy", salvage_remedy}});
+  partition_.repairs().failed_at(damage.begin);
+}
+
+std::optional<std::int64_t> Repair::first_unreadable(std::int64_t begin, std::int64_t end) {
+  std::size_t read_bytes = 1 << 20;
+  PartitionLog& log = partition_.log();
+  for (std::int64_t offset = begin; offset < std::min(end, log.written_end());) {
+    const Result<ReadResult> found =
+        log.read(offset, {.upper_bound = INT64_MAX, .max_bytes = read_bytes, .min_one_batch = true, .from_disk = true});
+    if (!found && !content_is_lost(found.error())) break;
+    if (!found && std::exchange(read_bytes, 1) == 1) return offset;
+    if (!found) continue;  // batch by batch: the read may have failed for a later one
+    if (found->batches.empty()) break;
+    offset = found->next_offset;
+  }
+  return std::nullopt;
+}
+
+// Closing helps if a replica that can lead has the batch, or has deleted it by retention. In a log that is not compacted, the
+// same batch of any replica will do. Closing also helps if a leader holds up its followers with a batch that is not committed.
+// A leader that alone has a committed batch stays: it can serve all other records.
+/// Returns: the offset of the damage, if the log should be closed.
+std::optional<std::int64_t> Repair::calls_for_closing(const LogDamage& damage) {
+  if (config_.others.empty()) return std::nullopt;
+  // Known bug, second part: a leader goes on leading with a log that it cannot read, as Kafka's did.
+  if (bug(bugs::kafka_8400)) return std::nullopt;
+  const std::optional<std::int64_t> offset = first_unreadable(damage.begin, damage.end);
+  if (!offset) return std::nullopt;
+  bool any_answers = false;
+  for (const BrokerId other : config_.others) {
+    const PeerRead wanted{.partition = partition_.id(), .self_epoch = config_.self_epoch, .offset = *offset, .bytes_max = 1};
+    const Result<PeerAnswer> answer = read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.patience));
+    any_answers = any_answers || answer.has_value();
+    const replication::Leader* rules = partition_.leading();
+    const bool can_lead =
+        rules == nullptr ? other == partition_.leader() : replication::contains(rules->isr().committed().isr, other);
+    if (!answer) continue;
+    const Result<BatchHeader> theirs = read_batch_header(answer->records.joined());
+    const bool is_same = theirs && theirs->leader_epoch == partition_.log().epochs().epoch_at(*offset);
+    if (is_same && !theirs->thinned && !was_compacted(partition_.log())) return offset;
+    if (!can_lead) continue;
+    const bool has_deleted_it = rules != nullptr && answer->error_code == ErrorCode::offset_out_of_range;
+    if (!answer->records.empty() || has_deleted_it) return offset;
+  }
+  return any_answers && partition_.leads() && *offset >= partition_.high_watermark() ? offset : std::nullopt;
+}
+
+/// Returns: who had a good copy. Errors: those of the last that was asked.
+Result<BrokerId> Repair::repair(const LogDamage& damage) {
+  Error last(Errc::not_found, "there is no other replica to ask");
+  bool does_not_fit = false;
+  for (const BrokerId other : config_.others) {
+    const Time deadline = after(env_.clock.now(), config_.patience);
+    // Either will do if it is whole. But one may be damaged too, in front of this place, or not have all behind it.
+    for (const std::int64_t begin : {damage.met_at, damage.begin}) {
+      const Result<Slice> copy = copy_from(other, begin, damage, deadline);
+      const Result<bool> repaired = copy ? partition_.log().repair(*copy) : Result<bool>(copy.error());
+      if (repaired && *repaired) return other;
+      last = repaired ? Error(Errc::not_found, "others hold the same") : repaired.error();
+      if (last == Errc::cancelled) return last;
+      does_not_fit = does_not_fit || last == Errc::invalid_argument;
+    }
+  }
+  return does_not_fit && may_be_compacted(partition_.log()) ? copy_segments(damage) : last;
+}
+
+Result<BrokerId> Repair::copy_segments(const LogDamage& damage) {
+  constexpr std::int32_t read_bytes = 1 << 20;
+  Result<> copied;
+  for (const BrokerId other : config_.others) {
+    copied = recopy(partition_, damage.met_at, [&](std::int64_t offset) -> Result<PeerAnswer> {
+      const PeerRead wanted{.partition = partition_.id(),
+                            .self_epoch = config_.self_epoch,
+                            .offset = offset,
+                            .bytes_max = read_bytes,
+                            .committed = true};
+      PeerAnswer answer = TRY(read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.patience)));
+      if (answer.error_code != ErrorCode::none) return Error(Errc::not_found, std::string(to_string(answer.error_code)));
+      return answer;
+    });
+    if (copied) return other;
+  }
+  return copied.error();
+}
+
+/// What `other` holds from `begin` to the end of the stretch, as far as it can be read.
+Result<Slice> Repair::copy_from(BrokerId other, std::int64_t begin, const LogDamage& damage, Time deadline) {
+  std::vector<Slice> batches;
+  for (std::int64_t offset = begin; offset < damage.end;) {
+    const Result<protocol::Records> records = read(other, offset, damage.bytes, deadline);
+    if (!records && batches.empty()) return records.error();
+    if (!records || records->empty()) break;
+    // They may begin before `offset`, and go on behind the stretch.
+    for (Slice rest = records->joined(); !rest.empty() && offset < damage.end;) {
+      const BatchHeader header = TRY(read_batch_header(rest));
+      if (header.bytes > rest.size() || header.next_offset() <= offset)
+        return Error(Errc::malformed, "not the batches asked for");
+      batches.push_back(rest.part(0, header.bytes));
+      rest = rest.from(header.bytes);
+      offset = header.next_offset();
+    }
+  }
+  if (batches.empty()) return Error(Errc::not_found, "the other replica does not have it");
+  return concatenate(batches);
+}
+
+Result<protocol::Records> Repair::read(BrokerId other, std::int64_t offset, std::size_t bytes, Time deadline) {
+  const PeerRead read{.partition = partition_.id(),
+                      .self_epoch = config_.self_epoch,
+                      .offset = offset,
+                      .bytes_max = static_cast<std::int32_t>(std::min<std::size_t>(bytes, INT32_MAX))};
+  PeerAnswer answer = TRY(read_from_peer(peers_, other, read, deadline));
+  if (answer.error_code != ErrorCode::none) return Error(Errc::not_found, std::string(to_string(answer.error_code)));
+  return std::move(answer.records);
+}
+
+}  // namespace faultline

@@ -1,0 +1,219 @@
+// Restoring a log that is closed because it is damaged. The controller knows of the damage by now, so the replica is in no
+// in-sync set, and is not eligible. The broker tries these ways in order, and the first gives up least:
+//
+//   open again   the disk has only failed for a moment
+//   mend         other replicas have the damaged batches. They need no leader for it, and may lack the records behind
+//   trim         another replica has deleted the damaged batches by retention
+//   cut          another replica leads and has all that is committed, or the damaged batches were never committed
+//   drop         another replica leads, and the log cannot be cut
+//   wait         for another replica to come back, or for an operator (salvage.h)
+#include <algorithm>
+#include <utility>
+
+#include "broker/catalog/probes.h"
+#include "broker/replica/repair/salvage.h"
+#include "broker/replica/replicas.h"
+
+namespace faultline {
+namespace {
+
+constexpr TracePoint log_closed{"replicas.log_closed", TraceLevel::warning};
+constexpr TracePoint log_mended{"replicas.log_mended", TraceLevel::warning};
+constexpr TracePoint log_trimmed{"replicas.log_trimmed", TraceLevel::warning};
+constexpr TracePoint log_cut{"replicas.log_cut", TraceLevel::warning};
+constexpr TracePoint log_dropped{"replicas.log_dropped", TraceLevel::warning};
+constexpr TracePoint log_waits{"replicas.log_waits", TraceLevel::error};
+
+constexpr Duration restore_pause = 1s;
+// An attempt reads a whole segment. While a log waits, that takes at most a tenth of the time.
+constexpr int pause_per_survey = 10;
+// Nothing is given up for a read that has failed at fewer attempts. From then on the operator is told.
+constexpr int patient_attempts = 3;
+
+}  // namespace
+
+/// `offset`: where the damage is; -1: none of the log is to be kept. Does not suspend.
+void Replicas::close_damaged(Partition& partition, std::int64_t offset) {
+  const auto found = slots_.find(partition.id());
+  if (found == slots_.end() || found->second.partition.get() != &partition) return;
+  Slot& slot = found->second;
+  const PartitionLog& log = partition.log();
+  Damage damage{.offset = offset < 0 ? std::nullopt : std::optional(offset),
+                .former_end = {log.epochs().last_written(log.log_start(), log.written_end()).value_or(-1), log.written_end()}};
+  if (partition.leads() && partition.leading()->latest_offset_known()) damage.committed_end = partition.high_watermark();
+  env_.trace.emit(log_closed, {{"partition", partition.name()}, {"offset", offset}});
+  partition.end_role();
+  slot.leaving = std::exchange(slot.partition, nullptr);
+  slot.bad_log = true;
+  slot.damage = damage;
+  ++slot.version;
+  if (!slot.job_runs) start_job(found->first, slot);
+  news_.set();
+  if (offset < 0) return;  // a salvaged log was reported with the registration
+  slot.report = Report::due;
+  must_register_ = true;
+  if (failure_listener_) failure_listener_();
+}
+
+/// Requires: the targets are those of metadata that have this broker's registration.
+void Replicas::note_reports_done() {
+  if (self_epoch_ == epoch_before_report_) return;
+  epoch_before_report_ = self_epoch_;
+  directory_.extents().note_loss_reported();
+  for (auto& [id, slot] : slots_) {
+    if (slot.report != Report::sent) continue;
+    slot.report = Report::done;
+    ++slot.version;
+  }
+  slots_changed_.notify_all();
+}
+
+/// One attempt, and the pause after it if the log is still closed.
+Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target& target) {
+  if (slot.report != Report::done || !is_registered()) return wait_for_other_target(slot, restore_pause);
+  const Damage damage = *slot.damage;
+  ++slot.damage->attempts;
+  // Returns: whether the log is open, or refused for another segment.
+  const auto reopen = [&](std::int64_t segment) -> Result<bool> {
+    TRY(open_one(id, slot));
+    return !slot.damage || (!slot.damage->may_pass && slot.damage->offset != segment);
+  };
+  if (damage.may_pass && TRY(reopen(*damage.offset))) return {};
+  const bool may_give_up = !damage.may_pass || damage.attempts >= patient_attempts;
+
+  Duration pause = restore_pause;
+  if (damage.offset) {
+    const DamagedLog log = TRY(directory_.open_damaged({slot.name, id.topic_id}));
+    const Time began = env_.clock.now();
+    const SegmentSurvey survey = TRY(log.survey(*damage.offset));
+    const bool compacted = target.config.compacts() || log.files().compaction.reach != 0;
+    pause = std::max(pause, pause_per_survey * (env_.clock.now() - began));
+    Result<> mended = mend(id, log, survey, compacted);
+    if (!mended && mended.error() != Errc::not_found && mended.error() != Errc::no_space) return mended;
+    if (mended && TRY(reopen(survey.file.base_offset))) return {};
+
+    const bool is_lacking = !mended && mended.error() == Errc::not_found && may_give_up;
+    if (const std::optional<std::int64_t> start = is_lacking ? deleted_elsewhere(id, target, log, survey) : std::nullopt) {
+      env_.trace.emit(log_trimmed, {{"partition", to_string(slot.name)}, {"log_start", *start}});
+      return log.raise_start(*start);
+    }
+    if (is_lacking && log.can_cut(survey)) {
+      const DamagedLog::Source copy = batches_of_others(id, log);
+      const std::int64_t end = compacted ? survey.gaps.front().begin : TRY(log.first_lacking(survey, copy));
+      const bool is_uncommitted = end >= damage.committed_end || all_others_lack(id, target, log, end);
+      if (is_uncommitted || other_leads(id, slot, target)) {
+        reachable(probes::damaged_log_cut);
+        env_.trace.emit(log_cut, {{"partition", to_string(slot.name)}, {"offset", end}});
+        if (!is_uncommitted) slot.former_end = damage.former_end;
+        TRY(directory_.extents().withdraw(id));
+        Result<> cut = log.cut(survey, end, copy);
+        if (!cut && cut.error() != Errc::no_space) return cut;
+        if (cut && TRY(reopen(survey.file.base_offset))) return {};
+      }
+    }
+  }
+  const bool is_given_up = !damage.offset && damage.former_end.offset == 0;  // a lost directory, by an operator
+  if (is_given_up) return drop_damaged(id, slot);
+  // If the broker has mended one segment and now fails to read another, it counts its attempts anew before it drops the log.
+  const bool is_other_damage = slot.damage->may_pass && (!damage.may_pass || slot.damage->offset != damage.offset);
+  if (is_other_damage) slot.damage->attempts = 0;
+  if (may_give_up && !is_other_damage && other_leads(id, slot, target)) return drop_damaged(id, slot);
+  if (damage.attempts == patient_attempts) {
+    env_.trace.emit(log_waits, {{"partition", to_string(target.name)},
+                                {"why", "the log is damaged, and no other replica has what it lacks"},
+                                {"remedy", salvage_remedy}});
+  }
+  return wait_for_other_target(slot, pause);
+}
+
+DamagedLog::Source Replicas::batches_of_others(const TopicIdPartition& id, const DamagedLog& log) {
+  return [this, id, &log](const LogGap& gap, std::int64_t offset) -> Result<Slice> {
+    const PeerRead wanted{.partition = id, .self_epoch = self_epoch_, .offset = offset, .bytes_max = config_.partition_bytes_max};
+    for (const BrokerId other : others_with(id)) {
+      const Result<PeerAnswer> answer = read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.fetch_timeout / 2));
+      if (!answer && answer.error() == Errc::cancelled) return answer.error();
+      if (!answer) continue;
+      if (Result<Slice> batches = log.originals(gap, offset, answer->records.joined())) return batches;
+    }
+    return Error(Errc::not_found, "no other replica has offset " + std::to_string(offset));
+  };
+}
+
+/// Errors: not_found (no other replica has given the batches of a gap); as the disk.
+Result<> Replicas::mend(const TopicIdPartition& id, const DamagedLog& log, const SegmentSurvey& survey, bool compacted) {
+  if (survey.is_whole()) return {};
+  const DamagedLog::Source copy = batches_of_others(id, log);
+  // A segment is not copied in vain.
+  for (const LogGap& gap : survey.gaps) {
+    const std::int64_t first = std::max(gap.begin, log.files().checkpoint.log_start);
+    if (first < gap.end) TRY(copy(gap, first));
+  }
+  TRY(log.rewrite(survey, copy, compacted));
+  reachable(probes::damaged_log_mended);
+  env_.trace.emit(log_mended,
+                  {{"partition", to_string(slots_.at(id).name)}, {"segment", survey.file.text()}, {"gaps", survey.gaps.size()}});
+  return {};
+}
+
+Result<PeerAnswer> Replicas::first_batch_of(BrokerId other, const TopicIdPartition& id, std::int64_t offset) {
+  const PeerRead wanted{.partition = id, .self_epoch = self_epoch_, .offset = offset, .bytes_max = 1};
+  return read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.fetch_timeout / 2));
+}
+
+/// Returns: the end of a gap whose records another replica has deleted. It has only deleted what no reader is owed any more.
+std::optional<std::int64_t> Replicas::deleted_elsewhere(const TopicIdPartition& id, const Target& target, const DamagedLog& log,
+                                                        const SegmentSurvey& survey) {
+  // A leader gives the same error for an offset behind its log. With a leader, this log is copied anew.
+  if (target.state.leader != replication::no_broker || log.files().checkpoint_state != LogFiles::Checkpoint::read) return {};
+  for (const LogGap& gap : survey.gaps) {
+    if (gap.ends_log || gap.end <= std::max(gap.begin, log.files().checkpoint.log_start)) continue;
+    for (const BrokerId other : others_with(id)) {
+      const Result<PeerAnswer> last = first_batch_of(other, id, gap.end - 1);
+      if (!last || last->error_code != ErrorCode::offset_out_of_range) continue;
+      const Result<PeerAnswer> beyond = first_batch_of(other, id, INT64_MAX);
+      if (beyond && beyond->error_code == ErrorCode::offset_not_available) return gap.end;
+    }
+  }
+  return {};
+}
+
+/// Whether the batch at `offset` was never committed. With min.insync.replicas of 2 or more, a committed batch is on another
+/// disk, too (Alagappan et al., section 3.4: "don't have"). If that disk has lost it as well, the noted watermark shows it.
+bool Replicas::all_others_lack(const TopicIdPartition& id, const Target& target, const DamagedLog& log, std::int64_t offset) {
+  const std::vector<BrokerId> others = others_with(id);
+  if (target.config.min_insync_replicas < 2 || target.config.flush_messages != 1) return false;
+  if (others.empty() || others.size() + 1 != target.state.replicas.size()) return false;
+  if (offset < log.noted_high_watermark().value_or(INT64_MAX)) return false;
+  const std::optional<std::int32_t> epoch = log.files().epochs.epoch_at(offset);
+  return std::ranges::all_of(others, [&](BrokerId other) {
+    const Result<PeerAnswer> answer = first_batch_of(other, id, offset);
+    if (!answer || answer->error_code != ErrorCode::none) return answer && answer->error_code == ErrorCode::offset_not_available;
+    if (answer->records.empty()) return true;
+    const Result<BatchHeader> theirs = read_batch_header(answer->records.joined());
+    return theirs && epoch && theirs->leader_epoch != *epoch;
+  });
+}
+
+// Until its session ends, the metadata name a leader that may be dead, and its disk lost. Then this log could be the only copy.
+bool Replicas::other_leads(const TopicIdPartition& id, const Slot& slot, const Target& target) {
+  if (target.state.leader == replication::no_broker || target.state.leader == config_.broker_id) return false;
+  const Result<> confirmed =
+      confirm_leader(peers_, id, target.state, self_epoch_, after(env_.clock.now(), config_.fetch_timeout));
+  return confirmed && slot.target == target;
+}
+
+Result<> Replicas::drop_damaged(const TopicIdPartition& id, Slot& slot) {
+  env_.trace.emit(log_dropped, {{"partition", to_string(slot.target->name)}, {"leader", slot.target->state.leader}});
+  slot.former_end = slot.damage->former_end;
+  slot.damage = Damage{.offset = {}, .former_end = *slot.former_end};  // the files may be gone although the removal fails
+  return remove(id, slot);
+}
+
+// The controller has chosen a leader, and has known what this log may lack.
+void Replicas::forget_notes(Slot& slot) {
+  if (slot.partition == nullptr || !(slot.damaged || slot.torn || slot.salvaged)) return;
+  slot.damaged = slot.torn = slot.salvaged = false;
+  jobs_.spawn("replicas.damage", [partition = slot.partition] { static_cast<void>(partition->log().forget_damage()); });
+}
+
+}  // namespace faultline

@@ -1,0 +1,60 @@
+// The leader epoch cache: which leader epoch starts at which offset (KIP-101, KIP-279).
+//
+// Epochs and their starts both grow. A leader enters (epoch, log end) before it serves. After that the batches themselves have
+// the epoch, so that a lost epoch file (broker/log/checkpoint/epoch_checkpoint.h) can be restored from the log.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+namespace faultline::replication {
+
+struct EpochStart {
+  std::int32_t epoch = 0;
+  std::int64_t start_offset = 0;
+
+  bool operator==(const EpochStart&) const = default;
+};
+
+/// The answer to OffsetForLeaderEpoch; (-1, -1) is "unknown".
+struct EpochEnd {
+  std::int32_t epoch = -1;
+  std::int64_t end_offset = -1;
+
+  bool operator==(const EpochEnd&) const = default;
+};
+
+class EpochCache {
+ public:
+  /// Enters `epoch` at `start_offset`, unless it is known or older than the newest one. Removes epochs that start at or after
+  /// `start_offset`: they have no batches. Returns: whether anything changed.
+  bool assign(std::int32_t epoch, std::int64_t start_offset);
+
+  /// After a cut of the log: forgets epochs that start at or after `end_offset`.
+  void truncate_from(std::int64_t end_offset);
+  /// After appends were taken back: an epoch that started behind `end_offset` starts there, without a batch so far.
+  void clamp_to(std::int64_t end_offset);
+  /// After the log start moved: forgets epochs that end at or before it; the first that is left starts there.
+  void drop_before(std::int64_t log_start);
+
+  /// Adds epochs without batches from `noted`, the epoch file, to a cache that was made from the batches of a log up to
+  /// `log_end`. The batches are right: if `noted` says that an epoch starts where there is a batch of a lower epoch, its entry is
+  /// older than that batch, and is ignored.
+  void merge_noted(const EpochCache& noted, std::int64_t log_end);
+
+  std::optional<std::int32_t> latest() const;
+  /// The epoch of the batch at `offset`; nothing if the cache does not reach back so far.
+  std::optional<std::int32_t> epoch_at(std::int64_t offset) const;
+  /// The epoch of the last batch of a log from `log_start` to `log_end`, also if that has been deleted since; nothing if there
+  /// never was one, or if the cache does not say.
+  std::optional<std::int32_t> last_written(std::int64_t log_start, std::int64_t log_end) const;
+  /// The last offset + 1 of the largest known epoch that is at most `asked`. `log_end` ends the newest one.
+  EpochEnd end_offset_for(std::int32_t asked, std::int64_t log_end) const;
+  const std::vector<EpochStart>& entries() const { return entries_; }
+
+ private:
+  std::vector<EpochStart> entries_;
+};
+
+}  // namespace faultline::replication

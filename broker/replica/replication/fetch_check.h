@@ -1,0 +1,36 @@
+// What a leader checks before it reads for a fetch: the leader epoch that the client knows, the range, and whether the two logs
+// diverge (KIP-320, KIP-595). In this order, each with its own answer.
+#pragma once
+
+#include <cstdint>
+
+#include "broker/replica/replication/epoch_cache.h"
+
+namespace faultline::replication {
+
+inline constexpr std::int32_t no_epoch = -1;
+
+enum class EpochCheck : std::uint8_t {
+  current,
+  fenced,   // FENCED_LEADER_EPOCH: the client's epoch is older
+  unknown,  // UNKNOWN_LEADER_EPOCH: the client's epoch is newer
+};
+
+/// With -1 for `asked` there is no check.
+EpochCheck check_epoch(std::int32_t asked, std::int32_t leader_epoch);
+
+struct FetchCheck {
+  enum class Kind : std::uint8_t { read, out_of_range, diverging };
+
+  Kind kind = Kind::read;
+  EpochEnd diverging;  // where the follower's last epoch ends in this log or, if the log does not have it, the epoch before it
+
+  bool operator==(const FetchCheck&) const = default;
+};
+
+/// `last_fetched_epoch` is the epoch of the client's last record; -1 skips the comparison. For a diverging fetch there are no
+/// records, and the follower's state is not updated: it has not all records below its fetch offset.
+FetchCheck check_fetch(std::int64_t fetch_offset, std::int32_t last_fetched_epoch, const EpochCache& epochs,
+                       std::int64_t log_start, std::int64_t log_end);
+
+}  // namespace faultline::replication

@@ -1,0 +1,111 @@
+// Follower: the rules by which a replica copies its leader's log. They say what to fetch, and what to do with an answer.
+//
+//   - An answer counts only if leader epoch and fetch offset are still those of the request: a late answer, from before an
+//     election or a truncation, is about another log, or fences an epoch that is over (KAFKA-7786).
+//   - A diverging log is truncated where the epochs diverge, and never at another offset: not at the follower's own watermark
+//     (KIP-101), and not at the end of an epoch that the follower has never had (KIP-279). In that case it truncates to the end
+//     of the epoch before it, and asks again.
+//   - A log whose records were all deleted is compared like any other: an uncleanly elected leader's log may end before this one
+//     starts, and the follower must not miss what the leader appends up to there.
+//   - A log that is empty after a cut notes its leader's epoch, so that the next leader has an epoch to compare. If a crash comes
+//     before the note, the log starts over where the leader's log starts.
+//   - A cut, of files and directory, is durable before the next fetch, since that tells the leader the new log end.
+//   - A cut comes before the answer's high watermark is taken over: that is about the leader's records.
+//   - If the leader's log starts after the follower's end, the leader has deleted records that the follower lacks: the follower
+//     drops everything and starts over there. If a fetch is out of range for another reason, the follower fetches again; it never
+//     truncates to the leader's end.
+//   - A leader whose log starts inside a batch does not know any more where its first epoch began, and a follower may have
+//     diverged before that. If the follower would keep only records that the leader has deleted, or the leader's batch does not
+//     fit its end, it starts over there, too.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <variant>
+
+#include "broker/replica/replication/epoch_cache.h"
+
+namespace faultline::replication {
+
+/// The follower's own log, which is durable to its end when it fetches.
+struct FollowerLog {
+  std::int64_t start = 0;
+  std::int64_t end = 0;
+  const EpochCache& epochs;
+};
+
+/// The position in a follower's request.
+struct FetchPosition {
+  std::int32_t leader_epoch = 0;
+  std::int64_t fetch_offset = 0;
+  std::int32_t last_fetched_epoch = -1;
+
+  bool operator==(const FetchPosition&) const = default;
+};
+
+struct FetchAnswer {
+  enum class Kind : std::uint8_t { records, diverging, out_of_range, fenced_leader_epoch, other_error };
+
+  Kind kind = Kind::other_error;
+  std::int64_t high_watermark = 0;
+  std::int64_t log_start = 0;  // the leader's
+  EpochEnd diverging;
+  std::optional<std::int64_t> first_offset;  // of the first batch, if there are records
+};
+
+struct IgnoreAnswer {};
+/// Append the records, if any, then call appended().
+struct AppendRecords {};
+/// Cut the log to this offset, durably, then call truncated() and fetch.
+struct TruncateLog {
+  std::int64_t offset = 0;
+};
+/// Drop everything, start an empty log at this offset, durably, then call truncated() and fetch.
+struct StartOver {
+  std::int64_t offset = 0;
+};
+/// Fetch again after a pause; newer metadata may have come by then.
+struct FetchAgain {};
+/// The leader has a newer epoch. Fetching goes on when the metadata have it too, with another Follower.
+struct AwaitMetadata {};
+using FollowerStep = std::variant<IgnoreAnswer, AppendRecords, TruncateLog, StartOver, FetchAgain, AwaitMetadata>;
+
+class Follower {
+ public:
+  /// One per leader epoch. Before the first fetch, do what first_step() says.
+  Follower(std::int32_t leader_epoch, std::int64_t high_watermark);
+
+  FollowerStep first_step(const FollowerLog& log) const;
+  bool awaits_metadata() const { return awaits_metadata_; }
+  /// Requires: !awaits_metadata().
+  FetchPosition position(const FollowerLog& log) const;
+  FollowerStep judge(const FetchPosition& asked, const FetchAnswer& answer, const FollowerLog& log);
+
+  /// The log ends at `log_end` now, durably, and the leader's watermark was `leader_watermark` in that answer.
+  void appended(std::int64_t log_end, std::int64_t leader_watermark);
+  void truncated(std::int64_t log_end);
+
+  std::int32_t leader_epoch() const { return leader_epoch_; }
+  /// The least of the leader's and the own log end. It may fall, with a truncation.
+  std::int64_t high_watermark() const { return high_watermark_; }
+
+ private:
+  const std::int32_t leader_epoch_;
+  std::int64_t high_watermark_;
+  bool stopped_asking_ = false;  // only under the known bug kip-279: the follower no longer asks whether its log diverges
+  bool awaits_metadata_ = false;
+};
+
+/// Whether a follower, after a cut, enters its leader's epoch at its log end, durably, before it fetches.
+bool notes_epoch_after_cut(const FollowerLog& log);
+
+/// The leader epoch by which the controller compares this log with others, to find the most complete one; no_epoch: the log has
+/// no records of any epoch.
+std::int32_t epoch_held(const FollowerLog& log, std::int64_t high_watermark);
+
+/// Where a follower truncates its log, if the leader's answer says that an epoch ends at `leaders`.
+/// Returns: log.end or less; below log.start if nothing can stay. If the follower has no records of that epoch, there may be more
+/// to truncate: the next fetch shows it.
+std::int64_t truncation_point(const EpochEnd& leaders, const FollowerLog& log);
+
+}  // namespace faultline::replication

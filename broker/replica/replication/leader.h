@@ -1,0 +1,127 @@
+// Leader: the rules of the replica that leads a partition. They decide where the high watermark is, which replicas should be in
+// sync, and which produce requests are done. Leader has no log: its driver reports the log's offsets.
+//
+// The high watermark is the least of the leader's own *durable* end and the log ends of all followers that it must wait for: the
+// members of the maximal ISR, and followers that are caught up and may join it. Otherwise a follower that joins might never catch
+// up with the watermark. It moves only while the committed ISR has its minimum, and never back: a record below it is on the disks
+// of all replicas that the controller could elect.
+//
+// One Leader per leader epoch. When the metadata name a new epoch, also with the same leader, the driver makes another one, and
+// the produce requests that waited with the old one get NOT_LEADER_OR_FOLLOWER: it is unknown what becomes of their records.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+
+#include "base/time.h"
+#include "broker/replica/replication/follower_progress.h"
+#include "broker/replica/replication/isr.h"
+#include "broker/replica/replication/partition_state.h"
+
+namespace faultline::replication {
+
+struct LeaderConfig {
+  BrokerId self = no_broker;
+  std::int32_t min_insync_replicas = 1;
+  Duration lag_time_max = std::chrono::seconds(30);  // replica.lag.time.max.ms
+};
+
+/// The offsets of the leader's log. With flush.messages above 1, `durable_end` is the end of what is written.
+struct LeaderLog {
+  std::int64_t start = 0;
+  std::int64_t durable_end = 0;
+  std::int64_t end = 0;  // followers can read up to here
+};
+
+/// Whether the records for a fetch could be read. A failed read tells nothing about the follower.
+enum class ReadOutcome : std::uint8_t { done, failed };
+
+/// What the driver has to do after a step: first wake requests that wait for the watermark or the ISR, then send.
+struct LeaderEffects {
+  bool watermark_moved = false;
+  bool isr_changed = false;            // the committed one: waiting requests must check again
+  std::optional<IsrProposal> propose;  // an AlterPartition request
+};
+
+enum class Completion : std::uint8_t { waiting, done, not_enough_replicas_after_append, not_leader_or_follower };
+
+class Leader {
+ public:
+  /// Requires: the log has entered the epoch at `epoch_start`, durably. `brokers` outlives this and changes before learned().
+  Leader(const LeaderConfig& config, const PartitionState& committed, const BrokerStatuses& brokers, std::int64_t epoch_start,
+         std::int64_t high_watermark, const LeaderLog& log, Time now);
+
+  // --- inputs ---
+
+  /// Whether to serve a fetch. If not, the broker is no replica, or the request is of an earlier incarnation:
+  /// NOT_LEADER_OR_FOLLOWER.
+  bool knows(const FollowerFetch& fetch) const;
+  /// A follower's fetch was served. Not called for a diverging one. Requires: knows(fetch).
+  LeaderEffects fetched(const FollowerFetch& fetch, ReadOutcome read, const LeaderLog& log, Time now);
+  /// Something was appended or has become durable.
+  LeaderEffects log_moved(const LeaderLog& log, Time now);
+  /// Call it several times in a lag time: followers that have fallen behind leave the ISR.
+  LeaderEffects tick(Time now);
+  LeaderEffects answered(const IsrAnswer& answer, Time now);
+  /// Newer metadata about the partition (same leader epoch), its settings, or brokers. State and settings are of the same moment.
+  LeaderEffects learned(const PartitionState& state, std::int32_t min_insync_replicas, Time now);
+
+  // --- answers ---
+
+  std::int32_t leader_epoch() const { return isr_.committed().leader_epoch; }
+  std::int64_t high_watermark() const { return high_watermark_; }
+  const Isr& isr() const { return isr_; }
+
+  /// acks=all, before the append: NOT_ENOUGH_REPLICAS unless this holds.
+  bool enough_replicas() const;
+  /// How far an append with acks=all has come that was made in `leader_epoch` and ends at `end_offset`.
+  Completion completion_of(std::int32_t leader_epoch, std::int64_t end_offset) const;
+  /// ListOffsets(latest) answers OFFSET_NOT_AVAILABLE until the watermark has reached this epoch's start (KIP-207): before that
+  /// it may be lower than the previous leader's answers.
+  bool latest_offset_known() const { return high_watermark_ >= epoch_start_; }
+  const std::map<BrokerId, FollowerProgress>& followers() const { return followers_; }
+  /// The least log start of all replicas that may lead next: this one, those that are or may be in the ISR, could join it soon,
+  /// or may be in the ELR. No record below it can come back with another leader. Nothing while one of them has not fetched yet.
+  /// Source: Kafka's Partition.lowWatermarkIfLeader, which takes the live replicas.
+  std::optional<std::int64_t> low_watermark() const;
+
+  /// Ends the process if the state is impossible. After every step, in tests and in simulated runs.
+  void check_invariants() const;
+
+ private:
+  /// The minimum by which the controller has decided about the ISR. It may be newer than this broker's metadata.
+  struct ToldMinimum {
+    std::int32_t min_insync_replicas = 0;
+    std::int32_t partition_epoch = 0;  // of that decision: metadata from this epoch on have the minimum, too
+  };
+  bool learn_minimum(const PartitionState& state, std::int32_t min_insync_replicas);
+
+  std::int32_t minimum() const { return std::max(min_insync_replicas_, told_.min_insync_replicas); }
+  bool may_join(BrokerId id, const FollowerProgress& progress) const;
+  bool has_log_start(const FollowerProgress& progress) const;
+  bool lags(BrokerId id, Time now) const;
+  /// Whether the replica should be in the ISR.
+  bool belongs(BrokerId id, Time now) const;
+  IsrMember member(BrokerId id) const;
+  void forget_old_incarnations(Time now);
+  bool advance_watermark(Time now);
+  std::optional<IsrProposal> propose_change(Time now);
+  LeaderEffects settle(Time now);
+
+  // Constant after construction.
+  const LeaderConfig config_;
+  const BrokerStatuses& brokers_;
+  const std::int64_t epoch_start_;
+  // Volatile.
+  std::int32_t min_insync_replicas_;  // by this broker's metadata
+  std::int32_t learned_epoch_;        // the partition epoch in them
+  ToldMinimum told_;
+  LeaderLog log_;
+  Isr isr_;
+  std::int64_t high_watermark_;  // invariant: never falls
+  std::map<BrokerId, FollowerProgress> followers_;
+};
+
+}  // namespace faultline::replication

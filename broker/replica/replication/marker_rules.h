@@ -1,0 +1,31 @@
+// Which markers a leader appends. A coordinator sends a marker until it is answered, and so does its successor, so copies may
+// arrive at any later time. A late copy must not end the producer's next transaction.
+//
+//   an older producer epoch, or coordinator epoch   refused (KIP-98)
+//   a marker that bumps the epoch (KIP-890)         a copy if the partition has that epoch already
+//   a marker that does not                          a copy if the partition has a marker of that decision, or of a later one
+//
+// The last rule is not Kafka's: docs/internals/decisions/0019-transactions.md. Followers append what their leader has appended.
+#pragma once
+
+#include <cstdint>
+
+#include "broker/replica/replication/producer_state.h"
+
+namespace faultline::replication {
+
+struct Marker {
+  ProducerId producer_id = -1;
+  std::int16_t epoch = -1;
+  bool commit = false;
+  bool bumps_epoch = false;  // the transaction's batches have a lower epoch
+  MarkerSource source{};
+  bool by_operator = false;  // it may end the open transaction of its epoch, and has no other effect
+};
+
+enum class MarkerVerdict : std::uint8_t { append, needless, invalid_producer_epoch, coordinator_fenced };
+
+/// `entry`: of the marker's producer, or nullptr.
+MarkerVerdict judge_marker(const Marker& marker, const ProducerEntry* entry);
+
+}  // namespace faultline::replication

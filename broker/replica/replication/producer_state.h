@@ -1,0 +1,144 @@
+// ProducerStates: what one partition remembers of its idempotent producers (KIP-98, KIP-360).
+//
+// A producer numbers its records per partition and sends each batch until it is answered. The partition remembers the last five
+// batches of each producer, so that a repeated batch gets the first answer again instead of being appended twice, and a batch
+// after a gap is refused.
+//
+//   (epoch, first, last) of a remembered batch    a duplicate: answered with the original's offsets
+//   an epoch below the producer's                 INVALID_PRODUCER_EPOCH: a zombie, or a batch given up long ago
+//   a new epoch, or one with only a marker so far  starts at sequence 0
+//   the same epoch                                continues after the last sequence, which wraps after INT32_MAX
+//   an unknown producer                           accepted at any sequence: its state may have expired with its batches
+//   not transactional, with a transaction open    INVALID_TXN_STATE
+//
+// The state is a function of the log: it changes with each append, is undone when the append is taken back, and can be rebuilt
+// from the batches. Followers do not check again what the leader has accepted.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <span>
+#include <variant>
+#include <vector>
+
+#include "base/time.h"
+#include "broker/replica/replication/transaction_index.h"
+
+namespace faultline::replication {
+
+/// How many batches of a producer are remembered: as many as a client may have in flight.
+inline constexpr std::size_t remembered_batches = 5;
+
+/// Which coordinator has sent a marker, and for which decision in its log; -1 where that is not known.
+struct MarkerSource {
+  std::int32_t coordinator_epoch = -1;
+  std::int64_t decision_offset = -1;
+
+  bool operator==(const MarkerSource&) const = default;
+};
+
+/// What a batch's header says of its producer.
+struct ProducerBatch {
+  ProducerId producer_id = -1;
+  std::int16_t epoch = -1;
+  std::int32_t first_sequence = -1;  // -1 in the batches that brokers write
+  std::int32_t last_sequence = -1;
+  std::int64_t base_offset = 0;
+  std::int64_t last_offset = 0;
+  std::int64_t timestamp_ms = -1;
+  bool transactional = false;
+  bool marker = false;    // a control batch: it ends a transaction and has no sequence
+  bool aborts = false;    // of a marker
+  MarkerSource source{};  // of a marker
+};
+
+struct RememberedBatch {
+  std::int32_t first_sequence = 0;
+  std::int32_t last_sequence = 0;
+  std::int64_t base_offset = 0;
+  std::int64_t last_offset = 0;
+  std::int64_t timestamp_ms = -1;  // as stored: the append time, where the topic wants that
+
+  bool operator==(const RememberedBatch&) const = default;
+};
+
+class ProducerEntry {
+ public:
+  std::int16_t epoch = -1;
+  std::int64_t last_offset = -1;                  // of its newest batch, markers included
+  std::optional<std::int64_t> transaction_start;  // an open transaction's first offset
+  MarkerSource last_marker;
+  std::int64_t unnumbered_ms = -1;  // the timestamp of its newest batch without a sequence
+
+  /// Oldest first.
+  std::span<const RememberedBatch> batches() const { return std::span(batches_).first(count_); }
+  void remember(const RememberedBatch& batch);
+  void forget_batches() { count_ = 0; }
+
+  bool operator==(const ProducerEntry& other) const;
+
+ private:
+  std::array<RememberedBatch, remembered_batches> batches_;
+  std::size_t count_ = 0;
+};
+
+struct AcceptBatch {};
+struct DuplicateBatch {
+  RememberedBatch original;
+};
+enum class ProducerRefusal : std::uint8_t { invalid_producer_epoch, out_of_order_sequence, transaction_open };
+using ProducerVerdict = std::variant<AcceptBatch, DuplicateBatch, ProducerRefusal>;
+
+using ProducerEntries = std::map<ProducerId, ProducerEntry>;
+
+class ProducerStates {
+ public:
+  /// Whether to accept a client's batch, before it is appended. Changes nothing.
+  ProducerVerdict judge(const ProducerBatch& batch) const;
+
+  /// A batch has been appended, by a client or by replication, or was found in the log. Requires: batch.producer_id >= 0.
+  void appended(const ProducerBatch& batch, Time now);
+
+  /// Only a truncation can take back appends below `offset` from now on.
+  void settle(std::int64_t offset);
+
+  /// Appends from `end` on were taken back, or truncated.
+  /// Returns: the producers whose earlier state is not known any more. They are forgotten, and must be read back from the log.
+  /// None if `end` is at or above the settled offset.
+  std::vector<ProducerId> take_back(std::int64_t end);
+
+  /// Forgets producers that have been idle for `age`; never one with an unstable transaction. The age is by the monotonic clock,
+  /// from the last append or from when the state was loaded.
+  void expire(Time now, Duration age);
+
+  const ProducerEntries& entries() const { return entries_; }
+  /// nullptr for an unknown producer.
+  const ProducerEntry* find(ProducerId id) const;
+  const TransactionIndex& transactions() const { return transactions_; }
+  TransactionIndex& transactions() { return transactions_; }
+  /// The entries as they were when the log ended at `offset`. Requires: offset is at or above what was settled.
+  ProducerEntries entries_at(std::int64_t offset) const;
+  void restore(ProducerEntries entries, Time now, std::span<const EndedTransaction> ended = {});
+  /// Puts a producer back whose state was read from the log.
+  void put(ProducerId id, const ProducerEntry& entry, Time now);
+
+ private:
+  struct Undo {
+    std::int64_t last_offset;  // not the first: a log can start, and be truncated to its start, inside a batch
+    ProducerId producer_id;
+    std::optional<ProducerEntry> before;
+  };
+
+  void index_open_transactions();
+
+  ProducerEntries entries_;
+  TransactionIndex transactions_;
+  std::map<ProducerId, Time> last_seen_;  // of each entry
+  std::deque<Undo> undo_;                 // offsets grow
+};
+
+}  // namespace faultline::replication

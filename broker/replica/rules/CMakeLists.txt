@@ -1,1 +1,0 @@
-faultline_component(replication broker/replica/rules DEPS broker_catalog base)

@@ -1,0 +1,130 @@
+// The requests with which members join a group, stay in it and leave it.
+#include <utility>
+
+#include "broker/server/handlers/groups/shard_access.h"
+
+namespace faultline {
+namespace {
+
+using coordinator::Step;
+using coordinator::Ticket;
+using group::GroupMachine;
+
+group::Client client_of(const GroupCall& call) {
+  return {call.header.client_id ? std::string_view(*call.header.client_id) : "", call.context.caller.host,
+          call.header.api_version};
+}
+
+std::size_t payload_bytes(const protocol::SyncGroupResponse& response) { return response.assignment.size(); }
+std::size_t payload_bytes(const protocol::JoinGroupResponse& response) {
+  std::size_t bytes = 0;
+  for (const auto& member : response.members)
+    bytes += group::bytes_of(member.member_id) + group::bytes_of(member.group_instance_id) + member.metadata.size();
+  return bytes;
+}
+
+/// Does not wait for memory, because the response already exists and would hold its memory during the wait. The client retries.
+Outcome<> charge_answer(GroupCall& call, std::size_t bytes) {
+  if (call.memory.try_grow(2 * bytes)) return {};
+  return Refusal(ErrorCode::coordinator_not_available, "the broker has no memory for the answer");
+}
+
+/// Takes the step `ask(machine, step, request_id)`, and suspends until the request has a response and its records are committed.
+/// The wait ends early if the client has gone, the broker stops, or other clients need the memory that this request holds.
+template <class Response, class Ask>
+Outcome<Response> held_answer(GroupCall& call, const std::string& group_id, Ask ask) {
+  constexpr Duration look_interval = 5s;
+  const ShardRef shard = TRY(shard_of_named_group(call, group_id));
+  struct OpenTicket {
+    group::HeldAnswers& held;
+    Ticket ticket = held.open();
+    ~OpenTicket() { held.close(ticket); }
+  };
+  const OpenTicket open{shard->machine<GroupMachine>().held()};
+  TRY(shard->check_not_stalled());
+  TRY(shard->step<GroupMachine>([&](GroupMachine& machine, Step& step) { ask(machine, step, open.ticket); }));
+
+  Caller& caller = call.context.caller;
+  Event wakeup;
+  const LongPolls::Membership polling(caller.polls, wakeup);
+  for (bool waited = false; open.held.template answer<Response>(open.ticket) == nullptr; waited = true) {
+    if (caller.polls.ended() || (waited && caller.memory.contended())) return Refusal(ErrorCode::coordinator_not_available);
+    const Outcome<> woken = shard->wait_woken(open.ticket, wakeup, after(call.context.env.clock.now(), look_interval));
+    if (!woken && woken.error().code != ErrorCode::request_timed_out) return woken.error();
+  }
+  Response response = std::move(*open.held.template answer<Response>(open.ticket));
+  TRY(charge_answer(call, payload_bytes(response)));
+  TRY(shard->wait_committed());
+  return response;
+}
+
+Outcome<protocol::ConsumerGroupHeartbeatResponse> consumer_heartbeat(GroupCall& call,
+                                                                     const protocol::ConsumerGroupHeartbeatRequest& request) {
+  // Only the group's coordinator reports that the feature is off, because that error is fatal for clients, and another broker may
+  // have just started with old metadata.
+  if (const Outcome<> served = check_consumer_groups(call); !served) {
+    TRY(shard_of_group(call, request.group_id));
+    return served.error();
+  }
+  TRY(group::check_heartbeat(request, client_of(call), call.context.broker.config()));
+  Outcome<protocol::ConsumerGroupHeartbeatResponse> response;
+  TRY(decide_on(shard_of_group(call, request.group_id), [&](GroupMachine& machine, Step& step) {
+    response = machine.heartbeat(step, request, client_of(call));
+    if (!response || !response->assignment) return;
+    std::size_t bytes = 0;
+    for (const auto& topic : response->assignment->topic_partitions) bytes += sizeof(topic) + 4 * topic.partitions.size();
+    if (const Outcome<> charged = charge_answer(call, bytes); !charged) response = charged.error();
+  }));
+  return response;
+}
+
+}  // namespace
+
+protocol::JoinGroupResponse handle(GroupCall& call, const protocol::JoinGroupRequest& request) {
+  auto response = held_answer<protocol::JoinGroupResponse>(
+      call, request.group_id,
+      [&](GroupMachine& machine, Step& step, Ticket ticket) { machine.join(step, request, client_of(call), ticket); });
+  return response ? std::move(*response) : group::refused_join(response.error().code, request.member_id);
+}
+
+protocol::SyncGroupResponse handle(GroupCall& call, const protocol::SyncGroupRequest& request) {
+  using Response = protocol::SyncGroupResponse;
+  if (call.header.api_version >= 5 && !(request.protocol_type && request.protocol_name))
+    return group::refused<Response>(ErrorCode::inconsistent_group_protocol);
+  auto response = held_answer<Response>(
+      call, request.group_id, [&](GroupMachine& machine, Step& step, Ticket ticket) { machine.sync(step, request, ticket); });
+  if (response) return std::move(*response);
+  // Clients do not expect COORDINATOR_LOAD_IN_PROGRESS here. They must join again anyway, because the coordinator has changed.
+  const ErrorCode error = response.error().code;
+  return group::refused<Response>(error == ErrorCode::coordinator_load_in_progress ? ErrorCode::rebalance_in_progress : error);
+}
+
+// A heartbeat response grants nothing, so it does not wait for a commit. While the shard loads, the error code is NONE, because
+// any other code would make all members join again.
+protocol::HeartbeatResponse handle(GroupCall& call, const protocol::HeartbeatRequest& request) {
+  const Outcome<ShardRef> shard = shard_of_named_group(call, request.group_id);
+  if (!shard)
+    return {.error_code = shard.error().code == ErrorCode::coordinator_load_in_progress ? ErrorCode::none : shard.error().code};
+  const auto answer =
+      (*shard)->step<GroupMachine>([&](GroupMachine& machine, Step& step) { return machine.heartbeat(step, request); });
+  return {.error_code = answer ? *answer : answer.error().code};
+}
+
+protocol::LeaveGroupResponse handle(GroupCall& call, const protocol::LeaveGroupRequest& request) {
+  protocol::LeaveGroupResponse response;
+  const Outcome<> decided = decide_on(shard_of_named_group(call, request.group_id), [&](GroupMachine& machine, Step& step) {
+    response = machine.leave(step, request, call.header.api_version);
+  });
+  if (!decided) return group::refused<protocol::LeaveGroupResponse>(decided.error().code);
+  return response;
+}
+
+protocol::ConsumerGroupHeartbeatResponse handle(GroupCall& call, const protocol::ConsumerGroupHeartbeatRequest& request) {
+  auto answer = consumer_heartbeat(call, request);
+  if (answer) return std::move(*answer);
+  auto response = group::refused<protocol::ConsumerGroupHeartbeatResponse>(answer.error().code);
+  if (!answer.error().message.empty()) response.error_message = answer.error().message;
+  return response;
+}
+
+}  // namespace faultline

@@ -1,0 +1,72 @@
+#include "broker/server/response_size.h"
+
+#include <algorithm>
+
+#include "broker/config/topic_config.h"
+
+namespace faultline {
+namespace {
+
+using metadata::ClusterImage;
+
+// Of a topic without its name, a partition, or a setting without its documentation and synonyms.
+constexpr std::size_t item_bytes = 256;
+
+std::size_t topic_bytes(const metadata::TopicImage& topic) {
+  return 4 * topic.name.size() + item_bytes * (1 + topic.partitions.size());
+}
+
+std::size_t all_topics_bytes(const ClusterImage& image) {
+  std::size_t bytes = 0;
+  for (const auto& [id, topic] : image.topics()) bytes += topic_bytes(topic);
+  return bytes;
+}
+
+std::size_t settings_bytes(std::size_t resources) { return resources * topic_config_table().keys().size() * item_bytes; }
+
+}  // namespace
+
+std::size_t description_bytes(const protocol::CreateTopicsRequest& request, const ClusterImage&) {
+  return settings_bytes(request.topics.size());
+}
+
+std::size_t description_bytes(const protocol::DescribeConfigsRequest& request, const ClusterImage& image) {
+  const std::size_t described = std::min(request.resources.size(), image.topics().size() + 2);  // this broker, and all brokers
+  return settings_bytes(described) * (request.include_documentation || request.include_synonyms ? 4 : 1);
+}
+
+std::size_t description_bytes(const protocol::DescribeLogDirsRequest&, const ClusterImage& image) {
+  return all_topics_bytes(image);
+}
+
+std::size_t description_bytes(const protocol::DescribeTopicPartitionsRequest&, const ClusterImage& image) {
+  return all_topics_bytes(image);
+}
+
+std::size_t description_bytes(const protocol::ElectLeadersRequest& request, const ClusterImage& image) {
+  return request.topic_partitions ? 0 : all_topics_bytes(image);
+}
+
+std::size_t description_bytes(const protocol::ListConfigResourcesRequest&, const ClusterImage& image) {
+  std::size_t bytes = all_topics_bytes(image);
+  for (const auto& [resource, values] : image.configs()) bytes += 4 * resource.second.size() + item_bytes;
+  return bytes;
+}
+
+std::size_t description_bytes(const protocol::ListPartitionReassignmentsRequest& request, const ClusterImage& image) {
+  return request.topics ? 0 : all_topics_bytes(image);
+}
+
+std::size_t description_bytes(const protocol::MetadataRequest& request, const ClusterImage& image) {
+  constexpr std::size_t looked_up_max = 100;
+  if (!request.topics || request.topics->empty() || request.topics->size() > looked_up_max) return all_topics_bytes(image);
+  std::size_t bytes = 0;
+  for (const auto& wanted : *request.topics) {
+    const metadata::TopicImage* topic = image.topic(wanted.topic_id);
+    if (topic == nullptr && wanted.name) topic = image.topic(*wanted.name);
+    if (topic != nullptr) bytes += topic_bytes(*topic);
+  }
+  return bytes;
+}
+
+}  // namespace faultline
