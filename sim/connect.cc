@@ -1,4 +1,4 @@
-// How connections are made: a request travels to the listener's machine, and an answer back. If one is lost, the client asks
+// How connections are made: a request travels to the listener's machine, and a response back. If one is lost, the client asks
 // again.
 #include "sim/internet.h"
 #include "sim/sockets.h"

@@ -43,7 +43,7 @@ struct PipeRandom {
 
 struct Pipe {
   std::uint64_t readable() const { return arrived - taken; }
-  std::uint64_t room() const {
+  std::uint64_t free_bytes() const {
     const std::uint64_t ahead = written - acknowledged;
     return ahead < window ? window - ahead : 0;
   }

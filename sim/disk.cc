@@ -86,7 +86,7 @@ std::uint32_t SimDisk::submit(Operation&& operation, const Delay& time, std::uin
 }
 
 Result<> SimDisk::await(std::uint32_t slot, Time deadline) {
-  const bool patient = deadline - kernel_.now >= longest_calm_;
+  const bool waited_long_enough = deadline - kernel_.now >= longest_calm_;
   const Wake wake = park(deadline);
   Operation& operation = operations_[slot];
   if (wake == Wake::ready) {
@@ -99,7 +99,7 @@ Result<> SimDisk::await(std::uint32_t slot, Time deadline) {
   operation.waited_for = false;
   if (operation.done) release(slot);
   if (wake == Wake::cancelled) return Error(Errc::cancelled);
-  return Error(Errc::timed_out, {}, patient);
+  return Error(Errc::timed_out, {}, waited_long_enough);
 }
 
 Result<> SimDisk::run(Operation&& operation, const Delay& time, Time deadline) {

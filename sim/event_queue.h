@@ -16,7 +16,7 @@ namespace faultline::sim {
 enum class EventKind : std::uint8_t {
   deliver,          // target: connection * 2 + sending side
   connect_arrives,  // target: connection; the request reaches the listener's machine
-  connect_answers,  // target: connection; the answer reaches the client
+  connect_answers,  // target: connection; the response reaches the client
   timers,           // target: node
   turn,             // target: node; a slow node gets the processor
   disk,             // target: node; the first of its disk operations is done

@@ -137,7 +137,7 @@ void Internet::unblock(NodeId from, NodeId to) {
 void Internet::retransmit(Connection& connection, std::size_t side) {
   Pipe& pipe = connection.pipe[side];
   const LinkOptions& options = pipe.link->options;
-  // While there is no answer the sender backs off: after a long loss it sends again late, by a minute at most (RFC 6298).
+  // While there is no response the sender backs off: after a long loss it sends again late, by a minute at most (RFC 6298).
   const Duration lost_for = std::min<Duration>(kernel_.now - pipe.last_arrival, 60s);
   const Duration longest = std::max<Duration>({lost_for, 200ms, options.latency.min});
   const Time arrives = kernel_.now + pipe.random.retransmission.between(options.latency.min, longest);

@@ -67,7 +67,7 @@ Result<std::size_t> SimStream::write_some(std::span<const Bytes> pieces, Time de
       return Error(Errc::closed);
     if (half.broken) [[unlikely]]
       return Error(Errc::connection_reset, {}, half.injected);
-    if (pipe.room() > 0) [[likely]]
+    if (pipe.free_bytes() > 0) [[likely]]
       return internet_.write(connection_, side_, pieces);
     ENSURE(pipe.writer == nullptr);
     pipe.writer = Fiber::current();

@@ -19,7 +19,7 @@ std::size_t Internet::write(Connection& connection, std::size_t side, std::span<
   Pipe& pipe = connection.pipe[side];
   std::uint64_t wanted = 0;
   for (const Bytes& piece : pieces) wanted += piece.size();
-  std::uint64_t count = std::min(wanted, pipe.room());
+  std::uint64_t count = std::min(wanted, pipe.free_bytes());
   const Ratio cut = pipe.link->options.short_write;
   if (cut.numerator != 0 && count > 1 && pipe.random.short_write.chance(cut)) {
     count = 1 + pipe.random.short_write.below(count - 1);
@@ -187,7 +187,7 @@ void Internet::acknowledge(Connection& connection, std::size_t side) {
   pipe.acknowledgement_held = false;
   pipe.acknowledged = pipe.taken;
   // As on Linux, a writer is woken when a good part of the window is free, not for every byte.
-  if (pipe.writer != nullptr && pipe.room() * 2 >= pipe.window) wake(*pipe.writer);
+  if (pipe.writer != nullptr && pipe.free_bytes() * 2 >= pipe.window) wake(*pipe.writer);
 }
 
 void Internet::shut_write(Connection& connection, std::size_t side) {

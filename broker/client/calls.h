@@ -1,23 +1,23 @@
-// Which answer belongs to which request, for Connection::call(). Only names: including this compiles no message.
+// Which response belongs to which request, for Connection::call(). Only names: including this compiles no message.
 #pragma once
 
-#define FAULTLINE_CALL(NAME)                                               \
-  namespace faultline::protocol {                                          \
-  struct NAME##Request;                                                    \
-  struct NAME##Response;                                                   \
-  }                                                                        \
-  template <>                                                              \
-  struct faultline::client::AnswerTo<faultline::protocol::NAME##Request> { \
-    using Type = faultline::protocol::NAME##Response;                      \
+#define FAULTLINE_CALL(NAME)                                                   \
+  namespace faultline::protocol {                                              \
+  struct NAME##Request;                                                        \
+  struct NAME##Response;                                                       \
+  }                                                                            \
+  template <>                                                                  \
+  struct faultline::client::ResponseType<faultline::protocol::NAME##Request> { \
+    using Type = faultline::protocol::NAME##Response;                          \
   }
 
 namespace faultline::client {
 
 template <class Request>
-struct AnswerTo;
+struct ResponseType;
 
 template <class Request>
-using Answer = typename AnswerTo<Request>::Type;
+using ResponseTo = typename ResponseType<Request>::Type;
 
 }  // namespace faultline::client
 

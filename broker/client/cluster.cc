@@ -93,17 +93,17 @@ ClientResult<> Cluster::refresh(Time deadline) {
   request.topics.emplace();
   for (const auto& [topic, when] : wanted_at_) request.topics->push_back({{}, topic});
   request.allow_auto_topic_creation = config_.auto_create_topics_allowed;
-  const protocol::MetadataResponse answer = TRY(ask_metadata(request, deadline));
-  metadata_.merge(answer, clock_.now());
+  const protocol::MetadataResponse response = TRY(ask_metadata(request, deadline));
+  metadata_.merge(response, clock_.now());
   ++refreshes_;
   return {};
 }
 
 ClientResult<protocol::MetadataResponse> Cluster::ask_metadata(const protocol::MetadataRequest& request, Time deadline) {
   // Asks the brokers in turn: one that is cut off from its cluster always answers with old metadata.
-  protocol::MetadataResponse answer = TRY(call_next(informant_, request, {.deadline = deadline}));
-  if (answer.brokers.empty()) return ClientError(ErrorCode::broker_not_available, "the broker knows of no broker");
-  return answer;
+  protocol::MetadataResponse response = TRY(call_next(informant_, request, {.deadline = deadline}));
+  if (response.brokers.empty()) return ClientError(ErrorCode::broker_not_available, "the broker knows of no broker");
+  return response;
 }
 
 ClientResult<Metadata> Cluster::describe(std::optional<std::vector<std::string>> topics, Time deadline) {
@@ -113,9 +113,9 @@ ClientResult<Metadata> Cluster::describe(std::optional<std::vector<std::string>>
     request.topics.emplace();
     for (std::string& topic : *topics) request.topics->push_back({{}, std::move(topic)});
   }
-  const protocol::MetadataResponse answer = TRY(retrying(deadline, [&] { return ask_metadata(request, deadline); }));
+  const protocol::MetadataResponse response = TRY(retrying(deadline, [&] { return ask_metadata(request, deadline); }));
   Metadata fresh;
-  fresh.merge(answer, clock_.now());
+  fresh.merge(response, clock_.now());
   metadata_.brokers = fresh.brokers;
   metadata_.controller = fresh.controller;
   return fresh;
@@ -165,8 +165,8 @@ ClientResult<std::int32_t> Cluster::any_broker(Time deadline, std::optional<std:
   for (std::size_t i = 0; i < candidates.size(); ++i) {
     const std::int32_t id = candidates[(start + i) % candidates.size()];
     const bool is_last = i + 1 == candidates.size();
-    const Time patience = is_last ? deadline : std::min(deadline, after(clock_.now(), wait_with_others_max));
-    ClientResult<std::shared_ptr<Connection>> opened = connection(id, Lane::normal, patience);
+    const Time attempt_deadline = is_last ? deadline : std::min(deadline, after(clock_.now(), wait_with_others_max));
+    ClientResult<std::shared_ptr<Connection>> opened = connection(id, Lane::normal, attempt_deadline);
     if (opened) return id;
     last = std::move(opened).error();
     // Brokers that were not tried for lack of time have not failed, and need no pause before the next attempt.
@@ -177,8 +177,8 @@ ClientResult<std::int32_t> Cluster::any_broker(Time deadline, std::optional<std:
 
 ClientResult<std::int32_t> Cluster::next_broker(std::optional<std::int32_t>& last, Time deadline) {
   const std::optional<std::int32_t> before = std::exchange(last, std::nullopt);
-  const Time patience = before ? std::min(deadline, after(clock_.now(), wait_with_others_max)) : deadline;
-  ClientResult<std::int32_t> next = any_broker(patience, before);
+  const Time attempt_deadline = before ? std::min(deadline, after(clock_.now(), wait_with_others_max)) : deadline;
+  ClientResult<std::int32_t> next = any_broker(attempt_deadline, before);
   if (!next && before && !next.error().is_cancelled()) next = any_broker(deadline);  // the others may be dead
   if (next) last = *next;
   return next;

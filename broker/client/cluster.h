@@ -1,9 +1,9 @@
 // Cluster: one client's view of the cluster: brokers, leaders, and a connection to each broker that is needed.
 //
 // Producer, consumer and admin each own one. It fetches metadata when a topic is needed that is unknown, stale or old; callers
-// that come while a request is under way share its answer. It opens connections on first use, and replaces broken ones after a
-// delay that grows with the failures in a row. Fetches have a connection of their own, since a long poll would delay all answers
-// behind it.
+// that come while a request is under way share its response. It opens connections on first use, and replaces broken ones after a
+// delay that grows with the failures in a row. Fetches have a connection of their own, since a long poll would delay all
+// responses behind it.
 #pragma once
 
 #include <cstdint>
@@ -50,7 +50,7 @@ class Cluster {
   ClientResult<std::int32_t> partition_count(const std::string& topic, Time deadline);
   /// A broker contradicted what is known about `topic`.
   void mark_stale(std::string_view topic);
-  /// An answer other than Metadata has told where a broker is.
+  /// A response other than Metadata has told where a broker is.
   void add_broker(std::int32_t id, Endpoint endpoint) { metadata_.brokers[id] = std::move(endpoint); }
 
   /// Fresh metadata of `topics`, of all of them if absent. Topics are not created. Suspends.
@@ -58,35 +58,36 @@ class Cluster {
 
   /// One attempt with broker `id`. Errors: as Connection::call, and those of opening a connection (definite).
   template <class Request>
-  ClientResult<Answer<Request>> call(std::int32_t id, const Request& request, const CallOptions& options,
-                                     Lane lane = Lane::normal) {
+  ClientResult<ResponseTo<Request>> call(std::int32_t id, const Request& request, const CallOptions& options,
+                                         Lane lane = Lane::normal) {
     const std::shared_ptr<Connection> connection = TRY(this->connection(id, lane, options.deadline));
-    ClientResult<Answer<Request>> answer = connection->call(request, options);
-    if constexpr (requires { answer->throttle_time_ms; }) {
-      if (answer) note_throttle(id, answer->throttle_time_ms);
+    ClientResult<ResponseTo<Request>> response = connection->call(request, options);
+    if constexpr (requires { response->throttle_time_ms; }) {
+      if (response) note_throttle(id, response->throttle_time_ms);
     }
-    return answer;
+    return response;
   }
   /// One attempt with any broker.
   template <class Request>
-  ClientResult<Answer<Request>> call_any(const Request& request, const CallOptions& options) {
+  ClientResult<ResponseTo<Request>> call_any(const Request& request, const CallOptions& options) {
     const std::int32_t id = TRY(any_broker(options.deadline));
     return call(id, request, options);
   }
   /// One attempt with another broker than `last`, if one can be reached. Sets `last` to the broker that was asked, so that
   /// repeated calls try all brokers.
   template <class Request>
-  ClientResult<Answer<Request>> call_next(std::optional<std::int32_t>& last, const Request& request, const CallOptions& options) {
+  ClientResult<ResponseTo<Request>> call_next(std::optional<std::int32_t>& last, const Request& request,
+                                              const CallOptions& options) {
     const std::int32_t id = TRY(next_broker(last, options.deadline));
     return call(id, request, options);
   }
   /// One attempt with the controller or, if none is known or it does not answer, with any broker: brokers forward such requests.
   template <class Request>
-  ClientResult<Answer<Request>> call_controller(const Request& request, const CallOptions& options) {
+  ClientResult<ResponseTo<Request>> call_controller(const Request& request, const CallOptions& options) {
     const std::int32_t id = TRY(controller(options.deadline));
-    ClientResult<Answer<Request>> answer = call(id, request, options);
-    if (!answer) avoid_controller();
-    return answer;
+    ClientResult<ResponseTo<Request>> response = call(id, request, options);
+    if (!response) avoid_controller();
+    return response;
   }
   /// That broker is not the controller, or cannot be reached: the next attempt goes to another one.
   void avoid_controller() {

@@ -17,7 +17,7 @@ struct ConnectionConfig {
   std::string client_id = "faultline";         // client.id
   Duration request_timeout{30s};               // request.timeout.ms
   Duration setup_timeout{10s};                 // socket.connection.setup.timeout.ms
-  std::size_t response_bytes_max = 128 << 20;  // an answer that claims more is garbage: brokers stop at 55 MiB and one batch
+  std::size_t response_bytes_max = 128 << 20;  // a response that claims more is garbage: brokers stop at 55 MiB and one batch
 };
 
 struct ClusterConfig {

@@ -69,18 +69,18 @@ ClientResult<Version> Connection::try_version(Version version, Time deadline) {
   if (!peek.integer(code)) return not_understood(ApiKey::api_versions, peek.error());
   const bool refused = static_cast<ErrorCode>(code) == ErrorCode::unsupported_version;
   // The broker always writes an error response in version 0.
-  const Result<protocol::ApiVersionsResponse> answer =
+  const Result<protocol::ApiVersionsResponse> response =
       protocol::decode<protocol::ApiVersionsResponse>(body, refused ? Version{0} : version);
-  if (!answer) return not_understood(ApiKey::api_versions, answer.error());
+  if (!response) return not_understood(ApiKey::api_versions, response.error());
   if (refused) {
     Version lower = 0;
-    for (const auto& api : answer->api_keys) {
+    for (const auto& api : response->api_keys) {
       if (api.api_key == ApiKey::api_versions) lower = api.max_version;
     }
     return std::clamp<Version>(lower, 0, static_cast<Version>(std::max<int>(version - 1, 0)));
   }
-  if (answer->error_code != ErrorCode::none) return ClientError(answer->error_code, "ApiVersions");
-  for (const auto& api : answer->api_keys) {
+  if (response->error_code != ErrorCode::none) return ClientError(response->error_code, "ApiVersions");
+  for (const auto& api : response->api_keys) {
     const protocol::ApiInfo* ours = protocol::find_api(api.api_key);
     if (ours == nullptr) continue;
     const Version low = std::max(ours->min_version, api.min_version);
@@ -113,14 +113,14 @@ ClientResult<Slice> Connection::exchange(const Sent& sent, std::vector<Slice> fr
   core.queued.push_back({sent, std::move(frame), &call, expires});
   core.queued_changed.notify_one();
   const Result<> waited = call.done.wait(std::min(options.deadline, expires));
-  if (!waited && !call.answer.has_value()) {
+  if (!waited && !call.response.has_value()) {
     if (!(waited.error() == Errc::timed_out) || options.deadline < expires) {
       return ClientError(waited.error()).indefinite_if(call.was_written);
     }
     core.fail(Error(Errc::timed_out, fmt::format("no answer to {} from {}", protocol::to_string(sent.key), to_string(peer()))));
   }
-  if (!call.answer->has_value()) return ClientError(call.answer->error()).indefinite_if(call.was_written);
-  return **std::move(call.answer);
+  if (!call.response->has_value()) return ClientError(call.response->error()).indefinite_if(call.was_written);
+  return **std::move(call.response);
 }
 
 ClientError Connection::not_understood(ApiKey key, const Error& error) {

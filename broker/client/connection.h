@@ -4,8 +4,9 @@
 // the correlation id only confirms it. One fiber writes and one reads. They live in the caller's group and share the state of the
 // connection with the handle, so that no destructor here has to wait for them.
 //
-//   deadline         of a call: the call fails, the connection stays, and a late answer is dropped
-//   request_timeout  no answer for so long: the connection is closed, as Kafka's own client does. A missing answer also delays
+//   deadline         of a call: the call fails, the connection stays, and a late response is dropped
+//   request_timeout  no response for so long: the connection is closed, as Kafka's own client does. A missing response also
+// delays
 //                    all later ones, and a half-open connection can only be found in this way
 //   broken           every call in flight fails; the error is definite for those of which no byte was written
 #pragma once
@@ -30,7 +31,7 @@ inline constexpr protocol::Version highest_version = protocol::never;
 struct CallOptions {
   Time deadline = no_deadline;
   protocol::Version version_max = highest_version;  // the highest version that can carry the message
-  Duration broker_may_wait{};                       // how long the broker was asked to hold the answer back
+  Duration broker_may_wait{};                       // how long the broker was asked to hold the response back
 };
 
 /// Opens the stream of a connection in place of Network::connect: brokers authenticate each other first.
@@ -49,20 +50,20 @@ class Connection {
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
-  /// Sends `request` in the highest common version and returns the answer. The broker's error codes are in the
-  /// answer. Suspends.
+  /// Sends `request` in the highest common version and returns the response. The broker's error codes are in the
+  /// response. Suspends.
   ///
   /// Errors: unsupported (no common version; definite); timed_out, cancelled, connection_reset, closed, malformed, ... of which
   ///         the error says whether the request may have reached the broker.
   template <class Request>
-  ClientResult<Answer<Request>> call(const Request& request, const CallOptions& options) {
+  ClientResult<ResponseTo<Request>> call(const Request& request, const CallOptions& options) {
     const protocol::Version version = TRY(version_of(Request::api_key, options.version_max));
     const std::int32_t correlation_id = next_correlation_id();
     const Slice body = TRY(exchange({Request::api_key, version, correlation_id},
                                     protocol::request_frame(correlation_id, client_id(), version, request), options));
-    Result<Answer<Request>> answer = protocol::decode<Answer<Request>>(body, version);
-    if (!answer) return not_understood(Request::api_key, answer.error());
-    return *std::move(answer);
+    Result<ResponseTo<Request>> response = protocol::decode<ResponseTo<Request>>(body, version);
+    if (!response) return not_understood(Request::api_key, response.error());
+    return *std::move(response);
   }
 
   /// Sends a request that the broker does not answer (Produce with acks=0). Suspends until it is written.

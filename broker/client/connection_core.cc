@@ -26,7 +26,7 @@ void Connection::Core::fail(const Error& error) {
   if (!only_leaves) stream->reset();
   const auto end_call = [&](Call* call) {
     if (call == nullptr) return;
-    call->answer = error;
+    call->response = error;
     call->done.set();
   };
   for (const InFlight& entry : in_flight) end_call(entry.call);
@@ -57,7 +57,7 @@ Result<> Connection::Core::deliver(const Slice& frame) {
   }
   in_flight.pop_front();
   if (oldest.call != nullptr) {
-    oldest.call->answer = frame.from(frame.size() - reader.remaining());
+    oldest.call->response = frame.from(frame.size() - reader.remaining());
     oldest.call->done.set();
   }
   return {};
@@ -84,7 +84,7 @@ void Connection::Core::write_loop() {
     }
     if (Result<> written = write_all(*stream, pieces, no_deadline); !written) return fail(written.error());
     for (Call* call : unanswered) {
-      call->answer = Slice();
+      call->response = Slice();
       call->done.set();
     }
     unanswered.clear();

@@ -17,7 +17,7 @@ namespace faultline::client {
 struct Connection::Call {
   Event done;
   bool was_written = false;  // at least a part of it may have reached the broker
-  std::optional<Result<Slice>> answer;
+  std::optional<Result<Slice>> response;
 };
 
 struct Connection::Core {

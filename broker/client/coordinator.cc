@@ -17,9 +17,9 @@ ClientResult<std::int32_t> Coordinator::find(Time deadline) {
   request.key_type = static_cast<std::int8_t>(kind_);
   request.coordinator_keys = {key_};
   // The client asks the brokers in turn: a broker that is cut off from its cluster names the old coordinator for ever.
-  ClientResult<protocol::FindCoordinatorResponse> answer = cluster_.call_next(informant_, request, {.deadline = deadline});
-  if (!answer) {
-    ClientError error = std::move(answer).error();
+  ClientResult<protocol::FindCoordinatorResponse> response = cluster_.call_next(informant_, request, {.deadline = deadline});
+  if (!response) {
+    ClientError error = std::move(response).error();
     error.definite = true;
     return error;
   }
@@ -32,7 +32,7 @@ ClientResult<std::int32_t> Coordinator::find(Time deadline) {
     broker_ = found.node_id;
     return found.node_id;
   };
-  return answer->coordinators.empty() ? take(*answer) : take(answer->coordinators.front());
+  return response->coordinators.empty() ? take(*response) : take(response->coordinators.front());
 }
 
 // Faults of a simulated run can wait for these moments.

@@ -22,19 +22,19 @@ inline std::int32_t wire_milliseconds(Duration time) {
   return static_cast<std::int32_t>(std::min<std::int64_t>(std::chrono::ceil<std::chrono::milliseconds>(time).count(), INT32_MAX));
 }
 
-/// Finds the error of an answer that has one for the whole request.
+/// Finds the error of a response that has one for the whole request.
 struct TopLevelError {
   template <class Response>
-  protocol::ErrorCode operator()(const Response& answer) const {
-    return answer.error_code;
+  protocol::ErrorCode operator()(const Response& response) const {
+    return response.error_code;
   }
 };
 
-/// Finds the first error of an answer that has one for each partition of its `topics`.
+/// Finds the first error of a response that has one for each partition of its `topics`.
 struct FirstPartitionError {
   template <class Response>
-  protocol::ErrorCode operator()(const Response& answer) const {
-    for (const auto& topic : answer.topics) {
+  protocol::ErrorCode operator()(const Response& response) const {
+    for (const auto& topic : response.topics) {
       for (const auto& partition : topic.partitions) {
         if (partition.error_code != protocol::ErrorCode::none) return partition.error_code;
       }
@@ -52,30 +52,30 @@ class Coordinator {
   /// The broker's id. If it is not known, asks one broker once, and suspends. Errors: all definite.
   ClientResult<std::int32_t> find(Time deadline);
 
-  /// One attempt. `error_of(answer)` says which error the answer holds; any but NONE becomes the error of the call. Suspends.
+  /// One attempt. `error_of(response)` says which error the response holds; any but NONE becomes the error of the call. Suspends.
   /// Errors: indefinite if the coordinator may have written the request's records before it failed.
   template <class Request, class ErrorOf = TopLevelError>
-  ClientResult<Answer<Request>> call(const Request& request, CallOptions options, ErrorOf error_of = {}) {
+  ClientResult<ResponseTo<Request>> call(const Request& request, CallOptions options, ErrorOf error_of = {}) {
     // This client keeps offsets by the names of their topics.
     if constexpr (requires { Request::last_version_by_name; })
       options.version_max = std::min(options.version_max, Request::last_version_by_name);
     const std::int32_t broker = TRY(find(options.deadline));
     reach_probe_of(Request::api_key, broker);
-    // An answer that the coordinator holds back, as it does that of JoinGroup, must not delay others.
+    // A response that the coordinator holds back, as it does that of JoinGroup, must not delay others.
     const Lane lane = options.broker_may_wait > Duration{} ? Lane::fetch : Lane::normal;
-    ClientResult<Answer<Request>> answer = cluster_.call(broker, request, options, lane);
-    if (!answer) {
+    ClientResult<ResponseTo<Request>> response = cluster_.call(broker, request, options, lane);
+    if (!response) {
       broker_.reset();
-      return answer;
+      return response;
     }
-    const protocol::ErrorCode code = error_of(*answer);
+    const protocol::ErrorCode code = error_of(*response);
     if (code != protocol::ErrorCode::none) return refused(Request::api_key, code);
-    return answer;
+    return response;
   }
 
   /// call(), again after errors that pass, until the deadline of `options`.
   template <class Request, class ErrorOf = TopLevelError>
-  ClientResult<Answer<Request>> ask(const Request& request, const CallOptions& options, ErrorOf error_of = {}) {
+  ClientResult<ResponseTo<Request>> ask(const Request& request, const CallOptions& options, ErrorOf error_of = {}) {
     return cluster_.retrying(options.deadline, [&] { return call(request, options, error_of); });
   }
 

@@ -1,9 +1,9 @@
-// ClientError: the error of an operation: the broker's code, or why there was no usable answer, and whether the operation may
+// ClientError: the error of an operation: the broker's code, or why there was no usable response, and whether the operation may
 // have taken effect all the same.
 //
-// Checkers of histories need `definite`. A request without an answer may have been carried out, or may still be. So may one that
-// was refused, if an earlier attempt of the same operation had no answer. An error is definite only if no attempt can have had an
-// effect. Errors of reads are always definite.
+// Checkers of histories need `definite`. A request without a response may have been carried out, or may still be. So may one that
+// was refused, if an earlier attempt of the same operation had no response. An error is definite only if no attempt can have had
+// an effect. Errors of reads are always definite.
 #pragma once
 
 #include <string>
@@ -17,7 +17,7 @@ namespace faultline::client {
 
 struct ClientError {
   protocol::ErrorCode code = protocol::ErrorCode::none;  // what the broker said; none if it said nothing
-  Error transport;                                       // why there was no usable answer; Errc::none if there was one
+  Error transport;                                       // why there was no usable response; Errc::none if there was one
   std::string detail;                                    // for people: the topic, the setting, the broker's own words
   bool definite = true;                                  // no attempt of the operation can have taken effect
 

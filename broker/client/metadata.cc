@@ -40,16 +40,16 @@ const PartitionMetadata* Metadata::partition(const TopicPartition& partition) co
   return it == found->partitions.end() ? nullptr : &it->second;
 }
 
-void Metadata::merge(const protocol::MetadataResponse& answer, Time now) {
+void Metadata::merge(const protocol::MetadataResponse& response, Time now) {
   brokers.clear();
-  for (const auto& broker : answer.brokers) {
+  for (const auto& broker : response.brokers) {
     // A port outside of its range is the broker's mistake; such a broker cannot be reached.
     if (broker.port <= 0 || broker.port > UINT16_MAX) continue;
     brokers[broker.node_id] = Endpoint{broker.host, static_cast<std::uint16_t>(broker.port)};
   }
-  controller = answer.controller_id;
-  cluster_id = answer.cluster_id;
-  for (const auto& topic : answer.topics) {
+  controller = response.controller_id;
+  cluster_id = response.cluster_id;
+  for (const auto& topic : response.topics) {
     if (!topic.name.has_value()) continue;
     TopicMetadata fresh = topic_of(topic, this->topic(*topic.name), now);
     topics[*topic.name] = std::move(fresh);

@@ -1,7 +1,7 @@
 // Metadata: what a client knows about the cluster: brokers, topics, leaders. A value; Cluster (broker/client/cluster.h) keeps it
 // fresh.
 //
-// Two rules protect it from old answers, which a broker that lags behind may give at any time: a partition's leader epoch never
+// Two rules protect it from old responses, which a broker that lags behind may give at any time: a partition's leader epoch never
 // goes back while the topic is the same, and a topic that was deleted and created again is recognised by its id.
 #pragma once
 
@@ -48,8 +48,8 @@ struct Metadata {
   const TopicMetadata* topic(std::string_view name) const;
   const PartitionMetadata* partition(const TopicPartition& partition) const;
 
-  /// Takes over what `answer` says. Topics it does not mention stay as they are.
-  void merge(const protocol::MetadataResponse& answer, Time now);
+  /// Takes over what `response` says. Topics it does not mention stay as they are.
+  void merge(const protocol::MetadataResponse& response, Time now);
 };
 
 }  // namespace faultline::client

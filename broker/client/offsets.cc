@@ -34,16 +34,16 @@ ListOffsetsRequest request_for(const std::vector<Wanted>& wanted, Isolation isol
 /// One request to one leader; every partition of `wanted` gets a result.
 void ask(Cluster& cluster, std::int32_t broker, const std::vector<Wanted>& wanted, Isolation isolation, Time deadline,
          Found& found) {
-  const ClientResult<ListOffsetsResponse> answer = cluster.call(broker, request_for(wanted, isolation), {.deadline = deadline});
+  const ClientResult<ListOffsetsResponse> response = cluster.call(broker, request_for(wanted, isolation), {.deadline = deadline});
   for (const Wanted& one : wanted) {
-    if (!answer) {
-      found.insert_or_assign(one.partition, answer.error());
+    if (!response) {
+      found.insert_or_assign(one.partition, response.error());
     } else {
       found.insert_or_assign(one.partition, Error(Errc::malformed, "the answer leaves out " + to_string(one.partition)));
     }
   }
-  if (!answer) return;
-  for (const auto& topic : answer->topics) {
+  if (!response) return;
+  for (const auto& topic : response->topics) {
     for (const auto& said : topic.partitions) {
       const auto slot = found.find({topic.name, said.partition_index});
       if (slot == found.end()) continue;

@@ -1,5 +1,5 @@
 // Records as the user of a client sees them. Keys, values and headers are shared bytes: a consumer's record points into the
-// answer it came with, or into its decompressed batch, and keeps that in memory.
+// response it came with, or into its decompressed batch, and keeps that in memory.
 #pragma once
 
 #include <compare>

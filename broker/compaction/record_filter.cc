@@ -6,31 +6,31 @@
 
 namespace faultline::compaction {
 
-Sieve::Sieve(const SieveConfig& config, const replication::ProducerStates& producers)
+RecordFilter::RecordFilter(const RecordFilterConfig& config, const replication::ProducerStates& producers)
     : config_(config), transactions_(producers.transactions()), keys_(config.map), mapped_end_(config.clean_end) {
   if (bug(bugs::compaction_forgets_producer)) return;  // known bug: no producer counts as live
   for (const auto& [id, entry] : producers.entries()) live_.emplace_hint(live_.end(), id, LastBatches());
 }
 
-bool Sieve::is_aborted(const BatchView& batch) const {
+bool RecordFilter::is_aborted(const BatchView& batch) const {
   return batch.is_transactional() && transactions_.aborted_at(batch.producer_id(), batch.last_offset()) != nullptr;
 }
 
 // Many clients commit the offset behind the last record that they were given, which is not the marker that follows it.
-bool Sieve::is_last(const BatchView& batch) const {
+bool RecordFilter::is_last(const BatchView& batch) const {
   const bool is_committed_data = batch.is_transactional() && !batch.is_control() && !is_aborted(batch);
   return batch.next_offset() == config_.stable_end || (is_committed_data && batch.next_offset() + 1 == config_.stable_end);
 }
 
 // An earlier pass may have given the batch another base timestamp. A record of seven bytes then grows by up to nine.
-Result<protocol::RecordIterator> Sieve::records_of(const BatchView& batch) const {
+Result<protocol::RecordIterator> RecordFilter::records_of(const BatchView& batch) const {
   return protocol::RecordIterator::open(batch, 3 * protocol::decompressed_bytes_max_default, config_.pause);
 }
 
 // --- the first reading ---
 
 // The last batches of this pass, not those that the log remembers: batches behind the pass may still be truncated.
-void Sieve::note_producer(const BatchView& batch) {
+void RecordFilter::note_producer(const BatchView& batch) {
   const auto found = live_.find(batch.producer_id());
   if (found == live_.end()) return;
   LastBatches& last = found->second;
@@ -41,7 +41,7 @@ void Sieve::note_producer(const BatchView& batch) {
   }
 }
 
-Result<bool> Sieve::note(const BatchView& batch) {
+Result<bool> RecordFilter::note(const BatchView& batch) {
   note_producer(batch);
   if (batch.next_offset() <= mapped_end_) return true;
   bool counts = !is_aborted(batch);
@@ -64,41 +64,41 @@ Result<bool> Sieve::note(const BatchView& batch) {
 
 // --- the second reading ---
 
-bool Sieve::holds_producer_state(const BatchView& batch) const {
+bool RecordFilter::holds_producer_state(const BatchView& batch) const {
   const auto found = live_.find(batch.producer_id());
   if (found == live_.end()) return false;
   return batch.base_offset() >= (batch.is_control() ? found->second.marker : found->second.data.front());
 }
 
 // A horizon above the clean end came from another replica, or from a pass that failed: older records may still be here.
-std::optional<std::int64_t> Sieve::own_horizon(const BatchView& batch) const {
+std::optional<std::int64_t> RecordFilter::own_horizon(const BatchView& batch) const {
   return batch.next_offset() <= config_.clean_end ? delete_horizon_of(batch) : std::nullopt;
 }
 
-bool Sieve::is_purge_due(const BatchView& batch, const Moment& moment) const {
+bool RecordFilter::is_purge_due(const BatchView& batch, const Moment& moment) const {
   // Known bug: the pass that removes the older records removes the tombstone too.
   if (bug(bugs::tombstone_dropped_early)) return batch.next_offset() <= mapped_end_;
   return moment.may_purge && !is_last(batch) && own_horizon(batch).value_or(INT64_MAX) <= moment.now_ms;
 }
 
-std::int64_t Sieve::keep_until(const BatchView& batch, const Moment& moment) {
+std::int64_t RecordFilter::keep_until(const BatchView& batch, const Moment& moment) {
   const std::int64_t horizon_ms = own_horizon(batch).value_or(moment.now_ms + config_.delete_retention_ms);
   // No pass is due for the last batch: it could not purge it.
   if (!is_last(batch)) last_horizon_ms_ = std::max(last_horizon_ms_, horizon_ms);
   return horizon_ms;
 }
 
-BatchView Sieve::without_records(const BatchView& batch, bool purged) const {
+BatchView RecordFilter::without_records(const BatchView& batch, bool purged) const {
   if (holds_producer_state(batch)) return emptied(batch, purged);
   return filler(batch.base_offset(), batch.next_offset(), batch.partition_leader_epoch(), purged || batch.is_purged());
 }
 
-Result<BatchView> Sieve::sift(const BatchView& batch, const Moment& moment) {
+Result<BatchView> RecordFilter::apply(const BatchView& batch, const Moment& moment) {
   if (batch.base_offset() >= mapped_end_ || is_filler(batch)) return batch;
-  if (batch.is_control()) return sift_marker(batch, moment);
+  if (batch.is_control()) return filter_marker(batch, moment);
   Result<BatchView> kept = batch;
   if (!is_aborted(batch)) {
-    kept = sift_records(batch, moment);
+    kept = filter_records(batch, moment);
   } else if (!is_last(batch)) {
     kept = without_records(batch, false);
   }
@@ -106,7 +106,7 @@ Result<BatchView> Sieve::sift(const BatchView& batch, const Moment& moment) {
   return kept;
 }
 
-Result<BatchView> Sieve::sift_marker(const BatchView& batch, const Moment& moment) {
+Result<BatchView> RecordFilter::filter_marker(const BatchView& batch, const Moment& moment) {
   const bool has_batches = needs_marker_.erase(batch.producer_id()) != 0;
   const bool needed = has_batches || holds_producer_state(batch);
   if (!needed && is_purge_due(batch, moment)) {
@@ -119,7 +119,7 @@ Result<BatchView> Sieve::sift_marker(const BatchView& batch, const Moment& momen
   return thinned(batch, records, {.keeps = {true}, .delete_horizon_ms = horizon_ms}, config_.pause);
 }
 
-Result<BatchView> Sieve::sift_records(const BatchView& batch, const Moment& moment) {
+Result<BatchView> RecordFilter::filter_records(const BatchView& batch, const Moment& moment) {
   const protocol::RecordIterator all = TRY(records_of(batch));
   const bool purges = is_purge_due(batch, moment);
   Thinning thinning;

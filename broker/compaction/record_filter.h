@@ -1,5 +1,5 @@
-// Sieve: decides what one pass of compaction keeps of each batch. It reads the log twice from the start: first with note(), then
-// with apply().
+// RecordFilter: decides what one pass of compaction keeps of each batch. It reads the log twice from the start: first with
+// note(), then with apply().
 //
 //   a record       goes if a later committed record has its key, if its transaction was aborted, or if it has no key
 //   a tombstone    gets a delete horizon in the pass that removes the older records of its key; a later pass purges it once the
@@ -26,7 +26,7 @@
 
 namespace faultline::compaction {
 
-struct SieveConfig {
+struct RecordFilterConfig {
   std::int64_t clean_end = 0;           // earlier passes have mapped the keys below it
   std::int64_t stable_end = INT64_MAX;  // the last stable offset when the pass began
   std::int64_t delete_retention_ms = 0;
@@ -43,10 +43,10 @@ struct Moment {
   bool may_purge = true;
 };
 
-class Sieve {
+class RecordFilter {
  public:
   /// `producers` are those of the log, and outlive this. All batches that are shown lie below its last stable offset.
-  Sieve(const SieveConfig& config, const replication::ProducerStates& producers);
+  RecordFilter(const RecordFilterConfig& config, const replication::ProducerStates& producers);
 
   /// Returns: whether to go on; false if the map is full. Errors: as RecordIterator.
   Result<bool> note(const BatchView& batch);
@@ -55,7 +55,7 @@ class Sieve {
   const KeyMap& keys() const { return keys_; }
 
   /// What takes the batch's place: itself, a thinned one or a filler. Errors: as RecordIterator and compress().
-  Result<BatchView> sift(const BatchView& batch, const Moment& moment);
+  Result<BatchView> apply(const BatchView& batch, const Moment& moment);
   /// The latest delete horizon of the mapped batches that were kept, but for the last batch of the log; -1 if none has one.
   std::int64_t last_horizon_ms() const { return last_horizon_ms_; }
   /// Tombstones and markers, so far.
@@ -77,17 +77,17 @@ class Sieve {
   bool is_purge_due(const BatchView& batch, const Moment& moment) const;
   std::int64_t keep_until(const BatchView& batch, const Moment& moment);
   BatchView without_records(const BatchView& batch, bool purged) const;
-  Result<BatchView> sift_marker(const BatchView& batch, const Moment& moment);
-  Result<BatchView> sift_records(const BatchView& batch, const Moment& moment);
+  Result<BatchView> filter_marker(const BatchView& batch, const Moment& moment);
+  Result<BatchView> filter_records(const BatchView& batch, const Moment& moment);
 
   // Constant after construction.
-  const SieveConfig config_;
+  const RecordFilterConfig config_;
   const replication::TransactionIndex& transactions_;
   // Filled by note().
   KeyMap keys_;
   std::map<replication::ProducerId, LastBatches> live_;
   std::int64_t mapped_end_;
-  // Changed by sift().
+  // Changed by apply().
   std::set<replication::ProducerId> needs_marker_;  // a batch of the producer's present transaction was kept
   std::int64_t last_horizon_ms_ = -1;
   std::int64_t purged_count_ = 0;

@@ -53,8 +53,8 @@ unsigned marked(unsigned attributes, bool has_horizon, bool purged) {
 
 void write_record(codec::Encoder& out, const protocol::RawRecord& record) {
   const auto varint = [&](std::int64_t value) {
-    std::array<std::uint8_t, codec::varint_bytes_max> room;
-    out.bytes(Bytes(room.data(), codec::write_varint(room.data(), value)));
+    std::array<std::uint8_t, codec::varint_bytes_max> scratch;
+    out.bytes(Bytes(scratch.data(), codec::write_varint(scratch.data(), value)));
   };
   const Bytes key = record.key.value_or(Bytes());
   const Bytes value = record.value.value_or(Bytes());
@@ -109,7 +109,7 @@ std::optional<BatchView> joined(const BatchView& first, const BatchView& second)
   return filler(first.base_offset(), second.next_offset(), first.partition_leader_epoch(), second.is_purged());
 }
 
-// The greatest timestamp stays: with LogAppendTime it is part of the answer to a duplicate.
+// The greatest timestamp stays: with LogAppendTime it is part of the response to a duplicate.
 BatchView emptied(const BatchView& batch, bool purged) {
   const unsigned attributes = marked(batch.attributes() & ~codec_bits, false, purged);
   return assemble(batch.bytes(), {.attributes = attributes, .max_timestamp = batch.max_timestamp()}, {});

@@ -8,7 +8,7 @@ namespace {
 constexpr std::int64_t kibibyte = 1024;
 constexpr std::int64_t mebibyte = 1024 * kibibyte;
 
-std::int64_t sum_of(const PoolSizes& pools) { return pools.requests + pools.appends + pools.answers + pools.records; }
+std::int64_t sum_of(const PoolSizes& pools) { return pools.requests + pools.appends + pools.responses + pools.records; }
 
 void lower(std::int32_t& limit, std::int64_t to) { limit = static_cast<std::int32_t>(std::clamp<std::int64_t>(to, 1, limit)); }
 
@@ -18,7 +18,7 @@ PoolSizes client_pool_sizes(const BrokerConfig& config) {
   const std::int64_t bytes = config.queued_max_request_bytes;
   return {.requests = bytes,
           .appends = bytes / 4,
-          .answers = bytes,
+          .responses = bytes,
           .records = std::max<std::int64_t>(bytes, config.fetch_max_bytes)};
 }
 
@@ -31,10 +31,10 @@ MemoryBudget memory_budget(const BrokerConfig& config) {
   constexpr std::int64_t partition = 48 * kibibyte;
   // A pass may hold a decompressed batch, and what stays of it.
   const std::int64_t cleaner = config.log_cleaner_dedupe_buffer_size + config.log_cleaner_threads * (192 * mebibyte);
-  const std::int64_t members = config.is_alone() ? 0 : sum_of(member_pool_sizes);
+  const std::int64_t nodes = config.is_alone() ? 0 : sum_of(node_pool_sizes);
   constexpr std::int64_t aborted_transactions = 112 * mebibyte;  // at the bound of LogCommons
   const std::int64_t coordinators = config.group_coordinator_max_bytes + config.transaction_coordinator_max_bytes;
-  return {.traffic = sum_of(client_pool_sizes(config)) + members + unwritten_bytes_max(config) + config.log_cache_bytes +
+  return {.traffic = sum_of(client_pool_sizes(config)) + nodes + unwritten_bytes_max(config) + config.log_cache_bytes +
                      decompression + cleaner,
           .state = program_and_metadata + connection * config.max_connections + partition * config.max_partitions_per_broker +
                    kibibyte * config.max_segments_per_broker + kibibyte * config.max_producers_per_broker + aborted_transactions +

@@ -11,18 +11,18 @@ namespace faultline {
 struct PoolSizes {
   std::int64_t requests = 0;
   std::int64_t appends = 0;
-  std::int64_t answers = 0;
+  std::int64_t responses = 0;
   std::int64_t records = 0;
 };
 PoolSizes client_pool_sizes(const BrokerConfig& config);
-inline constexpr PoolSizes member_pool_sizes{.requests = 64 << 20, .appends = 0, .answers = 128 << 20, .records = 128 << 20};
+inline constexpr PoolSizes node_pool_sizes{.requests = 64 << 20, .appends = 0, .responses = 128 << 20, .records = 128 << 20};
 
 /// Of batches that are appended and wait for the disk.
 std::int64_t unwritten_bytes_max(const BrokerConfig& config);
 
 /// The most memory that a process needs when all of its limits are reached at once, in bytes.
 struct MemoryBudget {
-  std::int64_t traffic = 0;  // requests, answers and the records in them
+  std::int64_t traffic = 0;  // requests, responses and the records in them
   std::int64_t state = 0;    // connections, partitions, segments, producers, metadata
 };
 MemoryBudget memory_budget(const BrokerConfig& config);

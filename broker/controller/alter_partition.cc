@@ -24,8 +24,8 @@ Outcome<std::vector<BrokerId>> Controller::eligible_isr(const AlterPartition& re
   const bool distinct = std::set<BrokerId>(isr.begin(), isr.end()).size() == isr.size();
   const bool recovering_alone = !request.recovering || (isr.size() == 1 && partition.recovering);
   if (!within || !distinct || !contains(isr, partition.leader) || !recovering_alone) {
-    return Refusal(ErrorCode::invalid_request,
-                   "an ISR is made of replicas, each once, the leader among them, and no other replica while it recovers");
+    return ApiError(ErrorCode::invalid_request,
+                    "an ISR is made of replicas, each once, the leader among them, and no other replica while it recovers");
   }
   for (const IsrMember& member : request.isr) {
     const BrokerRecord* broker = image_.broker(member.broker_id);
@@ -35,8 +35,8 @@ Outcome<std::vector<BrokerId>> Controller::eligible_isr(const AlterPartition& re
     bool same_incarnation = there && broker->broker_epoch == member.broker_epoch;
     if (bug(bugs::kip_903)) same_incarnation = there;
     if (!same_incarnation) {
-      return Refusal(ErrorCode::ineligible_replica,
-                     fmt::format("broker {} is fenced, going down, or not the one that caught up", member.broker_id));
+      return ApiError(ErrorCode::ineligible_replica,
+                      fmt::format("broker {} is fenced, going down, or not the one that caught up", member.broker_id));
     }
   }
   return isr;
@@ -45,17 +45,17 @@ Outcome<std::vector<BrokerId>> Controller::eligible_isr(const AlterPartition& re
 Outcome<PartitionRecord> Controller::alter_partition(const AlterPartition& request) {
   TRY(current_broker(request.leader, request.leader_broker_epoch));
   const PartitionRecord* found = image_.partition(request.partition.topic_id, request.partition.partition);
-  if (found == nullptr) return Refusal(ErrorCode::unknown_topic_id);
+  if (found == nullptr) return ApiError(ErrorCode::unknown_topic_id);
   const PartitionRecord partition = *found;
   if (request.leader_epoch > partition.leader_epoch || request.partition_epoch > partition.partition_epoch) {
     reachable(probes::controller_behind_leader);
     // Known bug: a controller that is behind takes a newer epoch for an old one.
-    if (bug(bugs::kafka_14154)) return Refusal(ErrorCode::fenced_leader_epoch);
-    return Refusal(ErrorCode::not_controller, "the leader knows of a later epoch: this controller is not the active one");
+    if (bug(bugs::kafka_14154)) return ApiError(ErrorCode::fenced_leader_epoch);
+    return ApiError(ErrorCode::not_controller, "the leader knows of a later epoch: this controller is not the active one");
   }
-  if (request.leader_epoch < partition.leader_epoch) return Refusal(ErrorCode::fenced_leader_epoch);
-  if (partition.leader != request.leader) return Refusal(ErrorCode::invalid_request, "another broker leads the partition");
-  if (request.partition_epoch != partition.partition_epoch) return Refusal(ErrorCode::invalid_update_version);
+  if (request.leader_epoch < partition.leader_epoch) return ApiError(ErrorCode::fenced_leader_epoch);
+  if (partition.leader != request.leader) return ApiError(ErrorCode::invalid_request, "another broker leads the partition");
+  if (request.partition_epoch != partition.partition_epoch) return ApiError(ErrorCode::invalid_update_version);
 
   PartitionChange wanted;
   wanted.isr = TRY(eligible_isr(request, partition));
@@ -74,19 +74,19 @@ Outcome<PartitionRecord> Controller::alter_partition(const AlterPartition& reque
 
 Outcome<> Controller::elect_leader(const TopicIdPartition& id, Election election) {
   const PartitionRecord* found = image_.partition(id.topic_id, id.partition);
-  if (found == nullptr) return Refusal(ErrorCode::unknown_topic_or_partition);
+  if (found == nullptr) return ApiError(ErrorCode::unknown_topic_or_partition);
   const PartitionRecord partition = *found;
   const bool needed =
       election == Election::preferred ? partition.leader != partition.replicas.front() : partition.leader == metadata::no_broker;
-  if (!needed) return Refusal(ErrorCode::election_not_needed);
+  if (!needed) return ApiError(ErrorCode::election_not_needed);
   PartitionChange wanted;
   wanted.election = election;
   change(partition, wanted);
   const BrokerId leader = image_.partition(id.topic_id, id.partition)->leader;
   if (election == Election::preferred && leader != partition.replicas.front()) {
-    return Refusal(ErrorCode::preferred_leader_not_available);
+    return ApiError(ErrorCode::preferred_leader_not_available);
   }
-  if (leader == metadata::no_broker) return Refusal(ErrorCode::eligible_leaders_not_available);
+  if (leader == metadata::no_broker) return ApiError(ErrorCode::eligible_leaders_not_available);
   return {};
 }
 

@@ -30,17 +30,17 @@ Outcome<> check_place(const metadata::ClusterImage& image, ConfigScope scope, co
   if (scope == ConfigScope::topic) {
     if (image.topic(name) != nullptr) return {};
     TRY(metadata::check_topic_name(name));
-    return Refusal(ErrorCode::unknown_topic_or_partition, fmt::format("there is no topic '{}'", name));
+    return ApiError(ErrorCode::unknown_topic_or_partition, fmt::format("there is no topic '{}'", name));
   }
   if (scope == ConfigScope::group) {
     if (!name.empty() && name.size() <= INT16_MAX) return {};
-    return Refusal(ErrorCode::invalid_request, "the group id is empty or too long");
+    return ApiError(ErrorCode::invalid_request, "the group id is empty or too long");
   }
   if (name.empty()) return {};
   for (const auto& [id, broker] : image.brokers()) {
     if (std::to_string(id) == name) return {};
   }
-  return Refusal(ErrorCode::broker_id_not_registered, fmt::format("there is no broker '{}'", name));
+  return ApiError(ErrorCode::broker_id_not_registered, fmt::format("there is no broker '{}'", name));
 }
 
 // Which replicas are eligible depends on these settings. If a leader had another minimum than the controller, it could commit
@@ -50,8 +50,8 @@ Outcome<> check_not_shared(ConfigScope scope, const std::string& name, const std
   for (const ConfigEdit& edit : edits) {
     const bool shared = edit.key == minimum_key || edit.key == unclean_key;
     if (shared && edit.value.has_value()) {
-      return Refusal(ErrorCode::invalid_config,
-                     edit.key + " is the same for all brokers: set it for the cluster, or for a topic");
+      return ApiError(ErrorCode::invalid_config,
+                      edit.key + " is the same for all brokers: set it for the cluster, or for a topic");
     }
   }
   return {};
@@ -89,8 +89,8 @@ Outcome<> Controller::alter_config(ConfigScope scope, const std::string& name, c
   growth.add_settings(name, wanted);
   TRY(footprint_.check_growth(growth, config_.limits));
   if (scope == ConfigScope::broker && name.empty() && !wanted.contains(minimum_key)) {
-    return Refusal(ErrorCode::invalid_config,
-                   "min.insync.replicas of all brokers has no default to go back to: set it to another value");
+    return ApiError(ErrorCode::invalid_config,
+                    "min.insync.replicas of all brokers has no default to go back to: set it to another value");
   }
   if (validate_only) return {};
 

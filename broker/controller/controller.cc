@@ -72,7 +72,7 @@ void Controller::decide(metadata::Record record) {
 Outcome<const BrokerRecord*> Controller::current_broker(BrokerId broker, BrokerEpoch epoch) const {
   const BrokerRecord* found = image_.broker(broker);
   if (found == nullptr || found->broker_epoch != epoch) {
-    return Refusal(ErrorCode::stale_broker_epoch, fmt::format("broker {} has no registration with epoch {}", broker, epoch));
+    return ApiError(ErrorCode::stale_broker_epoch, fmt::format("broker {} has no registration with epoch {}", broker, epoch));
   }
   return found;
 }

@@ -87,13 +87,13 @@ class Controller {
   /// Errors: BROKER_ID_NOT_REGISTERED; INVALID_REQUEST (it is not fenced).
   Outcome<> unregister_broker(BrokerId broker);
   /// Errors: STALE_BROKER_EPOCH.
-  Outcome<HeartbeatAnswer> heartbeat(Time now, const Heartbeat& request);
+  Outcome<HeartbeatResult> heartbeat(Time now, const Heartbeat& request);
   /// Errors: STALE_BROKER_EPOCH, UNKNOWN_TOPIC_ID.
   Outcome<> report_log_end(const LogEndReport& report);
   /// The process with this broker epoch has ended, so its session ends now. Does nothing if the broker has registered again.
   void departed(BrokerId broker, BrokerEpoch epoch);
   /// Fences brokers whose session has ended, and gives preferred leaders their partitions back. Call it at next_deadline(). If
-  /// the call comes much later, this process has stood still, and the brokers' heartbeats are still waiting to be read.
+  /// the call comes much later, this process has been paused, and the brokers' heartbeats are still waiting to be read.
   void tick(Time now);
   Time next_deadline() const;
 

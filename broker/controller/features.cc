@@ -49,27 +49,27 @@ void Controller::finish_upgrade() {
 Outcome<> Controller::check_level(const FeatureUpdate& update) const {
   const FeatureRange* known = find(config_.features, update.name);
   if (known == nullptr) {
-    return Refusal(ErrorCode::invalid_update_version, fmt::format("there is no feature '{}'", update.name));
+    return ApiError(ErrorCode::invalid_update_version, fmt::format("there is no feature '{}'", update.name));
   }
   if (!known->contains(update.level)) {
-    return Refusal(ErrorCode::invalid_update_version,
-                   fmt::format("{} has levels {} to {}, not {}", update.name, known->min, known->max, update.level));
+    return ApiError(ErrorCode::invalid_update_version,
+                    fmt::format("{} has levels {} to {}, not {}", update.name, known->min, known->max, update.level));
   }
   for (const auto& [id, broker] : image_.brokers()) {
     if (!knows(broker.features, update)) {
-      return Refusal(ErrorCode::invalid_update_version,
-                     fmt::format("broker {} does not know level {} of {}", id, update.level, update.name));
+      return ApiError(ErrorCode::invalid_update_version,
+                      fmt::format("broker {} does not know level {} of {}", id, update.level, update.name));
     }
   }
   const std::int16_t level = level_of(image_, update.name);
   const bool other_way = update.allowed == LevelChange::up ? update.level < level : update.level > level;
   if (other_way) {
-    return Refusal(ErrorCode::invalid_update_version,
-                   fmt::format("{} is at level {}: level {} lies the other way", update.name, level, update.level));
+    return ApiError(ErrorCode::invalid_update_version,
+                    fmt::format("{} is at level {}: level {} lies the other way", update.name, level, update.level));
   }
   if (update.name == metadata::metadata_version && update.level < level) {
-    return Refusal(ErrorCode::invalid_update_version,
-                   "metadata.version cannot be lowered: logs may hold what older programs cannot read");
+    return ApiError(ErrorCode::invalid_update_version,
+                    "metadata.version cannot be lowered: logs may hold what older programs cannot read");
   }
   return {};
 }
@@ -78,7 +78,7 @@ Outcome<> Controller::update_features(const std::vector<FeatureUpdate>& updates,
   std::set<std::string_view> named;
   for (const FeatureUpdate& update : updates) {
     if (!named.insert(update.name).second) {
-      return Refusal(ErrorCode::invalid_request, fmt::format("the request names {} more than once", update.name));
+      return ApiError(ErrorCode::invalid_request, fmt::format("the request names {} more than once", update.name));
     }
     TRY(check_level(update));
   }

@@ -88,18 +88,19 @@ void Footprint::follow(const metadata::ClusterImage& image, const metadata::Reco
 
 Outcome<> Footprint::check_growth(const Footprint& growth, const MetadataLimits& limits) const {
   if (growth.partitions_ > 0 && partitions_ + growth.partitions_ > limits.partitions) {
-    return Refusal(ErrorCode::policy_violation, fmt::format("the cluster would have {} partitions; max.partitions is {}",
-                                                            partitions_ + growth.partitions_, limits.partitions));
+    return ApiError(ErrorCode::policy_violation, fmt::format("the cluster would have {} partitions; max.partitions is {}",
+                                                             partitions_ + growth.partitions_, limits.partitions));
   }
   for (const auto& [broker, more] : growth.replicas_) {
     const auto held = replicas_.find(broker);
     const std::int64_t then = more + (held == replicas_.end() ? 0 : held->second);
     if (more <= 0 || then <= limits.partitions_per_broker) continue;
-    return Refusal(ErrorCode::policy_violation, fmt::format("broker {} would hold {} partitions; max.partitions.per.broker is {}",
-                                                            broker, then, limits.partitions_per_broker));
+    return ApiError(ErrorCode::policy_violation,
+                    fmt::format("broker {} would hold {} partitions; max.partitions.per.broker is {}", broker, then,
+                                limits.partitions_per_broker));
   }
   if (growth.weight_ <= 0 || weight_ + growth.weight_ <= limits.weight) return {};
-  return Refusal(ErrorCode::policy_violation, "the cluster's metadata are as large as they may be: delete topics or settings");
+  return ApiError(ErrorCode::policy_violation, "the cluster's metadata are as large as they may be: delete topics or settings");
 }
 
 }  // namespace faultline::controller

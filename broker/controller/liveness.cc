@@ -19,16 +19,16 @@ TopicIdPartition id_of(const PartitionRecord& partition) { return {partition.top
 
 }  // namespace
 
-Outcome<HeartbeatAnswer> Controller::heartbeat(Time now, const Heartbeat& request) {
+Outcome<HeartbeatResult> Controller::heartbeat(Time now, const Heartbeat& request) {
   const BrokerRecord broker = *TRY(current_broker(request.broker_id, request.broker_epoch));
   notice_time(now);
   sessions_.touch(broker.broker_id, now, request.applied);
-  HeartbeatAnswer answer;
-  answer.caught_up = request.applied > broker.broker_epoch;
+  HeartbeatResult response;
+  response.caught_up = request.applied > broker.broker_epoch;
   if (broker.fenced) {
     if (request.wants_shut_down) {
-      answer.may_shut_down = true;
-    } else if (!request.wants_fence && answer.caught_up) {
+      response.may_shut_down = true;
+    } else if (!request.wants_fence && response.caught_up) {
       unfence(broker);
     }
   } else if (request.wants_fence) {
@@ -37,11 +37,11 @@ Outcome<HeartbeatAnswer> Controller::heartbeat(Time now, const Heartbeat& reques
     begin_shut_down(broker);
   } else if (broker.shutting_down && may_shut_down(broker.broker_id)) {
     fence(broker);
-    answer.may_shut_down = true;
+    response.may_shut_down = true;
   }
-  answer.fenced = image_.broker(broker.broker_id)->fenced;
-  answer.log_ends_wanted = log_ends_wanted(broker.broker_id);
-  return answer;
+  response.fenced = image_.broker(broker.broker_id)->fenced;
+  response.log_ends_wanted = log_ends_wanted(broker.broker_id);
+  return response;
 }
 
 void Controller::fence(BrokerRecord broker) {
@@ -105,7 +105,7 @@ std::vector<TopicIdPartition> Controller::log_ends_wanted(BrokerId broker) const
 Outcome<> Controller::report_log_end(const LogEndReport& report) {
   TRY(current_broker(report.broker_id, report.broker_epoch));
   const PartitionRecord* partition = image_.partition(report.partition.topic_id, report.partition.partition);
-  if (partition == nullptr) return Refusal(ErrorCode::unknown_topic_id);
+  if (partition == nullptr) return ApiError(ErrorCode::unknown_topic_id);
   if (partition->leader != no_broker || !contains(partition->replicas, report.broker_id)) return {};
   log_ends_[report.partition][report.broker_id] = {report.broker_epoch, report.log};
   if (!needs_log_ends(*partition)) return {};
@@ -150,7 +150,7 @@ BrokerId Controller::longest_log(const TopicIdPartition& partition, const std::v
   return longest;
 }
 
-// This process may have stood still for a session or longer. The brokers' heartbeats are then still waiting to be read, so their
+// This process may have been paused for a session or longer. The brokers' heartbeats are then still waiting to be read, so their
 // sessions have not ended.
 void Controller::notice_time(Time now) {
   if (now > after(noticed_, config_.session_timeout / 2)) sessions_.renew_all(now);

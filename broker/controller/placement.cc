@@ -80,9 +80,9 @@ Outcome<std::vector<std::vector<BrokerId>>> place_replicas(const metadata::Clust
                                                            std::int32_t replication, RandomStream& random) {
   const std::int32_t active = active_brokers(image);
   if (replication < 1 || static_cast<std::size_t>(replication) > image.brokers().size() || active == 0) {
-    return Refusal(ErrorCode::invalid_replication_factor,
-                   fmt::format("replication factor {} with {} registered brokers, {} of them active", replication,
-                               image.brokers().size(), active));
+    return ApiError(ErrorCode::invalid_replication_factor,
+                    fmt::format("replication factor {} with {} registered brokers, {} of them active", replication,
+                                image.brokers().size(), active));
   }
   std::vector<Rack> racks = racks_of(image, random);
   std::vector<std::vector<BrokerId>> placed(static_cast<std::size_t>(partitions));

@@ -42,11 +42,11 @@ void complete_reassignment(const PartitionRecord& partition, std::int32_t min_in
 
 Outcome<> Controller::reassign(const TopicIdPartition& id, const std::optional<std::vector<BrokerId>>& replicas) {
   const PartitionRecord* found = image_.partition(id.topic_id, id.partition);
-  if (found == nullptr) return Refusal(ErrorCode::unknown_topic_or_partition);
+  if (found == nullptr) return ApiError(ErrorCode::unknown_topic_or_partition);
   TRY(spend(1));
   const PartitionRecord partition = *found;
   const std::vector<BrokerId> present = replicas_before_move(partition);
-  if (!replicas.has_value() && !reassigning(partition)) return Refusal(ErrorCode::no_reassignment_in_progress);
+  if (!replicas.has_value() && !reassigning(partition)) return ApiError(ErrorCode::no_reassignment_in_progress);
   const std::vector<BrokerId> wanted = replicas.value_or(present);
   // When a move is cancelled, its old replicas are not checked: they may be lost, and that is no reason to go on with the move.
   if (replicas.has_value()) TRY(check_assignment({wanted}, wanted.size()));
@@ -67,7 +67,7 @@ Outcome<> Controller::reassign(const TopicIdPartition& id, const std::optional<s
   const bool kept = complete.empty() ? std::all_of(partition.last_known_elr.begin(), partition.last_known_elr.end(), stays)
                                      : std::any_of(complete.begin(), complete.end(), stays);
   if (!kept) {
-    return Refusal(ErrorCode::invalid_replica_assignment, "a replica that may be the only one with everything would go");
+    return ApiError(ErrorCode::invalid_replica_assignment, "a replica that may be the only one with everything would go");
   }
   // Replicas that an earlier move was adding, and that are not wanted any more, are removed at once.
   std::vector<BrokerId> isr_left;

@@ -22,14 +22,14 @@ namespace {
 Outcome<> check_directories(const metadata::ClusterImage& image, const Registration& request) {
   const std::set<Uuid> directories(request.directories.begin(), request.directories.end());
   if (directories.empty() || directories.size() != request.directories.size() || directories.contains(Uuid{})) {
-    return Refusal(ErrorCode::invalid_registration, "a broker names its directories, each once");
+    return ApiError(ErrorCode::invalid_registration, "a broker names its directories, each once");
   }
   for (const auto& [id, broker] : image.brokers()) {
     if (id == request.broker_id) continue;
     for (const Uuid& directory : broker.directories) {
       if (directories.contains(directory)) {
-        return Refusal(ErrorCode::invalid_registration,
-                       fmt::format("directory {} is that of broker {}", to_string(directory), id));
+        return ApiError(ErrorCode::invalid_registration,
+                        fmt::format("directory {} is that of broker {}", to_string(directory), id));
       }
     }
   }
@@ -42,8 +42,8 @@ Outcome<> check_features(const metadata::ClusterImage& image, const Registration
     const auto range = std::find_if(request.features.begin(), request.features.end(),
                                     [&feature = name](const metadata::FeatureRange& known) { return known.name == feature; });
     if (range == request.features.end() || !range->contains(level)) {
-      return Refusal(ErrorCode::unsupported_version,
-                     fmt::format("the cluster is at {} {}, which the broker does not know", name, level));
+      return ApiError(ErrorCode::unsupported_version,
+                      fmt::format("the cluster is at {} {}, which the broker does not know", name, level));
     }
   }
   return {};
@@ -53,10 +53,10 @@ Outcome<> check_features(const metadata::ClusterImage& image, const Registration
 
 Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& request) {
   if (request.cluster_id != config_.cluster_id) {
-    return Refusal(ErrorCode::inconsistent_cluster_id,
-                   fmt::format("this is cluster {}, not {}", config_.cluster_id, request.cluster_id));
+    return ApiError(ErrorCode::inconsistent_cluster_id,
+                    fmt::format("this is cluster {}, not {}", config_.cluster_id, request.cluster_id));
   }
-  if (request.broker_id < 0) return Refusal(ErrorCode::invalid_registration, "a broker's id is not negative");
+  if (request.broker_id < 0) return ApiError(ErrorCode::invalid_registration, "a broker's id is not negative");
   TRY(check_directories(image_, request));
   TRY(check_features(image_, request));
   notice_time(now);
@@ -68,8 +68,8 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
   // A copy of the directory has a lock of its own. So a broker that sends heartbeats is only succeeded at its own address.
   const bool may_be_copy = succeeds && known->endpoints != request.endpoints && sessions_.applied(request.broker_id) > 0;
   if (!again && (!succeeds || may_be_copy) && known != nullptr && sessions_.alive(request.broker_id, now)) {
-    return Refusal(ErrorCode::duplicate_broker_registration,
-                   fmt::format("another process is alive as broker {}", request.broker_id));
+    return ApiError(ErrorCode::duplicate_broker_registration,
+                    fmt::format("another process is alive as broker {}", request.broker_id));
   }
 
   BrokerRecord record = again ? *known : BrokerRecord{};
@@ -79,7 +79,7 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
   record.rack = request.rack;
   record.directories = request.directories;
   record.features = request.features;
-  if (again) {  // the answer was lost, or the broker's address has changed
+  if (again) {  // the response was lost, or the broker's address has changed
     if (!(record == *known)) decide(record);
     return record.broker_epoch;
   }
@@ -131,9 +131,9 @@ bool Controller::may_have_lost_data(const Registration& request, const BrokerRec
 Outcome<> Controller::unregister_broker(BrokerId broker) {
   const BrokerRecord* known = image_.broker(broker);
   if (known == nullptr) {
-    return Refusal(ErrorCode::broker_id_not_registered, fmt::format("broker {} is not registered", broker));
+    return ApiError(ErrorCode::broker_id_not_registered, fmt::format("broker {} is not registered", broker));
   }
-  if (!known->fenced) return Refusal(ErrorCode::invalid_request, fmt::format("broker {} is alive", broker));
+  if (!known->fenced) return ApiError(ErrorCode::invalid_request, fmt::format("broker {} is alive", broker));
   decide(metadata::RemoveBrokerRecord{broker});
   sessions_.end(broker);
   return {};

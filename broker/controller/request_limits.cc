@@ -23,7 +23,7 @@ bool needs_upgrade(const metadata::ClusterImage& image, metadata::ConfigScope sc
 
 Outcome<> Controller::spend(std::size_t effort) {
   if (effort_ + effort > effort_max || decided_bytes_ > decided_bytes_max) {
-    return Refusal(
+    return ApiError(
         ErrorCode::policy_violation,
         fmt::format("one request makes at most {} partitions or changes: ask for the others in another one", effort_max));
   }
@@ -37,11 +37,11 @@ Outcome<> Controller::check_settings(metadata::ConfigScope scope, const std::vec
     for (const ConfigEdit& edit : edits) {
       if (!edit.value && !before.contains(edit.key)) TRY(config_.check_config_key(scope, edit.key));
       if (needs_upgrade(image_, scope, edit))
-        return Refusal(ErrorCode::invalid_config,
-                       "groups, transactions and compaction begin when all registered brokers are upgraded");
+        return ApiError(ErrorCode::invalid_config,
+                        "groups, transactions and compaction begin when all registered brokers are upgraded");
       if (!edit.value || edit.value->size() <= config_.limits.config_value_bytes) continue;
-      return Refusal(ErrorCode::invalid_config, fmt::format("{}: a value of {} bytes; max.config.value.bytes is {}", edit.key,
-                                                            edit.value->size(), config_.limits.config_value_bytes));
+      return ApiError(ErrorCode::invalid_config, fmt::format("{}: a value of {} bytes; max.config.value.bytes is {}", edit.key,
+                                                             edit.value->size(), config_.limits.config_value_bytes));
     }
     return config_.check_config(scope, wanted);
   };

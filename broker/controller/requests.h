@@ -1,4 +1,4 @@
-// The controller's requests and answers as plain values. Handlers convert the messages of the wire.
+// The controller's requests and responses as plain values. Handlers convert the messages of the wire.
 #pragma once
 
 #include <cstdint>
@@ -47,7 +47,7 @@ struct Heartbeat {
   bool wants_shut_down = false;
 };
 
-struct HeartbeatAnswer {
+struct HeartbeatResult {
   bool caught_up = false;  // has replayed its own registration
   bool fenced = true;
   bool may_shut_down = false;

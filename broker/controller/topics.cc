@@ -22,17 +22,17 @@ constexpr std::int32_t partitions_max = 100'000;
 
 Outcome<> check_partition_count(std::int64_t count) {
   if (count >= 1 && count <= partitions_max) return {};
-  return Refusal(ErrorCode::invalid_partitions, fmt::format("a topic has 1 to {} partitions, not {}", partitions_max, count));
+  return ApiError(ErrorCode::invalid_partitions, fmt::format("a topic has 1 to {} partitions, not {}", partitions_max, count));
 }
 
 Outcome<> check_new_name(const metadata::ClusterImage& image, const std::string& name) {
   TRY(metadata::check_topic_name(name));
-  if (name == metadata::metadata_log_name) return Refusal(ErrorCode::invalid_request, name + " is the name of the metadata log");
+  if (name == metadata::metadata_log_name) return ApiError(ErrorCode::invalid_request, name + " is the name of the metadata log");
   const TopicImage* similar = image.similar_topic(name);
   if (similar == nullptr) return {};
-  if (similar->name == name) return Refusal(ErrorCode::topic_already_exists, fmt::format("there is a topic '{}'", name));
-  return Refusal(ErrorCode::invalid_topic_exception,
-                 fmt::format("'{}' and '{}' differ only in '.' and '_'", name, similar->name));
+  if (similar->name == name) return ApiError(ErrorCode::topic_already_exists, fmt::format("there is a topic '{}'", name));
+  return ApiError(ErrorCode::invalid_topic_exception,
+                  fmt::format("'{}' and '{}' differ only in '.' and '_'", name, similar->name));
 }
 
 }  // namespace
@@ -43,14 +43,14 @@ Outcome<> Controller::check_assignment(const std::vector<std::vector<BrokerId>>&
     const bool registered =
         std::all_of(replicas.begin(), replicas.end(), [&](BrokerId id) { return image_.broker(id) != nullptr; });
     if (replicas.empty() || distinct.size() != replicas.size() || !registered) {
-      return Refusal(ErrorCode::invalid_replica_assignment, "replicas are distinct, registered brokers, one at least");
+      return ApiError(ErrorCode::invalid_replica_assignment, "replicas are distinct, registered brokers, one at least");
     }
     if (replicas.size() != replication) {
-      return Refusal(ErrorCode::invalid_replica_assignment,
-                     fmt::format("all partitions have equally many replicas: {}, not {}", replication, replicas.size()));
+      return ApiError(ErrorCode::invalid_replica_assignment,
+                      fmt::format("all partitions have equally many replicas: {}, not {}", replication, replicas.size()));
     }
     if (std::none_of(replicas.begin(), replicas.end(), [&](BrokerId id) { return image_.active(id); })) {
-      return Refusal(ErrorCode::invalid_replica_assignment, "none of the replicas' brokers is active");
+      return ApiError(ErrorCode::invalid_replica_assignment, "none of the replicas' brokers is active");
     }
   }
   return {};
@@ -59,7 +59,7 @@ Outcome<> Controller::check_assignment(const std::vector<std::vector<BrokerId>>&
 Outcome<std::vector<std::vector<BrokerId>>> Controller::replicas_of_new(const NewTopic& topic) {
   if (!topic.assignment.empty()) {
     if (topic.partitions != -1 || topic.replication != -1) {
-      return Refusal(ErrorCode::invalid_request, "an assignment stands instead of counts");
+      return ApiError(ErrorCode::invalid_request, "an assignment stands instead of counts");
     }
     TRY(check_partition_count(static_cast<std::int64_t>(topic.assignment.size())));
     TRY(spend(topic.assignment.size()));
@@ -81,7 +81,7 @@ bool Controller::serves_coordinators(std::string_view topic) const {
 // An operator may create such a topic by its name, to choose its replicas. Retention would remove offsets that are still in use.
 Outcome<> Controller::keep_compacted(std::string_view topic, ConfigValues& values) const {
   if (!serves_coordinators(topic) || values.try_emplace("cleanup.policy", "compact").first->second == "compact") return {};
-  return Refusal(ErrorCode::invalid_config, fmt::format("the cleanup.policy of {} is 'compact'", topic));
+  return ApiError(ErrorCode::invalid_config, fmt::format("the cleanup.policy of {} is 'compact'", topic));
 }
 
 Outcome<CreatedTopic> Controller::create_topic(const NewTopic& topic, bool validate_only) {
@@ -130,9 +130,10 @@ Uuid Controller::new_topic_id() {
 }
 
 Outcome<> Controller::delete_topic(const Uuid& topic) {
-  if (image_.topic(topic) == nullptr) return Refusal(ErrorCode::unknown_topic_id);
+  if (image_.topic(topic) == nullptr) return ApiError(ErrorCode::unknown_topic_id);
   if (serves_coordinators(image_.topic(topic)->name)) {
-    return Refusal(ErrorCode::invalid_request, "the topic of a coordinator cannot be deleted: open transactions would never end");
+    return ApiError(ErrorCode::invalid_request,
+                    "the topic of a coordinator cannot be deleted: open transactions would never end");
   }
   decide(metadata::RemoveTopicRecord{topic});
   std::erase_if(log_ends_, [&](const auto& entry) { return entry.first.topic_id == topic; });
@@ -142,13 +143,13 @@ Outcome<> Controller::delete_topic(const Uuid& topic) {
 Outcome<> Controller::create_partitions(std::string_view name, std::int32_t count,
                                         const std::vector<std::vector<BrokerId>>& assignment, bool validate_only) {
   const TopicImage* topic = image_.topic(name);
-  if (topic == nullptr) return Refusal(ErrorCode::unknown_topic_or_partition);
+  if (topic == nullptr) return ApiError(ErrorCode::unknown_topic_or_partition);
   if (metadata::is_internal_topic(name)) {
-    return Refusal(ErrorCode::invalid_partitions, "an internal topic does not grow: its keys would move to other partitions");
+    return ApiError(ErrorCode::invalid_partitions, "an internal topic does not grow: its keys would move to other partitions");
   }
   const auto present = static_cast<std::int32_t>(topic->partitions.size());
   if (count <= present) {
-    return Refusal(ErrorCode::invalid_partitions, fmt::format("topic '{}' has {} partitions already", name, present));
+    return ApiError(ErrorCode::invalid_partitions, fmt::format("topic '{}' has {} partitions already", name, present));
   }
   TRY(check_partition_count(count));
   TRY(spend(static_cast<std::size_t>(count - present)));
@@ -157,8 +158,8 @@ Outcome<> Controller::create_partitions(std::string_view name, std::int32_t coun
   if (assignment.empty()) {
     placed = TRY(place_replicas(image_, count - present, static_cast<std::int32_t>(replication), random_));
   } else if (static_cast<std::int32_t>(assignment.size()) != count - present) {
-    return Refusal(ErrorCode::invalid_replica_assignment,
-                   fmt::format("{} new partitions, {} assignments", count - present, assignment.size()));
+    return ApiError(ErrorCode::invalid_replica_assignment,
+                    fmt::format("{} new partitions, {} assignments", count - present, assignment.size()));
   } else {
     TRY(check_assignment(assignment, replication));
   }

@@ -12,7 +12,7 @@
 namespace faultline::coordinator {
 namespace {
 
-constexpr Duration enlisting_timeout = 2s;
+constexpr Duration add_partitions_timeout = 2s;
 
 const metadata::PartitionRecord* coordinating_partition(const metadata::ClusterImage& image, std::string_view transactional_id) {
   const metadata::TopicImage* topic = image.topic(metadata::transactions_topic);
@@ -43,17 +43,19 @@ std::vector<ErrorCode> codes_of(const AdditionResult& result, std::size_t expect
 
 }  // namespace
 
-Enlister::Enlister(const TransactionHost& host, TaskGroup& tasks, bool verifies, AskHere ask_here)
+AddPartitionsToTxnManager::AddPartitionsToTxnManager(const TransactionHost& host, TaskGroup& tasks, bool verifies,
+                                                     AskHere ask_here)
     : host_(host),
       verifies_(verifies),
       ask_here_(std::move(ask_here)),
-      courier_(tasks, enlisting_lanes, std::bind_front(&Enlister::carry, this)) {}
+      batcher_(tasks, add_partitions_lanes, std::bind_front(&AddPartitionsToTxnManager::send_batch, this)) {}
 
 // The marker of the previous transaction often invalidates the first guard, because the coordinator waits for that marker before
 // it responds. So this function tries twice.
-std::vector<Outcome<TransactionGuard>> Enlister::enlist(const TransactionClaim& claim, std::span<Partition* const> partitions) {
+std::vector<Outcome<TransactionGuard>> AddPartitionsToTxnManager::add_or_verify(const TransactionClaim& claim,
+                                                                                std::span<Partition* const> partitions) {
   for (bool again = false;; again = true) {
-    std::vector<Outcome<TransactionGuard>> guards = enlist_once(claim, partitions);
+    std::vector<Outcome<TransactionGuard>> guards = add_or_verify_once(claim, partitions);
     bool broken = false;
     for (std::size_t i = 0; i < partitions.size(); ++i) {
       if (!guards[i]) continue;
@@ -66,10 +68,10 @@ std::vector<Outcome<TransactionGuard>> Enlister::enlist(const TransactionClaim& 
   }
 }
 
-std::vector<Outcome<TransactionGuard>> Enlister::enlist_once(const TransactionClaim& claim,
-                                                             std::span<Partition* const> partitions) {
-  if (claim.transactional_id.size() > txn::transactional_id_bytes_max) {
-    return std::vector<Outcome<TransactionGuard>>(partitions.size(), Refusal(ErrorCode::invalid_producer_id_mapping));
+std::vector<Outcome<TransactionGuard>> AddPartitionsToTxnManager::add_or_verify_once(const TransactionClaim& claim,
+                                                                                     std::span<Partition* const> partitions) {
+  if (claim.transactional_id.size() > transaction::transactional_id_bytes_max) {
+    return std::vector<Outcome<TransactionGuard>>(partitions.size(), ApiError(ErrorCode::invalid_producer_id_mapping));
   }
   const metadata::PartitionRecord* coordinating = coordinating_partition(host_.image, claim.transactional_id);
   bool trusts = !claim.adds && !verifies_;
@@ -84,7 +86,7 @@ std::vector<Outcome<TransactionGuard>> Enlister::enlist_once(const TransactionCl
     // Do not ask a coordinator whose epoch is older than that of the last marker. It would report the finished transaction as
     // open.
     if (coordinating == nullptr || coordinating->leader_epoch < guard->coordinator_epoch) {
-      guard = Refusal(ErrorCode::coordinator_load_in_progress);
+      guard = ApiError(ErrorCode::coordinator_load_in_progress);
     } else if (!trusts) {
       asked.push_back(guards.size() - 1);
       names.push_back(partition->topic_partition());
@@ -92,37 +94,37 @@ std::vector<Outcome<TransactionGuard>> Enlister::enlist_once(const TransactionCl
   }
   if (asked.empty()) return guards;
   Addition addition{std::string(claim.transactional_id), claim.producer_id, claim.producer_epoch, !claim.adds,
-                    txn::by_topic<protocol::AddPartitionsToTxnRequest::Topic>(names)};
+                    transaction::by_topic<protocol::AddPartitionsToTxnRequest::Topic>(names)};
   const std::vector<ErrorCode> codes = codes_of(ask(coordinating->leader, std::move(addition)), asked.size());
   for (std::size_t i = 0; i < asked.size(); ++i) {
-    if (codes[i] != ErrorCode::none) guards[asked[i]] = Refusal(codes[i]);
+    if (codes[i] != ErrorCode::none) guards[asked[i]] = ApiError(codes[i]);
   }
   return guards;
 }
 
-// Returns: an empty result if there was no answer.
-AdditionResult Enlister::ask(std::int32_t broker, Addition addition) {
+// Returns: an empty result if there was no response.
+AdditionResult AddPartitionsToTxnManager::ask(std::int32_t broker, Addition addition) {
   if (broker == replication::no_broker) return {};
   if (broker == host_.replicas.broker_id()) return ask_here_(addition);
-  const auto question = std::make_shared<Question>();
-  question->addition = std::move(addition);
-  courier_.post(broker, question);
-  if (question->answered.wait(after(host_.env.clock.now(), enlisting_timeout))) return std::move(question->result);
-  question->answered.set();
-  question->addition = {};
+  const auto pending = std::make_shared<PendingRequest>();
+  pending->addition = std::move(addition);
+  batcher_.post(broker, pending);
+  if (pending->done.wait(after(host_.env.clock.now(), add_partitions_timeout))) return std::move(pending->result);
+  pending->done.set();
+  pending->addition = {};
   return {};
 }
 
-void Enlister::carry(Route route, const std::vector<std::shared_ptr<Question>>& questions) {
+void AddPartitionsToTxnManager::send_batch(Route route, const std::vector<std::shared_ptr<PendingRequest>>& batch) {
   protocol::AddPartitionsToTxnRequest request;
-  std::vector<Question*> open;
-  for (const std::shared_ptr<Question>& question : questions) {
-    if (question->answered.is_set()) continue;
-    open.push_back(question.get());
-    request.transactions.push_back(std::move(question->addition));
+  std::vector<PendingRequest*> open;
+  for (const std::shared_ptr<PendingRequest>& pending : batch) {
+    if (pending->done.is_set()) continue;
+    open.push_back(pending.get());
+    request.transactions.push_back(std::move(pending->addition));
   }
   if (open.empty()) return;
-  const Time deadline = after(host_.env.clock.now(), enlisting_timeout);
+  const Time deadline = after(host_.env.clock.now(), add_partitions_timeout);
   std::vector<AdditionResult> results;
   if (const auto connection = host_.connect(route, deadline)) {
     if (auto response = (*connection)->call(request, {.deadline = deadline}))
@@ -130,7 +132,7 @@ void Enlister::carry(Route route, const std::vector<std::shared_ptr<Question>>& 
   }
   for (std::size_t i = 0; i < open.size(); ++i) {
     if (results.size() == open.size()) open[i]->result = std::move(results[i]);
-    open[i]->answered.set();
+    open[i]->done.set();
   }
 }
 

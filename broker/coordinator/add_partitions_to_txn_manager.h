@@ -29,35 +29,36 @@ using Addition = protocol::AddPartitionsToTxnRequest::Transaction;
 /// The result lists the partitions in the same order as the Addition.
 using AdditionResult = protocol::AddPartitionsToTxnResponse::Transaction;
 
-class Enlister {
+class AddPartitionsToTxnManager {
  public:
   using AskHere = std::function<AdditionResult(const Addition&)>;
 
   /// `host` outlives this; the fibers of `tasks` end before it. `verifies`: transaction.partition.verification.enable.
-  Enlister(const TransactionHost& host, TaskGroup& tasks, bool verifies, AskHere ask_here);
+  AddPartitionsToTxnManager(const TransactionHost& host, TaskGroup& tasks, bool verifies, AskHere ask_here);
 
   /// Returns a guard for each partition. The guards are valid when the call returns. Suspends, unless the transaction is already
   /// open in all of the partitions.
   /// Errors: TRANSACTION_ABORTABLE (the partition is not in the transaction), INVALID_PRODUCER_ID_MAPPING,
   /// CONCURRENT_TRANSACTIONS, COORDINATOR_LOAD_IN_PROGRESS (for any temporary problem); as Partition::take_guard().
-  std::vector<Outcome<TransactionGuard>> enlist(const TransactionClaim& claim, std::span<Partition* const> partitions);
+  std::vector<Outcome<TransactionGuard>> add_or_verify(const TransactionClaim& claim, std::span<Partition* const> partitions);
 
  private:
   /// The calling fiber and the batcher share this object, because the caller may time out before the response arrives.
-  struct Question {
+  struct PendingRequest {
     Addition addition;
     AdditionResult result;
-    Event answered;
+    Event done;
   };
 
-  std::vector<Outcome<TransactionGuard>> enlist_once(const TransactionClaim& claim, std::span<Partition* const> partitions);
+  std::vector<Outcome<TransactionGuard>> add_or_verify_once(const TransactionClaim& claim,
+                                                            std::span<Partition* const> partitions);
   AdditionResult ask(std::int32_t broker, Addition addition);
-  void carry(Route route, const std::vector<std::shared_ptr<Question>>& questions);
+  void send_batch(Route route, const std::vector<std::shared_ptr<PendingRequest>>& batch);
 
   const TransactionHost& host_;
   const bool verifies_;
   const AskHere ask_here_;
-  Courier<std::shared_ptr<Question>> courier_;
+  RequestBatcher<std::shared_ptr<PendingRequest>> batcher_;
 };
 
 }  // namespace faultline::coordinator

@@ -10,7 +10,7 @@ namespace {
 constexpr TracePoint group_rebalanced{"group.rebalanced", TraceLevel::info};
 constexpr TracePoint group_member_expelled{"group.member_expelled", TraceLevel::info};
 constexpr TracePoint group_migrated{"group.migrated", TraceLevel::info};
-constexpr TracePoint group_out_of_room{"group.out_of_room", TraceLevel::warning};
+constexpr TracePoint group_over_budget{"group.out_of_room", TraceLevel::warning};
 constexpr TracePoint group_too_large{"group.too_large", TraceLevel::warning};
 
 void trace_note(Trace& trace, const group::Note& note) {
@@ -21,8 +21,8 @@ void trace_note(Trace& trace, const group::Note& note) {
       return trace.emit(group_member_expelled, {{"group", note.group_id}, {"generation", note.number}, {"member", note.text}});
     case group::Note::migrated:
       return trace.emit(group_migrated, {{"group", note.group_id}, {"generation", note.number}, {"to", note.text}});
-    case group::Note::out_of_room:
-      return trace.emit(group_out_of_room, {{"group", note.group_id}, {"wanted_bytes", note.number}});
+    case group::Note::over_budget:
+      return trace.emit(group_over_budget, {{"group", note.group_id}, {"wanted_bytes", note.number}});
     case group::Note::too_large:
       return trace.emit(group_too_large, {{"group", note.group_id}, {"what", note.text}, {"wanted_bytes", note.number}});
   }

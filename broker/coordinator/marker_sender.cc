@@ -20,11 +20,11 @@ constexpr TracePoint transaction_completed{"txn.completed", TraceLevel::debug};
 constexpr Duration marker_request_timeout = 2s;
 // The first attempt times out early, because a lost packet blocks its connection for a long time, and a retry uses another
 // connection.
-constexpr Duration first_answer_timeout = 500ms;
+constexpr Duration first_response_timeout = 500ms;
 constexpr Duration marker_retry_pause = 50ms;
 
-WriteTxnMarkersRequest::Marker marker_for(const txn::Decision& decision, std::int32_t coordinator_epoch) {
-  const txn::Transaction& transaction = decision.transaction;
+WriteTxnMarkersRequest::Marker marker_for(const transaction::Decision& decision, std::int32_t coordinator_epoch) {
+  const transaction::Transaction& transaction = decision.transaction;
   return {.producer_id = transaction.producer.id,
           .producer_epoch = transaction.producer.epoch,
           .transaction_result = transaction.commits(),
@@ -40,7 +40,7 @@ client::ClientResult<WriteTxnMarkersResponse> ask_leader(const TransactionHost& 
   const Time deadline = after(host.env.clock.now(), marker_request_timeout);
   const std::shared_ptr<client::Connection> connection = TRY(host.connect(route, deadline));
   const bool is_retry = route.lane >= marker_retry_lanes.first;
-  return connection->call(request, {.deadline = is_retry ? deadline : after(host.env.clock.now(), first_answer_timeout)});
+  return connection->call(request, {.deadline = is_retry ? deadline : after(host.env.clock.now(), first_response_timeout)});
 }
 
 std::vector<ErrorCode> codes_of(const WriteTxnMarkersResponse& response) {
@@ -58,11 +58,11 @@ std::vector<ErrorCode> codes_of(const WriteTxnMarkersResponse& response) {
 MarkerSender::MarkerSender(const TransactionHost& host, TaskGroup& tasks)
     : host_(host),
       tasks_(tasks),
-      first_attempts_(tasks, marker_lanes, std::bind_front(&MarkerSender::carry, this)),
-      retries_(tasks, marker_retry_lanes, std::bind_front(&MarkerSender::carry, this)) {}
+      first_attempts_(tasks, marker_lanes, std::bind_front(&MarkerSender::send_batch, this)),
+      retries_(tasks, marker_retry_lanes, std::bind_front(&MarkerSender::send_batch, this)) {}
 
 void MarkerSender::collect(Shard& shard) {
-  if (!shard.machine<txn::Transactions>().has_decisions() || std::ranges::count(collecting_, &shard) > 0) return;
+  if (!shard.machine<transaction::TransactionMachine>().has_decisions() || std::ranges::count(collecting_, &shard) > 0) return;
   collecting_.push_back(&shard);
   tasks_.spawn("markers", [this, kept = shard.shared_from_this()] {
     send_decided(kept);
@@ -71,11 +71,11 @@ void MarkerSender::collect(Shard& shard) {
 }
 
 void MarkerSender::send_decided(const std::shared_ptr<Shard>& shard) {
-  auto& machine = shard->machine<txn::Transactions>();
+  auto& machine = shard->machine<transaction::TransactionMachine>();
   while (machine.has_decisions()) {
-    std::vector<txn::Decision> decisions = machine.take_decisions();
+    std::vector<transaction::Decision> decisions = machine.take_decisions();
     if (!shard->wait_committed(no_deadline)) return;
-    for (txn::Decision& decision : decisions) {
+    for (transaction::Decision& decision : decisions) {
       host_.env.trace.emit(transaction_decided, {{"id", decision.transactional_id},
                                                  {"state", name_of(decision.transaction.state)},
                                                  {"producer", decision.transaction.producer.id},
@@ -89,34 +89,34 @@ void MarkerSender::send_decided(const std::shared_ptr<Shard>& shard) {
   }
 }
 
-bool MarkerSender::is_wanted(const Parcel& parcel) {
-  const auto pending = pending_.find(parcel.delivery->decision.transactional_id);
+bool MarkerSender::is_wanted(const PendingMarker& marker) {
+  const auto pending = pending_.find(marker.delivery->decision.transactional_id);
   if (pending == pending_.end()) return false;
-  const std::shared_ptr<Shard> shard = parcel.delivery->shard.lock();
+  const std::shared_ptr<Shard> shard = marker.delivery->shard.lock();
   if (shard != nullptr && shard->check_serving()) return true;
-  bool is_pending = pending->second == parcel.delivery;
+  bool is_pending = pending->second == marker.delivery;
   // Known bug: the delivery of an earlier coordinator epoch takes that of the present one with it.
   if (bug(bugs::kafka_16352)) is_pending = true;
   if (is_pending) pending_.erase(pending);
   return false;
 }
 
-void MarkerSender::route(const Parcel& parcel, Courier<Parcel>& courier) {
-  if (!is_wanted(parcel)) return;
-  const metadata::TopicImage* topic = host_.image.topic(parcel.partition->topic);
+void MarkerSender::route(const PendingMarker& marker, RequestBatcher<PendingMarker>& batcher) {
+  if (!is_wanted(marker)) return;
+  const metadata::TopicImage* topic = host_.image.topic(marker.partition->topic);
   const metadata::PartitionRecord* record =
-      topic == nullptr ? nullptr : host_.image.partition(topic->id, parcel.partition->partition);
+      topic == nullptr ? nullptr : host_.image.partition(topic->id, marker.partition->partition);
   // The topic was deleted. It cannot be a topic that this broker does not know yet, because a coordinator's metadata are at least
   // as new as those with which earlier coordinators added the partition.
-  if (record == nullptr) return delivered(parcel);
-  if (record->leader == replication::no_broker) return retry_later(parcel);
-  courier.post(record->leader, parcel);
+  if (record == nullptr) return delivered(marker);
+  if (record->leader == replication::no_broker) return retry_later(marker);
+  batcher.post(record->leader, marker);
 }
 
-void MarkerSender::carry(Route route, const std::vector<Parcel>& parcels) {
+void MarkerSender::send_batch(Route route, const std::vector<PendingMarker>& markers) {
   WriteTxnMarkersRequest request;
   const Delivery* last = nullptr;
-  for (const auto& [delivery, partition] : parcels) {
+  for (const auto& [delivery, partition] : markers) {
     if (std::exchange(last, delivery.get()) != delivery.get())
       request.markers.push_back(marker_for(last->decision, last->coordinator_epoch));
     auto& topics = request.markers.back().topics;
@@ -125,33 +125,34 @@ void MarkerSender::carry(Route route, const std::vector<Parcel>& parcels) {
   }
   const client::ClientResult<WriteTxnMarkersResponse> response = ask_leader(host_, route, request);
   const std::vector<ErrorCode> codes = response ? codes_of(*response) : std::vector<ErrorCode>();
-  for (std::size_t i = 0; i < parcels.size(); ++i) {
+  for (std::size_t i = 0; i < markers.size(); ++i) {
     // INVALID_PRODUCER_EPOCH counts as success: a partition that knows a later epoch of the producer has already ended this
     // transaction.
-    if (codes.size() == parcels.size() && (codes[i] == ErrorCode::none || codes[i] == ErrorCode::invalid_producer_epoch)) {
-      delivered(parcels[i]);
+    if (codes.size() == markers.size() && (codes[i] == ErrorCode::none || codes[i] == ErrorCode::invalid_producer_epoch)) {
+      delivered(markers[i]);
     } else {
-      retry_later(parcels[i]);
+      retry_later(markers[i]);
     }
   }
 }
 
-void MarkerSender::delivered(const Parcel& parcel) {
-  if (!is_wanted(parcel) || --parcel.delivery->left > 0) return;
-  const std::string& id = parcel.delivery->decision.transactional_id;
+void MarkerSender::delivered(const PendingMarker& marker) {
+  if (!is_wanted(marker) || --marker.delivery->left > 0) return;
+  const std::string& id = marker.delivery->decision.transactional_id;
   pending_.erase(id);
-  const auto complete = [&](txn::Transactions& machine, Step& step) { machine.complete(step, id); };
-  if (parcel.delivery->shard.lock()->step<txn::Transactions>(complete)) host_.env.trace.emit(transaction_completed, {{"id", id}});
+  const auto complete = [&](transaction::TransactionMachine& machine, Step& step) { machine.complete(step, id); };
+  if (marker.delivery->shard.lock()->step<transaction::TransactionMachine>(complete))
+    host_.env.trace.emit(transaction_completed, {{"id", id}});
 }
 
-void MarkerSender::retry_later(const Parcel& parcel) {
-  failed_.push_back(parcel);
+void MarkerSender::retry_later(const PendingMarker& marker) {
+  failed_.push_back(marker);
   if (failed_.size() > 1) return;
   tasks_.spawn("marker retries", [this] {
     if (!sleep_until(after(host_.env.clock.now(), marker_retry_pause))) return;
-    for (const Parcel& failed : std::exchange(failed_, {})) {
+    for (const PendingMarker& failed : std::exchange(failed_, {})) {
       route(failed, retries_);
-      give_way();
+      maybe_yield();
     }
   });
 }

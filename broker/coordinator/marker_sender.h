@@ -32,20 +32,20 @@ class MarkerSender {
   struct Delivery {
     std::weak_ptr<Shard> shard;
     std::int32_t coordinator_epoch;
-    txn::Decision decision;
+    transaction::Decision decision;
     std::size_t left;
   };
-  struct Parcel {
+  struct PendingMarker {
     std::shared_ptr<Delivery> delivery;
     const TopicPartition* partition;  // of the delivery
   };
 
   void send_decided(const std::shared_ptr<Shard>& shard);
-  bool is_wanted(const Parcel& parcel);
-  void route(const Parcel& parcel, Courier<Parcel>& courier);
-  void carry(Route route, const std::vector<Parcel>& parcels);
-  void delivered(const Parcel& parcel);
-  void retry_later(const Parcel& parcel);
+  bool is_wanted(const PendingMarker& marker);
+  void route(const PendingMarker& marker, RequestBatcher<PendingMarker>& batcher);
+  void send_batch(Route route, const std::vector<PendingMarker>& markers);
+  void delivered(const PendingMarker& marker);
+  void retry_later(const PendingMarker& marker);
 
   // Constant after construction.
   const TransactionHost& host_;
@@ -53,9 +53,9 @@ class MarkerSender {
   // Volatile.
   std::vector<const Shard*> collecting_;                      // a fiber waits for the commit of their decisions
   std::map<std::string, std::shared_ptr<Delivery>> pending_;  // by transactional id
-  std::vector<Parcel> failed_;
-  Courier<Parcel> first_attempts_;
-  Courier<Parcel> retries_;
+  std::vector<PendingMarker> failed_;
+  RequestBatcher<PendingMarker> first_attempts_;
+  RequestBatcher<PendingMarker> retries_;
 };
 
 }  // namespace faultline::coordinator

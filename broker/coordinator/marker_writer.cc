@@ -10,7 +10,7 @@ namespace faultline::coordinator {
 namespace {
 
 // This timeout is short, because the other partitions of the request wait for the same response. The coordinator then retries.
-constexpr Duration marker_commit_patience = 250ms;
+constexpr Duration marker_commit_timeout = 250ms;
 
 struct AppendedMarker {
   std::shared_ptr<Partition> partition;
@@ -19,15 +19,15 @@ struct AppendedMarker {
 
 Outcome<AppendedMarker> append_marker(const TransactionHost& host, const std::string& topic, std::int32_t index,
                                       const replication::Marker& marker) {
-  if (marker.by_operator && marker.commit) return Refusal(ErrorCode::cluster_authorization_failed);
-  if (marker.producer_id < 0 || marker.epoch < 0) return Refusal(ErrorCode::invalid_request);
-  if (topic == metadata::transactions_topic) return Refusal(ErrorCode::invalid_topic_exception);
+  if (marker.by_operator && marker.commit) return ApiError(ErrorCode::cluster_authorization_failed);
+  if (marker.producer_id < 0 || marker.epoch < 0) return ApiError(ErrorCode::invalid_request);
+  if (topic == metadata::transactions_topic) return ApiError(ErrorCode::invalid_topic_exception);
   std::shared_ptr<Partition> partition = TRY(host.replicas.partition(topic, index));
-  if (partition->leads() && !partition->leading()->enough_replicas()) return Refusal(ErrorCode::not_enough_replicas);
+  if (partition->leads() && !partition->leading()->enough_replicas()) return ApiError(ErrorCode::not_enough_replicas);
   std::shared_ptr<Shard> groups;
   if (topic == metadata::offsets_topic) {
     const Outcome<std::shared_ptr<Shard>> shard = host.offsets_shard(index);
-    if (!shard) return Refusal(ErrorCode::not_leader_or_follower);
+    if (!shard) return ApiError(ErrorCode::not_leader_or_follower);
     groups = *shard;
   }
   const std::int64_t end = partition->log_end_offset();
@@ -56,18 +56,18 @@ protocol::WriteTxnMarkersResponse write_markers(const TransactionHost& host, con
     response.markers.push_back({asked.producer_id, {}});
     for (const auto& topic : asked.topics) {
       response.markers.back().topics.push_back({topic.name, {}});
-      auto& answers = response.markers.back().topics.back().partitions;
-      answers.reserve(topic.partition_indexes.size());  // `waiting` points into it
+      auto& responses = response.markers.back().topics.back().partitions;
+      responses.reserve(topic.partition_indexes.size());  // `waiting` points into it
       for (const std::int32_t index : topic.partition_indexes) {
-        if (from == MarkersFrom::operator_tool) give_way();
+        if (from == MarkersFrom::operator_tool) maybe_yield();
         Outcome<AppendedMarker> appended = append_marker(host, topic.name, index, marker_of(asked, from));
-        answers.push_back({index, appended ? ErrorCode::none : appended.error().code});
-        if (appended) waiting.emplace_back(*std::move(appended), &answers.back().error_code);
+        responses.push_back({index, appended ? ErrorCode::none : appended.error().code});
+        if (appended) waiting.emplace_back(*std::move(appended), &responses.back().error_code);
       }
     }
   }
   const Time deadline =
-      after(host.env.clock.now(), from == MarkersFrom::coordinator ? marker_commit_patience : host.commit_timeout);
+      after(host.env.clock.now(), from == MarkersFrom::coordinator ? marker_commit_timeout : host.commit_timeout);
   for (const auto& [appended, code] : waiting) {
     const Outcome<> committed = appended.partition->wait_committed(appended.ticket, acks_all, deadline);
     if (!committed) *code = committed.error().code;

@@ -36,17 +36,18 @@ struct Lanes {
   int first;
   int count;
 };
-inline constexpr Lanes enlisting_lanes{0, 3};
+inline constexpr Lanes add_partitions_lanes{0, 3};
 inline constexpr Lanes marker_lanes{3, 3};
 inline constexpr Lanes marker_retry_lanes{6, 1};
 
 template <class Item>
-class Courier {
+class RequestBatcher {
  public:
-  using Carry = std::function<void(Route, const std::vector<Item>&)>;
+  using SendBatch = std::function<void(Route, const std::vector<Item>&)>;
 
   /// `send_batch` runs on fibers of `tasks`. These fibers must end before the batcher is destroyed.
-  Courier(TaskGroup& tasks, Lanes lanes, Carry carry) : tasks_(tasks), lanes_(lanes), carry_(std::move(carry)) {}
+  RequestBatcher(TaskGroup& tasks, Lanes lanes, SendBatch send_batch)
+      : tasks_(tasks), lanes_(lanes), send_batch_(std::move(send_batch)) {}
 
   /// Does not suspend.
   void post(std::int32_t broker, Item item) {
@@ -55,7 +56,7 @@ class Courier {
     if (to.queue.size() > 1 || std::ssize(to.busy) == lanes_.count) return;
     int lane = lanes_.first;
     while (!to.busy.insert(lane).second) ++lane;
-    tasks_.spawn("courier", [this, &to, route = Route{broker, lane}] { drive(to, route); });
+    tasks_.spawn("request batcher", [this, &to, route = Route{broker, lane}] { drive(to, route); });
   }
 
  private:
@@ -71,15 +72,15 @@ class Courier {
       std::vector<Item> batch;
       for (; !to.queue.empty() && batch.size() < batch_items_max; to.queue.pop_front())
         batch.push_back(std::move(to.queue.front()));
-      carry_(route, batch);
-      if (batch.size() == batch_items_max) give_way();
+      send_batch_(route, batch);
+      if (batch.size() == batch_items_max) maybe_yield();
     }
     to.busy.erase(route.lane);
   }
 
   TaskGroup& tasks_;
   const Lanes lanes_;
-  const Carry carry_;
+  const SendBatch send_batch_;
   std::map<std::int32_t, Destination> destinations_;
 };
 

@@ -32,7 +32,7 @@ Shard::Shard(const CoordinatorHost& host, const ShardKind& kind, RandomStream& r
       machine_(kind.make_machine()),
       last_append_(partition_->log().ticket_up_to(partition_->log_end_offset())) {}
 
-Refusal Shard::run() {
+ApiError Shard::run() {
   Outcome<> outcome = load();
   if (outcome) outcome = run_timers();
   return end(std::string(to_string(outcome.error().code)) + " " + outcome.error().message);
@@ -52,17 +52,17 @@ Outcome<> Shard::run_timers() {
     } else if (const Result<> woken = news_.wait(sleeps_until_); !woken && woken.error() != Errc::timed_out) {
       return end("the broker stops");
     }
-    give_way();
+    maybe_yield();
   }
 }
 
-Refusal Shard::end(std::string why) {
+ApiError Shard::end(std::string why) {
   if (why_over_.empty()) {
     why_over_ = std::move(why);
     news_.set();
-    for (const auto& [ticket, wakeup] : waiting_) wakeup->set();
+    for (const auto& [request_id, wakeup] : waiting_) wakeup->set();
   }
-  return Refusal(ErrorCode::not_coordinator, why_over_);
+  return ApiError(ErrorCode::not_coordinator, why_over_);
 }
 
 Outcome<> Shard::check_leading() {
@@ -75,7 +75,7 @@ Outcome<> Shard::check_leading() {
 
 Outcome<> Shard::check_serving() {
   TRY(check_leading());
-  if (!loaded_) return Refusal(ErrorCode::coordinator_load_in_progress);
+  if (!loaded_) return ApiError(ErrorCode::coordinator_load_in_progress);
   return {};
 }
 
@@ -83,7 +83,7 @@ Outcome<> Shard::check_serving() {
 Outcome<> Shard::check_not_stalled() {
   TRY(check_serving());
   if (partition_->high_watermark() >= overdue_end_) return {};
-  return Refusal(ErrorCode::coordinator_not_available, "too few replicas of " + partition_->name() + " keep up");
+  return ApiError(ErrorCode::coordinator_not_available, "too few replicas of " + partition_->name() + " keep up");
 }
 
 Step Shard::begin_step() {
@@ -113,8 +113,8 @@ Outcome<> Shard::confirm_leading() {
 
 Outcome<> Shard::end_step(const Step& step) {
   if (!step.records.empty()) TRY(append(batch_of_step(step)));
-  for (const Ticket ticket : step.woken) {
-    for (auto [at, last] = waiting_.equal_range(ticket); at != last; ++at) at->second->set();
+  for (const RequestId request_id : step.woken) {
+    for (auto [at, last] = waiting_.equal_range(request_id); at != last; ++at) at->second->set();
   }
   if (machine_->next_deadline() < sleeps_until_) news_.set();
   if (kind_.stepped) kind_.stepped(*this);
@@ -142,24 +142,24 @@ Outcome<> Shard::wait_committed(Time deadline) {
   // The ISR may have shrunk after the records were committed. They are still safe, because the high watermark only advances while
   // the ISR is large enough.
   if (partition_->high_watermark() >= wanted.end_offset) return {};
-  if (host_.env.clock.now() < deadline) return Refusal(ErrorCode::not_coordinator, committed.error().message);
+  if (host_.env.clock.now() < deadline) return ApiError(ErrorCode::not_coordinator, committed.error().message);
   overdue_end_ = std::max(overdue_end_, wanted.end_offset);
   return check_not_stalled();
 }
 
-Outcome<> Shard::wait_woken(Ticket ticket, Event& wakeup, Time deadline) {
+Outcome<> Shard::wait_woken(RequestId request_id, Event& wakeup, Time deadline) {
   TRY(check_leading());
   struct Entry {
-    std::multimap<Ticket, Event*>& all;
-    std::multimap<Ticket, Event*>::iterator own;
+    std::multimap<RequestId, Event*>& all;
+    std::multimap<RequestId, Event*>::iterator own;
     ~Entry() { all.erase(own); }
   };
-  const Entry entry{waiting_, waiting_.emplace(ticket, &wakeup)};
+  const Entry entry{waiting_, waiting_.emplace(request_id, &wakeup)};
   const Result<> woken = wakeup.wait(deadline);
   wakeup.reset();
   TRY(check_leading());
   if (woken) return {};
-  return Refusal(woken.error() == Errc::timed_out ? ErrorCode::request_timed_out : ErrorCode::not_coordinator);
+  return ApiError(woken.error() == Errc::timed_out ? ErrorCode::request_timed_out : ErrorCode::not_coordinator);
 }
 
 }  // namespace faultline::coordinator

@@ -58,7 +58,7 @@ class Shard : public std::enable_shared_from_this<Shard> {
   Shard(const CoordinatorHost& host, const ShardKind& kind, RandomStream& random, std::shared_ptr<Partition> partition);
 
   /// Loads, then runs the machine's timers until the shard is over. Suspends. Returns: why it is over.
-  Refusal run();
+  ApiError run();
   /// Makes run() check the partition's role and the metadata again.
   void wake() { news_.set(); }
 
@@ -86,9 +86,9 @@ class Shard : public std::enable_shared_from_this<Shard> {
       decision(machine<Machine>(), taken);
       return end_step(taken);
     } else {
-      auto answer = decision(machine<Machine>(), taken);
+      auto result = decision(machine<Machine>(), taken);
       TRY(end_step(taken));
-      return {boost::system::in_place_value, std::move(answer)};
+      return {boost::system::in_place_value, std::move(result)};
     }
   }
 
@@ -96,9 +96,9 @@ class Shard : public std::enable_shared_from_this<Shard> {
   template <class Machine, class Decision>
   Outcome<std::invoke_result_t<Decision, Machine&, Step&>> decide(Decision&& decision) {
     TRY(check_not_stalled());
-    auto answer = step<Machine>(std::forward<Decision>(decision));
-    if (answer) TRY(wait_committed());
-    return answer;
+    auto result = step<Machine>(std::forward<Decision>(decision));
+    if (result) TRY(wait_committed());
+    return result;
   }
 
   /// Suspends until all that the machine knows now is committed.
@@ -113,7 +113,7 @@ class Shard : public std::enable_shared_from_this<Shard> {
   /// Suspends until a step wakes `request_id`, the shard ends, or other code sets `wakeup`. The caller must then check the
   /// machine.
   /// Errors: NOT_COORDINATOR (also if cancelled), REQUEST_TIMED_OUT.
-  Outcome<> wait_woken(Ticket ticket, Event& wakeup, Time deadline = no_deadline);
+  Outcome<> wait_woken(RequestId request_id, Event& wakeup, Time deadline = no_deadline);
 
   /// The caller has appended a transaction marker to the partition. Requires: no suspension since check_serving() passed.
   void marker_appended(std::int64_t producer_id, bool committed);
@@ -127,7 +127,7 @@ class Shard : public std::enable_shared_from_this<Shard> {
   /// Returns: the offset behind the last record that was replayed.
   Outcome<std::int64_t> replay_into(StateMachine& machine);
   Outcome<> check_leading();
-  Refusal end(std::string why);
+  ApiError end(std::string why);
   Outcome<> append(const protocol::BatchView& batch);
   Step begin_step();
   Outcome<> end_step(const Step& step);
@@ -146,7 +146,7 @@ class Shard : public std::enable_shared_from_this<Shard> {
   std::int64_t overdue_end_ = 0;     // the end offset of records whose commit has timed out
   Time sleeps_until_ = no_deadline;  // when run() wakes for the next timer
   Event news_;
-  std::multimap<Ticket, Event*> waiting_;
+  std::multimap<RequestId, Event*> waiting_;
 };
 
 }  // namespace faultline::coordinator

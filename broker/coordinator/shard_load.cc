@@ -34,7 +34,7 @@ Result<std::int64_t> replay_batches(StateMachine& machine, const Slice& bytes, c
   protocol::BatchIterator batches(bytes);
   while (const std::optional<protocol::BatchView> batch = TRY(batches.next())) {
     protocol::RecordIterator records = TRY(protocol::RecordIterator::open(*batch));
-    for (protocol::RawRecord record; TRY(records.next(record)); give_way()) {
+    for (protocol::RawRecord record; TRY(records.next(record)); maybe_yield()) {
       const std::int64_t offset = records.offset_of(record);
       const Result<> taken = replay_record(machine, *batch, record, offset);
       if (!taken)
@@ -52,7 +52,7 @@ Outcome<std::int64_t> Shard::replay_into(StateMachine& machine) {
     TRY(wait_committed(no_deadline));
     const PartitionRead read = TRY(partition_->read(offset, bytes_max, true));
     const Result<std::int64_t> end = replay_batches(machine, read.records.joined(), *partition_, host_.env.trace);
-    if (!end) return Refusal(end.error());
+    if (!end) return ApiError(end.error());
     return read.records.empty() ? read.high_watermark : *end;
   };
   std::int64_t offset = partition_->log_start_offset();

@@ -37,7 +37,7 @@ void Shards::keep_loaded(std::int32_t index) {
   while (const std::shared_ptr<Partition> partition = led_partition(index)) {
     const std::int32_t epoch = partition->leader_epoch();
     shards_[index] = std::make_shared<Shard>(host_, kind_, random_, partition);
-    const Refusal why = shards_[index]->run();
+    const ApiError why = shards_[index]->run();
     shards_[index] = nullptr;
     host_.env.trace.emit(shard_unloaded, {{"partition", partition->name()}, {"epoch", epoch}, {"why", why.message}});
     if (partition->leader_epoch() == epoch && !sleep_until(after(host_.env.clock.now(), reload_pause))) break;
@@ -57,7 +57,7 @@ std::shared_ptr<Partition> Shards::led_partition(std::int32_t index) const {
 
 Outcome<std::shared_ptr<Shard>> Shards::of_key(std::string_view key) const {
   const auto count = static_cast<std::size_t>(partition_count());
-  if (count == 0) return Refusal(ErrorCode::not_coordinator);
+  if (count == 0) return ApiError(ErrorCode::not_coordinator);
   return of_partition(partition_of_key(key, count));
 }
 
@@ -67,7 +67,7 @@ Outcome<std::shared_ptr<Shard>> Shards::of_partition(std::int32_t index) const {
   const metadata::TopicImage* topic = host_.image.topic(kind_.topic);
   const metadata::PartitionRecord* record = topic == nullptr ? nullptr : host_.image.partition(topic->id, index);
   const bool comes = record != nullptr && record->leader == host_.replicas.broker_id() && host_.replicas.is_registered();
-  return Refusal(comes ? ErrorCode::coordinator_load_in_progress : ErrorCode::not_coordinator);
+  return ApiError(comes ? ErrorCode::coordinator_load_in_progress : ErrorCode::not_coordinator);
 }
 
 Outcome<std::vector<std::shared_ptr<Shard>>> Shards::all() const {

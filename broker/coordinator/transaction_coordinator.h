@@ -36,34 +36,34 @@ class TransactionCoordinator {
 
   const TransactionHost& host() const { return host_; }
   Shards& shards() { return shards_; }
-  Enlister& enlister() { return enlister_; }
+  AddPartitionsToTxnManager& add_partitions_manager() { return add_partitions_manager_; }
 
   // These suspend. Errors: INVALID_REQUEST (the id is empty or too long); as Shards::of_key(), Shard::decide(),
-  // txn::Transactions.
-  Outcome<txn::Producer> init(const std::string& id, std::int32_t timeout_ms, txn::Producer expected);
-  Outcome<txn::Producer> end(const std::string& id, const txn::Ending& ending);
+  // transaction::TransactionMachine.
+  Outcome<transaction::Producer> init(const std::string& id, std::int32_t timeout_ms, transaction::Producer expected);
+  Outcome<transaction::Producer> end(const std::string& id, const transaction::Ending& ending);
   /// Adds or verifies the partitions of several transactions side by side (transaction_coordinator_add.cc).
   std::vector<AdditionResult> add(std::span<const Addition> additions);
   /// The approximate size of the id's record, or 0 if this broker does not know the id. Does not suspend.
   std::size_t record_bytes(const std::string& id) const;
 
-  /// Enlister::enlist() for a partition of __consumer_offsets, with errors that fit TxnOffsetCommit.
-  Outcome<TransactionGuard> enlist(const TransactionClaim& claim, Partition& offsets);
+  /// AddPartitionsToTxnManager::add_or_verify() for a partition of __consumer_offsets, with errors that fit TxnOffsetCommit.
+  Outcome<TransactionGuard> add_or_verify(const TransactionClaim& claim, Partition& offsets);
 
  private:
-  using Decide = std::function<Outcome<txn::Producer>(txn::Transactions&, Step&, txn::FreshId)>;
+  using Decide = std::function<Outcome<transaction::Producer>(transaction::TransactionMachine&, Step&, transaction::FreshId)>;
 
   void stop();
   Outcome<std::shared_ptr<Shard>> shard_of(const std::string& id) const;
-  Outcome<txn::Producer> decide(const std::string& id, const Decide& decision);
-  bool wait_for_markers(Shard& shard, const std::string& id, Duration patience);
+  Outcome<transaction::Producer> decide(const std::string& id, const Decide& decision);
+  bool wait_for_markers(Shard& shard, const std::string& id, Duration timeout);
 
   const TransactionHost host_;
-  txn::Commons commons_;
+  transaction::Commons commons_;
   Shards shards_;
   TaskGroup tasks_;  // runs the fibers of the two members below; stop() ends them first
   MarkerSender markers_;
-  Enlister enlister_;
+  AddPartitionsToTxnManager add_partitions_manager_;
 };
 
 }  // namespace faultline::coordinator

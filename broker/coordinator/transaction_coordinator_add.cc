@@ -9,8 +9,8 @@
 namespace faultline::coordinator {
 namespace {
 
-constexpr Duration shared_patience_with_markers = 100ms;
-constexpr Duration shared_patience_with_commits = 1s;
+constexpr Duration batched_markers_timeout = 100ms;
+constexpr Duration batched_commit_timeout = 1s;
 
 template <class Judge>
 AdditionResult result_of(const Addition& addition, const Judge& judge) {
@@ -35,35 +35,36 @@ Outcome<std::vector<TopicPartition>> checked_partitions(const Addition& addition
   std::vector<TopicPartition> partitions;
   for (const auto& topic : addition.topics) {
     for (const std::int32_t index : topic.partitions) {
-      TRY(txn::check_partition(image, topic.name, index));
+      TRY(transaction::check_partition(image, topic.name, index));
       partitions.push_back({topic.name, index});
     }
   }
   return partitions;
 }
 
-AdditionResult decide_addition(txn::Transactions& machine, Step& step, const Addition& addition) {
-  const txn::Producer producer{addition.producer_id, addition.producer_epoch};
+AdditionResult decide_addition(transaction::TransactionMachine& machine, Step& step, const Addition& addition) {
+  const transaction::Producer producer{addition.producer_id, addition.producer_epoch};
   Outcome<std::vector<TopicPartition>> partitions = checked_partitions(addition, step.image);
   if (partitions && !addition.verify_only) {
     return same_for_all(addition, machine.add(step, addition.transactional_id, producer, *std::move(partitions)));
   }
   return result_of(addition, [&](const std::string& topic, std::int32_t index) -> Outcome<> {
     if (partitions) return machine.verify(addition.transactional_id, producer, {topic, index});
-    TRY(txn::check_partition(step.image, topic, index));
-    return Refusal(ErrorCode::operation_not_attempted);
+    TRY(transaction::check_partition(step.image, topic, index));
+    return ApiError(ErrorCode::operation_not_attempted);
   });
 }
 
 AdditionResult take_addition(Shard& shard, const Addition& addition) {
-  Outcome<AdditionResult> result = shard.step<txn::Transactions>(
-      [&](txn::Transactions& machine, Step& step) { return decide_addition(machine, step, addition); });
+  Outcome<AdditionResult> result = shard.step<transaction::TransactionMachine>(
+      [&](transaction::TransactionMachine& machine, Step& step) { return decide_addition(machine, step, addition); });
   return result ? *std::move(result) : same_for_all(addition, result.error());
 }
 
 Outcome<> wait_until_certain(Shard& shard, const AdditionResult& result, Time deadline) {
   if (has_code(result, ErrorCode::none)) {
-    const txn::Transactions::Entry* entry = shard.machine<txn::Transactions>().find(result.transactional_id);
+    const transaction::TransactionMachine::Entry* entry =
+        shard.machine<transaction::TransactionMachine>().find(result.transactional_id);
     // Later records belong to other transactional ids, so this request does not need to wait for them.
     if (entry != nullptr && entry->offset < shard.partition().high_watermark()) return shard.check_serving();
     return shard.wait_committed(deadline);
@@ -82,8 +83,9 @@ AdditionResult same_for_all(const Addition& addition, const Outcome<>& outcome) 
 
 std::size_t TransactionCoordinator::record_bytes(const std::string& id) const {
   const Outcome<std::shared_ptr<Shard>> shard = shard_of(id);
-  const txn::Transactions::Entry* entry = shard ? (*shard)->machine<txn::Transactions>().find(id) : nullptr;
-  return entry == nullptr ? 0 : txn::record_bytes(id, entry->transaction);
+  const transaction::TransactionMachine::Entry* entry =
+      shard ? (*shard)->machine<transaction::TransactionMachine>().find(id) : nullptr;
+  return entry == nullptr ? 0 : transaction::record_bytes(id, entry->transaction);
 }
 
 std::vector<AdditionResult> TransactionCoordinator::add(std::span<const Addition> additions) {
@@ -96,11 +98,11 @@ std::vector<AdditionResult> TransactionCoordinator::add(std::span<const Addition
   }
   for (std::size_t i = 0; i < additions.size(); ++i) {
     if (additions[i].verify_only || !has_code(results[i], ErrorCode::concurrent_transactions)) continue;
-    if (wait_for_markers(*shards[i], additions[i].transactional_id, shared_patience_with_markers)) {
+    if (wait_for_markers(*shards[i], additions[i].transactional_id, batched_markers_timeout)) {
       results[i] = take_addition(*shards[i], additions[i]);
     }
   }
-  const Time deadline = after(host_.env.clock.now(), additions.size() > 1 ? shared_patience_with_commits : host_.commit_timeout);
+  const Time deadline = after(host_.env.clock.now(), additions.size() > 1 ? batched_commit_timeout : host_.commit_timeout);
   for (std::size_t i = 0; i < additions.size(); ++i) {
     if (shards[i] == nullptr) continue;
     if (const Outcome<> certain = wait_until_certain(*shards[i], results[i], deadline); !certain)

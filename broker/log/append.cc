@@ -21,7 +21,7 @@ Result<AppendInfo> PartitionLog::append(const protocol::BatchView& batch, std::i
   if (batch.size() > static_cast<std::size_t>(config_.max_message_bytes)) {
     return Error(Errc::too_large, "batch of " + std::to_string(batch.size()) + " bytes");
   }
-  // A client that does not wait for its answers leaves its batches here when its requests have given their memory back.
+  // A client that does not wait for its responses leaves its batches here when its requests have given their memory back.
   if (context_.commons != nullptr && context_.commons->unwritten_bytes.full())
     return Error(Errc::resource_exhausted, "the disk is too far behind");
   return append_own(batch, leader_epoch);
@@ -29,7 +29,7 @@ Result<AppendInfo> PartitionLog::append(const protocol::BatchView& batch, std::i
 
 Result<AppendInfo> PartitionLog::append_own(const protocol::BatchView& batch, std::int32_t leader_epoch) {
   TRY(check_open());
-  if (cut_to_.has_value()) return *no_room_;
+  if (cut_to_.has_value()) return *no_space_;
   ENSURE(leader_epoch >= epochs_.latest().value_or(0));
   batch.stamp(log_end_, leader_epoch);
   const Result<BatchHeader> header = read_batch_header(batch);
@@ -48,7 +48,7 @@ void PartitionLog::note_producer_early(const protocol::BatchView& batch) {
 
 Result<AppendInfo> PartitionLog::append_as_follower(const Slice& fetched) {
   TRY(check_open());
-  if (cut_to_.has_value()) return *no_room_;
+  if (cut_to_.has_value()) return *no_space_;
   const Slice batches = from_offset_on(fetched, log_end_);
   std::vector<std::pair<BatchHeader, Slice>> parts;
   std::int64_t expected = first_offset_of(batches);

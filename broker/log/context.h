@@ -14,8 +14,8 @@ struct LogContext {
   Buggify& buggify;
   LogCommons* commons = nullptr;  // outlives the log; none for a log that is on its own
 
-  DiskRoom disk_room() const { return commons == nullptr ? DiskRoom() : commons->disk; }
-  bool has_room_for(DiskUse use) const {
+  DiskBudget disk_budget() const { return commons == nullptr ? DiskBudget() : commons->disk; }
+  bool has_space_for(DiskUse use) const {
     return commons == nullptr || commons->disk.suffices_for(use, commons->unwritten_bytes.count);
   }
 

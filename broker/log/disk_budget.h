@@ -1,4 +1,4 @@
-// DiskRoom: how much free space the disk of a broker's logs has, and which kinds of writes may still use it. The node's
+// DiskBudget: how much free space the disk of a broker's logs has, and which kinds of writes may still use it. The node's
 // DiskReserve (broker/node/disk_reserve.h) keeps the numbers up to date, so that a write only compares them. Without one all
 // fits.
 //
@@ -19,7 +19,7 @@ enum class DiskUse : std::uint8_t {
   urgent,    // a new log, or fetched records that end a transaction
 };
 
-struct DiskRoom {
+struct DiskBudget {
   std::int64_t spare_bytes = INT64_MAX;        // free on the volume, or held by the reserve's file
   std::int64_t reserve_bytes = 0;              // that the reserve's file is to hold
   std::int64_t headroom_bytes = 0;             // that are to stay free beside it

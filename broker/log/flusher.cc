@@ -44,7 +44,7 @@ Result<> PartitionLog::flush() {
 Result<> PartitionLog::flush_here() {
   const Mutex::Guard guard = TRY(sync_lock_.lock());
   if (fence_.has_value()) return *fence_;
-  if (cut_to_.has_value()) return *no_room_;
+  if (cut_to_.has_value()) return *no_space_;
   const std::int64_t target = written_end_;
   if (target == durable_end_) return {};
   for (const SegmentPtr& segment : segments_.unsynced()) {

@@ -29,7 +29,7 @@ struct LogCommons {
   Tally segments;                                // at it, small segments are not closed
   Tally closing_segments;                        // closed, but open until they are synced; at it, small segments are not closed
   std::size_t read_files_max = SIZE_MAX;
-  DiskRoom disk;
+  DiskBudget disk;
 
   std::list<TailCache*> caches;     // those with batches, by their last append
   std::deque<Segment*> read_files;  // the segments that were last opened for a read

@@ -41,7 +41,7 @@ Result<ReadResult> PartitionLog::read(std::int64_t offset, const ReadLimits& ask
     const std::uint64_t generation = taken_back_.generation();
     const std::uint64_t cuts = segment->cuts();
     const std::uint64_t times_replaced = segments_.times_replaced();
-    Result<ReadResult> result = segment->read(context_.disk, patience(), offset, limits);
+    Result<ReadResult> result = segment->read(context_.disk, timeout(), offset, limits);
     // During the read the end may have been cut and its offsets given to other batches, or the segment removed.
     if (generation != taken_back_.generation() || offset < log_start_) continue;
     if (times_replaced != segments_.times_replaced() && segments_.holding(offset) != segment) continue;
@@ -63,14 +63,14 @@ Result<ReadResult> PartitionLog::read(std::int64_t offset, const ReadLimits& ask
   }
 }
 
-// kafka-go 0.4 panics on two empty batches in a row. On an answer that has only empty ones, kafka-python 2.0 fails, kafka-go goes
-// back to offset 1, and kafkajs 2.2 skips all records up to the high watermark.
+// kafka-go 0.4 panics on two empty batches in a row. On a response that has only empty ones, kafka-python 2.0 fails, kafka-go
+// goes back to offset 1, and kafkajs 2.2 skips all records up to the high watermark.
 Result<ReadResult> PartitionLog::read_records(std::int64_t offset, const ReadLimits& limits) {
   const auto is_empty = [](const Slice& batch) { return batch.size() == batch_header_bytes; };
   const ReadLimits ahead{.upper_bound = limits.upper_bound, .max_bytes = 64 << 10, .min_one_batch = true};
   ReadResult found = TRY(read(offset, limits));
   while (!found.batches.empty() && std::ranges::all_of(found.batches, is_empty)) {
-    give_way();
+    maybe_yield();
     ReadResult next = TRY(read(found.next_offset, ahead));
     if (next.batches.empty()) return ReadResult{{found.batches.back()}, batch_header_bytes, found.next_offset};
     if (const auto first = std::ranges::find_if_not(next.batches, is_empty); first != next.batches.end()) {
@@ -117,7 +117,7 @@ Result<std::optional<TimestampPlace>> PartitionLog::find_timestamp(std::int64_t 
       const std::int64_t begin = std::max(from, log_start_);
       if (segment->next_offset <= begin || segment->index.max_timestamp() < timestamp) continue;
       if (segment->base_offset >= upper_bound) break;
-      const std::int64_t offset = TRY(segment->batch_at_timestamp(context_.disk, patience(), timestamp, begin));
+      const std::int64_t offset = TRY(segment->batch_at_timestamp(context_.disk, timeout(), timestamp, begin));
       if (offset < segment->next_offset) return offset;
     }
     return upper_bound;
@@ -134,7 +134,7 @@ Result<std::optional<TimestampPlace>> PartitionLog::find_max_timestamp(std::int6
       const std::int64_t begin = std::max(from, log_start_);
       if (segment->next_offset <= begin || segment->index.max_timestamp() <= newest.timestamp) continue;
       if (segment->base_offset >= upper_bound) break;
-      const Segment::Newest here = TRY(segment->newest_batch(context_.disk, patience(), begin, upper_bound));
+      const Segment::Newest here = TRY(segment->newest_batch(context_.disk, timeout(), begin, upper_bound));
       if (here.timestamp > newest.timestamp) newest = here;
     }
     return newest;

@@ -1,6 +1,6 @@
 // Pacer: keeps background work out of the way of requests that share its thread and its disk.
 //
-// give_way() alone lets work run for a millisecond, which is many times what a produce request takes. So the work lets other
+// maybe_yield() alone lets work run for a millisecond, which is many times what a produce request takes. So the work lets other
 // fibers run after every few microseconds. When those keep the thread for long, the next turn is longer in proportion: a busy
 // broker writes the most, and must not stop compacting.
 #pragma once

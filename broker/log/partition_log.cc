@@ -50,8 +50,8 @@ Result<std::unique_ptr<PartitionLog>> PartitionLog::open(const LogContext& conte
                                                          const LogConfig& config, RecoveryReport& report,
                                                          const std::optional<DurableExtent>& known) {
   TRY(config.validate());
-  const DiskPatience patience{context.clock, config.io_timeout()};
-  if (mode == LogOpen::create) TRY(create_directories(context.disk, directory, patience.deadline()));
+  const DiskTimeout timeout{context.clock, config.io_timeout()};
+  if (mode == LogOpen::create) TRY(create_directories(context.disk, directory, timeout.deadline()));
   Result<RecoveredLog> recovered = recover_log(context, directory, mode, config, report, known);
   context.trace.emit(report.verdict == RecoveryReport::Verdict::corrupt ? trace_log_refused : trace_log_opened,
                      {{"log", directory},
@@ -87,7 +87,7 @@ std::int64_t PartitionLog::last_stable_offset(std::int64_t high_watermark) const
   return std::min(std::max(stable, log_start_), high_watermark);
 }
 
-bool PartitionLog::has_room_for_transaction() const {
+bool PartitionLog::has_capacity_for_transaction() const {
   constexpr std::size_t aborted_in_any_case = 100;  // so that crowded partitions do not shut the others
   constexpr std::size_t aborted_max = 250'000;      // each checkpoint writes them all
   const std::size_t count = producers_.transactions().aborted_count();

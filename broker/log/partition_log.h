@@ -185,7 +185,7 @@ class PartitionLog {
   /// Where a reader of committed records has to stop. At most `high_watermark`.
   std::int64_t last_stable_offset(std::int64_t high_watermark) const;
   /// Whether the log could remember one more aborted transaction.
-  bool has_room_for_transaction() const;
+  bool has_capacity_for_transaction() const;
   /// Compaction has removed this marker, and the records of its transaction before that.
   void forget_aborted(replication::ProducerId producer_id, std::int64_t marker_offset) {
     producers_.transactions().forget_aborted(producer_id, marker_offset);
@@ -300,7 +300,7 @@ class PartitionLog {
   PartitionLog(const LogContext& context, std::string directory, const LogConfig& config, RecoveredLog&& recovered);
 
   // partition_log.cc
-  DiskPatience patience() const { return {context_.clock, config_.io_timeout()}; }
+  DiskTimeout timeout() const { return {context_.clock, config_.io_timeout()}; }
   Result<> check_open() const;
   void fence(const Error& cause);
   void tell_progress();
@@ -404,7 +404,7 @@ class PartitionLog {
   Counted aborted_count_;
   TakenBack taken_back_;
   std::optional<Error> fence_;
-  std::optional<Error> no_room_;           // the last failure of a full disk
+  std::optional<Error> no_space_;          // the last failure of a full disk
   std::optional<std::int64_t> cut_to_;     // the files must be cut to here before anything else is written or synced
   std::int64_t promised_max_ = INT64_MAX;  // no checkpoint may claim more while the log is about to be cut
   bool closed_ = false;

@@ -40,7 +40,7 @@ void PartitionLog::take_back(std::int64_t end, const Error& cause) {
   context_.trace.emit(trace_log_no_space, {{"log", directory_}, {"kept", end}, {"log_end", log_end_}});
   // Only appends that are not durable are taken back here, and the producers' state before them is still known.
   ENSURE(forget_from(end, Errc::no_space).empty());
-  no_room_ = Error(Errc::no_space, directory_, cause.injected);
+  no_space_ = Error(Errc::no_space, directory_, cause.injected);
   cut_to_ = std::min(cut_to_.value_or(end), end);
   tell_progress();
   if (cutter_runs_) return;
@@ -49,7 +49,7 @@ void PartitionLog::take_back(std::int64_t end, const Error& cause) {
 }
 
 void PartitionLog::cut_until_done() {
-  const Time give_up = patience().deadline();
+  const Time give_up = timeout().deadline();
   while (cut_to_.has_value() && !fence_.has_value()) {
     const Result<> done = cut_once();
     if (done.has_value() || done.error() == Errc::cancelled) break;

@@ -57,7 +57,7 @@ Result<std::uint32_t> PartitionLog::retire_segments(std::int64_t high_watermark)
   const bool at_rest = log_end_ == durable_end_ && log_end_ <= high_watermark && !cut_to_.has_value();
   // On a full disk no batch comes that would close a segment of which no record has to stay.
   const bool keeps_nothing = log_start_ == log_end_ || (config_.deletes && config_.retention_bytes == 0);
-  const bool in_the_way = keeps_nothing && context_.disk_room().full;
+  const bool in_the_way = keeps_nothing && context_.disk_budget().full;
   if (active.written_bytes != 0 && at_rest && (in_the_way || retention_.too_old(active))) segments_.roll(log_end_);
   const std::int64_t start = retention_.new_log_start(segments_, log_start_, std::min(high_watermark, durable_end_));
   if (start > log_start_) {

@@ -48,7 +48,7 @@ Result<> PartitionLog::truncate_locked(std::int64_t offset) {
   offset = std::min(offset, written_end_);  // queued batches are dropped in any case
   const SegmentPtr last = segments_.holding(offset);
   if (offset < last->next_offset) {
-    const Segment::Place place = TRY(last->find(context_.disk, patience(), offset));
+    const Segment::Place place = TRY(last->find(context_.disk, timeout(), offset));
     offset = std::max(place.header.base_offset, log_start_);  // the log may start inside that batch
   }
   TRY(promise_up_to(offset));
@@ -160,7 +160,7 @@ Result<> PartitionLog::remove_stray_files() {
 Result<> PartitionLog::forget_compaction() {
   if (std::exchange(compaction_, {}).reach == 0) return {};
   TRY(segments_.remove_file(directory_ + "/" + std::string(compaction_file)));
-  return context_.disk.sync_dir(directory_, patience().deadline());
+  return context_.disk.sync_dir(directory_, timeout().deadline());
 }
 
 Result<> PartitionLog::move_empty_log(std::int64_t offset) {
@@ -189,9 +189,9 @@ Result<> PartitionLog::read_back_producers(const std::vector<replication::Produc
   }
   for (const SegmentPtr& segment : segments_.all()) {
     if (segment->written_bytes == 0 || segment->base_offset >= end || segment->next_offset <= from) continue;
-    const std::shared_ptr<File> file = TRY(segment->file(context_.disk, patience()));
+    const std::shared_ptr<File> file = TRY(segment->file(context_.disk, timeout()));
     const SparseIndex::Entry* start = segment->index.at_or_before(from);
-    BatchWalker walker(*file, patience(), start == nullptr ? 0 : start->position, segment->written_bytes);
+    BatchWalker walker(*file, timeout(), start == nullptr ? 0 : start->position, segment->written_bytes);
     for (std::int64_t reached = start == nullptr ? segment->base_offset : start->offset; reached < end;) {
       // A damaged header must not say who the producers are.
       Result<std::optional<BatchHeader>> next = walker.next(BatchWalker::Depth::checksums);

@@ -12,7 +12,7 @@ WallTime TrustedWall::at(Time now, WallTime wall) {
     return wall;
   }
   if (!jump_ || ahead > jump_->ahead + same || ahead < jump_->ahead - same) jump_ = Jump{ahead, now};
-  if (now - jump_->seen < patience) return expected;
+  if (now - jump_->seen < trust_delay) return expected;
   believed_at_ = now;
   believed_ = wall;
   jump_.reset();

@@ -20,7 +20,7 @@ class TrustedWall {
   WallTime at(Time now, WallTime wall);
 
   /// Long enough for an operator to notice a wrong clock.
-  static constexpr Duration patience = 24h;
+  static constexpr Duration trust_delay = 24h;
 
  private:
   struct Jump {

@@ -61,7 +61,7 @@ Result<> PartitionLog::write_group(std::vector<Queued>& group) {
   Result<> written = write();
   // The flusher may have fenced the log meanwhile, or found the disk full. These appends have failed then.
   if (fence_.has_value()) return *fence_;
-  if (cut_to_.has_value()) return *no_room_;
+  if (cut_to_.has_value()) return *no_space_;
   if (!written) {
     if (written.error() == Errc::no_space) {
       reachable(probes::write_taken_back);

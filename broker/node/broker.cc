@@ -29,8 +29,8 @@ constexpr TracePoint unprotected{"node.unprotected", TraceLevel::warning};
 // every 500 ms (KafkaRaftClient) and controller.quorum.fetch.timeout.ms is 2000.
 constexpr int heartbeats_per_timeout = 4;
 
-// How long a voter that may leave stays for other brokers that may not leave yet, and for its answers to reach them.
-constexpr Duration patience_with_leavers = 1s;
+// How long a voter that may leave stays for other brokers that may not leave yet, and for its responses to reach them.
+constexpr Duration leaving_brokers_timeout = 1s;
 constexpr Duration last_words = 100ms;
 
 // While the disk is full, writes wait for retention.
@@ -40,7 +40,7 @@ Duration milliseconds(std::int64_t count) { return std::chrono::milliseconds(cou
 
 HeartbeatTimes heartbeat_times(const BrokerConfig& config) {
   const Duration interval = milliseconds(config.broker_heartbeat_interval_ms);
-  return {.interval = interval, .patience = std::max(interval, milliseconds(config.broker_session_timeout_ms) / 2)};
+  return {.interval = interval, .timeout = std::max(interval, milliseconds(config.broker_session_timeout_ms) / 2)};
 }
 
 void set_limits(LogCommons& logs, const BrokerConfig& config) {
@@ -63,24 +63,24 @@ Uuid draw_id(RandomStream& ids) {
 Outcome<> check_config_key(metadata::ConfigScope scope, std::string_view key) {
   if (scope == metadata::ConfigScope::topic) {
     if (topic_config_table().find(key) != nullptr) return {};
-    return Refusal(ErrorCode::invalid_config, config_detail::unknown_key(key, topic_config_table().names()).detail);
+    return ApiError(ErrorCode::invalid_config, config_detail::unknown_key(key, topic_config_table().names()).detail);
   }
   if (scope == metadata::ConfigScope::group) {
     if (group_config_table().find(key) != nullptr) return {};
-    return Refusal(ErrorCode::invalid_config, config_detail::unknown_key(key, group_config_table().names()).detail);
+    return ApiError(ErrorCode::invalid_config, config_detail::unknown_key(key, group_config_table().names()).detail);
   }
   constexpr std::size_t key_bytes_max = 256;
-  if (key.size() > key_bytes_max) return Refusal(ErrorCode::invalid_request, "the key of a setting is too long");
+  if (key.size() > key_bytes_max) return ApiError(ErrorCode::invalid_request, "the key of a setting is too long");
   const auto* own = broker_config_table().find(usual_key(key));
   if (own != nullptr ? own->is_dynamic : !is_static_kafka_key(key)) return {};
-  return Refusal(ErrorCode::invalid_request, std::string(key) + " cannot be changed while the broker runs");
+  return ApiError(ErrorCode::invalid_request, std::string(key) + " cannot be changed while the broker runs");
 }
 
 /// Whether these settings are legal together: they are all that would be set for the resource.
 Outcome<> check_config(const BrokerConfig& own, metadata::ConfigScope scope, const metadata::ConfigValues& values) {
   if (scope == metadata::ConfigScope::group) {
     const Result<GroupConfig> checked = group_config_of(own, values);
-    return checked ? Outcome<>() : Refusal(ErrorCode::invalid_config, checked.error().detail);
+    return checked ? Outcome<>() : ApiError(ErrorCode::invalid_config, checked.error().detail);
   }
   constexpr std::size_t unknown_keys_max = 100;  // each broker reads them again after each change of the metadata
   const bool of_topic = scope == metadata::ConfigScope::topic;
@@ -91,13 +91,13 @@ Outcome<> check_config(const BrokerConfig& own, metadata::ConfigScope scope, con
     TRY(check_config_key(scope, key));
     if (!of_topic && !broker_key_has_effect(key).has_value()) {
       if (++unknown_keys <= unknown_keys_max) continue;
-      return Refusal(ErrorCode::invalid_request, "a broker keeps at most 100 settings that it does not know");
+      return ApiError(ErrorCode::invalid_request, "a broker keeps at most 100 settings that it does not know");
     }
     const Result<> set = of_topic ? topic_config_table().set(topic, key, value) : set_broker_config(broker, key, value);
-    if (!set) return Refusal(of_topic ? ErrorCode::invalid_config : ErrorCode::invalid_request, set.error().detail);
+    if (!set) return ApiError(of_topic ? ErrorCode::invalid_config : ErrorCode::invalid_request, set.error().detail);
   }
   if (topic.min_compaction_lag_ms > topic.max_compaction_lag_ms) {
-    return Refusal(ErrorCode::invalid_config, "min.compaction.lag.ms is greater than max.compaction.lag.ms");
+    return ApiError(ErrorCode::invalid_config, "min.compaction.lag.ms is greater than max.compaction.lag.ms");
   }
   return {};
 }
@@ -198,7 +198,7 @@ Result<> Broker::join_quorum() {
   client::ConnectionConfig connections;
   connections.client_id = "broker-" + std::to_string(config_.node_id);
   connections.request_timeout = milliseconds(config_.broker_session_timeout_ms);
-  connections.setup_timeout = heartbeat_times(config_).patience;
+  connections.setup_timeout = heartbeat_times(config_).timeout;
   channel_ = std::make_unique<control::ControllerChannel>(env_, *quorum_, metadata_, service_.get(), connections);
   return {};
 }
@@ -261,10 +261,10 @@ Result<> Broker::open_replicas() {
     protocol::AllocateProducerIdsRequest request;
     request.broker_id = config_.node_id;
     request.broker_epoch = lifecycle_->epoch();
-    const Result<protocol::AllocateProducerIdsResponse> answer = channel_->call(request, deadline);
-    if (!answer) return Refusal(ErrorCode::coordinator_load_in_progress, to_string(answer.error()));
-    if (answer->error_code != ErrorCode::none) return Refusal(ErrorCode::coordinator_load_in_progress);
-    return ProducerIds::Block{answer->producer_id_start, answer->producer_id_len};
+    const Result<protocol::AllocateProducerIdsResponse> response = channel_->call(request, deadline);
+    if (!response) return ApiError(ErrorCode::coordinator_load_in_progress, to_string(response.error()));
+    if (response->error_code != ErrorCode::none) return ApiError(ErrorCode::coordinator_load_in_progress);
+    return ProducerIds::Block{response->producer_id_start, response->producer_id_len};
   });
   groups_ = std::make_unique<coordinator::GroupCoordinator>(coordinator_host(), config_);
   open_transactions();
@@ -287,12 +287,12 @@ void Broker::open_transactions() {
 }
 
 Outcome<std::int64_t> Broker::new_producer_id() {
-  constexpr Duration patience_with_controller = 5s;  // after the error, clients try again
-  const Time deadline = after(env_.clock.now(), patience_with_controller);
+  constexpr Duration controller_timeout = 5s;  // after the error, clients try again
+  const Time deadline = after(env_.clock.now(), controller_timeout);
   const std::int64_t number = TRY(producer_ids_->next(deadline));
   // Metadata that have the number's block say whether the cluster had a secret by then.
   if (!metadata_.wait_until([&] { return number < image().next_producer_id(); }, deadline))
-    return Refusal(ErrorCode::coordinator_load_in_progress);
+    return ApiError(ErrorCode::coordinator_load_in_progress);
   return producer_id_of(image().producer_ids(), number);
 }
 
@@ -359,10 +359,10 @@ Result<> Broker::wait_caught_up(Time deadline) { return lifecycle_->wait_caught_
 
 Result<> Broker::wait_metadata(std::int64_t applied, Time deadline) { return replicas_->wait_applied(applied, deadline); }
 
-void Broker::leave(Duration patience) {
+void Broker::leave(Duration timeout) {
   // A lost controller has a successor after about two election timeouts. If there is none by then, there is no controller to ask.
   const Duration unheard = 2 * milliseconds(config_.controller_quorum_fetch_timeout_ms);
-  if (lifecycle_ != nullptr) lifecycle_->leave(after(env_.clock.now(), patience), unheard);
+  if (lifecycle_ != nullptr) lifecycle_->leave(after(env_.clock.now(), timeout), unheard);
   resign();
   if (!config_.has_controller_role()) return;
   wait_for_others();
@@ -383,8 +383,8 @@ bool Broker::others_leave() const {
 // brokers would have no majority for it.
 void Broker::wait_for_others() {
   if (!others_leave()) return;
-  static_cast<void>(metadata_.wait_until([this] { return !others_leave(); }, after(env_.clock.now(), patience_with_leavers)));
-  // The answers to the other brokers may still be on their way.
+  static_cast<void>(metadata_.wait_until([this] { return !others_leave(); }, after(env_.clock.now(), leaving_brokers_timeout)));
+  // The responses to the other brokers may still be on their way.
   static_cast<void>(sleep_until(after(env_.clock.now(), last_words)));
 }
 
@@ -395,10 +395,10 @@ void Broker::hand_over_quorum() {
   for (const auto& [id, broker] : metadata_.image().brokers()) {
     if (!broker.active()) leaving.insert(raft::NodeId(id));
   }
-  if (quorum_->transfer_leadership(std::nullopt, std::move(leaving)).refusal != raft::Refusal::none) return;
+  if (quorum_->transfer_leadership(std::nullopt, std::move(leaving)).rejection != raft::Rejection::none) return;
   const auto has_successor = [&core = quorum_->core()] { return core.leader() && !core.leads(); };
-  const Duration patience = milliseconds(config_.controller_quorum_fetch_timeout_ms) / 2;
-  static_cast<void>(metadata_.wait_until(has_successor, after(env_.clock.now(), patience)));
+  const Duration timeout = milliseconds(config_.controller_quorum_fetch_timeout_ms) / 2;
+  static_cast<void>(metadata_.wait_until(has_successor, after(env_.clock.now(), timeout)));
 }
 
 Result<> Broker::maintain() {
@@ -407,7 +407,7 @@ Result<> Broker::maintain() {
     TRY(sleep_until(std::min(due, after(env_.clock.now(), full_disk_retention_pause))));
     if (env_.clock.now() < due) TRY(reserve_.wait_until_full(due));
     for (const std::shared_ptr<Partition>& partition : replicas_->partitions()) {
-      give_way();
+      maybe_yield();
       const Result<> tidied = partition->tidy(milliseconds(in_force_.producer_id_expiration_ms));
       if (tidied) continue;
       if (tidied.error() == Errc::cancelled) return tidied;

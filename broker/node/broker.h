@@ -67,7 +67,7 @@ class Broker {
   /// Gives its leaderships to other brokers, if they can take them, and waits at most `timeout` for that. After that it leads
   /// nothing any more. A voter stays a little longer for other brokers that are leaving too, and need a majority for it. The
   /// leader of the quorum hands that role over last. Suspends.
-  void leave(Duration patience);
+  void leave(Duration timeout);
   /// Ends all roles, so that waiting requests are answered. For a broker whose run() has ended by itself. Suspends.
   void resign();
   /// Syncs and closes every log, so that the next start need not scan them. Errors: io_error; the next start recovers then.

@@ -27,7 +27,7 @@ Result<> unless_cancelled(const Result<>& done) { return !done && done.error() =
 
 }  // namespace
 
-DiskRoom plan_disk_room(std::uint64_t total_bytes, std::int64_t setting) {
+DiskBudget plan_disk_budget(std::uint64_t total_bytes, std::int64_t setting) {
   constexpr std::int64_t headroom_min = 4 << 20;  // enough to create both internal topics
   constexpr std::int64_t headroom_max = 1 << 30;  // enough to compact a segment of the default size
   constexpr std::int64_t reserve_max = 16 << 20;
@@ -40,8 +40,8 @@ DiskRoom plan_disk_room(std::uint64_t total_bytes, std::int64_t setting) {
           .segment_bytes_max = std::max(headroom, total / 100) / 2};
 }
 
-Result<> DiskReserve::open(DiskRoom& room, const Event& stop) {
-  room_ = &room;
+Result<> DiskReserve::open(DiskBudget& budget, const Event& stop) {
+  budget_ = &budget;
   stop_ = &stop;
   const Result<DiskSpace> space = env_.disk.space(deadline());
   if (!space) return unless_cancelled(space.error());
@@ -52,8 +52,8 @@ Result<> DiskReserve::open(DiskRoom& room, const Event& stop) {
     return unless_cancelled(removed ? env_.disk.sync_dir("", deadline()) : removed);
   }
   kept_ = true;
-  room = plan_disk_room(space->total_bytes, setting_);
-  base_bytes_ = room.reserve_bytes;
+  budget = plan_disk_budget(space->total_bytes, setting_);
+  base_bytes_ = budget.reserve_bytes;
   if (Result<std::unique_ptr<File>> file = env_.disk.open(reserve_file, OpenMode::write, deadline())) {
     file_ = std::move(*file);
     if (const Result<std::uint64_t> size = file_->size()) held_bytes_ = countable(*size);
@@ -66,7 +66,7 @@ Result<> DiskReserve::open(DiskRoom& room, const Event& stop) {
 
 Result<> DiskReserve::run() {
   for (;;) {
-    TRY(unless_cancelled(measure_now_.wait(after(env_.clock.now(), room_->full ? full_disk_pause : measure_pause))));
+    TRY(unless_cancelled(measure_now_.wait(after(env_.clock.now(), budget_->full ? full_disk_pause : measure_pause))));
     measure_now_.reset();
     TRY(measure());
   }
@@ -78,7 +78,7 @@ Result<> DiskReserve::wait_until_full(Time deadline) { return unless_cancelled(f
 
 void DiskReserve::set_free(std::int64_t bytes) {
   free_bytes_ = std::max<std::int64_t>(bytes, 0);
-  room_->spare_bytes = free_bytes_ + held_bytes_;
+  budget_->spare_bytes = free_bytes_ + held_bytes_;
 }
 
 void DiskReserve::note_written(std::uint64_t bytes) {
@@ -98,7 +98,7 @@ void DiskReserve::note_quorum_file(std::uint64_t bytes) {
   if (!kept_) return;
   // In steps, because each growth of the file takes a sync. A quarter of the reserve is kept for small files in any case.
   const std::int64_t step = std::max<std::int64_t>(base_bytes_ / 8, 1);
-  room_->reserve_bytes = std::max(room_->reserve_bytes, base_bytes_ + countable(bytes) / step * step);
+  budget_->reserve_bytes = std::max(budget_->reserve_bytes, base_bytes_ + countable(bytes) / step * step);
 }
 
 Result<> DiskReserve::measure() {
@@ -106,32 +106,32 @@ Result<> DiskReserve::measure() {
   if (!space) return unless_cancelled(space.error());
   set_free(countable(space->free_bytes));
   // Until the node has started, the part for the quorum's files is not known.
-  const bool too_large = stop_ == nullptr && held_bytes_ > room_->reserve_bytes;
+  const bool too_large = stop_ == nullptr && held_bytes_ > budget_->reserve_bytes;
   TRY(unless_cancelled(too_large ? drop_surplus() : refill()));
   // The node's own log may lie on this disk, and is about to get the line that says why.
-  if (!room_->full && free_bytes_ == 0) {
+  if (!budget_->full && free_bytes_ == 0) {
     Need line{.claim = DiskClaim::notes, .bytes = 0, .releases_before = releases_};
     TRY(release(line));
   }
   judge();
   // Other nodes may write to the same volume. Eight of them together stay within what is left.
-  measure_after_bytes_ = std::max((room_->spare_bytes - room_->full_below()) / 8, room_->headroom_bytes / 16);
+  measure_after_bytes_ = std::max((budget_->spare_bytes - budget_->full_below()) / 8, budget_->headroom_bytes / 16);
   return {};
 }
 
 void DiskReserve::judge() {
-  const std::int64_t resumes_at = room_->full_below() + room_->headroom_bytes / 4;
-  const bool full = room_->spare_bytes < (room_->full ? resumes_at : room_->full_below());
-  if (std::exchange(room_->full, full) == full) return;
+  const std::int64_t resumes_at = budget_->full_below() + budget_->headroom_bytes / 4;
+  const bool full = budget_->spare_bytes < (budget_->full ? resumes_at : budget_->full_below());
+  if (std::exchange(budget_->full, full) == full) return;
   if (!full) {
     full_.reset();
-    env_.trace.emit(trace_disk_has_room, {{"free_bytes", free_bytes_}, {"effect", "Produce is accepted again"}});
+    env_.trace.emit(trace_disk_has_space, {{"free_bytes", free_bytes_}, {"effect", "Produce is accepted again"}});
     return;
   }
   full_.set();
   env_.trace.emit(trace_disk_full,
                   {{"free_bytes", free_bytes_},
-                   {"missing_bytes", resumes_at - room_->spare_bytes},
+                   {"missing_bytes", resumes_at - budget_->spare_bytes},
                    {"effect", "Produce is refused, because the space that is left is kept by disk.reserve.bytes"},
                    {"remedy", "delete topics, records or other files; writes resume by themselves"}});
 }
@@ -140,7 +140,7 @@ void DiskReserve::judge() {
 
 // It leaves some space free: that may be what another node on this volume has just released for itself.
 Result<> DiskReserve::refill() {
-  const std::int64_t more = std::min(room_->reserve_bytes - held_bytes_, free_bytes_ - base_bytes_ / 8);
+  const std::int64_t more = std::min(budget_->reserve_bytes - held_bytes_, free_bytes_ - base_bytes_ / 8);
   if (more <= 0 || env_.clock.now() < refill_from_) return {};
   Result<> extended = extend(more);
   // A quota, or a lack of inodes, does not show in the measurement.
@@ -167,7 +167,7 @@ Result<> DiskReserve::extend(std::int64_t bytes) {
 // The setting was lowered, or the quorum's files have become smaller.
 Result<> DiskReserve::drop_surplus() {
   const Mutex::Guard guard = TRY(resizing_.lock());
-  return shorten(std::max<std::int64_t>(held_bytes_ - room_->reserve_bytes, 0));
+  return shorten(std::max<std::int64_t>(held_bytes_ - budget_->reserve_bytes, 0));
 }
 
 // Requires: resizing_ is held.
@@ -185,7 +185,7 @@ Result<bool> DiskReserve::release(Need& need) {
   std::int64_t available = held_bytes_;
   if (need.claim == DiskClaim::records) {
     // Markers, commits of groups and the writes of compaction are small. A log takes a large batch back instead.
-    available -= room_->reserve_bytes - base_bytes_ + base_bytes_ / 4;
+    available -= budget_->reserve_bytes - base_bytes_ + base_bytes_ / 4;
     if (need.bytes > std::min(available, std::max(base_bytes_ / 32, few_blocks_bytes))) return false;
   }
   if (available <= 0) return false;
@@ -203,8 +203,8 @@ Result<bool> DiskReserve::release(Need& need) {
 // --- operations that find no space ---
 
 /// Returns: whether to try again.
-Result<bool> DiskReserve::make_room(Need& need) {
-  if (room_ == nullptr) return false;
+Result<bool> DiskReserve::release_space(Need& need) {
+  if (budget_ == nullptr) return false;
   note_no_space();
   if (TRY(release(need))) return true;
   const bool waits = stop_ == nullptr ? need.claim == DiskClaim::quorum : !stop_->is_set();

@@ -20,7 +20,7 @@ namespace faultline {
 
 // Both are warnings, so that a log which shows the beginning also shows the end.
 inline constexpr TracePoint trace_disk_full{"disk.full", TraceLevel::warning};
-inline constexpr TracePoint trace_disk_has_room{"disk.has_room", TraceLevel::warning};
+inline constexpr TracePoint trace_disk_has_space{"disk.has_room", TraceLevel::warning};
 
 /// What an operation writes, which decides how much of the reserve it may take.
 enum class DiskClaim : std::uint8_t {
@@ -30,7 +30,7 @@ enum class DiskClaim : std::uint8_t {
 };
 
 /// The numbers for a volume of that size, of which nothing is known to be free. `setting` is disk.reserve.bytes.
-DiskRoom plan_disk_room(std::uint64_t total_bytes, std::int64_t setting);
+DiskBudget plan_disk_budget(std::uint64_t total_bytes, std::int64_t setting);
 
 class DiskReserve {
  public:
@@ -39,7 +39,7 @@ class DiskReserve {
 
   /// Takes the reserve's file, and fills it if there is space. From now on `budget` is kept up to date. Until node_started()
   /// every operation waits for space, unless `stop` is set. Suspends. Requires: the data directory is locked. Errors: cancelled.
-  Result<> open(DiskRoom& room, const Event& stop);
+  Result<> open(DiskBudget& budget, const Event& stop);
   void node_started() { stop_ = nullptr; }
   /// Whether there is a reserve: not if it is set to 0, nor on a volume without a limit.
   bool is_kept() const { return kept_; }
@@ -51,13 +51,13 @@ class DiskReserve {
   /// Calls `attempt(deadline)`, which needs about `bytes`, again for as long as it fails with no_space and the reserve can
   /// release space.
   template <class Attempt>
-  auto with_room(DiskClaim claim, std::uint64_t bytes, Time deadline, const Attempt& attempt) -> decltype(attempt(deadline)) {
+  auto with_space(DiskClaim claim, std::uint64_t bytes, Time deadline, const Attempt& attempt) -> decltype(attempt(deadline)) {
     for (Need need{claim, static_cast<std::int64_t>(bytes)};;) {
       need.releases_before = releases_;
       auto done = attempt(std::max(deadline, deadline_after_wait_));
       if (done && need.has_waited) note_wait_over();
       if (done || done.error() != Errc::no_space) return done;
-      if (!TRY(make_room(need))) return done;
+      if (!TRY(release_space(need))) return done;
     }
   }
 
@@ -85,7 +85,7 @@ class DiskReserve {
   Result<> extend(std::int64_t bytes);
   Result<> drop_surplus();
   Result<> shorten(std::int64_t bytes);
-  Result<bool> make_room(Need& need);
+  Result<bool> release_space(Need& need);
   Result<bool> release(Need& need);
   void note_wait_over();
 
@@ -94,7 +94,7 @@ class DiskReserve {
   const std::int64_t setting_;
   const Duration timeout_;
   // Constant after open().
-  DiskRoom* room_ = nullptr;
+  DiskBudget* budget_ = nullptr;
   bool kept_ = false;
   std::int64_t base_bytes_ = 0;  // the reserve without the part for the quorum's files
   // Volatile.

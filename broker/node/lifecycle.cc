@@ -25,7 +25,7 @@ constexpr Duration registration_pause = 200ms;
 // Between heartbeats while the broker waits for a change: to be unfenced, or to leave.
 constexpr Duration eager_pause = 50ms;
 // How long the broker tries to report a failed disk to the controller before its process ends.
-constexpr Duration resignation_patience = 2s;
+constexpr Duration resignation_timeout = 2s;
 
 /// Whether another attempt cannot help.
 bool is_final(ErrorCode code) {
@@ -83,19 +83,19 @@ Result<> Lifecycle::register_broker(const std::vector<ListenerConfig>& listeners
   request.previous_broker_epoch = epoch_ == metadata::no_broker_epoch ? identity_.previous_epoch : epoch_;
   reports_.add_losses(request);
   for (;;) {
-    const Result<BrokerRegistrationResponse> answer = channel_.call(request, after(env_.clock.now(), times_.patience));
-    if (answer && answer->error_code == ErrorCode::none) {
-      epoch_ = answer->broker_epoch;
+    const Result<BrokerRegistrationResponse> response = channel_.call(request, after(env_.clock.now(), times_.timeout));
+    if (response && response->error_code == ErrorCode::none) {
+      epoch_ = response->broker_epoch;
       env_.trace.emit(registered, {{"epoch", epoch_}});
       return {};
     }
-    if (answer) {
-      const std::string_view why = protocol::to_string(answer->error_code);
+    if (response) {
+      const std::string_view why = protocol::to_string(response->error_code);
       env_.trace.emit(registration_refused, {{"error", why}});
-      if (is_final(answer->error_code))
+      if (is_final(response->error_code))
         return Error(Errc::invalid_argument, "the cluster refuses this broker: " + std::string(why));
-    } else if (answer.error() == Errc::cancelled) {
-      return answer.error();
+    } else if (response.error() == Errc::cancelled) {
+      return response.error();
     }
     TRY(sleep_until(after(env_.clock.now(), registration_pause)));
   }
@@ -123,32 +123,32 @@ Result<bool> Lifecycle::heartbeat() {
                                 .former_leader_epoch = former.leader_epoch,
                                 .former_end_offset = former.offset});
   }
-  const Time deadline = after(env_.clock.now(), failure ? resignation_patience : times_.patience);
-  const Result<BrokerHeartbeatResponse> answer = channel_.call(request, deadline);
+  const Time deadline = after(env_.clock.now(), failure ? resignation_timeout : times_.timeout);
+  const Result<BrokerHeartbeatResponse> response = channel_.call(request, deadline);
   if (failure) {
-    env_.trace.emit(disk_failed_point, {{"told", answer && answer->error_code == ErrorCode::none}});
+    env_.trace.emit(disk_failed_point, {{"told", response && response->error_code == ErrorCode::none}});
     return *failure;
   }
-  if (!answer) {
-    if (answer.error() == Errc::cancelled) return answer.error();
+  if (!response) {
+    if (response.error() == Errc::cancelled) return response.error();
     TRY(wait_for_next(eager_pause));
     return true;
   }
-  if (answer->error_code == ErrorCode::stale_broker_epoch || answer->error_code == ErrorCode::broker_id_not_registered)
+  if (response->error_code == ErrorCode::stale_broker_epoch || response->error_code == ErrorCode::broker_id_not_registered)
     return false;
-  if (answer->error_code != ErrorCode::none) {
+  if (response->error_code != ErrorCode::none) {
     TRY(wait_for_next(eager_pause));
     return true;
   }
   heard_ = env_.clock.now();
-  if (fenced_ != answer->is_fenced) {
-    fenced_ = answer->is_fenced;
+  if (fenced_ != response->is_fenced) {
+    fenced_ = response->is_fenced;
     env_.trace.emit(standing_changed, {{"fenced", fenced_}});
   }
   fenced_ ? active_.reset() : active_.set();
-  if (leaving_ && answer->should_shut_down) may_go_.set();
+  if (leaving_ && response->should_shut_down) may_go_.set();
   log_ends_wanted_.clear();
-  for (const auto& wanted : answer->log_ends_wanted) log_ends_wanted_.push_back({wanted.topic_id, wanted.partition});
+  for (const auto& wanted : response->log_ends_wanted) log_ends_wanted_.push_back({wanted.topic_id, wanted.partition});
   // The controller may go on asking for the end of a log that this broker does not have, or cannot open.
   const bool can_tell = std::ranges::any_of(log_ends_wanted_, [&](const auto& name) {
     const std::optional<controller::LogState> log = reports_.log_state(name);
@@ -183,9 +183,9 @@ void Lifecycle::leave(Time deadline, Duration unheard) {
   heard_ = env_.clock.now();
   hurry_.set();
   while (!may_go_.is_set()) {
-    const Time patience = std::min(deadline, after(heard_, unheard));
-    if (env_.clock.now() >= patience) return;
-    const Result<> told = may_go_.wait(patience);
+    const Time give_up = std::min(deadline, after(heard_, unheard));
+    if (env_.clock.now() >= give_up) return;
+    const Result<> told = may_go_.wait(give_up);
     if (!told && told.error() != Errc::timed_out) return;
   }
 }

@@ -49,8 +49,8 @@ struct BrokerReports {
 };
 
 struct HeartbeatTimes {
-  Duration interval;  // from an answer to the next heartbeat
-  Duration patience;  // for an answer, and for a connection to the controller
+  Duration interval;  // from a response to the next heartbeat
+  Duration timeout;   // for a response, and for a connection to the controller
 };
 
 class Lifecycle {

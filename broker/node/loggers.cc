@@ -38,11 +38,11 @@ std::map<std::string, std::string> Loggers::levels() const {
 
 Outcome<> Loggers::check(std::string_view logger, const std::optional<std::string>& level) {
   if (std::ranges::count(logger_names, logger) == 0) {
-    return Refusal(ErrorCode::invalid_config, "there is no such logger; describe the broker's loggers to see their names");
+    return ApiError(ErrorCode::invalid_config, "there is no such logger; describe the broker's loggers to see their names");
   }
-  if (!level && logger == root_logger) return Refusal(ErrorCode::invalid_request, "the root logger needs a level");
+  if (!level && logger == root_logger) return ApiError(ErrorCode::invalid_request, "the root logger needs a level");
   if (level && !level_named(*level))
-    return Refusal(ErrorCode::invalid_config, "expected TRACE, DEBUG, INFO, WARN, ERROR or FATAL");
+    return ApiError(ErrorCode::invalid_config, "expected TRACE, DEBUG, INFO, WARN, ERROR or FATAL");
   return {};
 }
 

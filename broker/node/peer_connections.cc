@@ -45,8 +45,8 @@ client::ClientResult<Endpoint> PeerConnections::endpoint_of(metadata::BrokerId b
 
 client::ClientResult<std::shared_ptr<client::Connection>> PeerConnections::connect(Connections& connections,
                                                                                    metadata::BrokerId broker, Time deadline) {
-  const auto as_member = [&](const Endpoint& at, Time until) { return authenticator_.connect(broker, at, until); };
-  return connections[broker].get({env_, tasks_, config_, reconnect_, as_member}, [&] { return endpoint_of(broker); }, deadline);
+  const auto as_node = [&](const Endpoint& at, Time until) { return authenticator_.connect(broker, at, until); };
+  return connections[broker].get({env_, tasks_, config_, reconnect_, as_node}, [&] { return endpoint_of(broker); }, deadline);
 }
 
 Result<protocol::FetchResponse> PeerConnections::call(Connections& connections, metadata::BrokerId broker,
@@ -56,11 +56,11 @@ Result<protocol::FetchResponse> PeerConnections::call(Connections& connections, 
     broken_at_.erase(broker);
     return connection->call(request, {.deadline = deadline, .broker_may_wait = std::chrono::milliseconds(request.max_wait_ms)});
   };
-  client::ClientResult<protocol::FetchResponse> answer = attempt();
-  if (answer) return *std::move(answer);
-  if (answer.error().transport != Errc::timed_out) broken_at_.try_emplace(broker, env_.clock.now());
-  if (answer.error().is_transport()) return answer.error().transport;
-  return Error(Errc::malformed, to_string(answer.error()));
+  client::ClientResult<protocol::FetchResponse> response = attempt();
+  if (response) return *std::move(response);
+  if (response.error().transport != Errc::timed_out) broken_at_.try_emplace(broker, env_.clock.now());
+  if (response.error().is_transport()) return response.error().transport;
+  return Error(Errc::malformed, to_string(response.error()));
 }
 
 // A broker ends the long poll of another node when an ApiVersions request waits behind it (broker/server/dispatch.cc).

@@ -27,7 +27,7 @@ class ReservingFile final : public File {
 
   Result<> write_at(std::uint64_t offset, std::span<const Slice> pieces, Time deadline) override {
     const std::uint64_t bytes = total_size(pieces);
-    TRY(reserve_.with_room(claim_, bytes, deadline, [&](Time until) { return file_->write_at(offset, pieces, until); }));
+    TRY(reserve_.with_space(claim_, bytes, deadline, [&](Time until) { return file_->write_at(offset, pieces, until); }));
     reserve_.note_written(bytes);
     if (claim_ == DiskClaim::quorum) reserve_.note_quorum_file(offset + bytes);
     if (can_write_again_) unsynced_.push_back({offset, {pieces.begin(), pieces.end()}});
@@ -42,7 +42,7 @@ class ReservingFile final : public File {
     }
     const std::vector<Write> covered = std::exchange(unsynced_, {});
     bool failed_before = false;
-    return reserve_.with_room(claim_, 0, deadline, [&](Time until) -> Result<> {
+    return reserve_.with_space(claim_, 0, deadline, [&](Time until) -> Result<> {
       if (std::exchange(failed_before, true)) {
         for (const Write& write : covered) TRY(file_->write_at(write.offset, write.pieces, until));
       }
@@ -54,7 +54,7 @@ class ReservingFile final : public File {
     // Writing again would bring back what is cut off.
     if (size != 0 && !unsynced_.empty()) can_write_again_ = false;
     unsynced_.clear();
-    return reserve_.with_room(claim_, 0, deadline, [&](Time until) { return file_->truncate(size, until); });
+    return reserve_.with_space(claim_, 0, deadline, [&](Time until) { return file_->truncate(size, until); });
   }
 
   Result<> allocate(std::uint64_t size, Time deadline) override { return file_->allocate(size, deadline); }
@@ -79,16 +79,16 @@ class ReservingFile final : public File {
 Result<std::unique_ptr<File>> ReservingDisk::open(std::string_view path, OpenMode mode, Time deadline) {
   if (mode == OpenMode::read) return disk_.open(path, mode, deadline);
   std::unique_ptr<File> file =
-      TRY(reserve_.with_room(claim_of_name(path), 0, deadline, [&](Time until) { return disk_.open(path, mode, until); }));
+      TRY(reserve_.with_space(claim_of_name(path), 0, deadline, [&](Time until) { return disk_.open(path, mode, until); }));
   return std::unique_ptr<File>(std::make_unique<ReservingFile>(std::move(file), reserve_, claim_of_content(path)));
 }
 
 Result<> ReservingDisk::rename(std::string_view from, std::string_view to, Time deadline) {
-  return reserve_.with_room(claim_of_name(to), 0, deadline, [&](Time until) { return disk_.rename(from, to, until); });
+  return reserve_.with_space(claim_of_name(to), 0, deadline, [&](Time until) { return disk_.rename(from, to, until); });
 }
 
 Result<> ReservingDisk::change_name(Result<> (Disk::*change)(std::string_view, Time), std::string_view path, Time deadline) {
-  return reserve_.with_room(claim_of_name(path), 0, deadline, [&](Time until) { return (disk_.*change)(path, until); });
+  return reserve_.with_space(claim_of_name(path), 0, deadline, [&](Time until) { return (disk_.*change)(path, until); });
 }
 
 // A file system that copies on write needs space even to remove a name.

@@ -1,4 +1,4 @@
-// The APIs of this build, one row each. Everything that depends on versions (headers, codecs, the answer to ApiVersions) uses
+// The APIs of this build, one row each. Everything that depends on versions (headers, codecs, the response to ApiVersions) uses
 // this table. Each listener's dispatcher says which of them it serves and advertises.
 //
 // Reference: the message definitions of Apache Kafka; docs/internals/formats/wire.md says where our ranges are narrower and why.

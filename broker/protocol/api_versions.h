@@ -1,4 +1,4 @@
-// ApiVersions: the first request of a connection. Its answer always has response header 0, whatever the version.
+// ApiVersions: the first request of a connection. Its response always has response header 0, whatever the version.
 #pragma once
 
 #include <cstdint>

@@ -46,7 +46,7 @@ struct BrokerHeartbeatRequest {
   bool want_fence = false;
   bool want_shut_down = false;
   std::vector<Uuid> offline_log_dirs;
-  std::vector<LogEnd> log_ends;  // as asked for in the last answer
+  std::vector<LogEnd> log_ends;  // as asked for in the last response
 
   bool operator==(const BrokerHeartbeatRequest&) const = default;
 

@@ -1,5 +1,5 @@
 // Fetch: records for consumers and, with a replica id, for followers. From version 7 a session can leave out what has not changed
-// (KIP-227), from 12 a follower learns in the answer where its log diverges (KIP-595), from 13 topics go by id (KIP-516), from
+// (KIP-227), from 12 a follower learns in the response where its log diverges (KIP-595), from 13 topics go by id (KIP-516), from
 // 15 the replica id is a tagged field with the broker's epoch (KIP-903).
 #pragma once
 

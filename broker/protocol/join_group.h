@@ -1,4 +1,4 @@
-// JoinGroup: a member enters a classic group. The answer is held back until all members have joined the new generation.
+// JoinGroup: a member enters a classic group. The response is held back until all members have joined the new generation.
 #pragma once
 
 #include <cstdint>

@@ -4,8 +4,8 @@
 
 namespace faultline {
 
-void throw_exception_from_error(const Refusal& refusal, const boost::source_location& where) {
-  throw_exception_from_error(Error(Errc::internal, std::string(protocol::to_string(refusal.code)) + " " + refusal.message),
+void throw_exception_from_error(const ApiError& rejection, const boost::source_location& where) {
+  throw_exception_from_error(Error(Errc::internal, std::string(protocol::to_string(rejection.code)) + " " + rejection.message),
                              where);
 }
 

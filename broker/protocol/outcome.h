@@ -22,20 +22,20 @@ struct BadRecord {
   std::string_view why;    // a literal
 };
 
-struct Refusal {
+struct ApiError {
   ErrorCode code = ErrorCode::unknown_server_error;
   std::string message;
   std::vector<BadRecord> bad_records;
 
-  Refusal() = default;
-  Refusal(ErrorCode error_code, std::string text = {}) : code(error_code), message(std::move(text)) {}
+  ApiError() = default;
+  ApiError(ErrorCode error_code, std::string text = {}) : code(error_code), message(std::move(text)) {}
   /// The error for clients after a failure that no handler has foreseen.
-  explicit Refusal(const Error& error) : code(protocol::error_code_of(error.code)), message(error.detail) {}
+  explicit ApiError(const Error& error) : code(protocol::error_code_of(error.code)), message(error.detail) {}
 };
 
-[[noreturn]] void throw_exception_from_error(const Refusal& refusal, const boost::source_location& where);
+[[noreturn]] void throw_exception_from_error(const ApiError& rejection, const boost::source_location& where);
 
 template <class T = void>
-using Outcome = boost::system::result<T, Refusal>;
+using Outcome = boost::system::result<T, ApiError>;
 
 }  // namespace faultline

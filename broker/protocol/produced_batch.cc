@@ -42,15 +42,15 @@ Result<> check_headers(RawRecord& record, Pause pause) {
 }
 
 /// As in Kafka, one bad timestamp makes the error that of timestamps.
-void note_bad_record(std::optional<Refusal>& refusal, ErrorCode code, BadRecord record) {
-  if (!refusal) refusal.emplace(code, "record " + std::to_string(record.index) + ": " + std::string(record.why));
-  if (code == ErrorCode::invalid_timestamp) refusal->code = code;
-  if (refusal->bad_records.size() < bad_records_max) refusal->bad_records.push_back(record);
+void note_bad_record(std::optional<ApiError>& rejection, ErrorCode code, BadRecord record) {
+  if (!rejection) rejection.emplace(code, "record " + std::to_string(record.index) + ": " + std::string(record.why));
+  if (code == ErrorCode::invalid_timestamp) rejection->code = code;
+  if (rejection->bad_records.size() < bad_records_max) rejection->bad_records.push_back(record);
 }
 
 Result<ProducedBatch> check_records(const BatchView& batch, Bytes records, const ProduceRules& rules) {
   std::int64_t max_timestamp = INT64_MIN;
-  std::optional<Refusal> refusal;
+  std::optional<ApiError> rejection;
   const std::size_t record_bytes_max = batch.codec() == Codec::none ? SIZE_MAX : rules.compressed_record_bytes_max;
   RawRecord record;  // reused: clearing it for each record would cost more than reading it
   const std::int32_t count = batch.count();
@@ -66,15 +66,15 @@ Result<ProducedBatch> check_records(const BatchView& batch, Bytes records, const
     const std::int64_t timestamp = wrapping_sum(base_timestamp, record.timestamp_delta);
     max_timestamp = std::max(max_timestamp, timestamp);
     if (rules.keys_required && !record.key.has_value()) {
-      note_bad_record(refusal, ErrorCode::invalid_record, {i, "a compacted topic needs a key"});
+      note_bad_record(rejection, ErrorCode::invalid_record, {i, "a compacted topic needs a key"});
     } else if (timestamp > rules.timestamp_max) {
-      note_bad_record(refusal, ErrorCode::invalid_timestamp, {i, "the timestamp is beyond message.timestamp.after.max.ms"});
+      note_bad_record(rejection, ErrorCode::invalid_timestamp, {i, "the timestamp is beyond message.timestamp.after.max.ms"});
     } else if (timestamp < rules.timestamp_min && timestamp != no_timestamp) {
-      note_bad_record(refusal, ErrorCode::invalid_timestamp, {i, "the timestamp is beyond message.timestamp.before.max.ms"});
+      note_bad_record(rejection, ErrorCode::invalid_timestamp, {i, "the timestamp is beyond message.timestamp.before.max.ms"});
     }
   }
   if (!records.empty()) return invalid("bytes after the last record");
-  return ProducedBatch{batch, max_timestamp, std::move(refusal)};
+  return ProducedBatch{batch, max_timestamp, std::move(rejection)};
 }
 
 /// `batch`, whose decompressed records are `plain`, with the topic's codec. One pass over `plain`, with pauses.

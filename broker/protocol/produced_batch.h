@@ -35,7 +35,7 @@ struct ProducedBatch {
   std::int64_t max_timestamp;  // of the records; the one in the header may be wrong
   /// If records lack a required key or have a timestamp out of bounds. The caller still has to answer a duplicate as it has
   /// answered the original, since clock and settings may have changed since.
-  std::optional<Refusal> refusal;
+  std::optional<ApiError> rejection;
 };
 
 /// Checks the `records` of one partition in a produce request: exactly one whole batch of version 2, its checksum, no control

@@ -113,7 +113,7 @@ class BatchView {
 /// Errors: truncated if fewer than batch_prefix_bytes are there; malformed if no batch can be that long.
 Result<std::size_t> claimed_batch_size(Bytes bytes);
 
-/// Walks over batches that lie one after the other, as in a segment, a fetch answer or a produce request.
+/// Walks over batches that lie one after the other, as in a segment, a fetch response or a produce request.
 class BatchIterator {
  public:
   explicit BatchIterator(Slice bytes) : rest_(std::move(bytes)) {}

@@ -1,6 +1,6 @@
-// BatchChecker: checks the batches of all producers of a broker, within bounded memory, and gives way while it does.
+// BatchChecker: checks the batches of all producers of a broker, within bounded memory, and yields while it does.
 //
-// A small batch may decompress to many megabytes, which stay in memory while its check gives way. So one check at a time does
+// A small batch may decompress to many megabytes, which stay in memory while its check yields. So one check at a time does
 // that. Meanwhile batches of the usual size are checked in one piece, and larger ones wait.
 #pragma once
 
@@ -16,14 +16,14 @@ class BatchChecker {
   Result<protocol::ProducedBatch> check(const Slice& records, protocol::ProduceRules rules) {
     const std::size_t usual_bytes_max = rules.stored_as ? 64 << 10 : 1 << 20;  // to compress takes far longer
     if (place_.available() == 0 && records.size() <= 2 * usual_bytes_max) {
-      give_way_before(static_cast<std::int64_t>(records.size()) * 2ns);
+      maybe_yield_before(static_cast<std::int64_t>(records.size()) * 2ns);
       protocol::ProduceRules usual = rules;
       usual.decompressed_bytes_max = usual_bytes_max;
       if (Result<protocol::ProducedBatch> checked = protocol::check_produced(records, usual)) return checked;
     }
     TRY(place_.acquire());
     const HeldPermits held(place_, 1);
-    rules.pause = give_way;
+    rules.pause = maybe_yield;
     return protocol::check_produced(records, rules);
   }
 

@@ -35,7 +35,7 @@ Cleaner::Queue Cleaner::find_due(bool with_failed) const {
     compactor.close_overdue_segment();
     const compaction::Plan plan = compactor.plan();
     if (plan.reason != compaction::Reason::none) by_urgency.emplace(std::pair(plan.reason, plan.dirty_ppm()), partition);
-    give_way();
+    maybe_yield();
   }
   Queue queue;
   for (const auto& [urgency, partition] : by_urgency) queue.push_back(partition);

@@ -1,7 +1,7 @@
 // FollowerRole: when a replica may fetch from its leader, in one leader epoch.
 //
 // It fetches only when its log is durable to the end and no cut is under way, because the offset of a fetch tells the leader what
-// this replica has. What to do with an answer is decided by the rules (broker/replica/replication/follower.h). Partition does
+// this replica has. What to do with a response is decided by the rules (broker/replica/replication/follower.h). Partition does
 // that, and reports it here.
 //
 //   fetching -- records are appended ----> storing -- they are durable --------> fetching
@@ -32,14 +32,14 @@ class FollowerRole {
   bool waits_for_disk() const { return stage_ == Stage::storing || stage_ == Stage::cutting; }
   /// When it may fetch; no_deadline: not before something else has happened.
   Time fetch_due() const { return fetching() && !rules_.awaits_metadata() ? not_before_ : no_deadline; }
-  /// Whether the leader had committed records, at its last answer, that lie above `log_end`.
+  /// Whether the leader had committed records, at its last response, that lie above `log_end`.
   bool lacks_committed(std::int64_t log_end) const { return leader_watermark_ > log_end; }
 
   /// The next fetch waits a little. Every failure in a row doubles the pause, up to `longest`.
   void pause(Time now, Duration longest);
   void pause_until(Time time) { not_before_ = time; }
 
-  /// The leader's answer, which gave these bounds, is about to be stored.
+  /// The leader's response, which gave these bounds, is about to be stored.
   void answered(std::int64_t leader_watermark, std::int64_t leader_start);
   /// The log has to become durable up to `end` before the next fetch.
   void begin_storing(std::int64_t end);
@@ -58,7 +58,7 @@ class FollowerRole {
   replication::BrokerId leader_;
   Stage stage_ = Stage::fetching;
   std::int64_t stored_end_ = 0;  // while storing
-  // As of the leader's last answer.
+  // As of the leader's last response.
   std::int64_t leader_watermark_ = 0;
   std::int64_t leader_start_ = 0;
   Time not_before_{};

@@ -8,26 +8,26 @@
 namespace faultline {
 namespace {
 
-using Answer = replication::IsrAnswer;
+using replication::IsrResponse;
 using Response = protocol::AlterPartitionResponse;
 
 constexpr TracePoint not_answered{"isr.not_answered", TraceLevel::debug};
 
-// For an answer; and between two attempts, as the controller may just be changing.
+// For a response; and between two attempts, as the controller may just be changing.
 constexpr Duration request_timeout = 5s;
 constexpr Duration proposal_retry_pause = 100ms;
 
-Answer::Kind kind_of(ErrorCode code) {
+IsrResponse::Kind kind_of(ErrorCode code) {
   switch (code) {
-    case ErrorCode::none: return Answer::Kind::accepted;
-    case ErrorCode::ineligible_replica: return Answer::Kind::ineligible_replica;
+    case ErrorCode::none: return IsrResponse::Kind::accepted;
+    case ErrorCode::ineligible_replica: return IsrResponse::Kind::ineligible_replica;
     case ErrorCode::fenced_leader_epoch:
     case ErrorCode::invalid_update_version:
     case ErrorCode::invalid_request:
     case ErrorCode::unknown_topic_id:
     case ErrorCode::unknown_topic_or_partition:
-    case ErrorCode::new_leader_elected: return Answer::Kind::refused;
-    default: return Answer::Kind::retriable;
+    case ErrorCode::new_leader_elected: return IsrResponse::Kind::refused;
+    default: return IsrResponse::Kind::retriable;
   }
 }
 
@@ -104,21 +104,21 @@ bool IsrUpdates::take_in(const Batch& batch, const Response& response, bool repe
     const ErrorCode code = found != nullptr                         ? found->error_code
                            : response.error_code != ErrorCode::none ? response.error_code
                                                                     : ErrorCode::unknown_server_error;
-    Answer answer;
-    answer.number = pending.proposal.number;
-    answer.kind = kind_of(code);
-    answer.repeated = repeated;
+    IsrResponse result;
+    result.number = pending.proposal.number;
+    result.kind = kind_of(code);
+    result.repeated = repeated;
     // A failure of the request as a whole says nothing about any partition.
-    if (found == nullptr) answer.kind = Answer::Kind::retriable;
-    if (answer.kind == Answer::Kind::accepted) {
-      answer.leader_epoch = found->leader_epoch;
-      answer.partition_epoch = found->partition_epoch;
-      answer.isr = found->isr;
-      answer.min_insync_replicas = found->min_insync_replicas;
+    if (found == nullptr) result.kind = IsrResponse::Kind::retriable;
+    if (result.kind == IsrResponse::Kind::accepted) {
+      result.leader_epoch = found->leader_epoch;
+      result.partition_epoch = found->partition_epoch;
+      result.isr = found->isr;
+      result.min_insync_replicas = found->min_insync_replicas;
     }
-    again |= answer.kind == Answer::Kind::retriable;
-    emit_event(env_.trace, IsrAnswered{partition->name(), answer.number, to_string(code), repeated});
-    partition->isr_answered(pending.proposal.leader_epoch, answer);  // which may submit() again
+    again |= result.kind == IsrResponse::Kind::retriable;
+    emit_event(env_.trace, IsrResponded{partition->name(), result.number, to_string(code), repeated});
+    partition->on_isr_response(pending.proposal.leader_epoch, result);  // which may submit() again
   }
   return again;
 }

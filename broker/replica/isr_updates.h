@@ -1,8 +1,8 @@
 // IsrUpdates: brings the leaders' proposals to the controller, all that are pending in one AlterPartition request, one request at
 // a time.
 //
-// The leader's rules decide what follows from an answer (broker/replica/replication/isr.h); this class only classifies it. An
-// answer that did not come may have been a decision all the same, so the proposal is sent again as it was; the partition epoch in
+// The leader's rules decide what follows from a response (broker/replica/replication/isr.h); this class only classifies it. A
+// response that did not come may have been a decision all the same, so the proposal is sent again as it was; the partition epoch in
 // it makes a second copy void.
 #pragma once
 

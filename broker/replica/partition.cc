@@ -98,11 +98,11 @@ Outcome<> Partition::check_leader_epoch(std::int32_t leader_epoch, ReadFrom from
   const bool serves = from == ReadFrom::leader        ? leads()
                       : from == ReadFrom::any_replica ? !std::holds_alternative<Idle>(role_)
                                                       : !retired_ && !being_cut_;
-  if (!serves) return Refusal(ErrorCode::not_leader_or_follower);
+  if (!serves) return ApiError(ErrorCode::not_leader_or_follower);
   switch (replication::check_epoch(leader_epoch, this->leader_epoch())) {
     case replication::EpochCheck::current: return {};
-    case replication::EpochCheck::fenced: return Refusal(ErrorCode::fenced_leader_epoch);
-    case replication::EpochCheck::unknown: return Refusal(ErrorCode::unknown_leader_epoch);
+    case replication::EpochCheck::fenced: return ApiError(ErrorCode::fenced_leader_epoch);
+    case replication::EpochCheck::unknown: return ApiError(ErrorCode::unknown_leader_epoch);
   }
   return {};
 }

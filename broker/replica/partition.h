@@ -71,7 +71,7 @@ struct AppendedBatch {
 };
 
 /// From this version on a produce request adds its partitions to the transaction (KIP-890).
-inline constexpr protocol::Version produce_enlists_since = 12;
+inline constexpr protocol::Version produce_adds_partitions_since = 12;
 
 /// What a leader knew of a producer before its coordinator was asked about a transaction.
 struct TransactionGuard {
@@ -109,7 +109,7 @@ struct ReplicaFetch {
   bool at_least_one = true;  // the first batch even if it is larger
 };
 
-/// The answer to it. Watermark and log start are there with every error code: a follower that is out of range needs them.
+/// The response to it. Watermark and log start are there with every error code: a follower that is out of range needs them.
 struct ReplicaRead {
   std::int64_t high_watermark = -1;
   std::int64_t log_start_offset = -1;
@@ -141,12 +141,12 @@ struct PartitionHost {
   Duration lag_time_max{};
   Duration disk_timeout{};
   Duration fetch_backoff{};
-  Duration repair_patience{};  // how long a read waits for damage to be repaired
+  Duration repair_timeout{};  // how long a read waits for damage to be repaired
   /// As this broker knows the committed metadata. Replicas keeps it up to date.
   replication::BrokerStatuses brokers;
   /// Empty if it is not known.
   std::function<std::string_view(BrokerId)> rack_of;
-  /// Sends an AlterPartition request; its answer goes to Partition::isr_answered().
+  /// Sends an AlterPartition request; its response goes to Partition::on_isr_response().
   std::function<void(Partition&, const replication::IsrProposal&)> propose;
   /// The partition can be fetched from this leader, for the first time or again.
   std::function<void(Partition&, BrokerId leader)> may_fetch;
@@ -203,7 +203,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   // --- producing (partition_produce.cc) ---
 
   /// Checks, stamps and appends the one batch that a produce request has for this partition. May suspend. A batch that an
-  /// idempotent producer has sent before is not appended again: the answer is the original's.
+  /// idempotent producer has sent before is not appended again: the response is the original's.
   /// Errors: CORRUPT_MESSAGE, INVALID_RECORD, MESSAGE_TOO_LARGE, UNSUPPORTED_COMPRESSION_TYPE, NOT_ENOUGH_REPLICAS (acks is -1
   /// and the in-sync set is too small), NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR, OUT_OF_ORDER_SEQUENCE_NUMBER,
   /// INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, RECORD_LIST_TOO_LARGE, INVALID_TIMESTAMP, THROTTLING_QUOTA_EXCEEDED (too many
@@ -243,9 +243,9 @@ class Partition final : public std::enable_shared_from_this<Partition> {
                               OnDamage on_damage = OnDamage::repair, Reader reader = Reader::consumer);
 
   /// Answers a follower, up to the end of what is written, and notes the follower's position. Call it as soon as the fetch has
-  /// come, before any wait: acknowledgements depend on it. Suspends: as a read of the disk does. If a batch is damaged the answer
-  /// is an error and the repair runs in the background: if the answer waited for it, all partitions of the follower's fetch would
-  /// wait.
+  /// come, before any wait: acknowledgements depend on it. Suspends: as a read of the disk does. If a batch is damaged the
+  /// response is an error and the repair runs in the background: if the response waited for it, all partitions of the follower's
+  /// fetch would wait.
   ReplicaRead read_for_replica(const ReplicaFetch& fetch);
 
   /// Where this log diverges from the one that a consumer has read up to `offset`, whose last records were of `last_epoch`;
@@ -254,11 +254,11 @@ class Partition final : public std::enable_shared_from_this<Partition> {
 
   /// About how many bytes a read at `offset` would find; 0 only if there are none.
   std::size_t readable_bytes(std::int64_t offset, Reader reader) const;
-  /// An answer with this high watermark and log start is on its way to the follower.
+  /// A response with this high watermark and log start is on its way to the follower.
   void note_bounds_sent(BrokerId follower, std::int64_t high_watermark, std::int64_t log_start);
-  /// Whether the follower should soon get an answer although it has every record: the log start has risen since the last answer,
-  /// or the high watermark has and consumers read from the follower, which is so if it has a rack (KIP-392). Ask after a read,
-  /// which may move the watermark.
+  /// Whether the follower should soon get a response although it has every record: the log start has risen since the last
+  /// response, or the high watermark has and consumers read from the follower, which is so if it has a rack (KIP-392). Ask after
+  /// a read, which may move the watermark.
   bool has_new_bounds_for(BrokerId follower) const;
 
   /// -1 latest, -2 earliest, -3 the greatest timestamp, -4 local earliest, else the first record at or after that time.
@@ -321,7 +321,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   void learn(const replication::PartitionState& state, std::int32_t min_insync_replicas);
   /// For a leader: looks for followers that have fallen behind.
   void tick();
-  void isr_answered(std::int32_t leader_epoch, const replication::IsrAnswer& answer);
+  void on_isr_response(std::int32_t leader_epoch, const replication::IsrResponse& response);
   /// Ends the role and all work. When this returns the partition does not touch its files any more, so that they can be moved
   /// away. Suspends.
   void retire();
@@ -336,9 +336,9 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   bool waits_for_disk(BrokerId leader) const;
   /// Requires: fetch_due() has come.
   replication::FetchPosition fetch_position() const;
-  /// Takes in the leader's answer: appends its records, or cuts the log in the background. Does not suspend.
-  void fetched(const replication::FetchPosition& asked, const protocol::FetchResponse::Topic::Partition& answer);
-  /// There was no answer.
+  /// Takes in the leader's response: appends its records, or cuts the log in the background. Does not suspend.
+  void fetched(const replication::FetchPosition& asked, const protocol::FetchResponse::Topic::Partition& response);
+  /// There was no response.
   void fetch_failed(const replication::FetchPosition& asked);
   /// Whether this replica is in the ISR, by the metadata that this broker knows.
   bool in_sync() const { return in_sync_; }
@@ -359,7 +359,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   };
   struct LeaderRole {
     replication::Leader rules;
-    std::map<BrokerId, Bounds> sent;                     // in the last answer to each follower
+    std::map<BrokerId, Bounds> sent;                     // in the last response to each follower
     std::map<BrokerId, std::uint64_t> empty_at_purge{};  // times_purged() when the follower last had an empty log
   };
 
@@ -374,9 +374,9 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   void wake_all();
 
   // partition_produce.cc
-  bool has_room_for_producer() const;
+  bool has_capacity_for_producer() const;
   Outcome<std::optional<AppendedBatch>> judge_producer(const protocol::BatchView& batch) const;
-  static Refusal append_failure(const Error& error);
+  static ApiError append_failure(const Error& error);
 
   // partition_transactions.cc
   Outcome<> admit_in_order(const protocol::BatchView& batch);
@@ -401,7 +401,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
                                             std::int64_t leader_watermark) const;
 
   // partition_follow.cc
-  void store(FollowerRole& role, const protocol::FetchResponse::Topic::Partition& answer);
+  void store(FollowerRole& role, const protocol::FetchResponse::Topic::Partition& response);
   void note_stored();
   void note_watermark(std::int64_t watermark, bool was_cut);
   void follow_log_start(std::int64_t start);

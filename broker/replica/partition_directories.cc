@@ -176,7 +176,7 @@ Result<std::unique_ptr<PartitionLog>> PartitionDirectories::create_log(const Top
   TRY(extents_.withdraw({topic_id, name.partition}));  // of an earlier log of the same partition
   const std::string directory = to_string(name);
   // Thousands of new logs would use up the reserve.
-  if (!metadata::is_internal_topic(name.topic) && !LogContext::of(env_, &commons_).has_room_for(DiskUse::urgent)) {
+  if (!metadata::is_internal_topic(name.topic) && !LogContext::of(env_, &commons_).has_space_for(DiskUse::urgent)) {
     return Error(Errc::no_space, "the disk is too full for a new log");
   }
   Result<> made = env_.disk.create_directory(directory, deadline());

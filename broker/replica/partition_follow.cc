@@ -1,4 +1,4 @@
-// Following: what a partition does with the leader's answers. When it may fetch is the business of FollowerRole.
+// Following: what a partition does with the leader's responses. When it may fetch is the business of FollowerRole.
 #include <algorithm>
 #include <utility>
 
@@ -13,10 +13,10 @@ namespace {
 constexpr TracePoint not_stored{"partition.not_stored", TraceLevel::warning};
 constexpr TracePoint cut_failed{"partition.cut_failed", TraceLevel::warning};
 
-// Between fetches while the disk is full. They go on, because the answers say what the leader has deleted.
+// Between fetches while the disk is full. They go on, because the responses say what the leader has deleted.
 constexpr Duration full_follower_pause = 500ms;
 
-using PartitionAnswer = protocol::FetchResponse::Topic::Partition;
+using PartitionResponse = protocol::FetchResponse::Topic::Partition;
 
 // A batch begins with its base offset.
 std::optional<std::int64_t> first_offset(const protocol::Records& records) {
@@ -36,19 +36,19 @@ bool holds_marker(const Slice& batches) {
 }
 
 // Groups and transactions go on when the disk is full.
-bool has_room_to_store(const LogContext& logs, std::string_view topic, const protocol::Records& records) {
-  if (logs.has_room_for(DiskUse::fetched) || metadata::is_internal_topic(topic)) return true;
-  return logs.has_room_for(DiskUse::urgent) && holds_marker(records.joined());
+bool has_space_to_store(const LogContext& logs, std::string_view topic, const protocol::Records& records) {
+  if (logs.has_space_for(DiskUse::fetched) || metadata::is_internal_topic(topic)) return true;
+  return logs.has_space_for(DiskUse::urgent) && holds_marker(records.joined());
 }
 
-replication::FetchAnswer as_rules_see_it(const PartitionAnswer& answer) {
-  using Kind = replication::FetchAnswer::Kind;
-  replication::FetchAnswer seen;
-  seen.high_watermark = answer.high_watermark;
-  seen.log_start = answer.log_start_offset;
-  seen.diverging = {answer.diverging_epoch.epoch, answer.diverging_epoch.end_offset};
-  if (!answer.records.empty()) seen.first_offset = first_offset(answer.records);
-  switch (answer.error_code) {
+replication::FetchResult as_rules_see_it(const PartitionResponse& response) {
+  using Kind = replication::FetchResult::Kind;
+  replication::FetchResult seen;
+  seen.high_watermark = response.high_watermark;
+  seen.log_start = response.log_start_offset;
+  seen.diverging = {response.diverging_epoch.epoch, response.diverging_epoch.end_offset};
+  if (!response.records.empty()) seen.first_offset = first_offset(response.records);
+  switch (response.error_code) {
     case ErrorCode::none: seen.kind = seen.diverging == EpochEnd() ? Kind::records : Kind::diverging; break;
     case ErrorCode::offset_out_of_range: seen.kind = Kind::out_of_range; break;
     case ErrorCode::fenced_leader_epoch: seen.kind = Kind::fenced_leader_epoch; break;
@@ -87,15 +87,15 @@ void Partition::tell_may_fetch() {
   if (auto* role = std::get_if<FollowerRole>(&role_)) host_.may_fetch(*this, role->leader());
 }
 
-void Partition::fetched(const replication::FetchPosition& asked, const PartitionAnswer& answer) {
+void Partition::fetched(const replication::FetchPosition& asked, const PartitionResponse& response) {
   auto* role = std::get_if<FollowerRole>(&role_);
-  // An answer that comes while records are stored, or the log is cut, was asked for in an earlier role, of the same leader or
+  // A response that comes while records are stored, or the log is cut, was asked for in an earlier role, of the same leader or
   // another.
   if (role == nullptr || !role->fetching()) return;
-  const replication::FollowerStep step = mind_compaction(role->rules().judge(asked, as_rules_see_it(answer), follower_log()),
-                                                         answer.log_start_offset, answer.high_watermark);
+  const replication::FollowerStep step = mind_compaction(role->rules().judge(asked, as_rules_see_it(response), follower_log()),
+                                                         response.log_start_offset, response.high_watermark);
   if (std::holds_alternative<replication::AppendRecords>(step)) {
-    store(*role, answer);
+    store(*role, response);
   } else if (const auto* truncate = std::get_if<replication::TruncateLog>(&step)) {
     cut(truncate->offset, false);
   } else if (const auto* start_over = std::get_if<replication::StartOver>(&step)) {
@@ -105,13 +105,13 @@ void Partition::fetched(const replication::FetchPosition& asked, const Partition
   }
 }
 
-void Partition::store(FollowerRole& role, const PartitionAnswer& answer) {
-  role.answered(answer.high_watermark, answer.log_start_offset);
+void Partition::store(FollowerRole& role, const PartitionResponse& response) {
+  role.answered(response.high_watermark, response.log_start_offset);
   std::int64_t end = log_->log_end();
-  if (!answer.records.empty() && !has_room_to_store(log_->context(), topic_partition_.topic, answer.records)) {
+  if (!response.records.empty() && !has_space_to_store(log_->context(), topic_partition_.topic, response.records)) {
     role.pause_until(after(host_.env.clock.now(), full_follower_pause));
-  } else if (!answer.records.empty()) {
-    const Result<AppendInfo> appended = log_->append_as_follower(answer.records.joined());
+  } else if (!response.records.empty()) {
+    const Result<AppendInfo> appended = log_->append_as_follower(response.records.joined());
     if (!appended) {
       const std::string why = to_string(appended.error());
       host_.env.trace.emit(not_stored, {{"partition", name_}, {"why", why}});

@@ -13,22 +13,22 @@ namespace {
 
 constexpr std::int16_t acks_all = -1;
 
-Refusal producer_refusal(const replication::ProducerBatch& batch, replication::ProducerRefusal why) {
+ApiError producer_error(const replication::ProducerBatch& batch, replication::ProducerError why) {
   const std::string who = "producer " + std::to_string(batch.producer_id) + ", epoch " + std::to_string(batch.epoch);
-  if (why == replication::ProducerRefusal::invalid_producer_epoch) {
-    return Refusal(ErrorCode::invalid_producer_epoch, who + " has been followed by a later epoch");
+  if (why == replication::ProducerError::invalid_producer_epoch) {
+    return ApiError(ErrorCode::invalid_producer_epoch, who + " has been followed by a later epoch");
   }
-  if (why == replication::ProducerRefusal::transaction_open) {
-    return Refusal(ErrorCode::invalid_txn_state, who + " has a transaction open, and the batch is not transactional");
+  if (why == replication::ProducerError::transaction_open) {
+    return ApiError(ErrorCode::invalid_txn_state, who + " has a transaction open, and the batch is not transactional");
   }
-  return Refusal(ErrorCode::out_of_order_sequence_number,
-                 who + ": sequence " + std::to_string(batch.first_sequence) + " does not follow the last one");
+  return ApiError(ErrorCode::out_of_order_sequence_number,
+                  who + ": sequence " + std::to_string(batch.first_sequence) + " does not follow the last one");
 }
 
 // Clients try again after this code, so that their writes resume when there is space.
-Refusal disk_is_full(BrokerId broker) {
-  return Refusal(ErrorCode::kafka_storage_error,
-                 "the disk of broker " + std::to_string(broker) + " is full: no space for records");
+ApiError disk_is_full(BrokerId broker) {
+  return ApiError(ErrorCode::kafka_storage_error,
+                  "the disk of broker " + std::to_string(broker) + " is full: no space for records");
 }
 
 }  // namespace
@@ -39,13 +39,13 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
   const Result<protocol::ProducedBatch> checked = host_.batches.check(records.joined(), produce_rules);
   const NoSuspend decision;
   const replication::Leader* rules = leading();
-  if (rules == nullptr) return Refusal(ErrorCode::not_leader_or_follower);
+  if (rules == nullptr) return ApiError(ErrorCode::not_leader_or_follower);
   if (acks == acks_all && !rules->enough_replicas()) {
-    return Refusal(ErrorCode::not_enough_replicas, std::to_string(rules->isr().committed().isr.size()) +
-                                                       " in sync, min.insync.replicas is " +
-                                                       std::to_string(config_.min_insync_replicas));
+    return ApiError(ErrorCode::not_enough_replicas, std::to_string(rules->isr().committed().isr.size()) +
+                                                        " in sync, min.insync.replicas is " +
+                                                        std::to_string(config_.min_insync_replicas));
   }
-  if (!checked) return Refusal(protocol::produce_error_code(checked.error().code), checked.error().detail);
+  if (!checked) return ApiError(protocol::produce_error_code(checked.error().code), checked.error().detail);
   const protocol::BatchView& batch = checked->batch;
   const bool append_time = config_.message_timestamp_type == "LogAppendTime";
   if (std::optional<AppendedBatch> original = TRY(judge_producer(batch))) {
@@ -54,7 +54,7 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
   }
 
   TRY(check_new_batch(config_, *checked));
-  if (!log_->context().has_room_for(DiskUse::produced)) return disk_is_full(host_.self);
+  if (!log_->context().has_space_for(DiskUse::produced)) return disk_is_full(host_.self);
   if (batch.is_transactional()) TRY(admit_to_transaction(batch, produce_version, guard));
   TRY(admit_in_order(batch));
   AppendedBatch appended;
@@ -68,8 +68,8 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
   const Result<AppendInfo> info = log_->append(batch, rules->leader_epoch());
   if (!info && info.error() == Errc::no_space) return disk_is_full(host_.self);
   if (!info)
-    return Refusal(info.error() == Errc::too_large ? ErrorCode::message_too_large : ErrorCode::kafka_storage_error,
-                   info.error().detail);
+    return ApiError(info.error() == Errc::too_large ? ErrorCode::message_too_large : ErrorCode::kafka_storage_error,
+                    info.error().detail);
   appended.base_offset = info->base_offset;
   appended.stored_bytes = batch.size();
   appended.ticket = {info->ticket, rules->leader_epoch()};
@@ -77,13 +77,13 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
 }
 
 Outcome<AppendedBatch> Partition::append_own(const protocol::BatchView& batch) {
-  if (!leads()) return Refusal(ErrorCode::not_leader_or_follower);
+  if (!leads()) return ApiError(ErrorCode::not_leader_or_follower);
   const Result<AppendInfo> info = log_->append_own(batch, leader_epoch());
   if (!info) return append_failure(info.error());
   return AppendedBatch{.base_offset = info->base_offset, .ticket = {info->ticket, leader_epoch()}};
 }
 
-bool Partition::has_room_for_producer() const {
+bool Partition::has_capacity_for_producer() const {
   constexpr std::size_t producers_in_any_case = 16;  // so that crowded partitions do not shut the others
   const std::size_t count = log_->producers().entries().size();
   return count < host_.producers_max && (count < producers_in_any_case || !log_->producers_full());
@@ -92,8 +92,8 @@ bool Partition::has_room_for_producer() const {
 // Returns: the original, if the batch is a duplicate; nothing, if it may be appended.
 Outcome<std::optional<AppendedBatch>> Partition::judge_producer(const protocol::BatchView& batch) const {
   if (!batch.has_producer_id()) return std::optional<AppendedBatch>();
-  if (!has_room_for_producer() && !log_->producers().entries().contains(batch.producer_id())) {
-    return Refusal(ErrorCode::throttling_quota_exceeded, "max.producers.per.partition or max.producers.per.broker is reached");
+  if (!has_capacity_for_producer() && !log_->producers().entries().contains(batch.producer_id())) {
+    return ApiError(ErrorCode::throttling_quota_exceeded, "max.producers.per.partition or max.producers.per.broker is reached");
   }
   replication::ProducerBatch claimed;
   claimed.producer_id = batch.producer_id();
@@ -102,12 +102,12 @@ Outcome<std::optional<AppendedBatch>> Partition::judge_producer(const protocol::
   claimed.last_sequence = batch.last_sequence();
   claimed.transactional = batch.is_transactional();
   const replication::ProducerVerdict verdict = log_->producers().judge(claimed);
-  if (const auto* refusal = std::get_if<replication::ProducerRefusal>(&verdict)) {
-    if (*refusal == replication::ProducerRefusal::out_of_order_sequence) {
+  if (const auto* rejection = std::get_if<replication::ProducerError>(&verdict)) {
+    if (*rejection == replication::ProducerError::out_of_order_sequence) {
       emit_event(host_.env.trace,
                  BatchOutOfOrder{name_, claimed.producer_id, claimed.epoch, claimed.first_sequence, claimed.last_sequence});
     }
-    return producer_refusal(claimed, *refusal);
+    return producer_error(claimed, *rejection);
   }
   const auto* duplicate = std::get_if<replication::DuplicateBatch>(&verdict);
   if (duplicate == nullptr) return std::optional<AppendedBatch>();
@@ -122,9 +122,9 @@ Outcome<std::optional<AppendedBatch>> Partition::judge_producer(const protocol::
   return std::optional(appended);
 }
 
-Refusal Partition::append_failure(const Error& error) {
-  if (error == Errc::closed) return Refusal(ErrorCode::not_leader_or_follower, "the partition is not led here any more");
-  return Refusal(ErrorCode::kafka_storage_error, to_string(error));
+ApiError Partition::append_failure(const Error& error) {
+  if (error == Errc::closed) return ApiError(ErrorCode::not_leader_or_follower, "the partition is not led here any more");
+  return ApiError(ErrorCode::kafka_storage_error, to_string(error));
 }
 
 Outcome<> Partition::wait_committed(const CommitTicket& ticket, std::int16_t acks, Time deadline) {
@@ -132,7 +132,7 @@ Outcome<> Partition::wait_committed(const CommitTicket& ticket, std::int16_t ack
     if (const std::optional<Error> failure = log_->failure_of(ticket.append)) return append_failure(*failure);
     const replication::Leader* rules = leading();
     if (rules == nullptr || rules->leader_epoch() != ticket.leader_epoch) {
-      return Refusal(ErrorCode::not_leader_or_follower, "the leader has changed: it is not known what became of the records");
+      return ApiError(ErrorCode::not_leader_or_follower, "the leader has changed: it is not known what became of the records");
     }
     const bool stable = log_->acknowledgeable_end() >= ticket.append.end_offset;
     if (acks != acks_all && stable) return {};
@@ -140,7 +140,7 @@ Outcome<> Partition::wait_committed(const CommitTicket& ticket, std::int16_t ack
       const replication::Completion completion = rules->completion_of(ticket.leader_epoch, ticket.append.end_offset);
       if (completion == replication::Completion::done) return {};
       if (completion == replication::Completion::not_enough_replicas_after_append) {
-        return Refusal(ErrorCode::not_enough_replicas_after_append);
+        return ApiError(ErrorCode::not_enough_replicas_after_append);
       }
     }
     // Nothing more becomes durable on this broker, and another one will lead soon. The client should look for that one now
@@ -149,9 +149,9 @@ Outcome<> Partition::wait_committed(const CommitTicket& ticket, std::int16_t ack
     const Result<> woken = progress_.wait(deadline);
     if (woken) continue;
     if (woken.error() == Errc::timed_out) {
-      return Refusal(ErrorCode::request_timed_out, "the records are appended, but not yet as safe as was asked for");
+      return ApiError(ErrorCode::request_timed_out, "the records are appended, but not yet as safe as was asked for");
     }
-    return Refusal(woken.error());
+    return ApiError(woken.error());
   }
 }
 

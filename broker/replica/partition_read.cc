@@ -19,9 +19,9 @@ ErrorCode read_error_code(const Error& error) {
   return error == Errc::corrupt ? ErrorCode::corrupt_message : ErrorCode::kafka_storage_error;
 }
 
-Refusal read_refusal(const Error& error) { return Refusal(read_error_code(error), to_string(error)); }
+ApiError read_error(const Error& error) { return ApiError(read_error_code(error), to_string(error)); }
 
-// Made from the batches, so that the list is no longer than the answer, whatever compaction has removed around them.
+// Made from the batches, so that the list is no longer than the response, whatever compaction has removed around them.
 auto aborted_in(const std::vector<Slice>& batches, const replication::TransactionIndex& index) {
   using Aborted = protocol::FetchResponse::Topic::Partition::AbortedTransaction;
   std::vector<Aborted> aborted;
@@ -53,7 +53,7 @@ std::size_t Partition::readable_bytes(std::int64_t offset, Reader reader) const 
 template <class Read>
 std::invoke_result_t<Read> Partition::read_repaired(Read&& read) {
   const std::int32_t epoch = leader_epoch();
-  const Time give_up = after(host_.env.clock.now(), host_.repair_patience);
+  const Time give_up = after(host_.env.clock.now(), host_.repair_timeout);
   for (;;) {
     const std::uint64_t times_repaired = repairs_.times_progressed();
     auto found = read();
@@ -64,7 +64,7 @@ std::invoke_result_t<Read> Partition::read_repaired(Read&& read) {
     }
     const bool is_repaired = repairs_.wait(times_repaired, give_up, [&] { return leader_epoch() != epoch; });
     // The client's epoch was checked before the repair, which may have taken long.
-    if (leader_epoch() != epoch) return Refusal(ErrorCode::not_leader_or_follower, "the leader epoch has ended meanwhile");
+    if (leader_epoch() != epoch) return ApiError(ErrorCode::not_leader_or_follower, "the leader epoch has ended meanwhile");
     if (!is_repaired) return found;
   }
 }
@@ -82,18 +82,18 @@ Outcome<PartitionRead> Partition::read_once(std::int64_t offset, std::size_t max
   read.high_watermark = high_watermark();
   read.last_stable_offset = last_stable_offset();
   read.log_start_offset = log_start_offset();
-  if (offset > log_->log_end() && !leads()) return Refusal(ErrorCode::offset_not_available, "this follower is behind");
+  if (offset > log_->log_end() && !leads()) return ApiError(ErrorCode::offset_not_available, "this follower is behind");
   // An offset between the watermark and the log end is no error: there are no records for the consumer yet.
   if (offset < read.log_start_offset || offset > log_->log_end()) {
-    return Refusal(ErrorCode::offset_out_of_range, "the log holds " + std::to_string(read.log_start_offset) + " to " +
-                                                       std::to_string(read.high_watermark) + ", not " + std::to_string(offset));
+    return ApiError(ErrorCode::offset_out_of_range, "the log holds " + std::to_string(read.log_start_offset) + " to " +
+                                                        std::to_string(read.high_watermark) + ", not " + std::to_string(offset));
   }
   const std::int64_t end = from == ReadFrom::any_log ? log_->acknowledgeable_end() : end_for(reader);
   if (offset >= end) return read;
   const ReadLimits limits{.upper_bound = end, .max_bytes = max_bytes, .min_one_batch = at_least_one};
   // A broker that repairs its log needs the empty batches too.
   Result<ReadResult> found = on_damage == OnDamage::refuse ? log_->read(offset, limits) : log_->read_records(offset, limits);
-  if (!found) return read_refusal(found.error());
+  if (!found) return read_error(found.error());
   if (reader == Reader::committed_consumer) read.aborted = aborted_in(found->batches, log_->producers().transactions());
   for (Slice& batch : found->batches) read.records.append(std::move(batch));
   return read;
@@ -121,45 +121,45 @@ ErrorCode Partition::check_replica(const ReplicaFetch& fetch) const {
 }
 
 ReplicaRead Partition::read_for_replica(const ReplicaFetch& fetch) {
-  ReplicaRead answer;
+  ReplicaRead response;
   const auto put_bounds = [&] {
-    answer.high_watermark = high_watermark();
-    answer.log_start_offset = log_start_offset();
+    response.high_watermark = high_watermark();
+    response.log_start_offset = log_start_offset();
   };
   put_bounds();
-  answer.error_code = check_replica(fetch);
-  if (answer.error_code != ErrorCode::none) return answer;
+  response.error_code = check_replica(fetch);
+  if (response.error_code != ErrorCode::none) return response;
   const replication::FetchCheck check = replication::check_fetch(fetch.follower.fetch_offset, fetch.last_fetched_epoch,
                                                                  log_->epochs(), log_->log_start(), log_->written_end());
   if (check.kind == replication::FetchCheck::Kind::out_of_range) {
-    answer.error_code = ErrorCode::offset_out_of_range;
-    return answer;
+    response.error_code = ErrorCode::offset_out_of_range;
+    return response;
   }
   if (check.kind == replication::FetchCheck::Kind::diverging) {
-    answer.diverging = check.diverging;
-    return answer;
+    response.diverging = check.diverging;
+    return response;
   }
   Result<ReadResult> found =
       log_->read(fetch.follower.fetch_offset,
                  {.upper_bound = log_->written_end(), .max_bytes = fetch.max_bytes, .min_one_batch = fetch.at_least_one});
   // The read may have taken long: the role can have changed.
-  answer.error_code = check_replica(fetch);
-  if (answer.error_code != ErrorCode::none) return answer;
+  response.error_code = check_replica(fetch);
+  if (response.error_code != ErrorCode::none) return response;
   if (found && must_start_over(fetch.follower, found->batches)) {
     put_bounds();
-    answer.diverging = EpochEnd{fetch.last_fetched_epoch, std::max(log_start_offset(), fetch.follower.log_start)};
-    return answer;
+    response.diverging = EpochEnd{fetch.last_fetched_epoch, std::max(log_start_offset(), fetch.follower.log_start)};
+    return response;
   }
   note_fetch(fetch, found ? replication::ReadOutcome::done : replication::ReadOutcome::failed);
   put_bounds();
   if (!found) {
-    answer.error_code = read_error_code(found.error());
+    response.error_code = read_error_code(found.error());
     if (log_->has_damage()) repairs_.start();
-    return answer;
+    return response;
   }
   if (!found->batches.empty()) log_->shared_up_to(found->next_offset);
-  for (Slice& batch : found->batches) answer.records.append(std::move(batch));
-  return answer;
+  for (Slice& batch : found->batches) response.records.append(std::move(batch));
+  return response;
 }
 
 void Partition::note_fetch(const ReplicaFetch& fetch, replication::ReadOutcome outcome) {
@@ -210,8 +210,8 @@ Outcome<OffsetAndTimestamp> Partition::find_offset(std::int64_t timestamp, ReadF
   return read_repaired([&]() -> Outcome<OffsetAndTimestamp> {
     const std::int32_t epoch = leader_epoch();
     const Result<Mutex::Guard> alone = host_.searching.lock();
-    if (!alone) return Refusal(alone.error());
-    if (leader_epoch() != epoch) return Refusal(ErrorCode::not_leader_or_follower, "the leader epoch has ended meanwhile");
+    if (!alone) return ApiError(alone.error());
+    if (leader_epoch() != epoch) return ApiError(ErrorCode::not_leader_or_follower, "the leader epoch has ended meanwhile");
     return find_offset_once(timestamp, from, reader);
   });
 }
@@ -220,7 +220,7 @@ Outcome<OffsetAndTimestamp> Partition::find_offset_once(std::int64_t timestamp, 
   TRY(check_leader_epoch(replication::no_epoch, from));
   const replication::Leader* rules = leading();
   const bool end_known = rules == nullptr || rules->latest_offset_known();
-  Refusal not_yet(ErrorCode::offset_not_available, "a new leader does not know yet what its predecessor had committed");
+  ApiError not_yet(ErrorCode::offset_not_available, "a new leader does not know yet what its predecessor had committed");
   if (timestamp == latest_timestamp) {
     if (!end_known) return not_yet;
     return OffsetAndTimestamp{end_for(reader), -1, leader_epoch()};
@@ -230,7 +230,7 @@ Outcome<OffsetAndTimestamp> Partition::find_offset_once(std::int64_t timestamp, 
   }
   const Result<std::optional<OffsetAndTimestamp>> found =
       timestamp == max_timestamp ? newest_record(*log_, end_for(reader)) : first_record_since(*log_, timestamp, end_for(reader));
-  if (!found) return read_refusal(found.error());
+  if (!found) return read_error(found.error());
   if (*found) return **found;
   if (!end_known) return not_yet;
   return OffsetAndTimestamp{};

@@ -84,7 +84,7 @@ void Partition::learn(const replication::PartitionState& state, std::int32_t min
     const std::int32_t known = role->rules.isr().committed().partition_epoch;
     take(role->rules.learned(state, min_insync_replicas, host_.env.clock.now()));
     role->rules.check_invariants();
-    // The controller's answers to this leader may be newer than the metadata.
+    // The controller's responses to this leader may be newer than the metadata.
     ENSURE(role->rules.isr().committed().partition_epoch >= known);
     progress_.notify_all();  // requests do not wait any more for a broker that is gone
   } else if (std::holds_alternative<FollowerRole>(role_)) {
@@ -103,10 +103,10 @@ void Partition::tick() {
   role->rules.check_invariants();
 }
 
-void Partition::isr_answered(std::int32_t leader_epoch, const replication::IsrAnswer& answer) {
+void Partition::on_isr_response(std::int32_t leader_epoch, const replication::IsrResponse& response) {
   auto* role = std::get_if<LeaderRole>(&role_);
   if (role == nullptr || role->rules.leader_epoch() != leader_epoch) return;
-  take(role->rules.answered(answer, host_.env.clock.now()));
+  take(role->rules.answered(response, host_.env.clock.now()));
   role->rules.check_invariants();
 }
 

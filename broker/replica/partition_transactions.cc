@@ -1,7 +1,7 @@
 // Transactions in a leader: which batch may open one, and the markers that end them.
 //
 // A batch that opens a transaction which its coordinator does not know would never get a marker, and would hold the last stable
-// offset back for ever. So the coordinator is asked first. Its answer is stale if a marker has come meanwhile: a guard is taken
+// offset back for ever. So the coordinator is asked first. Its response is stale if a marker has come meanwhile: a guard is taken
 // before the question, and checked in the same step as the append (KIP-890).
 #include <algorithm>
 
@@ -18,13 +18,13 @@ bool is_open_in(const replication::ProducerEntry* entry, std::int16_t epoch) {
 }  // namespace
 
 Outcome<TransactionGuard> Partition::take_guard(replication::ProducerId producer_id, std::int16_t epoch) const {
-  if (!leads()) return Refusal(ErrorCode::not_leader_or_follower);
+  if (!leads()) return ApiError(ErrorCode::not_leader_or_follower);
   const replication::ProducerEntry* entry = log_->producers().find(producer_id);
   if (entry != nullptr && epoch < entry->epoch)
-    return Refusal(ErrorCode::invalid_producer_epoch, "the producer has a later epoch");
+    return ApiError(ErrorCode::invalid_producer_epoch, "the producer has a later epoch");
   const bool open = is_open_in(entry, epoch);
-  if (!open && !log_->has_room_for_transaction()) {
-    return Refusal(ErrorCode::throttling_quota_exceeded, "too many aborted transactions are retained");
+  if (!open && !log_->has_capacity_for_transaction()) {
+    return ApiError(ErrorCode::throttling_quota_exceeded, "too many aborted transactions are retained");
   }
   return TransactionGuard{.producer_id = producer_id,
                           .producer_epoch = epoch,
@@ -37,7 +37,7 @@ Outcome<TransactionGuard> Partition::take_guard(replication::ProducerId producer
 Outcome<> Partition::check_guard(const TransactionGuard& guard) const {
   const TransactionGuard present = TRY(take_guard(guard.producer_id, guard.producer_epoch));
   if (present.open || present == guard) return {};
-  return Refusal(ErrorCode::concurrent_transactions, "a transaction of the producer has ended meanwhile");
+  return ApiError(ErrorCode::concurrent_transactions, "a transaction of the producer has ended meanwhile");
 }
 
 void Partition::expect_again(const protocol::BatchView& batch) {
@@ -56,15 +56,15 @@ void Partition::expect_again(const protocol::BatchView& batch) {
 // For a batch that the producer state would accept.
 Outcome<> Partition::admit_to_transaction(const protocol::BatchView& batch, protocol::Version produce_version,
                                           const TransactionGuard* guard) {
-  if (guard == nullptr) return Refusal(ErrorCode::invalid_txn_state, "a transactional batch without a transactional id");
+  if (guard == nullptr) return ApiError(ErrorCode::invalid_txn_state, "a transactional batch without a transactional id");
   if (Outcome<> holds = check_guard(*guard); !holds) {
     if (holds.error().code != ErrorCode::concurrent_transactions) return holds;
-    return Refusal(ErrorCode::not_enough_replicas, holds.error().message);  // every client tries again after this code
+    return ApiError(ErrorCode::not_enough_replicas, holds.error().message);  // every client tries again after this code
   }
   if (log_->producers().find(batch.producer_id()) != nullptr) return {};
   // With an epoch for each transaction, the first batch of one has sequence 0.
-  if (produce_version >= produce_enlists_since && batch.base_sequence() != 0)
-    return Refusal(ErrorCode::out_of_order_sequence_number, "an earlier batch of the transaction is missing");
+  if (produce_version >= produce_adds_partitions_since && batch.base_sequence() != 0)
+    return ApiError(ErrorCode::out_of_order_sequence_number, "an earlier batch of the transaction is missing");
   return {};
 }
 
@@ -73,25 +73,25 @@ Outcome<> Partition::admit_in_order(const protocol::BatchView& batch) {
   const auto expected = std::ranges::find(expected_, batch.producer_id(), &Expected::producer_id);
   if (expected == expected_.end() || log_->producers().find(batch.producer_id()) != nullptr) return {};
   if (expected->epoch == batch.producer_epoch() && batch.base_sequence() > expected->sequence)
-    return Refusal(ErrorCode::out_of_order_sequence_number, "an earlier batch of the producer is missing");
+    return ApiError(ErrorCode::out_of_order_sequence_number, "an earlier batch of the producer is missing");
   expected_.erase(expected);
   return {};
 }
 
 Outcome<CommitTicket> Partition::append_marker(const replication::Marker& marker) {
   using replication::MarkerVerdict;
-  if (!leads()) return Refusal(ErrorCode::not_leader_or_follower);
+  if (!leads()) return ApiError(ErrorCode::not_leader_or_follower);
   const replication::ProducerEntry* entry = log_->producers().find(marker.producer_id);
   const MarkerVerdict verdict = replication::judge_marker(marker, entry);
-  if (verdict == MarkerVerdict::invalid_producer_epoch) return Refusal(ErrorCode::invalid_producer_epoch);
-  if (verdict == MarkerVerdict::coordinator_fenced) return Refusal(ErrorCode::transaction_coordinator_fenced);
+  if (verdict == MarkerVerdict::invalid_producer_epoch) return ApiError(ErrorCode::invalid_producer_epoch);
+  if (verdict == MarkerVerdict::coordinator_fenced) return ApiError(ErrorCode::transaction_coordinator_fenced);
   // A copy is answered when the original is committed.
   if (verdict == MarkerVerdict::needless) {
     return CommitTicket{log_->ticket_up_to(entry == nullptr ? 0 : entry->last_offset + 1), leader_epoch()};
   }
   // The coordinator sends the marker again. To leave it out would be wrong: only its commit proves that no later leader has
   // batches of the transaction.
-  if (entry == nullptr && !has_room_for_producer()) return Refusal(ErrorCode::throttling_quota_exceeded);
+  if (entry == nullptr && !has_capacity_for_producer()) return ApiError(ErrorCode::throttling_quota_exceeded);
   const replication::MarkerSource source = marker.by_operator ? entry->last_marker : marker.source;
   const protocol::MarkerRecord record{marker.commit, std::max(source.coordinator_epoch, 0), source.decision_offset};
   const protocol::BatchView batch =

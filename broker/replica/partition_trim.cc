@@ -1,8 +1,8 @@
 // Trimming: records are deleted because a client asks for it, because they are too old, or because the leader has deleted them.
 //
-// Records that a client deletes are gone for good only when every replica that may lead next has deleted them, too. The answer
-// waits for that. A leader sends its log start with each answer to a follower, at once if it has moved, and a follower sends its
-// own with each fetch.
+// Records that a client deletes are gone for good only when every replica that may lead next has deleted them, too. The response
+// waits for that. A leader sends its log start with each response to a follower, at once if it has moved, and a follower sends
+// its own with each fetch.
 #include <algorithm>
 
 #include "broker/replica/partition.h"
@@ -12,19 +12,19 @@ namespace faultline {
 Outcome<Deletion> Partition::delete_records_before(std::int64_t offset) {
   constexpr std::int64_t up_to_watermark = -1;
   const Result<Mutex::Guard> guard = trimming_.lock();
-  if (!guard) return Refusal(guard.error());
-  if (!leads()) return Refusal(ErrorCode::not_leader_or_follower);
+  if (!guard) return ApiError(guard.error());
+  if (!leads()) return ApiError(ErrorCode::not_leader_or_follower);
   if (config_.compacts() && !config_.deletes())
-    return Refusal(ErrorCode::policy_violation, "cleanup.policy does not have 'delete'");
+    return ApiError(ErrorCode::policy_violation, "cleanup.policy does not have 'delete'");
   const std::int32_t epoch = leader_epoch();
   const std::int64_t watermark = high_watermark();
   const std::int64_t target = offset == up_to_watermark ? watermark : offset;
   if (target < 0 || target > watermark) {
-    return Refusal(ErrorCode::offset_out_of_range,
-                   "the watermark is " + std::to_string(watermark) + ", not " + std::to_string(offset) + " or more");
+    return ApiError(ErrorCode::offset_out_of_range,
+                    "the watermark is " + std::to_string(watermark) + ", not " + std::to_string(offset) + " or more");
   }
   const Result<> deleted = log_->delete_records_before(target, watermark);
-  if (!deleted) return Refusal(ErrorCode::kafka_storage_error, to_string(deleted.error()));
+  if (!deleted) return ApiError(ErrorCode::kafka_storage_error, to_string(deleted.error()));
   return Deletion{target, epoch};
 }
 
@@ -32,16 +32,16 @@ Outcome<std::int64_t> Partition::wait_deleted(const Deletion& deletion, Time dea
   for (;;) {
     const replication::Leader* rules = leading();
     if (rules == nullptr || rules->leader_epoch() != deletion.leader_epoch) {
-      return Refusal(ErrorCode::not_leader_or_follower, "the leader has changed: the next one may still have the records");
+      return ApiError(ErrorCode::not_leader_or_follower, "the leader has changed: the next one may still have the records");
     }
     const std::optional<std::int64_t> low = rules->low_watermark();
     if (low && *low >= deletion.offset) return *low;
     const Result<> woken = progress_.wait(deadline);
     if (woken) continue;
     if (woken.error() == Errc::timed_out) {
-      return Refusal(ErrorCode::request_timed_out, "deleted here, but not yet on every replica");
+      return ApiError(ErrorCode::request_timed_out, "deleted here, but not yet on every replica");
     }
-    return Refusal(woken.error());
+    return ApiError(woken.error());
   }
 }
 
@@ -51,7 +51,7 @@ Result<> Partition::tidy(Duration producer_age) {
   if (retired_ || !configured_ || log_->fenced()) return {};
   // Well above the two minutes for which producers send a batch again by default (delivery.timeout.ms).
   constexpr Duration age_in_a_crowd = 300s;
-  log_->expire_producers(has_room_for_producer() ? producer_age : std::min(producer_age, age_in_a_crowd));
+  log_->expire_producers(has_capacity_for_producer() ? producer_age : std::min(producer_age, age_in_a_crowd));
   TRY(log_->apply_retention(high_watermark()));
   return log_->write_checkpoint();
 }
@@ -62,7 +62,7 @@ void Partition::follow_log_start(std::int64_t start) {
   trims_ = true;
   tasks_.spawn("partition.trim", [this, start] {
     if (const Result<Mutex::Guard> guard = trimming_.lock()) {
-      // After a failure the leader's next answer leads to another attempt.
+      // After a failure the leader's next response leads to another attempt.
       static_cast<void>(log_->delete_records_before(start, std::max(start, high_watermark())));
     }
     trims_ = false;

@@ -11,7 +11,7 @@
 
 namespace faultline {
 
-/// All suspend. Errors: whatever keeps the answer from coming; it is then unknown whether the request was seen.
+/// All suspend. Errors: whatever keeps the response from coming; it is then unknown whether the request was seen.
 struct Peers {
   /// Fetch version 17, to the broker with that id. One call at a time for each leader.
   std::function<Result<protocol::FetchResponse>(replication::BrokerId leader, const protocol::FetchRequest&, Time deadline)>

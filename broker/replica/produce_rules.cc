@@ -43,10 +43,10 @@ protocol::ProduceRules produce_rules_of(const TopicConfig& config, codec::Versio
 
 Outcome<> check_new_batch(const TopicConfig& config, const protocol::ProducedBatch& produced) {
   if (produced.batch.size() > static_cast<std::size_t>(config.segment_bytes)) {
-    return Refusal(ErrorCode::record_list_too_large, "batch of " + std::to_string(produced.batch.size()) +
-                                                         " bytes, and segment.bytes is " + std::to_string(config.segment_bytes));
+    return ApiError(ErrorCode::record_list_too_large, "batch of " + std::to_string(produced.batch.size()) +
+                                                          " bytes, and segment.bytes is " + std::to_string(config.segment_bytes));
   }
-  if (produced.refusal) return *produced.refusal;
+  if (produced.rejection) return *produced.rejection;
   return {};
 }
 

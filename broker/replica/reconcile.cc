@@ -45,9 +45,9 @@ void Replicas::follow_metadata() {
     compare();
     for (const auto& job : std::exchange(new_jobs_, {})) {
       jobs_.spawn("replicas.change", [this, job] { work_on(job.first, job.second); });
-      give_way();
+      maybe_yield();
     }
-    give_way();
+    maybe_yield();
   }
 }
 
@@ -244,7 +244,8 @@ Result<> Replicas::make(const TopicIdPartition& id, Slot& slot, const Target& ta
   return slot.partition->configure(target.config);
 }
 
-// The slot keeps the partition, and not this fiber: a crash drops the youngest fiber first, and other fibers may still use the log.
+// The slot keeps the partition, and not this fiber: a crash drops the youngest fiber first, and other fibers may still use the
+// log.
 void Replicas::retire_leaving(Slot& slot) {
   if (slot.leaving == nullptr) return;
   slot.leaving->retire();

@@ -11,10 +11,10 @@ namespace {
 template <class Visit>
 Result<> visit_records(const PartitionLog& log, const protocol::BatchView& batch, Visit&& visit) {
   protocol::RecordIterator records =
-      TRY(protocol::RecordIterator::open(batch, protocol::decompressed_bytes_max_default, give_way));
+      TRY(protocol::RecordIterator::open(batch, protocol::decompressed_bytes_max_default, maybe_yield));
   std::int32_t count = 0;
   for (protocol::RawRecord record; TRY(records.next(record));) {
-    if (++count % protocol::records_per_slice == 0) give_way();
+    if (++count % protocol::records_per_slice == 0) maybe_yield();
     if (records.offset_of(record) < log.log_start()) continue;
     if (!visit(OffsetAndTimestamp{records.offset_of(record), records.timestamp_of(record), batch.partition_leader_epoch()}))
       return {};

@@ -12,11 +12,11 @@ constexpr TracePoint fetch_failed{"fetcher.failed", TraceLevel::debug};
 
 // While a log is late, others are fetched for without waiting at the leader for longer than this, and the late ones are waited
 // for no longer than this before the others go on without them.
-constexpr Duration late_log_patience = 20ms;
+constexpr Duration late_log_timeout = 20ms;
 
 // Less is not asked for: a whole batch comes in any case.
 constexpr std::int32_t least_bytes_max = 64 << 10;
-// After an answer that came too late, half as much; after one that came in time, more by this part of it.
+// After a response that came too late, half as much; after one that came in time, more by this part of it.
 constexpr std::int32_t growth = 16;
 
 }  // namespace
@@ -53,7 +53,7 @@ void ReplicaFetcher::run() {
     const Duration wait = std::min(config_.wait_max, std::max(Duration(0), round.next_due - now));
     round.request.max_wait_ms = static_cast<std::int32_t>(std::chrono::ceil<std::chrono::milliseconds>(wait).count());
     const Time deadline = after(now, wait + config_.timeout);
-    if (wait > late_log_patience) waiting_ = &round;
+    if (wait > late_log_timeout) waiting_ = &round;
     Result<protocol::FetchResponse> response = peers_.fetch(leader_, round.request, deadline);
     waiting_ = nullptr;
     if (!response && response.error() == Errc::cancelled) return;
@@ -77,7 +77,7 @@ void ReplicaFetcher::ask_for_more() { bytes_max_ += std::min(std::max(bytes_max_
 
 // Partitions that were fetched together can usually be fetched together again.
 Result<> ReplicaFetcher::wait_for_logs() {
-  const Time give_up = after(env_.clock.now(), late_log_patience);
+  const Time give_up = after(env_.clock.now(), late_log_timeout);
   while (any_busy()) {
     news_.reset();
     const Result<> woken = news_.wait(give_up);
@@ -119,7 +119,7 @@ void ReplicaFetcher::add_to(Round& round, const TopicIdPartition& id, const std:
     due = std::max(due, std::min(throttle_.due(id, now), after(now, config_.wait_max)));
   }
   if (due > now) {
-    round.next_due = std::min(round.next_due, partition->waits_for_disk(leader_) ? after(now, late_log_patience) : due);
+    round.next_due = std::min(round.next_due, partition->waits_for_disk(leader_) ? after(now, late_log_timeout) : due);
     return;
   }
   const replication::FetchPosition position = partition->fetch_position();
@@ -139,22 +139,22 @@ void ReplicaFetcher::take_in(Round& round, const protocol::FetchResponse& respon
   bool in_sync_took = false;
   bool late_took = false;
   for (const auto& topic : response.responses) {
-    for (const auto& answer : topic.partitions) {
-      const TopicIdPartition id{topic.topic_id, answer.partition_index};
+    for (const auto& result : topic.partitions) {
+      const TopicIdPartition id{topic.topic_id, result.partition_index};
       const auto asked = round.asked.find(id);
       if (asked == round.asked.end()) continue;
       Partition& partition = *asked->second.partition;
-      if (!answer.records.empty()) {
-        if (!partition.in_sync()) throttle_.took(id, static_cast<std::int64_t>(answer.records.size()), env_.clock.now());
+      if (!result.records.empty()) {
+        if (!partition.in_sync()) throttle_.took(id, static_cast<std::int64_t>(result.records.size()), env_.clock.now());
         (partition.in_sync() ? in_sync_took : late_took) = true;
         // The leader stops at the first partition that does not fit. The next request starts there.
         start_at_[partition.in_sync()] = {id.topic_id, id.partition + 1};
       }
-      if (answer.error_code != ErrorCode::none) {
-        emit_event(env_.trace, FetchRefused{partition.name(), protocol::to_string(answer.error_code),
+      if (result.error_code != ErrorCode::none) {
+        emit_event(env_.trace, FetchRefused{partition.name(), protocol::to_string(result.error_code),
                                             asked->second.position.leader_epoch, partition.leader_epoch()});
       }
-      partition.fetched(asked->second.position, answer);
+      partition.fetched(asked->second.position, result);
       round.asked.erase(asked);
     }
   }

@@ -1,13 +1,13 @@
 // ReplicaFetcher: fetches from one leader for all partitions that this broker follows there. One request at a time.
 //
 // A request asks for every partition whose log is ready for more, and waits at the leader until there is something, so that an
-// idle pair of brokers exchanges two requests a second, however many partitions they share. The fetcher appends the answer to all
-// logs at once, and then waits for their syncs together. A log whose sync is slower than the others, or that has to be cut first,
-// does not delay them for long: the next request leaves it out, and does not wait at the leader, so that the log can join again
-// soon.
+// idle pair of brokers exchanges two requests a second, however many partitions they share. The fetcher appends the response to
+// all logs at once, and then waits for their syncs together. A log whose sync is slower than the others, or that has to be cut
+// first, does not delay them for long: the next request leaves it out, and does not wait at the leader, so that the log can join
+// again soon.
 //
-// Answers have a limited size. Partitions in sync come first, since producers wait for them; among equals, those that got nothing
-// last time. On a slow network the fetcher asks for smaller answers, until they arrive in time.
+// Responses have a limited size. Partitions in sync come first, since producers wait for them; among equals, those that got
+// nothing last time. On a slow network the fetcher asks for smaller responses, until they arrive in time.
 #pragma once
 
 #include <array>
@@ -29,7 +29,7 @@ namespace faultline {
 struct FetcherConfig {
   BrokerId self = replication::no_broker;
   Duration wait_max{};  // at the leader, for something to come
-  Duration timeout{};   // for an answer, on top of it
+  Duration timeout{};   // for a response, on top of it
   std::int32_t bytes_max = 0;
   std::int32_t partition_bytes_max = 0;
 };
@@ -75,8 +75,8 @@ class ReplicaFetcher {
   metadata::BrokerEpoch broker_epoch_ = metadata::no_broker_epoch;
   std::map<TopicIdPartition, std::shared_ptr<Partition>> partitions_;
   std::array<TopicIdPartition, 2> start_at_;  // whose turn it is to be first, of those that are not in sync and of those that are
-  bool late_first_ = false;                   // those that are not in sync: the others have taken all of the last answer
-  std::int32_t bytes_max_;                    // of the next answer
+  bool late_first_ = false;                   // those that are not in sync: the others have taken all of the last response
+  std::int32_t bytes_max_;                    // of the next response
   const Round* waiting_ = nullptr;            // the round that may be in a long poll at the leader, until it is interrupted
   Event news_;
 };

@@ -31,7 +31,7 @@ Replicas::Replicas(Env& env, PartitionDirectories& directory, const ReplicasConf
             .lag_time_max = config.lag_time_max,
             .disk_timeout = config.disk_timeout,
             .fetch_backoff = config.fetch_backoff,
-            .repair_patience = config.fetch_timeout,
+            .repair_timeout = config.fetch_timeout,
             .brokers = {},
             .rack_of =
                 [this](BrokerId id) {
@@ -148,24 +148,24 @@ const Replicas::Losses& Replicas::begin_registration() {
 // These messages are repeated for each partition of a request, so they do not contain names, which may be long.
 Outcome<std::shared_ptr<Partition>> Replicas::in_slot(const metadata::TopicImage& topic, std::int32_t index) const {
   if (index < 0 || static_cast<std::size_t>(index) >= topic.partitions.size()) {
-    return Refusal(ErrorCode::unknown_topic_or_partition, "the topic has no such partition");
+    return ApiError(ErrorCode::unknown_topic_or_partition, "the topic has no such partition");
   }
   const auto found = slots_.find({topic.id, index});
-  if (found == slots_.end()) return Refusal(ErrorCode::not_leader_or_follower, "this broker has no replica of it");
-  if (found->second.bad_log) return Refusal(ErrorCode::kafka_storage_error, "the partition's log cannot be opened");
-  if (found->second.partition == nullptr) return Refusal(ErrorCode::not_leader_or_follower, "the replica is being made");
+  if (found == slots_.end()) return ApiError(ErrorCode::not_leader_or_follower, "this broker has no replica of it");
+  if (found->second.bad_log) return ApiError(ErrorCode::kafka_storage_error, "the partition's log cannot be opened");
+  if (found->second.partition == nullptr) return ApiError(ErrorCode::not_leader_or_follower, "the replica is being made");
   return found->second.partition;
 }
 
 Outcome<std::shared_ptr<Partition>> Replicas::partition(std::string_view topic, std::int32_t index) const {
   const metadata::TopicImage* found = image_ == nullptr ? nullptr : image_->topic(topic);
-  if (found == nullptr) return Refusal(ErrorCode::unknown_topic_or_partition, "there is no such topic");
+  if (found == nullptr) return ApiError(ErrorCode::unknown_topic_or_partition, "there is no such topic");
   return in_slot(*found, index);
 }
 
 Outcome<std::shared_ptr<Partition>> Replicas::partition(const Uuid& topic, std::int32_t index) const {
   const metadata::TopicImage* found = image_ == nullptr ? nullptr : image_->topic(topic);
-  if (found == nullptr) return Refusal(ErrorCode::unknown_topic_id, "no topic with id " + to_string(topic));
+  if (found == nullptr) return ApiError(ErrorCode::unknown_topic_id, "no topic with id " + to_string(topic));
   return in_slot(*found, index);
 }
 

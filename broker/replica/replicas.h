@@ -42,7 +42,7 @@ struct ReplicasConfig {
   Duration lag_time_max{30s};                  // replica.lag.time.max.ms
   Duration fetch_wait_max{500ms};              // replica.fetch.wait.max.ms
   Duration fetch_backoff{200ms};               // replica.fetch.backoff.ms: after a failure
-  Duration fetch_timeout{5s};                  // for an answer, on top of the wait: a leader that is gone may not say so
+  Duration fetch_timeout{5s};                  // for a response, on top of the wait: a leader that is gone may not say so
   std::int32_t fetch_bytes_max = 10 << 20;     // replica.fetch.response.max.bytes
   std::int32_t partition_bytes_max = 1 << 20;  // replica.fetch.max.bytes
   std::int64_t follower_bytes_per_second = CatchUpThrottle::no_limit;  // follower.replication.throttled.rate, at the start
@@ -177,7 +177,7 @@ class Replicas {
   Result<> restore(const TopicIdPartition& id, Slot& slot, const Target& target);
   DamagedLog::Source batches_of_others(const TopicIdPartition& id, const DamagedLog& log);
   Result<> mend(const TopicIdPartition& id, const DamagedLog& log, const SegmentSurvey& survey, bool compacted);
-  Result<PeerAnswer> first_batch_of(replication::BrokerId other, const TopicIdPartition& id, std::int64_t offset);
+  Result<PeerResponse> first_batch_of(replication::BrokerId other, const TopicIdPartition& id, std::int64_t offset);
   std::optional<std::int64_t> deleted_elsewhere(const TopicIdPartition& id, const Target& target, const DamagedLog& log,
                                                 const SegmentSurvey& survey);
   bool all_others_lack(const TopicIdPartition& id, const Target& target, const DamagedLog& log, std::int64_t offset);

@@ -37,15 +37,16 @@ struct BatchRepeated {
 };
 
 /// A leader has learnt what became of its proposal of an in-sync set.
-struct IsrAnswered {
+struct IsrResponded {
   std::string_view partition;
-  std::uint64_t number = 0;  // of the proposal
-  std::string_view answer;   // Kafka's name of the error
-  bool repeated = false;     // the request was sent more than once
+  std::uint64_t number = 0;   // of the proposal
+  std::string_view response;  // Kafka's name of the error
+  bool repeated = false;      // the request was sent more than once
 
   static constexpr TracePoint point{"isr.answered", TraceLevel::debug};
-  static constexpr std::tuple fields{EventField("partition", &IsrAnswered::partition), EventField("number", &IsrAnswered::number),
-                                     EventField("answer", &IsrAnswered::answer), EventField("repeated", &IsrAnswered::repeated)};
+  static constexpr std::tuple fields{EventField("partition", &IsrResponded::partition),
+                                     EventField("number", &IsrResponded::number), EventField("answer", &IsrResponded::response),
+                                     EventField("repeated", &IsrResponded::repeated)};
 };
 
 /// A leader has answered a follower's fetch with an error.

@@ -15,9 +15,9 @@ constexpr Duration probation_min = 50ms;
 }  // namespace
 
 Admission::Admission(Env& env, const BrokerConfig& config)
-    : env_(env), config_(config), client_pools_(client_pool_sizes(config)), member_pools_(member_pool_sizes) {}
+    : env_(env), config_(config), client_pools_(client_pool_sizes(config)), node_pools_(node_pool_sizes) {}
 
-Result<> Admission::make_room() {
+Result<> Admission::wait_for_capacity() {
   while (std::ssize(on_probation_) >= config_.spare_descriptors) {
     const Time due = after(on_probation_.front()->since_, probation_min);
     if (env_.clock.now() < due) {
@@ -57,7 +57,7 @@ Admission::Seat::~Seat() {
 
 void Admission::Seat::promote(PeerMemory& memory) {
   vacate();
-  memory.move_to(admission_.member_pools_);
+  memory.move_to(admission_.node_pools_);
 }
 
 void Admission::Seat::vacate() {

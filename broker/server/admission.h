@@ -47,7 +47,7 @@ class Admission {
   Admission(Env& env, const BrokerConfig& config);
 
   /// Suspends until one more connection can be on probation. Errors: cancelled.
-  Result<> make_room();
+  Result<> wait_for_capacity();
   PeerPools& client_pools() { return client_pools_; }
 
  private:
@@ -56,7 +56,7 @@ class Admission {
   const BrokerConfig& config_;
   // Volatile.
   PeerPools client_pools_;
-  PeerPools member_pools_;
+  PeerPools node_pools_;
   std::int32_t clients_ = 0;
   std::map<std::string, std::int32_t> clients_by_host_;
   std::deque<Seat*> on_probation_;  // oldest first

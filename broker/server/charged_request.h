@@ -1,5 +1,5 @@
 // From the bytes of a request to a value that a handler may work on: bounded in size, and with the memory for itself and for its
-// answer charged to its connection. Dispatchers decode clients' requests in no other way, so that no handler can forget.
+// response charged to its connection. Dispatchers decode clients' requests in no other way, so that no handler can forget.
 #pragma once
 
 #include <algorithm>
@@ -29,12 +29,12 @@ Result<Charged<Request>> decode_charged(const Slice& body, protocol::Version ver
   constexpr Duration time_per_element = 40ns;
   constexpr bool appends = Request::api_key == protocol::ApiKey::produce;
   const std::size_t text_bytes_max = caller.elements_max * text_bytes_per_element;
-  const auto give_way_to_clients = [&](std::size_t elements) {
-    if (!caller.member) give_way_before(time_per_element * static_cast<std::int64_t>(elements));
+  const auto yield_to_clients = [&](std::size_t elements) {
+    if (!caller.is_node) maybe_yield_before(time_per_element * static_cast<std::int64_t>(elements));
   };
-  MemoryCharge memory(appends ? caller.memory.appends : caller.memory.answers);
+  MemoryCharge memory(appends ? caller.memory.appends : caller.memory.responses);
   for (bool charged = false;; charged = true) {
-    if (!appends) give_way_to_clients(std::min(body.size(), caller.elements_max));
+    if (!appends) yield_to_clients(std::min(body.size(), caller.elements_max));
     protocol::Reader reader(body, caller.elements_max, text_bytes_max);
     reader.be_lenient();
     Request request = TRY(protocol::decode<Request>(reader, version));
@@ -42,7 +42,7 @@ Result<Charged<Request>> decode_charged(const Slice& body, protocol::Version ver
     const std::size_t bytes = elements * bytes_per_element + (text_bytes_max - reader.text_bytes_left()) * copies_of_text +
                               description_bytes(request, image);
     if (charged || memory.try_grow(bytes)) {
-      give_way_to_clients(bytes / bytes_per_element);
+      yield_to_clients(bytes / bytes_per_element);
       return Charged<Request>{std::move(request), std::move(memory)};
     }
     request = {};  // it waits as bytes, which are charged already

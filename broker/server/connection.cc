@@ -54,7 +54,7 @@ void Connection::run() {
     caller_.polls.end();
     in_flight_.close();
   });
-  const Result<> ended = answer_requests();
+  const Result<> ended = send_responses();
   trace_end("writer", ended);
   if (ended) {
     static_cast<void>(stream_->shutdown_write());  // an error means that the peer is gone, which is fine
@@ -87,7 +87,7 @@ Result<std::optional<Frame>> Connection::next_frame() {
 
 /// The first frame after the handshake, if the peer begins with one.
 Result<std::optional<Frame>> Connection::first_frame() {
-  caller_.member = starter_.trusts_all_peers();
+  caller_.is_node = starter_.trusts_all_peers();
   std::optional<Frame> first = TRY(next_frame());
   if (!first || !quorum::is_hello(first->bytes)) return seat_.on_probation() ? std::nullopt : std::move(first);
   first->memory = {};
@@ -97,7 +97,7 @@ Result<std::optional<Frame>> Connection::first_frame() {
     return frame->bytes;
   };
   TRY(starter_.authenticator().accept(*stream_, first->bytes, next, after(env_.clock.now(), limits_.contended_timeout)));
-  caller_.member = true;
+  caller_.is_node = true;
   caller_.elements_max = codec::max_array_elements;
   seat_.promote(caller_.memory);
   frames_.set_limits(limits_.frame);
@@ -121,25 +121,25 @@ bool Connection::taken_over(Frame& first) {
 Result<> Connection::read_requests() {
   for (bool is_first = true; !stopping_; is_first = false) {
     std::optional<Frame> frame = TRY(is_first ? first_frame() : next_frame());
-    if (!frame || (is_first && caller_.member && taken_over(*frame))) {
+    if (!frame || (is_first && caller_.is_node && taken_over(*frame))) {
       peer_ended_ = true;
       return {};
     }
-    if (!caller_.member) give_way();
+    if (!caller_.is_node) maybe_yield();
     FinishRequest finish = TRY(starter_.start(frame->bytes, caller_));
     TRY(in_flight_.send(InFlight{std::move(finish), std::move(frame->memory)}));
   }
   return {};
 }
 
-Result<> Connection::answer_requests() {
+Result<> Connection::send_responses() {
   for (;;) {
     Result<InFlight> next = in_flight_.receive();
     if (!next && next.error() == Errc::closed) return {};
     const InFlight request = TRY(std::move(next));
     const Reply reply = TRY(request.finish());
     if (reply.frame.empty()) continue;
-    if (!caller_.member) give_way();
+    if (!caller_.is_node) maybe_yield();
     TRY(send(reply));
     if (!caller_.dismissed) continue;
     env_.trace.emit(request_refused,
@@ -166,8 +166,8 @@ Result<> Connection::send(const Reply& reply) {
 }
 
 void Connection::linger() {
-  // If a socket is closed while it has unread requests, TCP discards answers that are still on their way. So this waits for the
-  // peer to see the end of the stream, and drops its unread requests. They get no answer, and had no effect.
+  // If a socket is closed while it has unread requests, TCP discards responses that are still on their way. So this waits for the
+  // peer to see the end of the stream, and drops its unread requests. They get no response, and had no effect.
   std::array<std::uint8_t, 4096> ignored;
   const Time deadline = after(env_.clock.now(), limits_.linger);
   for (;;) {

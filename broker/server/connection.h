@@ -4,10 +4,10 @@
 // waits for a sync. So that they can share syncs, a produce request is *started* (checked and appended) when it arrives, and
 // *finished* (its sync waited for) when its turn to be answered comes. All other requests do everything at their turn, and so see
 // the effects of all earlier requests. The price: a produce request that follows a CreateTopics on the same connection, without
-// waiting for its answer, does not find the topic yet.
+// waiting for its response, does not find the topic yet.
 //
-// The reading fiber notices when the client has gone, and ends the waits of the other one. An answer to a client that reads
-// slowly holds memory, for which other answers may be waiting: then the client has only a few seconds.
+// The reading fiber notices when the client has gone, and ends the waits of the other one. A response to a client that reads
+// slowly holds memory, for which other responses may be waiting: then the client has only a few seconds.
 #pragma once
 
 #include <cstdint>
@@ -34,7 +34,7 @@ struct Reply {
   MemoryCharge records = {};
 };
 
-/// Does the second half of a request. Errors: anything; the connection is closed without an answer.
+/// Does the second half of a request. Errors: anything; the connection is closed without a response.
 using FinishRequest = std::function<Result<Reply>()>;
 
 using quorum::NextFrame;
@@ -47,7 +47,7 @@ class RequestStarter {
   /// Whether an unauthenticated peer counts as a node: BrokerConfig::trusts_all_peers().
   virtual bool trusts_all_peers() const = 0;
   /// Does the first half of a request. Waits in the second half end when the polls of `caller` do.
-  /// Errors: anything; the connection is closed after the answers before it.
+  /// Errors: anything; the connection is closed after the responses before it.
   virtual Result<FinishRequest> start(const Slice& frame, Caller& caller) = 0;
   /// Whether a node's first frame is not of Kafka's protocol. In that case this serves the stream, and returns when it can be
   /// closed. Suspends.
@@ -58,10 +58,10 @@ struct ConnectionLimits {
   FrameLimits frame;
   std::size_t requests_in_flight_max = 0;
   std::size_t request_elements_max = 0;  // of a client's request
-  Duration send_timeout{};               // if a peer has not received an answer after this time, its connection is closed
+  Duration send_timeout{};               // if a peer has not received a response after this time, its connection is closed
   Duration contended_timeout{};          // the same if it receives nothing, and others wait for the memory or the broker stops
   Duration contended_send_timeout{};     // the same for a peer that receives too little
-  Duration linger{};                     // how long the connection stays open after the last answer
+  Duration linger{};                     // how long the connection stays open after the last response
 };
 
 class Connection {
@@ -85,7 +85,7 @@ class Connection {
   Result<std::optional<Frame>> first_frame();
   bool taken_over(Frame& first);
   Result<> read_requests();
-  Result<> answer_requests();
+  Result<> send_responses();
   Result<> send(const Reply& reply);
   void linger();
   void trace_end(std::string_view side, const Result<>& ended);

@@ -14,10 +14,10 @@ constexpr std::size_t requests_in_flight_max = 64;
 // The pause when there are no descriptors left. Connections end all the time, so it is short.
 constexpr Duration accept_pause = 100ms;
 // How long a client that does not read may hold memory for which other requests wait, or delay a stop. Well below the
-// 30 s that clients wait for an answer.
-constexpr Duration stalled_peer_patience = 5s;
-// As long as clients wait for an answer by default (request.timeout.ms). Then they try again on another connection.
-constexpr Duration slow_peer_patience = 30s;
+// 30 s that clients wait for a response.
+constexpr Duration stalled_peer_timeout = 5s;
+// As long as clients wait for a response by default (request.timeout.ms). Then they try again on another connection.
+constexpr Duration slow_peer_timeout = 30s;
 // How long a client has to notice that the connection has ended.
 constexpr Duration linger_time = 1s;
 
@@ -68,7 +68,7 @@ void ConnectionServer::stop() {
 }
 
 void ConnectionServer::serve(std::unique_ptr<Stream> stream, const std::string& listener) {
-  if (!admission_.make_room()) return;
+  if (!admission_.wait_for_capacity()) return;
   serving_.spawn("connection", [this, &listener, held = std::make_shared<std::unique_ptr<Stream>>(std::move(stream))] {
     if (stopping_) return;  // accepted while this stops: the connection would miss the call to stop
     Connection connection(env_, std::move(*held), starter_, admission_, limits(), listener);
@@ -86,8 +86,8 @@ ConnectionLimits ConnectionServer::limits() const {
           .requests_in_flight_max = requests_in_flight_max,
           .request_elements_max = static_cast<std::size_t>(config_.max_request_elements),
           .send_timeout = std::chrono::milliseconds(config_.connections_max_idle_ms),
-          .contended_timeout = stalled_peer_patience,
-          .contended_send_timeout = slow_peer_patience,
+          .contended_timeout = stalled_peer_timeout,
+          .contended_send_timeout = slow_peer_timeout,
           .linger = linger_time};
 }
 

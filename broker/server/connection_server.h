@@ -25,7 +25,7 @@ class ConnectionServer {
   /// The address of the first listener. Requires: listen() succeeded.
   const Endpoint& local() const { return listeners_.front().socket->local(); }
   /// Serves until stop() or the task is cancelled. When it returns, all requests that were read have been answered. A connection
-  /// reads as many as it may have in flight. Later requests stay unread: they have no effect, and get no answer.
+  /// reads as many as it may have in flight. Later requests stay unread: they have no effect, and get no response.
   Result<> run();
   void stop();
 

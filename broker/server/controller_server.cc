@@ -20,12 +20,12 @@ struct ControllerContext {
 using ControllerCall = Call<ControllerContext>;
 
 template <class Request>
-constexpr bool is_open_to_strangers =
+constexpr bool allows_unauthenticated =
     control::is_any_of<Request, protocol::DescribeClusterRequest, protocol::DescribeQuorumRequest>;
 
 /// Does not decode the request. If the response has no error code of its own, the connection ends without one.
 template <class Response>
-Result<FinishRequest> refuse_stranger(const ControllerCall& call) {
+Result<FinishRequest> reject_unauthenticated(const ControllerCall& call) {
   if constexpr (requires(Response response) { response.error_code; }) {
     return FinishRequest([header = call.header, &caller = call.context.caller]() -> Result<Reply> {
       caller.dismissed = true;
@@ -42,18 +42,18 @@ Result<FinishRequest> refuse_stranger(const ControllerCall& call) {
 /// connection run at once, each in a fiber, and are answered in order: a slow decision must not delay the heartbeats behind it.
 template <class Request>
 Result<FinishRequest> start_decision(ControllerCall call) {
-  if (!call.context.caller.member) {
-    if constexpr (is_open_to_strangers<Request>) {
-      return start_with<Request>(std::move(call), [](const ControllerCall& taken, const Request& request) {
+  if (!call.context.caller.is_node) {
+    if constexpr (allows_unauthenticated<Request>) {
+      return defer_call<Request>(std::move(call), [](const ControllerCall& taken, const Request& request) {
         return taken.context.broker.controller_service()->handle(request);
       });
     } else {
-      return refuse_stranger<client::Answer<Request>>(call);
+      return reject_unauthenticated<client::ResponseTo<Request>>(call);
     }
   }
   struct Decision {
     Request request;
-    client::Answer<Request> answer;
+    client::ResponseTo<Request> response;
     Event made;
   };
   const auto decision = std::make_shared<Decision>();  // shared with the connection, which may be gone before the decision
@@ -61,13 +61,13 @@ Result<FinishRequest> start_decision(ControllerCall call) {
   reader.be_lenient();  // in a cluster without a key, clients count as nodes
   decision->request = TRY(protocol::decode<Request>(reader, call.header.api_version));
   call.context.decisions.spawn("decision", [decision, &service = *call.context.broker.controller_service()] {
-    if (!control::may_be_repeated<Request>) give_way_before(control::usual_decision_time);  // a client's, passed on
-    decision->answer = service.handle(decision->request);
+    if (!control::may_be_repeated<Request>) maybe_yield_before(control::usual_decision_time);  // a client's, passed on
+    decision->response = service.handle(decision->request);
     decision->made.set();
   });
   return FinishRequest([header = std::move(call.header), decision]() -> Result<Reply> {
     TRY(decision->made.wait());
-    return reply_to(header, decision->answer);
+    return reply_to(header, decision->response);
   });
 }
 

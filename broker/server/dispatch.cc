@@ -16,8 +16,8 @@ using protocol::ApiKey;
 using BrokerCall = Call<HandlerContext>;
 
 template <class Request>
-Result<FinishRequest> start_handled(BrokerCall call) {
-  return start_with<Request>(std::move(call), [](const BrokerCall& taken, const Request& request) {
+Result<FinishRequest> defer_handled(BrokerCall call) {
+  return defer_call<Request>(std::move(call), [](const BrokerCall& taken, const Request& request) {
     if constexpr (requires { handle(taken.context, request, taken.header.api_version); }) {
       return handle(taken.context, request, taken.header.api_version);
     } else {
@@ -28,14 +28,14 @@ Result<FinishRequest> start_handled(BrokerCall call) {
 
 /// For the APIs that the active controller answers (broker/controller/service).
 template <class Request>
-Result<FinishRequest> start_forwarded(BrokerCall call) {
-  return start_with<Request>(std::move(call),
+Result<FinishRequest> defer_forwarded(BrokerCall call) {
+  return defer_call<Request>(std::move(call),
                              [](const BrokerCall& taken, const Request& request) { return forward(taken.context, request); });
 }
 
-/// For answers whose size only the handler can tell. They are charged like the records of a fetch.
+/// For responses whose size only the handler can tell. They are charged like the records of a fetch.
 template <class Request>
-Result<FinishRequest> start_view(BrokerCall call) {
+Result<FinishRequest> defer_view(BrokerCall call) {
   return FinishRequest([call = std::move(call)]() -> Result<Reply> {
     auto [request, memory] = TRY(decode_call<Request>(call));
     MemoryCharge described(call.context.caller.memory.records);
@@ -48,7 +48,7 @@ Result<FinishRequest> start_view(BrokerCall call) {
 }
 
 template <class Request>
-Result<FinishRequest> start_for_group(BrokerCall call) {
+Result<FinishRequest> defer_for_group(BrokerCall call) {
   return FinishRequest([call = std::move(call)]() -> Result<Reply> {
     auto [request, memory] = TRY(decode_call<Request>(call));
     GroupCall group_call{call.context, call.header, MemoryCharge(call.context.caller.memory.records)};
@@ -58,12 +58,12 @@ Result<FinishRequest> start_for_group(BrokerCall call) {
   });
 }
 
-Result<FinishRequest> start_fetch(BrokerCall call) {
+Result<FinishRequest> defer_fetch(BrokerCall call) {
   return FinishRequest([call = std::move(call)]() -> Result<Reply> {
     auto [request, memory] = TRY(decode_call<protocol::FetchRequest>(call));
-    FetchAnswer answer = TRY(handle_fetch(call.context, request, call.header.api_version));
-    Reply reply = reply_to(call.header, answer.response, std::move(memory));
-    reply.records = std::move(answer.memory);
+    FetchResult response = TRY(handle_fetch(call.context, request, call.header.api_version));
+    Reply reply = reply_to(call.header, response.response, std::move(memory));
+    reply.records = std::move(response.memory);
     return reply;
   });
 }
@@ -83,54 +83,54 @@ Result<FinishRequest> start_versions(BrokerCall call);
 /// The APIs that a broker serves. ApiVersions answers with exactly this list.
 constexpr std::array broker_rows{
     ServedApi<HandlerContext>{ApiKey::produce, start_produce_request},
-    ServedApi<HandlerContext>{ApiKey::fetch, start_fetch},
-    ServedApi<HandlerContext>{ApiKey::list_offsets, start_handled<protocol::ListOffsetsRequest>},
-    ServedApi<HandlerContext>{ApiKey::metadata, start_handled<protocol::MetadataRequest>},
-    ServedApi<HandlerContext>{ApiKey::offset_commit, start_for_group<protocol::OffsetCommitRequest>},
-    ServedApi<HandlerContext>{ApiKey::offset_fetch, start_for_group<protocol::OffsetFetchRequest>},
-    ServedApi<HandlerContext>{ApiKey::find_coordinator, start_handled<protocol::FindCoordinatorRequest>},
-    ServedApi<HandlerContext>{ApiKey::join_group, start_for_group<protocol::JoinGroupRequest>},
-    ServedApi<HandlerContext>{ApiKey::heartbeat, start_for_group<protocol::HeartbeatRequest>},
-    ServedApi<HandlerContext>{ApiKey::leave_group, start_for_group<protocol::LeaveGroupRequest>},
-    ServedApi<HandlerContext>{ApiKey::sync_group, start_for_group<protocol::SyncGroupRequest>},
-    ServedApi<HandlerContext>{ApiKey::describe_groups, start_for_group<protocol::DescribeGroupsRequest>},
-    ServedApi<HandlerContext>{ApiKey::list_groups, start_for_group<protocol::ListGroupsRequest>},
+    ServedApi<HandlerContext>{ApiKey::fetch, defer_fetch},
+    ServedApi<HandlerContext>{ApiKey::list_offsets, defer_handled<protocol::ListOffsetsRequest>},
+    ServedApi<HandlerContext>{ApiKey::metadata, defer_handled<protocol::MetadataRequest>},
+    ServedApi<HandlerContext>{ApiKey::offset_commit, defer_for_group<protocol::OffsetCommitRequest>},
+    ServedApi<HandlerContext>{ApiKey::offset_fetch, defer_for_group<protocol::OffsetFetchRequest>},
+    ServedApi<HandlerContext>{ApiKey::find_coordinator, defer_handled<protocol::FindCoordinatorRequest>},
+    ServedApi<HandlerContext>{ApiKey::join_group, defer_for_group<protocol::JoinGroupRequest>},
+    ServedApi<HandlerContext>{ApiKey::heartbeat, defer_for_group<protocol::HeartbeatRequest>},
+    ServedApi<HandlerContext>{ApiKey::leave_group, defer_for_group<protocol::LeaveGroupRequest>},
+    ServedApi<HandlerContext>{ApiKey::sync_group, defer_for_group<protocol::SyncGroupRequest>},
+    ServedApi<HandlerContext>{ApiKey::describe_groups, defer_for_group<protocol::DescribeGroupsRequest>},
+    ServedApi<HandlerContext>{ApiKey::list_groups, defer_for_group<protocol::ListGroupsRequest>},
     ServedApi<HandlerContext>{ApiKey::api_versions, start_versions},
-    ServedApi<HandlerContext>{ApiKey::create_topics, start_handled<protocol::CreateTopicsRequest>},
-    ServedApi<HandlerContext>{ApiKey::delete_topics, start_handled<protocol::DeleteTopicsRequest>},
-    ServedApi<HandlerContext>{ApiKey::delete_records, start_handled<protocol::DeleteRecordsRequest>},
-    ServedApi<HandlerContext>{ApiKey::init_producer_id, start_handled<protocol::InitProducerIdRequest>},
-    ServedApi<HandlerContext>{ApiKey::offset_for_leader_epoch, start_handled<protocol::OffsetForLeaderEpochRequest>},
-    ServedApi<HandlerContext>{ApiKey::add_partitions_to_txn, start_handled<protocol::AddPartitionsToTxnRequest>},
-    ServedApi<HandlerContext>{ApiKey::add_offsets_to_txn, start_handled<protocol::AddOffsetsToTxnRequest>},
-    ServedApi<HandlerContext>{ApiKey::end_txn, start_handled<protocol::EndTxnRequest>},
-    ServedApi<HandlerContext>{ApiKey::write_txn_markers, start_handled<protocol::WriteTxnMarkersRequest>},
-    ServedApi<HandlerContext>{ApiKey::txn_offset_commit, start_for_group<protocol::TxnOffsetCommitRequest>},
-    ServedApi<HandlerContext>{ApiKey::describe_configs, start_handled<protocol::DescribeConfigsRequest>},
-    ServedApi<HandlerContext>{ApiKey::alter_configs, start_handled<protocol::AlterConfigsRequest>},
-    ServedApi<HandlerContext>{ApiKey::alter_replica_log_dirs, start_handled<protocol::AlterReplicaLogDirsRequest>},
-    ServedApi<HandlerContext>{ApiKey::describe_log_dirs, start_handled<protocol::DescribeLogDirsRequest>},
-    ServedApi<HandlerContext>{ApiKey::create_partitions, start_forwarded<protocol::CreatePartitionsRequest>},
-    ServedApi<HandlerContext>{ApiKey::delete_groups, start_for_group<protocol::DeleteGroupsRequest>},
-    ServedApi<HandlerContext>{ApiKey::elect_leaders, start_forwarded<protocol::ElectLeadersRequest>},
-    ServedApi<HandlerContext>{ApiKey::incremental_alter_configs, start_handled<protocol::IncrementalAlterConfigsRequest>},
+    ServedApi<HandlerContext>{ApiKey::create_topics, defer_handled<protocol::CreateTopicsRequest>},
+    ServedApi<HandlerContext>{ApiKey::delete_topics, defer_handled<protocol::DeleteTopicsRequest>},
+    ServedApi<HandlerContext>{ApiKey::delete_records, defer_handled<protocol::DeleteRecordsRequest>},
+    ServedApi<HandlerContext>{ApiKey::init_producer_id, defer_handled<protocol::InitProducerIdRequest>},
+    ServedApi<HandlerContext>{ApiKey::offset_for_leader_epoch, defer_handled<protocol::OffsetForLeaderEpochRequest>},
+    ServedApi<HandlerContext>{ApiKey::add_partitions_to_txn, defer_handled<protocol::AddPartitionsToTxnRequest>},
+    ServedApi<HandlerContext>{ApiKey::add_offsets_to_txn, defer_handled<protocol::AddOffsetsToTxnRequest>},
+    ServedApi<HandlerContext>{ApiKey::end_txn, defer_handled<protocol::EndTxnRequest>},
+    ServedApi<HandlerContext>{ApiKey::write_txn_markers, defer_handled<protocol::WriteTxnMarkersRequest>},
+    ServedApi<HandlerContext>{ApiKey::txn_offset_commit, defer_for_group<protocol::TxnOffsetCommitRequest>},
+    ServedApi<HandlerContext>{ApiKey::describe_configs, defer_handled<protocol::DescribeConfigsRequest>},
+    ServedApi<HandlerContext>{ApiKey::alter_configs, defer_handled<protocol::AlterConfigsRequest>},
+    ServedApi<HandlerContext>{ApiKey::alter_replica_log_dirs, defer_handled<protocol::AlterReplicaLogDirsRequest>},
+    ServedApi<HandlerContext>{ApiKey::describe_log_dirs, defer_handled<protocol::DescribeLogDirsRequest>},
+    ServedApi<HandlerContext>{ApiKey::create_partitions, defer_forwarded<protocol::CreatePartitionsRequest>},
+    ServedApi<HandlerContext>{ApiKey::delete_groups, defer_for_group<protocol::DeleteGroupsRequest>},
+    ServedApi<HandlerContext>{ApiKey::elect_leaders, defer_forwarded<protocol::ElectLeadersRequest>},
+    ServedApi<HandlerContext>{ApiKey::incremental_alter_configs, defer_handled<protocol::IncrementalAlterConfigsRequest>},
     ServedApi<HandlerContext>{ApiKey::alter_partition_reassignments,
-                              start_forwarded<protocol::AlterPartitionReassignmentsRequest>},
-    ServedApi<HandlerContext>{ApiKey::list_partition_reassignments, start_forwarded<protocol::ListPartitionReassignmentsRequest>},
-    ServedApi<HandlerContext>{ApiKey::offset_delete, start_for_group<protocol::OffsetDeleteRequest>},
-    ServedApi<HandlerContext>{ApiKey::describe_quorum, start_forwarded<protocol::DescribeQuorumRequest>},
-    ServedApi<HandlerContext>{ApiKey::update_features, start_handled<protocol::UpdateFeaturesRequest>},
-    ServedApi<HandlerContext>{ApiKey::describe_cluster, start_handled<protocol::DescribeClusterRequest>},
-    ServedApi<HandlerContext>{ApiKey::describe_producers, start_view<protocol::DescribeProducersRequest>},
-    ServedApi<HandlerContext>{ApiKey::unregister_broker, start_forwarded<protocol::UnregisterBrokerRequest>},
-    ServedApi<HandlerContext>{ApiKey::describe_transactions, start_view<protocol::DescribeTransactionsRequest>},
-    ServedApi<HandlerContext>{ApiKey::list_transactions, start_view<protocol::ListTransactionsRequest>},
-    ServedApi<HandlerContext>{ApiKey::consumer_group_heartbeat, start_for_group<protocol::ConsumerGroupHeartbeatRequest>},
-    ServedApi<HandlerContext>{ApiKey::consumer_group_describe, start_for_group<protocol::ConsumerGroupDescribeRequest>},
-    ServedApi<HandlerContext>{ApiKey::list_config_resources, start_handled<protocol::ListConfigResourcesRequest>},
-    ServedApi<HandlerContext>{ApiKey::describe_topic_partitions, start_handled<protocol::DescribeTopicPartitionsRequest>},
-    ServedApi<HandlerContext>{ApiKey::add_raft_voter, start_forwarded<protocol::AddRaftVoterRequest>},
-    ServedApi<HandlerContext>{ApiKey::remove_raft_voter, start_forwarded<protocol::RemoveRaftVoterRequest>},
+                              defer_forwarded<protocol::AlterPartitionReassignmentsRequest>},
+    ServedApi<HandlerContext>{ApiKey::list_partition_reassignments, defer_forwarded<protocol::ListPartitionReassignmentsRequest>},
+    ServedApi<HandlerContext>{ApiKey::offset_delete, defer_for_group<protocol::OffsetDeleteRequest>},
+    ServedApi<HandlerContext>{ApiKey::describe_quorum, defer_forwarded<protocol::DescribeQuorumRequest>},
+    ServedApi<HandlerContext>{ApiKey::update_features, defer_handled<protocol::UpdateFeaturesRequest>},
+    ServedApi<HandlerContext>{ApiKey::describe_cluster, defer_handled<protocol::DescribeClusterRequest>},
+    ServedApi<HandlerContext>{ApiKey::describe_producers, defer_view<protocol::DescribeProducersRequest>},
+    ServedApi<HandlerContext>{ApiKey::unregister_broker, defer_forwarded<protocol::UnregisterBrokerRequest>},
+    ServedApi<HandlerContext>{ApiKey::describe_transactions, defer_view<protocol::DescribeTransactionsRequest>},
+    ServedApi<HandlerContext>{ApiKey::list_transactions, defer_view<protocol::ListTransactionsRequest>},
+    ServedApi<HandlerContext>{ApiKey::consumer_group_heartbeat, defer_for_group<protocol::ConsumerGroupHeartbeatRequest>},
+    ServedApi<HandlerContext>{ApiKey::consumer_group_describe, defer_for_group<protocol::ConsumerGroupDescribeRequest>},
+    ServedApi<HandlerContext>{ApiKey::list_config_resources, defer_handled<protocol::ListConfigResourcesRequest>},
+    ServedApi<HandlerContext>{ApiKey::describe_topic_partitions, defer_handled<protocol::DescribeTopicPartitionsRequest>},
+    ServedApi<HandlerContext>{ApiKey::add_raft_voter, defer_forwarded<protocol::AddRaftVoterRequest>},
+    ServedApi<HandlerContext>{ApiKey::remove_raft_voter, defer_forwarded<protocol::RemoveRaftVoterRequest>},
 };
 constexpr std::span<const ServedApi<HandlerContext>> broker_apis{broker_rows};
 
@@ -139,7 +139,7 @@ Result<FinishRequest> start_versions(BrokerCall call) {
   FinishRequest finish =
       TRY(start_api_versions(call.header, call.body, call.context.caller, keys_of(broker_apis), call.context.broker.image()));
   Caller& caller = call.context.caller;
-  if (!caller.member) return finish;
+  if (!caller.is_node) return finish;
   caller.polls.interrupt();
   return FinishRequest([&caller, finish = std::move(finish)] {
     caller.polls.resume();
@@ -164,10 +164,10 @@ Result<> with_reason(const Result<>& waited, std::string_view reason) {
 // Clients keep the list of brokers that they get, and some do not ask again after an empty one. So the first list has this broker
 // in it, as in Kafka, and no list is empty.
 Result<FinishRequest> Dispatcher::start(const Slice& frame, Caller& caller) {
-  constexpr Duration patience = 1s;  // then the client does better to ask another broker
+  constexpr Duration timeout = 1s;  // then the client does better to ask another broker
   const HandlerContext context{env_, broker_, forwarding_, caller};
   if (!caught_up_ && !asks_for(ApiKey::api_versions, frame)) {
-    TRY(with_reason(broker_.wait_caught_up(after(env_.clock.now(), patience)),
+    TRY(with_reason(broker_.wait_caught_up(after(env_.clock.now(), timeout)),
                     "the broker has not caught up with the metadata yet"));
     caught_up_ = true;
   }
@@ -176,7 +176,7 @@ Result<FinishRequest> Dispatcher::start(const Slice& frame, Caller& caller) {
       was_active_ = was_active_ || is_alive(broker_.image(), broker_.node_id(), caller.listener);
       return was_active_ && controller_for_clients(broker_, caller.listener) != metadata::no_broker;
     };
-    TRY(with_reason(wait_for_metadata(context, can_list, after(env_.clock.now(), patience)), "the broker is fenced"));
+    TRY(with_reason(wait_for_metadata(context, can_list, after(env_.clock.now(), timeout)), "the broker is fenced"));
   }
   return start_call(broker_apis, context, frame);
 }

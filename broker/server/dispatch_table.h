@@ -48,25 +48,25 @@ Result<Charged<Request>> decode_call(const Call<Context>& call) {
   return decoded;
 }
 
-/// May suspend. `memory`: what was charged for the answer.
+/// May suspend. `memory`: what was charged for the response.
 template <class Response>
 Reply reply_to(const protocol::RequestHeader& header, const Response& response, MemoryCharge memory = {}) {
-  return Reply{protocol::response_frame(header.correlation_id, header.api_version, response, give_way), std::move(memory)};
+  return Reply{protocol::response_frame(header.correlation_id, header.api_version, response, maybe_yield), std::move(memory)};
 }
 
-/// For handlers that do all their work when the request's turn comes: `answer(call, request)` returns the response.
-template <class Request, class Context, class Answer>
-Result<FinishRequest> start_with(Call<Context> call, Answer answer) {
-  return FinishRequest([call = std::move(call), answer]() -> Result<Reply> {
+/// For handlers that do all their work when the request's turn comes: `respond(call, request)` returns the response.
+template <class Request, class Context, class Respond>
+Result<FinishRequest> defer_call(Call<Context> call, Respond respond) {
+  return FinishRequest([call = std::move(call), respond]() -> Result<Reply> {
     Charged<Request> charged = TRY(decode_call<Request>(call));
-    Reply reply = reply_to(call.header, answer(call, charged.request), std::move(charged.memory));
+    Reply reply = reply_to(call.header, respond(call, charged.request), std::move(charged.memory));
     reply.memory.correct_to(reply.frame.front().held_bytes());
     return reply;
   });
 }
 
 /// Answers ApiVersions with the APIs that are served and the cluster's features. If the client's version is newer than this
-/// build's, the answer has version 0, which every client can read, and this API's range.
+/// build's, the response has version 0, which every client can read, and this API's range.
 Result<FinishRequest> start_api_versions(const protocol::RequestHeader& header, const Slice& body, Caller& caller,
                                          std::vector<protocol::ApiKey> served, const metadata::ClusterImage& image);
 

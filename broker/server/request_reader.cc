@@ -80,7 +80,7 @@ Result<Frame> RequestReader::read_body(std::size_t size) {
     if (received > 0 || !charge.try_grow(end, size - end)) {
       const Time waits_since = clock_.now();
       TRY(charge.grow(end - received, size - end));
-      give_way();
+      maybe_yield();
       const Duration waited = clock_.now() - waits_since;  // not the peer's fault
       pace.deadline = after(pace.deadline, waited);
       pace.next_look = after(pace.next_look, waited);

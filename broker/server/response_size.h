@@ -1,4 +1,4 @@
-// How much memory an answer needs beyond what follows from the size of its request: for the APIs in which a few bytes ask for a
+// How much memory a response needs beyond what follows from the size of its request: for the APIs in which a few bytes ask for a
 // description of many topics, partitions or settings. Estimates from above, of the response and its frame together.
 #pragma once
 

@@ -38,7 +38,7 @@ Result<> serve(Env& env, Broker& broker, Event& stop, const BrokerWatch& watch) 
   if (stop.is_set() && parts.outcome()) {
     broker.leave(std::chrono::milliseconds(broker.config().controlled_shutdown_max_wait_ms));
   } else {
-    broker.resign();  // otherwise answers would wait for records that cannot be committed any more
+    broker.resign();  // otherwise responses would wait for records that cannot be committed any more
   }
   server.stop();
   if (broker.config().has_broker_role()) TRY(answered.wait());

@@ -84,7 +84,7 @@ class Fiber {
   Time deadline_ = no_deadline;  // of the present park
   Time timer_at_ = no_deadline;  // when the armed timer goes off; may be earlier than deadline_
   std::uint32_t timer_index_ = not_armed;
-  Duration served_{};       // its place among the fibers that have given way: grows with the time for which it runs
+  Duration served_{};       // its place among the fibers that have yielded: grows with the time for which it runs
   Fiber* older_ = nullptr;  // neighbours among all fibers of tasks_, in order of spawning
   Fiber* newer_ = nullptr;
   TaskGroup* group_ = nullptr;

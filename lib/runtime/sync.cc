@@ -107,12 +107,12 @@ Result<> sleep_until(Time time) {
   return {};
 }
 
-void give_way() { give_way_before({}); }
+void maybe_yield() { maybe_yield_before({}); }
 
-void give_way_before(Duration expected) {
+void maybe_yield_before(Duration expected) {
   Fiber* fiber = Fiber::current();
   ENSURE(fiber != nullptr);
-  fiber->tasks().give_way(expected);
+  fiber->tasks().maybe_yield(expected);
 }
 
 Result<> yield() {

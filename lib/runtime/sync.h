@@ -146,8 +146,8 @@ Result<> yield();
 /// Lets other fibers run during long work. Returns at once unless the loop has been busy for a millisecond. Otherwise it
 /// suspends, even if the fiber is cancelled. Among the fibers that have yielded here, the one with the least CPU time continues
 /// first. Fibers that never call this function run before all of them.
-void give_way();
+void maybe_yield();
 /// The same before a step that is expected to take this long.
-void give_way_before(Duration expected);
+void maybe_yield_before(Duration expected);
 
 }  // namespace faultline

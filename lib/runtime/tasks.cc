@@ -25,7 +25,7 @@ ExceptionGlobals& exception_globals() { return *reinterpret_cast<ExceptionGlobal
 
 constexpr std::uintptr_t stack_alignment = 64;
 
-// How long fibers that give way may run together before the loop looks at sockets and timers again.
+// How long fibers that yield may run together before the loop looks at sockets and timers again.
 constexpr Duration turn_length = 1ms;
 // A fiber that has used less than its share is ahead of the others by up to so much, and so of all new ones.
 constexpr Duration credit_max = 50ms;
@@ -137,7 +137,7 @@ Wake Tasks::yield_current() {
 }
 
 // Fair queueing (Demers, Keshav and Shenker, 1989), with fibers for flows and processor time for bytes.
-void Tasks::give_way(Duration expected) {
+void Tasks::maybe_yield(Duration expected) {
   if (stopwatch_ == nullptr) {
     // Where code takes no time, a random schedule decides: callers must be right whether other fibers run here or not.
     if (schedule_ != nullptr && schedule_->chance({1, 8})) yield_current();
@@ -147,27 +147,27 @@ void Tasks::give_way(Duration expected) {
   if (fiber.doomed_) unwind(fiber);
   ENSURE(fiber.no_suspend_depth_ == 0);
   const Time now = stopwatch_->now();
-  if (now - turn_began_ < turn_length && (in_shared_turn_ || gave_way_.empty())) return;
+  if (now - turn_began_ < turn_length && (in_shared_turn_ || yielded_.empty())) return;
   fiber.state_ = Fiber::State::ready;
   const Duration ran = now - resumed_at_;
-  gave_way_.emplace(fiber.served_ + ran + std::max(ran, expected), &fiber);
+  yielded_.emplace(fiber.served_ + ran + std::max(ran, expected), &fiber);
   switch_to_loop(fiber);
   if (fiber.doomed_) unwind(fiber);
 }
 
 // A short request passes through several fibers. So ready fibers go first, but for no longer than a turn.
-void Tasks::resume_those_that_gave_way() {
+void Tasks::resume_yielded() {
   turn_began_ = stopwatch_->now();
   if (!ready_.empty() && turn_began_ - last_shared_turn_ < turn_length) return;
   in_shared_turn_ = true;
   do {
-    Fiber& fiber = *gave_way_.begin()->second;
+    Fiber& fiber = *yielded_.begin()->second;
     // By the place in the queue (Golestani, 1994), so that the floor also rises while only new fibers run.
-    served_floor_ = std::max(served_floor_, gave_way_.begin()->first - 1ns);  // just before fibers of the same place
-    gave_way_.erase(gave_way_.begin());
+    served_floor_ = std::max(served_floor_, yielded_.begin()->first - 1ns);  // just before fibers of the same place
+    yielded_.erase(yielded_.begin());
     resume(fiber);
     last_shared_turn_ = stopwatch_->now();
-  } while (!gave_way_.empty() && escaped_ == nullptr && last_shared_turn_ - turn_began_ < turn_length);
+  } while (!yielded_.empty() && escaped_ == nullptr && last_shared_turn_ - turn_began_ < turn_length);
   in_shared_turn_ = false;
 }
 
@@ -198,7 +198,7 @@ void Tasks::resume(Fiber& fiber) {
   Fiber::current_ = &fiber;
   if (stopwatch_ != nullptr) {
     // Time that a fiber uses while no other waits is not held against it: it earns credit.
-    if (gave_way_.empty() && !in_shared_turn_) fiber.served_ = std::min(fiber.served_ - turn_length, served_floor_);
+    if (yielded_.empty() && !in_shared_turn_) fiber.served_ = std::min(fiber.served_ - turn_length, served_floor_);
     fiber.served_ = std::max(fiber.served_, served_floor_ - credit_max);
     resumed_at_ = stopwatch_->now();
   }
@@ -260,7 +260,7 @@ void Tasks::run_ready() {
     }
   }
   running_batch_.clear();
-  if (!gave_way_.empty() && escaped_ == nullptr) resume_those_that_gave_way();
+  if (!yielded_.empty() && escaped_ == nullptr) resume_yielded();
   if (has_ready()) announce();
   if (escaped_ != nullptr) [[unlikely]]
     std::rethrow_exception(std::exchange(escaped_, nullptr));
@@ -289,7 +289,7 @@ void Tasks::drop_all() {
     ENSURE(newest_ != &fiber);
   }
   ready_.clear();
-  gave_way_.clear();
+  yielded_.clear();
   announced_ = false;
   escaped_ = nullptr;
   dropping_ = false;

@@ -45,7 +45,7 @@ class Tasks {
   /// Runs the fibers that are ready now, each until it parks. Those that become ready meanwhile wait for the next call.
   /// An exception that escapes a fiber (a failed test assertion) is rethrown here. Requires: called outside of fibers.
   void run_ready();
-  bool has_ready() const { return !ready_.empty() || !gave_way_.empty(); }
+  bool has_ready() const { return !ready_.empty() || !yielded_.empty(); }
   /// The earliest armed timer. It may turn out to be early for its fiber, in which case fire_timers() arms it again.
   Time next_timer() const { return timers_.next(); }
   /// Wakes every fiber whose deadline is at or before `now`.
@@ -65,8 +65,8 @@ class Tasks {
 
   /// From now on fibers are timed by `stopwatch`, which outlives them. A world in which code takes no time sets none.
   void set_stopwatch(const Clock& stopwatch) { stopwatch_ = &stopwatch; }
-  /// See give_way() in runtime/sync.h.
-  void give_way(Duration expected);
+  /// See maybe_yield() in runtime/sync.h.
+  void maybe_yield(Duration expected);
 
   std::size_t fiber_count() const { return fiber_count_; }
   bool dropping() const { return dropping_; }
@@ -92,7 +92,7 @@ class Tasks {
   void cancel(Fiber& fiber);
   void resume(Fiber& fiber);
   void announce();
-  void resume_those_that_gave_way();
+  void resume_yielded();
   void finish(Fiber& fiber);
   static void entry(boost::context::detail::transfer_t transfer);
   void switch_to_loop(Fiber& fiber);
@@ -112,12 +112,12 @@ class Tasks {
   bool dropping_ = false;
   bool announced_ = false;  // on_ready() was called, and run_ready() not yet
   const Clock* stopwatch_ = nullptr;
-  std::multimap<Duration, Fiber*> gave_way_;  // by what each will have been served after its next step
-  Duration served_floor_{};                   // a fiber that was idle starts from here: it cannot save time up
+  std::multimap<Duration, Fiber*> yielded_;  // by what each will have been served after its next step
+  Duration served_floor_{};                  // a fiber that was idle starts from here: it cannot save time up
   Time turn_began_{};
   Time resumed_at_{};  // of the running fiber
   Time last_shared_turn_{};
-  bool in_shared_turn_ = false;  // fibers that gave way are running
+  bool in_shared_turn_ = false;  // fibers that yielded are running
   boost::context::detail::fcontext_t loop_context_ = nullptr;
   const void* loop_stack_bottom_ = nullptr;  // for the sanitizers
   std::size_t loop_stack_bytes_ = 0;

@@ -22,9 +22,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   // No batch that a broker accepts may stop its cleaner.
   const replication::ProducerStates producers;
   for (const std::int64_t clean_end : {std::int64_t{0}, batch.next_offset()}) {
-    compaction::Sieve sieve({.clean_end = clean_end, .map = {.bytes_max = 1000}}, producers);
-    ENSURE(sieve.note(batch).value());
-    batch = sieve.sift(batch, {.now_ms = 1'700'000'000'000}).value();
+    compaction::RecordFilter filter({.clean_end = clean_end, .map = {.bytes_max = 1000}}, producers);
+    ENSURE(filter.note(batch).value());
+    batch = filter.apply(batch, {.now_ms = 1'700'000'000'000}).value();
     ENSURE(protocol::read_records(batch).has_value());
   }
   return 0;

@@ -36,7 +36,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   machine.loaded(step);
   (void)machine.heartbeat(step, {"g", "new", 0, {}, {}, 1000, std::vector<std::string>{"t"}, {}, {}, {}}, {});
   machine.join(step, {"g", 10'000, 1000, "", {}, "consumer", {{"range", protocol::encode_subscription({})}}, {}}, {},
-               machine.held().open());
+               machine.deferred().open());
   machine.describe_classic("g", 0);
   machine.describe_consumer(step, "g");
   for (int month = 0; month < 4; ++month) {

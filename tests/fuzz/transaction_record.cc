@@ -6,17 +6,18 @@
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace faultline;
   const Bytes bytes(data, size);
-  if (const Result<std::string> id = txn::decode_key(bytes)) ENSURE(txn::decode_key(txn::encode_key(*id)).value() == *id);
-  const Result<txn::Transaction> transaction = txn::decode_value(bytes);
+  if (const Result<std::string> id = transaction::decode_key(bytes))
+    ENSURE(transaction::decode_key(transaction::encode_key(*id)).value() == *id);
+  const Result<transaction::Transaction> transaction = transaction::decode_value(bytes);
   if (!transaction) return 0;
-  ENSURE(txn::decode_value(txn::encode_value(*transaction)).value() == *transaction);
+  ENSURE(transaction::decode_value(transaction::encode_value(*transaction)).value() == *transaction);
 
-  txn::Commons commons{.timeout_max = 60s, .id_expiration = 60s};
-  txn::Transactions machine(commons);
-  ENSURE(machine.replay({txn::encode_key("id"), bytes}).has_value());
+  transaction::Commons commons{.timeout_max = 60s, .id_expiration = 60s};
+  transaction::TransactionMachine machine(commons);
+  ENSURE(machine.replay({transaction::encode_key("id"), bytes}).has_value());
   const metadata::ClusterImage image;
   RandomStream random(1);
-  txn::Step step{.now = Time(), .image = image, .random = random};
+  transaction::Step step{.now = Time(), .image = image, .random = random};
   machine.loaded(step);
   while (!machine.entries().empty()) {
     if (!machine.take_decisions().empty()) machine.complete(step, "id");

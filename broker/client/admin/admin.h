@@ -1,7 +1,7 @@
 // Admin: changes and describes topics, partitions, configurations, offsets and the cluster.
 //
 // Each call finds the broker that can answer (the controller, a leader, the broker in question, any) and tries again after errors
-// that pass, until its deadline. A request that changes something may have been carried out although its answer was lost; the
+// that pass, until its deadline. A request that changes something may have been carried out although its response was lost; the
 // error is then that of the second attempt (TOPIC_ALREADY_EXISTS), and so `definite` is false.
 //
 // Every call suspends until it is answered or its deadline has passed. Errors: the broker's; transport; cancelled.
@@ -182,7 +182,7 @@ class Admin {
   /// For all partitions if none are given; then those that need no election are left out of the outcomes.
   ClientResult<PartitionOutcomes> elect_leaders(protocol::ElectionType type,
                                                 const std::optional<std::vector<TopicPartition>>& partitions, Time deadline);
-  /// Begins to move partitions to other replicas; std::nullopt cancels a move. It goes on after the answer.
+  /// Begins to move partitions to other replicas; std::nullopt cancels a move. It goes on after the response.
   ClientResult<PartitionOutcomes> alter_reassignments(
       const std::map<TopicPartition, std::optional<std::vector<std::int32_t>>>& targets, Time deadline);
   /// The moves in progress.
@@ -222,13 +222,13 @@ class Admin {
       return result;
     };
     return cluster_.retrying(deadline, look_elsewhere, [](const ClientError& error) {
-      const bool is_answer =
+      const bool is_final =
           error.code == protocol::ErrorCode::unknown_topic_or_partition || error.code == protocol::ErrorCode::unknown_topic_id;
-      return error.retriable() && !is_answer;
+      return error.retriable() && !is_final;
     });
   }
   template <class Request>
-  ClientResult<Answer<Request>> call_for(const ConfigResource& resource, const Request& request, Time deadline);
+  ClientResult<ResponseTo<Request>> call_for(const ConfigResource& resource, const Request& request, Time deadline);
   std::int32_t timeout_ms(Time deadline) const;
 
   Cluster cluster_;

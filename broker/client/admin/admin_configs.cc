@@ -1,3 +1,4 @@
+// The calls of Admin that describe and change the settings of topics, brokers and groups.
 #include <charconv>
 
 #include "broker/client/admin/admin.h"
@@ -22,13 +23,13 @@ bool is_default(ResourceType type, std::int8_t source) {
   return type == ResourceType::topic ? source != topic_config_source : source == default_config_source;
 }
 
-/// The part of an answer that is about `resource`.
+/// The part of a response that is about `resource`.
 template <class Resources>
 auto about(const Resources& resources, const ConfigResource& resource) -> ClientResult<typename Resources::value_type> {
   for (const auto& said : resources) {
     if (said.resource_type != static_cast<std::int8_t>(resource.type) || said.resource_name != resource.name) continue;
     if (said.error_code == ErrorCode::none) return said;
-    return refusal(said.error_code, resource.name, said.error_message);
+    return admin_error(said.error_code, resource.name, said.error_message);
   }
   return ClientError(Error(Errc::malformed, "the answer leaves out " + resource.name)).indefinite_if(true);
 }
@@ -37,7 +38,7 @@ auto about(const Resources& resources, const ConfigResource& resource) -> Client
 
 /// Only the broker itself knows its configuration. Every broker knows that of a topic.
 template <class Request>
-ClientResult<Answer<Request>> Admin::call_for(const ConfigResource& resource, const Request& request, Time deadline) {
+ClientResult<ResponseTo<Request>> Admin::call_for(const ConfigResource& resource, const Request& request, Time deadline) {
   std::int32_t broker = -1;
   if (resource.type == ResourceType::topic || resource.name.empty())
     return cluster_.call_controller(request, {.deadline = deadline});
@@ -51,15 +52,15 @@ ClientResult<Answer<Request>> Admin::call_for(const ConfigResource& resource, co
 }
 
 ClientResult<ClusterDescription> Admin::describe_cluster(Time deadline) {
-  const auto answer = TRY(retrying(deadline, [&]() -> ClientResult<protocol::DescribeClusterResponse> {
+  const auto response = TRY(retrying(deadline, [&]() -> ClientResult<protocol::DescribeClusterResponse> {
     protocol::DescribeClusterRequest request;
     request.include_fenced_brokers = true;
     auto said = TRY(cluster_.call_any(request, {.deadline = deadline}));
     if (said.error_code != ErrorCode::none) return ClientError(said.error_code, said.error_message.value_or("DescribeCluster"));
     return said;
   }));
-  ClusterDescription cluster{answer.cluster_id, answer.controller_id, {}};
-  for (const auto& broker : answer.brokers) {
+  ClusterDescription cluster{response.cluster_id, response.controller_id, {}};
+  for (const auto& broker : response.brokers) {
     if (broker.port < 0 || broker.port > UINT16_MAX) continue;  // no port, so no broker
     cluster.brokers[broker.broker_id] = {{broker.host, static_cast<std::uint16_t>(broker.port)}, broker.rack, broker.is_fenced};
   }
@@ -67,14 +68,14 @@ ClientResult<ClusterDescription> Admin::describe_cluster(Time deadline) {
 }
 
 ClientResult<std::vector<LogDirDescription>> Admin::describe_log_dirs(std::int32_t broker, Time deadline) {
-  const auto answer = TRY(retrying(deadline, [&]() -> ClientResult<protocol::DescribeLogDirsResponse> {
+  const auto response = TRY(retrying(deadline, [&]() -> ClientResult<protocol::DescribeLogDirsResponse> {
     if (!cluster_.metadata().brokers.contains(broker)) TRY(cluster_.describe(std::vector<std::string>{}, deadline));
     auto said = TRY(cluster_.call(broker, protocol::DescribeLogDirsRequest{}, {.deadline = deadline}));
     if (said.error_code != ErrorCode::none) return ClientError(said.error_code, "DescribeLogDirs");
     return said;
   }));
   std::vector<LogDirDescription> directories;
-  for (const auto& said : answer.results) {
+  for (const auto& said : response.results) {
     LogDirDescription& directory = directories.emplace_back();
     directory.path = said.log_dir;
     directory.error = said.error_code;

@@ -10,7 +10,7 @@
 
 namespace faultline::client {
 
-/// The error of the one entry that an answer about one id must have.
+/// The error of the one entry that a response about one id must have.
 template <class Entries>
 protocol::ErrorCode error_of_only(const Entries& entries) {
   return entries.size() == 1 ? entries.front().error_code : protocol::ErrorCode::unknown_server_error;
@@ -20,25 +20,26 @@ protocol::ErrorCode error_of_only(const Entries& entries) {
 /// Errors: COORDINATOR_NOT_AVAILABLE if a partition has no leader.
 ClientResult<std::map<std::int32_t, Leader>> coordinators_of(Cluster& cluster, const std::string& topic, Time deadline);
 
-/// The answers of all brokers that lead a partition of the internal `topic`, by broker. Asks again if a partition had no leader
+/// The responses of all brokers that lead a partition of the internal `topic`, by broker. Asks again if a partition had no leader
 /// or got another meanwhile, because its ids would be missing without a sign. Suspends.
 template <class Request>
-ClientResult<std::map<std::int32_t, Answer<Request>>> ask_all_coordinators(Cluster& cluster, const std::string& topic,
-                                                                           const Request& request, Time deadline) {
+ClientResult<std::map<std::int32_t, ResponseTo<Request>>> ask_all_coordinators(Cluster& cluster, const std::string& topic,
+                                                                               const Request& request, Time deadline) {
   using protocol::ErrorCode;
-  using Answers = std::map<std::int32_t, Answer<Request>>;
-  return cluster.retrying(deadline, [&]() -> ClientResult<Answers> {
-    Answers answers;
+  using Responses = std::map<std::int32_t, ResponseTo<Request>>;
+  return cluster.retrying(deadline, [&]() -> ClientResult<Responses> {
+    Responses responses;
     const auto before = TRY(coordinators_of(cluster, topic, deadline));
     for (const auto& [index, leader] : before) {
-      if (answers.contains(leader.broker)) continue;
-      auto answer = TRY(cluster.call(leader.broker, request, {.deadline = deadline}));
-      if (answer.error_code != ErrorCode::none) return ClientError(answer.error_code, "broker " + std::to_string(leader.broker));
-      answers.emplace(leader.broker, std::move(answer));
+      if (responses.contains(leader.broker)) continue;
+      auto response = TRY(cluster.call(leader.broker, request, {.deadline = deadline}));
+      if (response.error_code != ErrorCode::none)
+        return ClientError(response.error_code, "broker " + std::to_string(leader.broker));
+      responses.emplace(leader.broker, std::move(response));
     }
     const auto afterwards = TRY(coordinators_of(cluster, topic, deadline));
     if (afterwards != before) return ClientError(ErrorCode::not_coordinator, "the leaders of " + topic + " keep changing");
-    return answers;
+    return responses;
   });
 }
 

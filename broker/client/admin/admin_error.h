@@ -10,7 +10,8 @@ namespace faultline::client {
 
 /// An error about `subject`, with the broker's message if there is one. After REQUEST_TIMED_OUT or an unknown error, the change
 /// may still be made.
-inline ClientError refusal(protocol::ErrorCode code, const std::string& subject, const std::optional<std::string>& message = {}) {
+inline ClientError admin_error(protocol::ErrorCode code, const std::string& subject,
+                               const std::optional<std::string>& message = {}) {
   using protocol::ErrorCode;
   return ClientError(code, message.value_or(subject))
       .indefinite_if(code == ErrorCode::request_timed_out || code == ErrorCode::unknown_server_error);

@@ -16,7 +16,7 @@ namespace {
 
 using protocol::ErrorCode;
 
-constexpr auto error_of_group = [](const auto& answer) { return error_of_only(answer.groups); };
+constexpr auto error_of_group = [](const auto& response) { return error_of_only(response.groups); };
 
 PartitionSet described_partitions(const protocol::ConsumerGroupDescribeResponse::Assignment& assignment) {
   PartitionSet partitions;
@@ -40,8 +40,8 @@ PartitionSet described_partitions(const std::string& protocol_type, const Blob& 
 
 ClientResult<GroupDescription> describe_consumer_group(Coordinator& coordinator, Time deadline) {
   const protocol::ConsumerGroupDescribeRequest request{.group_ids = {coordinator.key()}};
-  const auto answer = TRY(coordinator.ask(request, {.deadline = deadline}, error_of_group));
-  const auto& said = answer.groups.front();
+  const auto response = TRY(coordinator.ask(request, {.deadline = deadline}, error_of_group));
+  const auto& said = response.groups.front();
   const std::int32_t broker = TRY(coordinator.find(deadline));
   GroupDescription group{{"consumer", "consumer", said.group_state, broker}, said.assignor_name, said.group_epoch, {}};
   for (const auto& member : said.members) {
@@ -54,8 +54,8 @@ ClientResult<GroupDescription> describe_consumer_group(Coordinator& coordinator,
 
 ClientResult<GroupDescription> describe_classic_group(Coordinator& coordinator, Time deadline) {
   const protocol::DescribeGroupsRequest request{.groups = {coordinator.key()}};
-  const auto answer = TRY(coordinator.ask(request, {.deadline = deadline}, error_of_group));
-  const auto& said = answer.groups.front();
+  const auto response = TRY(coordinator.ask(request, {.deadline = deadline}, error_of_group));
+  const auto& said = response.groups.front();
   if (said.group_state == "Dead") return ClientError(ErrorCode::group_id_not_found, coordinator.key());  // before version 6
   const std::int32_t broker = TRY(coordinator.find(deadline));
   GroupDescription group{{"classic", said.protocol_type, said.group_state, broker}, said.protocol_data, std::nullopt, {}};
@@ -69,10 +69,10 @@ ClientResult<GroupDescription> describe_classic_group(Coordinator& coordinator, 
 }  // namespace
 
 ClientResult<std::map<std::string, GroupSummary>> GroupAdmin::list(Time deadline) {
-  const auto answers = TRY(ask_all_coordinators(cluster_, "__consumer_offsets", protocol::ListGroupsRequest(), deadline));
+  const auto responses = TRY(ask_all_coordinators(cluster_, "__consumer_offsets", protocol::ListGroupsRequest(), deadline));
   std::map<std::string, GroupSummary> groups;
-  for (const auto& [broker, answer] : answers) {
-    for (const auto& said : answer.groups) {
+  for (const auto& [broker, response] : responses) {
+    for (const auto& said : response.groups) {
       groups[said.group_id] = {said.group_type.empty() ? "classic" : said.group_type, said.protocol_type, said.group_state,
                                broker};
     }
@@ -93,7 +93,7 @@ ClientResult<GroupDescription> GroupAdmin::describe(const std::string& group, Ti
 ClientResult<> GroupAdmin::remove(const std::string& group, Time deadline) {
   Coordinator coordinator(cluster_, CoordinatorKind::group, group);
   const protocol::DeleteGroupsRequest request{.groups_names = {group}};
-  const auto error_of = [](const auto& answer) { return error_of_only(answer.results); };
+  const auto error_of = [](const auto& response) { return error_of_only(response.results); };
   TRY(coordinator.ask(request, {.deadline = deadline}, error_of));
   return {};
 }
@@ -103,9 +103,9 @@ ClientResult<Offsets> GroupAdmin::offsets(const std::string& group, Time deadlin
   Coordinator coordinator(cluster_, CoordinatorKind::group, group);
   protocol::OffsetFetchRequest request;
   request.group_id = group;
-  const auto answer = TRY(coordinator.ask(request, {.deadline = deadline, .version_max = last_for_one_group}));
+  const auto response = TRY(coordinator.ask(request, {.deadline = deadline, .version_max = last_for_one_group}));
   Offsets committed;
-  for (const auto& topic : answer.topics) {
+  for (const auto& topic : response.topics) {
     for (const auto& said : topic.partitions) {
       if (said.committed_offset >= 0) committed[{topic.name, said.partition_index}] = said.committed_offset;
     }
@@ -131,9 +131,9 @@ ClientResult<PartitionOutcomes> GroupAdmin::remove_offsets(const std::string& gr
     if (request.topics.empty() || request.topics.back().name != partition.topic) request.topics.push_back({partition.topic, {}});
     request.topics.back().partitions.push_back({partition.partition});
   }
-  const auto answer = TRY(coordinator.ask(request, {.deadline = deadline}));
+  const auto response = TRY(coordinator.ask(request, {.deadline = deadline}));
   PartitionOutcomes outcomes;
-  for (const auto& topic : answer.topics) {
+  for (const auto& topic : response.topics) {
     for (const auto& said : topic.partitions) {
       outcomes[{topic.name, said.partition_index}] =
           said.error_code == ErrorCode::none ? ClientResult<>() : ClientError(said.error_code, group);

@@ -16,8 +16,8 @@ namespace {
 using protocol::ErrorCode;
 using OpenTransactions = std::vector<OpenTransaction>;
 
-ClientResult<> collect_open(const protocol::DescribeProducersResponse& answer, OpenTransactions& open) {
-  for (const auto& topic : answer.topics) {
+ClientResult<> collect_open(const protocol::DescribeProducersResponse& response, OpenTransactions& open) {
+  for (const auto& topic : response.topics) {
     for (const auto& said : topic.partitions) {
       const TopicPartition partition{topic.name, said.partition_index};
       if (said.error_code != ErrorCode::none) return ClientError(said.error_code, to_string(partition));
@@ -45,8 +45,8 @@ ClientResult<OpenTransactions> ask_for_open(Cluster& cluster, const std::set<Top
   }
   OpenTransactions open;
   for (const auto& [broker, request] : requests) {
-    const auto answer = TRY(cluster.call(broker, request, {.deadline = deadline}));
-    TRY(collect_open(answer, open));
+    const auto response = TRY(cluster.call(broker, request, {.deadline = deadline}));
+    TRY(collect_open(response, open));
   }
   return open;
 }
@@ -94,10 +94,10 @@ ClientResult<> TransactionAdmin::abort_hanging(const OpenTransaction& transactio
   return cluster_.retrying(deadline, [&]() -> ClientResult<> {
     cluster_.mark_stale(partition.topic);
     const Leader leader = TRY(cluster_.leader(partition, deadline));
-    const auto answer = TRY(cluster_.call(leader.broker, request, {.deadline = deadline}));
+    const auto response = TRY(cluster_.call(leader.broker, request, {.deadline = deadline}));
     const ErrorCode code =
-        answer.markers.empty() ? ErrorCode::unknown_server_error : FirstPartitionError()(answer.markers.front());
-    return code == ErrorCode::none ? ClientResult<>() : refusal(code, to_string(partition));
+        response.markers.empty() ? ErrorCode::unknown_server_error : FirstPartitionError()(response.markers.front());
+    return code == ErrorCode::none ? ClientResult<>() : admin_error(code, to_string(partition));
   });
 }
 

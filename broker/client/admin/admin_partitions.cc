@@ -1,3 +1,4 @@
+// The calls of Admin that describe partitions, elect their leaders and move their replicas.
 #include <algorithm>
 
 #include "broker/client/admin/admin.h"
@@ -13,7 +14,7 @@ using protocol::ErrorCode;
 
 ClientResult<> outcome(const TopicPartition& partition, ErrorCode code, const std::optional<std::string>& message) {
   if (code == ErrorCode::none) return {};
-  return refusal(code, message.has_value() ? to_string(partition) + ": " + *message : to_string(partition));
+  return admin_error(code, message.has_value() ? to_string(partition) + ": " + *message : to_string(partition));
 }
 
 /// The entry of `topic` in a request that lists partitions by topic.
@@ -85,14 +86,14 @@ ClientResult<PartitionOutcomes> Admin::elect_leaders(protocol::ElectionType type
       topic_of(topics, partition.topic, &protocol::ElectLeadersRequest::Topic::topic).partitions.push_back(partition.partition);
     }
   }
-  const auto answer = TRY(retrying(deadline, [&]() -> ClientResult<protocol::ElectLeadersResponse> {
+  const auto response = TRY(retrying(deadline, [&]() -> ClientResult<protocol::ElectLeadersResponse> {
     request.timeout_ms = timeout_ms(deadline);
     auto said = TRY(cluster_.call_controller(request, {.deadline = deadline}));
-    if (said.error_code != ErrorCode::none) return refusal(said.error_code, "ElectLeaders");
+    if (said.error_code != ErrorCode::none) return admin_error(said.error_code, "ElectLeaders");
     return said;
   }));
   PartitionOutcomes outcomes;
-  for (const auto& topic : answer.replica_election_results) {
+  for (const auto& topic : response.replica_election_results) {
     for (const auto& said : topic.partition_result) {
       const TopicPartition partition{topic.topic, said.partition_id};
       outcomes.insert_or_assign(partition, outcome(partition, said.error_code, said.error_message));
@@ -108,14 +109,15 @@ ClientResult<PartitionOutcomes> Admin::alter_reassignments(
     topic_of(request.topics, partition.topic, &protocol::AlterPartitionReassignmentsRequest::Topic::name)
         .partitions.push_back({partition.partition, replicas});
   }
-  const auto answer = TRY(retrying(deadline, [&]() -> ClientResult<protocol::AlterPartitionReassignmentsResponse> {
+  const auto response = TRY(retrying(deadline, [&]() -> ClientResult<protocol::AlterPartitionReassignmentsResponse> {
     request.timeout_ms = timeout_ms(deadline);
     auto said = TRY(cluster_.call_controller(request, {.deadline = deadline}));
-    if (said.error_code != ErrorCode::none) return refusal(said.error_code, "AlterPartitionReassignments", said.error_message);
+    if (said.error_code != ErrorCode::none)
+      return admin_error(said.error_code, "AlterPartitionReassignments", said.error_message);
     return said;
   }));
   PartitionOutcomes outcomes;
-  for (const auto& topic : answer.responses) {
+  for (const auto& topic : response.responses) {
     for (const auto& said : topic.partitions) {
       const TopicPartition partition{topic.name, said.partition_index};
       outcomes.insert_or_assign(partition, outcome(partition, said.error_code, said.error_message));
@@ -126,7 +128,7 @@ ClientResult<PartitionOutcomes> Admin::alter_reassignments(
 
 ClientResult<std::map<TopicPartition, Reassignment>> Admin::list_reassignments(Time deadline) {
   protocol::ListPartitionReassignmentsRequest request;
-  const auto answer = TRY(retrying(deadline, [&]() -> ClientResult<protocol::ListPartitionReassignmentsResponse> {
+  const auto response = TRY(retrying(deadline, [&]() -> ClientResult<protocol::ListPartitionReassignmentsResponse> {
     request.timeout_ms = timeout_ms(deadline);
     auto said = TRY(cluster_.call_controller(request, {.deadline = deadline}));
     if (said.error_code != ErrorCode::none)
@@ -134,7 +136,7 @@ ClientResult<std::map<TopicPartition, Reassignment>> Admin::list_reassignments(T
     return said;
   }));
   std::map<TopicPartition, Reassignment> moves;
-  for (const auto& topic : answer.topics) {
+  for (const auto& topic : response.topics) {
     for (const auto& said : topic.partitions) {
       moves[{topic.name, said.partition_index}] = {said.replicas, said.adding_replicas, said.removing_replicas};
     }

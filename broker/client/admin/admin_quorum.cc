@@ -1,3 +1,4 @@
+// The calls of Admin that concern the metadata quorum, the registered brokers and the cluster's features.
 #include "broker/client/admin/admin.h"
 #include "broker/client/admin/admin_error.h"
 #include "broker/protocol/add_raft_voter.h"
@@ -16,10 +17,10 @@ constexpr std::string_view metadata_topic = "__cluster_metadata";
 // Voters are reached on one listener; its name is only carried.
 constexpr std::string_view controller_listener = "CONTROLLER";
 
-/// An answer with one code for all of it.
+/// A response with one code for all of it.
 template <class Response>
 ClientResult<> outcome(const Response& said, const std::string& subject) {
-  return said.error_code == ErrorCode::none ? ClientResult<>() : refusal(said.error_code, subject, said.error_message);
+  return said.error_code == ErrorCode::none ? ClientResult<>() : admin_error(said.error_code, subject, said.error_message);
 }
 
 std::vector<QuorumReplica> replicas(const std::vector<DescribeQuorumResponse::ReplicaState>& said) {

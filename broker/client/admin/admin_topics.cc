@@ -1,3 +1,4 @@
+// The calls of Admin that concern topics and their records.
 #include <algorithm>
 
 #include "broker/client/admin/admin.h"
@@ -17,11 +18,11 @@ constexpr std::int64_t broker_timeout_ms_max = 60'000;
 
 // How long a leader may take to say where a log begins or ends. A dead one stays the leader until its session ends, which takes 9
 // seconds with Kafka's settings.
-constexpr Duration leader_patience = 2s;
+constexpr Duration leader_timeout = 2s;
 
 /// What the broker said about one thing.
 ClientResult<> outcome(ErrorCode code, const std::string& subject, const std::optional<std::string>& message) {
-  return code == ErrorCode::none ? ClientResult<>() : refusal(code, subject, message);
+  return code == ErrorCode::none ? ClientResult<>() : admin_error(code, subject, message);
 }
 
 ClientError left_out(const std::string& subject) { return Error(Errc::malformed, "the answer leaves out " + subject); }
@@ -40,8 +41,8 @@ ClientResult<> Admin::create_topic(const NewTopic& topic, Time deadline, bool va
   for (const auto& [name, value] : topic.configs) request.topics.front().configs.push_back({name, value});
   return retrying(deadline, [&]() -> ClientResult<> {
     request.timeout_ms = timeout_ms(deadline);
-    const auto answer = TRY(cluster_.call_controller(request, {.deadline = deadline}));
-    for (const auto& said : answer.topics) {
+    const auto response = TRY(cluster_.call_controller(request, {.deadline = deadline}));
+    for (const auto& said : response.topics) {
       if (said.name == topic.name) return outcome(said.error_code, topic.name, said.error_message);
     }
     return left_out(topic.name).indefinite_if(true);
@@ -54,8 +55,8 @@ ClientResult<> Admin::delete_topic(const std::string& topic, Time deadline) {
   request.topic_names.push_back(topic);
   return retrying(deadline, [&]() -> ClientResult<> {
     request.timeout_ms = timeout_ms(deadline);
-    const auto answer = TRY(cluster_.call_controller(request, {.deadline = deadline}));
-    for (const auto& said : answer.responses) {
+    const auto response = TRY(cluster_.call_controller(request, {.deadline = deadline}));
+    for (const auto& said : response.responses) {
       if (said.name == topic) return outcome(said.error_code, topic, said.error_message);
     }
     return left_out(topic).indefinite_if(true);
@@ -67,8 +68,8 @@ ClientResult<> Admin::delete_topic(const Uuid& id, Time deadline) {
   request.topics.push_back({std::nullopt, id});
   return retrying(deadline, [&]() -> ClientResult<> {
     request.timeout_ms = timeout_ms(deadline);
-    const auto answer = TRY(cluster_.call_controller(request, {.deadline = deadline}));
-    for (const auto& said : answer.responses) {
+    const auto response = TRY(cluster_.call_controller(request, {.deadline = deadline}));
+    for (const auto& said : response.responses) {
       if (said.topic_id == id) return outcome(said.error_code, to_string(id), said.error_message);
     }
     return left_out(to_string(id)).indefinite_if(true);
@@ -80,8 +81,8 @@ ClientResult<> Admin::create_partitions(const std::string& topic, std::int32_t t
   request.topics.push_back({topic, total, std::nullopt});
   return retrying(deadline, [&]() -> ClientResult<> {
     request.timeout_ms = timeout_ms(deadline);
-    const auto answer = TRY(cluster_.call_controller(request, {.deadline = deadline}));
-    for (const auto& said : answer.results) {
+    const auto response = TRY(cluster_.call_controller(request, {.deadline = deadline}));
+    for (const auto& said : response.results) {
       if (said.name == topic) return outcome(said.error_code, topic, said.error_message);
     }
     return left_out(topic).indefinite_if(true);
@@ -107,7 +108,7 @@ ClientResult<TopicState> Admin::topic_state(const std::string& topic, Time deadl
   for (const auto& [index, partition] : state.metadata.partitions) {
     if (partition.leader >= 0) wanted[{topic, index}] = earliest_offset;
   }
-  const auto ask = [&] { return offsets(wanted, std::min(deadline, after(cluster_.clock().now(), leader_patience))); };
+  const auto ask = [&] { return offsets(wanted, std::min(deadline, after(cluster_.clock().now(), leader_timeout))); };
   for (const auto& [partition, start] : TRY(ask())) {
     if (start) {
       wanted[partition] = latest_offset;
@@ -134,8 +135,8 @@ ClientResult<std::int64_t> Admin::delete_records(const TopicPartition& partition
   return retrying(deadline, [&]() -> ClientResult<std::int64_t> {
     const Leader leader = TRY(cluster_.leader(partition, deadline));
     request.timeout_ms = timeout_ms(deadline);
-    const auto answer = TRY(cluster_.call(leader.broker, request, {.deadline = deadline}));
-    for (const auto& topic : answer.topics) {
+    const auto response = TRY(cluster_.call(leader.broker, request, {.deadline = deadline}));
+    for (const auto& topic : response.topics) {
       for (const auto& said : topic.partitions) {
         if (topic.name != partition.topic || said.partition_index != partition.partition) continue;
         if (said.error_code == ErrorCode::none) return said.low_watermark;

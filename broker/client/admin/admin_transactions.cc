@@ -12,10 +12,10 @@ ClientResult<std::map<std::string, TransactionSummary>> TransactionAdmin::list(T
                                                                                const std::vector<std::int64_t>& producer_ids) {
   protocol::ListTransactionsRequest request;
   request.producer_id_filters = producer_ids;
-  const auto answers = TRY(ask_all_coordinators(cluster_, "__transaction_state", request, deadline));
+  const auto responses = TRY(ask_all_coordinators(cluster_, "__transaction_state", request, deadline));
   std::map<std::string, TransactionSummary> transactions;
-  for (const auto& [broker, answer] : answers) {
-    for (const auto& said : answer.transaction_states) {
+  for (const auto& [broker, response] : responses) {
+    for (const auto& said : response.transaction_states) {
       transactions[said.transactional_id] = {said.producer_id, said.transaction_state, broker};
     }
   }
@@ -25,9 +25,9 @@ ClientResult<std::map<std::string, TransactionSummary>> TransactionAdmin::list(T
 ClientResult<TransactionDescription> TransactionAdmin::describe(const std::string& id, Time deadline) {
   Coordinator coordinator(cluster_, CoordinatorKind::transaction, id);
   const protocol::DescribeTransactionsRequest request{.transactional_ids = {id}};
-  const auto error_of = [](const auto& answer) { return error_of_only(answer.transaction_states); };
-  const auto answer = TRY(coordinator.ask(request, {.deadline = deadline}, error_of));
-  const auto& said = answer.transaction_states.front();
+  const auto error_of = [](const auto& response) { return error_of_only(response.transaction_states); };
+  const auto response = TRY(coordinator.ask(request, {.deadline = deadline}, error_of));
+  const auto& said = response.transaction_states.front();
   const std::int32_t broker = TRY(coordinator.find(deadline));
   TransactionDescription transaction{{said.producer_id, said.transaction_state, broker},
                                      said.producer_epoch,

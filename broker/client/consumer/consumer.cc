@@ -107,9 +107,9 @@ Polled Consumer::take(std::size_t records_max) {
     if (!partition.fetched.empty()) {
       served_last_ = name;
       const std::size_t before = polled.records.size();
-      const std::size_t room = records_max - before;
+      const std::size_t capacity = records_max - before;
       Result<> taken =
-          partition.fetched.take(name, room, config_.decompressed_batch_bytes_max, partition.position, polled.records);
+          partition.fetched.take(name, capacity, config_.decompressed_batch_bytes_max, partition.position, polled.records);
       partition.last_epoch = std::max(partition.last_epoch, partition.fetched.last_epoch());
       for (std::size_t r = before; r < polled.records.size(); ++r) polled.records[r].topic_id = partition.topic_id;
       if (!taken) {

@@ -97,7 +97,7 @@ class Consumer {
     std::optional<Place> place;    // not resolved yet
     std::int64_t position = -1;    // once there is no place; -1 until seek() if offset_reset is none
     std::int32_t last_epoch = -1;  // of the record before the position; -1 if none has been read
-    std::uint64_t assignment = 0;  // changes with each seek: answers to older questions are dropped
+    std::uint64_t assignment = 0;  // changes with each seek: responses to older requests are dropped
     bool preparing = false;        // a fiber looks for its leader or resolves its place
     FetchedBatches fetched;
     Uuid topic_id;  // of what was fetched
@@ -111,7 +111,7 @@ class Consumer {
     Time not_before{};
     std::optional<ClientError> error;  // for the next poll()
   };
-  /// A request to one broker, kept to judge its answer.
+  /// A request to one broker, kept to judge its response.
   struct Asked {
     TopicPartition partition;
     std::uint64_t assignment;

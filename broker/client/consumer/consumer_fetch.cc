@@ -1,4 +1,4 @@
-// The fetching half of the consumer: decides which broker to ask for which partitions, and keeps the answers.
+// The fetching half of the consumer: decides which broker to ask for which partitions, and keeps the responses.
 #include <algorithm>
 #include <set>
 
@@ -97,9 +97,9 @@ void Consumer::prepare(const TopicPartition& name, std::uint64_t assignment) {
 ClientResult<std::int64_t> Consumer::resolve(const TopicPartition& name, Place place, Time deadline) {
   const auto ask = [&](std::int64_t what) -> ClientResult<std::int64_t> {
     auto found = TRY(list_offsets(cluster_, {{name, what}}, config_.isolation, deadline));
-    const ClientResult<FoundOffset>& answer = found.at(name);
-    if (!answer) return answer.error();
-    return answer->offset;
+    const ClientResult<FoundOffset>& response = found.at(name);
+    if (!response) return response.error();
+    return response->offset;
   };
   switch (place.kind) {
     case Place::Kind::offset: return place.value;
@@ -153,18 +153,18 @@ void Consumer::fetch(std::int32_t broker, const std::vector<Asked>& asked) {
     request.topics.back().partitions.push_back(partition);
   }
 
-  const ClientResult<FetchResponse> answer = cluster_.call(broker, request, options, Lane::fetch);
-  if (!answer && answer.error().is_cancelled()) return;
-  const bool refused = answer.has_value() && answer->error_code != ErrorCode::none;
-  if (!answer || refused) {
-    const ClientError error = refused ? ClientError(answer->error_code, "Fetch") : answer.error();
+  const ClientResult<FetchResponse> response = cluster_.call(broker, request, options, Lane::fetch);
+  if (!response && response.error().is_cancelled()) return;
+  const bool refused = response.has_value() && response->error_code != ErrorCode::none;
+  if (!response || refused) {
+    const ClientError error = refused ? ClientError(response->error_code, "Fetch") : response.error();
     for (const Asked& one : asked) {
       if (Partition* partition = still_asked(one.partition, one.assignment); partition != nullptr)
         fail(*partition, one.partition, error);
     }
     return;
   }
-  for (const auto& topic : answer->responses) {
+  for (const auto& topic : response->responses) {
     for (const auto& said : topic.partitions) {
       const auto one = std::ranges::find_if(asked, [&](const Asked& candidate) {
         const bool same_topic =
@@ -208,7 +208,7 @@ void Consumer::accept(std::int32_t broker, const Asked& asked, const FetchRespon
     aborted = *said.aborted_transactions;
   Result<FetchedBatches> fetched = FetchedBatches::cut(said.records.joined(), asked.position, std::move(aborted));
   if (!fetched) {
-    // The answer is well-formed, but its records are not: another connection would give the same.
+    // The response is well-formed, but its records are not: another connection would give the same.
     ClientError error(ErrorCode::corrupt_message, to_string(asked.partition) + ": " + to_string(fetched.error()));
     return fail(*partition, asked.partition, std::move(error));
   }

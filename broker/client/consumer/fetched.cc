@@ -36,16 +36,16 @@ Result<FetchedBatches> FetchedBatches::cut(const Slice& records, std::int64_t po
 
 Result<> FetchedBatches::take(const TopicPartition& partition, std::size_t records_max, std::size_t batch_bytes_max,
                               std::int64_t& position, std::vector<ConsumerRecord>& out) {
-  std::size_t room = records_max;
+  std::size_t capacity = records_max;
   for (;;) {
-    for (; next_ < unpacked_.size() && room > 0; ++next_, --room) {
+    for (; next_ < unpacked_.size() && capacity > 0; ++next_, --capacity) {
       position = unpacked_[next_].offset + 1;
       out.push_back(std::move(unpacked_[next_]));
     }
     if (next_ < unpacked_.size()) return {};
     // The end of a batch may lie past its last record: compaction leaves gaps, control batches have nothing for the user.
     position = std::max(position, unpacked_end_);
-    if (batches_.empty() || room == 0) return {};
+    if (batches_.empty() || capacity == 0) return {};
     TRY(unpack(partition, batch_bytes_max, position));
     batches_.pop_back();
   }

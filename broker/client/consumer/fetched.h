@@ -1,8 +1,9 @@
 // FetchedBatches: batches of one partition whose records were not returned to the user yet. They are checked and decoded one at a
-// time, when their records are needed, so that a large answer does not need much more memory.
+// time, when their records are needed, so that a large response does not need much more memory.
 //
-// read_committed: the broker lists the transactions in the answer that were aborted, by producer and first offset. Their batches
-// are left out until the producer's abort marker ends them; several transactions of one producer follow one another (KIP-98).
+// read_committed: the broker lists the transactions in the response that were aborted, by producer and first offset. Their
+// batches are left out until the producer's abort marker ends them; several transactions of one producer follow one another
+// (KIP-98).
 #pragma once
 
 #include <cstddef>

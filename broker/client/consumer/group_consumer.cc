@@ -116,14 +116,14 @@ ClientResult<> GroupConsumer::leave(Time deadline) {
 ClientResult<> GroupConsumer::commit(const Offsets& offsets, Time deadline) {
   const auto request = commit_request<protocol::OffsetCommitRequest>(identity(), offsets);
   bool any_taken = false;
-  const auto error_of = [&](const protocol::OffsetCommitResponse& answer) {
-    for (const auto& topic : answer.topics) {
+  const auto error_of = [&](const protocol::OffsetCommitResponse& response) {
+    for (const auto& topic : response.topics) {
       for (const auto& partition : topic.partitions) any_taken = any_taken || partition.error_code == ErrorCode::none;
     }
-    return FirstPartitionError()(answer);
+    return FirstPartitionError()(response);
   };
-  auto answer = coordinator_.call(request, {.deadline = deadline}, error_of);
-  if (!answer) return std::move(answer).error().indefinite_if(any_taken);
+  auto response = coordinator_.call(request, {.deadline = deadline}, error_of);
+  if (!response) return std::move(response).error().indefinite_if(any_taken);
   return {};
 }
 
@@ -133,15 +133,15 @@ ClientResult<Offsets> GroupConsumer::committed(const PartitionSet& partitions, T
   request.topics = by_topic<protocol::OffsetFetchRequest::Topic>(partitions);
   request.groups.push_back({config_.group_id, std::nullopt, -1, request.topics});
   request.require_stable = true;
-  const auto error_of = [](const protocol::OffsetFetchResponse& answer) {
+  const auto error_of = [](const protocol::OffsetFetchResponse& response) {
     const auto in = [](const auto& group) {
       return group.error_code != ErrorCode::none ? group.error_code : FirstPartitionError()(group);
     };
-    return answer.groups.empty() ? in(answer) : in(answer.groups.front());
+    return response.groups.empty() ? in(response) : in(response.groups.front());
   };
-  const protocol::OffsetFetchResponse answer = TRY(coordinator_.ask(request, {.deadline = deadline}, error_of));
+  const protocol::OffsetFetchResponse response = TRY(coordinator_.ask(request, {.deadline = deadline}, error_of));
   Offsets offsets;
-  for (const auto& topic : answer.groups.empty() ? answer.topics : answer.groups.front().topics) {
+  for (const auto& topic : response.groups.empty() ? response.topics : response.groups.front().topics) {
     for (const auto& said : topic.partitions) {
       const TopicPartition partition{topic.name, said.partition_index};
       if (said.committed_offset >= 0 && partitions.contains(partition)) offsets[partition] = said.committed_offset;

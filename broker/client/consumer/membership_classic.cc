@@ -51,9 +51,9 @@ class ClassicMember {
       return {};
     }
     const protocol::HeartbeatRequest request{config_.group_id, identity_.generation, identity_.member_id, config_.instance_id};
-    const auto answer = parts_.coordinator.call(request, {});
-    if (answer || !answer.error().retriable()) next_heartbeat_ = parts_.within(config_.heartbeat_interval);
-    if (!answer) return answer.error();
+    const auto response = parts_.coordinator.call(request, {});
+    if (response || !response.error().retriable()) next_heartbeat_ = parts_.within(config_.heartbeat_interval);
+    if (!response) return response.error();
     if (parts_.cluster.clock().now() >= follow_up_) must_join_ = true;
     // The coordinator of a classic group does not watch topics: the group's leader does.
     if (!counts_.empty() && parts_.cluster.clock().now() >= next_count_) must_join_ = TRY(count_partitions()) || must_join_;
@@ -82,8 +82,8 @@ class ClassicMember {
   }
 
   ClientResult<> join() {
-    const auto error_of = [](const JoinGroupResponse& answer) {
-      return answer.error_code == ErrorCode::member_id_required ? ErrorCode::none : answer.error_code;
+    const auto error_of = [](const JoinGroupResponse& response) {
+      return response.error_code == ErrorCode::member_id_required ? ErrorCode::none : response.error_code;
     };
     JoinGroupResponse joined = TRY(parts_.coordinator.call(join_request(), waiting(), error_of));
     identity_.member_id = joined.member_id;
@@ -115,8 +115,8 @@ class ClassicMember {
     counts_.clear();
     follow_up_ = no_deadline;
     if (joined.leader == joined.member_id) request.assignments = TRY(lead(joined));
-    const protocol::SyncGroupResponse answer = TRY(parts_.coordinator.call(request, waiting()));
-    return partitions_in(TRY(protocol::decode_assignment(answer.assignment)).assigned_partitions);
+    const protocol::SyncGroupResponse response = TRY(parts_.coordinator.call(request, waiting()));
+    return partitions_in(TRY(protocol::decode_assignment(response.assignment)).assigned_partitions);
   }
 
   ClientResult<std::vector<SyncGroupRequest::Assignment>> lead(JoinGroupResponse& joined) {

@@ -1,4 +1,4 @@
-// A member of a group under the consumer protocol (KIP-848). Each heartbeat says what the member holds, and the answer what it
+// A member of a group under the consumer protocol (KIP-848). Each heartbeat says what the member holds, and the response what it
 // may hold. The coordinator gives a partition to another member only after this one has stopped reporting it.
 #include <algorithm>
 
@@ -36,13 +36,13 @@ class HeartbeatingMember {
       TRY(member_.rest_until(next_heartbeat_));
       return {};
     }
-    const ClientResult<ConsumerGroupHeartbeatResponse> answer = parts_.coordinator.call(request(), {});
-    if (answer) return accept(*answer);
+    const ClientResult<ConsumerGroupHeartbeatResponse> response = parts_.coordinator.call(request(), {});
+    if (response) return accept(*response);
     reported_.reset();
-    const ErrorCode code = answer.error().code;
+    const ErrorCode code = response.error().code;
     const bool is_out =
         code == ErrorCode::unknown_member_id || code == ErrorCode::fenced_member_epoch || code == ErrorCode::group_id_not_found;
-    if (!is_out || epoch_ == joining_epoch) return answer.error();
+    if (!is_out || epoch_ == joining_epoch) return response.error();
     epoch_ = joining_epoch;
     target_.clear();
     TRY(member_.lose_everything());
@@ -70,15 +70,15 @@ class HeartbeatingMember {
     return request;
   }
 
-  ClientResult<> accept(const ConsumerGroupHeartbeatResponse& answer) {
+  ClientResult<> accept(const ConsumerGroupHeartbeatResponse& response) {
     reported_ = held_;
-    owes_report_ = answer.assignment.has_value();
-    next_heartbeat_ = parts_.within(std::chrono::milliseconds(std::max(answer.heartbeat_interval_ms, 1)));
-    epoch_ = member_.identity.generation = answer.member_epoch;
-    if (answer.member_id.has_value()) member_.identity.member_id = *answer.member_id;
-    if (answer.assignment.has_value()) {
+    owes_report_ = response.assignment.has_value();
+    next_heartbeat_ = parts_.within(std::chrono::milliseconds(std::max(response.heartbeat_interval_ms, 1)));
+    epoch_ = member_.identity.generation = response.member_epoch;
+    if (response.member_id.has_value()) member_.identity.member_id = *response.member_id;
+    if (response.assignment.has_value()) {
       target_.clear();
-      for (const auto& topic : answer.assignment->topic_partitions) {
+      for (const auto& topic : response.assignment->topic_partitions) {
         for (const std::int32_t index : topic.partitions) target_.insert({topic.topic_id, index});
       }
     }

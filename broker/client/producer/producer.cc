@@ -35,7 +35,7 @@ Producer::Producer(const Env& env, ProducerConfig config, std::string_view name)
       config_(std::move(config)),
       cluster_(env, config_.cluster, name),
       sticky_(env.random.child(name).stream("client.sticky"), config_.batch_bytes),
-      room_(config_.buffer_bytes),
+      buffer_memory_(config_.buffer_bytes),
       tasks_(env.tasks) {
   ENSURE(config_.validate().has_value());
   tasks_.spawn("producer.sender", [this] { run_sender(); });
@@ -54,12 +54,12 @@ ClientResult<Delivery> Producer::send(ProducerRecord record) {
   }
   const Time deadline = after(clock_.now(), config_.block_max);
   const std::int32_t partition = TRY(choose_partition(record, bytes, deadline));
-  if (Result<> room = room_.acquire(bytes, deadline); !room) {
-    if (room.error() == Errc::timed_out) return Error(Errc::resource_exhausted, "buffer.memory is full");
-    return room.error();
+  if (Result<> acquired = buffer_memory_.acquire(bytes, deadline); !acquired) {
+    if (acquired.error() == Errc::timed_out) return Error(Errc::resource_exhausted, "buffer.memory is full");
+    return acquired.error();
   }
   if (closed_) {
-    room_.release(bytes);
+    buffer_memory_.release(bytes);
     return Error(Errc::closed, "the producer is closed");
   }
   return append(std::move(record), partition, bytes);

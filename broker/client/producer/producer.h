@@ -4,7 +4,7 @@
 //                partition are on their way at a time, in order, to one leader; a broker refuses a batch if it lacks the one
 //                before it, and refused batches are sent again one by one. A partition whose batches are not numbered has one on
 //                its way.
-//   retries      A batch is sent again after a broken connection, a missing answer or an error that passes, until
+//   retries      A batch is sent again after a broken connection, a missing response or an error that passes, until
 //                delivery_timeout or `retries`. Batches are numbered, so that brokers know one that comes again (idempotence,
 //                KIP-98). Without that an attempt whose outcome is unknown may have been appended, and a retry then appends
 //                again: Acknowledgement::maybe_duplicated says when that can have happened.
@@ -88,7 +88,7 @@ class Producer {
     std::uint32_t attempts = 0;
     bool maybe_appended = false;
     Time not_before{};
-    std::optional<Time> gap_patience;  // until when it is sent again although a broker lacks the batches before it
+    std::optional<Time> gap_deadline;  // until when it is sent again although a broker lacks the batches before it
   };
   struct Queue {
     TopicPartition partition;
@@ -125,7 +125,7 @@ class Producer {
   void launch(Request request);
   void send_request(const Request& request);
   protocol::ProduceRequest encode(const Request& request);
-  void settle(const Request& request, const protocol::ProduceResponse& answer);
+  void settle(const Request& request, const protocol::ProduceResponse& response);
   void settle(Queue& queue, Batch& batch, ClientError error);
   void acknowledge(Queue& queue, Batch& batch, std::int64_t base_offset, std::int64_t append_time_ms);
   void finish(Queue& queue, Batch& batch, ClientResult<Acknowledgement> result);
@@ -147,7 +147,7 @@ class Producer {
   // Volatile.
   Cluster cluster_;
   StickyPartitioner sticky_;
-  Semaphore room_;
+  Semaphore buffer_memory_;
   std::map<TopicPartition, Queue> queues_;
   std::map<std::int32_t, std::uint32_t> in_flight_;  // requests by broker
   std::uint64_t batches_sent_ = 0;

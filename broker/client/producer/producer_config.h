@@ -24,7 +24,7 @@ struct ProducerConfig {
   std::optional<bool> idempotence;                      // enable.idempotence; by default on, if acks and retries allow it
   std::uint32_t requests_in_flight_max = 5;             // max.in.flight.requests.per.connection
 
-  /// Whether records are written once, whatever happens to requests and answers.
+  /// Whether records are written once, whatever happens to requests and responses.
   bool idempotent() const { return idempotence.value_or(acks == -1 && retries > 0); }
 
   /// Errors: invalid_argument; the detail names the setting.

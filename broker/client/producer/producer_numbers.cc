@@ -36,9 +36,9 @@ void Producer::ask_producer_id() {
   const Time deadline = after(clock_.now(), config_.delivery_timeout);
   std::optional<std::int32_t> asked;  // a broker without a connection to the controller may have no ids left
   const auto attempt = [&]() -> ClientResult<std::int64_t> {
-    const protocol::InitProducerIdResponse answer = TRY(cluster_.call_next(asked, request, {.deadline = deadline}));
-    if (answer.error_code != ErrorCode::none) return ClientError(answer.error_code, "InitProducerId");
-    return answer.producer_id;
+    const protocol::InitProducerIdResponse response = TRY(cluster_.call_next(asked, request, {.deadline = deadline}));
+    if (response.error_code != ErrorCode::none) return ClientError(response.error_code, "InitProducerId");
+    return response.producer_id;
   };
   const ClientResult<std::int64_t> id = cluster_.retrying(deadline, attempt);
   asking_producer_id_ = false;
@@ -80,8 +80,8 @@ bool Producer::goes_again(Queue& queue, Batch& batch, const ClientError& error) 
   if (&batch != queue.batches.front().get()) return true;
   if (batch.maybe_appended) {
     cluster_.mark_stale(queue.partition.topic);
-    if (!batch.gap_patience) batch.gap_patience = after(clock_.now(), config_.cluster.connection.request_timeout);
-    return clock_.now() < *batch.gap_patience;
+    if (!batch.gap_deadline) batch.gap_deadline = after(clock_.now(), config_.cluster.connection.request_timeout);
+    return clock_.now() < *batch.gap_deadline;
   }
   if (transaction_.has_value()) return false;
   begin_epoch(queue);

@@ -1,4 +1,4 @@
-// The sending half of the producer: one fiber decides what goes out, one fiber per request waits for its answer.
+// The sending half of the producer: one fiber decides what goes out, one fiber per request waits for its response.
 #include <algorithm>
 #include <tuple>
 
@@ -184,7 +184,7 @@ void Producer::send_request(const Request& request) {
     if (batch->in_flight) deadline = std::max(deadline, batch->expires);
   }
   std::optional<ClientError> error;
-  std::optional<protocol::ProduceResponse> answer;
+  std::optional<protocol::ProduceResponse> response;
   if (message.topic_data.empty()) {
     // No batch could be encoded, and all have failed.
   } else if (config_.acks == 0) {
@@ -194,12 +194,12 @@ void Producer::send_request(const Request& request) {
     const protocol::Version version = transaction_ ? transaction_->produce_version_max : protocol::last_produce_version_by_name;
     ClientResult<protocol::ProduceResponse> answered = cluster_.call(request.broker, message, {deadline, version});
     if (answered) {
-      answer = *std::move(answered);
+      response = *std::move(answered);
     } else {
       error = std::move(answered).error();
     }
   }
-  if (answer.has_value()) settle(request, *answer);
+  if (response.has_value()) settle(request, *response);
   for (const auto& [queue, batch] : request.batches) {
     if (!batch->in_flight) continue;
     if (error.has_value()) {
@@ -215,8 +215,8 @@ void Producer::send_request(const Request& request) {
   changed_.notify_all();
 }
 
-void Producer::settle(const Request& request, const protocol::ProduceResponse& answer) {
-  for (const auto& topic : answer.responses) {
+void Producer::settle(const Request& request, const protocol::ProduceResponse& response) {
+  for (const auto& topic : response.responses) {
     for (const auto& said : topic.partition_responses) {
       const auto found = std::ranges::find_if(request.batches, [&](const Addressed& sent) {
         const TopicPartition& partition = sent.queue->partition;
@@ -276,7 +276,7 @@ void Producer::finish(Queue& queue, Batch& batch, ClientResult<Acknowledgement> 
   if (!result) numbers_left_over(queue, batch, result.error());
   batch.outcome->result = std::move(result);
   batch.outcome->done.set();
-  room_.release(batch.bytes);
+  buffer_memory_.release(batch.bytes);
   changed_.notify_all();
 }
 
@@ -285,7 +285,7 @@ void Producer::fail_everything(const Error& error) {
   for (auto& [partition, queue] : queues_) {
     while (!queue.batches.empty()) {
       Batch& batch = *queue.batches.front();
-      // A batch without an answer may have been appended, or may still be.
+      // A batch without a response may have been appended, or may still be.
       const bool awaited = std::exchange(batch.in_flight, false) && batch.attempts > 0;
       finish(queue, batch, ClientError(error).indefinite_if(batch.maybe_appended || awaited));
     }

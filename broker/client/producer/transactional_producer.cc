@@ -22,8 +22,8 @@ constexpr protocol::Version add_partitions_of_version_1 = 3;
 constexpr protocol::Version offset_commit_of_version_1 = 4;
 constexpr protocol::Version end_of_version_1 = 4;
 
-ErrorCode error_of_added(const protocol::AddPartitionsToTxnResponse& answer) {
-  const auto& topics = answer.results_by_topic_v3_and_below;
+ErrorCode error_of_added(const protocol::AddPartitionsToTxnResponse& response) {
+  const auto& topics = response.results_by_topic_v3_and_below;
   if (topics.empty() || topics.front().results_by_partition.empty()) return ErrorCode::unknown_server_error;
   return topics.front().results_by_partition.front().partition_error_code;
 }
@@ -51,12 +51,12 @@ TransactionalProducer::TransactionalProducer(const Env& env, const ProducerConfi
 
 /// Coordinator::ask() for a request of the open transaction.
 template <class Request, class ErrorOf>
-ClientResult<Answer<Request>> TransactionalProducer::ask(Coordinator& coordinator, const Request& request,
-                                                         const CallOptions& options, ErrorOf error_of) {
-  ClientResult<Answer<Request>> outcome = producer_.cluster_.retrying(options.deadline, [&] {
-    ClientResult<Answer<Request>> answer = coordinator.call(request, options, error_of);
-    if (version_ == 1 && !answer && !answer.error().definite) needs_epoch_ = true;
-    return answer;
+ClientResult<ResponseTo<Request>> TransactionalProducer::ask(Coordinator& coordinator, const Request& request,
+                                                             const CallOptions& options, ErrorOf error_of) {
+  ClientResult<ResponseTo<Request>> outcome = producer_.cluster_.retrying(options.deadline, [&] {
+    ClientResult<ResponseTo<Request>> response = coordinator.call(request, options, error_of);
+    if (version_ == 1 && !response && !response.error().definite) needs_epoch_ = true;
+    return response;
   });
   if (!outcome) transaction_.fail(outcome.error());
   return outcome;
@@ -73,8 +73,8 @@ ClientResult<> TransactionalProducer::init(Time deadline) {
 ClientResult<std::int16_t> TransactionalProducer::version_of_cluster(Time deadline) {
   Cluster& cluster = producer_.cluster_;
   const protocol::ApiVersionsRequest request{software_name, software_version};
-  const auto answer = TRY(cluster.retrying(deadline, [&] { return cluster.call_any(request, {.deadline = deadline}); }));
-  const bool has_2 = std::ranges::any_of(answer.finalized_features, [](const auto& feature) {
+  const auto response = TRY(cluster.retrying(deadline, [&] { return cluster.call_any(request, {.deadline = deadline}); }));
+  const bool has_2 = std::ranges::any_of(response.finalized_features, [](const auto& feature) {
     return feature.name == "transaction.version" && feature.max_version_level >= 2;
   });
   return static_cast<std::int16_t>(has_2 ? 2 : 1);
@@ -85,8 +85,8 @@ ClientResult<> TransactionalProducer::ask_for_epoch(const BatchNumber& expected,
   state_ = State::without_epoch;
   const protocol::InitProducerIdRequest request{config_.transactional_id, wire_milliseconds(config_.timeout),
                                                 expected.producer_id, expected.producer_epoch};
-  const protocol::InitProducerIdResponse answer = TRY(coordinator_.ask(request, {.deadline = deadline}));
-  producer_.use_epoch({answer.producer_id, answer.producer_epoch, 0});
+  const protocol::InitProducerIdResponse response = TRY(coordinator_.ask(request, {.deadline = deadline}));
+  producer_.use_epoch({response.producer_id, response.producer_epoch, 0});
   needs_epoch_ = false;
   state_ = State::ready;
   return {};
@@ -176,9 +176,9 @@ ClientResult<> TransactionalProducer::end(bool commits, Time deadline) {
   if (!is_empty_) {
     const BatchNumber epoch = transaction_.epoch;
     const protocol::EndTxnRequest request{config_.transactional_id, epoch.producer_id, epoch.producer_epoch, commits};
-    const auto answer = TRY(ask(coordinator_, request, {.deadline = deadline, .version_max = limit(end_of_version_1)}));
+    const auto response = TRY(ask(coordinator_, request, {.deadline = deadline, .version_max = limit(end_of_version_1)}));
     reachable(probes::transaction_ended);
-    const BatchNumber next{answer.producer_id, answer.producer_epoch, 0};
+    const BatchNumber next{response.producer_id, response.producer_epoch, 0};
     if (next.producer_id != protocol::no_producer_id && !next.same_epoch(epoch)) {
       producer_.use_epoch(next);
       needs_epoch_ = false;

@@ -58,8 +58,8 @@ class TransactionalProducer {
   enum class State : std::uint8_t { without_epoch, ready, open };
 
   template <class Request, class ErrorOf = TopLevelError>
-  ClientResult<Answer<Request>> ask(Coordinator& coordinator, const Request& request, const CallOptions& options,
-                                    ErrorOf error_of = {});
+  ClientResult<ResponseTo<Request>> ask(Coordinator& coordinator, const Request& request, const CallOptions& options,
+                                        ErrorOf error_of = {});
   ClientResult<std::int16_t> version_of_cluster(Time deadline);
   ClientResult<> ask_for_epoch(const BatchNumber& expected, Time deadline);
   ClientResult<Delivery> add_and_send(ProducerRecord record);

@@ -13,12 +13,12 @@ using protocol::AddRaftVoterResponse;
 
 Outcome<raft::Voter> parse(const AddRaftVoterRequest& request, const std::string& cluster_id) {
   if (request.cluster_id && *request.cluster_id != cluster_id) {
-    return Refusal(ErrorCode::inconsistent_cluster_id, "this is cluster " + cluster_id);
+    return ApiError(ErrorCode::inconsistent_cluster_id, "this is cluster " + cluster_id);
   }
   if (request.voter_id < 0 || request.voter_directory_id.is_zero()) {
-    return Refusal(ErrorCode::invalid_request, "a voter has an id and a directory");
+    return ApiError(ErrorCode::invalid_request, "a voter has an id and a directory");
   }
-  if (request.listeners.empty()) return Refusal(ErrorCode::invalid_request, "a voter listens somewhere");
+  if (request.listeners.empty()) return ApiError(ErrorCode::invalid_request, "a voter listens somewhere");
   const auto& listener = request.listeners.front();
   return raft::Voter{{raft::NodeId(request.voter_id), quorum::wire::directory_of(request.voter_directory_id)},
                      to_string(Endpoint{listener.host, listener.port})};

@@ -18,7 +18,7 @@ protocol::AllocateProducerIdsResponse ControllerService::handle(const protocol::
         response.producer_id_len = block->count;
         return response;
       },
-      [](const Refusal&) {
+      [](const ApiError&) {
         protocol::AllocateProducerIdsResponse response;
         response.error_code = ErrorCode::not_controller;
         return response;

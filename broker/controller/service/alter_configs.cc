@@ -17,7 +17,7 @@ Outcome<> alter(Controller& controller, const AlterConfigsRequest::Resource& res
   std::vector<controller::ConfigEdit> edits;
   for (const auto& [key, value] : controller.image().config(scope, resource.resource_name)) edits.push_back({key, std::nullopt});
   for (const auto& config : resource.configs) {
-    if (!config.value) return Refusal(ErrorCode::invalid_request, "null value for configuration key " + config.name);
+    if (!config.value) return ApiError(ErrorCode::invalid_request, "null value for configuration key " + config.name);
     edits.push_back({config.name, plain_value(*config.value)});
   }
   return controller.alter_config(scope, resource.resource_name, edits, validate_only);
@@ -32,7 +32,7 @@ AlterConfigsResponse ControllerService::handle(const AlterConfigsRequest& reques
         return alter_resources<AlterConfigsResponse>(
             request, [&](const auto& resource) { return alter(controller, resource, request.validate_only); });
       },
-      [&](const Refusal& why) { return refuse_resources<AlterConfigsResponse>(request, why); });
+      [&](const ApiError& why) { return refuse_resources<AlterConfigsResponse>(request, why); });
 }
 
 }  // namespace faultline::control

@@ -34,16 +34,16 @@ controller::AlterPartition parse(const AlterPartitionRequest& request, const Alt
   return change;
 }
 
-void alter(Controller& controller, const controller::AlterPartition& change, AlterPartitionResponse::Topic::Partition& answer) {
+void alter(Controller& controller, const controller::AlterPartition& change, AlterPartitionResponse::Topic::Partition& response) {
   const Outcome<metadata::PartitionRecord> changed = controller.alter_partition(change);
-  set_outcome(answer, changed);
+  set_outcome(response, changed);
   if (!changed) return;
-  answer.leader_id = changed->leader;
-  answer.leader_epoch = changed->leader_epoch;
-  answer.isr = changed->isr;
-  answer.leader_recovery_state = changed->recovering ? LeaderRecoveryState::recovering : LeaderRecoveryState::recovered;
-  answer.partition_epoch = changed->partition_epoch;
-  answer.min_insync_replicas = controller.min_insync_replicas(changed->topic_id);
+  response.leader_id = changed->leader;
+  response.leader_epoch = changed->leader_epoch;
+  response.isr = changed->isr;
+  response.leader_recovery_state = changed->recovering ? LeaderRecoveryState::recovering : LeaderRecoveryState::recovered;
+  response.partition_epoch = changed->partition_epoch;
+  response.min_insync_replicas = controller.min_insync_replicas(changed->topic_id);
 }
 
 AlterPartitionResponse refused(ErrorCode code) {
@@ -57,12 +57,12 @@ AlterPartitionResponse decide(Controller& controller, const AlterPartitionReques
   if (sender == nullptr || sender->broker_epoch != request.broker_epoch) return refused(ErrorCode::stale_broker_epoch);
   AlterPartitionResponse response;
   for (const auto& topic : request.topics) {
-    auto& answers = response.topics.emplace_back();
-    answers.topic_id = topic.topic_id;
+    auto& responses = response.topics.emplace_back();
+    responses.topic_id = topic.topic_id;
     for (const auto& partition : topic.partitions) {
-      auto& answer = answers.partitions.emplace_back();
-      answer.partition_index = partition.partition_index;
-      alter(controller, parse(request, topic, partition, controller.image()), answer);
+      auto& result = responses.partitions.emplace_back();
+      result.partition_index = partition.partition_index;
+      alter(controller, parse(request, topic, partition, controller.image()), result);
     }
   }
   return response;
@@ -73,7 +73,7 @@ AlterPartitionResponse decide(Controller& controller, const AlterPartitionReques
 AlterPartitionResponse ControllerService::handle(const AlterPartitionRequest& request) {
   return decided(
       deadline_in(default_timeout_ms), [&](Controller& controller) { return decide(controller, request); },
-      [](const Refusal&) { return refused(ErrorCode::not_controller); });
+      [](const ApiError&) { return refused(ErrorCode::not_controller); });
 }
 
 }  // namespace faultline::control

@@ -14,11 +14,11 @@ using Topic = AlterPartitionReassignmentsRequest::Topic;
 
 Outcome<> reassign(Controller& controller, const std::string& topic, const Topic::Partition& wanted, bool may_resize) {
   const metadata::TopicImage* known = controller.image().topic(topic);
-  if (known == nullptr) return Refusal(ErrorCode::unknown_topic_or_partition, "there is no such topic");
+  if (known == nullptr) return ApiError(ErrorCode::unknown_topic_or_partition, "there is no such topic");
   const metadata::PartitionRecord* partition = controller.image().partition(known->id, wanted.partition_index);
   if (!may_resize && partition != nullptr && wanted.replicas &&
       wanted.replicas->size() != controller::replicas_before_move(*partition).size()) {
-    return Refusal(ErrorCode::invalid_replication_factor, "the request does not allow another replication factor");
+    return ApiError(ErrorCode::invalid_replication_factor, "the request does not allow another replication factor");
   }
   return controller.reassign({known->id, wanted.partition_index}, wanted.replicas);
 }
@@ -27,12 +27,12 @@ AlterPartitionReassignmentsResponse decide(Controller& controller, const AlterPa
   AlterPartitionReassignmentsResponse response;
   response.allow_replication_factor_change = request.allow_replication_factor_change;
   for (const Topic& topic : request.topics) {
-    auto& answers = response.responses.emplace_back();
-    answers.name = topic.name;
+    auto& responses = response.responses.emplace_back();
+    responses.name = topic.name;
     for (const Topic::Partition& partition : topic.partitions) {
-      auto& answer = answers.partitions.emplace_back();
-      answer.partition_index = partition.partition_index;
-      set_outcome(answer, reassign(controller, topic.name, partition, request.allow_replication_factor_change));
+      auto& result = responses.partitions.emplace_back();
+      result.partition_index = partition.partition_index;
+      set_outcome(result, reassign(controller, topic.name, partition, request.allow_replication_factor_change));
     }
   }
   return response;
@@ -43,7 +43,7 @@ AlterPartitionReassignmentsResponse decide(Controller& controller, const AlterPa
 AlterPartitionReassignmentsResponse ControllerService::handle(const AlterPartitionReassignmentsRequest& request) {
   return decided(
       deadline_in(request.timeout_ms), [&](Controller& controller) { return decide(controller, request); },
-      [](const Refusal& why) {
+      [](const ApiError& why) {
         AlterPartitionReassignmentsResponse response;
         set_outcome(response, Outcome<>(why));
         return response;

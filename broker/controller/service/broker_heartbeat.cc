@@ -1,4 +1,4 @@
-// BrokerHeartbeat on the wire and as the controller has it. The controller also asks for log ends in an answer, and gets them
+// BrokerHeartbeat on the wire and as the controller has it. The controller also asks for log ends in a response, and gets them
 // with the next request.
 #include "broker/protocol/broker_heartbeat.h"
 
@@ -24,7 +24,7 @@ controller::Heartbeat parse(const BrokerHeartbeatRequest& request) {
   return heartbeat;
 }
 
-/// Whether the broker's state stays the same. It sends the next heartbeat soon, so that a slightly old answer does no harm, and
+/// Whether the broker's state stays the same. It sends the next heartbeat soon, so that a slightly old response does no harm, and
 /// the heartbeats of a hundred idle brokers need no round of the quorum.
 bool changes_nothing(const BrokerHeartbeatResponse& response) {
   return response.error_code == ErrorCode::none && !response.should_shut_down;
@@ -34,7 +34,7 @@ void report_log_ends(Controller& controller, const BrokerHeartbeatRequest& reque
   for (const auto& end : request.log_ends) {
     controller::LogState log{.end = {end.leader_epoch, end.end_offset}, .torn = end.torn};
     if (end.former_end_offset >= 0) log.former_end = controller::LogEnd{end.former_leader_epoch, end.former_end_offset};
-    // A topic that is gone meanwhile needs no answer.
+    // A topic that is gone meanwhile needs no response.
     static_cast<void>(controller.report_log_end({request.broker_id, request.broker_epoch, {end.topic_id, end.partition}, log}));
   }
 }
@@ -47,18 +47,18 @@ BrokerHeartbeatResponse ControllerService::handle(const BrokerHeartbeatRequest& 
       [&](Controller& controller) {
         BrokerHeartbeatResponse response;
         report_log_ends(controller, request);
-        const Outcome<controller::HeartbeatAnswer> answer = controller.heartbeat(env_.clock.now(), parse(request));
-        set_outcome(response, answer);
-        if (!answer) return response;
-        response.is_caught_up = answer->caught_up;
-        response.is_fenced = answer->fenced;
-        response.should_shut_down = answer->may_shut_down;
-        for (const TopicIdPartition& wanted : answer->log_ends_wanted) {
+        const Outcome<controller::HeartbeatResult> result = controller.heartbeat(env_.clock.now(), parse(request));
+        set_outcome(response, result);
+        if (!result) return response;
+        response.is_caught_up = result->caught_up;
+        response.is_fenced = result->fenced;
+        response.should_shut_down = result->may_shut_down;
+        for (const TopicIdPartition& wanted : result->log_ends_wanted) {
           response.log_ends_wanted.push_back({wanted.topic_id, wanted.partition});
         }
         return response;
       },
-      [](const Refusal&) {
+      [](const ApiError&) {
         BrokerHeartbeatResponse response;
         response.error_code = ErrorCode::not_controller;
         return response;

@@ -14,7 +14,7 @@ using protocol::BrokerRegistrationResponse;
 
 Outcome<controller::Registration> parse(const BrokerRegistrationRequest& request) {
   constexpr std::int16_t plaintext = 0;  // org.apache.kafka.common.security.auth.SecurityProtocol
-  if (request.is_migrating_zk_broker) return Refusal(ErrorCode::invalid_registration, "there is no ZooKeeper here");
+  if (request.is_migrating_zk_broker) return ApiError(ErrorCode::invalid_registration, "there is no ZooKeeper here");
   controller::Registration registration;
   registration.broker_id = request.broker_id;
   registration.cluster_id = request.cluster_id;
@@ -24,11 +24,11 @@ Outcome<controller::Registration> parse(const BrokerRegistrationRequest& request
   registration.previous_epoch = request.previous_broker_epoch;
   for (const auto& listener : request.listeners) {
     if (listener.security_protocol != plaintext) {
-      return Refusal(ErrorCode::invalid_registration, fmt::format("listener {} is not a plain one", listener.name));
+      return ApiError(ErrorCode::invalid_registration, fmt::format("listener {} is not a plain one", listener.name));
     }
     registration.endpoints.push_back({listener.name, listener.host, listener.port});
   }
-  if (registration.endpoints.empty()) return Refusal(ErrorCode::invalid_registration, "a broker listens somewhere");
+  if (registration.endpoints.empty()) return ApiError(ErrorCode::invalid_registration, "a broker listens somewhere");
   for (const auto& feature : request.features) {
     registration.features.push_back({feature.name, feature.min_supported_version, feature.max_supported_version});
   }
@@ -54,7 +54,7 @@ BrokerRegistrationResponse ControllerService::handle(const BrokerRegistrationReq
         if (epoch) response.broker_epoch = *epoch;
         return response;
       },
-      [](const Refusal&) {
+      [](const ApiError&) {
         BrokerRegistrationResponse response;
         response.error_code = ErrorCode::not_controller;
         return response;

@@ -1,4 +1,4 @@
-// What the two APIs that change configurations have in common: resources, and an answer for each.
+// What the two APIs that change configurations have in common: resources, and a response for each.
 #pragma once
 
 #include <string>
@@ -14,27 +14,27 @@ inline Outcome<metadata::ConfigScope> scope_of(std::int8_t resource_type) {
   const auto scope = static_cast<metadata::ConfigScope>(resource_type);
   using metadata::ConfigScope;
   if (scope == ConfigScope::topic || scope == ConfigScope::broker || scope == ConfigScope::group) return scope;
-  return Refusal(ErrorCode::invalid_request, "only topics, brokers and groups can be configured");
+  return ApiError(ErrorCode::invalid_request, "only topics, brokers and groups can be configured");
 }
 
-/// An answer for each resource: that of `alter`.
+/// A response for each resource: that of `alter`.
 template <class Response, class Request, class Alter>
 Response alter_resources(const Request& request, Alter&& alter) {
   Response response;
-  answer_each(
+  for_each_distinct(
       request.resources, [](const auto& resource) { return std::pair(resource.resource_type, resource.resource_name); },
       [&](const auto& resource, const Outcome<>& once) {
-        auto& answer = response.responses.emplace_back();
-        answer.resource_type = resource.resource_type;
-        answer.resource_name = resource.resource_name;
-        set_outcome(answer, once ? alter(resource) : once);
+        auto& result = response.responses.emplace_back();
+        result.resource_type = resource.resource_type;
+        result.resource_name = resource.resource_name;
+        set_outcome(result, once ? alter(resource) : once);
       });
   return response;
 }
 
-/// The same answer for all of them.
+/// The same response for all of them.
 template <class Response, class Request>
-Response refuse_resources(const Request& request, const Refusal& why) {
+Response refuse_resources(const Request& request, const ApiError& why) {
   return alter_resources<Response>(request, [&](const auto&) { return Outcome<>(why); });
 }
 

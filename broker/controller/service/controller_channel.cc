@@ -50,10 +50,8 @@ client::ClientResult<std::shared_ptr<client::Connection>> ControllerChannel::con
     if (const std::optional<Endpoint> at = node_.endpoint_of(*leader, connection.missed())) return *at;
     return Error(Errc::unreachable, fmt::format("the address of node {} is not known", leader->value()));
   };
-  const auto as_member = [&](const Endpoint& at, Time until) {
-    return node_.authenticator().connect(leader->value(), at, until);
-  };
-  return connection.get({env_, tasks_, config_, reconnect_, as_member}, endpoint, deadline);
+  const auto as_node = [&](const Endpoint& at, Time until) { return node_.authenticator().connect(leader->value(), at, until); };
+  return connection.get({env_, tasks_, config_, reconnect_, as_node}, endpoint, deadline);
 }
 
 bool ControllerChannel::may_pass(const Error& error) const {

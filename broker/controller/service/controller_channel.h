@@ -3,9 +3,9 @@
 //
 // Leaders change, and the nodes learn of it at different times. So after an attempt that finds no leader, the wrong one or a
 // broken connection, there is another one, until the deadline: at once if another node leads now, else after a pause. An attempt
-// also ends when another node leads, because a controller whose process stands still does not close its connections.
+// also ends when another node leads, because a controller whose process is paused does not close its connections.
 //
-// A request without an answer may be carried out at any later time, by a controller that leads again when the network delivers
+// A request without a response may be carried out at any later time, by a controller that leads again when the network delivers
 // it. So it is sent again only if a late copy does no harm (may_be_repeated). For other requests the client is told that the
 // outcome is unknown.
 #pragma once
@@ -28,7 +28,7 @@
 
 namespace faultline::control {
 
-/// Whether an answer has NOT_CONTROLLER. If only its parts have error codes, one of them is enough.
+/// Whether a response has NOT_CONTROLLER. If only its parts have error codes, one of them is enough.
 template <class Response>
 bool is_not_controller(const Response& response) {
   const auto says_it = [](const auto& part) { return part.error_code == ErrorCode::not_controller; };
@@ -56,8 +56,8 @@ inline constexpr bool may_be_repeated =
               protocol::BrokerRegistrationRequest, protocol::DescribeClusterRequest, protocol::DescribeQuorumRequest,
               protocol::ListPartitionReassignmentsRequest>;
 
-/// Whether the controller may delay the answer for long. Answers come in the order of the requests, so that such a request needs
-/// its own connection.
+/// Whether the controller may delay the response for long. Responses come in the order of the requests, so that such a request
+/// needs its own connection.
 template <class Request>
 inline constexpr bool is_held_back = is_any_of<Request, protocol::AddRaftVoterRequest, protocol::RemoveRaftVoterRequest>;
 
@@ -68,26 +68,26 @@ class ControllerChannel {
   ControllerChannel(const ControllerChannel&) = delete;
   ControllerChannel& operator=(const ControllerChannel&) = delete;
 
-  /// Suspends. Returns: the controller's answer, or that of the last one asked, which says NOT_CONTROLLER. `repeated` is set if
-  /// there was more than one attempt: then a copy of the request may still be carried out, whatever the answer says.
+  /// Suspends. Returns: the controller's response, or that of the last one asked, which says NOT_CONTROLLER. `repeated` is set if
+  /// there was more than one attempt: then a copy of the request may still be carried out, whatever the response says.
   /// Errors: timed_out (the detail says what was the matter last), closed, cancelled; unsupported (the controller does not speak
   /// it); any other: the request may have been carried out, or may yet be.
   template <class Request>
-  Result<client::Answer<Request>> call(const Request& request, Time deadline, bool* repeated = nullptr) {
+  Result<client::ResponseTo<Request>> call(const Request& request, Time deadline, bool* repeated = nullptr) {
     for (std::uint32_t failures = 1;; ++failures) {
       if (failures > 1 && repeated != nullptr) *repeated = true;
       const Addressee asked = addressee();
-      client::ClientResult<client::Answer<Request>> answer = attempt(request, deadline);
-      if (answer && !is_not_controller(*answer)) return *std::move(answer);
-      if (!answer && !(may_pass(answer.error().transport) && (answer.error().definite || may_be_repeated<Request>))) {
-        return answer.error().transport;
+      client::ClientResult<client::ResponseTo<Request>> response = attempt(request, deadline);
+      if (response && !is_not_controller(*response)) return *std::move(response);
+      if (!response && !(may_pass(response.error().transport) && (response.error().definite || may_be_repeated<Request>))) {
+        return response.error().transport;
       }
       asked_.reset();
       const Result<> paused = pause(asked, failures, deadline);
       if (paused) continue;
       if (paused.error() != Errc::timed_out) return paused.error();
-      if (!answer) return Error(Errc::timed_out, "no controller: " + to_string(answer.error()));
-      return *std::move(answer);
+      if (!response) return Error(Errc::timed_out, "no controller: " + to_string(response.error()));
+      return *std::move(response);
     }
   }
 
@@ -95,7 +95,7 @@ class ControllerChannel {
   void close();
 
  private:
-  /// How long to wait for an answer when another controller was elected: if the old one is alive it learns of that at the same
+  /// How long to wait for a response when another controller was elected: if the old one is alive it learns of that at the same
   /// time, and then answers its requests.
   static constexpr Duration last_words = 50ms;
 
@@ -107,28 +107,29 @@ class ControllerChannel {
   };
 
   template <class Request>
-  client::ClientResult<client::Answer<Request>> attempt(const Request& request, Time deadline) {
+  client::ClientResult<client::ResponseTo<Request>> attempt(const Request& request, Time deadline) {
     if (closed_) return Error(Errc::closed, "the channel to the controller");
     if (local_ != nullptr && local_->active()) return local_->handle(request);
     const std::optional<raft::NodeId> asked = controller();
-    std::optional<client::ClientResult<client::Answer<Request>>> answer;
+    std::optional<client::ClientResult<client::ResponseTo<Request>>> response;
     TaskGroup asking(env_.tasks);
     asking.spawn("controller call", [&] {
-      answer = ask(asked, request, deadline);
+      response = ask(asked, request, deadline);
       news_.notify_all();
     });
-    TRY(news_.wait_until([&] { return answer || (controller() && controller() != asked); }));
-    const Result<> heard = news_.wait_until([&] { return answer.has_value(); }, after(env_.clock.now(), last_words));
-    if (heard) return *std::move(answer);
+    TRY(news_.wait_until([&] { return response || (controller() && controller() != asked); }));
+    const Result<> heard = news_.wait_until([&] { return response.has_value(); }, after(env_.clock.now(), last_words));
+    if (heard) return *std::move(response);
     if (heard.error() == Errc::cancelled) return heard.error();
     asking.cancel();
     asking.join();
-    const bool maybe_done = !answer || answer->has_value() || !answer->error().definite;
+    const bool maybe_done = !response || response->has_value() || !response->error().definite;
     return client::ClientError(Error(Errc::closed, "another controller was elected")).indefinite_if(maybe_done);
   }
 
   template <class Request>
-  client::ClientResult<client::Answer<Request>> ask(std::optional<raft::NodeId> leader, const Request& request, Time deadline) {
+  client::ClientResult<client::ResponseTo<Request>> ask(std::optional<raft::NodeId> leader, const Request& request,
+                                                        Time deadline) {
     const std::shared_ptr<client::Connection> connection = TRY(connection_to(leader, is_held_back<Request>, deadline));
     const Duration held_back = is_held_back<Request> ? deadline - env_.clock.now() : Duration();
     return connection->call(request, {.deadline = deadline, .broker_may_wait = held_back});
@@ -158,7 +159,7 @@ class ControllerChannel {
   bool closed_ = false;
   std::optional<raft::NodeId> asked_;  // the node that was asked last, until an attempt fails
   std::map<std::pair<raft::NodeId, bool>, client::KeptConnection>
-      connections_;  // the second one is for requests whose answers may be delayed
+      connections_;  // the second one is for requests whose responses may be delayed
   Condition news_;   // notified when a call is answered, the log has changed, or another node leads
   TaskGroup tasks_;  // last: the fibers of the connections
 };

@@ -16,7 +16,7 @@ namespace {
 constexpr TracePoint active_point{"control.active", TraceLevel::info};
 constexpr TracePoint resigned_point{"control.resigned", TraceLevel::info};
 
-// This process may just have stood still. So it takes this long to read waiting heartbeats before it ends overdue sessions.
+// This process may just have been paused. So it takes this long to read waiting heartbeats before it ends overdue sessions.
 constexpr Duration catch_up_time = 20ms;
 
 /// Whether the node leads and is not handing leadership over: then it would accept no entries.
@@ -107,7 +107,7 @@ std::optional<raft::Position> ControllerService::propose_decided() {
   const std::vector<metadata::Record> records = controller_.take_records();
   if (records.empty()) return last_decided_;
   const raft::ProposalOutcome outcome = node_.propose({metadata::encode(records)});
-  if (outcome.refusal != raft::Refusal::none) {
+  if (outcome.rejection != raft::Rejection::none) {
     resign();
     changed_.notify_all();
     return std::nullopt;
@@ -121,14 +121,14 @@ Outcome<> ControllerService::wait_committed(const raft::Position& position, Time
   if (active() && position.term <= term_ && log_.position().index >= position.index) return {};
   const Result<> applied = node_.wait_applied(position, deadline);
   if (applied) return {};
-  if (applied.error() == Errc::closed) return Refusal(ErrorCode::not_controller, "another controller was elected");
-  return Refusal(ErrorCode::request_timed_out, "not known to be committed");
+  if (applied.error() == Errc::closed) return ApiError(ErrorCode::not_controller, "another controller was elected");
+  return ApiError(ErrorCode::request_timed_out, "not known to be committed");
 }
 
 Outcome<> ControllerService::commit(Time deadline, Knowledge needed) {
   const raft::Position judged_by = last_decided_;
   const std::optional<raft::Position> position = propose_decided();
-  if (!position) return Refusal(ErrorCode::not_controller, "this node is about to stop being the controller");
+  if (!position) return ApiError(ErrorCode::not_controller, "this node is about to stop being the controller");
   // To commit a decision takes a majority anyway.
   const bool decided_nothing = *position == judged_by;
   if (decided_nothing && needed == Knowledge::current) TRY(confirm_leadership(deadline));
@@ -139,7 +139,7 @@ Outcome<> ControllerService::confirm_leadership(Time deadline) {
   // These known bugs show only if a controller that is behind goes on responding and deciding.
   if (bug(bugs::kafka_14154) || bug(bugs::raft_single_server_change)) return {};
   if (node_.read_index(deadline)) return {};
-  return Refusal(ErrorCode::not_controller, "no majority confirms that this node leads the quorum");
+  return ApiError(ErrorCode::not_controller, "no majority confirms that this node leads the quorum");
 }
 
 Time ControllerService::deadline_in(std::int32_t timeout_ms) const {

@@ -1,8 +1,8 @@
 // ControllerService: answers the requests that change the cluster's metadata, if this node leads the quorum.
 //
 // The decisions are broker/controller's; this is their driver. One request is one decision and one entry of the quorum's log,
-// made without a suspension in between, and is answered when that entry is applied here, and so is on the disks of a majority. An
-// answer without a decision (an error, a read) also waits until earlier decisions are applied, since it is based on them. And a
+// made without a suspension in between, and is answered when that entry is applied here, and so is on the disks of a majority. A
+// response without a decision (an error, a read) also waits until earlier decisions are applied, since it is based on them. And a
 // majority has to confirm that this node still leads (quorum::Node::read_index): a leader that is cut off does not know the
 // decisions of its successor.
 //
@@ -28,7 +28,7 @@
 
 namespace faultline::control {
 
-/// For give_way_before(): what a client's request is expected to take, which is decided in one piece.
+/// For maybe_yield_before(): what a client's request is expected to take, which is decided in one piece.
 inline constexpr Duration usual_decision_time = 2ms;
 
 class ControllerService {
@@ -47,12 +47,12 @@ class ControllerService {
   /// Whether this node decides now.
   bool active() const;
 
-  // Each suspends until what was decided is committed, and says in its answer, where the API has a place for it, how much
+  // Each suspends until what was decided is committed, and says in its response, where the API has a place for it, how much
   // metadata that makes (metadata_applied).
   //
-  // Errors, in the answer: NOT_CONTROLLER: this node does not decide, or another one was elected first; nothing was done. Unknown
-  // what becomes of it: REQUEST_TIMED_OUT; to brokers NOT_CONTROLLER, as they ask again in either case. Otherwise those of
-  // broker/controller.
+  // Errors, in the response: NOT_CONTROLLER: this node does not decide, or another one was elected first; nothing was done.
+  // Unknown what becomes of it: REQUEST_TIMED_OUT; to brokers NOT_CONTROLLER, as they ask again in either case. Otherwise those
+  // of broker/controller.
 
   // Brokers.
   protocol::BrokerRegistrationResponse handle(const protocol::BrokerRegistrationRequest& request);
@@ -80,7 +80,7 @@ class ControllerService {
   protocol::DescribeClusterResponse handle(const protocol::DescribeClusterRequest& request);
 
  private:
-  /// How new the metadata behind an answer have to be, if nothing was decided.
+  /// How new the metadata behind a response have to be, if nothing was decided.
   enum class Knowledge : std::uint8_t {
     current,  // what the quorum's leader knows, as a majority confirms
     own,      // what this node knows, though another may lead by now

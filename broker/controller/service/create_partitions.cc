@@ -14,7 +14,7 @@ using protocol::CreatePartitionsResponse;
 Outcome<> create(Controller& controller, const CreatePartitionsRequest::Topic& topic, bool validate_only) {
   std::vector<std::vector<metadata::BrokerId>> assignment;
   if (topic.assignments) {
-    if (topic.assignments->empty()) return Refusal(ErrorCode::invalid_replica_assignment, "the assignment is empty");
+    if (topic.assignments->empty()) return ApiError(ErrorCode::invalid_replica_assignment, "the assignment is empty");
     for (const auto& partition : *topic.assignments) assignment.push_back(partition.broker_ids);
   }
   return controller.create_partitions(topic.name, topic.count, assignment, validate_only);
@@ -22,22 +22,22 @@ Outcome<> create(Controller& controller, const CreatePartitionsRequest::Topic& t
 
 CreatePartitionsResponse decide(Controller& controller, const CreatePartitionsRequest& request) {
   CreatePartitionsResponse response;
-  answer_each(
+  for_each_distinct(
       request.topics, [](const auto& topic) { return topic.name; },
       [&](const CreatePartitionsRequest::Topic& topic, const Outcome<>& once) {
-        auto& answer = response.results.emplace_back();
-        answer.name = topic.name;
-        set_outcome(answer, once ? create(controller, topic, request.validate_only) : once);
+        auto& result = response.results.emplace_back();
+        result.name = topic.name;
+        set_outcome(result, once ? create(controller, topic, request.validate_only) : once);
       });
   return response;
 }
 
-CreatePartitionsResponse refuse(const CreatePartitionsRequest& request, const Refusal& why) {
+CreatePartitionsResponse refuse(const CreatePartitionsRequest& request, const ApiError& why) {
   CreatePartitionsResponse response;
   for (const auto& topic : request.topics) {
-    auto& answer = response.results.emplace_back();
-    answer.name = topic.name;
-    set_outcome(answer, Outcome<>(why));
+    auto& result = response.results.emplace_back();
+    result.name = topic.name;
+    set_outcome(result, Outcome<>(why));
   }
   return response;
 }
@@ -47,7 +47,7 @@ CreatePartitionsResponse refuse(const CreatePartitionsRequest& request, const Re
 CreatePartitionsResponse ControllerService::handle(const CreatePartitionsRequest& request) {
   return decided(
       deadline_in(request.timeout_ms), [&](Controller& controller) { return decide(controller, request); },
-      [&](const Refusal& why) { return refuse(request, why); });
+      [&](const ApiError& why) { return refuse(request, why); });
 }
 
 }  // namespace faultline::control

@@ -21,10 +21,10 @@ Outcome<std::vector<std::vector<metadata::BrokerId>>> parse_assignment(const Cre
   for (const auto& partition : wanted.assignments) {
     const auto index = static_cast<std::size_t>(partition.partition_index);
     if (partition.partition_index < 0 || index >= assignment.size() || !assignment[index].empty()) {
-      return Refusal(ErrorCode::invalid_replica_assignment, "partitions are numbered from 0 on, without gaps");
+      return ApiError(ErrorCode::invalid_replica_assignment, "partitions are numbered from 0 on, without gaps");
     }
     if (partition.broker_ids.empty())
-      return Refusal(ErrorCode::invalid_replica_assignment, "a partition has one replica at least");
+      return ApiError(ErrorCode::invalid_replica_assignment, "a partition has one replica at least");
     assignment[index] = partition.broker_ids;
   }
   return assignment;
@@ -38,40 +38,40 @@ Outcome<controller::NewTopic> parse(const CreateTopicsRequest::Topic& wanted) {
   topic.assignment = TRY(parse_assignment(wanted));
   TRY(check_keys_differ(wanted.configs));
   for (const auto& config : wanted.configs) {
-    if (!config.value) return Refusal(ErrorCode::invalid_config, "null value for configuration key " + config.name);
+    if (!config.value) return ApiError(ErrorCode::invalid_config, "null value for configuration key " + config.name);
     topic.config.push_back({config.name, plain_value(*config.value)});
   }
   return topic;
 }
 
 Outcome<> create(Controller& controller, const CreateTopicsRequest::Topic& wanted, bool validate_only,
-                 CreateTopicsResponse::Topic& answer) {
+                 CreateTopicsResponse::Topic& response) {
   const controller::NewTopic topic = TRY(parse(wanted));
   const controller::CreatedTopic created = TRY(controller.create_topic(topic, validate_only));
-  answer.topic_id = created.id;
-  answer.num_partitions = created.partitions;
-  answer.replication_factor = static_cast<std::int16_t>(created.replication);
+  response.topic_id = created.id;
+  response.num_partitions = created.partitions;
+  response.replication_factor = static_cast<std::int16_t>(created.replication);
   return {};
 }
 
 CreateTopicsResponse decide(Controller& controller, const CreateTopicsRequest& request) {
   CreateTopicsResponse response;
-  answer_each(
+  for_each_distinct(
       request.topics, [](const auto& topic) { return topic.name; },
       [&](const CreateTopicsRequest::Topic& topic, const Outcome<>& once) {
-        auto& answer = response.topics.emplace_back();
-        answer.name = topic.name;
-        set_outcome(answer, once ? create(controller, topic, request.validate_only, answer) : once);
+        auto& result = response.topics.emplace_back();
+        result.name = topic.name;
+        set_outcome(result, once ? create(controller, topic, request.validate_only, result) : once);
       });
   return response;
 }
 
-CreateTopicsResponse refuse(const CreateTopicsRequest& request, const Refusal& why) {
+CreateTopicsResponse refuse(const CreateTopicsRequest& request, const ApiError& why) {
   CreateTopicsResponse response;
   for (const auto& topic : request.topics) {
-    auto& answer = response.topics.emplace_back();
-    answer.name = topic.name;
-    set_outcome(answer, Outcome<>(why));
+    auto& result = response.topics.emplace_back();
+    result.name = topic.name;
+    set_outcome(result, Outcome<>(why));
   }
   return response;
 }
@@ -81,7 +81,7 @@ CreateTopicsResponse refuse(const CreateTopicsRequest& request, const Refusal& w
 CreateTopicsResponse ControllerService::handle(const CreateTopicsRequest& request) {
   return decided(
       deadline_in(request.timeout_ms), [&](Controller& controller) { return decide(controller, request); },
-      [&](const Refusal& why) { return refuse(request, why); });
+      [&](const ApiError& why) { return refuse(request, why); });
 }
 
 }  // namespace faultline::control

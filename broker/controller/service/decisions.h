@@ -15,7 +15,7 @@ inline constexpr std::int32_t default_timeout_ms = 5000;
 
 template <class Decide, class Refuse, class Needs>
 auto ControllerService::decided(Time deadline, Decide&& decide, Refuse&& refuse, const Needs& needs) {
-  if (!active()) return refuse(Refusal(ErrorCode::not_controller, "this node is not the active controller"));
+  if (!active()) return refuse(ApiError(ErrorCode::not_controller, "this node is not the active controller"));
   auto response = decide(controller_);
   const Outcome<> committed = commit(deadline, needs(response));
   if (!committed) return refuse(committed.error());
@@ -23,7 +23,7 @@ auto ControllerService::decided(Time deadline, Decide&& decide, Refuse&& refuse,
   return response;
 }
 
-/// Puts an outcome where an answer or one of its parts says it.
+/// Puts an outcome where a response or one of its parts says it.
 template <class Place, class T>
 void set_outcome(Place& place, const Outcome<T>& outcome) {
   if (outcome.has_value()) return;

@@ -34,40 +34,40 @@ std::vector<DeleteTopicsRequest::Topic> in_one_spelling(const metadata::ClusterI
   return topics;
 }
 
-Outcome<> remove(Controller& controller, DeleteTopicsResponse::Topic& answer) {
-  if (answer.name.has_value() != answer.topic_id.is_zero()) {
-    return Refusal(ErrorCode::invalid_request, "expected either the name or the id of a topic");
+Outcome<> remove(Controller& controller, DeleteTopicsResponse::Topic& response) {
+  if (response.name.has_value() != response.topic_id.is_zero()) {
+    return ApiError(ErrorCode::invalid_request, "expected either the name or the id of a topic");
   }
   const metadata::ClusterImage& image = controller.image();
-  const metadata::TopicImage* topic = answer.name ? image.topic(*answer.name) : image.topic(answer.topic_id);
-  if (topic == nullptr) return Refusal(answer.name ? ErrorCode::unknown_topic_or_partition : ErrorCode::unknown_topic_id);
-  answer.name = topic->name;
-  answer.topic_id = topic->id;
-  return controller.delete_topic(answer.topic_id);
+  const metadata::TopicImage* topic = response.name ? image.topic(*response.name) : image.topic(response.topic_id);
+  if (topic == nullptr) return ApiError(response.name ? ErrorCode::unknown_topic_or_partition : ErrorCode::unknown_topic_id);
+  response.name = topic->name;
+  response.topic_id = topic->id;
+  return controller.delete_topic(response.topic_id);
 }
 
 DeleteTopicsResponse decide(Controller& controller, const DeleteTopicsRequest& request) {
   DeleteTopicsResponse response;
-  answer_each(
+  for_each_distinct(
       in_one_spelling(controller.image(), request), [](const auto& topic) { return std::pair(topic.name, topic.topic_id); },
       [&](const DeleteTopicsRequest::Topic& topic, const Outcome<>& once) {
-        auto& answer = response.responses.emplace_back();
-        answer.name = topic.name;
-        answer.topic_id = topic.topic_id;
+        auto& result = response.responses.emplace_back();
+        result.name = topic.name;
+        result.topic_id = topic.topic_id;
         const metadata::TopicImage* known = controller.image().topic(topic.topic_id);
-        if (!once && !topic.name && known != nullptr) answer.name = known->name;
-        set_outcome(answer, once ? remove(controller, answer) : once);
+        if (!once && !topic.name && known != nullptr) result.name = known->name;
+        set_outcome(result, once ? remove(controller, result) : once);
       });
   return response;
 }
 
-DeleteTopicsResponse refuse(const DeleteTopicsRequest& request, const Refusal& why) {
+DeleteTopicsResponse refuse(const DeleteTopicsRequest& request, const ApiError& why) {
   DeleteTopicsResponse response;
   for (const DeleteTopicsRequest::Topic& topic : topics_of(request)) {
-    auto& answer = response.responses.emplace_back();
-    answer.name = topic.name;
-    answer.topic_id = topic.topic_id;
-    set_outcome(answer, Outcome<>(why));
+    auto& result = response.responses.emplace_back();
+    result.name = topic.name;
+    result.topic_id = topic.topic_id;
+    set_outcome(result, Outcome<>(why));
   }
   return response;
 }
@@ -77,7 +77,7 @@ DeleteTopicsResponse refuse(const DeleteTopicsRequest& request, const Refusal& w
 DeleteTopicsResponse ControllerService::handle(const DeleteTopicsRequest& request) {
   return decided(
       deadline_in(request.timeout_ms), [&](Controller& controller) { return decide(controller, request); },
-      [&](const Refusal& why) { return refuse(request, why); });
+      [&](const ApiError& why) { return refuse(request, why); });
 }
 
 }  // namespace faultline::control

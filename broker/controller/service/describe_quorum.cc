@@ -61,7 +61,7 @@ Partition describe(const raft::Core& core, const raft::Leader& leader, Clock& cl
   return described;
 }
 
-DescribeQuorumResponse refused(const Refusal& why) {
+DescribeQuorumResponse refused(const ApiError& why) {
   DescribeQuorumResponse response;
   set_outcome(response, Outcome<>(why));
   return response;
@@ -73,18 +73,18 @@ DescribeQuorumResponse ControllerService::handle(const DescribeQuorumRequest& re
   DescribeQuorumResponse response;
   const raft::Core& core = node_.core();
   const auto* leader = std::get_if<raft::Leader>(&core.role());
-  if (leader == nullptr) return refused(Refusal(ErrorCode::not_controller, "this node does not lead the quorum"));
-  bool described = false;  // once, however often it is asked for: the answer names every broker
+  if (leader == nullptr) return refused(ApiError(ErrorCode::not_controller, "this node does not lead the quorum"));
+  bool described = false;  // once, however often it is asked for: the response names every broker
   for (const auto& topic : request.topics) {
-    auto& answers = response.topics.emplace_back();
-    answers.topic_name = topic.topic_name;
+    auto& responses = response.topics.emplace_back();
+    responses.topic_name = topic.topic_name;
     for (const auto& partition : topic.partitions) {
       const bool known = topic.topic_name == metadata::metadata_log_name && partition.partition_index == 0;
       if (known && std::exchange(described, true)) continue;
-      Partition answer = known ? describe(core, *leader, env_.clock) : Partition();
-      answer.partition_index = partition.partition_index;
-      if (!known) answer.error_code = ErrorCode::unknown_topic_or_partition;
-      answers.partitions.push_back(std::move(answer));
+      Partition result = known ? describe(core, *leader, env_.clock) : Partition();
+      result.partition_index = partition.partition_index;
+      if (!known) result.error_code = ErrorCode::unknown_topic_or_partition;
+      responses.partitions.push_back(std::move(result));
     }
   }
   for (const raft::Voter& voter : core.voters()) {

@@ -24,21 +24,21 @@ std::vector<ElectLeadersRequest::Topic> all_partitions(const metadata::ClusterIm
 Outcome<controller::Election> election_of(protocol::ElectionType type) {
   if (type == protocol::ElectionType::preferred) return controller::Election::preferred;
   if (type == protocol::ElectionType::unclean) return controller::Election::unclean;
-  return Refusal(ErrorCode::invalid_request, "unknown kind of election");
+  return ApiError(ErrorCode::invalid_request, "unknown kind of election");
 }
 
 /// Version 0 has no place for an error of the whole request, so each partition says it too.
-ElectLeadersResponse refuse(const ElectLeadersRequest& request, const Refusal& why) {
+ElectLeadersResponse refuse(const ElectLeadersRequest& request, const ApiError& why) {
   ElectLeadersResponse response;
   response.error_code = why.code;
   if (!request.topic_partitions) return response;
   for (const auto& topic : *request.topic_partitions) {
-    auto& answers = response.replica_election_results.emplace_back();
-    answers.topic = topic.topic;
+    auto& responses = response.replica_election_results.emplace_back();
+    responses.topic = topic.topic;
     for (const std::int32_t index : topic.partitions) {
-      auto& answer = answers.partition_result.emplace_back();
-      answer.partition_id = index;
-      set_outcome(answer, Outcome<>(why));
+      auto& result = responses.partition_result.emplace_back();
+      result.partition_id = index;
+      set_outcome(result, Outcome<>(why));
     }
   }
   return response;
@@ -46,7 +46,7 @@ ElectLeadersResponse refuse(const ElectLeadersRequest& request, const Refusal& w
 
 Outcome<> elect(Controller& controller, const std::string& topic, std::int32_t partition, controller::Election election) {
   const metadata::TopicImage* known = controller.image().topic(topic);
-  if (known == nullptr) return Refusal(ErrorCode::unknown_topic_or_partition, "there is no such topic");
+  if (known == nullptr) return ApiError(ErrorCode::unknown_topic_or_partition, "there is no such topic");
   return controller.elect_leader({known->id, partition}, election);
 }
 
@@ -56,16 +56,16 @@ ElectLeadersResponse decide(Controller& controller, const ElectLeadersRequest& r
   const bool all = !request.topic_partitions.has_value();
   ElectLeadersResponse response;
   for (const auto& topic : all ? all_partitions(controller.image()) : *request.topic_partitions) {
-    ElectLeadersResponse::Topic answers;
-    answers.topic = topic.topic;
+    ElectLeadersResponse::Topic responses;
+    responses.topic = topic.topic;
     for (const std::int32_t index : topic.partitions) {
       const Outcome<> elected = elect(controller, topic.topic, index, *election);
       if (all && !elected && elected.error().code == ErrorCode::election_not_needed) continue;
-      auto& answer = answers.partition_result.emplace_back();
-      answer.partition_id = index;
-      set_outcome(answer, elected);
+      auto& result = responses.partition_result.emplace_back();
+      result.partition_id = index;
+      set_outcome(result, elected);
     }
-    if (!answers.partition_result.empty()) response.replica_election_results.push_back(std::move(answers));
+    if (!responses.partition_result.empty()) response.replica_election_results.push_back(std::move(responses));
   }
   return response;
 }
@@ -75,7 +75,7 @@ ElectLeadersResponse decide(Controller& controller, const ElectLeadersRequest& r
 ElectLeadersResponse ControllerService::handle(const ElectLeadersRequest& request) {
   return decided(
       deadline_in(request.timeout_ms), [&](Controller& controller) { return decide(controller, request); },
-      [&](const Refusal& why) { return refuse(request, why); });
+      [&](const ApiError& why) { return refuse(request, why); });
 }
 
 }  // namespace faultline::control

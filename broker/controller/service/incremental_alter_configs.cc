@@ -15,13 +15,13 @@ using Resource = IncrementalAlterConfigsRequest::Resource;
 
 /// The list that `change` appends to or subtracts from. All lists that can change are settings of topics, or their defaults.
 Outcome<std::string> list_before(const Resource::Config& change, const metadata::ConfigValues& present) {
-  if (change.value->size() > list_bytes_max) return Refusal(ErrorCode::invalid_config, "the list is too long");
+  if (change.value->size() > list_bytes_max) return ApiError(ErrorCode::invalid_config, "the list is too long");
   for (const auto& key : topic_config_table().keys()) {
     if (key.type() != ConfigType::list || (change.name != key.name && change.name != broker_key_of(key.name))) continue;
     const auto set = present.find(change.name);
     return set != present.end() ? set->second : topic_config_table().get(TopicConfig{}, key);
   }
-  return Refusal(ErrorCode::invalid_config, change.name + " is not a list");
+  return ApiError(ErrorCode::invalid_config, change.name + " is not a list");
 }
 
 /// Nothing: back to the default.
@@ -29,7 +29,7 @@ Outcome<std::optional<std::string>> value_after(const Resource::Config& change, 
   using protocol::ConfigOperation;
   const auto operation = static_cast<ConfigOperation>(change.config_operation);
   if (operation != ConfigOperation::remove && !change.value) {
-    return Refusal(ErrorCode::invalid_request, "null value for configuration key " + change.name);
+    return ApiError(ErrorCode::invalid_request, "null value for configuration key " + change.name);
   }
   switch (operation) {
     case ConfigOperation::set: return std::optional(plain_value(*change.value));
@@ -37,7 +37,7 @@ Outcome<std::optional<std::string>> value_after(const Resource::Config& change, 
     case ConfigOperation::append: return std::optional(list_with(TRY(list_before(change, present)), *change.value));
     case ConfigOperation::subtract: return std::optional(list_without(TRY(list_before(change, present)), *change.value));
   }
-  return Refusal(ErrorCode::invalid_request, "unknown operation " + std::to_string(change.config_operation));
+  return ApiError(ErrorCode::invalid_request, "unknown operation " + std::to_string(change.config_operation));
 }
 
 Outcome<> alter(Controller& controller, const Resource& resource, bool validate_only) {
@@ -58,7 +58,7 @@ IncrementalAlterConfigsResponse ControllerService::handle(const IncrementalAlter
         return alter_resources<IncrementalAlterConfigsResponse>(
             request, [&](const auto& resource) { return alter(controller, resource, request.validate_only); });
       },
-      [&](const Refusal& why) { return refuse_resources<IncrementalAlterConfigsResponse>(request, why); });
+      [&](const ApiError& why) { return refuse_resources<IncrementalAlterConfigsResponse>(request, why); });
 }
 
 }  // namespace faultline::control

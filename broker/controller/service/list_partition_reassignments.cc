@@ -39,7 +39,7 @@ ListPartitionReassignmentsResponse list(const metadata::ClusterImage& image, con
 ListPartitionReassignmentsResponse ControllerService::handle(const ListPartitionReassignmentsRequest& request) {
   return decided(
       deadline_in(request.timeout_ms), [&](Controller& controller) { return list(controller.image(), request); },
-      [](const Refusal& why) {
+      [](const ApiError& why) {
         ListPartitionReassignmentsResponse response;
         set_outcome(response, Outcome<>(why));
         return response;

@@ -1,5 +1,5 @@
 // A request that names a topic or a resource more than once: it is unclear which of them was meant, so nothing is changed and
-// there is one answer, INVALID_REQUEST. Source: Kafka's ControllerApis, as its tests (ControllerApisTest) have it.
+// there is one response, INVALID_REQUEST. Source: Kafka's ControllerApis, as its tests (ControllerApisTest) have it.
 #pragma once
 
 #include <map>
@@ -11,18 +11,18 @@
 
 namespace faultline::control {
 
-/// Calls `answer(item, outcome)` for the first item of each key; the outcome is an error if there are more of that key.
-template <class Items, class KeyOf, class Answer>
-void answer_each(const Items& items, KeyOf&& key_of, Answer&& answer) {
+/// Calls `respond(item, outcome)` for the first item of each key; the outcome is an error if there are more of that key.
+template <class Items, class KeyOf, class Respond>
+void for_each_distinct(const Items& items, KeyOf&& key_of, Respond&& respond) {
   std::map<std::decay_t<decltype(key_of(*items.begin()))>, int> times;
   for (const auto& item : items) ++times[key_of(item)];
   for (const auto& item : items) {
     int& left = times[key_of(item)];
     if (left == 0) continue;
     const Outcome<> once =
-        left == 1 ? Outcome<>() : Outcome<>(Refusal(ErrorCode::invalid_request, "the request names it more than once"));
+        left == 1 ? Outcome<>() : Outcome<>(ApiError(ErrorCode::invalid_request, "the request names it more than once"));
     left = 0;
-    answer(item, once);
+    respond(item, once);
   }
 }
 
@@ -32,7 +32,7 @@ Outcome<> check_keys_differ(const Configs& configs) {
   std::set<std::string_view> seen;
   for (const auto& config : configs) {
     if (!seen.insert(config.name).second)
-      return Refusal(ErrorCode::invalid_request, "the request has duplicate configuration keys");
+      return ApiError(ErrorCode::invalid_request, "the request has duplicate configuration keys");
   }
   return {};
 }

@@ -1,4 +1,4 @@
-// UpdateFeatures on the wire and as the controller has it. Versions 0 and 1 have an answer for each feature.
+// UpdateFeatures on the wire and as the controller has it. Versions 0 and 1 have a response for each feature.
 #include "broker/protocol/update_features.h"
 
 #include <algorithm>
@@ -19,7 +19,7 @@ Outcome<std::vector<controller::FeatureUpdate>> parse(const UpdateFeaturesReques
   for (const auto& update : request.feature_updates) {
     const bool known =
         update.upgrade_type >= FeatureUpgradeType::upgrade && update.upgrade_type <= FeatureUpgradeType::unsafe_downgrade;
-    if (!known) return Refusal(ErrorCode::invalid_update_version, "unknown kind of update of " + update.feature);
+    if (!known) return ApiError(ErrorCode::invalid_update_version, "unknown kind of update of " + update.feature);
     const bool down = update.allow_downgrade || update.upgrade_type != FeatureUpgradeType::upgrade;
     updates.push_back({update.feature, std::max(update.max_version_level, std::int16_t{0}),
                        down ? controller::LevelChange::down : controller::LevelChange::up});
@@ -27,7 +27,7 @@ Outcome<std::vector<controller::FeatureUpdate>> parse(const UpdateFeaturesReques
   return updates;
 }
 
-UpdateFeaturesResponse answer(const UpdateFeaturesRequest& request, const Outcome<>& outcome) {
+UpdateFeaturesResponse response_for(const UpdateFeaturesRequest& request, const Outcome<>& outcome) {
   UpdateFeaturesResponse response;
   set_outcome(response, outcome);
   for (const auto& update : request.feature_updates) {
@@ -48,9 +48,9 @@ UpdateFeaturesResponse ControllerService::handle(const UpdateFeaturesRequest& re
           const std::vector<controller::FeatureUpdate> updates = TRY(parse(request));
           return controller.update_features(updates, request.validate_only);
         };
-        return answer(request, update());
+        return response_for(request, update());
       },
-      [&](const Refusal& why) { return answer(request, why); });
+      [&](const ApiError& why) { return response_for(request, why); });
 }
 
 }  // namespace faultline::control

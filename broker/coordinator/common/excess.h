@@ -21,10 +21,10 @@ class Excess {
   void remove(std::size_t key_bytes) { bytes_ -= left(key_bytes, ordinary_bytes_); }
 
   /// Returns how many bytes a key of that size may grow. A new key has size 0.
-  std::size_t room_for(std::size_t key_bytes, std::size_t budget_bytes) const {
+  std::size_t budget_for(std::size_t key_bytes, std::size_t total_bytes) const {
     constexpr std::size_t shares = 256;
-    const std::size_t of_any_size = left(ordinary_bytes_, key_bytes) + left(budget_bytes / 8 * 3, bytes_);
-    return std::max(of_any_size, left(ordinary_bytes_ + left(budget_bytes / 2, bytes_) / shares, key_bytes));
+    const std::size_t of_any_size = left(ordinary_bytes_, key_bytes) + left(total_bytes / 8 * 3, bytes_);
+    return std::max(of_any_size, left(ordinary_bytes_ + left(total_bytes / 2, bytes_) / shares, key_bytes));
   }
 
  private:

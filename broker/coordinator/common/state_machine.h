@@ -40,7 +40,7 @@ struct LoggedRecord {
 };
 
 /// Identifies a request that waits for a later step. The machine chooses the numbers.
-using Ticket = std::uint64_t;
+using RequestId = std::uint64_t;
 
 /// The inputs and outputs of one decision of a state machine.
 struct Step {
@@ -56,7 +56,7 @@ struct Step {
   std::int64_t producer_id = -1;
   std::int16_t producer_epoch = -1;
   /// The waiting requests that this step has completed. The driver wakes their handlers.
-  std::vector<Ticket> woken = {};
+  std::vector<RequestId> woken = {};
 
   /// Returns: the offset that the record gets.
   std::int64_t write(StateRecord record) {

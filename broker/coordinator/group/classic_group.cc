@@ -19,7 +19,7 @@ std::size_t ClassicMember::record_bytes() const {
          assignment.size();
 }
 
-ClassicGroup::ClassicGroup(Turn& turn, ClassicValue stored)
+ClassicGroup::ClassicGroup(GroupContext& context, ClassicValue stored)
     : protocol_type_(stored.protocol_type),
       generation_(stored.generation),
       protocol_(stored.protocol.value_or("")),
@@ -30,54 +30,54 @@ ClassicGroup::ClassicGroup(Turn& turn, ClassicValue stored)
   for (const ClassicMemberValue& value : stored_->members) {
     if (members_.find(value.member_id) != nullptr) continue;
     ClassicTerms terms{value.session_timeout_ms, {{protocol_, value.subscription}}};
-    renew(turn, add({value.member_id, value.instance_id, value.client_id, value.client_host, value.rebalance_timeout_ms,
-                     std::move(terms), value.assignment}));
+    renew(context, add({value.member_id, value.instance_id, value.client_id, value.client_host, value.rebalance_timeout_ms,
+                        std::move(terms), value.assignment}));
   }
   stored_bytes_ = member_bytes_;
-  if (state_ == State::stable && !stored_->leader) prepare_rebalance(turn);
+  if (state_ == State::stable && !stored_->leader) prepare_rebalance(context);
 }
 
 Outcome<ClassicMember*> ClassicGroup::current_member(const Claim& claim) {
   ClassicMember* member = TRY(members_.identify(claim.member_id, claim.instance_id));
-  if (claim.generation != generation_) return Refusal(ErrorCode::illegal_generation);
+  if (claim.generation != generation_) return ApiError(ErrorCode::illegal_generation);
   return member;
 }
 
-Outcome<> ClassicGroup::heartbeat(Turn& turn, const Claim& claim) {
-  renew(turn, *TRY(current_member(claim)));
-  if (state_ == State::preparing) return Refusal(ErrorCode::rebalance_in_progress);
+Outcome<> ClassicGroup::heartbeat(GroupContext& context, const Claim& claim) {
+  renew(context, *TRY(current_member(claim)));
+  if (state_ == State::preparing) return ApiError(ErrorCode::rebalance_in_progress);
   return {};
 }
 
-Outcome<> ClassicGroup::leave(Turn& turn, const std::string& member_id, const InstanceId& instance_id) {
-  remove(turn, *TRY(members_.identify_leaver(member_id, instance_id)));
+Outcome<> ClassicGroup::leave(GroupContext& context, const std::string& member_id, const InstanceId& instance_id) {
+  remove(context, *TRY(members_.identify_leaver(member_id, instance_id)));
   return {};
 }
 
-Outcome<> ClassicGroup::check_commit(Turn& turn, const Claim& claim, bool transactional) {
+Outcome<> ClassicGroup::check_commit(GroupContext& context, const Claim& claim, bool transactional) {
   ClassicMember* member = TRY(current_member(claim));
   if (transactional) return {};
-  if (state_ == State::completing) return Refusal(ErrorCode::rebalance_in_progress);
-  renew(turn, *member);
+  if (state_ == State::completing) return ApiError(ErrorCode::rebalance_in_progress);
+  renew(context, *member);
   return {};
 }
 
-void ClassicGroup::tick(Turn& turn) {
-  const bool sync_is_over = state_ != State::preparing && turn.due(phase_ends_);
+void ClassicGroup::tick(GroupContext& context) {
+  const bool sync_is_over = state_ != State::preparing && context.due(phase_ends_);
   if (sync_is_over) phase_ends_ = no_deadline;
   for (auto at = members_.begin(); at != members_.end();) {
     ClassicMember& member = (at++)->second;
-    if (turn.due(member.expires) || (sync_is_over && !member.synced)) {
-      turn.note(Note::expelled, generation_, member.id);
-      remove(turn, member);
+    if (context.due(member.expires) || (sync_is_over && !member.synced)) {
+      context.note(Note::expelled, generation_, member.id);
+      remove(context, member);
     }
   }
-  advance(turn);
+  advance(context);
 }
 
-void ClassicGroup::dissolve(Turn& turn) {
-  for (auto& [id, member] : members_) turn_away(turn, member, ErrorCode::rebalance_in_progress);
-  if (stored_) turn.erase(RecordType::classic_group);
+void ClassicGroup::dissolve(GroupContext& context) {
+  for (auto& [id, member] : members_) turn_away(context, member, ErrorCode::rebalance_in_progress);
+  if (stored_) context.erase(RecordType::classic_group);
 }
 
 ClassicMember& ClassicGroup::add(ClassicMember member) {
@@ -94,28 +94,30 @@ ClassicMember ClassicGroup::take(ClassicMember& member) {
   return members_.take(member);
 }
 
-void ClassicGroup::remove(Turn& turn, ClassicMember& member) {
-  turn_away(turn, member, ErrorCode::unknown_member_id);
+void ClassicGroup::remove(GroupContext& context, ClassicMember& member) {
+  turn_away(context, member, ErrorCode::unknown_member_id);
   take(member);
-  prepare_rebalance(turn);
+  prepare_rebalance(context);
 }
 
 // A member cannot send heartbeats while it waits for a response, so its session timer restarts when it gets the response.
-void ClassicGroup::renew(Turn& turn, ClassicMember& member) {
-  if (member.joining == no_ticket && member.syncing == no_ticket) member.expires = turn.timer(member.terms.session_timeout_ms);
+void ClassicGroup::renew(GroupContext& context, ClassicMember& member) {
+  if (member.joining == no_request && member.syncing == no_request)
+    member.expires = context.timer(member.terms.session_timeout_ms);
 }
 
-void ClassicGroup::turn_away(Turn& turn, ClassicMember& member, ErrorCode why) {
-  if (member.joining == no_ticket && member.syncing == no_ticket) return;
-  if (member.joining != no_ticket) --joined_count_;
-  turn.held.give(turn.step, std::exchange(member.joining, no_ticket), refused_join(why, member.id));
-  turn.held.give(turn.step, std::exchange(member.syncing, no_ticket), refused<protocol::SyncGroupResponse>(why));
-  renew(turn, member);
+void ClassicGroup::turn_away(GroupContext& context, ClassicMember& member, ErrorCode why) {
+  if (member.joining == no_request && member.syncing == no_request) return;
+  if (member.joining != no_request) --joined_count_;
+  context.deferred.give(context.step, std::exchange(member.joining, no_request), join_error_response(why, member.id));
+  context.deferred.give(context.step, std::exchange(member.syncing, no_request),
+                        error_response<protocol::SyncGroupResponse>(why));
+  renew(context, member);
 }
 
-void ClassicGroup::enter(Turn& turn, State state) {
+void ClassicGroup::enter(GroupContext& context, State state) {
   state_ = state;
-  state_since_ms_ = turn.step.wall_ms;
+  state_since_ms_ = context.step.wall_ms;
 }
 
 ClassicValue ClassicGroup::snapshot() const {
@@ -129,10 +131,10 @@ ClassicValue ClassicGroup::snapshot() const {
   return value;
 }
 
-void ClassicGroup::store(Turn& turn) {
+void ClassicGroup::store(GroupContext& context) {
   stored_ = snapshot();
   stored_bytes_ = member_bytes_;
-  turn.write(RecordType::classic_group, {}, *stored_);
+  context.write(RecordType::classic_group, {}, *stored_);
 }
 
 std::optional<ClassicValue> ClassicGroup::durable() const {

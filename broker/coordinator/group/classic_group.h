@@ -31,8 +31,8 @@ struct ClassicMember {
   Blob assignment = {};  // from the last rebalance that has ended
 
   Time expires = no_deadline;
-  Ticket joining = no_ticket;
-  Ticket syncing = no_ticket;
+  RequestId joining = no_request;
+  RequestId syncing = no_request;
   bool synced = true;  // in this generation
 
   std::size_t bytes() const;
@@ -46,20 +46,20 @@ class ClassicGroup {
 
   ClassicGroup() = default;
   /// Restores the group from its record. The session timers of all members start now.
-  ClassicGroup(Turn& turn, ClassicValue stored);
+  ClassicGroup(GroupContext& context, ClassicValue stored);
 
   /// join() and sync() respond through DeferredResponses, in this step or a later one, unless they return an error.
-  Outcome<> join(Turn& turn, const Join& join);
-  Outcome<> sync(Turn& turn, const protocol::SyncGroupRequest& request, Ticket ticket);
-  Outcome<> heartbeat(Turn& turn, const Claim& claim);
+  Outcome<> join(GroupContext& context, const Join& join);
+  Outcome<> sync(GroupContext& context, const protocol::SyncGroupRequest& request, RequestId request_id);
+  Outcome<> heartbeat(GroupContext& context, const Claim& claim);
   /// The caller calls advance() when all members of the request have left.
-  Outcome<> leave(Turn& turn, const std::string& member_id, const InstanceId& instance_id);
+  Outcome<> leave(GroupContext& context, const std::string& member_id, const InstanceId& instance_id);
   /// Completes the join phase of the rebalance if there is no member left to wait for.
-  void advance(Turn& turn);
-  Outcome<> check_commit(Turn& turn, const Claim& claim, bool transactional);
-  void tick(Turn& turn);
+  void advance(GroupContext& context);
+  Outcome<> check_commit(GroupContext& context, const Claim& claim, bool transactional);
+  void tick(GroupContext& context);
   /// Deletes the group's record, and tells the members that wait for a response to join again.
-  void dissolve(Turn& turn);
+  void dissolve(GroupContext& context);
 
   State state() const { return state_; }
   std::string_view state_name() const;
@@ -80,26 +80,26 @@ class ClassicGroup {
   Outcome<ClassicMember*> current_member(const Claim& claim);
   ClassicMember& add(ClassicMember member);
   ClassicMember take(ClassicMember& member);
-  void remove(Turn& turn, ClassicMember& member);
-  void renew(Turn& turn, ClassicMember& member);
-  void turn_away(Turn& turn, ClassicMember& member, ErrorCode why);
-  void enter(Turn& turn, State state);
+  void remove(GroupContext& context, ClassicMember& member);
+  void renew(GroupContext& context, ClassicMember& member);
+  void turn_away(GroupContext& context, ClassicMember& member, ErrorCode why);
+  void enter(GroupContext& context, State state);
   ClassicValue snapshot() const;
-  void store(Turn& turn);
+  void store(GroupContext& context);
 
   // classic_rebalance.cc
-  Outcome<> admit(Turn& turn, const Join& join, ClassicMember* known);
-  Outcome<> check_record(Turn& turn, std::size_t removed, std::size_t added) const;
+  Outcome<> admit(GroupContext& context, const Join& join, ClassicMember* known);
+  Outcome<> check_record(GroupContext& context, std::size_t removed, std::size_t added) const;
   bool can_return_quietly(const ClassicMember& known, const Join& join) const;
-  void store_member_id(Turn& turn, const ClassicMember& member);
-  void prepare_rebalance(Turn& turn);
-  void complete_join(Turn& turn);
-  Outcome<> complete_sync(Turn& turn, const protocol::SyncGroupRequest& request);
+  void store_member_id(GroupContext& context, const ClassicMember& member);
+  void prepare_rebalance(GroupContext& context);
+  void complete_join(GroupContext& context);
+  Outcome<> complete_sync(GroupContext& context, const protocol::SyncGroupRequest& request);
   std::string elect_leader() const;
   std::string elect_protocol() const;
   std::int32_t rebalance_timeout_ms() const;
-  protocol::JoinGroupResponse join_answer(const ClassicMember& member, const std::string& leader) const;
-  void answer_sync(Turn& turn, ClassicMember& member);
+  protocol::JoinGroupResponse join_response(const ClassicMember& member, const std::string& leader) const;
+  void respond_to_sync(GroupContext& context, ClassicMember& member);
 
   // Durable while the group is empty or stable.
   std::string protocol_type_;

@@ -8,13 +8,15 @@
 namespace faultline::group {
 namespace {
 
-std::size_t key_bytes(const Turn& turn, const ConsumerMember& member) { return turn.group_id.size() + member.id.size(); }
+std::size_t key_bytes(const GroupContext& context, const ConsumerMember& member) {
+  return context.group_id.size() + member.id.size();
+}
 
 /// The group id and the member id count three times, because they are in the keys of three records.
-std::size_t member_bytes(const Turn& turn, const ConsumerMember& member) {
+std::size_t member_bytes(const GroupContext& context, const ConsumerMember& member) {
   const Profile& profile = member.profile;
-  return 3 * key_bytes(turn, member) + 2 * bytes_of(member.instance_id) + bytes_of(profile.rack_id) + profile.client_id.size() +
-         profile.client_host.size() + (profile.classic ? 2 * bytes_of(profile.classic->protocols) : 0);
+  return 3 * key_bytes(context, member) + 2 * bytes_of(member.instance_id) + bytes_of(profile.rack_id) +
+         profile.client_id.size() + profile.client_host.size() + (profile.classic ? 2 * bytes_of(profile.classic->protocols) : 0);
 }
 
 }  // namespace
@@ -26,7 +28,7 @@ MemberValue ConsumerMember::value() const {
       profile.assignor, profile.classic};
 }
 
-bool ConsumerGroup::restore(Turn& turn, const Key& key, Value value) {
+bool ConsumerGroup::restore(GroupContext& context, const Key& key, Value value) {
   if (const auto* group = std::get_if<GroupEpochValue>(&value)) {
     group_ = *group;
   } else if (const auto* target_epoch = std::get_if<TargetEpochValue>(&value)) {
@@ -36,92 +38,93 @@ bool ConsumerGroup::restore(Turn& turn, const Key& key, Value value) {
   } else if (auto* stored = std::get_if<MemberValue>(&value)) {
     Profile profile{stored->rack_id,  stored->client_id,         stored->client_host, stored->rebalance_timeout_ms,
                     stored->assignor, std::move(stored->classic)};
-    renew(turn, add(turn, {key.name, stored->instance_id, std::move(profile)},
-                    Subscription::of(std::move(stored->topics), stored->pattern.value_or(""))));
+    renew(context, add(context, {key.name, stored->instance_id, std::move(profile)},
+                       Subscription::of(std::move(stored->topics), stored->pattern.value_or(""))));
   } else if (ConsumerMember* member = members_.find(key.name); member == nullptr) {
     return false;
   } else if (const auto* target = std::get_if<TargetValue>(&value)) {
     aim(*member, partitions_in(target->topics));
   } else {
     hold(*member, Holding::of(std::get<CurrentValue>(value)));
-    if (!member->holding.revoking.empty()) member->must_act_by = turn.timer(member->profile.rebalance_timeout_ms);
+    if (!member->holding.revoking.empty()) member->must_act_by = context.timer(member->profile.rebalance_timeout_ms);
   }
   return true;
 }
 
-ConsumerMember& ConsumerGroup::add(const Turn& turn, ConsumerMember member, Subscription subscription) {
-  member.subscription = subscriptions_.add(turn, std::move(subscription));
-  member_bytes_ += member_bytes(turn, member);
-  key_bytes_ += key_bytes(turn, member);
+ConsumerMember& ConsumerGroup::add(const GroupContext& context, ConsumerMember member, Subscription subscription) {
+  member.subscription = subscriptions_.add(context, std::move(subscription));
+  member_bytes_ += member_bytes(context, member);
+  key_bytes_ += key_bytes(context, member);
   if (member.profile.classic) classic_support_.add(member.profile.classic->protocols);
   return members_.add(std::move(member));
 }
 
 /// Removes the member from the roster only. The caller must release or reuse its subscription and its partitions.
-ConsumerMember ConsumerGroup::take(Turn& turn, ConsumerMember& member) {
-  member_bytes_ -= member_bytes(turn, member);
-  key_bytes_ -= key_bytes(turn, member);
+ConsumerMember ConsumerGroup::take(GroupContext& context, ConsumerMember& member) {
+  member_bytes_ -= member_bytes(context, member);
+  key_bytes_ -= key_bytes(context, member);
   if (member.profile.classic) classic_support_.remove(member.profile.classic->protocols);
   return members_.take(member);
 }
 
 /// Adds `fresh` to the group. If `known` is not null, `fresh` replaces that member and inherits its partitions.
-Outcome<ConsumerMember*> ConsumerGroup::enrol(Turn& turn, ConsumerMember fresh, Subscription subscription,
+Outcome<ConsumerMember*> ConsumerGroup::enrol(GroupContext& context, ConsumerMember fresh, Subscription subscription,
                                               ConsumerMember* known) {
-  if (known == nullptr && std::ssize(members_) >= turn.config.group_consumer_max_size) {
-    return Refusal(ErrorCode::group_max_size_reached, "the group has group.consumer.max.size members");
+  if (known == nullptr && std::ssize(members_) >= context.config.group_consumer_max_size) {
+    return ApiError(ErrorCode::group_max_size_reached, "the group has group.consumer.max.size members");
   }
   const bool same_id = known != nullptr && known->id == fresh.id;
   if (same_id && known->profile == fresh.profile && known->subscription->first == subscription) return known;
-  TRY(check_records(turn, fresh, subscription, known));
-  TRY(turn.grow(known == nullptr ? 0 : bare_member_bytes + member_bytes(turn, *known),
-                bare_member_bytes + member_bytes(turn, fresh) + subscriptions_.bytes_to_add(turn, subscription)));
+  TRY(check_records(context, fresh, subscription, known));
+  TRY(context.grow(known == nullptr ? 0 : bare_member_bytes + member_bytes(context, *known),
+                   bare_member_bytes + member_bytes(context, fresh) + subscriptions_.bytes_to_add(context, subscription)));
 
-  if (known != nullptr && !same_id) erase_records(turn, *known);
-  ConsumerMember before = known == nullptr ? ConsumerMember() : take(turn, *known);
+  if (known != nullptr && !same_id) erase_records(context, *known);
+  ConsumerMember before = known == nullptr ? ConsumerMember() : take(context, *known);
   fresh.target = std::move(before.target);
   fresh.holding = std::move(before.holding);
   fresh.remind_at = before.remind_at;
   fresh.must_act_by = before.must_act_by;
-  ConsumerMember& member = add(turn, std::move(fresh), std::move(subscription));
-  turn.write(RecordType::member, member.id, member.value());
+  ConsumerMember& member = add(context, std::move(fresh), std::move(subscription));
+  context.write(RecordType::member, member.id, member.value());
   if (!same_id) {
-    turn.write(RecordType::target, member.id, TargetValue{by_topic<TopicShare>(member.target)});
-    turn.write(RecordType::current, member.id, member.holding.value());
+    context.write(RecordType::target, member.id, TargetValue{by_topic<TopicShare>(member.target)});
+    context.write(RecordType::current, member.id, member.holding.value());
   }
-  if (member.subscription != before.subscription || member.profile.assignor != before.profile.assignor) raise_epoch(turn);
-  if (before.subscription != nullptr) subscriptions_.remove(turn, before.subscription);
+  if (member.subscription != before.subscription || member.profile.assignor != before.profile.assignor) raise_epoch(context);
+  if (before.subscription != nullptr) subscriptions_.remove(context, before.subscription);
   return &member;
 }
 
 /// Limits the size of the records, because a heartbeat that changes one field writes the member's whole record again, and may
 /// also change the target of every member.
-Outcome<> ConsumerGroup::check_records(Turn& turn, const ConsumerMember& fresh, const Subscription& subscription,
+Outcome<> ConsumerGroup::check_records(GroupContext& context, const ConsumerMember& fresh, const Subscription& subscription,
                                        const ConsumerMember* known) const {
-  TRY(turn.check_write(member_bytes(turn, fresh) + record_bytes(subscription.topics) + subscription.pattern.size(),
-                       "the member's record"));
-  const std::size_t replaced = known == nullptr ? 0 : key_bytes(turn, *known);
-  if (key_bytes(turn, fresh) <= replaced) return {};
+  TRY(context.check_write(member_bytes(context, fresh) + record_bytes(subscription.topics) + subscription.pattern.size(),
+                          "the member's record"));
+  const std::size_t replaced = known == nullptr ? 0 : key_bytes(context, *known);
+  if (key_bytes(context, fresh) <= replaced) return {};
   // The keys may use half of the size limit. The other half is for the partitions.
-  return turn.check_write(2 * (key_bytes_ - replaced + key_bytes(turn, fresh)), "the targets of all members");
+  return context.check_write(2 * (key_bytes_ - replaced + key_bytes(context, fresh)), "the targets of all members");
 }
 
-void ConsumerGroup::remove(Turn& turn, ConsumerMember& member) {
-  erase_records(turn, member);
+void ConsumerGroup::remove(GroupContext& context, ConsumerMember& member) {
+  erase_records(context, member);
   aim(member, {});
   hold(member, {});
-  subscriptions_.remove(turn, take(turn, member).subscription);
-  raise_epoch(turn);
+  subscriptions_.remove(context, take(context, member).subscription);
+  raise_epoch(context);
 }
 
-void ConsumerGroup::erase_records(Turn& turn, const ConsumerMember& member) {
-  for (const RecordType type : {RecordType::current, RecordType::target, RecordType::member}) turn.erase(type, member.id);
+void ConsumerGroup::erase_records(GroupContext& context, const ConsumerMember& member) {
+  for (const RecordType type : {RecordType::current, RecordType::target, RecordType::member}) context.erase(type, member.id);
 }
 
-void ConsumerGroup::renew(Turn& turn, ConsumerMember& member) {
+void ConsumerGroup::renew(GroupContext& context, ConsumerMember& member) {
   const std::optional<ClassicTerms>& classic = member.profile.classic;
-  member.expires = turn.timer(classic ? classic->session_timeout_ms
-                                      : effective_group_config(turn.config, turn.step.image, turn.group_id).session_timeout_ms);
+  member.expires =
+      context.timer(classic ? classic->session_timeout_ms
+                            : effective_group_config(context.config, context.step.image, context.group_id).session_timeout_ms);
 }
 
 void ConsumerGroup::hold(ConsumerMember& member, Holding holding) {
@@ -131,19 +134,19 @@ void ConsumerGroup::hold(ConsumerMember& member, Holding holding) {
 }
 
 /// Returns: whether the member's epoch, state or partitions have changed.
-bool ConsumerGroup::reconcile(Turn& turn, ConsumerMember& member, std::int32_t known_epoch,
+bool ConsumerGroup::reconcile(GroupContext& context, ConsumerMember& member, std::int32_t known_epoch,
                               const std::optional<Partitions>& reported) {
   std::optional<Holding> next = ownership_.next(member.holding, member.target, target_epoch_, reported);
   if (!next) return false;
   next->previous_epoch = known_epoch;
-  member.must_act_by = next->revoking.empty() ? no_deadline : turn.timer(member.profile.rebalance_timeout_ms);
+  member.must_act_by = next->revoking.empty() ? no_deadline : context.timer(member.profile.rebalance_timeout_ms);
   hold(member, std::move(*next));
-  turn.write(RecordType::current, member.id, member.holding.value());
+  context.write(RecordType::current, member.id, member.holding.value());
   return true;
 }
 
-Outcome<> ConsumerGroup::leave(Turn& turn, const std::string& member_id, const InstanceId& instance_id) {
-  remove(turn, *TRY(members_.identify_leaver(member_id, instance_id)));
+Outcome<> ConsumerGroup::leave(GroupContext& context, const std::string& member_id, const InstanceId& instance_id) {
+  remove(context, *TRY(members_.identify_leaver(member_id, instance_id)));
   return {};
 }
 
@@ -152,34 +155,34 @@ Outcome<> ConsumerGroup::leave(Turn& turn, const std::string& member_id, const I
 Outcome<> ConsumerGroup::check_commit(const Claim& claim, const Partitions& partitions, bool transactional, bool knows_epochs) {
   const ConsumerMember& member = *TRY(members_.identify(claim.member_id, std::nullopt));
   const bool as_generation = (transactional && !knows_epochs) || member.profile.classic;
-  if (!as_generation && !knows_epochs) return Refusal(ErrorCode::unsupported_version);
+  if (!as_generation && !knows_epochs) return ApiError(ErrorCode::unsupported_version);
   const auto owned_then = [&](const TopicIdPartition& partition) {
     return member.holding.owned_since(partition).value_or(INT32_MAX) <= claim.generation;
   };
   if (claim.generation == member.holding.epoch) return {};
   if (claim.generation < member.holding.epoch && std::all_of(partitions.begin(), partitions.end(), owned_then)) return {};
-  return Refusal(as_generation ? ErrorCode::illegal_generation : ErrorCode::stale_member_epoch);
+  return ApiError(as_generation ? ErrorCode::illegal_generation : ErrorCode::stale_member_epoch);
 }
 
 Outcome<> ConsumerGroup::check_fetch(const std::string& member_id, std::int32_t epoch) {
   const ConsumerMember& member = *TRY(members_.identify(member_id, std::nullopt));
   if (epoch == member.holding.epoch) return {};
-  return Refusal(member.profile.classic ? ErrorCode::illegal_generation : ErrorCode::stale_member_epoch);
+  return ApiError(member.profile.classic ? ErrorCode::illegal_generation : ErrorCode::stale_member_epoch);
 }
 
-void ConsumerGroup::tick(Turn& turn) {
+void ConsumerGroup::tick(GroupContext& context) {
   for (auto at = members_.begin(); at != members_.end();) {
     ConsumerMember& member = (at++)->second;
-    if (!turn.due(std::min(member.expires, member.must_act_by))) continue;
-    turn.note(Note::expelled, member.holding.epoch, member.id);
-    remove(turn, member);
+    if (!context.due(std::min(member.expires, member.must_act_by))) continue;
+    context.note(Note::expelled, member.holding.epoch, member.id);
+    remove(context, member);
   }
 }
 
-void ConsumerGroup::dissolve(Turn& turn) const {
-  for (const auto& [id, member] : members_) erase_records(turn, member);
-  turn.erase(RecordType::target_epoch);
-  turn.erase(RecordType::group_epoch);
+void ConsumerGroup::dissolve(GroupContext& context) const {
+  for (const auto& [id, member] : members_) erase_records(context, member);
+  context.erase(RecordType::target_epoch);
+  context.erase(RecordType::group_epoch);
 }
 
 std::vector<Record> ConsumerGroup::records(const std::string& group_id) const {

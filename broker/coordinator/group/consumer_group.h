@@ -65,28 +65,29 @@ class ConsumerGroup {
  public:
   /// Applies the last record of a key. Requires: the calls come in the order of the keys.
   /// Returns: false if the record refers to a member or a pattern that does not exist.
-  bool restore(Turn& turn, const Key& key, Value value);
+  bool restore(GroupContext& context, const Key& key, Value value);
 
-  Outcome<protocol::ConsumerGroupHeartbeatResponse> heartbeat(Turn& turn, const protocol::ConsumerGroupHeartbeatRequest& request,
+  Outcome<protocol::ConsumerGroupHeartbeatResponse> heartbeat(GroupContext& context,
+                                                              const protocol::ConsumerGroupHeartbeatRequest& request,
                                                               const Client& client);
-  Outcome<> leave(Turn& turn, const std::string& member_id, const InstanceId& instance_id);
+  Outcome<> leave(GroupContext& context, const std::string& member_id, const InstanceId& instance_id);
   /// Whether the member may commit for `partitions`. `knows_epochs`: the request's version has STALE_MEMBER_EPOCH.
   Outcome<> check_commit(const Claim& claim, const Partitions& partitions, bool transactional, bool knows_epochs);
   Outcome<> check_fetch(const std::string& member_id, std::int32_t epoch);
-  void tick(Turn& turn);
+  void tick(GroupContext& context);
   /// Removes the group's records. Requires: empty() or should_downgrade().
-  void dissolve(Turn& turn) const;
+  void dissolve(GroupContext& context) const;
 
   // The requests of classic members, with the same contracts as in ClassicGroup (migration.cc).
-  Outcome<> join(Turn& turn, const Join& join);
-  Outcome<> sync(Turn& turn, const protocol::SyncGroupRequest& request, Ticket ticket);
-  Outcome<> heartbeat(Turn& turn, const Claim& claim);
+  Outcome<> join(GroupContext& context, const Join& join);
+  Outcome<> sync(GroupContext& context, const protocol::SyncGroupRequest& request, RequestId request_id);
+  Outcome<> heartbeat(GroupContext& context, const Claim& claim);
   /// Creates a group with the members and assignments of `classic`, and writes its records.
   /// Errors: GROUP_ID_NOT_FOUND, with the reason in the message.
-  static Outcome<std::unique_ptr<ConsumerGroup>> upgraded(Turn& turn, const ClassicGroup& classic);
+  static Outcome<std::unique_ptr<ConsumerGroup>> upgraded(GroupContext& context, const ClassicGroup& classic);
   bool should_downgrade(const BrokerConfig& config) const;
   /// Requires: empty() or should_downgrade().
-  ClassicValue downgraded(const Turn& turn) const;
+  ClassicValue downgraded(const GroupContext& context) const;
 
   bool empty() const { return members_.empty(); }
   std::string_view state_name() const;
@@ -105,34 +106,35 @@ class ConsumerGroup {
   /// The estimated memory of one member without its strings.
   static constexpr std::size_t bare_member_bytes = 640;
 
-  ConsumerMember& add(const Turn& turn, ConsumerMember member, Subscription subscription);
-  ConsumerMember take(Turn& turn, ConsumerMember& member);
-  Outcome<ConsumerMember*> enrol(Turn& turn, ConsumerMember fresh, Subscription subscription, ConsumerMember* known);
-  Outcome<> check_records(Turn& turn, const ConsumerMember& fresh, const Subscription& subscription,
+  ConsumerMember& add(const GroupContext& context, ConsumerMember member, Subscription subscription);
+  ConsumerMember take(GroupContext& context, ConsumerMember& member);
+  Outcome<ConsumerMember*> enrol(GroupContext& context, ConsumerMember fresh, Subscription subscription, ConsumerMember* known);
+  Outcome<> check_records(GroupContext& context, const ConsumerMember& fresh, const Subscription& subscription,
                           const ConsumerMember* known) const;
-  void remove(Turn& turn, ConsumerMember& member);
-  static void erase_records(Turn& turn, const ConsumerMember& member);
-  void renew(Turn& turn, ConsumerMember& member);
+  void remove(GroupContext& context, ConsumerMember& member);
+  static void erase_records(GroupContext& context, const ConsumerMember& member);
+  void renew(GroupContext& context, ConsumerMember& member);
   void hold(ConsumerMember& member, Holding holding);
-  bool reconcile(Turn& turn, ConsumerMember& member, std::int32_t known_epoch, const std::optional<Partitions>& reported);
+  bool reconcile(GroupContext& context, ConsumerMember& member, std::int32_t known_epoch,
+                 const std::optional<Partitions>& reported);
 
   // consumer_heartbeat.cc
   Outcome<ConsumerMember*> find_joiner(const std::string& member_id, const InstanceId& instance_id);
-  Outcome<ConsumerMember*> update(Turn& turn, const protocol::ConsumerGroupHeartbeatRequest& request, const Client& client,
-                                  ConsumerMember* known);
-  Outcome<> step_out(Turn& turn, const protocol::ConsumerGroupHeartbeatRequest& request);
+  Outcome<ConsumerMember*> update(GroupContext& context, const protocol::ConsumerGroupHeartbeatRequest& request,
+                                  const Client& client, ConsumerMember* known);
+  Outcome<> step_out(GroupContext& context, const protocol::ConsumerGroupHeartbeatRequest& request);
 
   // consumer_target.cc
-  void raise_epoch(Turn& turn);
-  Outcome<Time> refresh(Turn& turn, ConsumerMember& member, bool has_news);
-  Outcome<> update_target(Turn& turn);
-  void assign(Turn& turn, NumberedTopics topics);
+  void raise_epoch(GroupContext& context);
+  Outcome<Time> refresh(GroupContext& context, ConsumerMember& member, bool has_news);
+  Outcome<> update_target(GroupContext& context);
+  void assign(GroupContext& context, NumberedTopics topics);
   void aim(ConsumerMember& member, Partitions target);
   std::string_view assignor(const BrokerConfig& config) const;
 
   // migration.cc
   Outcome<ConsumerMember*> classic_member(const Claim& claim);
-  Outcome<> adopt(Turn& turn, const ClassicGroup& classic);
+  Outcome<> adopt(GroupContext& context, const ClassicGroup& classic);
 
   // Durable.
   GroupEpochValue group_;

@@ -45,8 +45,8 @@ Outcome<> check_epoch(const Holding& holding, std::int32_t epoch, const std::opt
   if (epoch == holding.epoch) return {};
   const auto is_own = [&](const TopicIdPartition& partition) { return holding.owned_since(partition).has_value(); };
   if (epoch == holding.previous_epoch && reported && std::all_of(reported->begin(), reported->end(), is_own)) return {};
-  return Refusal(ErrorCode::fenced_member_epoch,
-                 "the member has epoch " + std::to_string(holding.epoch) + ": give all partitions up and join again");
+  return ApiError(ErrorCode::fenced_member_epoch,
+                  "the member has epoch " + std::to_string(holding.epoch) + ": give all partitions up and join again");
 }
 
 /// A heartbeat that has timed out in the client can still arrive and change the member's assignment. The client never learns that
@@ -65,25 +65,26 @@ void tell_assignment(Time now, ConsumerMember& member, bool tells, const std::op
 
 Outcome<> check_heartbeat(const ConsumerGroupHeartbeatRequest& request, const Client& client, const BrokerConfig& config) {
   if (const std::string_view flaw = flaw_of(request, client.version); !flaw.empty())
-    return Refusal(ErrorCode::invalid_request, std::string(flaw));
+    return ApiError(ErrorCode::invalid_request, std::string(flaw));
   if (const auto& name = request.server_assignor) {
     if ((*name != "uniform" && *name != "range") || config.group_consumer_assignors.find(*name) == std::string::npos) {
-      return Refusal(ErrorCode::unsupported_assignor, "the assignors of this broker are " + config.group_consumer_assignors);
+      return ApiError(ErrorCode::unsupported_assignor, "the assignors of this broker are " + config.group_consumer_assignors);
     }
   }
   if (const auto& pattern = request.subscribed_topic_regex;
       pattern && !pattern->empty() && request.member_epoch >= joining_epoch) {
     if (const Result<Regex> regex = Regex::compile(*pattern); !regex)
-      return Refusal(ErrorCode::invalid_regular_expression, regex.error().detail);
+      return ApiError(ErrorCode::invalid_regular_expression, regex.error().detail);
   }
   return {};
 }
 
-Outcome<ConsumerGroupHeartbeatResponse> ConsumerGroup::heartbeat(Turn& turn, const ConsumerGroupHeartbeatRequest& request,
+Outcome<ConsumerGroupHeartbeatResponse> ConsumerGroup::heartbeat(GroupContext& context,
+                                                                 const ConsumerGroupHeartbeatRequest& request,
                                                                  const Client& client) {
   ConsumerGroupHeartbeatResponse response;
   if (request.member_epoch < joining_epoch) {
-    TRY(step_out(turn, request));
+    TRY(step_out(context, request));
     response.member_id = request.member_id;
     response.member_epoch = request.member_epoch;
     return response;
@@ -96,23 +97,24 @@ Outcome<ConsumerGroupHeartbeatResponse> ConsumerGroup::heartbeat(Turn& turn, con
                                     : members_.identify(request.member_id, request.instance_id));
   if (!joins) TRY(check_epoch(known->holding, request.member_epoch, reported));
 
-  ConsumerMember& member = *TRY(update(turn, request, client, known));
-  const Time news_at = TRY(refresh(turn, member, subscribes));
+  ConsumerMember& member = *TRY(update(context, request, client, known));
+  const Time news_at = TRY(refresh(context, member, subscribes));
   if (joins) hold(member, {.state = MemberState::waiting});
-  const bool moved = reconcile(turn, member, request.member_epoch, reported);
-  renew(turn, member);
+  const bool moved = reconcile(context, member, request.member_epoch, reported);
+  renew(context, member);
 
   response.member_id = member.id;
   response.member_epoch = member.holding.epoch;
-  response.heartbeat_interval_ms = effective_group_config(turn.config, turn.step.image, turn.group_id).heartbeat_interval_ms;
+  response.heartbeat_interval_ms =
+      effective_group_config(context.config, context.step.image, context.group_id).heartbeat_interval_ms;
   if (news_at != no_deadline) {
-    const auto soon_ms = static_cast<std::int32_t>((news_at - turn.step.now + quickest_interval) / 1ms);
+    const auto soon_ms = static_cast<std::int32_t>((news_at - context.step.now + quickest_interval) / 1ms);
     response.heartbeat_interval_ms = std::min(response.heartbeat_interval_ms, soon_ms);
   }
   // After an error a client sends all fields again, because it may have missed a response. It then gets its assignment again.
   const bool says_all = subscribes && reported && request.rebalance_timeout_ms >= 0;
   const bool tells = moved || says_all || request.member_epoch != member.holding.epoch;
-  tell_assignment(turn.step.now, member, tells, reported, response);
+  tell_assignment(context.step.now, member, tells, reported, response);
   return response;
 }
 
@@ -120,17 +122,17 @@ Outcome<ConsumerGroupHeartbeatResponse> ConsumerGroup::heartbeat(Turn& turn, con
 Outcome<ConsumerMember*> ConsumerGroup::find_joiner(const std::string& member_id, const InstanceId& instance_id) {
   if (ConsumerMember* same = members_.find(member_id)) {
     if (same->instance_id == instance_id) return same;
-    return Refusal(ErrorCode::invalid_request, "the member has joined with another instance id");
+    return ApiError(ErrorCode::invalid_request, "the member has joined with another instance id");
   }
   ConsumerMember* predecessor = members_.find_instance(instance_id);
   // A static member of the classic protocol does not announce that it leaves, so it can be replaced at any time.
   if (predecessor == nullptr || predecessor->holding.epoch == away_epoch || predecessor->profile.classic) return predecessor;
-  return Refusal(ErrorCode::unreleased_instance_id, "member " + predecessor->id + " still has this instance id");
+  return ApiError(ErrorCode::unreleased_instance_id, "member " + predecessor->id + " still has this instance id");
 }
 
 /// A field that the request leaves out is unchanged.
-Outcome<ConsumerMember*> ConsumerGroup::update(Turn& turn, const ConsumerGroupHeartbeatRequest& request, const Client& client,
-                                               ConsumerMember* known) {
+Outcome<ConsumerMember*> ConsumerGroup::update(GroupContext& context, const ConsumerGroupHeartbeatRequest& request,
+                                               const Client& client, ConsumerMember* known) {
   const bool joins = request.member_epoch == joining_epoch;
   Profile profile = joins ? Profile() : known->profile;
   profile.client_id = client.id;
@@ -145,24 +147,24 @@ Outcome<ConsumerMember*> ConsumerGroup::update(Turn& turn, const ConsumerGroupHe
   const Subscription& before = joins ? none : known->subscription->first;
   ConsumerMember fresh{request.member_id, joins ? request.instance_id : known->instance_id, std::move(profile)};
   if (fresh.id.empty()) {
-    const std::uint64_t high = turn.step.random.next();
-    fresh.id = faultline::to_string(Uuid::of(high, turn.step.random.next()));
+    const std::uint64_t high = context.step.random.next();
+    fresh.id = faultline::to_string(Uuid::of(high, context.step.random.next()));
   }
-  return enrol(turn, std::move(fresh),
+  return enrol(context, std::move(fresh),
                Subscription::of(request.subscribed_topic_names.value_or(before.topics),
                                 request.subscribed_topic_regex.value_or(before.pattern)),
                known);
 }
 
-Outcome<> ConsumerGroup::step_out(Turn& turn, const ConsumerGroupHeartbeatRequest& request) {
+Outcome<> ConsumerGroup::step_out(GroupContext& context, const ConsumerGroupHeartbeatRequest& request) {
   ConsumerMember& member = *TRY(members_.identify(request.member_id, request.instance_id));
   if (request.member_epoch == leaving_epoch) {
-    remove(turn, member);
+    remove(context, member);
     return {};
   }
   hold(member, {.epoch = away_epoch, .assigned = member.holding.assigned});
   member.must_act_by = no_deadline;
-  turn.write(RecordType::current, member.id, member.holding.value());
+  context.write(RecordType::current, member.id, member.holding.value());
   return {};
 }
 

@@ -18,46 +18,46 @@ Duration rest_after(std::size_t members, const NumberedTopics& topics) {
 }  // namespace
 
 /// All changes between two target computations share one group epoch.
-void ConsumerGroup::raise_epoch(Turn& turn) {
+void ConsumerGroup::raise_epoch(GroupContext& context) {
   if (group_.epoch != target_epoch_) return;
   group_.epoch = next_epoch(group_.epoch);
-  turn.write(RecordType::group_epoch, {}, group_);
+  context.write(RecordType::group_epoch, {}, group_);
 }
 
 /// Updates the topics that the member's pattern matches, and the group's target. If the memory budget does not allow this, the
 /// group keeps its old target. If the member has just changed its subscription (`has_news`), it is taken to be the cause: the
 /// group removes it and returns the error.
 /// Returns: the time at which more work is due, or no_deadline.
-Outcome<Time> ConsumerGroup::refresh(Turn& turn, ConsumerMember& member, bool has_news) {
-  const Outcome<Subscriptions::Match> match = subscriptions_.match(turn, member.subscription->first.pattern);
-  if (match && *match == Subscriptions::Match::changed) raise_epoch(turn);
-  const Outcome<> updated = match || !has_news ? update_target(turn) : Outcome<>(match.error());
+Outcome<Time> ConsumerGroup::refresh(GroupContext& context, ConsumerMember& member, bool has_news) {
+  const Outcome<Subscriptions::Match> match = subscriptions_.match(context, member.subscription->first.pattern);
+  if (match && *match == Subscriptions::Match::changed) raise_epoch(context);
+  const Outcome<> updated = match || !has_news ? update_target(context) : Outcome<>(match.error());
   if (!updated && has_news) {
-    remove(turn, member);
+    remove(context, member);
     return updated.error();
   }
-  if (match && *match == Subscriptions::Match::unfinished) return turn.step.now;
+  if (match && *match == Subscriptions::Match::unfinished) return context.step.now;
   return updated && group_.epoch != target_epoch_ ? rests_until_ : no_deadline;
 }
 
-Outcome<> ConsumerGroup::update_target(Turn& turn) {
-  const metadata::ClusterImage& image = turn.step.image;
+Outcome<> ConsumerGroup::update_target(GroupContext& context) {
+  const metadata::ClusterImage& image = context.step.image;
   if (group_.epoch == target_epoch_ && topics_as_of_ == image.topics_as_of()) return {};
-  if (turn.step.now < rests_until_) return {};
+  if (context.step.now < rests_until_) return {};
   NumberedTopics topics = TRY(subscriptions_.number(image));
   topics_as_of_ = image.topics_as_of();
   if (topics.hash != group_.topics_hash) {
     group_ = {next_epoch(target_epoch_), topics.hash};
-    turn.write(RecordType::group_epoch, {}, group_);
+    context.write(RecordType::group_epoch, {}, group_);
   }
   if (group_.epoch == target_epoch_) return {};
-  TRY(turn.grow(partition_bytes * target_count_, partition_bytes * topics.partition_count));
-  rests_until_ = turn.step.now + rest_after(members_.size(), topics);
-  assign(turn, std::move(topics));
+  TRY(context.grow(partition_bytes * target_count_, partition_bytes * topics.partition_count));
+  rests_until_ = context.step.now + rest_after(members_.size(), topics);
+  assign(context, std::move(topics));
   return {};
 }
 
-void ConsumerGroup::assign(Turn& turn, NumberedTopics topics) {
+void ConsumerGroup::assign(GroupContext& context, NumberedTopics topics) {
   // Static members come first, by instance id, so that the range assignor gives them the same partitions after a restart.
   std::vector<ConsumerMember*> order;
   for (const auto& [instance_id, member] : members_.instances()) order.push_back(member);
@@ -76,8 +76,8 @@ void ConsumerGroup::assign(Turn& turn, NumberedTopics topics) {
     topics.problem.members.push_back({member->subscription->second.number, std::move(previous)});
   }
 
-  const std::string_view name = assignor(turn.config);
-  turn.note(Note::rebalanced, group_.epoch, name);
+  const std::string_view name = assignor(context.config);
+  context.note(Note::rebalanced, group_.epoch, name);
   const std::vector<Share> shares = name == "range" ? assign_range(topics.problem) : assign_uniform(topics.problem);
   Partitions target;
   for (std::size_t i = 0; i < order.size(); ++i) {
@@ -85,11 +85,11 @@ void ConsumerGroup::assign(Turn& turn, NumberedTopics topics) {
     for (const auto& [topic, index] : shares[i]) target.push_back({topics.ids[topic], static_cast<std::int32_t>(index)});
     std::sort(target.begin(), target.end());
     if (target == order[i]->target) continue;
-    turn.write(RecordType::target, order[i]->id, TargetValue{by_topic<TopicShare>(target)});
+    context.write(RecordType::target, order[i]->id, TargetValue{by_topic<TopicShare>(target)});
     aim(*order[i], target);
   }
   target_epoch_ = group_.epoch;
-  turn.write(RecordType::target_epoch, {}, TargetEpochValue{target_epoch_});
+  context.write(RecordType::target_epoch, {}, TargetEpochValue{target_epoch_});
 }
 
 void ConsumerGroup::aim(ConsumerMember& member, Partitions target) {

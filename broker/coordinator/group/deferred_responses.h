@@ -12,35 +12,35 @@
 
 namespace faultline::group {
 
+using coordinator::RequestId;
 using coordinator::Step;
-using coordinator::Ticket;
 
-inline constexpr Ticket no_ticket = 0;
+inline constexpr RequestId no_request = 0;
 
-class HeldAnswers {
+class DeferredResponses {
  public:
-  using Answer = std::variant<std::monostate, protocol::JoinGroupResponse, protocol::SyncGroupResponse>;
+  using AnyResponse = std::variant<std::monostate, protocol::JoinGroupResponse, protocol::SyncGroupResponse>;
 
-  Ticket open() { return answers_.try_emplace(++last_).first->first; }
+  RequestId open() { return responses_.try_emplace(++last_).first->first; }
   /// Ends the wait. A response that is given after this call is dropped.
-  void close(Ticket ticket) { answers_.erase(ticket); }
+  void close(RequestId request_id) { responses_.erase(request_id); }
 
   /// Returns nullptr while the request has no response. Requires: `request_id` is open.
   template <class Response>
-  Response* answer(Ticket ticket) {
-    return std::get_if<Response>(&answers_.at(ticket));
+  Response* response(RequestId request_id) {
+    return std::get_if<Response>(&responses_.at(request_id));
   }
 
-  void give(Step& step, Ticket ticket, Answer answer) {
-    const auto found = answers_.find(ticket);
-    if (found == answers_.end()) return;
-    found->second = std::move(answer);
-    step.woken.push_back(ticket);
+  void give(Step& step, RequestId request_id, AnyResponse response) {
+    const auto found = responses_.find(request_id);
+    if (found == responses_.end()) return;
+    found->second = std::move(response);
+    step.woken.push_back(request_id);
   }
 
  private:
-  Ticket last_ = no_ticket;
-  std::map<Ticket, Answer> answers_;
+  RequestId last_ = no_request;
+  std::map<RequestId, AnyResponse> responses_;
 };
 
 }  // namespace faultline::group

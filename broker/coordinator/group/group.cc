@@ -24,41 +24,41 @@ std::size_t Group::bytes() const {
   return 384 + offsets.bytes() + promised.bytes() + (classic ? classic->bytes() : 0) + (consumer ? consumer->bytes() : 0);
 }
 
-Outcome<> Group::make_consumer(Turn& turn) {
+Outcome<> Group::make_consumer(GroupContext& context) {
   if (!classic) classic = std::make_unique<ClassicGroup>();
-  consumer = TRY(ConsumerGroup::upgraded(turn, *classic));
-  if (has_members()) turn.note(Note::migrated, classic->generation(), "consumer");
-  std::exchange(classic, nullptr)->dissolve(turn);
+  consumer = TRY(ConsumerGroup::upgraded(context, *classic));
+  if (has_members()) context.note(Note::migrated, classic->generation(), "consumer");
+  std::exchange(classic, nullptr)->dissolve(context);
   return {};
 }
 
-void Group::make_classic(Turn& turn) {
+void Group::make_classic(GroupContext& context) {
   if (!consumer) {
     classic = std::make_unique<ClassicGroup>();
     return;
   }
-  ClassicValue value = consumer->downgraded(turn);
-  if (has_members()) turn.note(Note::migrated, value.generation, "classic");
-  std::exchange(consumer, nullptr)->dissolve(turn);
-  turn.write(RecordType::classic_group, {}, value);
-  classic = std::make_unique<ClassicGroup>(turn, std::move(value));
+  ClassicValue value = consumer->downgraded(context);
+  if (has_members()) context.note(Note::migrated, value.generation, "classic");
+  std::exchange(consumer, nullptr)->dissolve(context);
+  context.write(RecordType::classic_group, {}, value);
+  classic = std::make_unique<ClassicGroup>(context, std::move(value));
 }
 
-void Group::tick(Turn& turn) {
-  turn.wakes = no_deadline;
-  promised.tick(turn);
-  if (classic) classic->tick(turn);
-  if (consumer) consumer->tick(turn);
+void Group::tick(GroupContext& context) {
+  context.wakes = no_deadline;
+  promised.tick(context);
+  if (classic) classic->tick(context);
+  if (consumer) consumer->tick(context);
   // A tick visits all members. A large group therefore ticks less often, which makes its timers less exact but limits the CPU
   // time.
   constexpr Duration rest_per_byte = 4ns;
-  turn.wakes = std::max(turn.wakes, turn.step.now + rest_per_byte * static_cast<std::int64_t>(bytes()));
+  context.wakes = std::max(context.wakes, context.step.now + rest_per_byte * static_cast<std::int64_t>(bytes()));
 }
 
-void Group::delete_offset(Turn& turn, const TopicPartition& partition) {
-  const Record tombstone{{turn.group_id, RecordType::offset, partition.topic, partition.partition}, std::nullopt};
+void Group::delete_offset(GroupContext& context, const TopicPartition& partition) {
+  const Record tombstone{{context.group_id, RecordType::offset, partition.topic, partition.partition}, std::nullopt};
   if (!offsets.erase(partition)) return;
-  turn.step.write(encode(tombstone));
+  context.step.write(encode(tombstone));
   had_offsets = true;
 }
 
@@ -66,17 +66,17 @@ bool topic_lives(const std::string& name, const OffsetValue& value, const metada
   return (value.topic_id.is_zero() ? image.topic(name) : image.topic(value.topic_id)) != nullptr;
 }
 
-void Group::delete_offsets_of_lost_topics(Turn& turn) {
+void Group::delete_offsets_of_lost_topics(GroupContext& context) {
   for (auto at = offsets.entries().begin(); at != offsets.entries().end();) {
     const auto& [partition, entry] = *at++;
-    if (!topic_lives(partition.topic, entry.latest(), turn.step.image)) delete_offset(turn, partition);
+    if (!topic_lives(partition.topic, entry.latest(), context.step.image)) delete_offset(context, partition);
   }
 }
 
-void Group::expire(Turn& turn) {
+void Group::expire(GroupContext& context) {
   if (classic && has_members() && classic->state() != ClassicGroup::State::stable) return;
-  const std::int64_t now_ms = turn.step.wall_ms;
-  const std::int64_t horizon_ms = now_ms - std::int64_t{turn.config.offsets_retention_minutes} * 60'000;
+  const std::int64_t now_ms = context.step.wall_ms;
+  const std::int64_t horizon_ms = now_ms - std::int64_t{context.config.offsets_retention_minutes} * 60'000;
   const std::int64_t empty_since_ms = classic && !has_members() ? classic->state_since_ms() : INT64_MIN;
   std::optional<std::set<std::string>> in_use;
   for (auto at = offsets.entries().begin(); at != offsets.entries().end();) {
@@ -86,15 +86,15 @@ void Group::expire(Turn& turn) {
     if (value.expire_ms != -1 ? value.expire_ms > now_ms : std::max(value.commit_ms, empty_since_ms) > horizon_ms) continue;
     if (!in_use) in_use = subscribed_topics();
     if (!in_use) return;
-    if (!in_use->contains(partition.topic)) delete_offset(turn, partition);
+    if (!in_use->contains(partition.topic)) delete_offset(context, partition);
   }
-  if (!has_members() && promised.empty() && offsets.entries().empty()) delete_all(turn);
+  if (!has_members() && promised.empty() && offsets.entries().empty()) delete_all(context);
 }
 
-void Group::delete_all(Turn& turn) {
-  while (!offsets.entries().empty()) delete_offset(turn, offsets.entries().begin()->first);
-  if (classic) std::exchange(classic, nullptr)->dissolve(turn);
-  if (consumer) std::exchange(consumer, nullptr)->dissolve(turn);
+void Group::delete_all(GroupContext& context) {
+  while (!offsets.entries().empty()) delete_offset(context, offsets.entries().begin()->first);
+  if (classic) std::exchange(classic, nullptr)->dissolve(context);
+  if (consumer) std::exchange(consumer, nullptr)->dissolve(context);
   promised = {};
   had_offsets = false;
 }

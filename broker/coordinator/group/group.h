@@ -40,17 +40,17 @@ struct Group {
   std::size_t bytes() const;
 
   /// Errors: as ConsumerGroup::upgraded().
-  Outcome<> make_consumer(Turn& turn);
-  void make_classic(Turn& turn);
-  void tick(Turn& turn);
+  Outcome<> make_consumer(GroupContext& context);
+  void make_classic(GroupContext& context);
+  void tick(GroupContext& context);
 
   /// Writes a tombstone if there is such an offset.
-  void delete_offset(Turn& turn, const TopicPartition& partition);
-  void delete_offsets_of_lost_topics(Turn& turn);
+  void delete_offset(GroupContext& context, const TopicPartition& partition);
+  void delete_offsets_of_lost_topics(GroupContext& context);
   /// Deletes offsets that are past their retention (KIP-211), and the group if nothing is left.
-  void expire(Turn& turn);
+  void expire(GroupContext& context);
   /// Requires: no members.
-  void delete_all(Turn& turn);
+  void delete_all(GroupContext& context);
 };
 
 /// Whether the topic that the offset was committed for still exists. A new topic with the same name does not count.

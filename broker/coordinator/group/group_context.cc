@@ -6,50 +6,50 @@
 
 namespace faultline::group {
 
-void Turn::write(RecordType type, const std::string& name, Value value) {
+void GroupContext::write(RecordType type, const std::string& name, Value value) {
   step.write(encode({{group_id, type, name}, std::move(value)}));
 }
 
-void Turn::erase(RecordType type, const std::string& name) { step.write(encode({{group_id, type, name}, std::nullopt})); }
+void GroupContext::erase(RecordType type, const std::string& name) { step.write(encode({{group_id, type, name}, std::nullopt})); }
 
-void Turn::note(Note::Kind kind, std::int64_t number, std::string_view text) {
+void GroupContext::note(Note::Kind kind, std::int64_t number, std::string_view text) {
   constexpr std::size_t shown_bytes = 256;
   notes.push_back({kind, group_id.substr(0, shown_bytes), number, std::string(text.substr(0, shown_bytes))});
 }
 
-Time Turn::timer(std::int64_t ms) {
+Time GroupContext::timer(std::int64_t ms) {
   const Time deadline = after(step.now, std::chrono::milliseconds(ms));
   wakes = std::min(wakes, deadline);
   return deadline;
 }
 
-bool Turn::due(Time deadline) {
+bool GroupContext::due(Time deadline) {
   if (deadline <= step.now) return true;
   wakes = std::min(wakes, deadline);
   return false;
 }
 
-Outcome<> Turn::grow(std::size_t before, std::size_t after) {
+Outcome<> GroupContext::grow(std::size_t before, std::size_t after) {
   if (after <= before) return {};
-  if (after - before > room_bytes) {
-    note(Note::out_of_room, static_cast<std::int64_t>(after - before));
-    return Refusal(ErrorCode::group_max_size_reached,
-                   fmt::format("the group needs {} more bytes and may have {}: see group.coordinator.max.bytes", after - before,
-                               room_bytes));
+  if (after - before > budget_bytes) {
+    note(Note::over_budget, static_cast<std::int64_t>(after - before));
+    return ApiError(ErrorCode::group_max_size_reached,
+                    fmt::format("the group needs {} more bytes and may have {}: see group.coordinator.max.bytes", after - before,
+                                budget_bytes));
   }
-  room_bytes -= after - before;
+  budget_bytes -= after - before;
   return {};
 }
 
-Outcome<> Turn::check_write(std::size_t bytes, std::string_view what) {
+Outcome<> GroupContext::check_write(std::size_t bytes, std::string_view what) {
   if (bytes <= config.coordinator_record_bytes_max()) return {};
   note(Note::too_large, static_cast<std::int64_t>(bytes), what);
-  return Refusal(ErrorCode::group_max_size_reached, fmt::format("{} would take {} bytes and may have {}: see message.max.bytes",
-                                                                what, bytes, config.coordinator_record_bytes_max()));
+  return ApiError(ErrorCode::group_max_size_reached, fmt::format("{} would take {} bytes and may have {}: see message.max.bytes",
+                                                                 what, bytes, config.coordinator_record_bytes_max()));
 }
 
-protocol::JoinGroupResponse refused_join(ErrorCode code, const std::string& member_id) {
-  auto response = refused<protocol::JoinGroupResponse>(code);
+protocol::JoinGroupResponse join_error_response(ErrorCode code, const std::string& member_id) {
+  auto response = error_response<protocol::JoinGroupResponse>(code);
   response.member_id = member_id;
   return response;
 }

@@ -40,7 +40,7 @@ struct Claim {
 
 /// An event that the coordinator writes to the broker's log for operators.
 struct Note {
-  enum Kind : std::uint8_t { rebalanced, expelled, migrated, out_of_room, too_large };
+  enum Kind : std::uint8_t { rebalanced, expelled, migrated, over_budget, too_large };
   Kind kind = rebalanced;
   std::string group_id;
   std::int64_t number = 0;
@@ -49,14 +49,14 @@ struct Note {
 
 class PromisedIds;
 
-struct Turn {
+struct GroupContext {
   Step& step;
   const BrokerConfig& config;
-  HeldAnswers& held;
+  DeferredResponses& deferred;
   std::vector<Note>& notes;
   const std::string& group_id;
   PromisedIds& promised;
-  std::size_t room_bytes;  // how much the group may still grow
+  std::size_t budget_bytes;  // how much the group may still grow
   /// The time of the group's next tick. It may be too early, because renewing a session does not move it. The tick then computes
   /// the next deadline.
   Time wakes;
@@ -80,13 +80,13 @@ struct Turn {
 constexpr std::int32_t next_epoch(std::int32_t epoch) { return epoch == INT32_MAX ? 1 : epoch + 1; }
 
 template <class Response>
-Response refused(ErrorCode code) {
+Response error_response(ErrorCode code) {
   Response response;
   response.error_code = code;
   return response;
 }
 
-protocol::JoinGroupResponse refused_join(ErrorCode code, const std::string& member_id);
+protocol::JoinGroupResponse join_error_response(ErrorCode code, const std::string& member_id);
 
 inline ErrorCode code_of(const Outcome<>& outcome) { return outcome ? ErrorCode::none : outcome.error().code; }
 

@@ -15,18 +15,18 @@ const Group* GroupMachine::find(const std::string& group_id) const {
 }
 
 /// Returns how many bytes the group may grow. A new group must also pay for its id.
-std::size_t GroupMachine::room_for(const std::string& group_id, const Group& group) const {
-  const std::size_t room = memory_.room_for(group.charged_bytes);
-  return group.charged_bytes > 0 ? room : room - std::min(room, group_id.size());
+std::size_t GroupMachine::budget_for(const std::string& group_id, const Group& group) const {
+  const std::size_t budget = memory_.budget_for(group.charged_bytes);
+  return group.charged_bytes > 0 ? budget : budget - std::min(budget, group_id.size());
 }
 
-void GroupMachine::end_turn(Groups::iterator at, Turn& turn) {
+void GroupMachine::finish_update(Groups::iterator at, GroupContext& context) {
   Group& group = at->second;
   // Do not downgrade within a transactional batch, because an abort would discard the group's records with the offsets.
-  if (group.consumer && turn.step.producer_id == no_transaction && group.consumer->should_downgrade(config_))
-    group.make_classic(turn);
+  if (group.consumer && context.step.producer_id == no_transaction && group.consumer->should_downgrade(config_))
+    group.make_classic(context);
   if (group.classic && group.classic->unused()) group.classic.reset();
-  settle(at, turn.wakes);
+  settle(at, context.wakes);
 }
 
 /// Updates the memory charge and the timer of a group that may have changed. Removes the group if it is blank.
@@ -73,23 +73,23 @@ void GroupMachine::replay_marker(std::int64_t producer_id, bool committed) {
 
 void GroupMachine::loaded(Step& step) {
   while (!replayed_.empty())
-    with_group(step, replayed_.begin()->first.group, [&](Group& group, Turn& turn) { restore(group, turn); });
+    with_group(step, replayed_.begin()->first.group, [&](Group& group, GroupContext& context) { restore(group, context); });
   next_expiry_ = after(step.now, std::chrono::milliseconds(config_.offsets_retention_check_interval_ms));
   metadata_changed(step);
 }
 
 // A replica that was offline for longer than tombstones are retained can still have records of a deleted group or member. This
 // function writes new tombstones for them.
-void GroupMachine::restore(Group& group, Turn& turn) {
-  while (!replayed_.empty() && replayed_.begin()->first.group == turn.group_id) {
+void GroupMachine::restore(Group& group, GroupContext& context) {
+  while (!replayed_.empty() && replayed_.begin()->first.group == context.group_id) {
     const auto record = replayed_.extract(replayed_.begin());
     const Key& key = record.key();
     if (auto* classic = std::get_if<ClassicValue>(&record.mapped())) {
-      group.classic = std::make_unique<ClassicGroup>(turn, std::move(*classic));
+      group.classic = std::make_unique<ClassicGroup>(context, std::move(*classic));
       continue;
     }
     if (key.type == RecordType::group_epoch && !group.classic) group.consumer = std::make_unique<ConsumerGroup>();
-    if (!group.consumer || !group.consumer->restore(turn, key, std::move(record.mapped()))) turn.erase(key.type, key.name);
+    if (!group.consumer || !group.consumer->restore(context, key, std::move(record.mapped()))) context.erase(key.type, key.name);
   }
 }
 
@@ -97,7 +97,7 @@ Time GroupMachine::next_deadline() const { return std::min(next_slice_, timers_.
 
 void GroupMachine::tick(Step& step) {
   if (!timers_.empty() && timers_.begin()->first <= step.now) {
-    with_group(step, std::string(timers_.begin()->second), [](Group& group, Turn& turn) { group.tick(turn); });
+    with_group(step, std::string(timers_.begin()->second), [](Group& group, GroupContext& context) { group.tick(context); });
   } else if (next_slice_ <= step.now) {
     sweep(step);
   }
@@ -118,9 +118,9 @@ void GroupMachine::sweep(Step& step) {
   auto at = groups_.lower_bound(sweep_->next_group);
   for (std::size_t bytes = 0; at != groups_.end() && bytes < slice_bytes;) {
     bytes += at->second.charged_bytes;
-    with_group(step, (at++)->first, [&](Group& group, Turn& turn) {
-      group.delete_offsets_of_lost_topics(turn);
-      if (sweep_->expires) group.expire(turn);
+    with_group(step, (at++)->first, [&](Group& group, GroupContext& context) {
+      group.delete_offsets_of_lost_topics(context);
+      if (sweep_->expires) group.expire(context);
     });
   }
   if (at == groups_.end()) {

@@ -49,9 +49,9 @@ class GroupMachine final : public coordinator::StateMachine {
   std::vector<Note> take_notes() { return std::exchange(notes_, {}); }
 
   // Members (group_machine_members.cc). join() and sync() respond through deferred(), in this step or a later one.
-  HeldAnswers& held() { return held_; }
-  void join(Step& step, const protocol::JoinGroupRequest& request, const Client& client, Ticket ticket);
-  void sync(Step& step, const protocol::SyncGroupRequest& request, Ticket ticket);
+  DeferredResponses& deferred() { return deferred_; }
+  void join(Step& step, const protocol::JoinGroupRequest& request, const Client& client, RequestId request_id);
+  void sync(Step& step, const protocol::SyncGroupRequest& request, RequestId request_id);
   ErrorCode heartbeat(Step& step, const protocol::HeartbeatRequest& request);
   protocol::LeaveGroupResponse leave(Step& step, const protocol::LeaveGroupRequest& request, codec::Version version);
   /// Requires: check_heartbeat() has passed.
@@ -89,26 +89,26 @@ class GroupMachine final : public coordinator::StateMachine {
   Outcome<> with_group(Step& step, const std::string& group_id, Action action) {
     const auto at = find_or_add(group_id);
     Group& group = at->second;
-    Turn turn{step, config_, held_, notes_, at->first, group.promised, room_for(group_id, group), group.wakes};
+    GroupContext context{step, config_, deferred_, notes_, at->first, group.promised, budget_for(group_id, group), group.wakes};
     Outcome<> outcome;
-    if constexpr (std::is_void_v<decltype(action(group, turn))>) {
-      action(group, turn);
+    if constexpr (std::is_void_v<decltype(action(group, context))>) {
+      action(group, context);
     } else {
-      outcome = action(group, turn);
+      outcome = action(group, context);
     }
-    end_turn(at, turn);
+    finish_update(at, context);
     return outcome;
   }
-  std::size_t room_for(const std::string& group_id, const Group& group) const;
-  void end_turn(Groups::iterator at, Turn& turn);
+  std::size_t budget_for(const std::string& group_id, const Group& group) const;
+  void finish_update(Groups::iterator at, GroupContext& context);
   void settle(Groups::iterator at, Time wakes);
-  void restore(Group& group, Turn& turn);
+  void restore(Group& group, GroupContext& context);
   void sweep(Step& step);
 
   template <class Response, class Request>
   Response commit_all(Step& step, const Request& request, Commit commit);
-  Outcome<> check_committer(Group& group, Turn& turn, const Commit& commit) const;
-  Outcome<> store(Group& group, Turn& turn, Commit& commit);
+  Outcome<> check_committer(Group& group, GroupContext& context, const Commit& commit) const;
+  Outcome<> store(Group& group, GroupContext& context, Commit& commit);
 
   // Constant after construction.
   const BrokerConfig& config_;
@@ -119,7 +119,7 @@ class GroupMachine final : public coordinator::StateMachine {
   // Volatile. The string views point to the keys of groups_.
   std::set<std::pair<std::int64_t, std::string_view>> transactions_;  // the groups in which each producer has offsets
   std::set<std::pair<Time, std::string_view>> timers_;
-  HeldAnswers held_;
+  DeferredResponses deferred_;
   std::vector<Note> notes_;
 
   /// A pass over all groups that removes the offsets of deleted topics. Each tick handles a slice of the groups.

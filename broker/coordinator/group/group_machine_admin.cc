@@ -78,10 +78,10 @@ void GroupMachine::list(const protocol::ListGroupsRequest& request,
 }
 
 ErrorCode GroupMachine::delete_group(Step& step, const std::string& group_id) {
-  return code_of(with_group(step, group_id, [](Group& group, Turn& turn) -> Outcome<> {
-    if (group.is_blank()) return Refusal(ErrorCode::group_id_not_found);
-    if (group.has_members()) return Refusal(ErrorCode::non_empty_group);
-    group.delete_all(turn);
+  return code_of(with_group(step, group_id, [](Group& group, GroupContext& context) -> Outcome<> {
+    if (group.is_blank()) return ApiError(ErrorCode::group_id_not_found);
+    if (group.has_members()) return ApiError(ErrorCode::non_empty_group);
+    group.delete_all(context);
     return {};
   }));
 }

@@ -54,39 +54,39 @@ struct GroupMachine::Commit {
   std::map<TopicPartition, OffsetValue> offsets = {};
 };
 
-Outcome<> GroupMachine::check_committer(Group& group, Turn& turn, const Commit& commit) const {
+Outcome<> GroupMachine::check_committer(Group& group, GroupContext& context, const Commit& commit) const {
   const bool transactional = commit.producer_id != no_transaction;
   if (bug(bugs::commit_of_old_generation)) return {};
   // Producers from before KIP-447 do not say for which member they commit.
   if (transactional && commit.claim.anonymous()) return {};
   if (!group.has_members()) {
     if (commit.claim.generation < 0) return {};
-    if (!group.is_blank()) return Refusal(ErrorCode::unknown_member_id);
-    return Refusal(commit.knows_epochs ? ErrorCode::group_id_not_found : ErrorCode::illegal_generation);
+    if (!group.is_blank()) return ApiError(ErrorCode::unknown_member_id);
+    return ApiError(commit.knows_epochs ? ErrorCode::group_id_not_found : ErrorCode::illegal_generation);
   }
-  if (group.classic) return group.classic->check_commit(turn, commit.claim, transactional);
+  if (group.classic) return group.classic->check_commit(context, commit.claim, transactional);
   Partitions partitions;
   for (const auto& [partition, value] : commit.offsets) partitions.push_back({value.topic_id, partition.partition});
   return group.consumer->check_commit(commit.claim, partitions, transactional, commit.knows_epochs);
 }
 
-Outcome<> GroupMachine::store(Group& group, Turn& turn, Commit& commit) {
-  TRY(check_committer(group, turn, commit));
+Outcome<> GroupMachine::store(Group& group, GroupContext& context, Commit& commit) {
+  TRY(check_committer(group, context, commit));
   std::size_t repeated = 0;  // each record has the group's id and the topic's name, which the request has once
   std::size_t before = 0;
   std::size_t after = 0;
   for (const auto& [partition, value] : commit.offsets) {
-    repeated += turn.group_id.size() + partition.topic.size();
+    repeated += context.group_id.size() + partition.topic.size();
     before += group.offsets.bytes_replaced(partition, commit.producer_id);
     after += group.offsets.bytes_of(partition, value, commit.producer_id);
   }
-  if (!turn.check_write(repeated, "the keys of a commit") || !turn.grow(before, after))
-    return Refusal(ErrorCode::invalid_commit_offset_size);
+  if (!context.check_write(repeated, "the keys of a commit") || !context.grow(before, after))
+    return ApiError(ErrorCode::invalid_commit_offset_size);
   for (auto& [partition, value] : commit.offsets) {
-    turn.step.write(encode({{turn.group_id, RecordType::offset, partition.topic, partition.partition}, value}));
+    context.step.write(encode({{context.group_id, RecordType::offset, partition.topic, partition.partition}, value}));
     group.offsets.put(partition, std::move(value), commit.producer_id);
   }
-  if (commit.producer_id != no_transaction) transactions_.emplace(commit.producer_id, turn.group_id);
+  if (commit.producer_id != no_transaction) transactions_.emplace(commit.producer_id, context.group_id);
   return {};
 }
 
@@ -113,8 +113,8 @@ Response GroupMachine::commit_all(Step& step, const Request& request, Commit com
     }
   }
   if (commit.offsets.empty()) return response;
-  const ErrorCode error =
-      code_of(with_group(step, request.group_id, [&](Group& group, Turn& turn) { return store(group, turn, commit); }));
+  const ErrorCode error = code_of(
+      with_group(step, request.group_id, [&](Group& group, GroupContext& context) { return store(group, context, commit); }));
   for (auto& topic : response.topics) {
     for (auto& partition : topic.partitions) {
       if (partition.error_code == ErrorCode::none) partition.error_code = error;
@@ -146,22 +146,22 @@ protocol::TxnOffsetCommitResponse GroupMachine::commit(Step& step, const protoco
 protocol::OffsetFetchResponse::Group GroupMachine::fetch(const Step& step, const protocol::OffsetFetchRequest::Group& request,
                                                          bool require_stable) const {
   if (bug(bugs::unstable_offset_served)) require_stable = false;
-  protocol::OffsetFetchResponse::Group answer{request.group_id, {}};
+  protocol::OffsetFetchResponse::Group response{request.group_id, {}};
   const Group* group = find(request.group_id);
   const std::string member_id = request.member_id.value_or("");
   if (group != nullptr && group->consumer && (!member_id.empty() || request.member_epoch >= 0)) {
-    answer.error_code = code_of(group->consumer->check_fetch(member_id, request.member_epoch));
-    if (answer.error_code != ErrorCode::none) return answer;
+    response.error_code = code_of(group->consumer->check_fetch(member_id, request.member_epoch));
+    if (response.error_code != ErrorCode::none) return response;
   }
   if (request.topics) {
     // A partition that the request names twice is returned once, because its metadata can be much larger than the request.
     std::set<std::pair<std::string_view, std::int32_t>> answered;
     for (const auto& wanted : *request.topics) {
-      answer.topics.push_back({wanted.name, {}, wanted.topic_id});
+      response.topics.push_back({wanted.name, {}, wanted.topic_id});
       const std::string* name = name_in(step.image, wanted);
       if (name == nullptr) {
         for (const std::int32_t index : wanted.partition_indexes)
-          answer.topics.back().partitions.push_back({index, -1, -1, "", ErrorCode::unknown_topic_id});
+          response.topics.back().partitions.push_back({index, -1, -1, "", ErrorCode::unknown_topic_id});
         continue;
       }
       TopicPartition partition{*name};
@@ -169,26 +169,26 @@ protocol::OffsetFetchResponse::Group GroupMachine::fetch(const Step& step, const
         partition.partition = index;
         const Offsets::Entry* entry = group == nullptr ? nullptr : group->offsets.find(partition);
         if (entry == nullptr || answered.emplace(*name, index).second)
-          answer.topics.back().partitions.push_back(fetched(partition, entry, step.image, require_stable));
+          response.topics.back().partitions.push_back(fetched(partition, entry, step.image, require_stable));
       }
     }
   } else if (group != nullptr) {
     for (const auto& [partition, entry] : group->offsets.entries()) {
       if (!entry.committed || !topic_lives(partition.topic, *entry.committed, step.image)) continue;
-      if (answer.topics.empty() || answer.topics.back().name != partition.topic)
-        answer.topics.push_back({partition.topic, {}, step.image.topic(partition.topic)->id});
-      answer.topics.back().partitions.push_back(fetched(partition, &entry, step.image, require_stable));
+      if (response.topics.empty() || response.topics.back().name != partition.topic)
+        response.topics.push_back({partition.topic, {}, step.image.topic(partition.topic)->id});
+      response.topics.back().partitions.push_back(fetched(partition, &entry, step.image, require_stable));
     }
   }
-  return answer;
+  return response;
 }
 
 protocol::OffsetDeleteResponse GroupMachine::delete_offsets(Step& step, const protocol::OffsetDeleteRequest& request) {
   protocol::OffsetDeleteResponse response;
-  response.error_code = code_of(with_group(step, request.group_id, [&](Group& group, Turn& turn) -> Outcome<> {
-    if (group.is_blank()) return Refusal(ErrorCode::group_id_not_found);
+  response.error_code = code_of(with_group(step, request.group_id, [&](Group& group, GroupContext& context) -> Outcome<> {
+    if (group.is_blank()) return ApiError(ErrorCode::group_id_not_found);
     if (group.has_members() && group.protocol_type() != protocol::consumer_protocol_type)
-      return Refusal(ErrorCode::non_empty_group);
+      return ApiError(ErrorCode::non_empty_group);
     const std::optional<std::set<std::string>> in_use = group.subscribed_topics();
     for (const auto& [name, partitions] : request.topics) {
       response.topics.push_back({name, {}});
@@ -199,7 +199,7 @@ protocol::OffsetDeleteResponse GroupMachine::delete_offsets(Step& step, const pr
         } else if (!in_use || in_use->contains(name)) {
           error = ErrorCode::group_subscribed_to_topic;
         } else {
-          group.delete_offset(turn, {name, index});
+          group.delete_offset(context, {name, index});
         }
         response.topics.back().partitions.push_back({index, error});
       }

@@ -14,16 +14,16 @@ namespace faultline::group {
 struct Join {
   const protocol::JoinGroupRequest& request;
   const Client& client;
-  Ticket ticket;
+  RequestId request_id;
   std::vector<Protocol> protocols;  // each name once
   std::int32_t rebalance_timeout_ms;
 
   /// Returns the member id of the request. If that is empty, makes a new id from the instance id or client id and a random UUID.
-  std::string member_id(Turn& turn) const;
+  std::string member_id(GroupContext& context) const;
 };
 
 /// Errors: INVALID_SESSION_TIMEOUT, INCONSISTENT_GROUP_PROTOCOL, INVALID_REQUEST.
-Outcome<Join> check_join(const protocol::JoinGroupRequest& request, const Client& client, Ticket ticket,
+Outcome<Join> check_join(const protocol::JoinGroupRequest& request, const Client& client, RequestId request_id,
                          const BrokerConfig& config);
 
 std::size_t bytes_of(const std::vector<Protocol>& protocols);
@@ -51,12 +51,12 @@ class PromisedIds {
  public:
   static bool needed_by(const Join& join);
   /// Answers `join` with MEMBER_ID_REQUIRED and a new id. Errors: GROUP_MAX_SIZE_REACHED.
-  Outcome<> promise(Turn& turn, const Join& join);
+  Outcome<> promise(GroupContext& context, const Join& join);
   /// Whether `join` comes with one of the ids.
   bool expects(const Join& join) const { return !join.request.group_instance_id && deadlines_.contains(join.request.member_id); }
   /// Returns: whether the id was there.
   bool remove(const std::string& member_id);
-  void tick(Turn& turn);
+  void tick(GroupContext& context);
 
   bool empty() const { return deadlines_.empty(); }
   std::size_t bytes() const { return bytes_; }

@@ -32,15 +32,15 @@ struct GroupMemory {
   }
 
   /// Returns how many bytes a group of that size may grow. A new group has size 0.
-  std::size_t room_for(std::size_t group_bytes) const {
+  std::size_t budget_for(std::size_t group_bytes) const {
     constexpr std::size_t small_group_bytes = 256 << 10;
-    const auto room = [&](std::size_t of_group, std::size_t of_all) {
+    const auto budget = [&](std::size_t of_group, std::size_t of_all) {
       return std::min(of_group - std::min(of_group, group_bytes), of_all - std::min(of_all, bytes_used));
     };
     const std::size_t by_use = group_bytes == 0
-                                   ? room(group_bytes_max, bytes_max / 4 * 3)
-                                   : std::max(room(group_bytes_max, bytes_max / 8 * 7), room(small_group_bytes, bytes_max));
-    return std::min(by_use, excess.room_for(group_bytes, bytes_max));
+                                   ? budget(group_bytes_max, bytes_max / 4 * 3)
+                                   : std::max(budget(group_bytes_max, bytes_max / 8 * 7), budget(small_group_bytes, bytes_max));
+    return std::min(by_use, excess.budget_for(group_bytes, bytes_max));
   }
 };
 

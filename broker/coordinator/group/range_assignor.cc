@@ -1,3 +1,4 @@
+// The range assignor gives each subscriber of a topic one range of consecutive partitions, as Kafka's RangeAssignor does.
 #include "broker/coordinator/group/assignor.h"
 
 namespace faultline::group {

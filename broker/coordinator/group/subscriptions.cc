@@ -16,8 +16,8 @@ std::size_t names_bytes(const std::vector<std::string>& names) {
   return bytes;
 }
 
-std::size_t entry_bytes(const Turn& turn, const Subscription& subscription) {
-  return 320 + turn.group_id.size() + names_bytes(subscription.topics) + 2 * subscription.pattern.size();
+std::size_t entry_bytes(const GroupContext& context, const Subscription& subscription) {
+  return 320 + context.group_id.size() + names_bytes(subscription.topics) + 2 * subscription.pattern.size();
 }
 
 class TopicNumbering {
@@ -81,21 +81,21 @@ Subscription Subscription::of(std::vector<std::string> topics, std::string patte
   return {std::move(topics), std::move(pattern)};
 }
 
-std::size_t Subscriptions::bytes_to_add(const Turn& turn, const Subscription& subscription) const {
-  return entries_.contains(subscription) ? 0 : entry_bytes(turn, subscription);
+std::size_t Subscriptions::bytes_to_add(const GroupContext& context, const Subscription& subscription) const {
+  return entries_.contains(subscription) ? 0 : entry_bytes(context, subscription);
 }
 
-Subscriptions::Entry* Subscriptions::add(const Turn& turn, Subscription subscription) {
+Subscriptions::Entry* Subscriptions::add(const GroupContext& context, Subscription subscription) {
   Entry& entry = *entries_.try_emplace(std::move(subscription)).first;
   if (entry.second.members++ > 0) return &entry;
-  bytes_ += entry_bytes(turn, entry.first);
+  bytes_ += entry_bytes(context, entry.first);
   if (!entry.first.pattern.empty()) ++patterns_[entry.first.pattern].subscriptions;
   return &entry;
 }
 
-void Subscriptions::remove(Turn& turn, Entry* entry) {
+void Subscriptions::remove(GroupContext& context, Entry* entry) {
   if (--entry->second.members > 0) return;
-  bytes_ -= entry_bytes(turn, entry->first);
+  bytes_ -= entry_bytes(context, entry->first);
   const auto found = patterns_.find(entry->first.pattern);
   entries_.erase(entries_.find(entry->first));
   if (found == patterns_.end() || --found->second.subscriptions > 0) return;
@@ -103,7 +103,7 @@ void Subscriptions::remove(Turn& turn, Entry* entry) {
   bytes_ -= names_bytes(pattern.found);
   if (pattern.matched) {
     bytes_ -= names_bytes(pattern.matched->topics);
-    turn.erase(RecordType::pattern, found->first);
+    context.erase(RecordType::pattern, found->first);
   }
   patterns_.erase(found);
 }
@@ -116,19 +116,19 @@ bool Subscriptions::restore(const std::string& pattern, PatternValue value) {
   return true;
 }
 
-Outcome<Subscriptions::Match> Subscriptions::match(Turn& turn, const std::string& text) {
+Outcome<Subscriptions::Match> Subscriptions::match(GroupContext& context, const std::string& text) {
   if (text.empty()) return Match::unchanged;
   Pattern& pattern = patterns_.at(text);
   if (!pattern.next_topic) {
-    const std::int64_t as_of = turn.step.image.topics_as_of();
+    const std::int64_t as_of = context.step.image.topics_as_of();
     if (std::exchange(pattern.topics_as_of, as_of) == as_of) return Match::unchanged;
     pattern.next_topic.emplace();
   }
-  TRY(match_some(turn, text, pattern));
+  TRY(match_some(context, text, pattern));
   if (pattern.next_topic) return Match::unfinished;
 
   std::vector<std::string> found = std::exchange(pattern.found, {});
-  if (const Outcome<> fits = turn.check_write(record_bytes(found), "the topics of a regular expression"); !fits) {
+  if (const Outcome<> fits = context.check_write(record_bytes(found), "the topics of a regular expression"); !fits) {
     bytes_ -= names_bytes(found);
     return fits.error();
   }
@@ -136,16 +136,16 @@ Outcome<Subscriptions::Match> Subscriptions::match(Turn& turn, const std::string
     bytes_ -= names_bytes(pattern.matched->topics);
     if (found == pattern.matched->topics) return Match::unchanged;
   }
-  pattern.matched = {std::move(found), pattern.topics_as_of, turn.step.wall_ms};
-  turn.write(RecordType::pattern, text, *pattern.matched);
+  pattern.matched = {std::move(found), pattern.topics_as_of, context.step.wall_ms};
+  context.write(RecordType::pattern, text, *pattern.matched);
   return Match::changed;
 }
 
-Outcome<> Subscriptions::match_some(Turn& turn, const std::string& text, Pattern& pattern) {
+Outcome<> Subscriptions::match_some(GroupContext& context, const std::string& text, Pattern& pattern) {
   // At worst a match runs each instruction of the expression for each byte of the name.
   constexpr std::size_t instructions_max = 2'000'000;
   const Result<Regex> regex = Regex::compile(text);
-  const auto& names = turn.step.image.topic_ids();
+  const auto& names = context.step.image.topic_ids();
   std::size_t instructions = 0;
   for (auto at = names.lower_bound(*pattern.next_topic); regex && at != names.end(); ++at) {
     const std::string& name = at->first;
@@ -153,7 +153,7 @@ Outcome<> Subscriptions::match_some(Turn& turn, const std::string& text, Pattern
     if (instructions > instructions_max) return {};
     instructions += name.size() * static_cast<std::size_t>(regex->program_size());
     if (!regex->matches(name)) continue;
-    TRY(turn.grow(0, bytes_of(name)));
+    TRY(context.grow(0, bytes_of(name)));
     bytes_ += bytes_of(name);
     pattern.found.push_back(name);
   }
@@ -169,8 +169,8 @@ Outcome<NumberedTopics> Subscriptions::number(const metadata::ClusterImage& imag
     const auto pattern = patterns_.find(subscription.pattern);
     if (pattern != patterns_.end() && pattern->second.matched) numbering.add(pattern->second.matched->topics);
     if (numbering.names_seen() > topic_names_max) {
-      return Refusal(ErrorCode::group_max_size_reached,
-                     "the different subscriptions of the group have more than a million topics");
+      return ApiError(ErrorCode::group_max_size_reached,
+                      "the different subscriptions of the group have more than a million topics");
     }
   }
   return numbering.take();

@@ -44,17 +44,17 @@ class Subscriptions {
   using Entry = std::pair<const Subscription, Use>;
 
   /// The memory that add() would use.
-  std::size_t bytes_to_add(const Turn& turn, const Subscription& subscription) const;
+  std::size_t bytes_to_add(const GroupContext& context, const Subscription& subscription) const;
   /// The entry is valid until its remove().
-  Entry* add(const Turn& turn, Subscription subscription);
-  void remove(Turn& turn, Entry* entry);
+  Entry* add(const GroupContext& context, Subscription subscription);
+  void remove(GroupContext& context, Entry* entry);
   /// Returns: whether a member has that pattern.
   bool restore(const std::string& pattern, PatternValue value);
 
   enum class Match : std::uint8_t { unchanged, changed, unfinished };
   /// Starts to match `pattern` if the cluster's topics have changed, or continues an unfinished match.
   /// Errors: GROUP_MAX_SIZE_REACHED.
-  Outcome<Match> match(Turn& turn, const std::string& pattern);
+  Outcome<Match> match(GroupContext& context, const std::string& pattern);
 
   /// Errors: GROUP_MAX_SIZE_REACHED, if the different subscriptions have too many topics together.
   Outcome<NumberedTopics> number(const metadata::ClusterImage& image);
@@ -73,7 +73,7 @@ class Subscriptions {
     std::vector<std::string> found;         // by that match
   };
 
-  Outcome<> match_some(Turn& turn, const std::string& text, Pattern& pattern);
+  Outcome<> match_some(GroupContext& context, const std::string& text, Pattern& pattern);
 
   std::map<Subscription, Use> entries_;
   std::map<std::string, Pattern> patterns_;

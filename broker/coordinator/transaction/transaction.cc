@@ -8,7 +8,7 @@
 #include "broker/metadata/topic_name.h"
 #include "codec/codec_impl.h"
 
-namespace faultline::txn {
+namespace faultline::transaction {
 namespace {
 
 using codec::field;
@@ -145,4 +145,4 @@ Result<Transaction> decode_value(Bytes bytes) {
                      .started_ms = value.start_ms};
 }
 
-}  // namespace faultline::txn
+}  // namespace faultline::transaction

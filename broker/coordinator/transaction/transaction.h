@@ -11,7 +11,7 @@
 #include "base/result.h"
 #include "base/topic_partition.h"
 
-namespace faultline::txn {
+namespace faultline::transaction {
 
 /// The numeric values are those that the log stores.
 enum class State : std::int8_t { empty, ongoing, prepare_commit, prepare_abort, complete_commit, complete_abort };
@@ -73,4 +73,4 @@ std::vector<Topic> by_topic(const std::vector<TopicPartition>& partitions) {
   return topics;
 }
 
-}  // namespace faultline::txn
+}  // namespace faultline::transaction

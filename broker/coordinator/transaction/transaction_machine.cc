@@ -9,7 +9,7 @@
 #include "broker/catalog/bugs.h"
 #include "broker/catalog/probes.h"
 
-namespace faultline::txn {
+namespace faultline::transaction {
 namespace {
 
 using std::chrono::milliseconds;
@@ -36,17 +36,17 @@ Transaction completed(Transaction transaction) {
 
 }  // namespace
 
-Transactions::~Transactions() {
+TransactionMachine::~TransactionMachine() {
   commons_.bytes -= bytes_;
   for (const auto& [id, entry] : entries_) commons_.excess.remove(bytes_of(id, entry.transaction));
 }
 
-const Transactions::Entry* Transactions::find(std::string_view id) const {
+const TransactionMachine::Entry* TransactionMachine::find(std::string_view id) const {
   const auto found = entries_.find(id);
   return found == entries_.end() ? nullptr : &found->second;
 }
 
-void Transactions::track(const Entries::value_type& item, bool present) {
+void TransactionMachine::track(const Entries::value_type& item, bool present) {
   const auto& [id, entry] = item;
   const std::size_t size = bytes_of(id, entry.transaction);
   if (present) {
@@ -68,21 +68,21 @@ void Transactions::track(const Entries::value_type& item, bool present) {
   }
 }
 
-void Transactions::put(const std::string& id, Entry entry) {
+void TransactionMachine::put(const std::string& id, Entry entry) {
   const auto [place, fresh] = entries_.try_emplace(id);
   if (!fresh) track(*place, false);
   place->second = std::move(entry);
   track(*place, true);
 }
 
-void Transactions::erase(const std::string& id) {
+void TransactionMachine::erase(const std::string& id) {
   const auto found = entries_.find(id);
   if (found == entries_.end()) return;
   track(*found, false);
   entries_.erase(found);
 }
 
-void Transactions::write(Step& step, const std::string& id, Transaction transaction) {
+void TransactionMachine::write(Step& step, const std::string& id, Transaction transaction) {
   const Entry* before = find(id);
   const bool ongoing = transaction.state == State::ongoing;
   const Time since = ongoing && before->transaction.state == State::ongoing ? before->since : step.now;
@@ -94,7 +94,7 @@ void Transactions::write(Step& step, const std::string& id, Transaction transact
   put(id, {std::move(transaction), offset, since});
 }
 
-void Transactions::prepare(Step& step, const std::string& id, Transaction transaction, bool commit, bool bumps) {
+void TransactionMachine::prepare(Step& step, const std::string& id, Transaction transaction, bool commit, bool bumps) {
   ENSURE(transaction.producer.epoch < exhausted_epoch);
   transaction.state = commit ? State::prepare_commit : State::prepare_abort;
   transaction.bumped = bumps;
@@ -103,14 +103,14 @@ void Transactions::prepare(Step& step, const std::string& id, Transaction transa
   write(step, id, std::move(transaction));
 }
 
-void Transactions::complete(Step& step, const std::string& id) {
+void TransactionMachine::complete(Step& step, const std::string& id) {
   const Entry& entry = entries_.at(id);
   ENSURE(entry.transaction.is_prepared());
-  step.woken.push_back(static_cast<coordinator::Ticket>(entry.offset));
+  step.woken.push_back(static_cast<coordinator::RequestId>(entry.offset));
   write(step, id, completed(entry.transaction));
 }
 
-void Transactions::expire_oldest(Step& step) {
+void TransactionMachine::expire_oldest(Step& step) {
   const std::string id(idle_.begin()->second);
   step.write({encode_key(id), std::nullopt});
   erase(id);
@@ -118,24 +118,24 @@ void Transactions::expire_oldest(Step& step) {
 
 // New ids may use only three quarters of the memory. The rest is reserved for the transactions of known ids. When memory is
 // short, an id expires as soon as it has been idle for longer than the maximum transaction timeout.
-Outcome<> Transactions::make_room_for_id(Step& step) {
+Outcome<> TransactionMachine::free_memory_for_id(Step& step) {
   constexpr std::size_t expired_max = 16;
   while (commons_.bytes >= commons_.bytes_max / 4 * 3) {
     const bool has_old = !idle_.empty() && step.now - find(idle_.begin()->second)->since > commons_.timeout_max;
-    if (!has_old || step.records.size() >= expired_max) return Refusal(ErrorCode::throttling_quota_exceeded);
+    if (!has_old || step.records.size() >= expired_max) return ApiError(ErrorCode::throttling_quota_exceeded);
     expire_oldest(step);
   }
   return {};
 }
 
-Outcome<> Transactions::check_excess(const std::string& id, const Transaction& next) const {
+Outcome<> TransactionMachine::check_excess(const std::string& id, const Transaction& next) const {
   const Entry* entry = find(id);
   const std::size_t before = entry == nullptr ? 0 : bytes_of(id, entry->transaction);
-  if (bytes_of(id, next) <= before + commons_.excess.room_for(before, static_cast<std::size_t>(commons_.bytes_max))) return {};
-  return Refusal(ErrorCode::throttling_quota_exceeded);
+  if (bytes_of(id, next) <= before + commons_.excess.budget_for(before, static_cast<std::size_t>(commons_.bytes_max))) return {};
+  return ApiError(ErrorCode::throttling_quota_exceeded);
 }
 
-Result<> Transactions::replay(const coordinator::LoggedRecord& record) {
+Result<> TransactionMachine::replay(const coordinator::LoggedRecord& record) {
   const std::string id = TRY(decode_key(record.key));
   if (record.value) {
     Transaction transaction = TRY(decode_value(*record.value));
@@ -146,7 +146,7 @@ Result<> Transactions::replay(const coordinator::LoggedRecord& record) {
   return {};
 }
 
-void Transactions::loaded(Step& step) {
+void TransactionMachine::loaded(Step& step) {
   for (Entries::value_type& item : entries_) {
     Entry& entry = item.second;
     const Transaction& transaction = entry.transaction;
@@ -164,11 +164,11 @@ void Transactions::loaded(Step& step) {
   }
 }
 
-Time Transactions::next_deadline() const {
+Time TransactionMachine::next_deadline() const {
   return std::min(ongoing_.empty() ? no_deadline : ongoing_.begin()->first, idle_.empty() ? no_deadline : idle_.begin()->first);
 }
 
-void Transactions::tick(Step& step) {
+void TransactionMachine::tick(Step& step) {
   if (!idle_.empty() && idle_.begin()->first <= step.now) expire_oldest(step);
   if (ongoing_.empty() || ongoing_.begin()->first > step.now) return;
   reachable(probes::transaction_timed_out);
@@ -180,7 +180,7 @@ void Transactions::tick(Step& step) {
   prepare(step, id, std::move(transaction), /*commit=*/false, /*bumps=*/true);
 }
 
-std::vector<std::string> Transactions::durable_state() const {
+std::vector<std::string> TransactionMachine::durable_state() const {
   std::vector<std::string> lines;
   for (const auto& [id, entry] : entries_) {
     const Transaction& t = entry.transaction;
@@ -192,4 +192,4 @@ std::vector<std::string> Transactions::durable_state() const {
   return lines;
 }
 
-}  // namespace faultline::txn
+}  // namespace faultline::transaction

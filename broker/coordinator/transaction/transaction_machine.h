@@ -24,7 +24,7 @@
 #include "broker/coordinator/transaction/transaction.h"
 #include "broker/protocol/outcome.h"
 
-namespace faultline::txn {
+namespace faultline::transaction {
 
 using coordinator::Step;
 
@@ -57,7 +57,7 @@ using FreshId = std::optional<std::int64_t>;
 /// Whether a transaction can have the partition. Errors: UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION.
 Outcome<> check_partition(const metadata::ClusterImage& image, std::string_view topic, std::int32_t index);
 
-class Transactions final : public coordinator::StateMachine {
+class TransactionMachine final : public coordinator::StateMachine {
  public:
   struct Entry {
     Transaction transaction;
@@ -67,10 +67,10 @@ class Transactions final : public coordinator::StateMachine {
   using Entries = std::map<std::string, Entry, std::less<>>;
 
   /// `commons` outlives this.
-  explicit Transactions(Commons& commons) : commons_(commons) {}
-  ~Transactions() override;
-  Transactions(const Transactions&) = delete;
-  Transactions& operator=(const Transactions&) = delete;
+  explicit TransactionMachine(Commons& commons) : commons_(commons) {}
+  ~TransactionMachine() override;
+  TransactionMachine(const TransactionMachine&) = delete;
+  TransactionMachine& operator=(const TransactionMachine&) = delete;
 
   // --- requests (transaction_machine_requests.cc) ---
   // CONCURRENT_TRANSACTIONS means that the id is in Prepare*. The caller may try again after complete().
@@ -123,7 +123,7 @@ class Transactions final : public coordinator::StateMachine {
   void put(const std::string& id, Entry entry);
   void erase(const std::string& id);
   void expire_oldest(Step& step);
-  Outcome<> make_room_for_id(Step& step);
+  Outcome<> free_memory_for_id(Step& step);
   Outcome<> check_excess(const std::string& id, const Transaction& next) const;
   void track(const Entries::value_type& item, bool present);
 
@@ -137,4 +137,4 @@ class Transactions final : public coordinator::StateMachine {
   std::vector<Decision> decisions_;
 };
 
-}  // namespace faultline::txn
+}  // namespace faultline::transaction

@@ -8,7 +8,7 @@
 #include "broker/coordinator/transaction/transaction_machine.h"
 #include "broker/metadata/topic_name.h"
 
-namespace faultline::txn {
+namespace faultline::transaction {
 namespace {
 
 bool is_holder(const Transaction& transaction, Producer producer) {
@@ -19,9 +19,9 @@ bool was_holder(const Transaction& transaction, Producer producer) {
   return producer.epoch >= 0 && producer == transaction.previous;
 }
 
-Refusal not_the_holder(const Transaction& transaction, Producer producer) {
+ApiError not_the_holder(const Transaction& transaction, Producer producer) {
   const bool known = producer.id == transaction.holder().id || was_holder(transaction, producer);
-  return Refusal(known ? ErrorCode::producer_fenced : ErrorCode::invalid_producer_id_mapping);
+  return ApiError(known ? ErrorCode::producer_fenced : ErrorCode::invalid_producer_id_mapping);
 }
 
 }  // namespace
@@ -29,35 +29,35 @@ Refusal not_the_holder(const Transaction& transaction, Producer producer) {
 Outcome<> check_partition(const metadata::ClusterImage& image, std::string_view topic, std::int32_t index) {
   const metadata::TopicImage* found = image.topic(topic);
   if (found == nullptr || index < 0 || index >= std::ssize(found->partitions))
-    return Refusal(ErrorCode::unknown_topic_or_partition);
-  if (metadata::is_internal_topic(topic) && topic != metadata::offsets_topic) return Refusal(ErrorCode::invalid_topic_exception);
+    return ApiError(ErrorCode::unknown_topic_or_partition);
+  if (metadata::is_internal_topic(topic) && topic != metadata::offsets_topic) return ApiError(ErrorCode::invalid_topic_exception);
   return {};
 }
 
-bool Transactions::needs_producer_id(std::string_view id) const {
+bool TransactionMachine::needs_producer_id(std::string_view id) const {
   const Entry* entry = find(id);
   return entry == nullptr || entry->transaction.holder().epoch >= exhausted_epoch - 1;
 }
 
-Outcome<Producer> Transactions::init(Step& step, const std::string& id, std::int32_t timeout_ms, Producer expected,
-                                     FreshId fresh) {
-  if (timeout_ms <= 0 || timeout_ms * 1ms > commons_.timeout_max) return Refusal(ErrorCode::invalid_transaction_timeout);
+Outcome<Producer> TransactionMachine::init(Step& step, const std::string& id, std::int32_t timeout_ms, Producer expected,
+                                           FreshId fresh) {
+  if (timeout_ms <= 0 || timeout_ms * 1ms > commons_.timeout_max) return ApiError(ErrorCode::invalid_transaction_timeout);
   Transaction next;
   if (const Entry* entry = find(id)) {
     next = entry->transaction;
     const bool repeated = was_holder(next, expected);
-    if (expected != Producer() && !repeated && !is_holder(next, expected)) return Refusal(ErrorCode::producer_fenced);
-    if (next.is_prepared()) return Refusal(ErrorCode::concurrent_transactions);
+    if (expected != Producer() && !repeated && !is_holder(next, expected)) return ApiError(ErrorCode::producer_fenced);
+    if (next.is_prepared()) return ApiError(ErrorCode::concurrent_transactions);
     if (next.state == State::ongoing) {
       reachable(probes::open_transaction_fenced);
       next.previous = expected;
       prepare(step, id, std::move(next), /*commit=*/false, /*bumps=*/true);
-      return Refusal(ErrorCode::concurrent_transactions);
+      return ApiError(ErrorCode::concurrent_transactions);
     }
     if (!repeated && next.producer.epoch < exhausted_epoch) ++next.producer.epoch;
   } else {
     TRY(check_excess(id, next));
-    TRY(make_room_for_id(step));
+    TRY(free_memory_for_id(step));
   }
   const bool needs_id = next.producer == Producer() || next.producer.epoch == exhausted_epoch;
   const Producer producer = needs_id ? Producer{fresh.value(), 0} : next.producer;
@@ -65,15 +65,15 @@ Outcome<Producer> Transactions::init(Step& step, const std::string& id, std::int
   return producer;
 }
 
-Outcome<const Transaction*> Transactions::held_by(std::string_view id, Producer producer) const {
+Outcome<const Transaction*> TransactionMachine::held_by(std::string_view id, Producer producer) const {
   const Entry* entry = find(id);
-  if (entry == nullptr) return Refusal(ErrorCode::invalid_producer_id_mapping);
+  if (entry == nullptr) return ApiError(ErrorCode::invalid_producer_id_mapping);
   if (!is_holder(entry->transaction, producer)) return not_the_holder(entry->transaction, producer);
-  if (entry->transaction.is_prepared()) return Refusal(ErrorCode::concurrent_transactions);
+  if (entry->transaction.is_prepared()) return ApiError(ErrorCode::concurrent_transactions);
   return &entry->transaction;
 }
 
-Outcome<> Transactions::add(Step& step, const std::string& id, Producer producer, std::vector<TopicPartition> partitions) {
+Outcome<> TransactionMachine::add(Step& step, const std::string& id, Producer producer, std::vector<TopicPartition> partitions) {
   const Transaction* present = TRY(held_by(id, producer));
   std::ranges::sort(partitions);
   partitions.erase(std::unique(partitions.begin(), partitions.end()), partitions.end());
@@ -81,27 +81,27 @@ Outcome<> Transactions::add(Step& step, const std::string& id, Producer producer
   Transaction next = *present;
   next.partitions.clear();
   std::ranges::set_union(present->partitions, partitions, std::back_inserter(next.partitions));
-  if (record_bytes(id, next) > commons_.record_bytes_max) return Refusal(ErrorCode::policy_violation);
+  if (record_bytes(id, next) > commons_.record_bytes_max) return ApiError(ErrorCode::policy_violation);
   TRY(check_excess(id, next));
   // Transactions with many partitions may use only seven eighths of the memory. The rest is reserved for ordinary transactions.
   constexpr std::size_t usual_partitions_max = 64;
   const std::int64_t limit = next.partitions.size() > usual_partitions_max ? commons_.bytes_max / 8 * 7 : commons_.bytes_max;
-  if (commons_.bytes >= limit) return Refusal(ErrorCode::throttling_quota_exceeded);
+  if (commons_.bytes >= limit) return ApiError(ErrorCode::throttling_quota_exceeded);
   if (std::exchange(next.state, State::ongoing) != State::ongoing) next.started_ms = step.wall_ms;
   next.previous = {};  // the client has received the last response, so it will not retry that request
   write(step, id, std::move(next));
   return {};
 }
 
-Outcome<> Transactions::verify(std::string_view id, Producer producer, const TopicPartition& partition) const {
+Outcome<> TransactionMachine::verify(std::string_view id, Producer producer, const TopicPartition& partition) const {
   const Transaction* present = TRY(held_by(id, producer));
-  if (!std::ranges::binary_search(present->partitions, partition)) return Refusal(ErrorCode::transaction_abortable);
+  if (!std::ranges::binary_search(present->partitions, partition)) return ApiError(ErrorCode::transaction_abortable);
   return {};
 }
 
-Outcome<Producer> Transactions::end(Step& step, const std::string& id, const Ending& ending, FreshId fresh) {
+Outcome<Producer> TransactionMachine::end(Step& step, const std::string& id, const Ending& ending, FreshId fresh) {
   const Entry* entry = find(id);
-  if (entry == nullptr) return Refusal(ErrorCode::invalid_producer_id_mapping);
+  if (entry == nullptr) return ApiError(ErrorCode::invalid_producer_id_mapping);
   Transaction next = entry->transaction;
   const bool has_ended = next.state != State::empty && next.state != State::ongoing;
   bool bumps = ending.bumps;
@@ -113,21 +113,22 @@ Outcome<Producer> Transactions::end(Step& step, const std::string& id, const End
   }
   TRY(held_by(id, ending.producer));
   // In version 2 a client may not know whether a write has begun a transaction, so it can always abort.
-  if (next.state != State::ongoing && (ending.commit || !bumps)) return Refusal(ErrorCode::invalid_txn_state);
+  if (next.state != State::ongoing && (ending.commit || !bumps)) return ApiError(ErrorCode::invalid_txn_state);
   if (bumps) next.previous = next.producer;
   if (bumps && next.producer.epoch == exhausted_epoch - 1) next.next_producer_id = fresh.value();
   prepare(step, id, std::move(next), ending.commit, bumps);
   return entry->transaction.holder();
 }
 
-Outcome<Producer> Transactions::end_again(Step& step, const std::string& id, Transaction ended, bool commit, FreshId fresh) {
-  if (ended.commits() != commit) return Refusal(ErrorCode::invalid_txn_state);
+Outcome<Producer> TransactionMachine::end_again(Step& step, const std::string& id, Transaction ended, bool commit,
+                                                FreshId fresh) {
+  if (ended.commits() != commit) return ApiError(ErrorCode::invalid_txn_state);
   if (ended.holder().epoch != exhausted_epoch) return ended.holder();
   // A transaction timeout has used the last epoch. The timer could not allocate a new producer id, so this request does it.
-  if (ended.is_prepared()) return Refusal(ErrorCode::concurrent_transactions);
+  if (ended.is_prepared()) return ApiError(ErrorCode::concurrent_transactions);
   ended.producer = {fresh.value(), 0};
   write(step, id, ended);
   return ended.producer;
 }
 
-}  // namespace faultline::txn
+}  // namespace faultline::transaction

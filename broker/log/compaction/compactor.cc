@@ -29,13 +29,13 @@ class Compactor::Pass {
         segments_(compactor.closed_segments()),
         read_bytes_(std::min(budget.buffer_bytes / 2, pass_read_bytes_max)),
         progress_(progress),
-        sieve_({.clean_end = compactor.clean_end(),
-                .stable_end = compactor.host_.stable_end(),
-                .delete_retention_ms = log_.config().compaction->delete_retention_ms,
-                .map = budget.map,
-                .pause = give_way,
-                .on_removed = removal_tracer(log_)},
-               log_.producers()),
+        filter_({.clean_end = compactor.clean_end(),
+                 .stable_end = compactor.host_.stable_end(),
+                 .delete_retention_ms = log_.config().compaction->delete_retention_ms,
+                 .map = budget.map,
+                 .pause = maybe_yield,
+                 .on_removed = removal_tracer(log_)},
+                log_.producers()),
         pacer_(log_.context().clock, budget.bytes_per_second) {}
 
   Result<> run() {
@@ -48,17 +48,17 @@ class Compactor::Pass {
                                             {"dirty_bytes", plan_.dirty_bytes}});
     progress_.percent = 0;
     TRY(rewrite_.begin(plan_.end));
-    TRY(read(log_.log_start(), plan_.end, [this](const protocol::BatchView& batch) { return sieve_.note(batch); }));
+    TRY(read(log_.log_start(), plan_.end, [this](const protocol::BatchView& batch) { return filter_.note(batch); }));
     TRY(rewrite_segments());
-    TRY(rewrite_.finish(sieve_.mapped_end(), sieve_.last_horizon_ms()));
+    TRY(rewrite_.finish(filter_.mapped_end(), filter_.last_horizon_ms()));
     ++progress_.passes;
     context.trace.emit(trace_log_cleaned, {{"log", log_.directory()},
-                                           {"clean_end", sieve_.mapped_end()},
+                                           {"clean_end", filter_.mapped_end()},
                                            {"removed", records_removed_},
-                                           {"purged", sieve_.purged_count()},
+                                           {"purged", filter_.purged_count()},
                                            {"log_bytes", log_.size_bytes()},
-                                           {"keys", sieve_.keys().key_count()},
-                                           {"map_bytes", sieve_.keys().bytes()},
+                                           {"keys", filter_.keys().key_count()},
+                                           {"map_bytes", filter_.keys().bytes()},
                                            {"ms", in_ms(context.clock.now() - began)}});
     return {};
   }
@@ -96,10 +96,10 @@ class Compactor::Pass {
   Result<> rewrite_segments() {
     std::int64_t offset = log_.log_start();
     for (const compaction::SegmentFacts& segment : segments_) {
-      if (offset >= sieve_.mapped_end()) break;
+      if (offset >= filter_.mapped_end()) break;
       if (segment.next_offset <= offset) continue;
       if (rewrite_.draft() != nullptr && !joins_draft(segment)) TRY(install());
-      TRY(read(offset, segment.next_offset, [this](const protocol::BatchView& batch) { return sift(batch); }));
+      TRY(read(offset, segment.next_offset, [this](const protocol::BatchView& batch) { return apply(batch); }));
       offset = segment.next_offset;
     }
     return rewrite_.draft() == nullptr ? Result<>() : install();
@@ -109,12 +109,12 @@ class Compactor::Pass {
     const LogConfig& config = log_.config();
     const bool expires = config.deletes && config.retention_ms >= 0;
     const std::int64_t period_ms = expires ? std::clamp<std::int64_t>(config.retention_ms, 1, config.segment_ms) : INT64_MAX;
-    const std::int64_t bytes_max = std::min(config.segment_bytes, log_.context().disk_room().segment_bytes_max);
+    const std::int64_t bytes_max = std::min(config.segment_bytes, log_.context().disk_budget().segment_bytes_max);
     return may_join(compactor_.facts_of(*rewrite_.draft()), segment, bytes_max, period_ms);
   }
 
-  Result<bool> sift(const protocol::BatchView& batch) {
-    const protocol::BatchView kept = TRY(sieve_.sift(batch, moment_));
+  Result<bool> apply(const protocol::BatchView& batch) {
+    const protocol::BatchView kept = TRY(filter_.apply(batch, moment_));
     records_removed_ += batch.count() - kept.count();
     TRY(pacer_.step(compaction::is_filler(kept) ? 0 : kept.size()));
     TRY(rewrite_.add(kept));
@@ -122,7 +122,7 @@ class Compactor::Pass {
   }
 
   Result<> install() {
-    return rewrite_.install(std::exchange(purged_installed_, sieve_.purged_count()) != sieve_.purged_count());
+    return rewrite_.install(std::exchange(purged_installed_, filter_.purged_count()) != filter_.purged_count());
   }
 
   // Constant after construction.
@@ -134,7 +134,7 @@ class Compactor::Pass {
   const std::size_t read_bytes_;
   // Volatile.
   CompactionProgress& progress_;
-  compaction::Sieve sieve_;
+  compaction::RecordFilter filter_;
   Pacer pacer_;
   compaction::Moment moment_;
   std::int64_t bytes_read_ = 0;
@@ -176,9 +176,9 @@ void Compactor::close_overdue_segment() {
   if (!policy) return;
   const compaction::SegmentFacts active = facts_of(*log_.segments().active());
   // On a full disk no batch comes that would close the segment, and only closed ones are compacted.
-  const DiskRoom room = log_.context().disk_room();
-  const bool takes_room = room.full && active.bytes >= room.segment_bytes_max / 16;
-  if (takes_room || is_overdue(active, *policy, log_.wall_ms())) log_.close_active_segment();
+  const DiskBudget budget = log_.context().disk_budget();
+  const bool takes_space = budget.full && active.bytes >= budget.segment_bytes_max / 16;
+  if (takes_space || is_overdue(active, *policy, log_.wall_ms())) log_.close_active_segment();
 }
 
 Result<> Compactor::run(const CompactorBudget& budget, CompactionProgress& progress) {

@@ -65,10 +65,10 @@ Result<> LogRewrite::begin_draft(std::int64_t base_offset) {
   const SegmentPtr segment = log_.segments_.make_draft(base_offset);
   const auto file = std::make_shared<std::unique_ptr<File>>();  // with the fiber that opens it
   TRY(locked([file, segment](PartitionLog& log) -> Result<> {
-    *file = TRY(log.context_.disk.open(segment->path, OpenMode::create_new, log.patience().deadline()));
+    *file = TRY(log.context_.disk.open(segment->path, OpenMode::create_new, log.timeout().deadline()));
     return {};
   }));
-  draft_.emplace(segment, std::move(*file), log_.patience(), write_bytes_);
+  draft_.emplace(segment, std::move(*file), log_.timeout(), write_bytes_);
   return {};
 }
 

@@ -7,11 +7,11 @@
 
 namespace faultline {
 
-SegmentDraft::SegmentDraft(std::shared_ptr<Segment> segment, std::unique_ptr<File> file, DiskPatience patience,
+SegmentDraft::SegmentDraft(std::shared_ptr<Segment> segment, std::unique_ptr<File> file, DiskTimeout timeout,
                            std::size_t write_bytes)
     : segment_(std::move(segment)),
       file_(std::move(file)),
-      patience_(patience),
+      timeout_(timeout),
       write_bytes_(write_bytes),
       unwritten_(write_bytes) {}
 
@@ -47,13 +47,13 @@ Result<> SegmentDraft::write() {
   // One sync of a whole segment would keep the syncs of producers waiting for seconds.
   constexpr std::uint64_t unsynced_bytes_max = 8 << 20;
   const Slice bytes = std::exchange(unwritten_, Buffer(write_bytes_)).freeze(std::exchange(unwritten_bytes_, 0));
-  TRY(file_->write_at(file_bytes_, std::span<const Slice>(&bytes, 1), patience_.deadline()));
+  TRY(file_->write_at(file_bytes_, std::span<const Slice>(&bytes, 1), timeout_.deadline()));
   file_bytes_ += bytes.size();
   return file_bytes_ - segment_->synced_bytes < unsynced_bytes_max ? Result<>() : sync();
 }
 
 Result<> SegmentDraft::sync() {
-  TRY(file_->sync(patience_.deadline()));
+  TRY(file_->sync(timeout_.deadline()));
   segment_->synced_bytes = file_bytes_;
   return {};
 }

@@ -14,7 +14,7 @@ namespace faultline {
 class SegmentDraft {
  public:
   /// `segment` is empty, and `file` is its file. Writes about `write_bytes` at once.
-  SegmentDraft(std::shared_ptr<Segment> segment, std::unique_ptr<File> file, DiskPatience patience, std::size_t write_bytes);
+  SegmentDraft(std::shared_ptr<Segment> segment, std::unique_ptr<File> file, DiskTimeout timeout, std::size_t write_bytes);
 
   /// Suspends now and then. Errors: malformed (the batch does not follow the one before it); as File::write_at.
   Result<> add(const protocol::BatchView& batch);
@@ -35,7 +35,7 @@ class SegmentDraft {
   // Constant after construction.
   const std::shared_ptr<Segment> segment_;  // the log takes it over
   const std::unique_ptr<File> file_;
-  const DiskPatience patience_;
+  const DiskTimeout timeout_;
   const std::size_t write_bytes_;
   // Volatile.
   std::optional<protocol::BatchView> filler_;  // it may still grow

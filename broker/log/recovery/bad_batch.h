@@ -12,7 +12,7 @@ namespace faultline {
 /// Whether the batch at `position` has a wrong checksum although all of it was written: then it is damaged, and not torn. A disk
 /// writes a sector completely or not at all, and a segment only grows into new space, which reads as zeros. So a torn batch ends
 /// behind the file, or has a sector of zeros. Suspends. Errors: as File::read_at.
-Result<bool> was_written_whole(File& file, DiskPatience patience, std::uint64_t position, std::uint64_t file_bytes);
+Result<bool> was_written_whole(File& file, DiskTimeout timeout, std::uint64_t position, std::uint64_t file_bytes);
 
 struct FoundBatch {
   std::uint64_t position = 0;
@@ -21,7 +21,7 @@ struct FoundBatch {
 
 /// The first batch that starts behind `position`, has a right checksum and is `wanted`. The length of the bad batch at `position`
 /// cannot be trusted, so every byte is tried. Suspends. Errors: as File::read_at.
-Result<std::optional<FoundBatch>> find_later_batch(File& file, DiskPatience patience, std::uint64_t position,
+Result<std::optional<FoundBatch>> find_later_batch(File& file, DiskTimeout timeout, std::uint64_t position,
                                                    std::uint64_t file_bytes,
                                                    const std::function<Result<bool>(const FoundBatch&)>& wanted);
 

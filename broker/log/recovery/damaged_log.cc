@@ -16,10 +16,10 @@ constexpr std::int64_t segment_offsets_max = INT32_MAX;
 
 }  // namespace
 
-Result<DamagedLog> DamagedLog::open(Disk& disk, DiskPatience patience, std::string directory,
+Result<DamagedLog> DamagedLog::open(Disk& disk, DiskTimeout timeout, std::string directory,
                                     const std::optional<DurableExtent>& known) {
-  LogFiles files = TRY(LogFiles::read(disk, patience, directory, known));
-  DamagedLog log(disk, patience, std::move(directory), known, std::move(files));
+  LogFiles files = TRY(LogFiles::read(disk, timeout, directory, known));
+  DamagedLog log(disk, timeout, std::move(directory), known, std::move(files));
   return log;
 }
 
@@ -44,8 +44,8 @@ Result<SegmentSurvey> DamagedLog::survey(std::int64_t offset) const {
   survey.file = next == files_.segments.begin() ? LogFiles::SegmentFile{{files_.checkpoint.log_start}} : *std::prev(next);
   survey.end = survey.file.base_offset;
   const std::unique_ptr<ZeroFillingFile> file =
-      TRY(ZeroFillingFile::open(disk_, path_of(survey.file.text()), patience_.deadline()));
-  BatchWalker walker(*file, patience_, 0, survey.file.bytes);
+      TRY(ZeroFillingFile::open(disk_, path_of(survey.file.text()), timeout_.deadline()));
+  BatchWalker walker(*file, timeout_, 0, survey.file.bytes);
   while (survey.end < next_segment) {
     walker.seek(survey.end_position);
     const Result<std::optional<BatchHeader>> header = walker.next(BatchWalker::Depth::checksums);
@@ -60,7 +60,7 @@ Result<SegmentSurvey> DamagedLog::survey(std::int64_t offset) const {
     const bool has_bytes = survey.end_position < survey.file.bytes;
     const bool is_damage = std::max(survey.end, files_.checkpoint.log_start) < durable_end() ||
                            (has_bytes && file->has_filled()) ||
-                           (has_bytes && TRY(was_written_whole(*file, patience_, survey.end_position, survey.file.bytes)));
+                           (has_bytes && TRY(was_written_whole(*file, timeout_, survey.end_position, survey.file.bytes)));
     if (!is_damage) break;
     const bool falls = header && *header && (*header)->base_offset == survey.end && (*header)->leader_epoch < survey.last_epoch;
     if (falls && !files_.epochs.epoch_at(survey.end - 1)) survey.epoch_falls = true;
@@ -76,7 +76,7 @@ Result<SegmentSurvey> DamagedLog::survey(std::int64_t offset) const {
 Result<LogGap> DamagedLog::gap_behind(const SegmentSurvey& survey, File& file, std::int64_t next_segment) const {
   LogGap gap{.begin = survey.end, .position = survey.end_position, .epoch_before = std::max(survey.last_epoch, 0)};
   const auto header_at = [&](std::uint64_t position) -> Result<std::optional<BatchHeader>> {
-    const Result<BatchHeader> header = read_batch_header(TRY(file.read_at(position, batch_header_bytes, patience_.deadline())));
+    const Result<BatchHeader> header = read_batch_header(TRY(file.read_at(position, batch_header_bytes, timeout_.deadline())));
     return header ? std::optional(*header) : std::nullopt;
   };
   const std::optional<BatchHeader> bad = TRY(header_at(gap.position));
@@ -97,7 +97,7 @@ Result<LogGap> DamagedLog::gap_behind(const SegmentSurvey& survey, File& file, s
     // After a power loss the known end may be out of date. Behind a lost write, nothing else could confirm the last batch.
     return header.next_offset() == durable_end() || (!bad && header.next_offset() > durable_end());
   };
-  const std::optional<FoundBatch> later = TRY(find_later_batch(file, patience_, gap.position, survey.file.bytes, may_follow));
+  const std::optional<FoundBatch> later = TRY(find_later_batch(file, timeout_, gap.position, survey.file.bytes, may_follow));
   gap.bytes = (later ? later->position : survey.file.bytes) - gap.position;
   gap.end = later ? later->header.base_offset : next_segment;
   if (later) gap.epoch_after = later->header.leader_epoch;

@@ -47,7 +47,7 @@ struct SegmentSurvey {
 class DamagedLog {
  public:
   /// Requires: no PartitionLog uses the directory for as long as this lives.
-  static Result<DamagedLog> open(Disk& disk, DiskPatience patience, std::string directory,
+  static Result<DamagedLog> open(Disk& disk, DiskTimeout timeout, std::string directory,
                                  const std::optional<DurableExtent>& known);
 
   const LogFiles& files() const { return files_; }
@@ -86,8 +86,8 @@ class DamagedLog {
  private:
   class Draft;
 
-  DamagedLog(Disk& disk, DiskPatience patience, std::string directory, const std::optional<DurableExtent>& known, LogFiles files)
-      : disk_(disk), patience_(patience), directory_(std::move(directory)), known_(known), files_(std::move(files)) {}
+  DamagedLog(Disk& disk, DiskTimeout timeout, std::string directory, const std::optional<DurableExtent>& known, LogFiles files)
+      : disk_(disk), timeout_(timeout), directory_(std::move(directory)), known_(known), files_(std::move(files)) {}
 
   std::int64_t durable_end() const;
   std::optional<std::int32_t> epoch_in(const LogGap& gap, std::int64_t offset) const;
@@ -97,7 +97,7 @@ class DamagedLog {
   std::string path_of(std::string_view name) const { return directory_ + "/" + std::string(name); }
 
   Disk& disk_;
-  const DiskPatience patience_;
+  const DiskTimeout timeout_;
   const std::string directory_;
   const std::optional<DurableExtent> known_;
   const LogFiles files_;

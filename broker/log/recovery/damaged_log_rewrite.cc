@@ -12,7 +12,7 @@ namespace faultline {
 /// The new file of a segment. It takes batches whose offsets follow each other.
 class DamagedLog::Draft {
  public:
-  Draft(File& file, DiskPatience patience, std::int64_t base_offset) : file_(file), patience_(patience), end_(base_offset) {}
+  Draft(File& file, DiskTimeout timeout, std::int64_t base_offset) : file_(file), timeout_(timeout), end_(base_offset) {}
 
   std::int64_t end() const { return end_; }
   std::uint64_t bytes() const { return written_bytes_ + pending_bytes_; }
@@ -33,7 +33,7 @@ class DamagedLog::Draft {
 
   /// Adds the good batches that lie in `old` between two positions.
   Result<> copy(File& old, std::uint64_t from, std::uint64_t to) {
-    BatchWalker walker(old, patience_, from, to);
+    BatchWalker walker(old, timeout_, from, to);
     while (TRY(walker.next(BatchWalker::Depth::checksums))) TRY(add(walker.batch()));
     return {};
   }
@@ -41,14 +41,14 @@ class DamagedLog::Draft {
   Result<> flush() {
     if (pending_.empty()) return {};
     const std::vector<Slice> joined{concatenate(std::exchange(pending_, {}))};
-    TRY(file_.write_at(written_bytes_, joined, patience_.deadline()));
+    TRY(file_.write_at(written_bytes_, joined, timeout_.deadline()));
     written_bytes_ += std::exchange(pending_bytes_, 0);
     return {};
   }
 
  private:
   File& file_;
-  const DiskPatience patience_;
+  const DiskTimeout timeout_;
   std::int64_t end_;
   std::uint64_t written_bytes_ = 0;
   std::vector<Slice> pending_;
@@ -111,10 +111,10 @@ Result<> DamagedLog::rewrite(const SegmentSurvey& survey, const Source& source, 
   const std::string path = path_of(survey.file.text());
   const std::string draft_path = path + std::string(draft_suffix);
   const auto write_draft = [&]() -> Result<> {
-    const std::unique_ptr<ZeroFillingFile> old = TRY(ZeroFillingFile::open(disk_, path, patience_.deadline()));
-    const std::unique_ptr<File> file = TRY(disk_.open(draft_path, OpenMode::create, patience_.deadline()));
-    TRY(file->truncate(0, patience_.deadline()));
-    Draft draft(*file, patience_, survey.file.base_offset);
+    const std::unique_ptr<ZeroFillingFile> old = TRY(ZeroFillingFile::open(disk_, path, timeout_.deadline()));
+    const std::unique_ptr<File> file = TRY(disk_.open(draft_path, OpenMode::create, timeout_.deadline()));
+    TRY(file->truncate(0, timeout_.deadline()));
+    Draft draft(*file, timeout_, survey.file.base_offset);
     std::uint64_t position = 0;
     for (const LogGap& gap : survey.gaps) {
       TRY(draft.copy(*old, position, gap.position));
@@ -126,16 +126,16 @@ Result<> DamagedLog::rewrite(const SegmentSurvey& survey, const Source& source, 
     }
     TRY(draft.copy(*old, position, survey.end_position));
     TRY(draft.flush());
-    return file->sync(patience_.deadline());
+    return file->sync(timeout_.deadline());
   };
   if (Result<> written = write_draft(); !written) {
-    static_cast<void>(disk_.remove(draft_path, patience_.deadline()));  // else the next opening removes it
+    static_cast<void>(disk_.remove(draft_path, timeout_.deadline()));  // else the next opening removes it
     return written;
   }
   const bool drops_end = survey.end_position < survey.file.bytes || (!survey.gaps.empty() && survey.gaps.back().ends_log);
-  if (drops_end) TRY(leave_note(disk_, directory_, torn_file, patience_.deadline()));
-  TRY(disk_.rename(draft_path, path, patience_.deadline()));
-  return disk_.sync_dir(directory_, patience_.deadline());
+  if (drops_end) TRY(leave_note(disk_, directory_, torn_file, timeout_.deadline()));
+  TRY(disk_.rename(draft_path, path, timeout_.deadline()));
+  return disk_.sync_dir(directory_, timeout_.deadline());
 }
 
 // A compacted log cannot be cut: records may be missing in favour of later ones. Nor may a log end with a wrong leader epoch.
@@ -161,16 +161,16 @@ Result<std::int64_t> DamagedLog::first_lacking(const SegmentSurvey& survey, cons
 
 // The checkpoint comes first, so that it never claims more than the log has.
 Result<> DamagedLog::cut(SegmentSurvey survey, std::int64_t end, const Source& source) const {
-  TRY(leave_note(disk_, directory_, torn_file, patience_.deadline()));
+  TRY(leave_note(disk_, directory_, torn_file, timeout_.deadline()));
   LogCheckpoint lowered = files_.checkpoint;
   lowered.recovery_point = std::min(lowered.recovery_point, end);
   lowered.high_watermark = std::min(lowered.high_watermark, end);
   lowered.clean = false;
-  TRY(replace_file(disk_, path_of(checkpoint_file), lowered.encode(), patience_.deadline()));
+  TRY(replace_file(disk_, path_of(checkpoint_file), lowered.encode(), timeout_.deadline()));
   // Recovery does not verify the headers that the producer file covers, so that file must not cover more than the log.
-  const std::optional<Slice> saved = TRY(read_log_file(disk_, patience_, path_of(producer_file)));
+  const std::optional<Slice> saved = TRY(read_log_file(disk_, timeout_, path_of(producer_file)));
   if (const auto producers = ProducerCheckpoint::decode(saved.value_or(Slice())); producers && producers->end_offset > end) {
-    TRY(disk_.remove(path_of(producer_file), patience_.deadline()));
+    TRY(disk_.remove(path_of(producer_file), timeout_.deadline()));
   }
   std::erase_if(survey.gaps, [&](const LogGap& gap) { return gap.begin > end; });
   LogGap& last = survey.gaps.back();
@@ -180,7 +180,7 @@ Result<> DamagedLog::cut(SegmentSurvey survey, std::int64_t end, const Source& s
   survey.end_position = last.position;
   for (auto later = files_.segments.rbegin(); later != files_.segments.rend() && later->base_offset > survey.file.base_offset;
        ++later)
-    TRY(disk_.remove(path_of(later->text()), patience_.deadline()));
+    TRY(disk_.remove(path_of(later->text()), timeout_.deadline()));
   return rewrite(survey, source, false);
 }
 
@@ -190,16 +190,16 @@ Result<> DamagedLog::raise_start(std::int64_t offset) const {
   raised.recovery_point = std::max(raised.recovery_point, offset);
   raised.high_watermark = std::max(raised.high_watermark, offset);
   raised.clean = false;
-  return replace_file(disk_, path_of(checkpoint_file), raised.encode(), patience_.deadline());
+  return replace_file(disk_, path_of(checkpoint_file), raised.encode(), timeout_.deadline());
 }
 
 Result<> DamagedLog::note_salvage() const {
-  TRY(leave_note(disk_, directory_, salvage_file, patience_.deadline()));
+  TRY(leave_note(disk_, directory_, salvage_file, timeout_.deadline()));
   return {};
 }
 
 Result<> DamagedLog::replace_checkpoint() const {
-  return replace_file(disk_, path_of(checkpoint_file), files_.checkpoint.encode(), patience_.deadline());
+  return replace_file(disk_, path_of(checkpoint_file), files_.checkpoint.encode(), timeout_.deadline());
 }
 
 }  // namespace faultline

@@ -8,7 +8,7 @@
 namespace faultline {
 namespace {
 
-Result<> find_segments(Disk& disk, DiskPatience patience, const std::string& directory, LogFiles& files) {
+Result<> find_segments(Disk& disk, DiskTimeout timeout, const std::string& directory, LogFiles& files) {
   std::vector<SegmentName> names;
   for (const std::string& name : files.names) {
     if (const std::optional<SegmentName> segment = SegmentName::parse(name)) names.push_back(*segment);
@@ -16,7 +16,7 @@ Result<> find_segments(Disk& disk, DiskPatience patience, const std::string& dir
   }
   for (const SegmentName& replaced : take_replaced(names)) files.leftovers.push_back(replaced.text());
   for (const SegmentName& name : names) {
-    const std::unique_ptr<File> file = TRY(disk.open(directory + "/" + name.text(), OpenMode::read, patience.deadline()));
+    const std::unique_ptr<File> file = TRY(disk.open(directory + "/" + name.text(), OpenMode::read, timeout.deadline()));
     const std::uint64_t bytes = TRY(file->size());
     files.compaction.reach = std::max(files.compaction.reach, name.next_offset);
     // An empty segment in the middle is a leftover, or has lost its content. The offsets of the next segment show which.
@@ -29,10 +29,10 @@ Result<> find_segments(Disk& disk, DiskPatience patience, const std::string& dir
   return {};
 }
 
-Result<> read_checkpoint(Disk& disk, DiskPatience patience, const std::string& directory,
-                         const std::optional<DurableExtent>& known, LogFiles& files) {
+Result<> read_checkpoint(Disk& disk, DiskTimeout timeout, const std::string& directory, const std::optional<DurableExtent>& known,
+                         LogFiles& files) {
   if (files.has(checkpoint_file)) {
-    const std::optional<Slice> bytes = TRY(read_log_file(disk, patience, directory + "/" + std::string(checkpoint_file)));
+    const std::optional<Slice> bytes = TRY(read_log_file(disk, timeout, directory + "/" + std::string(checkpoint_file)));
     const Result<LogCheckpoint> checkpoint = LogCheckpoint::decode(bytes.value_or(Slice()));
     files.checkpoint_state = checkpoint ? LogFiles::Checkpoint::read : LogFiles::Checkpoint::damaged;
     if (checkpoint) files.checkpoint = *checkpoint;
@@ -60,8 +60,8 @@ void drop_segments_below_start(LogFiles& files) {
 
 }  // namespace
 
-Result<std::optional<Slice>> read_log_file(Disk& disk, DiskPatience patience, const std::string& path) {
-  const Result<Slice> bytes = read_with_retries(disk, patience.clock, path, checkpoint_bytes_max, patience.timeout);
+Result<std::optional<Slice>> read_log_file(Disk& disk, DiskTimeout timeout, const std::string& path) {
+  const Result<Slice> bytes = read_with_retries(disk, timeout.clock, path, checkpoint_bytes_max, timeout.duration);
   if (bytes) return std::optional(*bytes);
   if (content_is_lost(bytes.error())) return std::optional<Slice>();
   return bytes.error();
@@ -69,20 +69,20 @@ Result<std::optional<Slice>> read_log_file(Disk& disk, DiskPatience patience, co
 
 bool LogFiles::has(std::string_view name) const { return std::ranges::find(names, name) != names.end(); }
 
-Result<LogFiles> LogFiles::read(Disk& disk, DiskPatience patience, const std::string& directory,
+Result<LogFiles> LogFiles::read(Disk& disk, DiskTimeout timeout, const std::string& directory,
                                 const std::optional<DurableExtent>& known) {
   LogFiles files;
-  for (DirectoryEntry& entry : TRY(disk.list(directory, patience.deadline()))) {
+  for (DirectoryEntry& entry : TRY(disk.list(directory, timeout.deadline()))) {
     if (!entry.is_directory) files.names.push_back(std::move(entry.name));
   }
   const auto content_of = [&](std::string_view name) -> Result<Slice> {
     if (!files.has(name)) return Slice();
-    return TRY(read_log_file(disk, patience, directory + "/" + std::string(name))).value_or(Slice());
+    return TRY(read_log_file(disk, timeout, directory + "/" + std::string(name))).value_or(Slice());
   };
   if (Result<EpochCache> epochs = decode_epochs(TRY(content_of(epoch_file)))) files.epochs = std::move(*epochs);
   if (const auto compaction = CompactionCheckpoint::decode(TRY(content_of(compaction_file)))) files.compaction = *compaction;
-  TRY(find_segments(disk, patience, directory, files));
-  TRY(read_checkpoint(disk, patience, directory, known, files));
+  TRY(find_segments(disk, timeout, directory, files));
+  TRY(read_checkpoint(disk, timeout, directory, known, files));
   drop_segments_below_start(files);
   return files;
 }

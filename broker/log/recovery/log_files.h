@@ -43,7 +43,7 @@ struct LogFiles {
   };
 
   /// Changes nothing on the disk. Suspends. Errors: not_found (no such directory); else as the disk.
-  static Result<LogFiles> read(Disk& disk, DiskPatience patience, const std::string& directory,
+  static Result<LogFiles> read(Disk& disk, DiskTimeout timeout, const std::string& directory,
                                const std::optional<DurableExtent>& known);
 
   bool has(std::string_view name) const;
@@ -59,6 +59,6 @@ struct LogFiles {
 };
 
 /// The content of a small file of a log. Returns: nothing if it is missing or cannot be read. Suspends. Errors: as the disk.
-Result<std::optional<Slice>> read_log_file(Disk& disk, DiskPatience patience, const std::string& path);
+Result<std::optional<Slice>> read_log_file(Disk& disk, DiskTimeout timeout, const std::string& path);
 
 }  // namespace faultline

@@ -19,7 +19,7 @@ class Recovery {
         directory_(directory),
         mode_(mode),
         config_(config),
-        patience_{context.clock, config.io_timeout()},
+        timeout_{context.clock, config.io_timeout()},
         known_(known),
         report_(report) {}
 
@@ -60,7 +60,7 @@ class Recovery {
   const std::string directory_;
   const LogOpen mode_;
   const LogConfig config_;
-  const DiskPatience patience_;
+  const DiskTimeout timeout_;
   const std::optional<DurableExtent> known_;
   // Volatile.
   RecoveryReport& report_;
@@ -84,9 +84,9 @@ Error Recovery::corrupt(std::string detail) {
 Error Recovery::read_failure(const Error& error) {
   if (error != Errc::io_error) return error;
   report_.unreadable = true;
-  Error refusal = corrupt(to_string(error));
-  refusal.injected = error.injected;
-  return refusal;
+  Error rejection = corrupt(to_string(error));
+  rejection.injected = error.injected;
+  return rejection;
 }
 
 bool Recovery::lacks_durable() const {
@@ -97,7 +97,7 @@ bool Recovery::lacks_durable() const {
 }
 
 Result<> Recovery::read_files() {
-  files_ = TRY(LogFiles::read(context_.disk, patience_, directory_, known_));
+  files_ = TRY(LogFiles::read(context_.disk, timeout_, directory_, known_));
   log_.checkpoint = files_.checkpoint;
   log_.has_checkpoint = files_.checkpoint_state == LogFiles::Checkpoint::read;
   log_.saved_epochs = files_.epochs.entries();
@@ -113,7 +113,7 @@ Result<> Recovery::read_files() {
 
 // A damaged producer file is removed: the batches name their producers.
 Result<> Recovery::read_producers() {
-  const std::optional<Slice> bytes = TRY(read_log_file(context_.disk, patience_, path_of(producer_file)));
+  const std::optional<Slice> bytes = TRY(read_log_file(context_.disk, timeout_, path_of(producer_file)));
   Result<ProducerCheckpoint> producers = ProducerCheckpoint::decode(bytes.value_or(Slice()));
   producers_lost_ = !producers;
   if (producers) log_.saved_producers = std::move(*producers);
@@ -169,8 +169,8 @@ Result<std::optional<BatchHeader>> Recovery::next_durable(BatchWalker& walker) c
 
 // Walks one segment. Returns: whether the log goes on behind it. `must_end_at` is the recovery point as far as it lies in here.
 Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes, std::int64_t must_end_at) {
-  const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, patience_));
-  BatchWalker walker(*file, patience_, 0, file_bytes);
+  const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, timeout_));
+  BatchWalker walker(*file, timeout_, 0, file_bytes);
   tail_file_bytes_ = file_bytes;
   for (;;) {
     const bool durable = end_ < must_end_at;
@@ -202,7 +202,7 @@ Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes, 
       report_.checked_bytes += (*next)->bytes;
       const Slice batch = walker.batch();
       // See recovery.h: bytes in the page cache need not be on the disk.
-      TRY(file->write_at(position, std::span<const Slice>(&batch, 1), patience_.deadline()));
+      TRY(file->write_at(position, std::span<const Slice>(&batch, 1), timeout_.deadline()));
     }
     log_.epochs.assign((*next)->leader_epoch, end_);
     if (segment.written_bytes == 0) segment.first_append = context_.clock.now() - age_of(**next);
@@ -215,21 +215,21 @@ Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes, 
 Result<bool> Recovery::is_damage(File& file, std::uint64_t position, std::uint64_t file_bytes) const {
   if (lacks_durable()) return true;
   if (bug(bugs::damage_taken_for_torn)) return false;
-  return was_written_whole(file, patience_, position, file_bytes);
+  return was_written_whole(file, timeout_, position, file_bytes);
 }
 
 // A disk cannot add bytes to a sector that it cannot read. A walk by headers may have skipped the last one.
 Result<> Recovery::check_appendable() {
   if (log_.segments.empty() || log_.segments.back()->written_bytes == 0) return {};
   Segment& last = *log_.segments.back();
-  const std::shared_ptr<File> file = TRY(last.file(context_.disk, patience_));
-  const Result<Slice> last_byte = file->read_at(last.written_bytes - 1, 1, patience_.deadline());
+  const std::shared_ptr<File> file = TRY(last.file(context_.disk, timeout_));
+  const Result<Slice> last_byte = file->read_at(last.written_bytes - 1, 1, timeout_.deadline());
   return last_byte ? Result<>() : read_failure(last_byte.error());
 }
 
 // Durable before the repair: if another crash comes before the cluster knows, the repaired log shows no damage any more.
 Result<> Recovery::note_damage() {
-  if (!report_.damaged) TRY(leave_note(context_.disk, directory_, damage_file, patience_.deadline()));
+  if (!report_.damaged) TRY(leave_note(context_.disk, directory_, damage_file, timeout_.deadline()));
   report_.damaged = true;
   return {};
 }
@@ -238,7 +238,7 @@ Result<> Recovery::note_damage() {
 Result<> Recovery::note_torn() {
   if (report_.torn) return {};
   if (bug(bugs::damage_taken_for_torn)) return {};
-  const Result<bool> noted = leave_note(context_.disk, directory_, torn_file, patience_.deadline());
+  const Result<bool> noted = leave_note(context_.disk, directory_, torn_file, timeout_.deadline());
   if (!noted && noted.error() != Errc::no_space) return noted.error();
   report_.torn = true;
   return {};
@@ -250,8 +250,8 @@ Result<> Recovery::close_walked(Segment& segment) {
   constexpr std::size_t kept_open_max = 8;
   if (segment.next_offset > log_.checkpoint.recovery_point) {
     if (++segments_written_ <= kept_open_max) return {};
-    const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, patience_));
-    TRY(file->sync(patience_.deadline()));
+    const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, timeout_));
+    TRY(file->sync(timeout_.deadline()));
   }
   segment.seal();
   return {};
@@ -306,7 +306,7 @@ Result<> Recovery::drop_all() {
   for (const auto& segment : log_.segments) {
     report_.cut_bytes += segment->written_bytes;
     ++report_.segments_removed;
-    TRY(context_.disk.remove(segment->path, patience_.deadline()));
+    TRY(context_.disk.remove(segment->path, timeout_.deadline()));
   }
   log_.segments.clear();
   log_.epochs = {};
@@ -320,23 +320,23 @@ Result<> Recovery::cut(std::size_t first_removed) {
     report_.cut_bytes += files_.segments[i - 1].bytes;
     if (files_.segments[i - 1].bytes != 0) TRY(note_torn());
     ++report_.segments_removed;
-    TRY(context_.disk.remove(path_of(files_.segments[i - 1].text()), patience_.deadline()));
+    TRY(context_.disk.remove(path_of(files_.segments[i - 1].text()), timeout_.deadline()));
   }
   if (log_.segments.empty()) return {};
   Segment& last = *log_.segments.back();
   if (last.written_bytes == tail_file_bytes_) return {};
   report_.cut_bytes += tail_file_bytes_ - last.written_bytes;
   TRY(note_torn());
-  const std::shared_ptr<File> file = TRY(last.writable_file(context_.disk, patience_));
-  return file->truncate(last.written_bytes, patience_.deadline());
+  const std::shared_ptr<File> file = TRY(last.writable_file(context_.disk, timeout_));
+  return file->truncate(last.written_bytes, timeout_.deadline());
 }
 
 Result<> Recovery::make_durable() {
   // A process may have been killed between the rename of a rewritten segment and the sync of its name.
-  if (log_.compaction.reach != 0 && !files_.leftovers.empty()) TRY(context_.disk.sync_dir(directory_, patience_.deadline()));
+  if (log_.compaction.reach != 0 && !files_.leftovers.empty()) TRY(context_.disk.sync_dir(directory_, timeout_.deadline()));
   for (const std::string& name : files_.leftovers) {
     // Not found: an operation of a killed process may have removed the file meanwhile.
-    const Result<> removed = context_.disk.remove(path_of(name), patience_.deadline());
+    const Result<> removed = context_.disk.remove(path_of(name), timeout_.deadline());
     if (!removed && !(removed.error() == Errc::not_found)) return removed.error();
   }
   // An empty last segment may have been created after the close, by a process that was killed before it wrote anything.
@@ -347,8 +347,8 @@ Result<> Recovery::make_durable() {
     bool needs_sync = !untouched && above_recovery_point;
     if (bug(bugs::kafka_10101)) needs_sync = false;  // known bug: batches that could be read count as synced
     if (needs_sync) {
-      const std::shared_ptr<File> file = TRY(segment->writable_file(context_.disk, patience_));
-      TRY(file->sync(patience_.deadline()));
+      const std::shared_ptr<File> file = TRY(segment->writable_file(context_.disk, timeout_));
+      TRY(file->sync(timeout_.deadline()));
     }
     segment->synced_bytes = segment->assigned_bytes = segment->written_bytes;
     segment->name_durable = true;
@@ -356,7 +356,7 @@ Result<> Recovery::make_durable() {
       segment->seal();
     }
   }
-  if (!untouched) TRY(context_.disk.sync_dir(directory_, patience_.deadline()));
+  if (!untouched) TRY(context_.disk.sync_dir(directory_, timeout_.deadline()));
   return {};
 }
 

@@ -15,7 +15,7 @@ Result<bool> PartitionLog::repair(const Slice& batches) {
     const Mutex::Guard writing = TRY(write_lock_.lock());
     const Mutex::Guard syncing = TRY(sync_lock_.lock());
     TRY(check_open());
-    if (cut_to_.has_value()) return *no_room_;
+    if (cut_to_.has_value()) return *no_space_;
     return repair_locked(batches);
   });
 }
@@ -24,13 +24,13 @@ Result<bool> PartitionLog::repair(const Slice& batches) {
 Result<bool> PartitionLog::repair_locked(const Slice& batches) {
   const RepairPlace place = TRY(repair_place(batches, segments_, epochs_, written_end_, directory_));
   Segment& segment = *place.segment;
-  const std::shared_ptr<File> readable = TRY(segment.file(context_.disk, patience()));
+  const std::shared_ptr<File> readable = TRY(segment.file(context_.disk, timeout()));
   // A write to a part of a sector that cannot be read would fail, and fence the log.
-  const Slice old = TRY(readable->read_at(place.position, batches.size(), patience().deadline()));
+  const Slice old = TRY(readable->read_at(place.position, batches.size(), timeout().deadline()));
   if (std::ranges::equal(old.bytes(), batches.bytes())) return false;
 
-  const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, patience()));
-  const Result<> written = file->write_at(place.position, std::span<const Slice>(&batches, 1), patience().deadline());
+  const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, timeout()));
+  const Result<> written = file->write_at(place.position, std::span<const Slice>(&batches, 1), timeout().deadline());
   if (!written) {
     // A write for which there was no space changes nothing later. After another failure the write may still happen, when other
     // batches may be in its place.
@@ -38,7 +38,7 @@ Result<bool> PartitionLog::repair_locked(const Slice& batches) {
     if (!is_over) fence(written.error());
     return written.error();
   }
-  if (const Result<> synced = file->sync(patience().deadline()); !synced) {
+  if (const Result<> synced = file->sync(timeout().deadline()); !synced) {
     sync_failed(synced.error());  // it was also the sync of new batches in this file
     return synced.error();
   }
@@ -47,7 +47,7 @@ Result<bool> PartitionLog::repair_locked(const Slice& batches) {
   segment.suspects.erase(segment.suspects.lower_bound(place.begin), segment.suspects.lower_bound(place.end));
   // If the damage is older than this opening, the index was made from damaged batches. It stays as it is if there is more damage
   // in the segment.
-  if (misleads_index(old, batches)) static_cast<void>(segment.index_again(context_.disk, patience()));
+  if (misleads_index(old, batches)) static_cast<void>(segment.index_again(context_.disk, timeout()));
   segments_.close_file(place.segment);
   return true;
 }

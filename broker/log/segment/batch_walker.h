@@ -15,11 +15,11 @@
 namespace faultline {
 
 /// How long to wait for the disk: the same time for every call.
-struct DiskPatience {
+struct DiskTimeout {
   Clock& clock;
-  Duration timeout;
+  Duration duration;
 
-  Time deadline() const { return after(clock.now(), timeout); }
+  Time deadline() const { return after(clock.now(), duration); }
 };
 
 class BatchWalker {
@@ -27,8 +27,8 @@ class BatchWalker {
   enum class Depth : std::uint8_t { headers, checksums };
 
   /// Walks [position, end) of `file`.
-  BatchWalker(File& file, DiskPatience patience, std::uint64_t position, std::uint64_t end)
-      : file_(file), patience_(patience), position_(position), end_(end) {}
+  BatchWalker(File& file, DiskTimeout timeout, std::uint64_t position, std::uint64_t end)
+      : file_(file), timeout_(timeout), position_(position), end_(end) {}
 
   /// Reads the batch at position() and moves on to the next one. Returns: nothing at the end.
   /// Suspends: a read now and then.
@@ -46,7 +46,7 @@ class BatchWalker {
   Result<> fill(std::size_t count);
 
   File& file_;
-  const DiskPatience patience_;
+  const DiskTimeout timeout_;
   std::uint64_t position_;
   const std::uint64_t end_;
   Slice run_;  // bytes of the file from run_position_ on

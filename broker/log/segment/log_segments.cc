@@ -68,7 +68,7 @@ bool LogSegments::must_roll(const BatchHeader& header) const {
   const LogCommons* commons = context_.commons;
   const bool too_many = commons != nullptr && (commons->segments.full() || commons->closing_segments.full());
   if (too_many && active.assigned_bytes < small_segment_bytes) return false;
-  const std::int64_t bytes_max = std::min(config_.segment_bytes, context_.disk_room().segment_bytes_max);
+  const std::int64_t bytes_max = std::min(config_.segment_bytes, context_.disk_budget().segment_bytes_max);
   if (active.assigned_bytes + header.bytes > static_cast<std::uint64_t>(bytes_max)) return true;
   if (context_.clock.now() - active.first_append >= std::chrono::milliseconds(config_.segment_ms)) return true;
   return context_.buggify.fires("log.tiny_segment");
@@ -87,9 +87,9 @@ void LogSegments::begin_at(std::int64_t base_offset) { segments_ = {make(base_of
 // --- files ---
 
 Result<> LogSegments::write(Segment& segment, std::span<const Slice> batches) {
-  if (segment.written_bytes == 0 && !segment.is_open()) TRY(segment.create(context_.disk, patience()));
-  const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, patience()));
-  TRY(file->write_at(segment.written_bytes, batches, patience().deadline()));
+  if (segment.written_bytes == 0 && !segment.is_open()) TRY(segment.create(context_.disk, timeout()));
+  const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, timeout()));
+  TRY(file->write_at(segment.written_bytes, batches, timeout().deadline()));
   return config_.group_commit() ? Result<>() : file->check_in_place();  // in either case before the acknowledgement
 }
 
@@ -106,14 +106,14 @@ std::vector<SegmentPtr> LogSegments::unsynced() const {
 
 Result<> LogSegments::sync(Segment& segment) {
   const std::uint64_t covered = segment.written_bytes;
-  const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, patience()));
-  Result<> synced = file->sync(patience().deadline());
-  // Known bug: the second answer is believed, though the disk does not try again to write the pages that failed.
-  if (bug(bugs::fsync_trap) && !synced) synced = file->sync(patience().deadline());
+  const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, timeout()));
+  Result<> synced = file->sync(timeout().deadline());
+  // Known bug: the second response is believed, though the disk does not try again to write the pages that failed.
+  if (bug(bugs::fsync_trap) && !synced) synced = file->sync(timeout().deadline());
   TRY(synced);
   if (covered > segment.synced_bytes) TRY(file->check_in_place());
   if (!segment.name_durable) {
-    TRY(context_.disk.sync_dir(directory_, patience().deadline()));
+    TRY(context_.disk.sync_dir(directory_, timeout().deadline()));
     segment.name_durable = true;
   }
   segment.synced_bytes = covered;
@@ -129,31 +129,31 @@ Result<> LogSegments::sync_all() {
     const bool last = segment == segments.back();
     if (last ? segment->has_file() : segment->synced_bytes != segment->written_bytes) TRY(sync(*segment));
   }
-  return context_.disk.sync_dir(directory_, patience().deadline());
+  return context_.disk.sync_dir(directory_, timeout().deadline());
 }
 
 Result<bool> LogSegments::cut(std::int64_t end) {
   const SegmentPtr last = holding(end);
   while (segments_.back() != last) {
-    const Result<> removed = context_.disk.remove(segments_.back()->path, patience().deadline());
+    const Result<> removed = context_.disk.remove(segments_.back()->path, timeout().deadline());
     if (!removed && !(removed.error() == Errc::not_found)) return removed.error();
     segments_.pop_back();
   }
   if (!last->has_file()) return true;
-  if (end < last->next_offset) TRY(last->cut(context_.disk, patience(), end));
+  if (end < last->next_offset) TRY(last->cut(context_.disk, timeout(), end));
   if (last->next_offset < end) return false;
   // Also if every whole batch stays: a write that failed may have left a part of one.
-  const std::shared_ptr<File> file = TRY(last->writable_file(context_.disk, patience()));
-  TRY(file->truncate(last->written_bytes, patience().deadline()));
+  const std::shared_ptr<File> file = TRY(last->writable_file(context_.disk, timeout()));
+  TRY(file->truncate(last->written_bytes, timeout().deadline()));
   return true;
 }
 
 Result<> LogSegments::remove_files() {
   for (auto segment = segments_.rbegin(); segment != segments_.rend(); ++segment) {
-    const Result<> removed = context_.disk.remove((*segment)->path, patience().deadline());
+    const Result<> removed = context_.disk.remove((*segment)->path, timeout().deadline());
     if (!removed && !(removed.error() == Errc::not_found)) return removed;
   }
-  return context_.disk.sync_dir(directory_, patience().deadline());
+  return context_.disk.sync_dir(directory_, timeout().deadline());
 }
 
 Result<std::uint32_t> LogSegments::remove_below(std::int64_t log_start, DeletedFiles& deleted) {
@@ -161,7 +161,7 @@ Result<std::uint32_t> LogSegments::remove_below(std::int64_t log_start, DeletedF
   while (segments_.size() > 1 && segments_[1]->base_offset <= log_start) {
     const SegmentPtr segment = segments_.front();
     const std::string renamed_path = segment->path + std::string(deleted_suffix);
-    const Result<> renamed = context_.disk.rename(segment->path, renamed_path, patience().deadline());
+    const Result<> renamed = context_.disk.rename(segment->path, renamed_path, timeout().deadline());
     // Not found: an earlier attempt has renamed the file and reported a failure all the same.
     if (!renamed && !(renamed.error() == Errc::not_found)) return renamed.error();
     segments_.erase(segments_.begin());

@@ -111,7 +111,7 @@ class LogSegments {
   std::optional<std::string> check_invariants(std::int64_t log_start, std::int64_t durable_end, std::int64_t written_end) const;
 
  private:
-  DiskPatience patience() const { return {context_.clock, config_.io_timeout()}; }
+  DiskTimeout timeout() const { return {context_.clock, config_.io_timeout()}; }
   SegmentPtr make(std::int64_t base_offset) const;
 
   // Constant after construction.

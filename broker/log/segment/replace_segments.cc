@@ -17,8 +17,8 @@ SegmentPtr LogSegments::make_draft(std::int64_t base_offset) {
 
 Result<std::vector<SegmentPtr>> LogSegments::install(const SegmentPtr& draft, std::int64_t log_start) {
   const std::string path = directory_ + "/" + SegmentName{draft->base_offset, draft->next_offset, draft->generation}.text();
-  TRY(context_.disk.rename(draft->path, path, patience().deadline()));
-  TRY(context_.disk.sync_dir(directory_, patience().deadline()));
+  TRY(context_.disk.rename(draft->path, path, timeout().deadline()));
+  TRY(context_.disk.sync_dir(directory_, timeout().deadline()));
   draft->path = path;
   draft->name_durable = true;
   draft->assigned_bytes = draft->synced_bytes = draft->written_bytes;
@@ -37,13 +37,13 @@ Result<std::vector<SegmentPtr>> LogSegments::install(const SegmentPtr& draft, st
 }
 
 Result<> LogSegments::remove_file(const std::string& path) {
-  Result<> removed = context_.disk.remove(path, patience().deadline());
+  Result<> removed = context_.disk.remove(path, timeout().deadline());
   if (!removed && removed.error() == Errc::not_found) return {};
   return removed;
 }
 
 Result<> LogSegments::remove_stray_files(std::int64_t end) {
-  const std::vector<DirectoryEntry> entries = TRY(context_.disk.list(directory_, patience().deadline()));
+  const std::vector<DirectoryEntry> entries = TRY(context_.disk.list(directory_, timeout().deadline()));
   std::set<std::string> in_use;
   for (const SegmentPtr& segment : segments_) in_use.insert(segment->path);
   for (const DirectoryEntry& entry : entries) {
@@ -53,7 +53,7 @@ Result<> LogSegments::remove_stray_files(std::int64_t end) {
     const std::string path = directory_ + "/" + entry.name;
     if (name && (name->generation != 0 || name->base_offset < end) && !in_use.contains(path)) TRY(remove_file(path));
   }
-  return context_.disk.sync_dir(directory_, patience().deadline());
+  return context_.disk.sync_dir(directory_, timeout().deadline());
 }
 
 }  // namespace faultline

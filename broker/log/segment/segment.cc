@@ -39,11 +39,11 @@ void Segment::add(const BatchHeader& header) {
   next_offset = header.next_offset();
 }
 
-Result<> Segment::create(Disk& disk, DiskPatience patience) {
+Result<> Segment::create(Disk& disk, DiskTimeout timeout) {
   ENSURE(written_bytes == 0);
-  std::shared_ptr<File> made = TRY(disk.open(path, OpenMode::create, patience.deadline()));
+  std::shared_ptr<File> made = TRY(disk.open(path, OpenMode::create, timeout.deadline()));
   // An earlier attempt has left the file when the disk was full.
-  if (TRY(made->size()) != 0) TRY(made->truncate(0, patience.deadline()));
+  if (TRY(made->size()) != 0) TRY(made->truncate(0, timeout.deadline()));
   file_ = std::move(made);
   writable_ = true;
   return {};
@@ -68,17 +68,17 @@ void Segment::keep_for_reads(std::shared_ptr<File> opened) {
   file_ = std::move(opened);
 }
 
-Result<std::shared_ptr<File>> Segment::file(Disk& disk, DiskPatience patience) {
+Result<std::shared_ptr<File>> Segment::file(Disk& disk, DiskTimeout timeout) {
   if (file_ == nullptr) {
-    std::shared_ptr<File> opened = TRY(disk.open(path, OpenMode::read, patience.deadline()));
+    std::shared_ptr<File> opened = TRY(disk.open(path, OpenMode::read, timeout.deadline()));
     if (file_ == nullptr) keep_for_reads(std::move(opened));  // another fiber may have been quicker
   }
   return file_;
 }
 
-Result<std::shared_ptr<File>> Segment::writable_file(Disk& disk, DiskPatience patience) {
+Result<std::shared_ptr<File>> Segment::writable_file(Disk& disk, DiskTimeout timeout) {
   if (!writable_) {
-    file_ = TRY(disk.open(path, OpenMode::write, patience.deadline()));
+    file_ = TRY(disk.open(path, OpenMode::write, timeout.deadline()));
     writable_ = true;
   }
   return file_;
@@ -92,10 +92,10 @@ Error Segment::corrupt_at(std::uint64_t position, std::string_view what) const {
 // written part ends. The headers must follow each other. Where one does not, it may be damaged, or the one
 // that led to it.
 template <class Visit>
-Result<> Segment::walk(Disk& disk, DiskPatience patience, std::uint64_t position, std::int64_t expected, Visit&& visit,
+Result<> Segment::walk(Disk& disk, DiskTimeout timeout, std::uint64_t position, std::int64_t expected, Visit&& visit,
                        BatchWalker::Depth depth) {
-  const std::shared_ptr<File> opened = TRY(file(disk, patience));
-  BatchWalker walker(*opened, patience, position, written_bytes);
+  const std::shared_ptr<File> opened = TRY(file(disk, timeout));
+  BatchWalker walker(*opened, timeout, position, written_bytes);
   for (std::int64_t before = expected;;) {
     const std::uint64_t at = walker.position();
     const Result<std::optional<BatchHeader>> next = walker.next(depth);
@@ -112,12 +112,12 @@ Result<> Segment::walk(Disk& disk, DiskPatience patience, std::uint64_t position
   }
 }
 
-Result<Segment::Place> Segment::find(Disk& disk, DiskPatience patience, std::int64_t offset) {
+Result<Segment::Place> Segment::find(Disk& disk, DiskTimeout timeout, std::int64_t offset) {
   ENSURE(offset >= base_offset);
   ENSURE(offset < next_offset);
   const SparseIndex::Entry* entry = index.at_or_before(offset);
   std::optional<Place> place;
-  TRY(walk(disk, patience, entry == nullptr ? 0 : entry->position, entry == nullptr ? base_offset : entry->offset,
+  TRY(walk(disk, timeout, entry == nullptr ? 0 : entry->position, entry == nullptr ? base_offset : entry->offset,
            [&](std::uint64_t position, const BatchHeader& header) {
              if (offset < header.next_offset()) place = Place{position, header};
              return !place.has_value();
@@ -126,27 +126,27 @@ Result<Segment::Place> Segment::find(Disk& disk, DiskPatience patience, std::int
   return *place;
 }
 
-Result<ReadResult> Segment::read(Disk& disk, DiskPatience patience, std::int64_t offset, const ReadLimits& limits) {
+Result<ReadResult> Segment::read(Disk& disk, DiskTimeout timeout, std::int64_t offset, const ReadLimits& limits) {
   ENSURE(offset >= base_offset);
   ENSURE(offset < next_offset);
   const std::uint64_t cuts = cuts_;
   std::uint64_t start = read_on_position_;
   std::int64_t expected = offset;  // where one reads on a batch begins; else the one that holds `offset` may begin before it
   if (offset != read_on_offset_) {
-    const Place place = TRY(find(disk, patience, offset));
+    const Place place = TRY(find(disk, timeout, offset));
     start = place.position;
     expected = place.header.base_offset;
   }
-  const std::shared_ptr<File> file = TRY(this->file(disk, patience));
+  const std::shared_ptr<File> file = TRY(this->file(disk, timeout));
 
   const std::uint64_t left = written_bytes - start;
   std::size_t wanted = static_cast<std::size_t>(std::min<std::uint64_t>(std::max(limits.max_bytes, batch_header_bytes), left));
-  Slice run = TRY(file->read_at(start, wanted, patience.deadline()));
+  Slice run = TRY(file->read_at(start, wanted, timeout.deadline()));
   if (limits.min_one_batch && run.size() >= batch_header_bytes) {
     const Result<BatchHeader> first = read_batch_header(run);
     if (first.has_value() && first->bytes > run.size() && first->bytes <= left) {
       wanted = first->bytes;
-      run = TRY(file->read_at(start, wanted, patience.deadline()));
+      run = TRY(file->read_at(start, wanted, timeout.deadline()));
     }
   }
   if (run.size() < wanted) return corrupt_at(start + run.size(), "the file is shorter than what was written");
@@ -184,21 +184,21 @@ Result<ReadResult> Segment::read(Disk& disk, DiskPatience patience, std::int64_t
   return result;
 }
 
-Result<std::int64_t> Segment::batch_at_timestamp(Disk& disk, DiskPatience patience, std::int64_t timestamp, std::int64_t from) {
+Result<std::int64_t> Segment::batch_at_timestamp(Disk& disk, DiskTimeout timeout, std::int64_t timestamp, std::int64_t from) {
   if (index.max_timestamp() < timestamp || from >= next_offset) return next_offset;
   const SparseIndex::Entry* entry = index.before_timestamp(timestamp);
   std::uint64_t position = entry == nullptr ? 0 : entry->position;
   std::int64_t expected = entry == nullptr ? base_offset : entry->offset;
   // Batches below `from` may be deleted. No replica can repair them, so their checksums must not stop the search.
   if (from > expected) {
-    const Place first = TRY(find(disk, patience, from));
+    const Place first = TRY(find(disk, timeout, from));
     position = first.position;
     expected = first.header.base_offset;
   }
   std::int64_t found = next_offset;
   // Only its checksum shows that the timestamp of a batch is damaged, and the search would pass over that batch.
   TRY(walk(
-      disk, patience, position, expected,
+      disk, timeout, position, expected,
       [&](std::uint64_t, const BatchHeader& header) {
         const bool here = header.newest_record_ms() >= timestamp;
         if (here) found = header.base_offset;
@@ -208,12 +208,12 @@ Result<std::int64_t> Segment::batch_at_timestamp(Disk& disk, DiskPatience patien
   return found;
 }
 
-Result<Segment::Newest> Segment::newest_batch(Disk& disk, DiskPatience patience, std::int64_t from, std::int64_t to) {
+Result<Segment::Newest> Segment::newest_batch(Disk& disk, DiskTimeout timeout, std::int64_t from, std::int64_t to) {
   // The end of that batch is not known, but a whole segment below `to` needs no walk.
   if (index.max_timestamp_offset() >= from && next_offset <= to)
     return Newest{index.max_timestamp(), index.max_timestamp_offset()};
   Newest newest;
-  TRY(walk(disk, patience, 0, base_offset, [&](std::uint64_t, const BatchHeader& header) {
+  TRY(walk(disk, timeout, 0, base_offset, [&](std::uint64_t, const BatchHeader& header) {
     if (header.next_offset() > to) return false;
     if (header.next_offset() > from && header.newest_record_ms() > newest.timestamp)
       newest = {header.newest_record_ms(), header.base_offset};
@@ -222,11 +222,11 @@ Result<Segment::Newest> Segment::newest_batch(Disk& disk, DiskPatience patience,
   return newest;
 }
 
-Result<> Segment::cut(Disk& disk, DiskPatience patience, std::int64_t offset) {
-  const Place place = TRY(find(disk, patience, offset));
-  const std::shared_ptr<File> opened = TRY(writable_file(disk, patience));
+Result<> Segment::cut(Disk& disk, DiskTimeout timeout, std::int64_t offset) {
+  const Place place = TRY(find(disk, timeout, offset));
+  const std::shared_ptr<File> opened = TRY(writable_file(disk, timeout));
   ++cuts_;
-  const Result<> truncated = opened->truncate(place.position, patience.deadline());
+  const Result<> truncated = opened->truncate(place.position, timeout.deadline());
   ++cuts_;
   TRY(truncated);
   index.clear();
@@ -234,13 +234,13 @@ Result<> Segment::cut(Disk& disk, DiskPatience patience, std::int64_t offset) {
   written_bytes = place.position;
   assigned_bytes = place.position;
   next_offset = place.header.base_offset;
-  return index_again(disk, patience);
+  return index_again(disk, timeout);
 }
 
-Result<> Segment::index_again(Disk& disk, DiskPatience patience) {
+Result<> Segment::index_again(Disk& disk, DiskTimeout timeout) {
   SparseIndex fresh = index;
   fresh.clear();
-  TRY(walk(disk, patience, 0, base_offset, [&](std::uint64_t position, const BatchHeader& header) {
+  TRY(walk(disk, timeout, 0, base_offset, [&](std::uint64_t position, const BatchHeader& header) {
     fresh.add(header.base_offset, position, header.newest_record_ms());
     return true;
   }));

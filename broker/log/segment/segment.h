@@ -62,12 +62,12 @@ class Segment {
   void add(const BatchHeader& header);
 
   /// Opens the file for reading and writing: creates it, or empties an existing one. Requires: nothing is written yet.
-  Result<> create(Disk& disk, DiskPatience patience);
+  Result<> create(Disk& disk, DiskTimeout timeout);
   /// The open file, to read from. Opens it for reading only, if it is not open: a read-only disk still allows that.
   /// Errors: as Disk::open.
-  Result<std::shared_ptr<File>> file(Disk& disk, DiskPatience patience);
+  Result<std::shared_ptr<File>> file(Disk& disk, DiskTimeout timeout);
   /// The same, to change it.
-  Result<std::shared_ptr<File>> writable_file(Disk& disk, DiskPatience patience);
+  Result<std::shared_ptr<File>> writable_file(Disk& disk, DiskTimeout timeout);
   bool is_open() const { return file_ != nullptr; }
   /// Whether a file of its name may be there.
   bool has_file() const { return written_bytes != 0 || is_open(); }
@@ -77,26 +77,26 @@ class Segment {
   /// Whole batches from the one that holds `offset` on.
   /// Requires: base_offset <= offset < next_offset.
   /// Errors: corrupt (a batch is not what it must be; nothing of it is given); else as File::read_at.
-  Result<ReadResult> read(Disk& disk, DiskPatience patience, std::int64_t offset, const ReadLimits& limits);
+  Result<ReadResult> read(Disk& disk, DiskTimeout timeout, std::int64_t offset, const ReadLimits& limits);
 
   /// The base offset of the first batch that ends after `from` and whose newest timestamp is at least `timestamp`; next_offset if
   /// there is none. Errors: as find.
-  Result<std::int64_t> batch_at_timestamp(Disk& disk, DiskPatience patience, std::int64_t timestamp, std::int64_t from);
+  Result<std::int64_t> batch_at_timestamp(Disk& disk, DiskTimeout timeout, std::int64_t timestamp, std::int64_t from);
   /// The first batch with the greatest timestamp among those that end after `from` and at or before `to`.
   struct Newest {
     std::int64_t timestamp = SparseIndex::no_timestamp;
     std::int64_t batch_offset = 0;
   };
-  Result<Newest> newest_batch(Disk& disk, DiskPatience patience, std::int64_t from, std::int64_t to);
+  Result<Newest> newest_batch(Disk& disk, DiskTimeout timeout, std::int64_t from, std::int64_t to);
   /// Cuts the file so that `offset`, or the start of the batch that holds it, is the end, and indexes again what is left. No
   /// sync.
   /// Requires: base_offset <= offset < next_offset.
-  Result<> cut(Disk& disk, DiskPatience patience, std::int64_t offset);
+  Result<> cut(Disk& disk, DiskTimeout timeout, std::int64_t offset);
   /// How many cuts have begun and how many have ended, taken together: odd while the file may be shorter than written_bytes says.
   std::uint64_t cuts() const { return cuts_; }
 
   /// Indexes the file again, by the headers in it. Errors: as find; the index has not changed then.
-  Result<> index_again(Disk& disk, DiskPatience patience);
+  Result<> index_again(Disk& disk, DiskTimeout timeout);
 
   /// The batches from one entry of the index to the next. Their position is known without reading them.
   struct Run {
@@ -118,11 +118,11 @@ class Segment {
     std::uint64_t position = 0;
     BatchHeader header;
   };
-  Result<Place> find(Disk& disk, DiskPatience patience, std::int64_t offset);
+  Result<Place> find(Disk& disk, DiskTimeout timeout, std::int64_t offset);
 
  private:
   template <class Visit>
-  Result<> walk(Disk& disk, DiskPatience patience, std::uint64_t position, std::int64_t expected, Visit&& visit,
+  Result<> walk(Disk& disk, DiskTimeout timeout, std::uint64_t position, std::int64_t expected, Visit&& visit,
                 BatchWalker::Depth depth = BatchWalker::Depth::headers);
   Error corrupt_at(std::uint64_t position, std::string_view what) const;
   void keep_for_reads(std::shared_ptr<File> opened);

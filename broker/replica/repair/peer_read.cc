@@ -8,7 +8,7 @@
 
 namespace faultline {
 
-Result<PeerAnswer> read_from_peer(const Peers& peers, replication::BrokerId replica, const PeerRead& read, Time deadline) {
+Result<PeerResponse> read_from_peer(const Peers& peers, replication::BrokerId replica, const PeerRead& read, Time deadline) {
   protocol::FetchRequest request;
   request.replica_state = {replication::no_broker, read.self_epoch};
   request.max_bytes = read.bytes_max;
@@ -32,9 +32,9 @@ Result<> confirm_leader(const Peers& peers, const TopicIdPartition& partition, c
                       .self_epoch = self_epoch,
                       .leader_epoch = state.leader_epoch,
                       .offset = std::numeric_limits<std::int64_t>::max()};
-  const PeerAnswer answer = TRY(read_from_peer(peers, state.leader, read, deadline));
-  if (answer.error_code == ErrorCode::offset_out_of_range) return {};
-  return Error(Errc::not_found, "the leader answers " + std::string(to_string(answer.error_code)));
+  const PeerResponse response = TRY(read_from_peer(peers, state.leader, read, deadline));
+  if (response.error_code == ErrorCode::offset_out_of_range) return {};
+  return Error(Errc::not_found, "the leader answers " + std::string(to_string(response.error_code)));
 }
 
 }  // namespace faultline

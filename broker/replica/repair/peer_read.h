@@ -19,10 +19,10 @@ struct PeerRead {
   bool committed = false;  // read_committed; else all that the other replica has
 };
 
-using PeerAnswer = protocol::FetchResponse::Topic::Partition;
+using PeerResponse = protocol::FetchResponse::Topic::Partition;
 
-/// Returns: the answer, which may have an error code. Suspends. Errors: whatever keeps it from coming.
-Result<PeerAnswer> read_from_peer(const Peers& peers, replication::BrokerId replica, const PeerRead& read, Time deadline);
+/// Returns: the response, which may have an error code. Suspends. Errors: whatever keeps it from coming.
+Result<PeerResponse> read_from_peer(const Peers& peers, replication::BrokerId replica, const PeerRead& read, Time deadline);
 
 /// Whether the leader itself says that it leads the partition in that epoch. Suspends. Errors: whatever else comes of asking.
 Result<> confirm_leader(const Peers& peers, const TopicIdPartition& partition, const replication::PartitionState& state,

@@ -13,12 +13,12 @@ namespace {
 
 using VisitBatch = std::function<Result<>(const protocol::BatchView&)>;
 
-/// Tells the aborted batches of one fetch answer, which are shown in order.
+/// Tells the aborted batches of one fetch response, which are shown in order.
 class AbortedBatches {
  public:
-  explicit AbortedBatches(const protocol::FetchResponse::Topic::Partition& answer) {
-    if (!answer.aborted_transactions) return;
-    for (const auto& aborted : *answer.aborted_transactions) firsts_.emplace(aborted.producer_id, aborted.first_offset);
+  explicit AbortedBatches(const protocol::FetchResponse::Topic::Partition& response) {
+    if (!response.aborted_transactions) return;
+    for (const auto& aborted : *response.aborted_transactions) firsts_.emplace(aborted.producer_id, aborted.first_offset);
   }
 
   bool includes(const protocol::BatchView& batch) {
@@ -41,11 +41,11 @@ Result<PurgeDigest> read_copy(const PartitionLog& log, const ReadCommitted& read
                               const VisitBatch& visit) {
   PurgeDigest digest = 0;
   for (std::int64_t offset = begin; offset < end;) {
-    const auto answer = TRY(read(offset));
-    if (answer.records.empty()) return Error(Errc::not_found, "the other replica does not know all of it to be stable");
-    AbortedBatches aborted(answer);
-    for (Slice rest = answer.records.joined(); !rest.empty() && offset < end;) {
-      give_way();
+    const auto response = TRY(read(offset));
+    if (response.records.empty()) return Error(Errc::not_found, "the other replica does not know all of it to be stable");
+    AbortedBatches aborted(response);
+    for (Slice rest = response.records.joined(); !rest.empty() && offset < end;) {
+      maybe_yield();
       TRY(read_batch_header(rest));
       const protocol::BatchView given = TRY(protocol::BatchView::parse(rest));
       const protocol::BatchView batch = compaction::clipped(given, offset, end);

@@ -101,18 +101,18 @@ std::optional<std::int64_t> Repair::calls_for_closing(const LogDamage& damage) {
   bool any_answers = false;
   for (const BrokerId other : config_.others) {
     const PeerRead wanted{.partition = partition_.id(), .self_epoch = config_.self_epoch, .offset = *offset, .bytes_max = 1};
-    const Result<PeerAnswer> answer = read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.patience));
-    any_answers = any_answers || answer.has_value();
+    const Result<PeerResponse> response = read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.timeout));
+    any_answers = any_answers || response.has_value();
     const replication::Leader* rules = partition_.leading();
     const bool can_lead =
         rules == nullptr ? other == partition_.leader() : replication::contains(rules->isr().committed().isr, other);
-    if (!answer) continue;
-    const Result<BatchHeader> theirs = read_batch_header(answer->records.joined());
+    if (!response) continue;
+    const Result<BatchHeader> theirs = read_batch_header(response->records.joined());
     const bool is_same = theirs && theirs->leader_epoch == partition_.log().epochs().epoch_at(*offset);
     if (is_same && !theirs->thinned && !was_compacted(partition_.log())) return offset;
     if (!can_lead) continue;
-    const bool has_deleted_it = rules != nullptr && answer->error_code == ErrorCode::offset_out_of_range;
-    if (!answer->records.empty() || has_deleted_it) return offset;
+    const bool has_deleted_it = rules != nullptr && response->error_code == ErrorCode::offset_out_of_range;
+    if (!response->records.empty() || has_deleted_it) return offset;
   }
   return any_answers && partition_.leads() && *offset >= partition_.high_watermark() ? offset : std::nullopt;
 }
@@ -122,7 +122,7 @@ Result<BrokerId> Repair::repair(const LogDamage& damage) {
   Error last(Errc::not_found, "there is no other replica to ask");
   bool does_not_fit = false;
   for (const BrokerId other : config_.others) {
-    const Time deadline = after(env_.clock.now(), config_.patience);
+    const Time deadline = after(env_.clock.now(), config_.timeout);
     // Either will do if it is whole. But one may be damaged too, in front of this place, or not have all behind it.
     for (const std::int64_t begin : {damage.met_at, damage.begin}) {
       const Result<Slice> copy = copy_from(other, begin, damage, deadline);
@@ -140,15 +140,15 @@ Result<BrokerId> Repair::copy_segments(const LogDamage& damage) {
   constexpr std::int32_t read_bytes = 1 << 20;
   Result<> copied;
   for (const BrokerId other : config_.others) {
-    copied = recopy(partition_, damage.met_at, [&](std::int64_t offset) -> Result<PeerAnswer> {
+    copied = recopy(partition_, damage.met_at, [&](std::int64_t offset) -> Result<PeerResponse> {
       const PeerRead wanted{.partition = partition_.id(),
                             .self_epoch = config_.self_epoch,
                             .offset = offset,
                             .bytes_max = read_bytes,
                             .committed = true};
-      PeerAnswer answer = TRY(read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.patience)));
-      if (answer.error_code != ErrorCode::none) return Error(Errc::not_found, std::string(to_string(answer.error_code)));
-      return answer;
+      PeerResponse response = TRY(read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.timeout)));
+      if (response.error_code != ErrorCode::none) return Error(Errc::not_found, std::string(to_string(response.error_code)));
+      return response;
     });
     if (copied) return other;
   }
@@ -181,9 +181,9 @@ Result<protocol::Records> Repair::read(BrokerId other, std::int64_t offset, std:
                       .self_epoch = config_.self_epoch,
                       .offset = offset,
                       .bytes_max = static_cast<std::int32_t>(std::min<std::size_t>(bytes, INT32_MAX))};
-  PeerAnswer answer = TRY(read_from_peer(peers_, other, read, deadline));
-  if (answer.error_code != ErrorCode::none) return Error(Errc::not_found, std::string(to_string(answer.error_code)));
-  return std::move(answer.records);
+  PeerResponse response = TRY(read_from_peer(peers_, other, read, deadline));
+  if (response.error_code != ErrorCode::none) return Error(Errc::not_found, std::string(to_string(response.error_code)));
+  return std::move(response.records);
 }
 
 }  // namespace faultline

@@ -3,8 +3,9 @@
 //
 //   a read meets damage -> Partition -> Repair -> Peers::read, replica by replica -> PartitionLog::repair -> the read goes on
 //
-// Any replica will do, with or without a role, and gives all that it has. Whether that is what was here is judged by the log. Two replicas can be damaged in the same place and ask each other.
-// So a read for a repair never starts another repair, which could wait for this one (OnDamage::refuse).
+// Any replica will do, with or without a role, and gives all that it has. Whether that is what was here is judged by the log. Two
+// replicas can be damaged in the same place and ask each other. So a read for a repair never starts another repair, which could
+// wait for this one (OnDamage::refuse).
 //
 // What cannot be repaired in place (a sector that cannot be read, a batch that no other replica has) is repaired while the log is
 // closed: restore.cc.
@@ -24,7 +25,7 @@ namespace faultline {
 struct RepairConfig {
   std::vector<BrokerId> others;  // that may have a copy, in the order in which they are asked
   metadata::BrokerEpoch self_epoch = metadata::no_broker_epoch;
-  Duration patience{};  // with each of them
+  Duration timeout{};  // with each of them
 };
 
 class Repair {

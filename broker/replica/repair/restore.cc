@@ -28,7 +28,7 @@ constexpr Duration restore_pause = 1s;
 // An attempt reads a whole segment. While a log waits, that takes at most a tenth of the time.
 constexpr int pause_per_survey = 10;
 // Nothing is given up for a read that has failed at fewer attempts. From then on the operator is told.
-constexpr int patient_attempts = 3;
+constexpr int attempts_before_giving_up = 3;
 
 }  // namespace
 
@@ -79,7 +79,7 @@ Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target&
     return !slot.damage || (!slot.damage->may_pass && slot.damage->offset != segment);
   };
   if (damage.may_pass && TRY(reopen(*damage.offset))) return {};
-  const bool may_give_up = !damage.may_pass || damage.attempts >= patient_attempts;
+  const bool may_give_up = !damage.may_pass || damage.attempts >= attempts_before_giving_up;
 
   Duration pause = restore_pause;
   if (damage.offset) {
@@ -118,7 +118,7 @@ Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target&
   const bool is_other_damage = slot.damage->may_pass && (!damage.may_pass || slot.damage->offset != damage.offset);
   if (is_other_damage) slot.damage->attempts = 0;
   if (may_give_up && !is_other_damage && other_leads(id, slot, target)) return drop_damaged(id, slot);
-  if (damage.attempts == patient_attempts) {
+  if (damage.attempts == attempts_before_giving_up) {
     env_.trace.emit(log_waits, {{"partition", to_string(target.name)},
                                 {"why", "the log is damaged, and no other replica has what it lacks"},
                                 {"remedy", salvage_remedy}});
@@ -130,10 +130,11 @@ DamagedLog::Source Replicas::batches_of_others(const TopicIdPartition& id, const
   return [this, id, &log](const LogGap& gap, std::int64_t offset) -> Result<Slice> {
     const PeerRead wanted{.partition = id, .self_epoch = self_epoch_, .offset = offset, .bytes_max = config_.partition_bytes_max};
     for (const BrokerId other : others_with(id)) {
-      const Result<PeerAnswer> answer = read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.fetch_timeout / 2));
-      if (!answer && answer.error() == Errc::cancelled) return answer.error();
-      if (!answer) continue;
-      if (Result<Slice> batches = log.originals(gap, offset, answer->records.joined())) return batches;
+      const Result<PeerResponse> response =
+          read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.fetch_timeout / 2));
+      if (!response && response.error() == Errc::cancelled) return response.error();
+      if (!response) continue;
+      if (Result<Slice> batches = log.originals(gap, offset, response->records.joined())) return batches;
     }
     return Error(Errc::not_found, "no other replica has offset " + std::to_string(offset));
   };
@@ -155,7 +156,7 @@ Result<> Replicas::mend(const TopicIdPartition& id, const DamagedLog& log, const
   return {};
 }
 
-Result<PeerAnswer> Replicas::first_batch_of(BrokerId other, const TopicIdPartition& id, std::int64_t offset) {
+Result<PeerResponse> Replicas::first_batch_of(BrokerId other, const TopicIdPartition& id, std::int64_t offset) {
   const PeerRead wanted{.partition = id, .self_epoch = self_epoch_, .offset = offset, .bytes_max = 1};
   return read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.fetch_timeout / 2));
 }
@@ -168,9 +169,9 @@ std::optional<std::int64_t> Replicas::deleted_elsewhere(const TopicIdPartition& 
   for (const LogGap& gap : survey.gaps) {
     if (gap.ends_log || gap.end <= std::max(gap.begin, log.files().checkpoint.log_start)) continue;
     for (const BrokerId other : others_with(id)) {
-      const Result<PeerAnswer> last = first_batch_of(other, id, gap.end - 1);
+      const Result<PeerResponse> last = first_batch_of(other, id, gap.end - 1);
       if (!last || last->error_code != ErrorCode::offset_out_of_range) continue;
-      const Result<PeerAnswer> beyond = first_batch_of(other, id, INT64_MAX);
+      const Result<PeerResponse> beyond = first_batch_of(other, id, INT64_MAX);
       if (beyond && beyond->error_code == ErrorCode::offset_not_available) return gap.end;
     }
   }
@@ -186,10 +187,11 @@ bool Replicas::all_others_lack(const TopicIdPartition& id, const Target& target,
   if (offset < log.noted_high_watermark().value_or(INT64_MAX)) return false;
   const std::optional<std::int32_t> epoch = log.files().epochs.epoch_at(offset);
   return std::ranges::all_of(others, [&](BrokerId other) {
-    const Result<PeerAnswer> answer = first_batch_of(other, id, offset);
-    if (!answer || answer->error_code != ErrorCode::none) return answer && answer->error_code == ErrorCode::offset_not_available;
-    if (answer->records.empty()) return true;
-    const Result<BatchHeader> theirs = read_batch_header(answer->records.joined());
+    const Result<PeerResponse> response = first_batch_of(other, id, offset);
+    if (!response || response->error_code != ErrorCode::none)
+      return response && response->error_code == ErrorCode::offset_not_available;
+    if (response->records.empty()) return true;
+    const Result<BatchHeader> theirs = read_batch_header(response->records.joined());
     return theirs && epoch && theirs->leader_epoch != *epoch;
   });
 }

@@ -17,7 +17,7 @@ struct EpochStart {
   bool operator==(const EpochStart&) const = default;
 };
 
-/// The answer to OffsetForLeaderEpoch; (-1, -1) is "unknown".
+/// The response to OffsetForLeaderEpoch; (-1, -1) is "unknown".
 struct EpochEnd {
   std::int32_t epoch = -1;
   std::int64_t end_offset = -1;

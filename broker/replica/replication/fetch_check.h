@@ -1,5 +1,5 @@
 // What a leader checks before it reads for a fetch: the leader epoch that the client knows, the range, and whether the two logs
-// diverge (KIP-320, KIP-595). In this order, each with its own answer.
+// diverge (KIP-320, KIP-595). In this order, each with its own response.
 #pragma once
 
 #include <cstdint>

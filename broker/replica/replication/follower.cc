@@ -12,8 +12,8 @@ namespace faultline::replication {
 namespace {
 
 // Whether this log has records below `end`, and the leader has deleted all of them.
-bool all_deleted(std::int64_t end, const FetchAnswer& answer, const FollowerLog& log) {
-  return log.start < answer.log_start && end <= answer.log_start;
+bool all_deleted(std::int64_t end, const FetchResult& response, const FollowerLog& log) {
+  return log.start < response.log_start && end <= response.log_start;
 }
 
 // An empty log without an epoch cannot be compared with the leader's. It is left when a crash comes after a cut, and before the
@@ -36,36 +36,36 @@ FetchPosition Follower::position(const FollowerLog& log) const {
   return {leader_epoch_, log.end, log.epochs.last_written(log.start, log.end).value_or(-1)};
 }
 
-FollowerStep Follower::judge(const FetchPosition& asked, const FetchAnswer& answer, const FollowerLog& log) {
+FollowerStep Follower::judge(const FetchPosition& asked, const FetchResult& response, const FollowerLog& log) {
   bool late = asked.leader_epoch != leader_epoch_ || asked.fetch_offset != log.end;
   if (late) reachable(probes::fetch_answer_late);
   if (bug(bugs::kafka_7786)) late = false;
-  if (late) return IgnoreAnswer{};
-  const bool tells_start = answer.kind == FetchAnswer::Kind::records || answer.kind == FetchAnswer::Kind::out_of_range;
-  if (tells_start && cannot_be_compared(log)) return StartOver{answer.log_start};
-  switch (answer.kind) {
-    case FetchAnswer::Kind::records: {
-      const bool does_not_fit = answer.first_offset.value_or(log.end) < log.end;
-      if (does_not_fit && all_deleted(log.end, answer, log)) return StartOver{answer.log_start};
+  if (late) return IgnoreResponse{};
+  const bool tells_start = response.kind == FetchResult::Kind::records || response.kind == FetchResult::Kind::out_of_range;
+  if (tells_start && cannot_be_compared(log)) return StartOver{response.log_start};
+  switch (response.kind) {
+    case FetchResult::Kind::records: {
+      const bool does_not_fit = response.first_offset.value_or(log.end) < log.end;
+      if (does_not_fit && all_deleted(log.end, response, log)) return StartOver{response.log_start};
       return AppendRecords{};
     }
-    case FetchAnswer::Kind::diverging: {
-      std::int64_t point = truncation_point(answer.diverging, log);
+    case FetchResult::Kind::diverging: {
+      std::int64_t point = truncation_point(response.diverging, log);
       // Known bug: before KIP-279 the response did not name its epoch. The follower took it for the epoch in its request, and did
       // not ask again.
       if (bug(bugs::kip_279)) {
-        point = std::min(answer.diverging.end_offset, log.end);
+        point = std::min(response.diverging.end_offset, log.end);
         stopped_asking_ = true;
       }
-      if (all_deleted(point, answer, log)) return StartOver{answer.log_start};
+      if (all_deleted(point, response, log)) return StartOver{response.log_start};
       if (point < log.start) return StartOver{point};
       return TruncateLog{point};
     }
-    case FetchAnswer::Kind::out_of_range:
-      if (answer.log_start > log.end) return StartOver{answer.log_start};
+    case FetchResult::Kind::out_of_range:
+      if (response.log_start > log.end) return StartOver{response.log_start};
       return FetchAgain{};
-    case FetchAnswer::Kind::fenced_leader_epoch: awaits_metadata_ = true; return AwaitMetadata{};
-    case FetchAnswer::Kind::other_error: return FetchAgain{};
+    case FetchResult::Kind::fenced_leader_epoch: awaits_metadata_ = true; return AwaitMetadata{};
+    case FetchResult::Kind::other_error: return FetchAgain{};
   }
   return FetchAgain{};
 }

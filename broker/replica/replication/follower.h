@@ -1,6 +1,6 @@
-// Follower: the rules by which a replica copies its leader's log. They say what to fetch, and what to do with an answer.
+// Follower: the rules by which a replica copies its leader's log. They say what to fetch, and what to do with a response.
 //
-//   - An answer counts only if leader epoch and fetch offset are still those of the request: a late answer, from before an
+//   - A response counts only if leader epoch and fetch offset are still those of the request: a late response, from before an
 //     election or a truncation, is about another log, or fences an epoch that is over (KAFKA-7786).
 //   - A diverging log is truncated where the epochs diverge, and never at another offset: not at the follower's own watermark
 //     (KIP-101), and not at the end of an epoch that the follower has never had (KIP-279). In that case it truncates to the end
@@ -10,7 +10,7 @@
 //   - A log that is empty after a cut notes its leader's epoch, so that the next leader has an epoch to compare. If a crash comes
 //     before the note, the log starts over where the leader's log starts.
 //   - A cut, of files and directory, is durable before the next fetch, since that tells the leader the new log end.
-//   - A cut comes before the answer's high watermark is taken over: that is about the leader's records.
+//   - A cut comes before the response's high watermark is taken over: that is about the leader's records.
 //   - If the leader's log starts after the follower's end, the leader has deleted records that the follower lacks: the follower
 //     drops everything and starts over there. If a fetch is out of range for another reason, the follower fetches again; it never
 //     truncates to the leader's end.
@@ -43,7 +43,7 @@ struct FetchPosition {
   bool operator==(const FetchPosition&) const = default;
 };
 
-struct FetchAnswer {
+struct FetchResult {
   enum class Kind : std::uint8_t { records, diverging, out_of_range, fenced_leader_epoch, other_error };
 
   Kind kind = Kind::other_error;
@@ -53,7 +53,7 @@ struct FetchAnswer {
   std::optional<std::int64_t> first_offset;  // of the first batch, if there are records
 };
 
-struct IgnoreAnswer {};
+struct IgnoreResponse {};
 /// Append the records, if any, then call appended().
 struct AppendRecords {};
 /// Cut the log to this offset, durably, then call truncated() and fetch.
@@ -68,7 +68,7 @@ struct StartOver {
 struct FetchAgain {};
 /// The leader has a newer epoch. Fetching goes on when the metadata have it too, with another Follower.
 struct AwaitMetadata {};
-using FollowerStep = std::variant<IgnoreAnswer, AppendRecords, TruncateLog, StartOver, FetchAgain, AwaitMetadata>;
+using FollowerStep = std::variant<IgnoreResponse, AppendRecords, TruncateLog, StartOver, FetchAgain, AwaitMetadata>;
 
 class Follower {
  public:
@@ -79,9 +79,9 @@ class Follower {
   bool awaits_metadata() const { return awaits_metadata_; }
   /// Requires: !awaits_metadata().
   FetchPosition position(const FollowerLog& log) const;
-  FollowerStep judge(const FetchPosition& asked, const FetchAnswer& answer, const FollowerLog& log);
+  FollowerStep judge(const FetchPosition& asked, const FetchResult& response, const FollowerLog& log);
 
-  /// The log ends at `log_end` now, durably, and the leader's watermark was `leader_watermark` in that answer.
+  /// The log ends at `log_end` now, durably, and the leader's watermark was `leader_watermark` in that response.
   void appended(std::int64_t log_end, std::int64_t leader_watermark);
   void truncated(std::int64_t log_end);
 
@@ -103,7 +103,7 @@ bool notes_epoch_after_cut(const FollowerLog& log);
 /// no records of any epoch.
 std::int32_t epoch_held(const FollowerLog& log, std::int64_t high_watermark);
 
-/// Where a follower truncates its log, if the leader's answer says that an epoch ends at `leaders`.
+/// Where a follower truncates its log, if the leader's response says that an epoch ends at `leaders`.
 /// Returns: log.end or less; below log.start if nothing can stay. If the follower has no records of that epoch, there may be more
 /// to truncate: the next fetch shows it.
 std::int64_t truncation_point(const EpochEnd& leaders, const FollowerLog& log);

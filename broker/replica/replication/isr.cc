@@ -34,35 +34,36 @@ IsrProposal Isr::propose(std::vector<IsrMember> isr) {
   return *pending_;
 }
 
-std::optional<IsrProposal> Isr::answered(const IsrAnswer& answer) {
-  if (in_flight_ != answer.number) return std::nullopt;
+std::optional<IsrProposal> Isr::answered(const IsrResponse& response) {
+  if (in_flight_ != response.number) return std::nullopt;
   const bool overtaken = !pending_.has_value();
   if (overtaken) reachable(probes::isr_answer_overtaken);
-  // Newer metadata came before the answer, and have decided the proposal. The answer ends the request all the same (KAFKA-12751).
+  // Newer metadata came before the response, and have decided the proposal. The response ends the request all the same
+  // (KAFKA-12751).
   if (bug(bugs::kafka_12751) && overtaken) return std::nullopt;
   in_flight_.reset();
   if (overtaken) return std::nullopt;
-  switch (answer.kind) {
-    case IsrAnswer::Kind::accepted: commit(answer); return std::nullopt;
-    case IsrAnswer::Kind::ineligible_replica:
+  switch (response.kind) {
+    case IsrResponse::Kind::accepted: commit(response); return std::nullopt;
+    case IsrResponse::Kind::ineligible_replica:
       reachable(probes::isr_member_ineligible);
-      if (sent_again_ || answer.repeated) doubtful_ = maximal();
+      if (sent_again_ || response.repeated) doubtful_ = maximal();
       pending_.reset();
       return std::nullopt;
-    case IsrAnswer::Kind::retriable:
+    case IsrResponse::Kind::retriable:
       reachable(probes::isr_proposal_repeated);
       in_flight_ = pending_->number;
       sent_again_ = true;
       return pending_;
-    case IsrAnswer::Kind::refused: return std::nullopt;
+    case IsrResponse::Kind::refused: return std::nullopt;
   }
   return std::nullopt;
 }
 
-void Isr::commit(const IsrAnswer& answer) {
-  if (answer.leader_epoch != committed_.leader_epoch || answer.partition_epoch < committed_.partition_epoch) return;
-  committed_.partition_epoch = answer.partition_epoch;
-  committed_.isr = answer.isr;
+void Isr::commit(const IsrResponse& response) {
+  if (response.leader_epoch != committed_.leader_epoch || response.partition_epoch < committed_.partition_epoch) return;
+  committed_.partition_epoch = response.partition_epoch;
+  committed_.isr = response.isr;
   committed_.recovering = false;  // every proposal says so
   settle();
 }

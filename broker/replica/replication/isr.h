@@ -5,7 +5,7 @@
 // proposed together, whose every member the watermark waits for. A proposed addition counts at once, since the controller may
 // have taken it in already; a proposed removal counts until it is committed, since that member may still be elected.
 //
-//   accepted            the answer's ISR is committed
+//   accepted            the response's ISR is committed
 //   INELIGIBLE_REPLICA  the controller says that the partition epoch was right and nothing was done: back to the committed set.
 //                       But if the proposal was sent more than once, another copy may still arrive, and be accepted when the
 //                       member is eligible again. So its members count until another change has made every copy void. If need be,
@@ -40,7 +40,7 @@ struct IsrProposal {
   bool operator==(const IsrProposal&) const = default;
 };
 
-struct IsrAnswer {
+struct IsrResponse {
   enum class Kind : std::uint8_t { accepted, ineligible_replica, retriable, refused };
 
   std::uint64_t number = 0;
@@ -50,7 +50,7 @@ struct IsrAnswer {
   std::int32_t partition_epoch = 0;
   BrokerIds isr;
   std::int32_t min_insync_replicas = 0;  // the minimum by which the controller has decided; 0: unknown
-  bool repeated = false;                 // of any answer: another copy of the request may still arrive
+  bool repeated = false;                 // of any response: another copy of the request may still arrive
 };
 
 class Isr {
@@ -70,12 +70,12 @@ class Isr {
   /// Requires: may_propose(). Returns: what to send.
   IsrProposal propose(std::vector<IsrMember> isr);
   /// Returns: what to send again.
-  std::optional<IsrProposal> answered(const IsrAnswer& answer);
+  std::optional<IsrProposal> answered(const IsrResponse& response);
   /// Metadata of the same leader epoch. Returns: whether they were newer.
   bool learned(const PartitionState& state);
 
  private:
-  void commit(const IsrAnswer& answer);
+  void commit(const IsrResponse& response);
   void settle();
 
   PartitionState committed_;

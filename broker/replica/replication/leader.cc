@@ -65,17 +65,17 @@ LeaderEffects Leader::tick(Time now) {
   return effects;
 }
 
-LeaderEffects Leader::answered(const IsrAnswer& answer, Time now) {
+LeaderEffects Leader::answered(const IsrResponse& response, Time now) {
   const std::int32_t before = isr_.committed().partition_epoch;
   LeaderEffects effects;
   // Replicas that have left the ISR while it was below this minimum stay eligible: nothing may be committed without them.
-  const bool news = answer.kind == IsrAnswer::Kind::accepted && answer.partition_epoch > learned_epoch_;
-  if (news) told_ = {answer.min_insync_replicas, answer.partition_epoch};
-  effects.propose = isr_.answered(answer);
+  const bool news = response.kind == IsrResponse::Kind::accepted && response.partition_epoch > learned_epoch_;
+  if (news) told_ = {response.min_insync_replicas, response.partition_epoch};
+  effects.propose = isr_.answered(response);
   effects.watermark_moved = advance_watermark(now);
   effects.isr_changed = isr_.committed().partition_epoch != before;
   // A replica that was ineligible a moment ago still is: the next proposal waits for a fetch, a tick or newer metadata.
-  if (!effects.propose && answer.kind != IsrAnswer::Kind::ineligible_replica) effects.propose = propose_change(now);
+  if (!effects.propose && response.kind != IsrResponse::Kind::ineligible_replica) effects.propose = propose_change(now);
   return effects;
 }
 
@@ -92,7 +92,7 @@ LeaderEffects Leader::learned(const PartitionState& state, std::int32_t min_insy
   return effects;
 }
 
-// The minimum in a controller's answer holds until the metadata are as new as that answer, whatever they say before.
+// The minimum in a controller's response holds until the metadata are as new as that response, whatever they say before.
 // Returns: whether the minimum has changed.
 bool Leader::learn_minimum(const PartitionState& state, std::int32_t min_insync_replicas) {
   const std::int32_t before = minimum();

@@ -64,7 +64,7 @@ class Leader {
   LeaderEffects log_moved(const LeaderLog& log, Time now);
   /// Call it several times in a lag time: followers that have fallen behind leave the ISR.
   LeaderEffects tick(Time now);
-  LeaderEffects answered(const IsrAnswer& answer, Time now);
+  LeaderEffects answered(const IsrResponse& response, Time now);
   /// Newer metadata about the partition (same leader epoch), its settings, or brokers. State and settings are of the same moment.
   LeaderEffects learned(const PartitionState& state, std::int32_t min_insync_replicas, Time now);
 
@@ -79,7 +79,7 @@ class Leader {
   /// How far an append with acks=all has come that was made in `leader_epoch` and ends at `end_offset`.
   Completion completion_of(std::int32_t leader_epoch, std::int64_t end_offset) const;
   /// ListOffsets(latest) answers OFFSET_NOT_AVAILABLE until the watermark has reached this epoch's start (KIP-207): before that
-  /// it may be lower than the previous leader's answers.
+  /// it may be lower than the previous leader's responses.
   bool latest_offset_known() const { return high_watermark_ >= epoch_start_; }
   const std::map<BrokerId, FollowerProgress>& followers() const { return followers_; }
   /// The least log start of all replicas that may lead next: this one, those that are or may be in the ISR, could join it soon,

@@ -27,7 +27,7 @@ ProducerVerdict ProducerStates::judge(const ProducerBatch& batch) const {
   const auto found = entries_.find(batch.producer_id);
   if (found == entries_.end()) return AcceptBatch{};
   const ProducerEntry& entry = found->second;
-  if (batch.epoch < entry.epoch) return ProducerRefusal::invalid_producer_epoch;
+  if (batch.epoch < entry.epoch) return ProducerError::invalid_producer_epoch;
   const bool same_epoch = batch.epoch == entry.epoch;
   bool may_be_retry = same_epoch;
   // Known bug: without the remembered batches, a retried batch looks out of order.
@@ -38,10 +38,10 @@ ProducerVerdict ProducerStates::judge(const ProducerBatch& batch) const {
       if (same) return DuplicateBatch{known};
     }
   }
-  if (entry.transaction_start && !batch.transactional) return ProducerRefusal::transaction_open;
+  if (entry.transaction_start && !batch.transactional) return ProducerError::transaction_open;
   const bool starts = !same_epoch || entry.batches().empty();
   const std::int32_t expected = starts ? 0 : sequence_after(entry.batches().back().last_sequence, 1);
-  if (batch.first_sequence != expected) return ProducerRefusal::out_of_order_sequence;
+  if (batch.first_sequence != expected) return ProducerError::out_of_order_sequence;
   return AcceptBatch{};
 }
 

@@ -1,7 +1,7 @@
 // ProducerStates: what one partition remembers of its idempotent producers (KIP-98, KIP-360).
 //
 // A producer numbers its records per partition and sends each batch until it is answered. The partition remembers the last five
-// batches of each producer, so that a repeated batch gets the first answer again instead of being appended twice, and a batch
+// batches of each producer, so that a repeated batch gets the first response again instead of being appended twice, and a batch
 // after a gap is refused.
 //
 //   (epoch, first, last) of a remembered batch    a duplicate: answered with the original's offsets
@@ -90,8 +90,8 @@ struct AcceptBatch {};
 struct DuplicateBatch {
   RememberedBatch original;
 };
-enum class ProducerRefusal : std::uint8_t { invalid_producer_epoch, out_of_order_sequence, transaction_open };
-using ProducerVerdict = std::variant<AcceptBatch, DuplicateBatch, ProducerRefusal>;
+enum class ProducerError : std::uint8_t { invalid_producer_epoch, out_of_order_sequence, transaction_open };
+using ProducerVerdict = std::variant<AcceptBatch, DuplicateBatch, ProducerError>;
 
 using ProducerEntries = std::map<ProducerId, ProducerEntry>;
 

@@ -8,7 +8,7 @@ std::optional<BrokerId> preferred_read_replica(std::string_view client_rack, std
                                                const std::vector<ReplicaView>& in_sync) {
   if (client_rack.empty() || in_sync.empty() || in_sync.front().rack == client_rack) return std::nullopt;
   const ReplicaView* best = nullptr;
-  // The most complete replica; of equals the one that was caught up last; then the lowest id, so that the answer is always the
+  // The most complete replica; of equals the one that was caught up last; then the lowest id, so that the response is always the
   // same.
   const auto better = [](const ReplicaView& a, const ReplicaView& b) {
     return std::tuple(a.log_end, a.caught_up_at, b.id) > std::tuple(b.log_end, b.caught_up_at, a.id);

@@ -14,10 +14,10 @@ protocol::AlterReplicaLogDirsResponse handle(HandlerContext context, const proto
   protocol::AlterReplicaLogDirsResponse response;
   for (const auto& directory : request.dirs) {
     for (const auto& topic : directory.topics) {
-      auto& answers = response.results.emplace_back();
-      answers.topic_name = topic.name;
+      auto& responses = response.results.emplace_back();
+      responses.topic_name = topic.name;
       for (const std::int32_t index : topic.partitions)
-        answers.partitions.push_back({index, code_of(directory.path, topic.name, index)});
+        responses.partitions.push_back({index, code_of(directory.path, topic.name, index)});
     }
   }
   return response;

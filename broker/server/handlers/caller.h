@@ -20,7 +20,7 @@ struct Caller {
   /// The last producer id of this connection that was found to be given out.
   std::int64_t checked_producer_id = -1;
   /// Whether the peer may speak as a node of this cluster. Decided before its first request.
-  bool member = false;
+  bool is_node = false;
   /// Set when the broker rejects a request that only nodes may send. The connection closes after the response, so that a node can
   /// authenticate on a new connection.
   bool dismissed = false;

@@ -39,13 +39,13 @@ constexpr bool is_elsewhere(ErrorCode code) {
   return code == ErrorCode::not_leader_or_follower || code == ErrorCode::fenced_leader_epoch;
 }
 
-/// Adds the partition's present leader and that broker's endpoint to the answer, so that the client need not ask for metadata
-/// first (KIP-951). `answer`, the partition's, is a part of `response`.
-template <class Response, class PartitionAnswer>
-void hint_leader(const metadata::ClusterImage& image, const metadata::PartitionRecord* partition, PartitionAnswer& answer,
+/// Adds the partition's present leader and that broker's endpoint to the response, so that the client need not ask for metadata
+/// first (KIP-951). `result`, the partition's, is a part of `response`.
+template <class Response, class PartitionResponse>
+void hint_leader(const metadata::ClusterImage& image, const metadata::PartitionRecord* partition, PartitionResponse& result,
                  Response& response, std::string_view listener) {
   if (partition == nullptr || !is_alive(image, partition->leader, listener)) return;
-  answer.current_leader = {partition->leader, partition->leader_epoch};
+  result.current_leader = {partition->leader, partition->leader_epoch};
   for (const auto& known : response.node_endpoints) {
     if (known.node_id == partition->leader) return;
   }

@@ -1,4 +1,4 @@
-// Fetch, for consumers: waits until min_bytes are there or max_wait has passed, and only then takes memory for the answer and
+// Fetch, for consumers: waits until min_bytes are there or max_wait has passed, and only then takes memory for the response and
 // reads.
 //
 // A consumer that names its rack is sent to a replica in that rack, if its version of the request allows it (KIP-392). The
@@ -17,21 +17,21 @@ using protocol::FetchRequest;
 /// The memory that every response gets: enough for one batch of the default maximum size.
 constexpr std::int64_t least_share = 1 << 20;
 
-/// How much of the free memory one answer may take. A quarter, so that a few slow consumers leave some of it to all others.
+/// How much of the free memory one response may take. A quarter, so that a few slow consumers leave some of it to all others.
 std::size_t share_of(const MemoryPool& pool) {
   return static_cast<std::size_t>(std::max((pool.capacity() - pool.used()) / 4, least_share));
 }
 
-// One read is checked in one piece, and each batch of an answer takes time and memory however small it is.
+// One read is checked in one piece, and each batch of a response takes time and memory however small it is.
 constexpr std::size_t read_bytes_max = 4 << 20;
-constexpr std::size_t answer_batches_max = 20'000;
+constexpr std::size_t response_batches_max = 20'000;
 
 std::size_t wanted_bytes(const FetchTarget& target) {
   return std::min(static_cast<std::size_t>(std::max(target.wanted->partition_max_bytes, 0)), read_bytes_max);
 }
 
-/// How many bytes of records an answer may have at most if it is read now. Its first batch may be larger than `most`.
-std::size_t answer_bytes_max(const std::vector<FetchTarget>& targets, std::size_t most) {
+/// How many bytes of records a response may have at most if it is read now. Its first batch may be larger than `most`.
+std::size_t response_bytes_max(const std::vector<FetchTarget>& targets, std::size_t most) {
   std::size_t total = 0;
   for (const FetchTarget& target : targets) {
     const PartitionLog& log = target.partition->log();
@@ -40,7 +40,7 @@ std::size_t answer_bytes_max(const std::vector<FetchTarget>& targets, std::size_
     const std::size_t first_batch = log.batch_bytes_max(offset);
     most = std::max(most, first_batch);
     total += std::min<std::size_t>(log.bytes_between(offset, log.log_end()), std::max(wanted_bytes(target), first_batch));
-    give_way();
+    maybe_yield();
   }
   return std::min(total, most);
 }
@@ -60,16 +60,16 @@ std::size_t readable_bytes(const std::vector<FetchTarget>& targets, std::size_t 
     if (offset < target.partition->log_start_offset() || offset > target.partition->log_end_offset()) return enough;
     total += target.partition->readable_bytes(offset, reader);
     if (total >= enough) return enough;
-    if (total > 0) give_way();
+    if (total > 0) maybe_yield();
   }
   return total;
 }
 
-/// Fills in what an answer without records says of a partition.
+/// Fills in what a response without records says of a partition.
 void put_bounds(const FetchTarget& target) {
-  target.answer->high_watermark = target.partition->high_watermark();
-  target.answer->last_stable_offset = target.partition->last_stable_offset();
-  target.answer->log_start_offset = target.partition->log_start_offset();
+  target.response->high_watermark = target.partition->high_watermark();
+  target.response->last_stable_offset = target.partition->last_stable_offset();
+  target.response->log_start_offset = target.partition->log_start_offset();
 }
 
 /// Answers with an error, and drops from `targets`, the partitions that this broker may not serve, or not in the epoch that the
@@ -77,7 +77,7 @@ void put_bounds(const FetchTarget& target) {
 void refuse_unreadable(std::vector<FetchTarget>& targets, ReadFrom from) {
   std::erase_if(targets, [&](const FetchTarget& target) {
     const Outcome<> current = target.partition->check_leader_epoch(target.wanted->current_leader_epoch, from);
-    if (!current) refuse_fetch(*target.answer, current.error().code);
+    if (!current) refuse_fetch(*target.response, current.error().code);
     return !current;
   });
 }
@@ -86,18 +86,18 @@ void refuse_unreadable(std::vector<FetchTarget>& targets, ReadFrom from) {
 void refuse_zstd_topics(std::vector<FetchTarget>& targets) {
   std::erase_if(targets, [](const FetchTarget& target) {
     const bool is_zstd = target.partition->config().compression_type == "zstd";
-    if (is_zstd) refuse_fetch(*target.answer, ErrorCode::unsupported_compression_type);
+    if (is_zstd) refuse_fetch(*target.response, ErrorCode::unsupported_compression_type);
     return is_zstd;
   });
 }
 
 /// Answers, and drops from `targets`, the partitions of which the client has read records that are not in the log any more.
 /// Returns: whether there was one.
-bool answer_diverged(std::vector<FetchTarget>& targets) {
+bool respond_to_diverged(std::vector<FetchTarget>& targets) {
   const std::size_t answered = std::erase_if(targets, [](const FetchTarget& target) {
     const auto end = target.partition->diverging(target.wanted->fetch_offset, target.wanted->last_fetched_epoch);
     if (!end) return false;
-    target.answer->diverging_epoch = {end->epoch, end->end_offset};
+    target.response->diverging_epoch = {end->epoch, end->end_offset};
     put_bounds(target);
     return true;
   });
@@ -110,7 +110,7 @@ bool send_elsewhere(std::vector<FetchTarget>& targets, std::string_view rack) {
   const std::size_t sent = std::erase_if(targets, [&](const FetchTarget& target) {
     const std::optional<BrokerId> preferred = target.partition->preferred_read_replica(rack, target.wanted->fetch_offset);
     if (!preferred) return false;
-    target.answer->preferred_read_replica = *preferred;
+    target.response->preferred_read_replica = *preferred;
     put_bounds(target);
     return true;
   });
@@ -123,7 +123,7 @@ void read_targets(const std::vector<FetchTarget>& targets, std::size_t budget, R
   std::size_t batches = 0;
   for (const FetchTarget& target : targets) {
     const std::size_t most = std::min(budget, wanted_bytes(target));
-    give_way();
+    maybe_yield();
     const auto check_and_read = [&]() -> Outcome<PartitionRead> {
       TRY(work.check_wanted());
       // The read of an earlier partition may have waited for a repair, and the epoch of this one changed meanwhile.
@@ -132,33 +132,33 @@ void read_targets(const std::vector<FetchTarget>& targets, std::size_t budget, R
     };
     Outcome<PartitionRead> read = check_and_read();
     if (!read) {
-      refuse_fetch(*target.answer, read.error().code);
+      refuse_fetch(*target.response, read.error().code);
       continue;
     }
-    target.answer->high_watermark = read->high_watermark;
-    target.answer->last_stable_offset = read->last_stable_offset;
-    if (reader == Reader::committed_consumer) target.answer->aborted_transactions = std::move(read->aborted);
-    target.answer->log_start_offset = read->log_start_offset;
+    target.response->high_watermark = read->high_watermark;
+    target.response->last_stable_offset = read->last_stable_offset;
+    if (reader == Reader::committed_consumer) target.response->aborted_transactions = std::move(read->aborted);
+    target.response->log_start_offset = read->log_start_offset;
     nothing_yet = nothing_yet && read->records.empty();
-    target.answer->records = std::move(read->records);
-    batches += target.answer->records.parts().size();
-    budget = batches >= answer_batches_max ? 0 : left_after(target, budget, nothing_yet, reader);
+    target.response->records = std::move(read->records);
+    batches += target.response->records.parts().size();
+    budget = batches >= response_batches_max ? 0 : left_after(target, budget, nothing_yet, reader);
   }
 }
 
 void hide_own_data(const std::vector<FetchTarget>& targets) {
   for (const FetchTarget& target : targets) {
-    if (target.answer->records.empty()) continue;
-    target.answer->records = protocol::as_clients_see(std::move(target.answer->records));
-    give_way();
+    if (target.response->records.empty()) continue;
+    target.response->records = protocol::as_clients_see(std::move(target.response->records));
+    maybe_yield();
   }
 }
 
 }  // namespace
 
-Result<FetchAnswer> handle_consumer_fetch(HandlerContext context, const FetchRequest& request, protocol::Version version) {
-  FetchAnswer answer;
-  std::vector<FetchTarget> targets = find_targets(context, request, version, answer.response);
+Result<FetchResult> handle_consumer_fetch(HandlerContext context, const FetchRequest& request, protocol::Version version) {
+  FetchResult response;
+  std::vector<FetchTarget> targets = find_targets(context, request, version, response.response);
   const Time deadline = poll_deadline(context, request);
   const Reader reader = consumer_with(request.isolation_level);
   const bool repairs = fetcher_of(request, version).repairs();
@@ -167,31 +167,31 @@ Result<FetchAnswer> handle_consumer_fetch(HandlerContext context, const FetchReq
                                                               : ReadFrom::leader;
   refuse_unreadable(targets, from);
   if (version < zstd_readers_since) refuse_zstd_topics(targets);
-  const bool diverged = answer_diverged(targets);
+  const bool diverged = respond_to_diverged(targets);
   const bool sent_elsewhere = !request.rack_id.empty() && send_elsewhere(targets, request.rack_id);
   auto most = static_cast<std::size_t>(std::clamp(request.max_bytes, 0, context.broker.config().fetch_max_bytes));
-  // An answer cannot hold more than `most`: to wait for more would always end at the deadline.
+  // A response cannot hold more than `most`: to wait for more would always end at the deadline.
   const std::size_t min_bytes = std::min(static_cast<std::size_t>(std::max(request.min_bytes, 0)), most);
   // A request without partitions only closes a fetch session: it is answered at once.
   const bool may_wait = !targets.empty() && !diverged && !sent_elsewhere;
-  if (may_wait && !has_errors(answer.response)) {
+  if (may_wait && !has_errors(response.response)) {
     TRY(long_poll(context, targets, Reader::consumer, deadline,
                   [&] { return readable_bytes(targets, min_bytes, reader) >= min_bytes; }));
   }
   // A consumer's fetch holds its memory while the batches that it asks for are repaired. The fetches of that repair are a
   // node's, and so do not wait for that memory.
   most = std::min(most, share_of(context.caller.memory.records.pool()));
-  const std::size_t charged = answer_bytes_max(targets, most);
+  const std::size_t charged = response_bytes_max(targets, most);
   most = std::min(most, charged);
-  answer.memory = MemoryCharge(context.caller.memory.records);
-  TRY(answer.memory.grow(charged));
+  response.memory = MemoryCharge(context.caller.memory.records);
+  TRY(response.memory.grow(charged));
   refuse_unreadable(targets, from);  // the epoch that the client believes in may have ended while it waited
-  answer_diverged(targets);
+  respond_to_diverged(targets);
   read_targets(targets, most, from, repairs ? OnDamage::refuse : OnDamage::repair, reader, {context.env.clock, context.caller});
-  hint_leaders(context, answer.response);
-  answer.memory.correct_to(record_bytes(answer.response));
+  hint_leaders(context, response.response);
+  response.memory.correct_to(record_bytes(response.response));
   if (!repairs) hide_own_data(targets);
-  return answer;
+  return response;
 }
 
 }  // namespace faultline

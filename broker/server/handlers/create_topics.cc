@@ -1,4 +1,5 @@
-// CreateTopics: the controller decides. This broker adds the settings of each new topic to the answer, as it knows the defaults.
+// CreateTopics: the controller decides. This broker adds the settings of each new topic to the response, as it knows the
+// defaults.
 #include <map>
 #include <string_view>
 
@@ -24,12 +25,12 @@ metadata::ConfigValues overrides_of(const CreateTopicsRequest::Topic& topic) {
 }
 
 void describe_configs(const ConfigSources& sources, const CreateTopicsRequest::Topic& wanted,
-                      CreateTopicsResponse::Topic& answer) {
+                      CreateTopicsResponse::Topic& response) {
   const metadata::ConfigValues overrides = overrides_of(wanted);
-  answer.configs.emplace();
+  response.configs.emplace();
   for (const auto& key : topic_config_table().keys()) {
     const ConfigSources::Value value = sources.of_topic_key(key, overrides).front();
-    answer.configs->push_back({std::string(key.name), value.text, false, static_cast<std::int8_t>(value.source), false});
+    response.configs->push_back({std::string(key.name), value.text, false, static_cast<std::int8_t>(value.source), false});
   }
 }
 
@@ -40,13 +41,13 @@ CreateTopicsResponse handle(HandlerContext context, const CreateTopicsRequest& r
   const ConfigSources sources(context.broker.config(), context.broker.image());
   std::map<std::string_view, const CreateTopicsRequest::Topic*> wanted;
   for (const CreateTopicsRequest::Topic& topic : request.topics) wanted.emplace(topic.name, &topic);
-  for (CreateTopicsResponse::Topic& answer : response.topics) {
-    give_way();
-    const auto found = wanted.find(answer.name);
-    if (answer.error_code != ErrorCode::none || found == wanted.end()) continue;
-    describe_configs(sources, *found->second, answer);
+  for (CreateTopicsResponse::Topic& result : response.topics) {
+    maybe_yield();
+    const auto found = wanted.find(result.name);
+    if (result.error_code != ErrorCode::none || found == wanted.end()) continue;
+    describe_configs(sources, *found->second, result);
     for (const auto& config : found->second->configs)
-      tell_if_idle(context.env.trace, metadata::ConfigScope::topic, answer.name, config.name);
+      tell_if_idle(context.env.trace, metadata::ConfigScope::topic, result.name, config.name);
   }
   return response;
 }

@@ -1,4 +1,4 @@
-// DeleteRecords: raises the log start of partitions. Their leaders delete first, one after the other; then the answer waits for
+// DeleteRecords: raises the log start of partitions. Their leaders delete first, one after the other; then the response waits for
 // all followers together, which takes no longer than waiting for one.
 #include <algorithm>
 #include <map>
@@ -19,7 +19,7 @@ protocol::DeleteRecordsResponse handle(HandlerContext context, const protocol::D
   };
   std::map<std::pair<std::string, std::int32_t>, UnderWay> under_way;
   const auto remove = [&](const std::string& topic, const Request::Topic::Partition& wanted) -> Outcome<std::int64_t> {
-    if (metadata::is_internal_topic(topic)) return Refusal(ErrorCode::invalid_topic_exception);
+    if (metadata::is_internal_topic(topic)) return ApiError(ErrorCode::invalid_topic_exception);
     std::shared_ptr<Partition> partition = TRY(context.broker.replicas().partition(topic, wanted.partition_index));
     const Deletion deletion = TRY(partition->delete_records_before(wanted.offset));
     under_way.insert_or_assign({topic, wanted.partition_index}, UnderWay{std::move(partition), deletion});
@@ -27,17 +27,17 @@ protocol::DeleteRecordsResponse handle(HandlerContext context, const protocol::D
   };
   Response::Topic::Partition blank;
   blank.low_watermark = -1;
-  auto response = answer_each<Response>(
+  auto response = for_each_partition<Response>(
       {context.env.clock, context.caller}, request, remove,
-      [](Response::Topic::Partition& answer, std::int64_t deleted) { answer.low_watermark = deleted; }, blank);
+      [](Response::Topic::Partition& result, std::int64_t deleted) { result.low_watermark = deleted; }, blank);
   const Time deadline = after(context.env.clock.now(), std::chrono::milliseconds(std::max(request.timeout_ms, 0)));
   for (Response::Topic& topic : response.topics) {
-    for (Response::Topic::Partition& answer : topic.partitions) {
-      if (answer.error_code != ErrorCode::none) continue;
-      const UnderWay& one = under_way.at({topic.name, answer.partition_index});
+    for (Response::Topic::Partition& result : topic.partitions) {
+      if (result.error_code != ErrorCode::none) continue;
+      const UnderWay& one = under_way.at({topic.name, result.partition_index});
       const Outcome<std::int64_t> low = one.partition->wait_deleted(one.deletion, deadline);
-      answer.low_watermark = low ? *low : blank.low_watermark;
-      if (!low) answer.error_code = low.error().code;
+      result.low_watermark = low ? *low : blank.low_watermark;
+      if (!low) result.error_code = low.error().code;
     }
   }
   return response;

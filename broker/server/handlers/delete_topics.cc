@@ -10,13 +10,13 @@ protocol::DeleteTopicsResponse handle(HandlerContext context, const protocol::De
   for (std::string& name : current.topic_names) current.topics.push_back({std::move(name), {}});
   current.topic_names.clear();
   if (!context.broker.config().delete_topic_enable) {
-    return refused(current, Refusal(ErrorCode::topic_deletion_disabled, "delete.topic.enable is false"));
+    return refused(current, ApiError(ErrorCode::topic_deletion_disabled, "delete.topic.enable is false"));
   }
   constexpr std::size_t topics_max = 5000;
   if (current.topics.size() > topics_max) {
-    give_way();
-    return refused(current,
-                   Refusal(ErrorCode::policy_violation, "one request deletes at most " + std::to_string(topics_max) + " topics"));
+    maybe_yield();
+    return refused(
+        current, ApiError(ErrorCode::policy_violation, "one request deletes at most " + std::to_string(topics_max) + " topics"));
   }
   return forward(context, current);
 }

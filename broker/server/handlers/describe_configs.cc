@@ -81,7 +81,7 @@ class Describer {
 Outcome<> describe_topic(Broker& broker, const std::string& name, Describer& describer) {
   if (broker.image().topic(name) == nullptr) {
     TRY(metadata::check_topic_name(name));
-    return Refusal(ErrorCode::unknown_topic_or_partition, "no topic '" + name + "'");
+    return ApiError(ErrorCode::unknown_topic_or_partition, "no topic '" + name + "'");
   }
   const ConfigSources sources(broker.config(), broker.image());
   const metadata::ConfigValues& overrides = broker.image().config(metadata::ConfigScope::topic, name);
@@ -133,7 +133,7 @@ Outcome<> describe_broker(Broker& broker, const std::string& name, Describer& de
 }
 
 Outcome<> describe_group(Broker& broker, const std::string& name, Describer& describer) {
-  if (name.empty()) return Refusal(ErrorCode::invalid_request, "the group id is empty");
+  if (name.empty()) return ApiError(ErrorCode::invalid_request, "the group id is empty");
   const ConfigSources sources(broker.config(), broker.image());
   const metadata::ConfigValues& overrides = broker.image().config(metadata::ConfigScope::group, name);
   for (const auto& key : group_config_table().keys()) {
@@ -157,7 +157,7 @@ Outcome<> describe(Broker& broker, const DescribeConfigsRequest::Resource& resou
   if (resource.resource_type == broker_resource) return describe_broker(broker, resource.resource_name, describer);
   if (resource.resource_type == group_resource) return describe_group(broker, resource.resource_name, describer);
   if (resource.resource_type == logger_resource) return describe_loggers(broker, resource.resource_name, describer);
-  return Refusal(ErrorCode::invalid_request, "unknown kind of resource");
+  return ApiError(ErrorCode::invalid_request, "unknown kind of resource");
 }
 
 }  // namespace
@@ -167,7 +167,7 @@ protocol::DescribeConfigsResponse handle(HandlerContext context, const DescribeC
   // A resource that is asked for twice is answered once: its description is far larger than the question.
   std::set<std::pair<std::int8_t, std::string_view>> answered;
   for (const auto& resource : request.resources) {
-    give_way();
+    maybe_yield();
     if (!answered.emplace(resource.resource_type, resource.resource_name).second) continue;
     auto& place = response.results.emplace_back();
     place.resource_type = resource.resource_type;

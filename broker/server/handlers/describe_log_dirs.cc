@@ -50,13 +50,13 @@ protocol::DescribeLogDirsResponse handle(HandlerContext context, const protocol:
     topic.name = name;
     for (const std::int32_t index : indexes) {
       const auto found = here.find({name, index});
-      if (found == here.end()) continue;  // as Kafka: the answer leaves out partitions that are not in the directory
+      if (found == here.end()) continue;  // as Kafka: the response leaves out partitions that are not in the directory
       Partition& partition = *found->second;
-      auto& answer = topic.partitions.emplace_back();
-      answer.partition_index = index;
-      answer.partition_size = static_cast<std::int64_t>(partition.log().size_bytes());
-      answer.offset_lag = std::max<std::int64_t>(partition.high_watermark() - partition.log_end_offset(), 0);
-      answer.compaction = compaction_of(partition);
+      auto& result = topic.partitions.emplace_back();
+      result.partition_index = index;
+      result.partition_size = static_cast<std::int64_t>(partition.log().size_bytes());
+      result.offset_lag = std::max<std::int64_t>(partition.high_watermark() - partition.log_end_offset(), 0);
+      result.compaction = compaction_of(partition);
       here.erase(found);  // a partition that is named again costs nothing
     }
     if (!topic.partitions.empty()) directory.topics.push_back(std::move(topic));

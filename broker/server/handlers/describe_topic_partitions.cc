@@ -34,7 +34,7 @@ std::set<std::string> names_from_cursor(const metadata::ClusterImage& image, con
   std::set<std::string> names;
   for (const PageRequest::Topic& topic : request.topics) {
     names.insert(topic.name);
-    give_way();
+    maybe_yield();
   }
   if (names.empty()) {
     for (const auto& [id, topic] : image.topics()) names.insert(topic.name);
@@ -46,48 +46,48 @@ std::set<std::string> names_from_cursor(const metadata::ClusterImage& image, con
 PageResponse::Topic::Partition described_in_page(Broker& broker, const metadata::PartitionRecord& record,
                                                  const OfflineLogs& offline, std::string_view listener) {
   const protocol::MetadataResponse::Topic::Partition partition = describe_partition(broker, record, offline, listener);
-  PageResponse::Topic::Partition answer;
-  answer.error_code = partition.error_code;
-  answer.partition_index = partition.partition_index;
-  answer.leader_id = partition.leader_id;
-  answer.leader_epoch = partition.leader_epoch;
-  answer.replica_nodes = partition.replica_nodes;
-  answer.isr_nodes = partition.isr_nodes;
+  PageResponse::Topic::Partition response;
+  response.error_code = partition.error_code;
+  response.partition_index = partition.partition_index;
+  response.leader_id = partition.leader_id;
+  response.leader_epoch = partition.leader_epoch;
+  response.replica_nodes = partition.replica_nodes;
+  response.isr_nodes = partition.isr_nodes;
   // Empty lists, not null: both mean that there are none, but Kafka's own admin client fails on null.
-  answer.eligible_leader_replicas = record.elr;
-  answer.last_known_elr = record.last_known_elr;
-  answer.offline_replicas = partition.offline_replicas;
-  return answer;
+  response.eligible_leader_replicas = record.elr;
+  response.last_known_elr = record.last_known_elr;
+  response.offline_replicas = partition.offline_replicas;
+  return response;
 }
 
 PageResponse describe_page(Broker& broker, const PageRequest& request, std::string_view listener) {
   PageResponse response;
   const metadata::ClusterImage& image = broker.image();
   const OfflineLogs offline = offline_logs(broker);
-  auto room = static_cast<std::size_t>(std::clamp(request.response_partition_limit, 1, partitions_in_a_page_max));
+  auto capacity = static_cast<std::size_t>(std::clamp(request.response_partition_limit, 1, partitions_in_a_page_max));
   for (const std::string& name : names_from_cursor(image, request)) {
-    give_way();
-    if (room == 0) {
+    maybe_yield();
+    if (capacity == 0) {
       response.next_cursor = protocol::DescribeTopicPartitionsCursor{name, 0};
       break;
     }
-    PageResponse::Topic& answer = response.topics.emplace_back();
-    answer.name = name;
-    answer.topic_authorized_operations = all_topic_operations;
+    PageResponse::Topic& result = response.topics.emplace_back();
+    result.name = name;
+    result.topic_authorized_operations = all_topic_operations;
     const metadata::TopicImage* topic = image.topic(name);
     if (topic == nullptr) {
       const Outcome<> legal = metadata::check_topic_name(name);
-      answer.error_code = legal ? ErrorCode::unknown_topic_or_partition : legal.error().code;
+      result.error_code = legal ? ErrorCode::unknown_topic_or_partition : legal.error().code;
       continue;
     }
-    answer.topic_id = topic->id;
-    answer.is_internal = metadata::is_internal_topic(name);
+    result.topic_id = topic->id;
+    result.is_internal = metadata::is_internal_topic(name);
     const std::size_t first = first_in_page(request, name);
-    for (std::size_t i = first; i < topic->partitions.size() && room > 0; ++i, --room)
-      answer.partitions.push_back(described_in_page(broker, topic->partitions[i], offline, listener));
-    if (first + answer.partitions.size() < topic->partitions.size()) {
+    for (std::size_t i = first; i < topic->partitions.size() && capacity > 0; ++i, --capacity)
+      result.partitions.push_back(described_in_page(broker, topic->partitions[i], offline, listener));
+    if (first + result.partitions.size() < topic->partitions.size()) {
       response.next_cursor =
-          protocol::DescribeTopicPartitionsCursor{name, static_cast<std::int32_t>(first + answer.partitions.size())};
+          protocol::DescribeTopicPartitionsCursor{name, static_cast<std::int32_t>(first + result.partitions.size())};
       break;
     }
   }
@@ -100,9 +100,9 @@ protocol::DescribeTopicPartitionsResponse handle(HandlerContext context, const P
   if (cursor_is_valid(request)) return describe_page(context.broker, request, context.caller.listener);
   PageResponse response;
   for (const PageRequest::Topic& topic : request.topics) {
-    PageResponse::Topic& answer = response.topics.emplace_back();
-    answer.name = topic.name;
-    answer.error_code = ErrorCode::invalid_request;
+    PageResponse::Topic& result = response.topics.emplace_back();
+    result.name = topic.name;
+    result.error_code = ErrorCode::invalid_request;
   }
   return response;
 }

@@ -12,8 +12,8 @@ using FetchedPartition = FetchResponse::Topic::Partition;
 constexpr protocol::Version topic_ids_since = 13;
 constexpr protocol::Version replica_state_since = 15;
 
-// Well below the 30 s that clients wait for an answer. By default they ask for half a second, and fetch again after an empty
-// answer.
+// Well below the 30 s that clients wait for a response. By default they ask for half a second, and fetch again after an empty
+// response.
 constexpr Duration poll_time_max = 10s;
 
 }  // namespace
@@ -35,58 +35,58 @@ std::vector<FetchTarget> find_targets(HandlerContext context, const FetchRequest
   response.responses.resize(request.topics.size());  // the targets keep pointers into it
   for (std::size_t t = 0; t < request.topics.size(); ++t) {
     const FetchRequest::Topic& topic = request.topics[t];
-    if (!context.caller.member) give_way();
-    FetchResponse::Topic& answers = response.responses[t];
-    answers.topic = topic.topic;
-    answers.topic_id = topic.topic_id;
-    answers.partitions.resize(topic.partitions.size());
+    if (!context.caller.is_node) maybe_yield();
+    FetchResponse::Topic& responses = response.responses[t];
+    responses.topic = topic.topic;
+    responses.topic_id = topic.topic_id;
+    responses.partitions.resize(topic.partitions.size());
     for (std::size_t i = 0; i < topic.partitions.size(); ++i) {
       const FetchRequest::Topic::Partition& wanted = topic.partitions[i];
-      FetchedPartition& answer = answers.partitions[i];
-      answer.partition_index = wanted.partition;
+      FetchedPartition& result = responses.partitions[i];
+      result.partition_index = wanted.partition;
       Outcome<std::shared_ptr<Partition>> found = version >= topic_ids_since
                                                       ? replicas.partition(topic.topic_id, wanted.partition)
                                                       : replicas.partition(topic.topic, wanted.partition);
       if (found) {
         const std::int32_t epoch = (*found)->leader_epoch();
-        targets.push_back({*std::move(found), &wanted, &answer, epoch});
+        targets.push_back({*std::move(found), &wanted, &result, epoch});
       } else {
-        refuse_fetch(answer, found.error().code);
+        refuse_fetch(result, found.error().code);
       }
     }
   }
   return targets;
 }
 
-void refuse_fetch(FetchedPartition& answer, ErrorCode code) {
-  answer.error_code = code;
-  answer.high_watermark = -1;
-  answer.last_stable_offset = -1;
-  answer.log_start_offset = -1;
-  answer.records = {};
+void refuse_fetch(FetchedPartition& response, ErrorCode code) {
+  response.error_code = code;
+  response.high_watermark = -1;
+  response.last_stable_offset = -1;
+  response.log_start_offset = -1;
+  response.records = {};
 }
 
 void hint_leaders(HandlerContext context, FetchResponse& response) {
   const metadata::ClusterImage& image = context.broker.image();
   for (FetchResponse::Topic& topic : response.responses) {
-    for (FetchedPartition& answer : topic.partitions) {
-      if (!is_elsewhere(answer.error_code)) continue;
+    for (FetchedPartition& result : topic.partitions) {
+      if (!is_elsewhere(result.error_code)) continue;
       const metadata::PartitionRecord* partition = topic.topic.empty()
-                                                       ? image.partition(topic.topic_id, answer.partition_index)
-                                                       : find_partition(image, topic.topic, answer.partition_index);
-      hint_leader(image, partition, answer, response, context.caller.listener);
+                                                       ? image.partition(topic.topic_id, result.partition_index)
+                                                       : find_partition(image, topic.topic, result.partition_index);
+      hint_leader(image, partition, result, response, context.caller.listener);
     }
   }
 }
 
-bool was_read(const FetchedPartition& answer) {
-  return answer.error_code == ErrorCode::none && answer.diverging_epoch == decltype(answer.diverging_epoch){};
+bool was_read(const FetchedPartition& response) {
+  return response.error_code == ErrorCode::none && response.diverging_epoch == decltype(response.diverging_epoch){};
 }
 
 bool has_errors(const FetchResponse& response) {
   return std::ranges::any_of(response.responses, [](const FetchResponse::Topic& topic) {
     return std::ranges::any_of(topic.partitions,
-                               [](const FetchedPartition& answer) { return answer.error_code != ErrorCode::none; });
+                               [](const FetchedPartition& result) { return result.error_code != ErrorCode::none; });
   });
 }
 
@@ -99,9 +99,9 @@ std::size_t record_bytes(const FetchResponse& response) {
 }
 
 std::size_t left_after(const FetchTarget& target, std::size_t budget, bool nothing_yet, Reader reader) {
-  const protocol::FetchResponse::Topic::Partition& answer = *target.answer;
-  if (!answer.records.empty()) return budget - std::min(budget, answer.records.size());
-  const bool has_more = was_read(answer) && target.partition->readable_bytes(target.wanted->fetch_offset, reader) > 0;
+  const protocol::FetchResponse::Topic::Partition& response = *target.response;
+  if (!response.records.empty()) return budget - std::min(budget, response.records.size());
+  const bool has_more = was_read(response) && target.partition->readable_bytes(target.wanted->fetch_offset, reader) > 0;
   return has_more && !nothing_yet ? 0 : budget;
 }
 

@@ -1,5 +1,5 @@
-// What fetches of consumers and of followers have in common: the partitions that they ask for, each with its place in the answer,
-// and the long poll.
+// What fetches of consumers and of followers have in common: the partitions that they ask for, each with its place in the
+// response, and the long poll.
 #pragma once
 
 #include <algorithm>
@@ -15,7 +15,7 @@ namespace faultline {
 struct FetchTarget {
   std::shared_ptr<Partition> partition;
   const protocol::FetchRequest::Topic::Partition* wanted = nullptr;
-  protocol::FetchResponse::Topic::Partition* answer = nullptr;
+  protocol::FetchResponse::Topic::Partition* response = nullptr;
   std::int32_t leader_epoch = -1;  // when the request came: a long poll ends when the partition's epoch is another
   mutable bool watched = false;    // by the long poll; of a partition that is named many times only the first target is
 };
@@ -33,22 +33,22 @@ struct Fetcher {
 Fetcher fetcher_of(const protocol::FetchRequest& request, protocol::Version version);
 
 /// Makes a place in `response` for each partition of the request, in its order. Returns: the partitions that this broker holds;
-/// the answers of the others have their error.
+/// the responses of the others have their error.
 std::vector<FetchTarget> find_targets(HandlerContext context, const protocol::FetchRequest& request, protocol::Version version,
                                       protocol::FetchResponse& response);
 
-/// Makes it an answer with nothing but an error.
-void refuse_fetch(protocol::FetchResponse::Topic::Partition& answer, ErrorCode code);
+/// Makes it a response with nothing but an error.
+void refuse_fetch(protocol::FetchResponse::Topic::Partition& result, ErrorCode code);
 
 /// Adds the present leaders of the partitions that this broker does not lead.
 void hint_leaders(HandlerContext context, protocol::FetchResponse& response);
 
-/// Whether the partition was read: the answer has neither an error nor a diverging epoch.
-bool was_read(const protocol::FetchResponse::Topic::Partition& answer);
+/// Whether the partition was read: the response has neither an error nor a diverging epoch.
+bool was_read(const protocol::FetchResponse::Topic::Partition& result);
 bool has_errors(const protocol::FetchResponse& response);
 std::size_t record_bytes(const protocol::FetchResponse& response);
 
-/// Until when a fetch may wait for records: as it asks, but not for longer than clients wait for an answer. The requests behind
+/// Until when a fetch may wait for records: as it asks, but not for longer than clients wait for a response. The requests behind
 /// it on the same connection hold memory meanwhile, which other connections may need.
 Time poll_deadline(HandlerContext context, const protocol::FetchRequest& request);
 
@@ -73,7 +73,7 @@ Result<> long_poll(HandlerContext context, const std::vector<FetchTarget>& targe
     Watch& operator=(const Watch&) = delete;
   };
   const Watch watch(targets, changed, reader);
-  const LongPolls::Membership poll(context.caller.polls, changed);
+  const LongPolls::Registration poll(context.caller.polls, changed);
   const auto epoch_ended = [](const FetchTarget& target) { return target.partition->leader_epoch() != target.leader_epoch; };
   // A fetch waits longer than clients usually ask for only while no other request needs its memory.
   constexpr Duration usual_wait = 500ms;
@@ -84,20 +84,20 @@ Result<> long_poll(HandlerContext context, const std::vector<FetchTarget>& targe
     if (!woken && woken.error() != Errc::timed_out) return woken.error();
     const Time now = context.env.clock.now();
     if (now >= deadline || (now >= may_wait_until && context.caller.memory.contended())) return {};
-    if (reader == Reader::consumer) give_way();
+    if (reader == Reader::consumer) maybe_yield();
     changed.reset();
   }
   return {};
 }
 
-Result<FetchAnswer> handle_consumer_fetch(HandlerContext context, const protocol::FetchRequest& request,
+Result<FetchResult> handle_consumer_fetch(HandlerContext context, const protocol::FetchRequest& request,
                                           protocol::Version version);
-Result<FetchAnswer> handle_replica_fetch(HandlerContext context, const protocol::FetchRequest& request,
+Result<FetchResult> handle_replica_fetch(HandlerContext context, const protocol::FetchRequest& request,
                                          protocol::Version version);
 
-/// How many of the answer's `budget` bytes are left after `target` was read. None if the partition has batches that did not fit:
-/// the answer stops there, and the client's next request begins there. Otherwise a partition with large batches could wait for
-/// ever. `nothing_yet`: the answer has no records so far.
+/// How many of the response's `budget` bytes are left after `target` was read. None if the partition has batches that did not
+/// fit: the response stops there, and the client's next request begins there. Otherwise a partition with large batches could wait
+/// for ever. `nothing_yet`: the response has no records so far.
 std::size_t left_after(const FetchTarget& target, std::size_t budget, bool nothing_yet, Reader reader);
 
 }  // namespace faultline

@@ -16,22 +16,22 @@ constexpr TracePoint internal_topic_refused{"coordinator.topic_refused", TraceLe
 
 /// The topic for keys of that type, created if need be. Suspends.
 Outcome<std::string_view> coordinator_topic(HandlerContext context, std::int8_t key_type) {
-  constexpr std::int32_t patience_ms = 3000;
+  constexpr std::int32_t timeout_ms = 3000;
   if (key_type != 0 && key_type != 1)
-    return Refusal(ErrorCode::invalid_request, "there are coordinators of groups and of transactions");
+    return ApiError(ErrorCode::invalid_request, "there are coordinators of groups and of transactions");
   const std::string_view name = key_type == 0 ? metadata::offsets_topic : metadata::transactions_topic;
   if (level_of(context.broker.image(), metadata::metadata_version) < metadata::metadata_version_of_coordinators) {
-    return Refusal(ErrorCode::coordinator_not_available, "coordinators begin when all registered brokers are upgraded");
+    return ApiError(ErrorCode::coordinator_not_available, "coordinators begin when all registered brokers are upgraded");
   }
   if (context.broker.image().topic(name) != nullptr) return name;
   protocol::CreateTopicsRequest request;
-  request.timeout_ms = patience_ms;
+  request.timeout_ms = timeout_ms;
   request.topics.push_back(internal_topic(context.broker.config(), name));
-  for (const auto& answer : forward(context, request).topics) {
-    if (answer.error_code == ErrorCode::none || answer.error_code == ErrorCode::topic_already_exists) continue;
-    const std::string why = answer.error_message.value_or(std::string(to_string(answer.error_code)));
+  for (const auto& response : forward(context, request).topics) {
+    if (response.error_code == ErrorCode::none || response.error_code == ErrorCode::topic_already_exists) continue;
+    const std::string why = response.error_message.value_or(std::string(to_string(response.error_code)));
     context.env.trace.emit(internal_topic_refused, {{"topic", name}, {"why", why}});
-    return Refusal(ErrorCode::coordinator_not_available, std::string(name) + " cannot be created yet: " + why);
+    return ApiError(ErrorCode::coordinator_not_available, std::string(name) + " cannot be created yet: " + why);
   }
   return name;
 }
@@ -60,7 +60,7 @@ protocol::FindCoordinatorResponse handle(HandlerContext context, const protocol:
   protocol::FindCoordinatorResponse response{0, single.error_code, single.error_message, single.node_id, single.host, single.port,
                                              {}};
   for (const std::string& key : request.coordinator_keys) {
-    give_way();
+    maybe_yield();
     response.coordinators.push_back(coordinator_of(context, topic, key));
   }
   return response;

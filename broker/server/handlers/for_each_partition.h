@@ -1,11 +1,11 @@
-// answer_each: the loop of the handlers that ask each partition of a request for one thing.
+// for_each_partition: the loop of the handlers that ask each partition of a request for one thing.
 #pragma once
 
 #include "broker/server/handlers/long_work.h"
 #include "runtime/sync.h"
 
 namespace faultline {
-namespace answer_each_detail {
+namespace for_each_partition_detail {
 
 // The messages of these APIs name the same two fields in two ways each.
 template <class Named>
@@ -25,29 +25,29 @@ auto& index_of(Numbered& partition) {
   }
 }
 
-}  // namespace answer_each_detail
+}  // namespace for_each_partition_detail
 
-/// An answer for every partition of the request, in its order. It starts as `blank`. `ask(topic_name, wanted)` returns an
-/// Outcome: `fill(answer, value)` puts its value into the answer; an error only sets the answer's error code.
+/// A response for every partition of the request, in its order. It starts as `blank`. `ask(topic_name, wanted)` returns an
+/// Outcome: `fill(result, value)` puts its value into the response; an error only sets the response's error code.
 template <class Response, class Request, class Ask, class Fill>
-Response answer_each(LongWork work, const Request& request, Ask ask, Fill fill,
-                     const typename Response::Topic::Partition& blank = {}) {
-  using answer_each_detail::index_of;
-  using answer_each_detail::name_of;
+Response for_each_partition(LongWork work, const Request& request, Ask ask, Fill fill,
+                            const typename Response::Topic::Partition& blank = {}) {
+  using for_each_partition_detail::index_of;
+  using for_each_partition_detail::name_of;
   Response response;
   for (const typename Request::Topic& topic : request.topics) {
-    typename Response::Topic& answers = response.topics.emplace_back();
-    name_of(answers) = name_of(topic);
+    typename Response::Topic& responses = response.topics.emplace_back();
+    name_of(responses) = name_of(topic);
     for (const typename Request::Topic::Partition& wanted : topic.partitions) {
-      typename Response::Topic::Partition& answer = answers.partitions.emplace_back(blank);
-      give_way();
-      index_of(answer) = index_of(wanted);
+      typename Response::Topic::Partition& result = responses.partitions.emplace_back(blank);
+      maybe_yield();
+      index_of(result) = index_of(wanted);
       if (const Outcome<> still = work.check_wanted(); !still) {
-        answer.error_code = still.error().code;
+        result.error_code = still.error().code;
       } else if (const auto found = ask(name_of(topic), wanted)) {
-        fill(answer, *found);
+        fill(result, *found);
       } else {
-        answer.error_code = found.error().code;
+        result.error_code = found.error().code;
       }
     }
   }

@@ -4,22 +4,22 @@ namespace faultline {
 namespace {
 
 // How long a request that is under way may still take when the broker stops. In a healthy cluster it takes milliseconds.
-constexpr Duration patience_at_stop = 2s;
+constexpr Duration timeout_at_stop = 2s;
 
-template <class Answer>
-void refuse(Answer& answer, const Refusal& why) {
-  answer.error_code = why.code;
-  answer.error_message = why.message;
+template <class Response>
+void refuse(Response& response, const ApiError& why) {
+  response.error_code = why.code;
+  response.error_message = why.message;
 }
 
 template <class Request>
-client::Answer<Request> resources_refused(const Request& request, const Refusal& why) {
-  client::Answer<Request> response;
+client::ResponseTo<Request> resources_refused(const Request& request, const ApiError& why) {
+  client::ResponseTo<Request> response;
   for (const auto& resource : request.resources) {
-    auto& answer = response.responses.emplace_back();
-    answer.resource_type = resource.resource_type;
-    answer.resource_name = resource.resource_name;
-    refuse(answer, why);
+    auto& result = response.responses.emplace_back();
+    result.resource_type = resource.resource_type;
+    result.resource_name = resource.resource_name;
+    refuse(result, why);
   }
   return response;
 }
@@ -51,51 +51,51 @@ void while_wanted(HandlerContext context, const std::function<void()>& work) {
     finished = true;
     finished_or_unwanted.set();
   });
-  const LongPolls::Membership poll(context.caller.polls, finished_or_unwanted);
+  const LongPolls::Registration poll(context.caller.polls, finished_or_unwanted);
   while (!finished && !context.caller.polls.ended() && finished_or_unwanted.wait()) finished_or_unwanted.reset();
   if (!finished) {
     finished_or_unwanted.reset();
-    static_cast<void>(finished_or_unwanted.wait(after(context.env.clock.now(), patience_at_stop)));
+    static_cast<void>(finished_or_unwanted.wait(after(context.env.clock.now(), timeout_at_stop)));
   }
   group.cancel();
   group.join();
 }
 
-protocol::AlterConfigsResponse refused(const protocol::AlterConfigsRequest& request, const Refusal& why) {
+protocol::AlterConfigsResponse refused(const protocol::AlterConfigsRequest& request, const ApiError& why) {
   return resources_refused(request, why);
 }
 
-protocol::IncrementalAlterConfigsResponse refused(const protocol::IncrementalAlterConfigsRequest& request, const Refusal& why) {
+protocol::IncrementalAlterConfigsResponse refused(const protocol::IncrementalAlterConfigsRequest& request, const ApiError& why) {
   return resources_refused(request, why);
 }
 
-protocol::CreatePartitionsResponse refused(const protocol::CreatePartitionsRequest& request, const Refusal& why) {
+protocol::CreatePartitionsResponse refused(const protocol::CreatePartitionsRequest& request, const ApiError& why) {
   protocol::CreatePartitionsResponse response;
   for (const auto& topic : request.topics) {
-    auto& answer = response.results.emplace_back();
-    answer.name = topic.name;
-    refuse(answer, why);
+    auto& result = response.results.emplace_back();
+    result.name = topic.name;
+    refuse(result, why);
   }
   return response;
 }
 
-protocol::CreateTopicsResponse refused(const protocol::CreateTopicsRequest& request, const Refusal& why) {
+protocol::CreateTopicsResponse refused(const protocol::CreateTopicsRequest& request, const ApiError& why) {
   protocol::CreateTopicsResponse response;
   for (const auto& topic : request.topics) {
-    auto& answer = response.topics.emplace_back();
-    answer.name = topic.name;
-    refuse(answer, why);
+    auto& result = response.topics.emplace_back();
+    result.name = topic.name;
+    refuse(result, why);
   }
   return response;
 }
 
-protocol::DeleteTopicsResponse refused(const protocol::DeleteTopicsRequest& request, const Refusal& why) {
+protocol::DeleteTopicsResponse refused(const protocol::DeleteTopicsRequest& request, const ApiError& why) {
   protocol::DeleteTopicsResponse response;
   for (const auto& topic : request.topics) {
-    auto& answer = response.responses.emplace_back();
-    answer.name = topic.name;
-    answer.topic_id = topic.topic_id;
-    refuse(answer, why);
+    auto& result = response.responses.emplace_back();
+    result.name = topic.name;
+    result.topic_id = topic.topic_id;
+    refuse(result, why);
   }
   return response;
 }

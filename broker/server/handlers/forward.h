@@ -28,59 +28,59 @@ Time deadline_of(HandlerContext context, const Request& request) {
 /// Suspends until `holds()`, which is asked whenever this broker has carried out newer metadata. Errors: timed_out, cancelled.
 Result<> wait_for_metadata(HandlerContext context, const std::function<bool()>& holds, Time deadline);
 
-/// Clients ask as soon as their connection to a killed leader breaks, some milliseconds before there is a new one. If the answer
-/// named the old leader, they would back off for up to a second before they ask again.
+/// Clients ask as soon as their connection to a killed leader breaks, some milliseconds before there is a new one. If the
+/// response named the old leader, they would back off for up to a second before they ask again.
 void wait_for_likely_failover(HandlerContext context);
 
 /// Runs `work` in a fiber of its own and waits for it. If the client disconnects or the broker stops, cancels it after a short
 /// time. Suspends.
 void while_wanted(HandlerContext context, const std::function<void()>& work);
 
-// The answer to a client if the controller could not be asked, or did not answer.
-protocol::AlterConfigsResponse refused(const protocol::AlterConfigsRequest& request, const Refusal& why);
-protocol::CreatePartitionsResponse refused(const protocol::CreatePartitionsRequest& request, const Refusal& why);
-protocol::CreateTopicsResponse refused(const protocol::CreateTopicsRequest& request, const Refusal& why);
-protocol::DeleteTopicsResponse refused(const protocol::DeleteTopicsRequest& request, const Refusal& why);
-protocol::IncrementalAlterConfigsResponse refused(const protocol::IncrementalAlterConfigsRequest& request, const Refusal& why);
+// The response to a client if the controller could not be asked, or did not answer.
+protocol::AlterConfigsResponse refused(const protocol::AlterConfigsRequest& request, const ApiError& why);
+protocol::CreatePartitionsResponse refused(const protocol::CreatePartitionsRequest& request, const ApiError& why);
+protocol::CreateTopicsResponse refused(const protocol::CreateTopicsRequest& request, const ApiError& why);
+protocol::DeleteTopicsResponse refused(const protocol::DeleteTopicsRequest& request, const ApiError& why);
+protocol::IncrementalAlterConfigsResponse refused(const protocol::IncrementalAlterConfigsRequest& request, const ApiError& why);
 
-/// The same for answers with one error for the whole request.
+/// The same for responses with one error for the whole request.
 template <class Request>
-client::Answer<Request> refused(const Request&, const Refusal& why) {
-  client::Answer<Request> response;
+client::ResponseTo<Request> refused(const Request&, const ApiError& why) {
+  client::ResponseTo<Request> response;
   response.error_code = why.code;
   if constexpr (requires { response.error_message; }) response.error_message = why.message;
   return response;
 }
 
 template <class Request>
-Result<client::Answer<Request>> ask_controller(HandlerContext context, const Request& request, Time deadline) {
+Result<client::ResponseTo<Request>> ask_controller(HandlerContext context, const Request& request, Time deadline) {
   if constexpr (control::is_held_back<Request>) {
     return context.broker.controller().call(request, deadline);
   } else {
     TRY(context.forwarding.acquire(1, deadline));
     const HeldPermits place(context.forwarding, 1);
-    give_way_before(control::usual_decision_time);
+    maybe_yield_before(control::usual_decision_time);
     return context.broker.controller().call(request, deadline);
   }
 }
 
-/// The controller's answer, or an error response. Suspends.
+/// The controller's response, or an error response. Suspends.
 template <class Request>
-client::Answer<Request> forward(HandlerContext context, const Request& request) {
-  Result<client::Answer<Request>> answer = Error(Errc::timed_out, "the controller was not reached in time");
+client::ResponseTo<Request> forward(HandlerContext context, const Request& request) {
+  Result<client::ResponseTo<Request>> response = Error(Errc::timed_out, "the controller was not reached in time");
   while_wanted(context, [&] {
     const Time deadline = deadline_of(context, request);
-    answer = ask_controller(context, request, deadline);
-    if (!answer) return;
-    if constexpr (requires { answer->metadata_applied; }) {
-      const std::int64_t applied = std::exchange(answer->metadata_applied, -1);
+    response = ask_controller(context, request, deadline);
+    if (!response) return;
+    if constexpr (requires { response->metadata_applied; }) {
+      const std::int64_t applied = std::exchange(response->metadata_applied, -1);
       // The controller has made the change, so it is no failure if this broker learns of it late.
       if (applied >= 0) static_cast<void>(context.broker.wait_metadata(applied, deadline));
     }
   });
-  if (answer) return *std::move(answer);
+  if (response) return *std::move(response);
   // REQUEST_TIMED_OUT tells the client that the change may or may not have been made. That holds for every failure here.
-  return refused(request, Refusal(ErrorCode::request_timed_out, to_string(answer.error())));
+  return refused(request, ApiError(ErrorCode::request_timed_out, to_string(response.error())));
 }
 
 }  // namespace faultline

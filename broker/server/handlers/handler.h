@@ -47,12 +47,12 @@ protocol::OffsetForLeaderEpochResponse handle(HandlerContext context, const prot
 protocol::UpdateFeaturesResponse handle(HandlerContext context, const protocol::UpdateFeaturesRequest& request,
                                         protocol::Version version);
 
-struct FetchAnswer {
+struct FetchResult {
   protocol::FetchResponse response;
   MemoryCharge memory;  // for the records, until they are sent
 };
 /// Waits for records as the request asks, then reads them. Suspends. Errors: cancelled.
-Result<FetchAnswer> handle_fetch(HandlerContext context, const protocol::FetchRequest& request, protocol::Version version);
+Result<FetchResult> handle_fetch(HandlerContext context, const protocol::FetchRequest& request, protocol::Version version);
 
 /// Checks and appends the records. Returns: a function that waits until they are as safe as the request asks, and gives the
 /// response. It keeps `memory`. Topics of `request` that go by their ids get their names.

@@ -1,4 +1,5 @@
-// Settings that are accepted because Kafka accepts them, and that do nothing here. The answer cannot say so, and so the log does.
+// Settings that are accepted because Kafka accepts them, and that do nothing here. The response cannot say so, and so the log
+// does.
 #pragma once
 
 #include <cstdint>
@@ -18,12 +19,12 @@ void tell_if_idle(Trace& trace, metadata::ConfigScope scope, std::string_view re
 template <class Request, class Response>
 void tell_idle_settings(Trace& trace, const Request& request, const Response& response) {
   std::map<std::pair<std::int8_t, std::string_view>, ErrorCode> errors;
-  for (const auto& answer : response.responses) errors[{answer.resource_type, answer.resource_name}] = answer.error_code;
+  for (const auto& result : response.responses) errors[{result.resource_type, result.resource_name}] = result.error_code;
   for (const auto& resource : request.resources) {
     const auto error = errors.find({resource.resource_type, resource.resource_name});
     if (error == errors.end() || error->second != ErrorCode::none) continue;
     for (const auto& config : resource.configs) {
-      give_way();
+      maybe_yield();
       if (config.value)
         tell_if_idle(trace, static_cast<metadata::ConfigScope>(resource.resource_type), resource.resource_name, config.name);
     }

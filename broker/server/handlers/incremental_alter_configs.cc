@@ -16,7 +16,7 @@ Outcome<std::optional<std::string>> wanted_level(const IncrementalAlterConfigsRe
   const auto operation = static_cast<protocol::ConfigOperation>(change.config_operation);
   if (operation == protocol::ConfigOperation::remove) return std::optional<std::string>();
   if (operation == protocol::ConfigOperation::set && change.value) return change.value;
-  return Refusal(ErrorCode::invalid_request, "the level of a logger can be set to a value, or deleted");
+  return ApiError(ErrorCode::invalid_request, "the level of a logger can be set to a value, or deleted");
 }
 
 /// Makes all changes or none.
@@ -43,7 +43,7 @@ IncrementalAlterConfigsResponse handle(HandlerContext context, const Incremental
   auto response = control::alter_resources<IncrementalAlterConfigsResponse>(
       loggers, [&](const auto& resource) { return alter_loggers(context.broker, resource, request.validate_only); });
   if (others.resources.empty()) return response;
-  for (auto& answer : forward(context, others).responses) response.responses.push_back(std::move(answer));
+  for (auto& result : forward(context, others).responses) response.responses.push_back(std::move(result));
   tell_idle_settings(context.env.trace, others, response);
   return response;
 }

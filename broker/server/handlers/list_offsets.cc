@@ -36,20 +36,20 @@ protocol::ListOffsetsResponse handle(HandlerContext context, const protocol::Lis
   const ReadFrom from = request.replica_id == debugging_replica_id ? ReadFrom::any_replica : ReadFrom::leader;
   const auto find = [&](const std::string& topic, const Request::Topic::Partition& wanted) -> Outcome<OffsetAndTimestamp> {
     const std::int64_t asked = wanted.timestamp;
-    if (!has_timestamp(version, asked)) return Refusal(ErrorCode::unsupported_version, "no such special timestamp");
+    if (!has_timestamp(version, asked)) return ApiError(ErrorCode::unsupported_version, "no such special timestamp");
     const std::shared_ptr<Partition> partition = TRY(context.broker.replicas().partition(topic, wanted.partition_index));
     TRY(partition->check_leader_epoch(wanted.current_leader_epoch, from));
     if (asked <= latest_tiered_timestamp) return OffsetAndTimestamp{};
     Outcome<OffsetAndTimestamp> found = partition->find_offset(asked, from, consumer_with(request.isolation_level));
-    if (!found) return Refusal(known_to_version(found.error().code, version), found.error().message);
+    if (!found) return ApiError(known_to_version(found.error().code, version), found.error().message);
     return found;
   };
-  return answer_each<Response>({context.env.clock, context.caller}, request, find,
-                               [](Response::Topic::Partition& answer, const OffsetAndTimestamp& found) {
-                                 answer.offset = found.offset;
-                                 answer.timestamp = found.timestamp_ms;
-                                 answer.leader_epoch = found.leader_epoch;
-                               });
+  return for_each_partition<Response>({context.env.clock, context.caller}, request, find,
+                                      [](Response::Topic::Partition& response, const OffsetAndTimestamp& found) {
+                                        response.offset = found.offset;
+                                        response.timestamp = found.timestamp_ms;
+                                        response.leader_epoch = found.leader_epoch;
+                                      });
 }
 
 }  // namespace faultline

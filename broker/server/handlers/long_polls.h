@@ -1,4 +1,4 @@
-// LongPolls: the requests of one connection that wait for something that may never come. They end when their answers are not
+// LongPolls: the requests of one connection that wait for something that may never come. They end when their responses are not
 // wanted any more: the client has disconnected, or the broker stops.
 #pragma once
 
@@ -11,12 +11,12 @@ namespace faultline {
 class LongPolls {
  public:
   /// A request that waits. `wakeup` is set when the polls end. It outlives this.
-  class Membership {
+  class Registration {
    public:
-    Membership(LongPolls& polls, Event& wakeup) : polls_(polls), wakeup_(wakeup) { polls_.waiting_.push_back(&wakeup_); }
-    ~Membership() { std::erase(polls_.waiting_, &wakeup_); }
-    Membership(const Membership&) = delete;
-    Membership& operator=(const Membership&) = delete;
+    Registration(LongPolls& polls, Event& wakeup) : polls_(polls), wakeup_(wakeup) { polls_.waiting_.push_back(&wakeup_); }
+    ~Registration() { std::erase(polls_.waiting_, &wakeup_); }
+    Registration(const Registration&) = delete;
+    Registration& operator=(const Registration&) = delete;
 
    private:
     LongPolls& polls_;

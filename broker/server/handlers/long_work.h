@@ -18,7 +18,7 @@ class LongWork {
   /// A handler calls this before each part. Does not suspend. Errors: REQUEST_TIMED_OUT, for this part and all later ones.
   Outcome<> check_wanted() {
     if (clock_.now() < next_look_) return {};
-    if (caller_.stream.peer_has_ended()) return Refusal(ErrorCode::request_timed_out);
+    if (caller_.stream.peer_has_ended()) return ApiError(ErrorCode::request_timed_out);
     next_look_ = after(clock_.now(), look_interval);
     return {};
   }

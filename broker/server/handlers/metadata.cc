@@ -2,8 +2,8 @@
 //
 // Version 0 asks for all topics with an empty list, later versions with null. A missing topic that a request names is created if
 // this broker's configuration allows it and, from version 4 on, the client agrees too. A request for all topics creates nothing.
-// As in Kafka, the answer says that such a topic is unknown, and the client asks again: a client that has just deleted the topic
-// would otherwise conclude that it is still there.
+// As in Kafka, the response says that such a topic is unknown, and the client asks again: a client that has just deleted the
+// topic would otherwise conclude that it is still there.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -25,9 +25,9 @@ using metadata::TopicImage;
 using protocol::MetadataRequest;
 using protocol::MetadataResponse;
 
-// How long an answer waits for the topics that it creates. The request has no timeout, and clients soon ask again for a missing
+// How long a response waits for the topics that it creates. The request has no timeout, and clients soon ask again for a missing
 // topic.
-constexpr std::chrono::milliseconds patience_with_new_topics = 5s;
+constexpr std::chrono::milliseconds new_topics_timeout = 5s;
 // For one request. The others are created when the client asks again.
 constexpr std::size_t new_topics_max = 1000;
 
@@ -39,13 +39,13 @@ std::vector<Uuid> by_name(const ClusterImage& image) {
 }
 
 MetadataResponse::Topic describe_topic(HandlerContext context, const TopicImage& topic, const OfflineLogs& offline) {
-  MetadataResponse::Topic answer;
-  answer.name = topic.name;
-  answer.topic_id = topic.id;
-  answer.is_internal = metadata::is_internal_topic(topic.name);
+  MetadataResponse::Topic response;
+  response.name = topic.name;
+  response.topic_id = topic.id;
+  response.is_internal = metadata::is_internal_topic(topic.name);
   for (const PartitionRecord& record : topic.partitions)
-    answer.partitions.push_back(describe_partition(context.broker, record, offline, context.caller.listener));
-  return answer;
+    response.partitions.push_back(describe_partition(context.broker, record, offline, context.caller.listener));
+  return response;
 }
 
 bool has_leaders(const ClusterImage& image, std::string_view name, std::string_view listener) {
@@ -61,9 +61,9 @@ bool has_leaders(const ClusterImage& image, std::string_view name, std::string_v
 std::map<std::string, ErrorCode> create_missing(HandlerContext context, const std::set<std::string>& names) {
   std::map<std::string, ErrorCode> refused;
   protocol::CreateTopicsRequest request;
-  request.timeout_ms = static_cast<std::int32_t>(patience_with_new_topics.count());
+  request.timeout_ms = static_cast<std::int32_t>(new_topics_timeout.count());
   for (const std::string& name : names) {
-    give_way();
+    maybe_yield();
     if (request.topics.size() == new_topics_max) break;
     if (const Outcome<> legal = metadata::check_topic_name(name); !legal) {
       refused[name] = legal.error().code;
@@ -79,23 +79,23 @@ std::map<std::string, ErrorCode> create_missing(HandlerContext context, const st
     topic.replication_factor = static_cast<std::int16_t>(context.broker.config().default_replication_factor);
   }
   if (request.topics.empty()) return refused;
-  const Time deadline = after(context.env.clock.now(), patience_with_new_topics);
-  for (const auto& answer : forward(context, request).topics) {
-    const bool is_there = answer.error_code == ErrorCode::none || answer.error_code == ErrorCode::topic_already_exists;
-    if (!is_there && !client::is_retriable(answer.error_code)) refused[answer.name] = answer.error_code;
+  const Time deadline = after(context.env.clock.now(), new_topics_timeout);
+  for (const auto& response : forward(context, request).topics) {
+    const bool is_there = response.error_code == ErrorCode::none || response.error_code == ErrorCode::topic_already_exists;
+    if (!is_there && !client::is_retriable(response.error_code)) refused[response.name] = response.error_code;
     if (!is_there) continue;
-    const auto is_usable = [&] { return has_leaders(context.broker.image(), answer.name, context.caller.listener); };
+    const auto is_usable = [&] { return has_leaders(context.broker.image(), response.name, context.caller.listener); };
     static_cast<void>(wait_for_metadata(context, is_usable, deadline));
   }
   return refused;
 }
 
 MetadataResponse::Topic describe_missing(const MetadataRequest::Topic& wanted, ErrorCode code) {
-  MetadataResponse::Topic answer;
-  answer.name = wanted.name;
-  answer.topic_id = wanted.topic_id;
-  answer.error_code = code;
-  return answer;
+  MetadataResponse::Topic response;
+  response.name = wanted.name;
+  response.topic_id = wanted.topic_id;
+  response.error_code = code;
+  return response;
 }
 
 /// An id counts before a name: Kafka's admin client sends an empty name with it.
@@ -106,7 +106,7 @@ void describe_wanted(HandlerContext context, const std::vector<MetadataRequest::
   const ClusterImage& image = context.broker.image();
   std::set<std::string> missing;
   for (const MetadataRequest::Topic& topic : wanted) {
-    give_way();
+    maybe_yield();
     if (goes_by_name(topic) && image.topic(*topic.name) == nullptr) missing.insert(*topic.name);
   }
   std::map<std::string, ErrorCode> refused;
@@ -115,7 +115,7 @@ void describe_wanted(HandlerContext context, const std::vector<MetadataRequest::
   // A topic that is asked for twice is answered once: its description is far larger than the question.
   std::set<std::pair<std::string_view, Uuid>> answered;
   for (const MetadataRequest::Topic& topic : wanted) {
-    give_way();
+    maybe_yield();
     const auto key =
         goes_by_name(topic) ? std::pair(std::string_view(*topic.name), Uuid()) : std::pair(std::string_view(), topic.topic_id);
     if (!answered.insert(key).second) continue;
@@ -124,8 +124,8 @@ void describe_wanted(HandlerContext context, const std::vector<MetadataRequest::
       response.topics.push_back(describe_topic(context, *found, offline));
     } else if (!goes_by_name(topic)) {
       response.topics.push_back(describe_missing(topic, ErrorCode::unknown_topic_id));
-    } else if (const auto refusal = refused.find(*topic.name); refusal != refused.end()) {
-      response.topics.push_back(describe_missing(topic, refusal->second));
+    } else if (const auto rejection = refused.find(*topic.name); rejection != refused.end()) {
+      response.topics.push_back(describe_missing(topic, rejection->second));
     } else if (const Outcome<> legal = metadata::check_topic_name(*topic.name); !legal) {
       response.topics.push_back(describe_missing(topic, legal.error().code));
     } else {
@@ -146,7 +146,7 @@ MetadataResponse handle(HandlerContext context, const MetadataRequest& request, 
   if (all) {
     const OfflineLogs offline = offline_logs(broker);
     for (const Uuid& id : by_name(broker.image())) {
-      give_way();
+      maybe_yield();
       if (const TopicImage* topic = broker.image().topic(id)) response.topics.push_back(describe_topic(context, *topic, offline));
     }
   } else {
@@ -154,7 +154,7 @@ MetadataResponse handle(HandlerContext context, const MetadataRequest& request, 
         broker.config().auto_create_topics_enable && (version < client_decides_since || request.allow_auto_topic_creation);
     describe_wanted(context, *request.topics, may_create, response);
   }
-  // After topics were created, so that the brokers in the answer include the leaders in it.
+  // After topics were created, so that the brokers in the response include the leaders in it.
   for (const auto& [id, record] : broker.image().brokers()) {
     if (!is_alive(broker.image(), id, context.caller.listener)) continue;
     const metadata::Endpoint& endpoint = *client_endpoint(record, context.caller.listener);

@@ -12,11 +12,11 @@ protocol::OffsetForLeaderEpochResponse handle(HandlerContext context, const prot
     TRY(partition->check_leader_epoch(wanted.current_leader_epoch));
     return partition->end_of_epoch(wanted.leader_epoch);
   };
-  return answer_each<Response>({context.env.clock, context.caller}, request, find,
-                               [](Response::Topic::Partition& answer, const EpochEnd& found) {
-                                 answer.leader_epoch = found.epoch;
-                                 answer.end_offset = found.end_offset;
-                               });
+  return for_each_partition<Response>({context.env.clock, context.caller}, request, find,
+                                      [](Response::Topic::Partition& response, const EpochEnd& found) {
+                                        response.leader_epoch = found.epoch;
+                                        response.end_offset = found.end_offset;
+                                      });
 }
 
 }  // namespace faultline

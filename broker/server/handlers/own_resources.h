@@ -15,7 +15,7 @@ inline constexpr std::int8_t logger_resource = 8;
 /// Errors: INVALID_REQUEST, if `name` is not this broker's id.
 inline Outcome<> check_is_this_broker(const Broker& broker, const std::string& name) {
   if (name == std::to_string(broker.node_id())) return {};
-  return Refusal(ErrorCode::invalid_request, "this is broker " + std::to_string(broker.node_id()));
+  return ApiError(ErrorCode::invalid_request, "this is broker " + std::to_string(broker.node_id()));
 }
 
 }  // namespace faultline

@@ -1,6 +1,6 @@
-// Produce: batches are checked and appended in the order in which requests arrive. Then the answer waits until the records are as
-// safe as acks asks: with -1 until the high watermark has passed them, with 1 until they are durable on this broker. With 0 there
-// is no answer.
+// Produce: batches are checked and appended in the order in which requests arrive. Then the response waits until the records are
+// as safe as acks asks: with -1 until the high watermark has passed them, with 1 until they are durable on this broker. With 0
+// there is no response.
 #include <algorithm>
 #include <span>
 
@@ -45,25 +45,25 @@ Outcome<> check_effort(const Started& started, LongWork& work) {
   constexpr std::size_t factor_max = 64;
   TRY(work.check_wanted());
   if (started.stored_bytes <= free_bytes + factor_max * started.sent_bytes) return {};
-  return Refusal(ErrorCode::throttling_quota_exceeded,
-                 "with compression.type of their topics the request's batches grow too much");
+  return ApiError(ErrorCode::throttling_quota_exceeded,
+                  "with compression.type of their topics the request's batches grow too much");
 }
 
-void refuse(ProducedPartition& answer, const Refusal& refusal) {
-  answer.error_code = refusal.code;
-  answer.base_offset = -1;
-  answer.log_append_time_ms = -1;
-  if (!refusal.message.empty()) answer.error_message = refusal.message;
+void refuse(ProducedPartition& response, const ApiError& rejection) {
+  response.error_code = rejection.code;
+  response.base_offset = -1;
+  response.log_append_time_ms = -1;
+  if (!rejection.message.empty()) response.error_message = rejection.message;
 }
 
 /// A few compressed bytes can be thousands of bad records. They stay unnamed if there is no memory for that.
-void name_bad_records(ProducedPartition& answer, const Refusal& refusal, Started& started) {
+void name_bad_records(ProducedPartition& response, const ApiError& rejection, Started& started) {
   constexpr std::size_t bytes_per_record = 256;
-  const std::size_t count = std::min(refusal.bad_records.size(), started.bad_records_left);
+  const std::size_t count = std::min(rejection.bad_records.size(), started.bad_records_left);
   if (count == 0 || !started.memory.try_grow(count * bytes_per_record)) return;
   started.bad_records_left -= count;
-  for (const BadRecord& record : std::span(refusal.bad_records).first(count))
-    answer.record_errors.push_back({record.index, std::string(record.why)});
+  for (const BadRecord& record : std::span(rejection.bad_records).first(count))
+    response.record_errors.push_back({record.index, std::string(record.why)});
 }
 
 void name_topics(const metadata::ClusterImage& image, ProduceRequest& request) {
@@ -82,66 +82,66 @@ bool has_made_up_producer(HandlerContext context, const protocol::Records& recor
 }
 
 ProducedPartition append_one(HandlerContext context, Started& started, const ProduceRequest& request, std::size_t topic_index,
-                             const ProduceRequest::Topic::Partition& wanted, std::size_t answer_index, protocol::Version version,
-                             const ProduceTransaction& transaction, LongWork& work) {
-  ProducedPartition answer;
-  answer.index = wanted.index;
+                             const ProduceRequest::Topic::Partition& wanted, std::size_t response_index,
+                             protocol::Version version, const ProduceTransaction& transaction, LongWork& work) {
+  ProducedPartition response;
+  response.index = wanted.index;
   if (!known_acks(request.acks)) {
-    refuse(answer, Refusal(ErrorCode::invalid_required_acks, "acks must be 0, 1 or -1"));
-    return answer;
+    refuse(response, ApiError(ErrorCode::invalid_required_acks, "acks must be 0, 1 or -1"));
+    return response;
   }
   if (metadata::is_internal_topic(request.topic_data[topic_index].name)) {
-    refuse(answer, Refusal(ErrorCode::invalid_topic_exception, "clients do not write to internal topics"));
-    return answer;
+    refuse(response, ApiError(ErrorCode::invalid_topic_exception, "clients do not write to internal topics"));
+    return response;
   }
   Outcome<std::shared_ptr<Partition>> found =
       version > protocol::last_produce_version_by_name
           ? context.broker.replicas().partition(request.topic_data[topic_index].topic_id, wanted.index)
           : context.broker.replicas().partition(request.topic_data[topic_index].name, wanted.index);
   if (!found) {
-    refuse(answer, found.error());
-    return answer;
+    refuse(response, found.error());
+    return response;
   }
   if (has_made_up_producer(context, wanted.records)) {
-    refuse(answer, Refusal(ErrorCode::unknown_producer_id, "this cluster has not given out that producer id"));
-    return answer;
+    refuse(response, ApiError(ErrorCode::unknown_producer_id, "this cluster has not given out that producer id"));
+    return response;
   }
   const std::shared_ptr<Partition> partition = std::move(*found);
   if (const Outcome<> allowed = check_effort(started, work); !allowed) {
     const Result<protocol::BatchView> batch = protocol::BatchView::parse(wanted.records.joined());
     if (batch && batch->has_producer_id()) partition->expect_again(*batch);
-    refuse(answer, allowed.error());
-    return answer;
+    refuse(response, allowed.error());
+    return response;
   }
   const Outcome<AppendedBatch> appended = transaction.append(*partition, wanted.records, request.acks);
-  answer.log_start_offset = partition->log_start_offset();
+  response.log_start_offset = partition->log_start_offset();
   if (!appended) {
-    refuse(answer, appended.error());
-    name_bad_records(answer, appended.error(), started);
-    return answer;
+    refuse(response, appended.error());
+    name_bad_records(response, appended.error(), started);
+    return response;
   }
-  answer.base_offset = appended->base_offset;
-  answer.log_append_time_ms = appended->log_append_time_ms;
+  response.base_offset = appended->base_offset;
+  response.log_append_time_ms = appended->log_append_time_ms;
   started.sent_bytes += wanted.records.size();
   started.stored_bytes += appended->stored_bytes;
-  started.appended.push_back({partition, topic_index, answer_index, appended->ticket});
-  return answer;
+  started.appended.push_back({partition, topic_index, response_index, appended->ticket});
+  return response;
 }
 
 /// Adds the present leaders of the partitions that this broker does not lead any more.
 void hint_leaders(HandlerContext context, ProduceResponse& response) {
   const metadata::ClusterImage& image = context.broker.image();
   for (ProduceResponse::Topic& topic : response.responses) {
-    for (ProducedPartition& answer : topic.partition_responses) {
-      if (is_elsewhere(answer.error_code))
-        hint_leader(image, find_partition(image, topic.name, answer.index), answer, response, context.caller.listener);
+    for (ProducedPartition& result : topic.partition_responses) {
+      if (is_elsewhere(result.error_code))
+        hint_leader(image, find_partition(image, topic.name, result.index), result, response, context.caller.listener);
     }
   }
 }
 
 Result<ProduceResponse> finish(HandlerContext context, Started& started, std::int16_t acks) {
   if (acks == 0) {
-    // The client waits for no answer. Only this wait keeps it from sending faster than the disk writes. It ends in any case: a
+    // The client waits for no response. Only this wait keeps it from sending faster than the disk writes. It ends in any case: a
     // log whose disk hangs is fenced after disk.timeout.ms.
     for (const Appended& appended : started.appended) {
       const Result<> written = appended.partition->log().wait_written(appended.ticket.append, no_deadline);
@@ -179,7 +179,7 @@ FinishProduce start_produce(HandlerContext context, ProduceRequest& request, pro
       topic.partition_responses.push_back(
           append_one(context, *started, request, t, wanted, topic.partition_responses.size(), version, transaction, work));
       if (const ErrorCode code = topic.partition_responses.back().error_code; code != ErrorCode::none) started->failure = code;
-      give_way();
+      maybe_yield();
     }
     started->response.responses.push_back(std::move(topic));
   }

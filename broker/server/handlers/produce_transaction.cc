@@ -17,18 +17,18 @@ std::optional<protocol::BatchView> transactional_batch(const protocol::Records& 
 }
 
 // Producers do not expect a coordinator's errors from a partition. All of them try again after NOT_ENOUGH_REPLICAS.
-Refusal as_produce_error(const Refusal& refusal, protocol::Version version) {
+ApiError as_produce_error(const ApiError& rejection, protocol::Version version) {
   constexpr protocol::Version abortable_since = 11;
-  switch (refusal.code) {
+  switch (rejection.code) {
     case ErrorCode::transaction_abortable:
-      return Refusal(version >= abortable_since ? refusal.code : ErrorCode::invalid_txn_state,
-                     "the partition is not in an ongoing transaction");
+      return ApiError(version >= abortable_since ? rejection.code : ErrorCode::invalid_txn_state,
+                      "the partition is not in an ongoing transaction");
     case ErrorCode::concurrent_transactions:
-      return Refusal(version >= produce_enlists_since ? refusal.code : ErrorCode::not_enough_replicas,
-                     "the producer's last transaction is still being ended");
+      return ApiError(version >= produce_adds_partitions_since ? rejection.code : ErrorCode::not_enough_replicas,
+                      "the producer's last transaction is still being ended");
     case ErrorCode::coordinator_load_in_progress:
-      return Refusal(ErrorCode::not_enough_replicas, "the transaction coordinator is not available");
-    default: return refusal;
+      return ApiError(ErrorCode::not_enough_replicas, "the transaction coordinator is not available");
+    default: return rejection;
   }
 }
 
@@ -43,13 +43,14 @@ bool is_sent_again_after(ErrorCode code) {
 ProduceTransaction::ProduceTransaction(Broker& broker, const protocol::ProduceRequest& request, protocol::Version version)
     : version_(version), has_id_(request.transactional_id.has_value()) {
   if (!has_id_) return;
-  coordinator::TransactionClaim claim{.transactional_id = *request.transactional_id, .adds = version >= produce_enlists_since};
+  coordinator::TransactionClaim claim{.transactional_id = *request.transactional_id,
+                                      .adds = version >= produce_adds_partitions_since};
   std::vector<std::shared_ptr<Partition>> kept;
   std::vector<Partition*> partitions;
   for (const auto& topic : request.topic_data) {
     if (metadata::is_internal_topic(topic.name)) continue;
     for (const auto& wanted : topic.partition_data) {
-      give_way();
+      maybe_yield();
       const std::optional<protocol::BatchView> batch = transactional_batch(wanted.records);
       const Outcome<std::shared_ptr<Partition>> found = broker.replicas().partition(topic.name, wanted.index);
       if (!batch || !found || !guards_.try_emplace((*found)->id()).second) continue;
@@ -58,17 +59,17 @@ ProduceTransaction::ProduceTransaction(Broker& broker, const protocol::ProduceRe
       partitions.push_back(kept.emplace_back(*found).get());
     }
   }
-  std::vector<Outcome<TransactionGuard>> guards = broker.transactions().enlister().enlist(claim, partitions);
+  std::vector<Outcome<TransactionGuard>> guards = broker.transactions().add_partitions_manager().add_or_verify(claim, partitions);
   for (std::size_t i = 0; i < partitions.size(); ++i) guards_[partitions[i]->id()] = std::move(guards[i]);
 }
 
 Outcome<TransactionGuard> ProduceTransaction::guard_for(const Partition& partition, const protocol::BatchView& batch) const {
   const auto found = guards_.find(partition.id());
-  if (found == guards_.end()) return Refusal(ErrorCode::not_leader_or_follower);  // it has come to this broker only since
+  if (found == guards_.end()) return ApiError(ErrorCode::not_leader_or_follower);  // it has come to this broker only since
   const Outcome<TransactionGuard>& guard = found->second;
   if (!guard) return as_produce_error(guard.error(), version_);
   if (guard->producer_id == batch.producer_id() && guard->producer_epoch == batch.producer_epoch()) return guard;
-  return Refusal(ErrorCode::invalid_record, "the transactional batches of a request differ in producer id or epoch");
+  return ApiError(ErrorCode::invalid_record, "the transactional batches of a request differ in producer id or epoch");
 }
 
 Outcome<AppendedBatch> ProduceTransaction::append(Partition& partition, const protocol::Records& records,
@@ -76,7 +77,7 @@ Outcome<AppendedBatch> ProduceTransaction::append(Partition& partition, const pr
   const std::optional<protocol::BatchView> batch = transactional_batch(records);
   if (!batch) return partition.append(records, acks, version_);
   if (!has_id_)
-    return Refusal(ErrorCode::transactional_id_authorization_failed, "a transactional batch without a transactional id");
+    return ApiError(ErrorCode::transactional_id_authorization_failed, "a transactional batch without a transactional id");
   const Outcome<TransactionGuard> guard = guard_for(partition, *batch);
   Outcome<AppendedBatch> appended = guard ? partition.append(records, acks, version_, &*guard) : guard.error();
   if (!appended && is_sent_again_after(appended.error().code)) partition.expect_again(*batch);

@@ -1,11 +1,11 @@
 // Fetch, for followers. The request says how far the follower's log reaches, and producers may be waiting for that: the
 // partitions are read, and the follower's position noted, before the request waits.
 //
-// It waits only if the answer would say nothing: no records, no errors, no diverging epoch. A new high watermark or log start
+// It waits only if the response would say nothing: no records, no errors, no diverging epoch. A new high watermark or log start
 // ends the wait too (Partition::has_new_bounds_for), but first waits a few milliseconds for records. Under load they come soon,
-// and without this pause half of all answers would have none.
+// and without this pause half of all responses would have none.
 //
-// The answer takes its memory from the pool for nodes: producers, who wait for the followers, must not be held up by a
+// The response takes its memory from the pool for nodes: producers, who wait for the followers, must not be held up by a
 // consumer that reads slowly.
 #include <algorithm>
 #include <optional>
@@ -19,7 +19,7 @@ using protocol::FetchRequest;
 using protocol::FetchResponse;
 
 // How long a new watermark or log start waits for records. Consumers that read from the follower wait as long.
-constexpr Duration patience_for_records = 5ms;
+constexpr Duration records_timeout = 5ms;
 
 bool all_were_read(const FetchResponse& response) {
   return std::ranges::all_of(response.responses,
@@ -63,16 +63,16 @@ void read_target(HandlerContext context, const FetchTarget& target, const Fetche
                            .max_bytes = max_bytes,
                            .at_least_one = at_least_one};
   ReplicaRead read = target.partition->read_for_replica(fetch);
-  FetchResponse::Topic::Partition& answer = *target.answer;
-  answer.error_code = read.error_code;
-  answer.high_watermark = read.high_watermark;
-  answer.last_stable_offset = read.high_watermark;
-  answer.log_start_offset = read.log_start_offset;
-  answer.diverging_epoch = {};
-  if (read.diverging) answer.diverging_epoch = {read.diverging->epoch, read.diverging->end_offset};
-  answer.records = std::move(read.records);
+  FetchResponse::Topic::Partition& response = *target.response;
+  response.error_code = read.error_code;
+  response.high_watermark = read.high_watermark;
+  response.last_stable_offset = read.high_watermark;
+  response.log_start_offset = read.log_start_offset;
+  response.diverging_epoch = {};
+  if (read.diverging) response.diverging_epoch = {read.diverging->epoch, read.diverging->end_offset};
+  response.records = std::move(read.records);
   if (!lacks_committed(target)) return;
-  const auto bytes = static_cast<std::int64_t>(answer.records.size());
+  const auto bytes = static_cast<std::int64_t>(response.records.size());
   context.broker.replicas().leader_throttle().took(target.partition->id(), bytes, context.env.clock.now());
 }
 
@@ -85,49 +85,49 @@ void read_targets(HandlerContext context, const std::vector<FetchTarget>& target
     }
     const std::size_t most = std::min(budget, static_cast<std::size_t>(std::max(target.wanted->partition_max_bytes, 0)));
     read_target(context, target, fetcher, most, nothing_yet);
-    nothing_yet = nothing_yet && target.answer->records.empty();
+    nothing_yet = nothing_yet && target.response->records.empty();
     budget = left_after(target, budget, nothing_yet, Reader::follower);
   }
 }
 
-// Remembers which watermarks and log starts the answer carries. A follower whose log diverges does not take over the watermark.
+// Remembers which watermarks and log starts the response carries. A follower whose log diverges does not take over the watermark.
 void note_bounds_sent(BrokerId follower, const std::vector<FetchTarget>& targets) {
   for (const FetchTarget& target : targets) {
-    const FetchResponse::Topic::Partition& answer = *target.answer;
-    if (was_read(answer)) target.partition->note_bounds_sent(follower, answer.high_watermark, answer.log_start_offset);
+    const FetchResponse::Topic::Partition& response = *target.response;
+    if (was_read(response)) target.partition->note_bounds_sent(follower, response.high_watermark, response.log_start_offset);
   }
 }
 
 }  // namespace
 
-Result<FetchAnswer> handle_replica_fetch(HandlerContext context, const FetchRequest& request, protocol::Version version) {
-  FetchAnswer answer;
+Result<FetchResult> handle_replica_fetch(HandlerContext context, const FetchRequest& request, protocol::Version version) {
+  FetchResult response;
   const Fetcher fetcher = fetcher_of(request, version);
-  const std::vector<FetchTarget> targets = find_targets(context, request, version, answer.response);
+  const std::vector<FetchTarget> targets = find_targets(context, request, version, response.response);
   Time deadline = poll_deadline(context, request);
   for (const FetchTarget& target : targets) deadline = std::min(deadline, throttled_until(context, target).value_or(no_deadline));
   const auto most = static_cast<std::size_t>(std::clamp(request.max_bytes, 0, context.broker.config().fetch_max_bytes));
   const std::size_t min_bytes = std::min(static_cast<std::size_t>(std::max(request.min_bytes, 0)), most);
   const auto has_records = [&] { return has_bytes(context, targets, min_bytes); };
   const auto read = [&]() -> Result<> {
-    answer.memory = MemoryCharge(context.caller.memory.records);
-    TRY(answer.memory.grow(most));
+    response.memory = MemoryCharge(context.caller.memory.records);
+    TRY(response.memory.grow(most));
     read_targets(context, targets, fetcher, most);
-    answer.memory.correct_to(record_bytes(answer.response));
+    response.memory.correct_to(record_bytes(response.response));
     return {};
   };
   TRY(read());
-  if (all_were_read(answer.response) && record_bytes(answer.response) < min_bytes) {
+  if (all_were_read(response.response) && record_bytes(response.response) < min_bytes) {
     TRY(long_poll(context, targets, Reader::follower, deadline,
                   [&] { return has_records() || have_new_bounds_for(fetcher.replica, targets); }));
-    const Time give_up = std::min(deadline, after(context.env.clock.now(), patience_for_records));
+    const Time give_up = std::min(deadline, after(context.env.clock.now(), records_timeout));
     TRY(long_poll(context, targets, Reader::follower, give_up, has_records));
     TRY(read());
   }
-  // If the connection has ended during the wait, the answer is not sent.
+  // If the connection has ended during the wait, the response is not sent.
   if (!context.caller.polls.ended()) note_bounds_sent(fetcher.replica, targets);
-  hint_leaders(context, answer.response);
-  return answer;
+  hint_leaders(context, response.response);
+  return response;
 }
 
 }  // namespace faultline

@@ -1,5 +1,5 @@
-// UpdateFeatures: the controller decides. It is always asked in the newest version, so older requests and answers are translated
-// here.
+// UpdateFeatures: the controller decides. It is always asked in the newest version, so older requests and responses are
+// translated here.
 #include "broker/server/handlers/forward.h"
 #include "broker/server/handlers/handler.h"
 

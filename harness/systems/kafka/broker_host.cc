@@ -75,7 +75,7 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
     broker_ = &broker;
     opened_ = true;
     look_ = &look;
-    broker.quorum().on_refusal([this, told = false](const Error& why) mutable {
+    broker.quorum().on_rejection([this, told = false](const Error& why) mutable {
       if (!std::exchange(told, true))
         state_.surprise(name(), "faulty-voter", "a member of the quorum is faulty: " + to_string(why));
     });

@@ -182,7 +182,8 @@ void Node::fail(const Error& error) {
 }
 
 raft::ProposalOutcome Node::propose_input(raft::Input input) {
-  return step(std::move(input)).value_or(raft::ProposalOutcome{.refusal = raft::Refusal::not_leader, .first = {}, .last = {}});
+  return step(std::move(input))
+      .value_or(raft::ProposalOutcome{.rejection = raft::Rejection::not_leader, .first = {}, .last = {}});
 }
 
 raft::ProposalOutcome Node::propose(std::vector<Slice> commands) { return propose_input(raft::Propose{std::move(commands)}); }

@@ -92,7 +92,7 @@ class Node {
   void on_step(std::function<void(const raft::Core&, const raft::Effects&)> listener) { step_listener_ = std::move(listener); }
 
   /// From now on `listener` gets the reason for each message that is refused and each entry that is ignored: a node is faulty.
-  void on_refusal(std::function<void(const Error&)> listener) { refusal_listener_ = std::move(listener); }
+  void on_rejection(std::function<void(const Error&)> listener) { rejection_listener_ = std::move(listener); }
 
   // --- other nodes ---
 
@@ -206,7 +206,7 @@ class Node {
 
   std::optional<Error> ended_;  // why no more steps are made
   std::function<void(const raft::Core&, const raft::Effects&)> step_listener_;
-  std::function<void(const Error&)> refusal_listener_;
+  std::function<void(const Error&)> rejection_listener_;
   std::function<void(raft::NodeId)> link_listener_;
 
   Authenticator authenticator_;

@@ -47,7 +47,7 @@ void Node::keep_chunks(const raft::Writes& writes) {
 
 void Node::refuse(const Error& why) {
   env_.trace.emit(refused, {{"why", to_string(why)}});
-  if (refusal_listener_) refusal_listener_(why);
+  if (rejection_listener_) rejection_listener_(why);
 }
 
 }  // namespace faultline::quorum

@@ -13,15 +13,15 @@ namespace faultline::raft {
 void Core::on(const Propose& propose) {
   ENSURE(!propose.commands.empty());
   const auto* leader = std::get_if<Leader>(&role_);
-  if (leader == nullptr) return outcome(Refusal::not_leader);
-  if (leader->transfer) return outcome(Refusal::transferring);
+  if (leader == nullptr) return outcome(Rejection::not_leader);
+  if (leader->transfer) return outcome(Rejection::transferring);
   const Index first = next_after(log_.last().index);
   for (const Slice& command : propose.commands) append(Command{command});
   appended_since(first);
 }
 
 void Core::appended_since(Index first) {
-  effects_.proposal = ProposalOutcome{.refusal = Refusal::none, .first = {term(), first}, .last = log_.last()};
+  effects_.proposal = ProposalOutcome{.rejection = Rejection::none, .first = {term(), first}, .last = log_.last()};
   send_to_all(Send::news);
 }
 
@@ -43,7 +43,7 @@ void Core::try_commit() {
   if (!of_this_term) return;
   commit_to(index);
   send_to_all(Send::news);
-  finish_read_round(leader);  // with fewer voters, the answers may already be a majority
+  finish_read_round(leader);  // with fewer voters, the responses may already be a majority
   begin_read_round(leader);
   leave_if_removed();
 }

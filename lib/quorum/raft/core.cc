@@ -119,14 +119,14 @@ void Core::on(Received& received) {
   if (message.term > term()) adopt_term(message.term);
   // An observer that asks to be served may have missed any number of terms.
   if (message.term < term() && !std::holds_alternative<Observe>(message.body)) {
-    answer_outdated(message);
+    respond_to_outdated(message);
     return;
   }
   std::visit([&](auto& body) { on(message.from, body); }, message.body);
 }
 
 /// The sender of a request in an older term learns the present one. Old replies are ignored.
-void Core::answer_outdated(const Message& message) {
+void Core::respond_to_outdated(const Message& message) {
   if (const auto* vote = std::get_if<VoteRequest>(&message.body)) {
     send(message.from, VoteReply{.kind = vote->kind, .granted = false, .leader = leader_heard()});
   } else if (const auto* append = std::get_if<AppendRequest>(&message.body)) {

@@ -128,7 +128,7 @@ class Core {
   void on(Tick);
   void on(Received& received);
   void on(const Persisted& persisted);
-  void answer_outdated(const Message& message);
+  void respond_to_outdated(const Message& message);
   void send(const ReplicaKey& to, MessageBody body);
   std::uint64_t write_sequence();
   void set_hard_state(HardState state);
@@ -164,7 +164,7 @@ class Core {
   bool skip_discarded(AppendRequest& request) const;
   bool accept_entries(std::vector<Entry>& entries, Index end);
   bool truncate_behind(Index index);
-  void answer_leader();
+  void respond_to_leader();
   void follower_persisted(Follower& follower);
   void ask_to_be_served(const ReplicaKey& node);
   void on(const ReplicaKey& from, AppendRequest& request);
@@ -186,7 +186,7 @@ class Core {
 
   // commit.cc
   void on(const Propose& propose);
-  void outcome(Refusal refusal) { effects_.proposal = ProposalOutcome{.refusal = refusal, .first = {}, .last = {}}; }
+  void outcome(Rejection rejection) { effects_.proposal = ProposalOutcome{.rejection = rejection, .first = {}, .last = {}}; }
   void appended_since(Index first);
   void try_commit();
   Index durable_on_majority(const Leader& leader) const;
@@ -194,7 +194,7 @@ class Core {
   void leave_if_removed();
 
   // membership.cc
-  Refusal may_change_voters() const;
+  Rejection may_change_voters() const;
   void change_voters(VoterSet voters);
   void track_voters();
   bool answers(const Voter& voter) const;

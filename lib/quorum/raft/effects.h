@@ -37,7 +37,7 @@ struct ChunkToSend {
   std::size_t size_bytes = 0;
 };
 
-enum class Refusal : std::uint8_t {
+enum class Rejection : std::uint8_t {
   none,
   not_leader,
   transferring,        // leadership is being handed over
@@ -52,11 +52,11 @@ enum class Refusal : std::uint8_t {
   majority_silent,  // too few of the remaining voters answer: they could neither commit nor elect
 };
 
-std::string_view to_string(Refusal refusal);
+std::string_view to_string(Rejection rejection);
 
 /// The outcome of Propose, AddVoter, RemoveVoter or TransferLeadership.
 struct ProposalOutcome {
-  Refusal refusal = Refusal::none;
+  Rejection rejection = Rejection::none;
   Position
       first;  // of the new entries, if there are any; committed if and only if an entry with this term is applied at this index
   Position last;

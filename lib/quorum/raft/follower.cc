@@ -45,7 +45,7 @@ void Core::on(const ReplicaKey& from, AppendRequest& request) {
   if (!accept_entries(request.entries, end)) return;
   follower->received = std::max(follower->received, end);
   commit_to(std::min(request.commit, end));
-  answer_leader();
+  respond_to_leader();
 }
 
 /// Skips entries that a snapshot here covers: they are committed, and so the same as the leader's. Returns: false if the entries
@@ -90,10 +90,10 @@ bool Core::truncate_behind(Index index) {
 
 /// Tells the leader how far the logs are the same, and how much of that is durable; later, if this node's term is not yet
 /// durable.
-void Core::answer_leader() {
+void Core::respond_to_leader() {
   auto& follower = std::get<Follower>(role_);
-  follower.owes_answer = !durability_.hard_state_durable();
-  if (follower.owes_answer) return;
+  follower.owes_response = !durability_.hard_state_durable();
+  if (follower.owes_response) return;
   follower.acknowledged = std::min(follower.received, durability_.log_end());
   send(*follower.leader, AppendAccepted{.received = follower.received,
                                         .durable = follower.acknowledged,
@@ -108,7 +108,7 @@ void Core::follower_persisted(Follower& follower) {
     follower.owed_vote.reset();
   }
   const bool news = std::min(follower.received, durability_.log_end()) > follower.acknowledged;
-  if (follower.leader && (follower.owes_answer || news)) answer_leader();
+  if (follower.leader && (follower.owes_response || news)) respond_to_leader();
 }
 
 void Core::ask_to_be_served(const ReplicaKey& node) {

@@ -12,14 +12,14 @@
 
 namespace faultline::raft {
 
-Refusal Core::may_change_voters() const {
+Rejection Core::may_change_voters() const {
   const auto* leader = std::get_if<Leader>(&role_);
-  if (leader == nullptr) return Refusal::not_leader;
-  if (leader->transfer) return Refusal::transferring;
-  if (voters_.changed_at() > commit_) return Refusal::change_in_progress;
-  if (bug(bugs::raft_single_server_change)) return Refusal::none;
-  if (commit_ < leader->first) return Refusal::term_not_committed;
-  return Refusal::none;
+  if (leader == nullptr) return Rejection::not_leader;
+  if (leader->transfer) return Rejection::transferring;
+  if (voters_.changed_at() > commit_) return Rejection::change_in_progress;
+  if (bug(bugs::raft_single_server_change)) return Rejection::none;
+  if (commit_ < leader->first) return Rejection::term_not_committed;
+  return Rejection::none;
 }
 
 void Core::change_voters(VoterSet voters) {
@@ -31,15 +31,15 @@ void Core::change_voters(VoterSet voters) {
 }
 
 void Core::on(const AddVoter& add) {
-  const Refusal refusal = may_change_voters();
-  if (refusal != Refusal::none) return outcome(refusal);
-  if (voters().find(add.voter.key.node) != nullptr) return outcome(Refusal::already_voter);
+  const Rejection rejection = may_change_voters();
+  if (rejection != Rejection::none) return outcome(rejection);
+  if (voters().find(add.voter.key.node) != nullptr) return outcome(Rejection::already_voter);
   auto& peers = std::get<Leader>(role_).peers;
   const auto peer = peers.find(add.voter.key);
-  if (peer != peers.end() && peer->second.votes_only) return outcome(Refusal::votes_only);
+  if (peer != peers.end() && peer->second.votes_only) return outcome(Rejection::votes_only);
   // A voter that has to catch up first would stop commits until it has (thesis 4.2.1).
   const bool caught_up = peer != peers.end() && peer->second.match >= commit_;
-  if (!caught_up || !has_answered_since_asked(peer->first, peer->second)) return outcome(Refusal::not_caught_up);
+  if (!caught_up || !has_answered_since_asked(peer->first, peer->second)) return outcome(Rejection::not_caught_up);
   change_voters(voters().with(add.voter));
 }
 
@@ -63,15 +63,15 @@ bool Core::has_answered_since_asked(const ReplicaKey& key, Progress& peer) {
 }
 
 void Core::on(const RemoveVoter& remove) {
-  const Refusal refusal = may_change_voters();
-  if (refusal != Refusal::none) return outcome(refusal);
-  if (!voters().contains(remove.voter)) return outcome(Refusal::not_a_voter);
-  if (voters().size() == 1) return outcome(Refusal::last_voter);
+  const Rejection rejection = may_change_voters();
+  if (rejection != Rejection::none) return outcome(rejection);
+  if (!voters().contains(remove.voter)) return outcome(Rejection::not_a_voter);
+  if (voters().size() == 1) return outcome(Rejection::last_voter);
   // The remaining voters are in force at once. If a majority of them does not answer, there can be no leader any more to correct
   // the mistake.
   const VoterSet left = voters().without(remove.voter);
-  if (!majority_answers(left)) return outcome(Refusal::majority_silent);
-  if (!any_may_lead(left)) return outcome(Refusal::none_would_lead);
+  if (!majority_answers(left)) return outcome(Rejection::majority_silent);
+  if (!any_may_lead(left)) return outcome(Rejection::none_would_lead);
   change_voters(left);
 }
 

@@ -48,20 +48,20 @@ std::string to_string(const Message& message) {
                      std::visit(Words(), message.body));
 }
 
-std::string_view to_string(Refusal refusal) {
-  switch (refusal) {
-    case Refusal::none: return "none";
-    case Refusal::not_leader: return "not_leader";
-    case Refusal::transferring: return "transferring";
-    case Refusal::change_in_progress: return "change_in_progress";
-    case Refusal::term_not_committed: return "term_not_committed";
-    case Refusal::not_caught_up: return "not_caught_up";
-    case Refusal::votes_only: return "votes_only";
-    case Refusal::none_would_lead: return "none_would_lead";
-    case Refusal::majority_silent: return "majority_silent";
-    case Refusal::already_voter: return "already_voter";
-    case Refusal::not_a_voter: return "not_a_voter";
-    case Refusal::last_voter: return "last_voter";
+std::string_view to_string(Rejection rejection) {
+  switch (rejection) {
+    case Rejection::none: return "none";
+    case Rejection::not_leader: return "not_leader";
+    case Rejection::transferring: return "transferring";
+    case Rejection::change_in_progress: return "change_in_progress";
+    case Rejection::term_not_committed: return "term_not_committed";
+    case Rejection::not_caught_up: return "not_caught_up";
+    case Rejection::votes_only: return "votes_only";
+    case Rejection::none_would_lead: return "none_would_lead";
+    case Rejection::majority_silent: return "majority_silent";
+    case Rejection::already_voter: return "already_voter";
+    case Rejection::not_a_voter: return "not_a_voter";
+    case Rejection::last_voter: return "last_voter";
   }
   return "unknown";
 }

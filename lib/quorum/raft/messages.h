@@ -75,7 +75,7 @@ struct Observe {
   Position last;
 };
 
-/// The answer of a node that does not lead, and a leader's last message to its observers when it resigns.
+/// The response of a node that does not lead, and a leader's last message to its observers when it resigns.
 struct LeaderHint {
   std::optional<ReplicaKey> leader;
 };

@@ -27,15 +27,15 @@ struct Transferring {
   std::uint64_t offset = 0;  // of the chunk to be sent, or under way
   bool asked = false;        // it is under way
   Time asked_at{};
-  int unanswered = 0;  // how often it was sent without an answer
+  int unanswered = 0;  // how often it was sent without a response
 };
 
 struct Progress {
   Index match;  // the logs are the same up to here, and the node has this durably
   Index next;   // the next entry to send; match < next
   Index commit_sent;
-  Time heard{};             // the last answer in this term
-  bool votes_only = false;  // as its last answer says
+  Time heard{};             // the last response in this term
+  bool votes_only = false;  // as its last response says
   std::uint64_t read_round = 0;
   std::uint64_t to_vote_since = 0;  // the read round that began when it was first asked to become a voter; 0: it was not
   Time to_vote_asked{};             // when that was

@@ -2,7 +2,7 @@
 //
 // One function decides in all cases: send_to(news) after every event that may allow something to be sent, send_to(heartbeat) when
 // a node must hear that the leader is alive. A heartbeat names the last entry that was sent. If the receiver does not have it,
-// entries were lost: the answer says so, and the leader probes again.
+// entries were lost: the response says so, and the leader probes again.
 #include <algorithm>
 
 #include "base/check.h"
@@ -125,7 +125,7 @@ void Core::on(const ReplicaKey& from, const AppendRejected& reply) {
     peer->doubted_since = 0;
   }
   const bool probing = std::holds_alternative<Probe>(peer->state);
-  // Late answers: to a probe that has ended, or about entries that were acknowledged since.
+  // Late responses: to a probe that has ended, or about entries that were acknowledged since.
   const bool late =
       reply.previous <= peer->match || reply.previous >= peer->next || (probing && reply.previous != before(peer->next));
   if (!late && !std::holds_alternative<Transferring>(peer->state)) {

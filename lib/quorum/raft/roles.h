@@ -18,10 +18,10 @@ namespace faultline::raft {
 struct Follower {
   std::optional<ReplicaKey> leader;  // of this term; a message of its own has come
   Time heard{};                      // when the last one came
-  Time deadline{};           // if the leader was not heard by then: a voter stands for election, an observer asks for the leader
-  Index received;            // the log is the leader's up to here
-  Index acknowledged;        // the durable end in the last answer to the leader
-  bool owes_answer = false;  // an append that could not be answered, as the term is not durable yet
+  Time deadline{};     // if the leader was not heard by then: a voter stands for election, an observer asks for the leader
+  Index received;      // the log is the leader's up to here
+  Index acknowledged;  // the durable end in the last response to the leader
+  bool owes_response = false;           // an append that could not be answered, as the term is not durable yet
   std::uint64_t read_round = 0;         // of the last append
   std::optional<ReplicaKey> owed_vote;  // granted, not durable yet
 };

@@ -11,7 +11,7 @@ namespace faultline::raft {
 
 namespace {
 
-/// After so many chunks without an answer, a newer snapshot is sent instead, if there is one.
+/// After so many chunks without a response, a newer snapshot is sent instead, if there is one.
 constexpr int tries_of_a_chunk = 3;
 
 }  // namespace
@@ -56,8 +56,8 @@ void Core::begin_transfer_of_snapshot(Progress& peer) {
 
 void Core::transfer_snapshot(const ReplicaKey& key, Transferring& state, Send what) {
   // The pause grows: on a slow link, repeated chunks delay the next one.
-  const Duration patience = config_.election_timeout * (1 + std::min(state.unanswered, tries_of_a_chunk));
-  const bool lost = state.asked && what == Send::heartbeat && now_ >= after(state.asked_at, patience);
+  const Duration timeout = config_.election_timeout * (1 + std::min(state.unanswered, tries_of_a_chunk));
+  const bool lost = state.asked && what == Send::heartbeat && now_ >= after(state.asked_at, timeout);
   if (lost && ++state.unanswered >= tries_of_a_chunk && snapshot_.last.index > state.snapshot.last.index) {
     // This node's copy may be unreadable. The receiver would then wait as long as this node leads.
     state = Transferring();
@@ -87,7 +87,7 @@ void Core::on(const ReplicaKey& from, const SnapshotProgress& progress) {
   if (peer == nullptr) return;
   auto* state = std::get_if<Transferring>(&peer->state);
   if (state != nullptr && state->snapshot.last == progress.snapshot && progress.received_bytes <= state->snapshot.size_bytes) {
-    // A repeated answer must not lead to two chunks under way. The offset goes back only to the start, after a restart of the
+    // A repeated response must not lead to two chunks under way. The offset goes back only to the start, after a restart of the
     // receiver.
     const bool lost = progress.received_bytes == 0 && state->offset > 0;
     if (progress.received_bytes > state->offset || lost) {
@@ -106,7 +106,7 @@ void Core::on(const ReplicaKey& from, SnapshotChunk& chunk) {
   if (snapshot.last.index <= commit_) {
     // Committed entries are the same on all nodes.
     follower->received = std::max(follower->received, snapshot.last.index);
-    answer_leader();
+    respond_to_leader();
     return;
   }
   const bool known = incoming_ && incoming_->from == from && incoming_->snapshot == snapshot;
@@ -144,7 +144,7 @@ void Core::install(const SnapshotMeta& snapshot) {
   incoming_.reset();
   auto& follower = std::get<Follower>(role_);
   follower.received = std::max(follower.received, last.index);
-  answer_leader();
+  respond_to_leader();
 }
 
 }  // namespace faultline::raft

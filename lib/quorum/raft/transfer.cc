@@ -9,12 +9,12 @@ namespace faultline::raft {
 
 void Core::on(const TransferLeadership& transfer) {
   auto* leader = std::get_if<Leader>(&role_);
-  if (leader == nullptr) return outcome(Refusal::not_leader);
-  if (leader->transfer) return outcome(Refusal::transferring);
+  if (leader == nullptr) return outcome(Rejection::not_leader);
+  if (leader->transfer) return outcome(Rejection::transferring);
   const std::optional<ReplicaKey> target = transfer.target ? transfer.target : successor(*leader, transfer.leaving);
-  if (!target || *target == self_ || !voters().contains(*target)) return outcome(Refusal::not_a_voter);
+  if (!target || *target == self_ || !voters().contains(*target)) return outcome(Rejection::not_a_voter);
   leader->transfer = Transfer{.target = *target, .told = false, .deadline = after(now_, config_.election_timeout)};
-  outcome(Refusal::none);
+  outcome(Rejection::none);
   drive_transfer(*leader);
 }
 

@@ -1,5 +1,5 @@
-// Frames of the quorum. Each has one message, and there are no answers: a reply is a message of its own, and may be lost like any
-// other.
+// Frames of the quorum. Each has one message, and there are no responses: a reply is a message of its own, and may be lost like
+// any other.
 //
 //   frame = length:int32 key:int16 version:int16 message
 //

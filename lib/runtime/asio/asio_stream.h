@@ -74,7 +74,7 @@ class AsioStream final : public Stream {
     TRY(usable());
     if (write_ended_) return Error(Errc::closed);
     Gather gather(pieces);
-    if (may_have_room_) {
+    if (may_be_writable_) {
       TRY(let_others_run());
       const ssize_t count =
           without_interrupts([&] { return sendmsg(descriptor(), &gather.message, MSG_DONTWAIT | MSG_NOSIGNAL); });
@@ -196,7 +196,7 @@ class AsioStream final : public Stream {
   }
 
   std::size_t note_written(std::size_t count, std::size_t asked) {
-    may_have_room_ = count == asked;
+    may_be_writable_ = count == asked;
     calls_this_turn_ += static_cast<unsigned>(count / bytes_per_call);
     return count;
   }
@@ -234,7 +234,7 @@ class AsioStream final : public Stream {
   bool broken_ = false;
   bool write_ended_ = false;
   bool may_hold_data_ = true;
-  bool may_have_room_ = true;
+  bool may_be_writable_ = true;
   unsigned calls_this_turn_ = 0;
   unsigned operations_ = 0;  // in flight
 };

@@ -21,7 +21,7 @@ class RealNetwork final : public Network {
 
  private:
   Result<std::vector<SocketAddress>> resolve(const Endpoint& endpoint, Time deadline);
-  Result<std::unique_ptr<Listener>> listen_patiently(const SocketAddress& address);
+  Result<std::unique_ptr<Listener>> listen_with_retries(const SocketAddress& address);
 
   Reactor& reactor_;
   std::set<std::string> asked_for_;  // peers with a name instead of an address

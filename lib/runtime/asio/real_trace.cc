@@ -106,8 +106,8 @@ bool RealTrace::may_write(Kind& kind) const {
     kind.second_began = now;
     kind.written = 0;
   }
-  pollfd room{descriptor_, POLLOUT, 0};
-  return kind.written < lines_per_second_ && ::poll(&room, 1, 0) != 0;
+  pollfd writable{descriptor_, POLLOUT, 0};
+  return kind.written < lines_per_second_ && ::poll(&writable, 1, 0) != 0;
 }
 
 void RealTrace::record(const TracePoint& point, std::initializer_list<TraceField> fields) {

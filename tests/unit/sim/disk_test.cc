@@ -407,7 +407,7 @@ TEST_CASE("disk: on a full disk the sync of new names may find no space, that of
   REQUIRE(refused > 0);
 }
 
-TEST_CASE("disk: a timeout is a staged fault if the caller had the patience for a sound disk") {
+TEST_CASE("disk: a timeout is a staged fault if the caller waited long enough for a sound disk") {
   sim::Options options;
   options.disk.sync_time = {1ms, 0ms, 5ms};
   options.disk.read_time = options.disk.write_time = options.disk.metadata_time = {1ms, 0ms, 1ms};
@@ -416,8 +416,8 @@ TEST_CASE("disk: a timeout is a staged fault if the caller had the patience for 
   sim::NodeId node{};
   node = world.add_node("node", {"node"}, [&](Env& env) {
     const std::unique_ptr<File> file = *env.disk.open("a", OpenMode::create, no_deadline);
-    const auto timeout = [&](Duration patience) {
-      const Result<> synced = file->sync(env.clock.now() + patience);
+    const auto timeout = [&](Duration allowed) {
+      const Result<> synced = file->sync(env.clock.now() + allowed);
       REQUIRE(synced.error() == Errc::timed_out);
       return synced.error();
     };

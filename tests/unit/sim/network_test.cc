@@ -30,8 +30,8 @@ void echo_server(Env& env) {
   }
 }
 
-std::string echo(Env& env, Stream& stream, const std::string& text, Duration patience = 10s) {
-  const Time deadline = env.clock.now() + patience;
+std::string echo(Env& env, Stream& stream, const std::string& text, Duration timeout = 10s) {
+  const Time deadline = env.clock.now() + timeout;
   if (const Result<> sent = write_all(stream, as_bytes(text), deadline); !sent) return to_string(sent.error());
   std::string answer(text.size(), ' ');
   const Result<> got = read_exactly(stream, {reinterpret_cast<std::uint8_t*>(answer.data()), answer.size()}, deadline);
@@ -205,7 +205,7 @@ TEST_CASE("network: a stream that is destroyed with unread data is a reset for i
   REQUIRE_FALSE(error.injected);
 }
 
-TEST_CASE("network: a one-way partition lets one side speak and neither side hear an answer") {
+TEST_CASE("network: a one-way partition lets one side speak and neither side hear a response") {
   sim::World world({.seed = 8});
   const sim::NodeId server = world.add_node("server", {"server"}, [](Env& env) {
     auto listener = env.network.listen({"server", port}).value();

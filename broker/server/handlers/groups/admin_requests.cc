@@ -18,16 +18,16 @@ std::vector<Description> describe_groups(GroupCall& call, const std::vector<std:
   std::vector<Description> described(ids.size());
   const ManyGroups groups{
       .ids = ids,
-      .answer_bytes = [&](const GroupMachine& machine, std::size_t i) { return machine.description_bytes(ids[i]); },
+      .response_bytes = [&](const GroupMachine& machine, std::size_t i) { return machine.description_bytes(ids[i]); },
       .decide = [&](GroupMachine& machine, Step& step, std::size_t i) { described[i] = describe(machine, step, ids[i]); }};
-  std::vector<Description> answers;
+  std::vector<Description> responses;
   for (const auto& [i, error] : decide_each(call, groups)) {
-    Description& answer =
-        answers.emplace_back(error == ErrorCode::none ? std::move(described[i]) : group::refused<Description>(error));
-    answer.group_id = ids[i];
-    if (with_operations && answer.error_code == ErrorCode::none) answer.authorized_operations = all_group_operations;
+    Description& response =
+        responses.emplace_back(error == ErrorCode::none ? std::move(described[i]) : group::error_response<Description>(error));
+    response.group_id = ids[i];
+    if (with_operations && response.error_code == ErrorCode::none) response.authorized_operations = all_group_operations;
   }
-  return answers;
+  return responses;
 }
 
 Outcome<protocol::ListGroupsResponse> list_groups(GroupCall& call, const protocol::ListGroupsRequest& request) {
@@ -37,15 +37,15 @@ Outcome<protocol::ListGroupsResponse> list_groups(GroupCall& call, const protoco
   for (const ShardRef& shard : shards) {
     bytes += shard->machine<GroupMachine>().list_bytes();
     count += shard->machine<GroupMachine>().group_count();
-    give_way();
+    maybe_yield();
   }
-  if (!call.memory.grow(2 * bytes)) return Refusal(ErrorCode::coordinator_not_available);
+  if (!call.memory.grow(2 * bytes)) return ApiError(ErrorCode::coordinator_not_available);
   protocol::ListGroupsResponse response;
   response.groups.reserve(count);
   for (const ShardRef& shard : shards) {
     const Outcome<> listed = decide_on(shard, [&](GroupMachine& machine, Step&) { machine.list(request, response.groups); });
-    if (!listed) return Refusal(ErrorCode::coordinator_not_available);
-    give_way();
+    if (!listed) return ApiError(ErrorCode::coordinator_not_available);
+    maybe_yield();
   }
   return response;
 }
@@ -64,14 +64,14 @@ protocol::ConsumerGroupDescribeResponse handle(GroupCall& call, const protocol::
   using Description = protocol::ConsumerGroupDescribeResponse::Group;
   const auto describe = [&](GroupMachine& machine, Step& step, const std::string& id) {
     const Outcome<> served = check_consumer_groups(call);
-    return served ? machine.describe_consumer(step, id) : group::refused<Description>(served.error().code);
+    return served ? machine.describe_consumer(step, id) : group::error_response<Description>(served.error().code);
   };
   return {.groups = describe_groups<Description>(call, request.group_ids, request.include_authorized_operations, describe)};
 }
 
 protocol::ListGroupsResponse handle(GroupCall& call, const protocol::ListGroupsRequest& request) {
   auto response = list_groups(call, request);
-  return response ? std::move(*response) : group::refused<protocol::ListGroupsResponse>(response.error().code);
+  return response ? std::move(*response) : group::error_response<protocol::ListGroupsResponse>(response.error().code);
 }
 
 protocol::DeleteGroupsResponse handle(GroupCall& call, const protocol::DeleteGroupsRequest& request) {
@@ -79,7 +79,7 @@ protocol::DeleteGroupsResponse handle(GroupCall& call, const protocol::DeleteGro
   std::vector<ErrorCode> results(ids.size());
   const ManyGroups groups{
       .ids = ids,
-      .answer_bytes = [](const GroupMachine&, std::size_t) { return std::size_t{0}; },
+      .response_bytes = [](const GroupMachine&, std::size_t) { return std::size_t{0}; },
       .decide = [&](GroupMachine& machine, Step& step, std::size_t i) { results[i] = machine.delete_group(step, ids[i]); }};
   protocol::DeleteGroupsResponse response;
   for (const auto& [i, error] : decide_each(call, groups))

@@ -6,8 +6,8 @@
 namespace faultline {
 namespace {
 
+using coordinator::RequestId;
 using coordinator::Step;
-using coordinator::Ticket;
 using group::GroupMachine;
 
 group::Client client_of(const GroupCall& call) {
@@ -24,36 +24,36 @@ std::size_t payload_bytes(const protocol::JoinGroupResponse& response) {
 }
 
 /// Does not wait for memory, because the response already exists and would hold its memory during the wait. The client retries.
-Outcome<> charge_answer(GroupCall& call, std::size_t bytes) {
+Outcome<> charge_response(GroupCall& call, std::size_t bytes) {
   if (call.memory.try_grow(2 * bytes)) return {};
-  return Refusal(ErrorCode::coordinator_not_available, "the broker has no memory for the answer");
+  return ApiError(ErrorCode::coordinator_not_available, "the broker has no memory for the answer");
 }
 
 /// Takes the step `ask(machine, step, request_id)`, and suspends until the request has a response and its records are committed.
 /// The wait ends early if the client has gone, the broker stops, or other clients need the memory that this request holds.
 template <class Response, class Ask>
-Outcome<Response> held_answer(GroupCall& call, const std::string& group_id, Ask ask) {
+Outcome<Response> deferred_response(GroupCall& call, const std::string& group_id, Ask ask) {
   constexpr Duration look_interval = 5s;
   const ShardRef shard = TRY(shard_of_named_group(call, group_id));
-  struct OpenTicket {
-    group::HeldAnswers& held;
-    Ticket ticket = held.open();
-    ~OpenTicket() { held.close(ticket); }
+  struct OpenRequest {
+    group::DeferredResponses& deferred;
+    RequestId request_id = deferred.open();
+    ~OpenRequest() { deferred.close(request_id); }
   };
-  const OpenTicket open{shard->machine<GroupMachine>().held()};
+  const OpenRequest open{shard->machine<GroupMachine>().deferred()};
   TRY(shard->check_not_stalled());
-  TRY(shard->step<GroupMachine>([&](GroupMachine& machine, Step& step) { ask(machine, step, open.ticket); }));
+  TRY(shard->step<GroupMachine>([&](GroupMachine& machine, Step& step) { ask(machine, step, open.request_id); }));
 
   Caller& caller = call.context.caller;
   Event wakeup;
-  const LongPolls::Membership polling(caller.polls, wakeup);
-  for (bool waited = false; open.held.template answer<Response>(open.ticket) == nullptr; waited = true) {
-    if (caller.polls.ended() || (waited && caller.memory.contended())) return Refusal(ErrorCode::coordinator_not_available);
-    const Outcome<> woken = shard->wait_woken(open.ticket, wakeup, after(call.context.env.clock.now(), look_interval));
+  const LongPolls::Registration polling(caller.polls, wakeup);
+  for (bool waited = false; open.deferred.template response<Response>(open.request_id) == nullptr; waited = true) {
+    if (caller.polls.ended() || (waited && caller.memory.contended())) return ApiError(ErrorCode::coordinator_not_available);
+    const Outcome<> woken = shard->wait_woken(open.request_id, wakeup, after(call.context.env.clock.now(), look_interval));
     if (!woken && woken.error().code != ErrorCode::request_timed_out) return woken.error();
   }
-  Response response = std::move(*open.held.template answer<Response>(open.ticket));
-  TRY(charge_answer(call, payload_bytes(response)));
+  Response response = std::move(*open.deferred.template response<Response>(open.request_id));
+  TRY(charge_response(call, payload_bytes(response)));
   TRY(shard->wait_committed());
   return response;
 }
@@ -73,7 +73,7 @@ Outcome<protocol::ConsumerGroupHeartbeatResponse> consumer_heartbeat(GroupCall& 
     if (!response || !response->assignment) return;
     std::size_t bytes = 0;
     for (const auto& topic : response->assignment->topic_partitions) bytes += sizeof(topic) + 4 * topic.partitions.size();
-    if (const Outcome<> charged = charge_answer(call, bytes); !charged) response = charged.error();
+    if (const Outcome<> charged = charge_response(call, bytes); !charged) response = charged.error();
   }));
   return response;
 }
@@ -81,22 +81,24 @@ Outcome<protocol::ConsumerGroupHeartbeatResponse> consumer_heartbeat(GroupCall& 
 }  // namespace
 
 protocol::JoinGroupResponse handle(GroupCall& call, const protocol::JoinGroupRequest& request) {
-  auto response = held_answer<protocol::JoinGroupResponse>(
+  auto response = deferred_response<protocol::JoinGroupResponse>(
       call, request.group_id,
-      [&](GroupMachine& machine, Step& step, Ticket ticket) { machine.join(step, request, client_of(call), ticket); });
-  return response ? std::move(*response) : group::refused_join(response.error().code, request.member_id);
+      [&](GroupMachine& machine, Step& step, RequestId request_id) { machine.join(step, request, client_of(call), request_id); });
+  return response ? std::move(*response) : group::join_error_response(response.error().code, request.member_id);
 }
 
 protocol::SyncGroupResponse handle(GroupCall& call, const protocol::SyncGroupRequest& request) {
   using Response = protocol::SyncGroupResponse;
   if (call.header.api_version >= 5 && !(request.protocol_type && request.protocol_name))
-    return group::refused<Response>(ErrorCode::inconsistent_group_protocol);
-  auto response = held_answer<Response>(
-      call, request.group_id, [&](GroupMachine& machine, Step& step, Ticket ticket) { machine.sync(step, request, ticket); });
+    return group::error_response<Response>(ErrorCode::inconsistent_group_protocol);
+  auto response = deferred_response<Response>(
+      call, request.group_id,
+      [&](GroupMachine& machine, Step& step, RequestId request_id) { machine.sync(step, request, request_id); });
   if (response) return std::move(*response);
   // Clients do not expect COORDINATOR_LOAD_IN_PROGRESS here. They must join again anyway, because the coordinator has changed.
   const ErrorCode error = response.error().code;
-  return group::refused<Response>(error == ErrorCode::coordinator_load_in_progress ? ErrorCode::rebalance_in_progress : error);
+  return group::error_response<Response>(error == ErrorCode::coordinator_load_in_progress ? ErrorCode::rebalance_in_progress
+                                                                                          : error);
 }
 
 // A heartbeat response grants nothing, so it does not wait for a commit. While the shard loads, the error code is NONE, because
@@ -105,9 +107,9 @@ protocol::HeartbeatResponse handle(GroupCall& call, const protocol::HeartbeatReq
   const Outcome<ShardRef> shard = shard_of_named_group(call, request.group_id);
   if (!shard)
     return {.error_code = shard.error().code == ErrorCode::coordinator_load_in_progress ? ErrorCode::none : shard.error().code};
-  const auto answer =
+  const auto response =
       (*shard)->step<GroupMachine>([&](GroupMachine& machine, Step& step) { return machine.heartbeat(step, request); });
-  return {.error_code = answer ? *answer : answer.error().code};
+  return {.error_code = response ? *response : response.error().code};
 }
 
 protocol::LeaveGroupResponse handle(GroupCall& call, const protocol::LeaveGroupRequest& request) {
@@ -115,15 +117,15 @@ protocol::LeaveGroupResponse handle(GroupCall& call, const protocol::LeaveGroupR
   const Outcome<> decided = decide_on(shard_of_named_group(call, request.group_id), [&](GroupMachine& machine, Step& step) {
     response = machine.leave(step, request, call.header.api_version);
   });
-  if (!decided) return group::refused<protocol::LeaveGroupResponse>(decided.error().code);
+  if (!decided) return group::error_response<protocol::LeaveGroupResponse>(decided.error().code);
   return response;
 }
 
 protocol::ConsumerGroupHeartbeatResponse handle(GroupCall& call, const protocol::ConsumerGroupHeartbeatRequest& request) {
-  auto answer = consumer_heartbeat(call, request);
-  if (answer) return std::move(*answer);
-  auto response = group::refused<protocol::ConsumerGroupHeartbeatResponse>(answer.error().code);
-  if (!answer.error().message.empty()) response.error_message = answer.error().message;
+  auto result = consumer_heartbeat(call, request);
+  if (result) return std::move(*result);
+  auto response = group::error_response<protocol::ConsumerGroupHeartbeatResponse>(result.error().code);
+  if (!result.error().message.empty()) response.error_message = result.error().message;
   return response;
 }
 

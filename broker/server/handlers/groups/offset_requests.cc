@@ -13,7 +13,7 @@ using protocol::OffsetFetchRequest;
 using protocol::OffsetFetchResponse;
 
 template <class Response, class Request>
-Response refuse_commit(const Request& request, ErrorCode error) {
+Response commit_error_response(const Request& request, ErrorCode error) {
   Response response;
   for (const auto& [name, partitions, topic_id] : request.topics) {
     response.topics.push_back({name, {}, topic_id});
@@ -25,9 +25,9 @@ Response refuse_commit(const Request& request, ErrorCode error) {
 Outcome<protocol::TxnOffsetCommitResponse> commit_in_transaction(GroupCall& call,
                                                                  const protocol::TxnOffsetCommitRequest& request) {
   const ShardRef shard = TRY(shard_of_named_group(call, request.group_id));
-  if (request.producer_id < 0 || request.producer_epoch < 0) return Refusal(ErrorCode::invalid_producer_id_mapping);
+  if (request.producer_id < 0 || request.producer_epoch < 0) return ApiError(ErrorCode::invalid_producer_id_mapping);
   const bool adds = call.header.api_version >= 5;
-  const TransactionGuard guard = TRY(call.context.broker.transactions().enlist(
+  const TransactionGuard guard = TRY(call.context.broker.transactions().add_or_verify(
       {request.transactional_id, request.producer_id, request.producer_epoch, adds}, shard->partition()));
   // Nothing suspends between the check of the guard and the append.
   TRY(shard->check_serving());
@@ -40,19 +40,19 @@ std::vector<OffsetFetchResponse::Group> fetch_offsets(GroupCall& call, const std
                                                       bool require_stable) {
   std::vector<OffsetFetchResponse::Group> fetched(wanted.size());
   ManyGroups groups{.ids = {},
-                    .answer_bytes = [&](const GroupMachine& machine, std::size_t i) { return machine.fetch_bytes(wanted[i]); },
+                    .response_bytes = [&](const GroupMachine& machine, std::size_t i) { return machine.fetch_bytes(wanted[i]); },
                     .decide = [&](GroupMachine& machine, Step& step,
                                   std::size_t i) { fetched[i] = machine.fetch(step, wanted[i], require_stable); },
                     .must_be_fresh = require_stable};
   for (const OffsetFetchRequest::Group& one : wanted) groups.ids.push_back(one.group_id);
-  std::vector<OffsetFetchResponse::Group> answers;
+  std::vector<OffsetFetchResponse::Group> responses;
   for (auto [i, error] : decide_each(call, groups)) {
     // Consumers before Kafka 3.9 retry after NOT_COORDINATOR, but not after COORDINATOR_NOT_AVAILABLE.
     if (error == ErrorCode::coordinator_not_available) error = ErrorCode::not_coordinator;
-    answers.push_back(error == ErrorCode::none ? std::move(fetched[i])
-                                               : OffsetFetchResponse::Group{wanted[i].group_id, {}, error});
+    responses.push_back(error == ErrorCode::none ? std::move(fetched[i])
+                                                 : OffsetFetchResponse::Group{wanted[i].group_id, {}, error});
   }
-  return answers;
+  return responses;
 }
 
 }  // namespace
@@ -62,7 +62,7 @@ protocol::OffsetCommitResponse handle(GroupCall& call, const protocol::OffsetCom
   const Outcome<> decided = decide_on(shard_of_group(call, request.group_id), [&](GroupMachine& machine, Step& step) {
     response = machine.commit(step, request, call.header.api_version);
   });
-  if (!decided) return refuse_commit<protocol::OffsetCommitResponse>(request, decided.error().code);
+  if (!decided) return commit_error_response<protocol::OffsetCommitResponse>(request, decided.error().code);
   return response;
 }
 
@@ -74,7 +74,7 @@ protocol::TxnOffsetCommitResponse handle(GroupCall& call, const protocol::TxnOff
   if (error == ErrorCode::transaction_abortable && call.header.api_version < 4) error = ErrorCode::invalid_txn_state;
   if (error == ErrorCode::coordinator_load_in_progress && call.header.api_version < 2)
     error = ErrorCode::coordinator_not_available;
-  return refuse_commit<protocol::TxnOffsetCommitResponse>(request, error);
+  return commit_error_response<protocol::TxnOffsetCommitResponse>(request, error);
 }
 
 OffsetFetchResponse handle(GroupCall& call, const OffsetFetchRequest& request) {
@@ -83,9 +83,9 @@ OffsetFetchResponse handle(GroupCall& call, const OffsetFetchRequest& request) {
     response.groups = fetch_offsets(call, request.groups, request.require_stable);
     return response;
   }
-  auto answers = fetch_offsets(call, {{request.group_id, std::nullopt, -1, request.topics}}, request.require_stable);
-  response.topics = std::move(answers.front().topics);
-  response.error_code = answers.front().error_code;
+  auto responses = fetch_offsets(call, {{request.group_id, std::nullopt, -1, request.topics}}, request.require_stable);
+  response.topics = std::move(responses.front().topics);
+  response.error_code = responses.front().error_code;
   if (response.error_code == ErrorCode::none || call.header.api_version >= 2 || !request.topics) return response;
   // Version 1 has no top-level error code, so each partition carries the error.
   for (const auto& [name, indexes, no_id] : *request.topics) {
@@ -101,7 +101,7 @@ protocol::OffsetDeleteResponse handle(GroupCall& call, const protocol::OffsetDel
   const Outcome<> decided = decide_on(shard_of_named_group(call, request.group_id), [&](GroupMachine& machine, Step& step) {
     response = machine.delete_offsets(step, request);
   });
-  if (!decided) return group::refused<protocol::OffsetDeleteResponse>(decided.error().code);
+  if (!decided) return group::error_response<protocol::OffsetDeleteResponse>(decided.error().code);
   return response;
 }
 

@@ -29,8 +29,8 @@ Outcome<> check_consumer_groups(const GroupCall& call);
 /// A request about many groups. A group that it names twice is answered once.
 struct ManyGroups {
   std::vector<std::string> ids;
-  /// The size of the answer about the group at an index of `ids`.
-  std::function<std::size_t(const group::GroupMachine&, std::size_t)> answer_bytes;
+  /// The size of the response about the group at an index of `ids`.
+  std::function<std::size_t(const group::GroupMachine&, std::size_t)> response_bytes;
   /// Answers for it.
   std::function<void(group::GroupMachine&, coordinator::Step&, std::size_t)> decide;
   bool must_be_fresh = false;  // Shard::confirm_leading()
@@ -39,7 +39,7 @@ struct GroupVerdict {
   std::size_t index = 0;
   ErrorCode error = ErrorCode::none;  // if there is one, what `decide` has answered does not count
 };
-/// Takes the memory for all answers, decides about each group, and then waits for all shards. Suspends.
+/// Takes the memory for all responses, decides about each group, and then waits for all shards. Suspends.
 std::vector<GroupVerdict> decide_each(GroupCall& call, const ManyGroups& groups);
 
 }  // namespace faultline

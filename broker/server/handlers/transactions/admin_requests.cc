@@ -25,33 +25,33 @@ DescribedProducer describe_producer(std::int64_t id, const replication::Producer
 }
 
 Outcome<std::shared_ptr<Partition>> replica_named(Broker& broker, const std::string& topic, std::int32_t index) {
-  if (!metadata::check_topic_name(topic)) return Refusal(ErrorCode::invalid_topic_exception);
+  if (!metadata::check_topic_name(topic)) return ApiError(ErrorCode::invalid_topic_exception);
   return broker.replicas().partition(topic, index);
 }
 
 Outcome<DescribedTransaction> describe_transaction(const coordinator::Shards& shards, const std::string& id) {
-  if (id.empty()) return Refusal(ErrorCode::invalid_request);
+  if (id.empty()) return ApiError(ErrorCode::invalid_request);
   const std::shared_ptr<coordinator::Shard> shard = TRY(shards.of_key(id));
-  const auto look = [&](txn::Transactions& machine, coordinator::Step&) -> std::optional<DescribedTransaction> {
-    const txn::Transactions::Entry* entry = machine.find(id);
+  const auto look = [&](transaction::TransactionMachine& machine, coordinator::Step&) -> std::optional<DescribedTransaction> {
+    const transaction::TransactionMachine::Entry* entry = machine.find(id);
     if (entry == nullptr) return std::nullopt;
-    const txn::Transaction& found = entry->transaction;
+    const transaction::Transaction& found = entry->transaction;
     return DescribedTransaction{.transactional_id = id,
                                 .transaction_state = std::string(name_of(found.state)),
                                 .transaction_timeout_ms = found.timeout_ms,
                                 .transaction_start_time_ms = found.started_ms,
                                 .producer_id = found.producer.id,
                                 .producer_epoch = found.producer.epoch,
-                                .topics = txn::by_topic<DescribedTransaction::Topic>(found.partitions)};
+                                .topics = transaction::by_topic<DescribedTransaction::Topic>(found.partitions)};
   };
-  std::optional<DescribedTransaction> described = TRY(shard->decide<txn::Transactions>(look));
-  if (!described) return Refusal(ErrorCode::transactional_id_not_found);
+  std::optional<DescribedTransaction> described = TRY(shard->decide<transaction::TransactionMachine>(look));
+  if (!described) return ApiError(ErrorCode::transactional_id_not_found);
   return *std::move(described);
 }
 
-// An answer, with its frame, is smaller than what the shard holds.
+// A response, with its frame, is smaller than what the shard holds.
 std::size_t bytes_held_by(const coordinator::Shard& shard) {
-  return static_cast<std::size_t>(shard.machine<txn::Transactions>().bytes());
+  return static_cast<std::size_t>(shard.machine<transaction::TransactionMachine>().bytes());
 }
 
 struct TransactionFilter {
@@ -60,13 +60,13 @@ struct TransactionFilter {
   std::int64_t started_before_ms = INT64_MAX;
   std::optional<Regex> pattern{};
 
-  /// A match cannot give way to other clients, and at worst runs each instruction for each byte of the id.
+  /// A match cannot yield to other clients, and at worst runs each instruction for each byte of the id.
   bool is_too_costly_for(const std::string& id) const {
     constexpr std::int64_t steps_max = 4'000'000;
     return pattern && std::ssize(id) * pattern->program_size() > steps_max;
   }
 
-  bool passes(const std::string& id, const txn::Transaction& transaction) const {
+  bool passes(const std::string& id, const transaction::Transaction& transaction) const {
     return (states.empty() || states.contains(name_of(transaction.state))) &&
            (producers.empty() || producers.contains(transaction.producer.id)) && transaction.started_ms < started_before_ms &&
            (!pattern || pattern->matches(id));
@@ -79,23 +79,23 @@ Outcome<TransactionFilter> filter_of(const protocol::ListTransactionsRequest& re
   if (request.duration_filter >= 0) filter.started_before_ms = now_ms - request.duration_filter;
   if (!request.transactional_id_pattern || request.transactional_id_pattern->empty()) return filter;
   Result<Regex> pattern = Regex::compile(*request.transactional_id_pattern);
-  if (!pattern) return Refusal(ErrorCode::invalid_regular_expression);
+  if (!pattern) return ApiError(ErrorCode::invalid_regular_expression);
   filter.pattern = *std::move(pattern);
   return filter;
 }
 
 Outcome<> list_shard(coordinator::Shard& shard, const TransactionFilter& filter, protocol::ListTransactionsResponse& response) {
-  const txn::Transactions::Entries& entries = shard.machine<txn::Transactions>().entries();
+  const transaction::TransactionMachine::Entries& entries = shard.machine<transaction::TransactionMachine>().entries();
   for (auto at = entries.begin(); at != entries.end();) {
     const std::string id = at->first;
-    const txn::Transaction& transaction = at->second.transaction;
-    if (filter.is_too_costly_for(id)) return Refusal(ErrorCode::invalid_regular_expression);
+    const transaction::Transaction& transaction = at->second.transaction;
+    if (filter.is_too_costly_for(id)) return ApiError(ErrorCode::invalid_regular_expression);
     if (filter.passes(id, transaction))
       response.transaction_states.push_back({id, transaction.producer.id, std::string(name_of(transaction.state))});
-    give_way();  // the entry may be gone after this
+    maybe_yield();  // the entry may be gone after this
     at = entries.upper_bound(id);
   }
-  if (!shard.wait_committed()) return Refusal(ErrorCode::coordinator_load_in_progress);
+  if (!shard.wait_committed()) return ApiError(ErrorCode::coordinator_load_in_progress);
   return {};
 }
 
@@ -112,21 +112,21 @@ Result<protocol::DescribeProducersResponse> view(HandlerContext context, const p
   std::size_t producers = 0;
   for (const auto& topic : request.topics) {
     response.topics.push_back({topic.name, {}});
-    auto& answers = response.topics.back().partitions;
-    answers.reserve(topic.partition_indexes.size());  // `found` points into it
+    auto& responses = response.topics.back().partitions;
+    responses.reserve(topic.partition_indexes.size());  // `found` points into it
     for (const std::int32_t index : topic.partition_indexes) {
-      give_way();
+      maybe_yield();
       const Outcome<std::shared_ptr<Partition>> replica = replica_named(context.broker, topic.name, index);
       if (replica && found.contains((*replica)->id())) continue;
-      answers.push_back({index, replica ? ErrorCode::none : replica.error().code, std::nullopt, {}});
+      responses.push_back({index, replica ? ErrorCode::none : replica.error().code, std::nullopt, {}});
       if (!replica) continue;
-      found[(*replica)->id()] = {*replica, &answers.back().active_producers};
+      found[(*replica)->id()] = {*replica, &responses.back().active_producers};
       producers += (*replica)->log().producers().entries().size();
     }
   }
   TRY(memory.grow(producers * 3 * sizeof(DescribedProducer)));
   for (const auto& [key, place] : found) {
-    give_way();
+    maybe_yield();
     for (const auto& [id, entry] : place.first->log().producers().entries())
       place.second->push_back(describe_producer(id, entry));
   }
@@ -139,7 +139,7 @@ Result<protocol::DescribeTransactionsResponse> view(HandlerContext context, cons
   std::set<TopicIdPartition> touched;
   std::size_t bytes = 0;
   for (const std::string& id : request.transactional_ids) {
-    give_way();
+    maybe_yield();
     const auto shard = shards.of_key(id);
     if (shard && touched.insert((*shard)->partition().id()).second) bytes += bytes_held_by(**shard);
   }
@@ -147,12 +147,12 @@ Result<protocol::DescribeTransactionsResponse> view(HandlerContext context, cons
   protocol::DescribeTransactionsResponse response;
   std::set<std::string_view> seen;
   for (const std::string& id : request.transactional_ids) {
-    give_way();
+    maybe_yield();
     if (!seen.insert(id).second) continue;
     const Outcome<DescribedTransaction> described = describe_transaction(shards, id);
-    DescribedTransaction& answer = response.transaction_states.emplace_back(described ? *described : DescribedTransaction());
-    answer.transactional_id = id;
-    if (!described) answer.error_code = described.error().code;
+    DescribedTransaction& result = response.transaction_states.emplace_back(described ? *described : DescribedTransaction());
+    result.transactional_id = id;
+    if (!described) result.error_code = described.error().code;
   }
   return response;
 }
@@ -168,7 +168,7 @@ Result<protocol::ListTransactionsResponse> view(HandlerContext context, const pr
   if (!filter) return no_transaction_list(filter.error().code);
   protocol::ListTransactionsResponse response;
   for (const std::string_view name : filter->states) {
-    if (!txn::is_state_name(name)) response.unknown_state_filters.emplace_back(name);
+    if (!transaction::is_state_name(name)) response.unknown_state_filters.emplace_back(name);
   }
   for (const auto& shard : *shards) {
     if (const Outcome<> listed = list_shard(*shard, *filter, response); !listed) return no_transaction_list(listed.error().code);

@@ -18,7 +18,7 @@ protocol::AddPartitionsToTxnResponse handle(HandlerContext context, const protoc
 protocol::EndTxnResponse handle(HandlerContext context, const protocol::EndTxnRequest& request, protocol::Version version);
 protocol::WriteTxnMarkersResponse handle(HandlerContext context, const protocol::WriteTxnMarkersRequest& request);
 
-// admin_requests.cc. A short request can ask for much, so these charge their answer to `memory` first. Errors: cancelled.
+// admin_requests.cc. A short request can ask for much, so these charge their response to `memory` first. Errors: cancelled.
 Result<protocol::DescribeProducersResponse> view(HandlerContext context, const protocol::DescribeProducersRequest& request,
                                                  MemoryCharge& memory);
 Result<protocol::DescribeTransactionsResponse> view(HandlerContext context, const protocol::DescribeTransactionsRequest& request,

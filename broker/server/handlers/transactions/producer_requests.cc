@@ -32,14 +32,14 @@ auto add_each_for_client(HandlerContext context, const std::vector<coordinator::
   LongWork work(context.env.clock, context.caller);
   for (const coordinator::Addition& addition : additions) {
     Outcome<> allowed = work.check_wanted();
-    if (rewritten_bytes > rewritten_bytes_max) allowed = Refusal(ErrorCode::concurrent_transactions);  // clients ask again
+    if (rewritten_bytes > rewritten_bytes_max) allowed = ApiError(ErrorCode::concurrent_transactions);  // clients ask again
     if (allowed) {
       results.push_back({addition.transactional_id, add_for_client(context, addition, version)});
       rewritten_bytes += context.broker.transactions().record_bytes(addition.transactional_id);
     } else {
       results.push_back(coordinator::same_for_all(addition, allowed));
     }
-    give_way();
+    maybe_yield();
   }
   return results;
 }
@@ -60,7 +60,7 @@ protocol::AddPartitionsToTxnResponse handle(HandlerContext context, const protoc
     const coordinator::Addition addition{request.v3_and_below_transactional_id, request.v3_and_below_producer_id,
                                          request.v3_and_below_producer_epoch, false, request.v3_and_below_topics};
     response.results_by_topic_v3_and_below = add_for_client(context, addition, version);
-  } else if (context.caller.member) {
+  } else if (context.caller.is_node) {
     response.results_by_transaction = context.broker.transactions().add(request.transactions);
   } else {
     // Some clients send the highest version that a broker offers. It lets them do nothing that the lower ones do not.
@@ -80,15 +80,15 @@ protocol::AddOffsetsToTxnResponse handle(HandlerContext context, const protocol:
 }
 
 protocol::EndTxnResponse handle(HandlerContext context, const protocol::EndTxnRequest& request, protocol::Version version) {
-  const txn::Ending ending{{request.producer_id, request.producer_epoch}, request.committed, version >= end_bumps_since};
-  const Outcome<txn::Producer> next = context.broker.transactions().end(request.transactional_id, ending);
+  const transaction::Ending ending{{request.producer_id, request.producer_epoch}, request.committed, version >= end_bumps_since};
+  const Outcome<transaction::Producer> next = context.broker.transactions().end(request.transactional_id, ending);
   if (!next) return {.error_code = known_to_producer(next.error().code, version >= producer_fenced_since)};
   return {.producer_id = next->id, .producer_epoch = next->epoch};
 }
 
 protocol::WriteTxnMarkersResponse handle(HandlerContext context, const protocol::WriteTxnMarkersRequest& request) {
   using coordinator::MarkersFrom;
-  const MarkersFrom from = context.caller.member ? MarkersFrom::coordinator : MarkersFrom::operator_tool;
+  const MarkersFrom from = context.caller.is_node ? MarkersFrom::coordinator : MarkersFrom::operator_tool;
   return write_markers(context.broker.transactions().host(), request, from);
 }
 

@@ -45,12 +45,12 @@ std::optional<RunEvent> typed_event(const sim::TraceEvent& traced) {
         batch->partition, true,
         fmt::format("refused a batch for {} as out of order (sequence {})", batch->partition, batch->first_sequence));
   }
-  if (const auto isr = event_in<IsrAnswered>(traced)) {
-    const bool accepted = isr->answer == "NONE";
+  if (const auto isr = event_in<IsrResponded>(traced)) {
+    const bool accepted = isr->response == "NONE";
     return of_partition(
         isr->partition, !accepted || isr->repeated,
         fmt::format("had asked{} to change the in-sync set of {}, and got the answer {}", isr->repeated ? " more than once" : "",
-                    isr->partition, accepted ? "that it was done" : isr->answer));
+                    isr->partition, accepted ? "that it was done" : isr->response));
   }
   if (const auto fetch = event_in<FetchRefused>(traced)) {
     const bool late = fetch->asked_epoch < fetch->epoch;

@@ -21,7 +21,7 @@ std::shared_ptr<Partition> find(Broker* broker, const std::string& directory) {
 
 void RetentionMonitor::take_note(std::int32_t node, Broker* broker, const sim::TraceEvent& traced) {
   if (traced.point == &trace_log_cleaned) ++compactions_;
-  if (traced.point == &trace_disk_has_room) ++disks_freed_;
+  if (traced.point == &trace_disk_has_space) ++disks_freed_;
   if (const auto decided = event_in<RetentionDecided>(traced)) judge(LogName(node, decided->directory), broker, *decided);
   if (const auto raised = event_in<LogStartRaised>(traced)) {
     const LogName log(node, raised->directory);

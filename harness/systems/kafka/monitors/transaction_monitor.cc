@@ -16,9 +16,9 @@ struct TransactionSight {
 
   void add_shard(const coordinator::Shard& shard) {
     ++shards;
-    for (const auto& [id, entry] : shard.machine<txn::Transactions>().entries()) {
-      const txn::Transaction& known = entry.transaction;
-      if (known.state != txn::State::ongoing && !known.is_prepared()) continue;
+    for (const auto& [id, entry] : shard.machine<transaction::TransactionMachine>().entries()) {
+      const transaction::Transaction& known = entry.transaction;
+      if (known.state != transaction::State::ongoing && !known.is_prepared()) continue;
       coordinated.push_back(
           {id, known.producer.id, known.started_ms, known.timeout_ms * 1ms, known.is_prepared(), known.partitions});
     }

@@ -52,7 +52,7 @@ TEST_CASE("admin: an election says of each partition what became of it") {
   });
 }
 
-TEST_CASE("admin: a topic that is deleted by its id is that one, and being gone is an answer") {
+TEST_CASE("admin: a topic that is deleted by its id is that one, and being gone is a response") {
   Simulated simulated;
   std::vector<Uuid> asked;
   simulated.cluster.answer<DeleteTopicsRequest>([&](std::int32_t, const DeleteTopicsRequest& request) {
@@ -143,7 +143,7 @@ TEST_CASE("admin: with the controller dead, any other broker passes a change on"
   CHECK(asked == std::vector<std::int32_t>{2});
 }
 
-TEST_CASE("admin: a refusal carries the broker's own words and is not tried again") {
+TEST_CASE("admin: an error response carries the broker's own words and is not tried again") {
   Simulated simulated;
   simulated.cluster.answer<RemoveRaftVoterRequest>([](std::int32_t, const RemoveRaftVoterRequest&) {
     RemoveRaftVoterResponse response;

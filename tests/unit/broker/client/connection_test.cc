@@ -54,7 +54,7 @@ TEST_CASE("connection: a broker that does not know our ApiVersions is asked agai
   }
 }
 
-TEST_CASE("connection: many callers share it, each gets the answer to its own request") {
+TEST_CASE("connection: many callers share it, each gets the response to its own request") {
   Simulated simulated;
   for (int i = 0; i < 20; ++i) simulated.cluster.add_topic("t" + std::to_string(i), 1);
   simulated.run([&](Env& env) {
@@ -95,7 +95,7 @@ TEST_CASE("connection: what is not a sound answer breaks it, and the outcome is 
   }
 }
 
-TEST_CASE("connection: a missing answer breaks it after request.timeout.ms, for every call behind it") {
+TEST_CASE("connection: a missing response breaks it after request.timeout.ms, for every call behind it") {
   Simulated simulated;
   simulated.cluster.script = FakeCluster::on(ApiKey::metadata, {{.kind = Kind::never_answer}});
   simulated.run([&](Env& env) {

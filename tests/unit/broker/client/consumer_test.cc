@@ -117,7 +117,7 @@ TEST_CASE("consumer: partitions of several brokers are read at the same time, ea
   });
 }
 
-TEST_CASE("consumer: partitions with much to read take turns in what an answer has room for") {
+TEST_CASE("consumer: partitions with much to read take turns in what a response has space for") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 3);
   for (std::int32_t i = 0; i < 3; ++i) {

@@ -109,7 +109,7 @@ class Session {
 
   bool write(std::vector<std::uint8_t> bytes) { return write_all(*stream_, Bytes(bytes), no_deadline).has_value(); }
 
-  // What each request does. With `code`, every partition of the answer carries it.
+  // What each request does. With `code`, every partition of the response carries it.
 
   void serve(const MetadataRequest& request, MetadataResponse& response, ErrorCode code, bool) {
     for (const auto& [id, endpoint] : cluster_.brokers)
@@ -191,8 +191,8 @@ class Session {
             one.base_offset = *original;
             continue;
           }
-          if (const ErrorCode refusal = judge_number(partition, *BatchView::parse(batch)); refusal != ErrorCode::none) {
-            one.error_code = refusal;
+          if (const ErrorCode rejection = judge_number(partition, *BatchView::parse(batch)); rejection != ErrorCode::none) {
+            one.error_code = rejection;
             continue;
           }
           one.base_offset = partition.end();
@@ -235,7 +235,7 @@ class Session {
     return end;
   }
 
-  /// `taken`: bytes of the answer that are used up. Returns: whether there is anything to say.
+  /// `taken`: bytes of the response that are used up. Returns: whether there is anything to say.
   bool read(const FetchRequest& request, const FetchRequest::Topic& topic, const FetchRequest::Topic::Partition& asked,
             std::size_t taken, FetchResponse::Topic::Partition& said, ErrorCode code) {
     said.partition_index = asked.partition;

@@ -1,4 +1,4 @@
-// Brokers that answer from memory and misbehave on request: what a test of the client talks to in the simulator.
+// Brokers that response from memory and misbehave on request: what a test of the client talks to in the simulator.
 //
 // All brokers of a test share one FakeCluster. They serve a request as Kafka would, unless `script` says otherwise.
 #pragma once
@@ -25,10 +25,10 @@ struct Reaction {
     close,              // without looking at it
     serve_and_close,    // carried out, not answered
     never_answer,       // carried out; from then on the connection hangs
-    wrong_correlation,  // the answer names another request
-    garbage,            // a frame that is no answer
+    wrong_correlation,  // the response names another request
+    garbage,            // a frame that is no response
     endless_length,     // a frame that claims two gigabytes
-    cut_answer,         // half of the answer, then the end
+    cut_answer,         // half of the response, then the end
     refuse,             // `code`, nothing is done
     serve_and_refuse,   // `code`, although it is done
   };

@@ -1,4 +1,4 @@
-// From the bytes of a fetch answer to records: checks, gaps, transactions.
+// From the bytes of a fetch response to records: checks, gaps, transactions.
 #include <catch2/catch.hpp>
 
 #include <cstdint>
@@ -88,7 +88,7 @@ TEST_CASE("fetched: a cut last batch is left for the next fetch") {
   CHECK(taken.error == Errc::none);
 }
 
-TEST_CASE("fetched: an answer without one whole batch says so") {
+TEST_CASE("fetched: a response without one whole batch says so") {
   const Slice whole = batch(0, {"large"});
   CHECK(take_all({whole.part(0, whole.size() - 1)}, 0).error == Errc::too_large);
 }

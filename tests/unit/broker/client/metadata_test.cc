@@ -32,7 +32,7 @@ std::int32_t leader_of_orders(const Metadata& metadata) { return metadata.partit
 
 }  // namespace
 
-TEST_CASE("metadata: an answer with an older leader epoch does not bring back the old leader") {
+TEST_CASE("metadata: a response with an older leader epoch does not bring back the old leader") {
   Metadata metadata;
   metadata.merge(orders_led_by(7, 2, 5), Time{});
   metadata.merge(orders_led_by(7, 1, 4), Time{});
@@ -57,7 +57,7 @@ TEST_CASE("metadata: a broker whose port cannot be is not a broker") {
   CHECK(metadata.brokers.contains(2));
 }
 
-TEST_CASE("error: only refusals that precede the append are definite for a producer") {
+TEST_CASE("error: only errors that precede the append are definite for a producer") {
   for (const ErrorCode code : {ErrorCode::not_enough_replicas, ErrorCode::message_too_large, ErrorCode::invalid_record}) {
     CHECK_FALSE(append_may_have_happened(code));
   }

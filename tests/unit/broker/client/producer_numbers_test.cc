@@ -78,7 +78,7 @@ TEST_CASE("producer: idempotence is on where acks and retries allow it, and an e
   CHECK(config.validate().has_error());
 }
 
-TEST_CASE("producer: with idempotence an answer that vanished is retried, and the record is there once") {
+TEST_CASE("producer: with idempotence a response that vanished is retried, and the record is there once") {
   Simulated simulated;
   const Acknowledgement acknowledgement = need(send_one(simulated, {{.kind = Kind::serve_and_close}}, idempotent));
   CHECK(simulated.cluster.values(orders) == "x");

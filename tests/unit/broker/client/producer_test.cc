@@ -85,7 +85,7 @@ TEST_CASE("producer: partitions with much to send take turns with the others in 
   CHECK(done == "01201010");
 }
 
-TEST_CASE("producer: an answer that vanished is retried, the record is there twice, and the acknowledgement says it may be") {
+TEST_CASE("producer: a response that vanished is retried, the record is there twice, and the acknowledgement says it may be") {
   for (const Reaction& reaction :
        {Reaction{.kind = Kind::serve_and_close}, Reaction{.kind = Kind::cut_answer}, Reaction{.kind = Kind::never_answer},
         Reaction{.kind = Kind::wrong_correlation},
@@ -100,7 +100,7 @@ TEST_CASE("producer: an answer that vanished is retried, the record is there twi
   }
 }
 
-TEST_CASE("producer: a refusal before the append is retried without suspicion") {
+TEST_CASE("producer: an error response before the append is retried without suspicion") {
   Simulated simulated;
   const Acknowledgement acknowledgement =
       need(send_one(simulated, {refuse(ErrorCode::not_enough_replicas), refuse(ErrorCode::not_enough_replicas)}));
@@ -109,7 +109,7 @@ TEST_CASE("producer: a refusal before the append is retried without suspicion") 
   CHECK(simulated.cluster.values(orders) == "x");
 }
 
-TEST_CASE("producer: a final refusal is definite, unless an earlier attempt vanished") {
+TEST_CASE("producer: a final error is definite, unless an earlier attempt vanished") {
   SECTION("alone") {
     Simulated simulated;
     const auto result = send_one(simulated, {refuse(ErrorCode::message_too_large)});

@@ -16,8 +16,7 @@ void set(metadata::ClusterImage& image, ConfigScope scope, const std::string& na
 
 }  // namespace
 
-TEST_CASE(
-    "config: what was given at the start gives way to all brokers' setting, that to this broker's, and that to the topic's") {
+TEST_CASE("config: what was given at the start yields to all brokers' setting, that to this broker's, and that to the topic's") {
   BrokerConfig config;
   config.node_id = 7;
   config.topic_defaults.retention_ms = 1;

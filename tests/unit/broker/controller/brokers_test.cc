@@ -9,7 +9,7 @@ TEST_CASE("controller: a broker is fenced until it has replayed its own registra
   REQUIRE(cluster.submit(cluster.registration(1)).has_value());
   const BrokerEpoch epoch = cluster.epochs[1];
   CHECK(cluster.image().broker(1)->fenced);
-  Outcome<HeartbeatAnswer> answer = cluster.controller.heartbeat(cluster.now, {1, epoch, epoch, false, false});
+  Outcome<HeartbeatResult> answer = cluster.controller.heartbeat(cluster.now, {1, epoch, epoch, false, false});
   REQUIRE(answer.has_value());
   CHECK_FALSE(answer->caught_up);
   CHECK(answer->fenced);
@@ -118,13 +118,13 @@ TEST_CASE("controller: a new controller gives each broker a whole session") {
 }
 
 TEST_CASE(
-    "controller: one that stood still for longer than a session reads the heartbeats that came meanwhile before it fences a "
+    "controller: one that was paused for longer than a session reads the heartbeats that came meanwhile before it fences a "
     "broker") {
   Cluster cluster;
   for (const BrokerId id : {1, 2}) cluster.join(id);
   const Duration session = cluster.config.session_timeout;
-  const Duration stood_still = GENERATE_COPY(as<Duration>(), session, 5 * session);
-  cluster.now += stood_still;
+  const Duration pause = GENERATE_COPY(as<Duration>(), session, 5 * session);
+  cluster.now += pause;
   cluster.controller.tick(cluster.now);  // is due, and comes before anything is read
   cluster.commit();
   CHECK_FALSE(cluster.image().broker(1)->fenced);
@@ -173,7 +173,7 @@ TEST_CASE("controller: a broker that goes down in order leaves when all brokers 
   CHECK(cluster.at(orders).isr == Ids{2});
   CHECK_FALSE(cluster.beat(1, true)->may_shut_down);  // the other has not been heard since
   REQUIRE(cluster.beat(2).has_value());
-  const Outcome<HeartbeatAnswer> last = cluster.beat(1, true);
+  const Outcome<HeartbeatResult> last = cluster.beat(1, true);
   CHECK(last->may_shut_down);
   CHECK(last->fenced);
   CHECK(cluster.image().broker(1)->fenced);

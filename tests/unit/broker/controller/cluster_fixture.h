@@ -19,11 +19,11 @@ inline ControllerConfig test_config() {
   config.cluster_id = "test-cluster";
   config.leader_balance = false;
   config.check_config = [](ConfigScope, const metadata::ConfigValues& values) -> Outcome<> {
-    if (values.contains("no.such.key")) return Refusal(ErrorCode::invalid_config);
+    if (values.contains("no.such.key")) return ApiError(ErrorCode::invalid_config);
     return {};
   };
   config.check_config_key = [](ConfigScope, std::string_view key) -> Outcome<> {
-    if (key == "no.such.key") return Refusal(ErrorCode::invalid_config);
+    if (key == "no.such.key") return ApiError(ErrorCode::invalid_config);
     return {};
   };
   return config;
@@ -69,8 +69,8 @@ struct Cluster {
     return epoch;
   }
 
-  Outcome<HeartbeatAnswer> beat(BrokerId id, bool wants_shut_down = false) {
-    const Outcome<HeartbeatAnswer> answer =
+  Outcome<HeartbeatResult> beat(BrokerId id, bool wants_shut_down = false) {
+    const Outcome<HeartbeatResult> answer =
         controller.heartbeat(now, {id, epochs[id], image().applied(), false, wants_shut_down});
     commit();
     return answer;

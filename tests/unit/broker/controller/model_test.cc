@@ -200,7 +200,7 @@ class Model {
   void report_log_ends() {
     for (BrokerId id = 0; id < brokers; ++id) {
       if (!cluster_.image().active(id)) continue;
-      const Outcome<HeartbeatAnswer> answer =
+      const Outcome<HeartbeatResult> answer =
           cluster_.controller.heartbeat(cluster_.now, {id, cluster_.epochs[id], cluster_.image().applied(), false, false});
       take();
       for (const TopicIdPartition& name : answer->log_ends_wanted) {

@@ -30,7 +30,7 @@ TEST_CASE("control: a silent broker is fenced and loses its leaderships, also if
   CHECK(cluster.partition("a").leader == 12);
 }
 
-TEST_CASE("control: a sole controller that stood still for longer than a session fences no broker that runs") {
+TEST_CASE("control: a sole controller that was paused for longer than a session fences no broker that runs") {
   Cluster cluster({.controllers = 1, .brokers = 2, .controller = controller_config()});
   cluster.settle();
   cluster.topic(cluster.process(12), "a", {11, 12});

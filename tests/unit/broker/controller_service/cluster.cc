@@ -104,11 +104,11 @@ controller::ControllerConfig controller_config() {
   config.leader_balance = false;
   config.producer_id_block = 10;
   config.check_config = [](metadata::ConfigScope, const metadata::ConfigValues& values) -> Outcome<> {
-    if (values.contains("no.such.key")) return Refusal(ErrorCode::invalid_config, "no such key");
+    if (values.contains("no.such.key")) return ApiError(ErrorCode::invalid_config, "no such key");
     return {};
   };
   config.check_config_key = [](metadata::ConfigScope, std::string_view key) -> Outcome<> {
-    if (key == "no.such.key") return Refusal(ErrorCode::invalid_config, "no such key");
+    if (key == "no.such.key") return ApiError(ErrorCode::invalid_config, "no such key");
     return {};
   };
   return config;
@@ -288,8 +288,8 @@ void Cluster::work(Process& process) {
   }
 }
 
-bool Cluster::run_until(const std::function<bool()>& reached, Duration patience) {
-  const Time end = after(world_.now(), patience);
+bool Cluster::run_until(const std::function<bool()>& reached, Duration timeout) {
+  const Time end = after(world_.now(), timeout);
   while (!reached()) {
     if (world_.now() >= end) return false;
     world_.run_for(20ms);

@@ -92,15 +92,15 @@ class Cluster {
   /// What it has committed. Requires: there is one.
   const metadata::ClusterImage& image() { return active()->log->image(); }
 
-  bool run_until(const std::function<bool()>& reached, Duration patience);
+  bool run_until(const std::function<bool()>& reached, Duration timeout);
   /// Runs until there is an active controller that has all brokers unfenced.
   void settle();
   /// Runs `body` as a fiber of the process, to its end.
   void on(Process& process, const std::function<void(Process&)>& body);
-  /// Asks the active controller from that process, and fails the test if there is no answer.
+  /// Asks the active controller from that process, and fails the test if there is no response.
   template <class Request>
-  client::Answer<Request> ask(Process& asker, const Request& request) {
-    Result<client::Answer<Request>> answer = Error(Errc::internal);
+  client::ResponseTo<Request> ask(Process& asker, const Request& request) {
+    Result<client::ResponseTo<Request>> answer = Error(Errc::internal);
     on(asker, [&](Process& self) { answer = self.channel->call(request, after(self.env->clock.now(), 20s)); });
     if (!answer) FAIL(to_string(answer.error()));
     return *std::move(answer);

@@ -128,13 +128,13 @@ TEST_CASE("control: leadership is handed over with the controller's role, and ke
   Cluster::Process& old = *cluster.active();
   Cluster::Process& next = cluster.process(old.id() % 3 + 1);
   cluster.on(old,
-             [&](Cluster::Process& self) { CHECK(self.node->transfer_leadership(next.key).refusal == raft::Refusal::none); });
+             [&](Cluster::Process& self) { CHECK(self.node->transfer_leadership(next.key).rejection == raft::Rejection::none); });
   REQUIRE(cluster.run_until([&] { return next.service->active(); }, 5s));
   CHECK_FALSE(old.service->active());
 
   cluster.world().kill(old.sim);
   cluster.on(next, [&](Cluster::Process& self) {
-    CHECK(self.node->transfer_leadership(old.key).refusal == raft::Refusal::none);
+    CHECK(self.node->transfer_leadership(old.key).rejection == raft::Rejection::none);
     protocol::CreateTopicsRequest request;
     request.topics.push_back({"early", 1, 1, {}, {}});
     CHECK(is_not_controller(self.service->handle(request)));  // no entry would be taken
@@ -211,11 +211,11 @@ TEST_CASE("control: a controller that joins is made a voter, and one that leaves
   CHECK(added([](auto&) {}) == ErrorCode::none);  // waits until it has caught up
   CHECK(cluster.active()->node->core().voters().size() == 4);
   CHECK(added([](auto&) {}) == ErrorCode::duplicate_voter);
-  const auto stranger = [](auto& r) {
+  const auto outsider = [](auto& r) {
     r.voter_id = 5;
     r.timeout_ms = 300;
   };
-  CHECK(added(stranger) == ErrorCode::request_timed_out);
+  CHECK(added(outsider) == ErrorCode::request_timed_out);
 
   // The leader itself goes: another one takes over.
   const Cluster::Process& old = *cluster.active();
@@ -259,7 +259,7 @@ TEST_CASE("control: a controller that lost its role for a moment has it back on 
     request.topics.push_back({"early", 1, 1, {}, {}});
     request.timeout_ms = 50;
     CHECK(self.service->handle(request).topics.front().error_code == ErrorCode::request_timed_out);
-    CHECK(self.node->transfer_leadership(other.key).refusal == raft::Refusal::none);
+    CHECK(self.node->transfer_leadership(other.key).rejection == raft::Rejection::none);
     request.topics.front().name = "late";
     CHECK(is_not_controller(self.service->handle(request)));
     CHECK_FALSE(self.service->active());

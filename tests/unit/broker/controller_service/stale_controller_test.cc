@@ -1,4 +1,4 @@
-// Controllers that have a successor and have not noticed: cut off, or standing still.
+// Controllers that have a successor and have not noticed: cut off, or paused.
 #include <algorithm>
 #include <deque>
 #include <optional>
@@ -115,7 +115,7 @@ TEST_CASE("control: heartbeats with nothing to say cost the voters no round, and
   CHECK(read_rounds(cluster) - before <= 2);
 }
 
-TEST_CASE("control: a caller that waits for a controller that stands still is answered by its successor") {
+TEST_CASE("control: a caller that waits for a controller that is paused is answered by its successor") {
   const bool wrong = GENERATE(false, true);
   const ArmedBugs armed = armed_if(wrong);
   Cluster cluster = three_controllers(2);

@@ -16,15 +16,15 @@ TEST_CASE_METHOD(Rig, "classic: a member gets its id first, and an id that is no
 
 TEST_CASE_METHOD(Rig, "classic: the first rebalance waits while members arrive, and followers wait for the leader") {
   config.group_initial_rebalance_delay_ms = 3000;
-  const Ticket a = join();
+  const RequestId a = join();
   pass(2s);
-  const Ticket b = join();
+  const RequestId b = join();
   pass(2s);
   CHECK(waits(a));
   pass(2s);
   CHECK(joined(a).members.size() == 2);
   CHECK(joined(b).members.empty());
-  const Ticket follower = sync(joined(b).member_id, 1);
+  const RequestId follower = sync(joined(b).member_id, 1);
   CHECK(waits(follower));
   sync(joined(a).member_id, 1, {{joined(b).member_id, {3}}});
   CHECK(share(follower) == std::vector{3});
@@ -32,17 +32,17 @@ TEST_CASE_METHOD(Rig, "classic: the first rebalance waits while members arrive, 
 
 TEST_CASE_METHOD(Rig, "classic: wrong protocols, forged ids and generations from the future do not disturb a group") {
   const auto [a, b] = classic_pair();
-  const auto refusal = [&](auto change) {
+  const auto rejection = [&](auto change) {
     auto request = join_request();
     change(request);
     return joined(join(request)).error_code;
   };
-  CHECK(refusal([](auto& r) { r.protocol_type = "connect"; }) == ErrorCode::inconsistent_group_protocol);
-  CHECK(refusal([](auto& r) { r.protocols[0].name = "other"; }) == ErrorCode::inconsistent_group_protocol);
-  CHECK(refusal([](auto& r) { r.protocols.clear(); }) == ErrorCode::inconsistent_group_protocol);
-  CHECK(refusal([](auto& r) { r.session_timeout_ms = 5; }) == ErrorCode::invalid_session_timeout);
-  CHECK(refusal([](auto& r) { r.member_id = "forged"; }) == ErrorCode::unknown_member_id);
-  CHECK(refusal([](auto& r) { r.protocols[0].metadata.resize(group_bytes_max / 2); }) == ErrorCode::group_max_size_reached);
+  CHECK(rejection([](auto& r) { r.protocol_type = "connect"; }) == ErrorCode::inconsistent_group_protocol);
+  CHECK(rejection([](auto& r) { r.protocols[0].name = "other"; }) == ErrorCode::inconsistent_group_protocol);
+  CHECK(rejection([](auto& r) { r.protocols.clear(); }) == ErrorCode::inconsistent_group_protocol);
+  CHECK(rejection([](auto& r) { r.session_timeout_ms = 5; }) == ErrorCode::invalid_session_timeout);
+  CHECK(rejection([](auto& r) { r.member_id = "forged"; }) == ErrorCode::unknown_member_id);
+  CHECK(rejection([](auto& r) { r.protocols[0].metadata.resize(group_bytes_max / 2); }) == ErrorCode::group_max_size_reached);
   config.group_max_size = 2;
   CHECK(joined(join()).error_code == ErrorCode::group_max_size_reached);
   CHECK(heartbeat(a, 3) == ErrorCode::illegal_generation);
@@ -66,7 +66,7 @@ TEST_CASE_METHOD(Rig, "classic: the leader's join rebalances, and commits pass u
 
 TEST_CASE_METHOD(Rig, "classic: heartbeats do not save a member that does not join, or does not sync") {
   const auto [a, b] = classic_pair();
-  const Ticket rejoin = join(join_request(a));
+  const RequestId rejoin = join(join_request(a));
   for (int i = 0; i < 3; ++i, pass(7s)) CHECK(heartbeat(b, 2) == ErrorCode::rebalance_in_progress);
   CHECK(joined(rejoin).members.size() == 1);
   for (int i = 0; i < 3; ++i, pass(7s)) CHECK(heartbeat(a, 3) == ErrorCode::none);
@@ -92,7 +92,7 @@ TEST_CASE_METHOD(Rig, "classic: a static member returns without a rebalance unle
   fail_over();
   CHECK(share(sync(back.member_id, 2)) == std::vector{0, 1});
   CHECK(heartbeat(a, 2, "one") == ErrorCode::fenced_instance_id);
-  const Ticket other_topics = join(join_request("", "one", {"u"}), 9);
+  const RequestId other_topics = join(join_request("", "one", {"u"}), 9);
   CHECK(waits(other_topics));
   CHECK(leave("", "two") == ErrorCode::none);
   CHECK(joined(other_topics).generation_id == 3);
@@ -112,7 +112,7 @@ TEST_CASE_METHOD(Rig, "classic: a static member that returns during a rebalance 
 
 TEST_CASE_METHOD(Rig, "classic: members of any protocol type vote among the protocols that all know") {
   config.group_initial_rebalance_delay_ms = 1;
-  Ticket last = no_ticket;
+  RequestId last = no_request;
   for (const Names& names : {Names{"a", "b", "c"}, Names{"a", "c", "c", "b"}, Names{"c", "b"}}) {
     protocol::JoinGroupRequest request{"g", 10'000, -1, "", {}, "connect", {}, {}};
     for (const std::string& name : names) request.protocols.push_back({name, {0xff}});

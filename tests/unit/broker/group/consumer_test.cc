@@ -59,22 +59,22 @@ TEST_CASE_METHOD(Rig, "consumer: an assignment is repeated until the member repo
 }
 
 TEST_CASE_METHOD(Rig, "consumer: a bad heartbeat gets the error of its field and leaves nothing behind") {
-  const auto refusal = [&](void (*change)(Beat&)) {
+  const auto rejection = [&](void (*change)(Beat&)) {
     Consumer consumer("a");
     change(consumer.request);
     return consumer.beat(*this);
   };
-  CHECK(refusal([](Beat& r) { r.member_id = ""; }) == ErrorCode::invalid_request);
-  CHECK(refusal([](Beat& r) { r.member_id.resize(40'000); }) == ErrorCode::invalid_request);
-  CHECK(refusal([](Beat& r) { r.member_epoch = away_epoch; }) == ErrorCode::invalid_request);
-  CHECK(refusal([](Beat& r) { r.subscribed_topic_names.reset(); }) == ErrorCode::invalid_request);
-  CHECK(refusal([](Beat& r) { r.member_epoch = 5; }) == ErrorCode::group_id_not_found);
-  CHECK(refusal([](Beat& r) { r.server_assignor = "form"; }) == ErrorCode::unsupported_assignor);
-  CHECK(refusal([](Beat& r) { r.subscribed_topic_regex = "("; }) == ErrorCode::invalid_regular_expression);
+  CHECK(rejection([](Beat& r) { r.member_id = ""; }) == ErrorCode::invalid_request);
+  CHECK(rejection([](Beat& r) { r.member_id.resize(40'000); }) == ErrorCode::invalid_request);
+  CHECK(rejection([](Beat& r) { r.member_epoch = away_epoch; }) == ErrorCode::invalid_request);
+  CHECK(rejection([](Beat& r) { r.subscribed_topic_names.reset(); }) == ErrorCode::invalid_request);
+  CHECK(rejection([](Beat& r) { r.member_epoch = 5; }) == ErrorCode::group_id_not_found);
+  CHECK(rejection([](Beat& r) { r.server_assignor = "form"; }) == ErrorCode::unsupported_assignor);
+  CHECK(rejection([](Beat& r) { r.subscribed_topic_regex = "("; }) == ErrorCode::invalid_regular_expression);
   CHECK(memory.bytes_used == 0);
 }
 
-TEST_CASE_METHOD(Rig, "consumer: a member for which there is no room is refused, and the others go on") {
+TEST_CASE_METHOD(Rig, "consumer: a member for which there is no space is refused, and the others go on") {
   add_partitions("large", 1000);
   Consumer a("a");
   a.beat(*this);

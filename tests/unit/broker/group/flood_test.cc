@@ -1,4 +1,4 @@
-// What one client can make a coordinator write, and how much of the room of all groups it can take.
+// What one client can make a coordinator write, and how much of the space of all groups it can take.
 #include <functional>
 
 #include "rig.h"
@@ -86,7 +86,7 @@ TEST_CASE_METHOD(FloodedRig, "flood: a group is not converted to the other proto
   }
 }
 
-TEST_CASE_METHOD(FloodedRig, "flood: large groups leave room for ordinary ones, also under the next coordinator") {
+TEST_CASE_METHOD(FloodedRig, "flood: large groups leave space for ordinary ones, also under the next coordinator") {
   memory.bytes_max = 16 * mebibyte;
   std::function<ErrorCode(const std::string&)> make;
   SECTION("offsets") {

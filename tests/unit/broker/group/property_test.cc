@@ -24,7 +24,7 @@ class Storm : public Rig {
     switch (random.below(12)) {
       case 0: return compact();
       case 1:
-        for (Classic& member : classic_) member.joining = no_ticket;
+        for (Classic& member : classic_) member.joining = no_request;
         return fail_over();
       case 2: delete_topic("u"); [[fallthrough]];
       case 3: return add_partitions("u", 1);
@@ -55,7 +55,7 @@ class Storm : public Rig {
 
   bool any_waits() const {
     return std::ranges::any_of(classic_,
-                               [&](const Classic& member) { return member.joining != no_ticket && waits(member.joining); });
+                               [&](const Classic& member) { return member.joining != no_request && waits(member.joining); });
   }
 
  private:
@@ -63,15 +63,15 @@ class Storm : public Rig {
     std::string id;
     InstanceId instance;
     int generation = -1;
-    Ticket joining = no_ticket;
+    RequestId joining = no_request;
   };
 
   InstanceId instance() { return random.chance({1, 2}) ? InstanceId() : std::to_string(random.below(3)); }
   Names topics() { return random.chance({2, 3}) ? Names{"t"} : Names{"u", "t"}; }
 
   void act_classic(Classic& member) {
-    if (member.joining != no_ticket && !waits(member.joining)) {
-      const auto answer = joined(std::exchange(member.joining, no_ticket));
+    if (member.joining != no_request && !waits(member.joining)) {
+      const auto answer = joined(std::exchange(member.joining, no_request));
       member.id =
           answer.error_code == ErrorCode::none || answer.error_code == ErrorCode::member_id_required ? answer.member_id : "";
       member.generation = answer.generation_id;
@@ -101,7 +101,7 @@ class Storm : public Rig {
       case 3: member.request.subscribed_topic_names = topics(); break;
       case 4: member.request.subscribed_topic_regex = random.chance({1, 2}) ? "" : "[tu]"; break;
       case 5: member.request.server_assignor = random.chance({1, 2}) ? "range" : "uniform"; break;
-      case 6: beat(member.request); break;  // the answer is lost
+      case 6: beat(member.request); break;  // the response is lost
       default: member.beat(*this);
     }
   }

@@ -87,36 +87,36 @@ protocol::JoinGroupRequest Rig::join_request(const std::string& id, const Instan
   return {"g", 10'000, 20'000, id, instance, "consumer", {{"range", subscription}}, {}};
 }
 
-Ticket Rig::join(const protocol::JoinGroupRequest& request, codec::Version version) {
-  const Ticket ticket = machine->held().open();
-  step([&](Step& taken) { machine->join(taken, request, {"client", "host", version}, ticket); });
-  return ticket;
+RequestId Rig::join(const protocol::JoinGroupRequest& request, codec::Version version) {
+  const RequestId request_id = machine->deferred().open();
+  step([&](Step& taken) { machine->join(taken, request, {"client", "host", version}, request_id); });
+  return request_id;
 }
 
-Ticket Rig::sync(const std::string& id, int generation, const std::map<std::string, std::vector<int>>& shares) {
+RequestId Rig::sync(const std::string& id, int generation, const std::map<std::string, std::vector<int>>& shares) {
   protocol::SyncGroupRequest request{"g", generation, id, {}, {}, {}, {}};
   for (const auto& [member, partitions] : shares)
     request.assignments.push_back({member, protocol::encode_assignment({3, {{"t", partitions}}, {}})});
-  const Ticket ticket = machine->held().open();
-  step([&](Step& taken) { machine->sync(taken, request, ticket); });
-  return ticket;
+  const RequestId request_id = machine->deferred().open();
+  step([&](Step& taken) { machine->sync(taken, request, request_id); });
+  return request_id;
 }
 
-bool Rig::waits(Ticket ticket) const { return machine->held().answer<std::monostate>(ticket) != nullptr; }
+bool Rig::waits(RequestId request_id) const { return machine->deferred().response<std::monostate>(request_id) != nullptr; }
 
-protocol::JoinGroupResponse Rig::joined(Ticket ticket) const {
-  REQUIRE(!waits(ticket));
-  return *machine->held().answer<protocol::JoinGroupResponse>(ticket);
+protocol::JoinGroupResponse Rig::joined(RequestId request_id) const {
+  REQUIRE(!waits(request_id));
+  return *machine->deferred().response<protocol::JoinGroupResponse>(request_id);
 }
 
-protocol::SyncGroupResponse Rig::synced(Ticket ticket) const {
-  REQUIRE(!waits(ticket));
-  return *machine->held().answer<protocol::SyncGroupResponse>(ticket);
+protocol::SyncGroupResponse Rig::synced(RequestId request_id) const {
+  REQUIRE(!waits(request_id));
+  return *machine->deferred().response<protocol::SyncGroupResponse>(request_id);
 }
 
-std::vector<int> Rig::share(Ticket sync_ticket) const {
-  REQUIRE(synced(sync_ticket).error_code == ErrorCode::none);
-  const auto topics = protocol::decode_assignment(synced(sync_ticket).assignment).value().assigned_partitions;
+std::vector<int> Rig::share(RequestId sync_request) const {
+  REQUIRE(synced(sync_request).error_code == ErrorCode::none);
+  const auto topics = protocol::decode_assignment(synced(sync_request).assignment).value().assigned_partitions;
   return topics.empty() ? std::vector<int>() : topics.front().partitions;
 }
 
@@ -130,7 +130,7 @@ ErrorCode Rig::leave(const std::string& id, const InstanceId& instance) {
 
 std::pair<std::string, std::string> Rig::classic_pair(const InstanceId& first, const InstanceId& second) {
   const std::string a = joined(join(join_request("", first))).member_id;
-  const Ticket later = join(join_request("", second));
+  const RequestId later = join(join_request("", second));
   join(join_request(a, first));
   const std::string b = joined(later).member_id;
   share(sync(a, 2, {{a, {0, 1}}, {b, {2, 3}}}));
@@ -141,9 +141,10 @@ std::pair<std::string, std::string> Rig::classic_pair(const InstanceId& first, c
 protocol::ConsumerGroupHeartbeatResponse Rig::beat(const Beat& request) {
   using Response = protocol::ConsumerGroupHeartbeatResponse;
   const Client client{"client", "host", 1};
-  if (const Outcome<> checked = check_heartbeat(request, client, config); !checked) return refused<Response>(code_of(checked));
+  if (const Outcome<> checked = check_heartbeat(request, client, config); !checked)
+    return error_response<Response>(code_of(checked));
   const Outcome<Response> response = step([&](Step& taken) { return machine->heartbeat(taken, request, client); });
-  return response ? *response : refused<Response>(response.error().code);
+  return response ? *response : error_response<Response>(response.error().code);
 }
 
 ErrorCode Rig::commit(const Committer& by, std::int64_t offset, const TopicPartition& partition) {

@@ -61,13 +61,13 @@ struct Rig {
   /// With a session of 10 s and a rebalance timeout of 20 s.
   static protocol::JoinGroupRequest join_request(const std::string& id = "", const InstanceId& instance = {},
                                                  const Names& topics = {"t"}, const std::vector<int>& owned = {});
-  Ticket join(const protocol::JoinGroupRequest& request = join_request(), codec::Version version = 3);
+  RequestId join(const protocol::JoinGroupRequest& request = join_request(), codec::Version version = 3);
   /// `shares`: partitions of "t".
-  Ticket sync(const std::string& id, int generation, const std::map<std::string, std::vector<int>>& shares = {});
-  bool waits(Ticket ticket) const;
-  protocol::JoinGroupResponse joined(Ticket ticket) const;
-  protocol::SyncGroupResponse synced(Ticket ticket) const;
-  std::vector<int> share(Ticket sync_ticket) const;
+  RequestId sync(const std::string& id, int generation, const std::map<std::string, std::vector<int>>& shares = {});
+  bool waits(RequestId request_id) const;
+  protocol::JoinGroupResponse joined(RequestId request_id) const;
+  protocol::SyncGroupResponse synced(RequestId request_id) const;
+  std::vector<int> share(RequestId sync_request) const;
   ErrorCode heartbeat(const std::string& id, int generation, const InstanceId& instance = {});
   ErrorCode leave(const std::string& id, const InstanceId& instance = {});
   /// A stable classic group of generation 2. The first member leads and has partitions 0 and 1. Returns: the member ids.

@@ -138,7 +138,7 @@ TEST_CASE_METHOD(LogFixture, "log: a read stops at the upper bound, and gives no
   CHECK(read(0, {8, 10, true})->next_offset == 2);
 }
 
-TEST_CASE_METHOD(LogFixture, "log: a read without room for a byte costs the disk nothing") {
+TEST_CASE_METHOD(LogFixture, "log: a read without space for a byte costs the disk nothing") {
   config.tail_cache_bytes = 0;
   REQUIRE(open().has_value());
   REQUIRE(append_stable(make_batch()).has_value());
@@ -150,7 +150,7 @@ TEST_CASE_METHOD(LogFixture, "log: a read without room for a byte costs the disk
   CHECK(read(0, {1, 0, true})->next_offset == 1);
 }
 
-TEST_CASE_METHOD(LogFixture, "log: a read at an offset inside a batch returns nothing without room, and the batch with room") {
+TEST_CASE_METHOD(LogFixture, "log: a read at an offset inside a batch returns nothing without space, and the batch with space") {
   config.tail_cache_bytes = 0;
   REQUIRE(open().has_value());
   for (int i = 0; i < 2; ++i) REQUIRE(append_stable(make_batch(3)).has_value());

@@ -12,10 +12,10 @@ using namespace faultline::testing;
 namespace {
 
 /// A log in a vector. Tombstones and markers stay for 100 ms.
-struct SievedLog {
+struct FilteredLog {
   std::vector<protocol::BatchView> batches;
   replication::ProducerStates producers;
-  compaction::SieveConfig config{.delete_retention_ms = 100};
+  compaction::RecordFilterConfig config{.delete_retention_ms = 100};
 
   void add(const protocol::BatchView& batch) {
     batch.stamp(batches.empty() ? 0 : batches.back().next_offset(), 0);
@@ -28,15 +28,15 @@ struct SievedLog {
     add(protocol::marker_batch(7, 0, {.commit = commit}, 0));
   }
   std::string pass(std::int64_t now_ms = 0, bool may_purge = true) {
-    compaction::Sieve sieve(config, producers);
+    compaction::RecordFilter filter(config, producers);
     for (const protocol::BatchView& batch : batches) {
-      if (!sieve.note(batch).value()) break;
+      if (!filter.note(batch).value()) break;
     }
     for (protocol::BatchView& batch : batches) {
-      batch = sieve.sift(batch, {now_ms, may_purge}).value();
+      batch = filter.apply(batch, {now_ms, may_purge}).value();
       REQUIRE(batch.crc_matches());
     }
-    config.clean_end = sieve.mapped_end();
+    config.clean_end = filter.mapped_end();
     return shown(batches);
   }
 };
@@ -62,7 +62,7 @@ TEST_CASE("compaction: the map takes memory by need, stays within its limit, and
 
 TEST_CASE("compaction: the last record of a key keeps its offset, timestamp, headers and codec") {
   for (std::uint8_t number = 0; number <= 4; ++number) {
-    SievedLog log;
+    FilteredLog log;
     log.add(keyed_batch("a=1 b=1 c =1 a=2", {.codec = protocol::Codec{number}}));
     log.add(keyed_batch("a=3"));
     CHECK(log.pass(5000) == "1:b=1 2:c 5:a=3");
@@ -76,7 +76,7 @@ TEST_CASE("compaction: the last record of a key keeps its offset, timestamp, hea
   }
 }
 
-TEST_CASE_METHOD(SievedLog, "compaction: a tombstone stays for delete.retention.ms from its first pass on") {
+TEST_CASE_METHOD(FilteredLog, "compaction: a tombstone stays for delete.retention.ms from its first pass on") {
   add(keyed_batch("a=1"));
   add(keyed_batch("a b=1"));
   CHECK(pass(5000) == "1:a 2:b=1");
@@ -95,7 +95,7 @@ TEST_CASE_METHOD(SievedLog, "compaction: a tombstone stays for delete.retention.
   }
 }
 
-TEST_CASE_METHOD(SievedLog, "compaction: aborted records supersede nothing, and markers outlive their records") {
+TEST_CASE_METHOD(FilteredLog, "compaction: aborted records supersede nothing, and markers outlive their records") {
   transaction("a=1", true);
   transaction("a=2", false);
   CHECK(pass(0) == "0:a=1 1:marker 3:marker");
@@ -109,17 +109,17 @@ TEST_CASE_METHOD(SievedLog, "compaction: aborted records supersede nothing, and 
   CHECK(pass(2100) == "4:a=3");
 }
 
-TEST_CASE_METHOD(SievedLog, "compaction: a copy of the log has the same producer state") {
+TEST_CASE_METHOD(FilteredLog, "compaction: a copy of the log has the same producer state") {
   for (std::int32_t i = 0; i < 7; ++i) add(keyed_batch("a=1", {.producer_id = 7, .producer_epoch = 0, .base_sequence = i}));
   add(keyed_batch("a=2"));
   CHECK(pass() == "7:a=2");
   CHECK(compaction::is_filler(batches[1]));
-  SievedLog copy;
+  FilteredLog copy;
   for (const protocol::BatchView& batch : batches) copy.add(batch);
   CHECK(copy.producers.entries() == producers.entries());
 }
 
-TEST_CASE_METHOD(SievedLog, "compaction: a map for one key gets through a batch of many") {
+TEST_CASE_METHOD(FilteredLog, "compaction: a map for one key gets through a batch of many") {
   config.map.bytes_max = 1;
   add(keyed_batch("a=1 b=1 a b=2"));
   for (int i = 0; i < 3; ++i) pass(1000 * i);
@@ -166,7 +166,7 @@ TEST_CASE("compaction: of segment files that share offsets the newest counts") {
   }
 }
 
-TEST_CASE_METHOD(SievedLog, "compaction: the last record below the last stable offset stays, whatever it is") {
+TEST_CASE_METHOD(FilteredLog, "compaction: the last record below the last stable offset stays, whatever it is") {
   add(keyed_batch("a=1"));
   std::string last;
   SECTION("a tombstone") {

@@ -89,14 +89,14 @@ struct LogFixture {
     in_fiber([&] { log.reset(); });
   }
 
-  /// Runs `body` as a fiber until everything is at rest, moving the clock at most to `clock.monotonic + patience`.
-  void in_fiber(std::function<void()> body, Duration patience = 0s) {
+  /// Runs `body` as a fiber until everything is at rest, moving the clock at most to `clock.monotonic + timeout`.
+  void in_fiber(std::function<void()> body, Duration timeout = 0s) {
     bool done = false;
     world.spawn_root("test", [&] {
       body();
       done = true;
     });
-    world.run(clock.monotonic, clock.monotonic + patience);
+    world.run(clock.monotonic, clock.monotonic + timeout);
     if (!done) throw std::string("the test's fiber is stuck");
   }
   /// Lets every fiber run that can.

@@ -107,13 +107,13 @@ TEST_CASE("transactions: aborted ones count against the broker's bound until the
   fixture.context.commons = &commons;
   REQUIRE(fixture.open().has_value());
   for (int i = 0; i < 120; ++i) {
-    REQUIRE(fixture.log->has_room_for_transaction());
+    REQUIRE(fixture.log->has_capacity_for_transaction());
     fixture.write(1, TransactionLog::Kind::data);
     fixture.write(1, TransactionLog::Kind::abort);
   }
-  CHECK(!fixture.log->has_room_for_transaction());
+  CHECK(!fixture.log->has_capacity_for_transaction());
   fixture.in_fiber([&] { fixture.log->delete_records_before(2, 2).value(); });
-  CHECK(fixture.log->has_room_for_transaction());
+  CHECK(fixture.log->has_capacity_for_transaction());
 }
 
 }  // namespace faultline::testing

@@ -102,7 +102,7 @@ TEST_CASE_METHOD(TrimFixture, "retention: a wall clock that jumps ahead does not
     CHECK(retain() == 5);
   }
   SECTION("but one that stays ahead is believed after a day") {
-    pass(TrustedWall::patience - 1min);
+    pass(TrustedWall::trust_delay - 1min);
     CHECK(retain() == 0);
     pass(1min);
     CHECK(retain() == 5);
@@ -146,7 +146,7 @@ TEST_CASE_METHOD(TrimFixture, "retention: removed files are renamed at once and 
   CHECK_FALSE(disk.exists("t-0/00000000000000000000.log.deleted"));
 }
 
-TEST_CASE_METHOD(TrimFixture, "delete records: the new start is durable before the answer, and never above the watermark") {
+TEST_CASE_METHOD(TrimFixture, "delete records: the new start is durable before the response, and never above the watermark") {
   fill();
   in_fiber([&] {
     CHECK(log->delete_records_before(6, 5).error() == Errc::invalid_argument);

@@ -33,7 +33,7 @@ Slice changed(const Slice& batch, const std::function<void(std::uint8_t*)>& chan
   return copy;
 }
 
-Errc refusal(const Slice& records, ProduceRules rules = {}) {
+Errc rejection(const Slice& records, ProduceRules rules = {}) {
   const Result<ProducedBatch> result = check_produced(records, rules);
   return result.has_error() ? result.error().code : Errc::none;
 }
@@ -162,16 +162,16 @@ TEST_CASE("record batch: a header that cannot be is an error, not a cut") {
 
 TEST_CASE("produced batch: what a broker refuses, and with which error") {
   const Slice good = batch_of({}, 3);
-  REQUIRE(refusal(good) == Errc::none);
-  const auto with = [&](const std::function<void(std::uint8_t*)>& change) { return refusal(changed(good, change)); };
+  REQUIRE(rejection(good) == Errc::none);
+  const auto with = [&](const std::function<void(std::uint8_t*)>& change) { return rejection(changed(good, change)); };
 
-  CHECK(refusal({}) == Errc::malformed);
-  CHECK(refusal(good.part(0, good.size() - 1)) == Errc::malformed);
+  CHECK(rejection({}) == Errc::malformed);
+  CHECK(rejection(good.part(0, good.size() - 1)) == Errc::malformed);
   const Slice two[] = {good, good};
-  CHECK(refusal(concatenate(two)) == Errc::malformed);
+  CHECK(rejection(concatenate(two)) == Errc::malformed);
   const Slice flipped = Slice::copy_of(good);
   flipped.writable()[70] ^= 1;
-  CHECK(refusal(flipped) == Errc::corrupt);
+  CHECK(rejection(flipped) == Errc::corrupt);
   CHECK(with([](std::uint8_t* b) { b[16] = 1; }) == Errc::malformed);
   CHECK(with([](std::uint8_t* b) { b[22] = 5; }) == Errc::unsupported);
   CHECK(with([](std::uint8_t* b) { b[22] |= 32; }) == Errc::malformed);
@@ -192,16 +192,16 @@ TEST_CASE("produced batch: what a broker refuses, and with which error") {
   CHECK(with([](std::uint8_t* b) { b[61] = 0x7e; }) == Errc::malformed);  // first record longer than it is
   CHECK(with([](std::uint8_t* b) { b[64] = 2; }) == Errc::malformed);     // first record says offset delta 1
 
-  CHECK(refusal(good, {.batch_bytes_max = good.size()}) == Errc::none);
-  CHECK(refusal(good, {.batch_bytes_max = good.size() - 1}) == Errc::too_large);
-  CHECK(refusal(batch_of({.codec = Codec::zstd}, 1), {.zstd_allowed = false}) == Errc::unsupported);
-  CHECK(refusal(batch_of({.codec = Codec::gzip}, 1), {.zstd_allowed = false}) == Errc::none);
+  CHECK(rejection(good, {.batch_bytes_max = good.size()}) == Errc::none);
+  CHECK(rejection(good, {.batch_bytes_max = good.size() - 1}) == Errc::too_large);
+  CHECK(rejection(batch_of({.codec = Codec::zstd}, 1), {.zstd_allowed = false}) == Errc::unsupported);
+  CHECK(rejection(batch_of({.codec = Codec::gzip}, 1), {.zstd_allowed = false}) == Errc::none);
 
   BatchBuilder keyless;
   keyless.append(1, std::nullopt, as_bytes("v"));
   const Slice without_key = std::move(keyless).build().value();
-  CHECK(refusal(without_key) == Errc::none);
-  CHECK(check_produced(without_key, {.keys_required = true}).value().refusal.has_value());
+  CHECK(rejection(without_key) == Errc::none);
+  CHECK(check_produced(without_key, {.keys_required = true}).value().rejection.has_value());
 
   CHECK(produce_error_code(Errc::corrupt) == ErrorCode::corrupt_message);
   CHECK(produce_error_code(Errc::malformed) == ErrorCode::invalid_record);

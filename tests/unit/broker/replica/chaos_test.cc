@@ -10,9 +10,9 @@ namespace {
 
 constexpr int brokers = 3;
 constexpr int partitions = 3;
-constexpr Duration patience = 30s;
+constexpr Duration timeout = 30s;
 // A broker that was restarted is given so long to come round.
-constexpr Duration operator_patience = 3s;
+constexpr Duration operator_delay = 3s;
 
 class Chaos {
  public:
@@ -79,7 +79,7 @@ class Chaos {
     const BrokerId to = draw(4) == 0 || leader == metadata::no_broker ? any_broker() : leader;
     if (!cluster_.up(to)) return;
     const std::string value = std::to_string(++values_);
-    sent_.push_back({which, value, cluster_.produce(to, names_[which], value, -1, patience)});
+    sent_.push_back({which, value, cluster_.produce(to, names_[which], value, -1, timeout)});
   }
 
   void note() {
@@ -124,7 +124,7 @@ class Chaos {
   // As an operator, or what supervises processes, would.
   void restart_failed() {
     for (BrokerId id = 1; id <= brokers; ++id) {
-      if (!cluster_.up(id) || cluster_.world().now() < after(restarted_[id], operator_patience)) continue;
+      if (!cluster_.up(id) || cluster_.world().now() < after(restarted_[id], operator_delay)) continue;
       if (!cluster_.replicas(id).disk_failure() && cluster_.replicas(id).offline().empty()) continue;
       restarted_[id] = cluster_.world().now();
       cluster_.world().kill(cluster_.node(id));
@@ -161,7 +161,7 @@ class Chaos {
       }
       return true;
     }));
-    cluster_.run_for(patience);  // what is unanswered then went down with its broker
+    cluster_.run_for(timeout);  // what is unanswered then went down with its broker
     note();
   }
 

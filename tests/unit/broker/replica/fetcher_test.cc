@@ -10,14 +10,14 @@ namespace {
 using protocol::FetchRequest;
 using protocol::FetchResponse;
 
-struct FetcherTrial {
+struct FetcherRun {
   Env& env;
   Peers peers;
   CatchUpThrottle throttle{self, CatchUpThrottle::no_limit};
   ReplicaFetcher fetcher;
   TaskGroup tasks;
 
-  FetcherTrial(Env& environment, std::function<Result<FetchResponse>(const FetchRequest&)> answer)
+  FetcherRun(Env& environment, std::function<Result<FetchResponse>(const FetchRequest&)> answer)
       : env(environment),
         peers{.fetch = [answer = std::move(answer)](BrokerId, const FetchRequest& request, Time) { return answer(request); },
               .read = {},
@@ -38,8 +38,8 @@ struct FetcherTrial {
   }
 };
 
-/// What a leader answers that has a record for each partition, and room for those that `has_room`.
-FetchResponse one_record_where(const FetchRequest& request, const std::function<bool(std::int32_t)>& has_room) {
+/// What a leader answers that has a record for each partition, and space for those that `fits`.
+FetchResponse one_record_where(const FetchRequest& request, const std::function<bool(std::int32_t)>& fits) {
   FetchResponse response;
   for (const FetchRequest::Topic& topic : request.topics) {
     auto& answers = response.responses.emplace_back();
@@ -48,7 +48,7 @@ FetchResponse one_record_where(const FetchRequest& request, const std::function<
       auto& answer = answers.partitions.emplace_back();
       answer.partition_index = wanted.partition;
       answer.high_watermark = 1000;
-      if (!has_room(wanted.partition)) continue;
+      if (!fits(wanted.partition)) continue;
       const Slice batch = batch_of("x");
       protocol::BatchView::parse(batch).value().stamp(wanted.fetch_offset, epoch);
       answer.records.append(batch);
@@ -59,19 +59,19 @@ FetchResponse one_record_where(const FetchRequest& request, const std::function<
 
 }  // namespace
 
-TEST_CASE("fetcher: on a slow network it asks for less until an answer arrives in time, and then for more again") {
+TEST_CASE("fetcher: on a slow network it asks for less until a response arrives in time, and then for more again") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     LonePartition lone(env, {});
     std::int32_t fits = 1 << 20;
     std::vector<std::int32_t> asked;
-    FetcherTrial trial(env, [&](const FetchRequest& request) -> Result<FetchResponse> {
+    FetcherRun fetching(env, [&](const FetchRequest& request) -> Result<FetchResponse> {
       asked.push_back(request.max_bytes);
       static_cast<void>(sleep_until(after(env.clock.now(), 100ms)));
       if (request.max_bytes > fits) return Error(Errc::timed_out);
       fits = 10 << 20;
       return FetchResponse();
     });
-    trial.run({&lone}, 60s);
+    fetching.run({&lone}, 60s);
     const auto least = std::ranges::min_element(asked);
     CHECK(asked.front() == 10 << 20);
     CHECK(*least == (10 << 20) / 16);
@@ -81,23 +81,23 @@ TEST_CASE("fetcher: on a slow network it asks for less until an answer arrives i
   });
 }
 
-TEST_CASE("fetcher: what is in sync comes first, unless it took all of the last answer") {
+TEST_CASE("fetcher: what is in sync comes first, unless it took all of the last response") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     LonePartition late(env, {}, 0, {1});
     LonePartition in_sync(env, {}, 1);
     std::vector<std::int32_t> first;
-    FetcherTrial trial(env, [&](const FetchRequest& request) {
+    FetcherRun fetching(env, [&](const FetchRequest& request) {
       static_cast<void>(sleep_until(after(env.clock.now(), 100ms)));
       std::int32_t served = -1;
       FetchResponse response = one_record_where(request, [&](std::int32_t partition) {
-        const bool has_room = served < 0;
-        if (has_room) served = partition;
-        return has_room;
+        const bool fits = served < 0;
+        if (fits) served = partition;
+        return fits;
       });
       first.push_back(served);
       return Result<FetchResponse>(std::move(response));
     });
-    trial.run({&late, &in_sync}, 1s);
+    fetching.run({&late, &in_sync}, 1s);
     REQUIRE(first.size() >= 4);
     first.resize(4);
     CHECK(first == std::vector<std::int32_t>{1, 0, 1, 0});
@@ -110,7 +110,7 @@ TEST_CASE("fetcher: a partition whose next batch goes only in front has its turn
     LonePartition large(env, {}, 1);
     LonePartition behind(env, {}, 2);
     int served_large = 0;
-    FetcherTrial trial(env, [&](const FetchRequest& request) {
+    FetcherRun fetching(env, [&](const FetchRequest& request) {
       static_cast<void>(sleep_until(after(env.clock.now(), 100ms)));
       bool is_first = true;
       bool full = false;
@@ -122,7 +122,7 @@ TEST_CASE("fetcher: a partition whose next batch goes only in front has its turn
       });
       return Result<FetchResponse>(std::move(response));
     });
-    trial.run({&before, &large, &behind}, 2s);
+    fetching.run({&before, &large, &behind}, 2s);
     CHECK(served_large >= 5);
   });
 }

@@ -9,8 +9,8 @@ using namespace faultline;
 
 namespace {
 
-/// Begins an epoch, gives up after `patience`, and closes the log. Returns: what came of the closing, and of opening it again.
-std::pair<Result<>, Result<>> give_up_and_close(std::uint64_t seed, Duration patience) {
+/// Begins an epoch, gives up after `timeout`, and closes the log. Returns: what came of the closing, and of opening it again.
+std::pair<Result<>, Result<>> give_up_and_close(std::uint64_t seed, Duration timeout) {
   sim::Options options{.seed = seed};
   // So uneven that one operation may overtake another.
   options.disk.metadata_time = {.min = 100us, .mean_extra = 5ms, .max = 40ms};
@@ -25,7 +25,7 @@ std::pair<Result<>, Result<>> give_up_and_close(std::uint64_t seed, Duration pat
       const auto log = PartitionLog::open(context, "t-0", LogOpen::create, {}, report).value();
       TaskGroup users(env.tasks);
       users.spawn("user", [&] { static_cast<void>(log->begin_epoch(7)); });
-      REQUIRE(sleep_until(after(env.clock.now(), patience)).has_value());
+      REQUIRE(sleep_until(after(env.clock.now(), timeout)).has_value());
       users.cancel();
       users.join();
       ended.first = log->close();
@@ -41,9 +41,9 @@ std::pair<Result<>, Result<>> give_up_and_close(std::uint64_t seed, Duration pat
 
 TEST_CASE("log: a save may be cancelled at any moment, and the next save finds the files as they should be") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-    for (Duration patience = 1ms; patience < 80ms; patience += 2ms) {
-      const auto [closed, opened] = give_up_and_close(seed, patience);
-      CAPTURE(seed, patience.count());
+    for (Duration timeout = 1ms; timeout < 80ms; timeout += 2ms) {
+      const auto [closed, opened] = give_up_and_close(seed, timeout);
+      CAPTURE(seed, timeout.count());
       CHECK(closed.has_value());
       CHECK(opened.has_value());
     }

@@ -20,7 +20,7 @@ struct LonePartition {
              .lag_time_max = 10s,
              .disk_timeout = 60s,
              .fetch_backoff = 200ms,
-             .repair_patience = 1s,
+             .repair_timeout = 1s,
              .brokers = {},
              .rack_of = [](BrokerId) { return std::string_view(); },
              .propose = [](Partition&, const replication::IsrProposal&) {},
@@ -37,7 +37,7 @@ struct LonePartition {
     REQUIRE(partition->begin_following({.leader = leader, .leader_epoch = epoch, .replicas = {1, 2}, .isr = isr}).has_value());
   }
 
-  /// The leader's answer: these batches, at the follower's end, all of them committed.
+  /// The leader's response: these batches, at the follower's end, all of them committed.
   void answer(const std::vector<Slice>& batches) {
     const replication::FetchPosition asked = partition->fetch_position();
     protocol::FetchResponse::Topic::Partition answer;

@@ -15,7 +15,7 @@ TEST_CASE("partition: with its disk full, a follower asks on only from where wha
     PartitionLog& log = follower.partition->log();
     REQUIRE(log.durable_end() == 1);
 
-    // There is room for the batch that goes into the first segment, not for those of the second; and the first is still being
+    // There is space for the batch that goes into the first segment, not for those of the second; and the first is still being
     // synced.
     world.disk(node).sync_time = {.min = 5s};
     world.disk(node).capacity_bytes = world.disk_used_bytes(node) + 200;
@@ -95,7 +95,7 @@ TEST_CASE("partition: a log that a cut has emptied names no epoch before records
     wait(env, 1s);
     REQUIRE(log.log_start() == 100);
     CHECK_FALSE(names_epoch());
-    answer.error_code = ErrorCode::none;  // there was no room for records of it
+    answer.error_code = ErrorCode::none;  // there was no space for records of it
     answer.high_watermark = 200;
     follower.partition->fetched(follower.partition->fetch_position(), answer);
     wait(env, 1s);

@@ -268,7 +268,7 @@ TEST_CASE("repair: a search by time finds its record behind damage") {
   RottenCluster cluster;
   const TopicIdPartition name = cluster.filled_topic({1, 2});
   cluster.rot(1, name, 0, 3);
-  Outcome<OffsetAndTimestamp> found = Refusal();
+  Outcome<OffsetAndTimestamp> found = ApiError();
   cluster.in_fiber(1, [&] { found = cluster.partition(1, name)->find_offset(1); });
   REQUIRE(found.has_value());
   CHECK(found->offset == 0);

@@ -92,7 +92,7 @@ class ReplicaCluster {
   std::size_t repair_reads = 0;
   std::map<BrokerId, std::size_t> fetches_from;
   std::map<BrokerId, std::size_t> fetched_bytes_by;
-  /// Loses the answers of so many of the next AlterPartition requests, after they were decided.
+  /// Loses the responses of so many of the next AlterPartition requests, after they were decided.
   int lose_answers = 0;
 
   // --- clients ---
@@ -100,7 +100,7 @@ class ReplicaCluster {
   void on(BrokerId id, std::function<void()> work);
   std::shared_ptr<Produced> produce(BrokerId id, const TopicIdPartition& name, const std::string& value, std::int16_t acks = -1,
                                     Duration timeout = 20s, const protocol::BatchOptions& options = {});
-  /// Produces, and waits for the answer.
+  /// Produces, and waits for the response.
   ErrorCode produce_now(BrokerId id, const TopicIdPartition& name, const std::string& value, std::int16_t acks = -1);
   /// All values that a consumer finds at that broker.
   std::vector<std::string> consume(BrokerId id, const TopicIdPartition& name, ReadFrom from = ReadFrom::leader);

@@ -147,11 +147,11 @@ TEST_CASE("topics: a deletion is not over before the followers have carried it o
   for (const char* value : {"a", "b", "c"}) CHECK(cluster.produce_now(1, name, value) == ErrorCode::none);
   cluster.cut_link(1, 2);
   std::vector<ErrorCode> answers;
-  const auto remove = [&](std::int64_t offset, Duration patience) {
-    cluster.on(1, [&, offset, patience] {
+  const auto remove = [&](std::int64_t offset, Duration timeout) {
+    cluster.on(1, [&, offset, timeout] {
       Partition& leader = *cluster.partition(1, name);
       const Deletion deletion = leader.delete_records_before(offset).value();
-      const Outcome<std::int64_t> low = leader.wait_deleted(deletion, after(cluster.world().now(), patience));
+      const Outcome<std::int64_t> low = leader.wait_deleted(deletion, after(cluster.world().now(), timeout));
       answers.push_back(low ? ErrorCode::none : low.error().code);
       if (low) CHECK(*low == offset);
     });

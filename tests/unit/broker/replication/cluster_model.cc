@@ -154,22 +154,22 @@ void Cluster::receive(const Fetch& fetch) {
   Fetched out{fetch.from, fetch.follower.broker_epoch, fetch.position, {}, {}};
   const EpochCheck epoch = check_epoch(fetch.position.leader_epoch, leader.leader_epoch());
   if (epoch != EpochCheck::current || !leader.knows(fetch.follower)) {
-    if (epoch == EpochCheck::fenced) out.answer.kind = FetchAnswer::Kind::fenced_leader_epoch;
+    if (epoch == EpochCheck::fenced) out.response.kind = FetchResult::Kind::fenced_leader_epoch;
     network_.push_back(std::move(out));
     return;
   }
-  out.answer.high_watermark = leader.high_watermark();
-  out.answer.log_start = replica.start;
+  out.response.high_watermark = leader.high_watermark();
+  out.response.log_start = replica.start;
   const FetchCheck verdict =
       check_fetch(fetch.position.fetch_offset, fetch.position.last_fetched_epoch, replica.epochs, replica.start, replica.end());
   if (verdict.kind == FetchCheck::Kind::diverging) {
-    out.answer.kind = FetchAnswer::Kind::diverging;
-    out.answer.diverging = verdict.diverging;
+    out.response.kind = FetchResult::Kind::diverging;
+    out.response.diverging = verdict.diverging;
   } else if (verdict.kind == FetchCheck::Kind::out_of_range) {
-    out.answer.kind = FetchAnswer::Kind::out_of_range;
+    out.response.kind = FetchResult::Kind::out_of_range;
   } else {
     const bool failed = calm_ ? fetch.from == unreadable_for_ : random_.chance({1, 20});
-    out.answer.kind = failed ? FetchAnswer::Kind::other_error : FetchAnswer::Kind::records;
+    out.response.kind = failed ? FetchResult::Kind::other_error : FetchResult::Kind::records;
     const std::int64_t count = random_.between(0, 4);
     const std::int64_t upto = std::min(replica.end(), fetch.position.fetch_offset + count + (calm_ ? 1 : 0));
     if (!failed) out.entries.assign(replica.log.begin() + fetch.position.fetch_offset, replica.log.begin() + upto);
@@ -181,7 +181,7 @@ void Cluster::receive(const Fetch& fetch) {
 void Cluster::receive(const Fetched& fetched) {
   Replica& replica = at(fetched.to);
   if (!replica.up || !replica.follower || fetched.broker_epoch != replica.broker_epoch) return;
-  follow_step(replica, replica.follower->judge(fetched.asked, fetched.answer, replica.follower_log()), &fetched);
+  follow_step(replica, replica.follower->judge(fetched.asked, fetched.response, replica.follower_log()), &fetched);
 }
 
 void Cluster::follow_step(Replica& replica, const FollowerStep& step, const Fetched* fetched) {
@@ -206,8 +206,8 @@ void Cluster::follow_step(Replica& replica, const FollowerStep& step, const Fetc
       replica.epochs.assign(entry.epoch, replica.end());
       replica.log.push_back(entry);
     }
-    replica.follower->appended(replica.end(), fetched->answer.high_watermark);
-    replica.delete_before(std::min(fetched->answer.log_start, replica.follower->high_watermark()));
+    replica.follower->appended(replica.end(), fetched->response.high_watermark);
+    replica.delete_before(std::min(fetched->response.log_start, replica.follower->high_watermark()));
     if (replica.parted && replica.follower->leader_epoch() >= unclean_epoch_) {
       replica.parted = false;
       replica.checked_end = replica.start;
@@ -223,7 +223,7 @@ void Cluster::receive(const Altered& answer) {
   Replica& replica = at(answer.to);
   if (!replica.up || !replica.leader || answer.broker_epoch != replica.broker_epoch) return;
   if (answer.leader_epoch != replica.leader->leader_epoch()) return;
-  act(answer.to, replica.leader->answered(answer.answer, now_));
+  act(answer.to, replica.leader->answered(answer.response, now_));
 }
 
 void Cluster::receive(const News& news) {
@@ -274,11 +274,11 @@ void Cluster::begin_following(BrokerId id) {
   }
 }
 
-// A connection breaks, which counts as an answer that tells nothing. The request may be processed all the same, later.
+// A connection breaks, which counts as a response that tells nothing. The request may be processed all the same, later.
 void Cluster::lose_answer(BrokerId id) {
   Replica& replica = at(id);
   if (!replica.leader || !replica.leader->isr().in_flight()) return;
-  IsrAnswer answer;
+  IsrResponse answer;
   answer.number = *replica.leader->isr().in_flight();
   act(id, replica.leader->answered(answer, now_));
 }

@@ -50,9 +50,9 @@ struct Fetch {
 };
 struct Fetched {
   BrokerId to = no_broker;
-  std::int64_t broker_epoch = 0;  // of the asker: an answer does not outlive its connection
+  std::int64_t broker_epoch = 0;  // of the asker: a response does not outlive its connection
   FetchPosition asked;
-  FetchAnswer answer;
+  FetchResult response;
   std::vector<Entry> entries;
 };
 struct Alter {
@@ -64,7 +64,7 @@ struct Altered {
   BrokerId to = no_broker;
   std::int64_t broker_epoch = 0;
   std::int32_t leader_epoch = 0;  // of the proposal
-  IsrAnswer answer;
+  IsrResponse response;
 };
 struct News {
   BrokerId to = no_broker;
@@ -130,7 +130,7 @@ class Cluster {
   void fence(BrokerId id);
   void register_broker(BrokerId id);
   void unfence(BrokerId id);
-  IsrAnswer alter(const Alter& request);
+  IsrResponse alter(const Alter& request);
 
   // cluster_model.cc
   Replica& at(BrokerId id) { return replicas_[static_cast<std::size_t>(id)]; }

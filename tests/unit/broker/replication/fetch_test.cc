@@ -1,4 +1,4 @@
-// Both ends of a fetch: what the leader checks, what the follower makes of the answer, and which replica a consumer is sent to.
+// Both ends of a fetch: what the leader checks, what the follower makes of the response, and which replica a consumer is sent to.
 #include <catch2/catch.hpp>
 
 #include "broker/replica/replication/fetch_check.h"
@@ -16,9 +16,9 @@ EpochCache cache_of(std::initializer_list<EpochStart> entries) {
   return cache;
 }
 
-FetchAnswer diverging(std::int32_t epoch, std::int64_t end) {
-  FetchAnswer answer;
-  answer.kind = FetchAnswer::Kind::diverging;
+FetchResult diverging(std::int32_t epoch, std::int64_t end) {
+  FetchResult answer;
+  answer.kind = FetchResult::Kind::diverging;
   answer.diverging = {epoch, end};
   return answer;
 }
@@ -63,8 +63,8 @@ TEST_CASE("follower: a log that was cut to nothing names its leader's epoch, but
   CHECK(notes_epoch_after_cut(empty, {}));
   CHECK_FALSE(notes_epoch_after_cut({0, 0, epochs}, {}));
   CHECK_FALSE(notes_epoch_after_cut({20, 30, epochs}, {}));
-  FetchAnswer answer;
-  answer.kind = FetchAnswer::Kind::records;
+  FetchResult answer;
+  answer.kind = FetchResult::Kind::records;
   answer.log_start = 20;
   // A crash came before the note: nothing tells what its first thirty offsets stood for.
   const FollowerStep anew = Follower(8, 0).judge({8, 30, -1}, answer, empty);
@@ -78,20 +78,20 @@ TEST_CASE("follower: a log that was cut to nothing names its leader's epoch, but
   CHECK(epoch_held({30, 31, epochs}, 12) == 8);
 }
 
-TEST_CASE("follower: an answer counts only for the epoch and the offset that were asked with (KAFKA-7786)") {
+TEST_CASE("follower: a response counts only for the epoch and the offset that were asked with (KAFKA-7786)") {
   const EpochCache epochs = cache_of({{1, 0}});
   const FollowerLog log{0, 5, epochs};
   Follower follower(3, 4);
   const FetchPosition asked = follower.position(log);
   CHECK(asked == FetchPosition{3, 5, 1});
-  FetchAnswer answer;
-  answer.kind = FetchAnswer::Kind::records;
+  FetchResult answer;
+  answer.kind = FetchResult::Kind::records;
   CHECK(std::holds_alternative<AppendRecords>(follower.judge(asked, answer, log)));
-  CHECK(std::holds_alternative<IgnoreAnswer>(follower.judge({2, 5, 1}, answer, log)));
-  CHECK(std::holds_alternative<IgnoreAnswer>(follower.judge({3, 4, 1}, answer, log)));
-  CHECK(std::holds_alternative<IgnoreAnswer>(follower.judge({2, 5, 1}, diverging(1, 2), log)));
-  answer.kind = FetchAnswer::Kind::fenced_leader_epoch;
-  CHECK(std::holds_alternative<IgnoreAnswer>(follower.judge({2, 5, 1}, answer, log)));
+  CHECK(std::holds_alternative<IgnoreResponse>(follower.judge({2, 5, 1}, answer, log)));
+  CHECK(std::holds_alternative<IgnoreResponse>(follower.judge({3, 4, 1}, answer, log)));
+  CHECK(std::holds_alternative<IgnoreResponse>(follower.judge({2, 5, 1}, diverging(1, 2), log)));
+  answer.kind = FetchResult::Kind::fenced_leader_epoch;
+  CHECK(std::holds_alternative<IgnoreResponse>(follower.judge({2, 5, 1}, answer, log)));
   CHECK_FALSE(follower.awaits_metadata());
   CHECK(std::holds_alternative<AwaitMetadata>(follower.judge(asked, answer, log)));
   CHECK(follower.awaits_metadata());
@@ -128,8 +128,8 @@ TEST_CASE("follower: out of range, it starts over only if the leader has deleted
   const FollowerLog log{2, 5, epochs};
   Follower follower(3, 4);
   const FetchPosition asked = follower.position(log);
-  FetchAnswer answer;
-  answer.kind = FetchAnswer::Kind::out_of_range;
+  FetchResult answer;
+  answer.kind = FetchResult::Kind::out_of_range;
   answer.log_start = 9;
   CHECK(std::get<StartOver>(follower.judge(asked, answer, log)).offset == 9);
   answer.log_start = 0;
@@ -144,7 +144,7 @@ TEST_CASE("follower: where the leader starts inside a batch, one that parted fro
   const FollowerLog longer{0, 54, epochs};
   Follower follower(3, 44);
   // Epoch 3 began at 48, but the leader has deleted up to 50, and says that epoch 0 ends there.
-  FetchAnswer parted = diverging(0, 50);
+  FetchResult parted = diverging(0, 50);
   parted.log_start = 50;
   CHECK(std::get<StartOver>(follower.judge(follower.position(longer), parted, longer)).offset == 50);
   // Nothing was deleted that the follower has: it is cut.
@@ -152,8 +152,8 @@ TEST_CASE("follower: where the leader starts inside a batch, one that parted fro
   CHECK(std::get<TruncateLog>(follower.judge(follower.position(trimmed), parted, trimmed)).offset == 50);
 
   const FollowerLog shorter{0, 50, epochs};
-  FetchAnswer inside;
-  inside.kind = FetchAnswer::Kind::records;
+  FetchResult inside;
+  inside.kind = FetchResult::Kind::records;
   inside.log_start = 50;
   inside.first_offset = 48;
   CHECK(std::get<StartOver>(follower.judge(follower.position(shorter), inside, shorter)).offset == 50);

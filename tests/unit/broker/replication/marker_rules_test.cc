@@ -40,7 +40,7 @@ TEST_CASE("markers: until its marker a producer writes only transactional batche
   ProducerStates states;
   states.appended({.producer_id = 1, .epoch = 0, .first_sequence = 0, .last_sequence = 0, .transactional = true}, {});
   const ProducerVerdict verdict = states.judge({.producer_id = 1, .epoch = 0, .first_sequence = 1, .last_sequence = 1});
-  CHECK(std::get<ProducerRefusal>(verdict) == ProducerRefusal::transaction_open);
+  CHECK(std::get<ProducerError>(verdict) == ProducerError::transaction_open);
 }
 
 }  // namespace faultline::replication

@@ -76,19 +76,19 @@ void Cluster::unfence(BrokerId id) {
   publish();
 }
 
-IsrAnswer Cluster::alter(const Alter& request) {
+IsrResponse Cluster::alter(const Alter& request) {
   PartitionState& partition = truth_.partition;
   const IsrProposal& proposal = request.proposal;
-  IsrAnswer answer;
+  IsrResponse answer;
   answer.number = proposal.number;
-  answer.kind = IsrAnswer::Kind::refused;
+  answer.kind = IsrResponse::Kind::refused;
   const bool stale = request.broker_epoch != truth_.brokers[request.from].epoch;
   if (stale || proposal.leader_epoch != partition.leader_epoch || partition.leader != request.from) return answer;
   if (proposal.partition_epoch != partition.partition_epoch) return answer;
   for (const IsrMember& member : proposal.isr) {
     const BrokerStatus& broker = truth_.brokers[member.broker];
     if (broker.fenced || broker.epoch != member.broker_epoch) {
-      answer.kind = IsrAnswer::Kind::ineligible_replica;
+      answer.kind = IsrResponse::Kind::ineligible_replica;
       return answer;
     }
   }
@@ -96,7 +96,7 @@ IsrAnswer Cluster::alter(const Alter& request) {
   for (const IsrMember& member : proposal.isr) partition.isr.push_back(member.broker);
   ++partition.partition_epoch;
   publish();
-  answer.kind = IsrAnswer::Kind::accepted;
+  answer.kind = IsrResponse::Kind::accepted;
   answer.leader_epoch = partition.leader_epoch;
   answer.partition_epoch = partition.partition_epoch;
   answer.isr = partition.isr;

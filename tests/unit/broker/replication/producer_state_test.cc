@@ -41,12 +41,12 @@ struct Log {
 };
 
 bool accepted(const ProducerVerdict& verdict) { return std::holds_alternative<AcceptBatch>(verdict); }
-std::optional<ProducerRefusal> refused(const ProducerVerdict& verdict) {
-  const auto* refusal = std::get_if<ProducerRefusal>(&verdict);
-  return refusal == nullptr ? std::nullopt : std::optional(*refusal);
+std::optional<ProducerError> refused(const ProducerVerdict& verdict) {
+  const auto* rejection = std::get_if<ProducerError>(&verdict);
+  return rejection == nullptr ? std::nullopt : std::optional(*rejection);
 }
-constexpr auto out_of_order = ProducerRefusal::out_of_order_sequence;
-constexpr auto fenced = ProducerRefusal::invalid_producer_epoch;
+constexpr auto out_of_order = ProducerError::out_of_order_sequence;
+constexpr auto fenced = ProducerError::invalid_producer_epoch;
 
 }  // namespace
 

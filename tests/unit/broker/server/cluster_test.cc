@@ -135,7 +135,7 @@ TEST_CASE("topic partitions: pages follow each other without gap or repeat, what
   });
 }
 
-TEST_CASE("topic partitions: the answer has the leader, the replicas, and empty lists where there are none") {
+TEST_CASE("topic partitions: the response has the leader, the replicas, and empty lists where there are none") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);

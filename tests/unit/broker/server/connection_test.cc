@@ -28,7 +28,7 @@ bool answers(RawClient& client) { return client.call(protocol::ApiVersionsReques
 
 }  // namespace
 
-TEST_CASE("connection: a request over the limit or of negative length ends it, after the answers that are due") {
+TEST_CASE("connection: a request over the limit or of negative length ends it, after the responses that are due") {
   BrokerConfig config = test_config();
   config.socket_request_max_bytes = 2'000'000;
   for (const std::int32_t length : {2'000'001, INT32_MAX, -1, INT32_MIN}) {
@@ -104,7 +104,7 @@ TEST_CASE("connection: one that sends a request byte by byte is closed after req
   });
 }
 
-TEST_CASE("connection: beyond max.connections new ones are closed at once, and there is room again when one ends") {
+TEST_CASE("connection: beyond max.connections new ones are closed at once, and there is space again when one ends") {
   BrokerConfig config = test_config();
   config.max_connections = 3;
   BrokerWorld broker(config);
@@ -174,7 +174,7 @@ TEST_CASE("connection: the long poll of a client that has gone ends at once, and
   }
 }
 
-TEST_CASE("connection: a client that has only shut its sending side gets the answer of its long poll") {
+TEST_CASE("connection: a client that has only shut its sending side gets the response of its long poll") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -191,10 +191,10 @@ TEST_CASE("connection: ApiVersions of an unknown version gets version 0 with UNS
   broker.as_client([&](Env& env) {
     RawClient client(env);
     client.send_bytes(bare_request(18, 99));
-    const auto refusal = client.receive<protocol::ApiVersionsResponse>(0);
-    REQUIRE(refusal.error_code == ErrorCode::unsupported_version);
-    REQUIRE(refusal.api_keys.size() == 1);
-    REQUIRE(refusal.api_keys[0].api_key == protocol::ApiKey::api_versions);
+    const auto rejection = client.receive<protocol::ApiVersionsResponse>(0);
+    REQUIRE(rejection.error_code == ErrorCode::unsupported_version);
+    REQUIRE(rejection.api_keys.size() == 1);
+    REQUIRE(rejection.api_keys[0].api_key == protocol::ApiKey::api_versions);
     client.send(protocol::ApiVersionsRequest{}, 0);
   });
 }

@@ -58,7 +58,7 @@ TEST_CASE("fetch: min_bytes are waited for, and never more than max_bytes of the
   });
 }
 
-TEST_CASE("fetch: partition_max_bytes and max_bytes end an answer at a whole batch") {
+TEST_CASE("fetch: partition_max_bytes and max_bytes end a response at a whole batch") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -224,7 +224,7 @@ TEST_CASE("fetch: fetch sessions are declined, which every client accepts") {
   });
 }
 
-TEST_CASE("fetch: a consumer that does not read its answer cannot keep the memory from others for longer than some seconds") {
+TEST_CASE("fetch: a consumer that does not read its response cannot keep the memory from others for longer than some seconds") {
   BrokerConfig config = test_config();
   config.socket_request_max_bytes = 1'100'000;
   config.topic_defaults.max_message_bytes = 1'000'000;
@@ -266,7 +266,7 @@ TEST_CASE("fetch: requests behind a fetch do not hold their memory for as long a
   });
 }
 
-TEST_CASE("fetch: a consumer that reads slowly has its answer whole while no other client waits for the memory") {
+TEST_CASE("fetch: a consumer that reads slowly has its response whole while no other client waits for the memory") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);

@@ -1,4 +1,4 @@
-// Disks that records fill, or another program: what is refused, what goes on, and how room comes back.
+// Disks that records fill, or another program: what is refused, what goes on, and how space comes back.
 #include <cstdlib>
 
 #include "broker/protocol/batch_builder.h"
@@ -54,8 +54,8 @@ ErrorCode commit_as_new_group(Env& env, RawClient& client) {
 
 TEST_CASE("full disk: the reserve follows the size of the disk, unless it is stated") {
   const auto numbers = [](std::uint64_t total, std::int64_t setting = -1) {
-    const DiskRoom room = plan_disk_room(total, setting);
-    return std::vector{room.headroom_bytes, room.reserve_bytes, room.segment_bytes_max};
+    const DiskBudget budget = plan_disk_budget(total, setting);
+    return std::vector{budget.headroom_bytes, budget.reserve_bytes, budget.segment_bytes_max};
   };
   using Numbers = std::vector<std::int64_t>;
   CHECK(numbers(20 << 20) == Numbers{2 << 20, 2 << 20, 1 << 20});
@@ -65,12 +65,12 @@ TEST_CASE("full disk: the reserve follows the size of the disk, unless it is sta
   CHECK(numbers(100'000'000, 1000) == Numbers{1000, 1000, 500'000});
 }
 
-TEST_CASE("full disk: records are refused, reads and a new group go on, and each way to make room lets writes resume") {
+TEST_CASE("full disk: records are refused, reads and a new group go on, and each way to free space lets writes resume") {
   const std::string way = GENERATE("topic", "records", "retention", "compaction");
   CAPTURE(way);
   SmallBroker broker;
   std::vector<const TracePoint*> lines;
-  broker.world.on_points({&trace_disk_full, &trace_disk_has_room},
+  broker.world.on_points({&trace_disk_full, &trace_disk_has_space},
                          [&](const sim::TraceEvent& traced) { lines.push_back(traced.point); });
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -89,7 +89,7 @@ TEST_CASE("full disk: records are refused, reads and a new group go on, and each
     pass_time(env, way == "compaction" ? 16s : 3s);
     CHECK(produce(client, "other", 0, batch_of({"x"})).error_code == ErrorCode::none);
   });
-  CHECK(lines == std::vector{&trace_disk_full, &trace_disk_has_room});
+  CHECK(lines == std::vector{&trace_disk_full, &trace_disk_has_space});
 }
 
 TEST_CASE("full disk: the only segment of a log is given up when all its records are deleted, or compacted") {
@@ -148,7 +148,7 @@ TEST_CASE("full disk: the reserve's file follows a lower setting") {
   CHECK(std::abs(static_cast<std::int64_t>(broker.world.disk_used_bytes(broker.broker)) - setting) < 5000);
 }
 
-TEST_CASE("full disk: without a reserve a broker that starts waits for room, or for the order to stop") {
+TEST_CASE("full disk: without a reserve a broker that starts waits for space, or for the order to stop") {
   BrokerWorld broker;
   broker.world.crash(broker.broker);
   take_the_rest(broker.world, broker.broker);

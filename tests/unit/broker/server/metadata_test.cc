@@ -109,7 +109,7 @@ TEST_CASE("metadata: topics and resources that a request names many times are de
   });
 }
 
-TEST_CASE("metadata: the answer has authorized operations only if the request asks for them") {
+TEST_CASE("metadata: the response has authorized operations only if the request asks for them") {
   constexpr std::int32_t nothing_said = INT32_MIN;
   BrokerWorld broker;
   broker.as_client([&](Env& env) {

@@ -133,7 +133,7 @@ TEST_CASE("power loss: a topic that was deleted and made again never shows old r
   survives_power_loss(prepare_topic, {deletes("t"), creates("t", 2), produces("t", {"new"})}, 200);
 }
 
-TEST_CASE("power loss: DeleteRecords removes whole segments, and the crash right after its answer takes none of it back") {
+TEST_CASE("power loss: DeleteRecords removes whole segments, and the crash right after its response takes none of it back") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     sim::Options options;
     options.seed = seed;
@@ -153,7 +153,7 @@ TEST_CASE("power loss: DeleteRecords removes whole segments, and the crash right
       REQUIRE(list_offset(client, "t", -1).offset == 20);
       REQUIRE(only(client.call(fetch_request("t", 0, 10), fetch_by_name)).error_code == ErrorCode::offset_out_of_range);
       std::int64_t next = 11;
-      while (next < 20) {  // an answer ends with its segment
+      while (next < 20) {  // a response ends with its segment
         const std::vector<std::string> values = values_of(client.call(fetch_request("t", 0, next), fetch_by_name));
         REQUIRE_FALSE(values.empty());
         next += static_cast<std::int64_t>(values.size());

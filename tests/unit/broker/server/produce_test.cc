@@ -180,7 +180,7 @@ TEST_CASE("produce: with acks=0 a client cannot send faster than the disk writes
   });
 }
 
-TEST_CASE("produce: a name that makes a refusal longer than the protocol can say it is refused all the same") {
+TEST_CASE("produce: a name that makes an error response longer than the protocol can say it is refused all the same") {
   constexpr Version last_plain = 8;
   BrokerWorld broker;
   broker.as_client([&](Env& env) {

@@ -41,7 +41,7 @@ class RawClient {
     REQUIRE(sent.has_value());
   }
 
-  /// The next answer, which must be the one to the oldest request without one.
+  /// The next response, which must be the one to the oldest request without one.
   template <class Response>
   Response receive(Version version) {
     const Result<Slice> frame = frames_.next();
@@ -55,18 +55,18 @@ class RawClient {
     return std::move(*response);
   }
 
-  /// The next answer or the end, whatever comes.
+  /// The next response or the end, whatever comes.
   Result<Slice> next_frame() { return frames_.next(); }
 
   template <class Request>
-  client::Answer<Request> call(const Request& request, Version version) {
+  client::ResponseTo<Request> call(const Request& request, Version version) {
     send(request, version);
-    return receive<client::Answer<Request>>(version);
+    return receive<client::ResponseTo<Request>>(version);
   }
 
-  /// The answer, or nothing if the connection ends instead.
+  /// The response, or nothing if the connection ends instead.
   template <class Request>
-  std::optional<client::Answer<Request>> try_call(const Request& request, Version version) {
+  std::optional<client::ResponseTo<Request>> try_call(const Request& request, Version version) {
     send(request, version);
     const Result<Slice> frame = frames_.next();
     if (!frame) return std::nullopt;
@@ -74,7 +74,7 @@ class RawClient {
     const Result<std::int32_t> id = protocol::decode_response_header(reader, Request::api_key, version);
     REQUIRE(id.has_value());
     REQUIRE(*id == next_received_++);
-    Result<client::Answer<Request>> response = protocol::decode<client::Answer<Request>>(reader.rest(), version);
+    Result<client::ResponseTo<Request>> response = protocol::decode<client::ResponseTo<Request>>(reader.rest(), version);
     REQUIRE(response.has_value());
     return std::move(*response);
   }

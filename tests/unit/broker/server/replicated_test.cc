@@ -42,7 +42,7 @@ protocol::DescribeConfigsResponse::Resource::Config described(RawClient& client,
 
 }  // namespace
 
-TEST_CASE("cluster: whichever broker is asked for a change, it shows it with its next answer") {
+TEST_CASE("cluster: whichever broker is asked for a change, it shows it with its next response") {
   ClusterWorld cluster(brokers);
   cluster.as_client([&](Env& env) {
     for (std::int32_t id = 1; id <= brokers; ++id) {
@@ -63,7 +63,7 @@ TEST_CASE("cluster: whichever broker is asked for a change, it shows it with its
   });
 }
 
-TEST_CASE("cluster: a topic that is made on demand has default.replication.factor replicas, and leaders in the next answer") {
+TEST_CASE("cluster: a topic that is made on demand has default.replication.factor replicas, and leaders in the next response") {
   ClusterWorld cluster(brokers, [](BrokerConfig& config) {
     config.default_replication_factor = 2;
     config.num_partitions = 3;
@@ -262,9 +262,9 @@ TEST_CASE("cluster: a broker that ends since a log has failed answers requests t
       if (broker != id) others.push_back(cluster.node(broker));
     }
     cluster.world.partition({cluster.node(id)}, others);
-    constexpr std::int32_t patience_ms = 60'000;
+    constexpr std::int32_t timeout_ms = 60'000;
     RawClient waiting(env, ClusterWorld::address(id));
-    waiting.send(produce_request("t", other, batch_of({"x"}), -1, patience_ms), newest_produce);
+    waiting.send(produce_request("t", other, batch_of({"x"}), -1, timeout_ms), newest_produce);
     cluster.world.fail_next_sync(cluster.node(id), "t-" + std::to_string(failing) + "/");
     RawClient unlucky(env, ClusterWorld::address(id));
     REQUIRE(produce(unlucky, "t", failing, batch_of({"y"})).error_code == ErrorCode::kafka_storage_error);

@@ -1,4 +1,4 @@
-// Requests in the form the tests need them most, and what is interesting of the answers.
+// Requests in the form the tests need them most, and what is interesting of the responses.
 #pragma once
 
 #include <map>
@@ -41,7 +41,7 @@ protocol::FetchRequest::Topic::Partition at_offset(std::int32_t partition, std::
 protocol::FetchRequest fetch_request(const std::string& topic, std::int32_t partition, std::int64_t offset,
                                      const FetchLimits& limits = {});
 protocol::FetchResponse::Topic::Partition only(const protocol::FetchResponse& response);
-/// The records of an answer as text, from whole batches.
+/// The records of a response as text, from whole batches.
 std::vector<std::string> values_of(const protocol::Records& records);
 std::vector<std::string> values_of(const protocol::FetchResponse& response);
 

@@ -18,8 +18,8 @@ struct ShardWorld {
   }
 
   template <class Request>
-  client::Answer<Request> call(std::int32_t broker, const Request& request, Version version) {
-    client::Answer<Request> answer;
+  client::ResponseTo<Request> call(std::int32_t broker, const Request& request, Version version) {
+    client::ResponseTo<Request> answer;
     cluster.as_client([&](Env& env) { answer = RawClient(env, ClusterWorld::address(broker)).call(request, version); });
     return answer;
   }

@@ -45,7 +45,7 @@ TEST_CASE("stop: what was received is answered, nothing is lost, and the next st
   });
 }
 
-TEST_CASE("stop: the last answer is followed by the end, and what was answered with an offset is there") {
+TEST_CASE("stop: the last response is followed by the end, and what was answered with an offset is there") {
   constexpr int sent = 200;
   BrokerWorld broker;
   int answered = 0;
@@ -111,7 +111,7 @@ TEST_CASE("stop: neither idle connections nor long polls hold it up") {
   REQUIRE(poll_answered);
 }
 
-TEST_CASE("stop: a client that does not read its answer holds it up for some seconds only") {
+TEST_CASE("stop: a client that does not read its response holds it up for some seconds only") {
   BrokerWorld broker;
   broker.spawn_client([&](Env& env) {
     RawClient client(env);
@@ -207,7 +207,7 @@ TEST_CASE("failure: requests that are in flight when a sync fails are all answer
   });
 }
 
-TEST_CASE("failure: a full disk refuses records, and takes them again when there is room") {
+TEST_CASE("failure: a full disk refuses records, and takes them again when there is space") {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     sim::Options options;
     options.seed = seed;
@@ -244,7 +244,7 @@ TEST_CASE("failure: a full disk refuses records, and takes them again when there
   }
 }
 
-TEST_CASE("failure: without a reserve, a change of the metadata waits on a full disk, and is made when there is room") {
+TEST_CASE("failure: without a reserve, a change of the metadata waits on a full disk, and is made when there is space") {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     CAPTURE(seed);
     sim::Options options;

@@ -271,7 +271,7 @@ TEST_CASE(
   CHECK(cluster.broker(far.leader_id).replicas().partition("t", far.partition_index).value()->last_stable_offset() == 6);
 }
 
-TEST_CASE("transactions: a marker between the coordinator's answer and the append breaks the guard") {
+TEST_CASE("transactions: a marker between the coordinator's response and the append breaks the guard") {
   ClusterWorld cluster(brokers, with_one_coordinator);
   cluster.as_client([&](Env& env) {
     Transactor producer(env, ClusterWorld::address(1));

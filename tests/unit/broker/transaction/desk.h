@@ -7,7 +7,7 @@
 
 #include "broker/coordinator/transaction/transaction_machine.h"
 
-namespace faultline::txn {
+namespace faultline::transaction {
 
 template <class T>
 ErrorCode code_of(const Outcome<T>& outcome) {
@@ -19,7 +19,7 @@ struct Desk {
   metadata::ClusterImage image;
   RandomStream random{1};
   Step step{.now = Time(1h), .wall_ms = 1'000'000, .image = image, .random = random};  // its records are the whole log
-  std::unique_ptr<Transactions> machine = std::make_unique<Transactions>(commons);
+  std::unique_ptr<TransactionMachine> machine = std::make_unique<TransactionMachine>(commons);
   std::string id = "payments";
   std::int64_t next_producer_id = 7;
 
@@ -58,7 +58,7 @@ struct Desk {
   void load() {
     std::map<Blob, std::size_t> last;
     for (std::size_t i = 0; i < step.records.size(); ++i) last[step.records[i].key] = i;
-    machine = std::make_unique<Transactions>(commons);
+    machine = std::make_unique<TransactionMachine>(commons);
     for (std::size_t i = 0; i < step.records.size(); ++i) {
       const coordinator::StateRecord& record = step.records[i];
       if (last[record.key] != i && random.chance({3, 4})) continue;
@@ -85,4 +85,4 @@ struct Desk {
   }
 };
 
-}  // namespace faultline::txn
+}  // namespace faultline::transaction

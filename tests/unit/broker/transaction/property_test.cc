@@ -5,7 +5,7 @@
 #include "broker/catalog/bugs.h"
 #include "desk.h"
 
-namespace faultline::txn {
+namespace faultline::transaction {
 namespace {
 
 struct RandomHistory : Desk {
@@ -84,4 +84,4 @@ TEST_CASE("txn: each transaction gets its markers once, on all of its partitions
   }
 }
 
-}  // namespace faultline::txn
+}  // namespace faultline::transaction

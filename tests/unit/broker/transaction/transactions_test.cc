@@ -1,7 +1,7 @@
 // The rules of the transaction coordinator, one by one.
 #include "desk.h"
 
-namespace faultline::txn {
+namespace faultline::transaction {
 
 TEST_CASE_METHOD(Desk, "txn: an id that was never used gets epoch 0, and each init fences the holder before") {
   CHECK(code_of(init({}, 0)) == ErrorCode::invalid_transaction_timeout);
@@ -130,7 +130,7 @@ TEST_CASE_METHOD(Desk, "txn: an idle id expires, a prepared one does not") {
   CHECK(commons.bytes == 0);
 }
 
-TEST_CASE_METHOD(Desk, "txn: a flood of ids is refused at the bound, known ids work on, and old ids make room") {
+TEST_CASE_METHOD(Desk, "txn: a flood of ids is refused at the bound, known ids work on, and old ids free space") {
   commons.bytes_max = 64 << 10;
   const Producer honest = init().value();
   ErrorCode last = ErrorCode::none;
@@ -150,7 +150,7 @@ TEST_CASE_METHOD(Desk, "txn: a flood of ids is refused at the bound, known ids w
   CHECK(init().has_value());
 }
 
-TEST_CASE_METHOD(Desk, "txn: long ids and wide transactions leave room for ordinary ones, also under the next coordinator") {
+TEST_CASE_METHOD(Desk, "txn: long ids and wide transactions leave space for ordinary ones, also under the next coordinator") {
   commons.bytes_max = 16 << 20;
   const bool wide = GENERATE(false, true);
   int refused = 0;
@@ -201,4 +201,4 @@ TEST_CASE("txn: records have the layout of Kafka's TransactionLogKey and Transac
   for (std::size_t size = 0; size < flexible.size(); ++size) CHECK(!decode_value(Bytes(flexible).first(size)));
 }
 
-}  // namespace faultline::txn
+}  // namespace faultline::transaction

@@ -80,23 +80,23 @@ TEST_CASE("backend: epoll and io_uring run in one process at the same time and t
     world->run([&](Env& env) {
       const std::unique_ptr<Listener> listener = env.network.listen({"127.0.0.1", 0}).value();
       where.set_value(listener->local());
-      const std::unique_ptr<Stream> stream = listener->accept(patience(env)).value();
+      const std::unique_ptr<Stream> stream = listener->accept(test_deadline(env)).value();
       std::array<std::uint8_t, 64> buffer;
       for (;;) {
-        const std::size_t count = stream->read_some(buffer, patience(env)).value();
+        const std::size_t count = stream->read_some(buffer, test_deadline(env)).value();
         if (count == 0) break;
-        write_all(*stream, Bytes(buffer).first(count), patience(env)).value();
+        write_all(*stream, Bytes(buffer).first(count), test_deadline(env)).value();
       }
     });
   });
   int answered = 0;
   open_world(IoBackend::epoll)->run([&](Env& env) {
-    const std::unique_ptr<Stream> stream = env.network.connect(where.get_future().get(), patience(env)).value();
+    const std::unique_ptr<Stream> stream = env.network.connect(where.get_future().get(), test_deadline(env)).value();
     for (int i = 0; i < rounds; ++i) {
       const std::string text = std::to_string(i);
-      write_all(*stream, as_bytes(text), patience(env)).value();
+      write_all(*stream, as_bytes(text), test_deadline(env)).value();
       std::string echo(text.size(), ' ');
-      read_exactly(*stream, {reinterpret_cast<std::uint8_t*>(echo.data()), echo.size()}, patience(env)).value();
+      read_exactly(*stream, {reinterpret_cast<std::uint8_t*>(echo.data()), echo.size()}, test_deadline(env)).value();
       answered += echo == text ? 1 : 0;
     }
   });
@@ -119,20 +119,20 @@ TEST_CASE("backend: a cancelled read ends no other connection's read, however lo
     int ended_early = 0;
     bool over = false;
     for (int i = 0; i < connections; ++i) {
-      clients.push_back(env.network.connect(listener->local(), patience(env)).value());
-      servers.push_back(listener->accept(patience(env)).value());
+      clients.push_back(env.network.connect(listener->local(), test_deadline(env)).value());
+      servers.push_back(listener->accept(test_deadline(env)).value());
     }
     std::array<std::uint8_t, 64> buffer;
     const auto exchange = [&](std::size_t i) {
-      write_all(*clients[i], as_bytes("x"), patience(env)).value();
-      REQUIRE(servers[i]->read_some(buffer, patience(env)).value() == 1);
+      write_all(*clients[i], as_bytes("x"), test_deadline(env)).value();
+      REQUIRE(servers[i]->read_some(buffer, test_deadline(env)).value() == 1);
     };
     // Every slot has been used for a read of one of the connections, which then wait in their next read.
     for (std::size_t i = 0; i < 2 * entries_in_ring; ++i) exchange(i % connections);
     for (const std::unique_ptr<Stream>& stream : servers) {
       idle.spawn("idle", [&over, &ended_early, &env, &stream = *stream] {
         std::array<std::uint8_t, 64> mine;
-        const Result<std::size_t> count = stream.read_some(mine, patience(env));
+        const Result<std::size_t> count = stream.read_some(mine, test_deadline(env));
         if (!over) ++ended_early;
       });
     }

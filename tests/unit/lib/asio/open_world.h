@@ -16,6 +16,6 @@ inline std::unique_ptr<RealWorld> open_world(IoBackend backend, const std::strin
   return std::move(*world);
 }
 
-inline Time patience(Env& env) { return after(env.clock.now(), 30s); }
+inline Time test_deadline(Env& env) { return after(env.clock.now(), 30s); }
 
 }  // namespace faultline

@@ -88,10 +88,10 @@ TEST_CASE("real world: SIGTERM and SIGINT are waited for instead of ending the p
     world->run([&](Env& env) {
       CHECK(world->wait_signal(after(env.clock.now(), 1ms)).error() == Errc::timed_out);
       REQUIRE(raise(SIGTERM) == 0);
-      CHECK(world->wait_signal(patience(env)).value() == SIGTERM);
+      CHECK(world->wait_signal(test_deadline(env)).value() == SIGTERM);
       TaskGroup group(env.tasks);
       int seen = 0;
-      group.spawn("waiter", [&] { seen = world->wait_signal(patience(env)).value(); });
+      group.spawn("waiter", [&] { seen = world->wait_signal(test_deadline(env)).value(); });
       REQUIRE(yield().has_value());
       REQUIRE(raise(SIGINT) == 0);
       group.join();
@@ -105,7 +105,7 @@ TEST_CASE("real world: running out of descriptors fails an accept with resource_
     const std::unique_ptr<RealWorld> world = open_world(backend);
     world->run([&](Env& env) {
       const std::unique_ptr<Listener> listener = env.network.listen({"127.0.0.1", 0}).value();
-      const std::unique_ptr<Stream> client = env.network.connect(listener->local(), patience(env)).value();
+      const std::unique_ptr<Stream> client = env.network.connect(listener->local(), test_deadline(env)).value();
       rlimit before{};
       REQUIRE(getrlimit(RLIMIT_NOFILE, &before) == 0);
       // The lowest free descriptor is the first that the limit forbids.
@@ -114,11 +114,11 @@ TEST_CASE("real world: running out of descriptors fails an accept with resource_
       ::close(lowest_free);
       const rlimit full{static_cast<rlim_t>(lowest_free), before.rlim_max};
       REQUIRE(setrlimit(RLIMIT_NOFILE, &full) == 0);
-      const Result<std::unique_ptr<Stream>> refused = listener->accept(patience(env));
+      const Result<std::unique_ptr<Stream>> refused = listener->accept(test_deadline(env));
       REQUIRE(setrlimit(RLIMIT_NOFILE, &before) == 0);
       REQUIRE_FALSE(refused.has_value());
       CHECK(refused.error() == Errc::resource_exhausted);
-      CHECK(listener->accept(patience(env)).has_value());
+      CHECK(listener->accept(test_deadline(env)).has_value());
     });
   });
 }
@@ -127,8 +127,8 @@ TEST_CASE("real world: names are resolved, and an unknown name is unreachable") 
   over_each_backend([](IoBackend backend) {
     open_world(backend)->run([&](Env& env) {
       const std::unique_ptr<Listener> listener = env.network.listen({"localhost", 0}).value();
-      CHECK(env.network.connect({"localhost", listener->local().port}, patience(env)).has_value());
-      CHECK(env.network.connect({"no-such-host.invalid", 9092}, patience(env)).error() == Errc::unreachable);
+      CHECK(env.network.connect({"localhost", listener->local().port}, test_deadline(env)).has_value());
+      CHECK(env.network.connect({"no-such-host.invalid", 9092}, test_deadline(env)).error() == Errc::unreachable);
       CHECK(env.network.listen({"192.0.2.1", 0}).error() == Errc::unreachable);  // TEST-NET-1: never ours
       CHECK(env.network.listen({"", 9092}).error() == Errc::invalid_argument);
     });

@@ -42,7 +42,7 @@ void when_cancelled(Nodes& nodes, Calls&& calls) {
 TEST_CASE("cancellation: ends a suspended read, and the stream can be used by others afterwards") {
   in_every_world([](Nodes& nodes) {
     Connection c = connect(nodes);
-    CHECK(cancelled_while_waiting(nodes, [&] { return receive_some(*c.client, 10, patience(nodes.a)); }) == Errc::cancelled);
+    CHECK(cancelled_while_waiting(nodes, [&] { return receive_some(*c.client, 10, test_deadline(nodes.a)); }) == Errc::cancelled);
     send(nodes.b, *c.server, "later");
     CHECK(receive(nodes.a, *c.client, 5) == "later");
   });
@@ -52,7 +52,7 @@ TEST_CASE("cancellation: ends a suspended write") {
   in_every_world([](Nodes& nodes) {
     Connection c = connect(nodes);
     const Slice block = Slice::copy_of(std::string(64 * 1024 * 1024, 'x'));
-    CHECK(cancelled_while_waiting(nodes, [&] { return write_all(*c.client, block.bytes(), patience(nodes.a)); }) ==
+    CHECK(cancelled_while_waiting(nodes, [&] { return write_all(*c.client, block.bytes(), test_deadline(nodes.a)); }) ==
           Errc::cancelled);
   });
 }
@@ -60,9 +60,9 @@ TEST_CASE("cancellation: ends a suspended write") {
 TEST_CASE("cancellation: ends a suspended accept, and the listener goes on") {
   in_every_world([](Nodes& nodes) {
     const std::unique_ptr<Listener> listener = need(nodes.a.network.listen({nodes.a_host, 0}));
-    CHECK(cancelled_while_waiting(nodes, [&] { return listener->accept(patience(nodes.a)); }) == Errc::cancelled);
-    const std::unique_ptr<Stream> client = need(nodes.b.network.connect(listener->local(), patience(nodes.b)));
-    CHECK(need(listener->accept(patience(nodes.a))) != nullptr);
+    CHECK(cancelled_while_waiting(nodes, [&] { return listener->accept(test_deadline(nodes.a)); }) == Errc::cancelled);
+    const std::unique_ptr<Stream> client = need(nodes.b.network.connect(listener->local(), test_deadline(nodes.b)));
+    CHECK(need(listener->accept(test_deadline(nodes.a))) != nullptr);
   });
 }
 
@@ -79,13 +79,13 @@ TEST_CASE("cancellation: is sticky, so every network call of a cancelled fiber f
     when_cancelled(nodes, [&] {
       const std::string text = "x";
       const Bytes piece = as_bytes(text);
-      CHECK(code_of(receive_some(*c.client, 10, patience(nodes.a))) == Errc::cancelled);
-      CHECK(code_of(c.client->write_some(std::span<const Bytes>(&piece, 1), patience(nodes.a))) == Errc::cancelled);
+      CHECK(code_of(receive_some(*c.client, 10, test_deadline(nodes.a))) == Errc::cancelled);
+      CHECK(code_of(c.client->write_some(std::span<const Bytes>(&piece, 1), test_deadline(nodes.a))) == Errc::cancelled);
       CHECK(code_of(c.client->shutdown_write()) == Errc::cancelled);
-      CHECK(code_of(listener->accept(patience(nodes.a))) == Errc::cancelled);
+      CHECK(code_of(listener->accept(test_deadline(nodes.a))) == Errc::cancelled);
       CHECK(code_of(nodes.a.network.listen({nodes.a_host, 0})) == Errc::cancelled);
-      CHECK(code_of(nodes.a.network.connect(c.listener->local(), patience(nodes.a))) == Errc::cancelled);
-      CHECK(code_of(sleep_until(patience(nodes.a))) == Errc::cancelled);
+      CHECK(code_of(nodes.a.network.connect(c.listener->local(), test_deadline(nodes.a))) == Errc::cancelled);
+      CHECK(code_of(sleep_until(test_deadline(nodes.a))) == Errc::cancelled);
       CHECK(code_of(yield()) == Errc::cancelled);
     });
     CHECK(receive(nodes.a, *c.client, 18) == "waiting to be read");
@@ -97,7 +97,7 @@ TEST_CASE("cancellation: is sticky, so every network call of a cancelled fiber f
 TEST_CASE("cancellation: is sticky, so every disk call of a cancelled fiber fails and changes nothing") {
   in_every_world([](Nodes& nodes) {
     Disk& disk = nodes.a.disk;
-    const Time deadline = patience(nodes.a);
+    const Time deadline = test_deadline(nodes.a);
     const std::unique_ptr<File> file = need(disk.open("file", OpenMode::create_new, deadline));
     const Slice text = Slice::copy_of("before");
     need(file->write_at(0, std::span<const Slice>(&text, 1), deadline));

@@ -46,7 +46,7 @@ TEST_CASE("clock: a deadline that is shorter than one armed before comes first")
   in_every_world([](Nodes& nodes) {
     Event never;
     TaskGroup group(nodes.a.tasks);
-    group.spawn("long", [&] { CHECK(code_of(never.wait(patience(nodes.a))) == Errc::cancelled); });
+    group.spawn("long", [&] { CHECK(code_of(never.wait(test_deadline(nodes.a))) == Errc::cancelled); });
     need(yield());
     CHECK(code_of(never.wait(soon(nodes.a))) == Errc::timed_out);
     group.cancel();

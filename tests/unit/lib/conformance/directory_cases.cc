@@ -182,7 +182,7 @@ TEST_CASE("directory: read_whole refuses a file above its limit") {
   });
 }
 
-TEST_CASE("directory: its volume has room, and no more than its size") {
+TEST_CASE("directory: its volume has space, and no more than its size") {
   in_every_world([](Nodes& nodes) {
     const DiskSpace space = need(nodes.a.disk.space(no_deadline));
     CHECK(space.free_bytes > 0);

@@ -11,7 +11,7 @@ TEST_CASE("network: a connection to a port without a listener is refused") {
       const std::unique_ptr<Listener> listener = need(nodes.b.network.listen({nodes.b_host, 0}));
       closed = listener->local();
     }
-    CHECK(code_of(nodes.a.network.connect(closed, patience(nodes.a))) == Errc::connection_refused);
+    CHECK(code_of(nodes.a.network.connect(closed, test_deadline(nodes.a))) == Errc::connection_refused);
   });
 }
 
@@ -53,12 +53,12 @@ TEST_CASE("network: connections are established before they are accepted, and ac
     constexpr int count = 20;
     std::vector<std::unique_ptr<Stream>> clients;
     for (int i = 0; i < count; ++i) {
-      clients.push_back(need(nodes.a.network.connect(listener->local(), patience(nodes.a))));
+      clients.push_back(need(nodes.a.network.connect(listener->local(), test_deadline(nodes.a))));
       send(nodes.a, *clients.back(), std::to_string(100 + i));
     }
     std::vector<std::string> greetings;
     for (int i = 0; i < count; ++i) {
-      const std::unique_ptr<Stream> server = need(listener->accept(patience(nodes.b)));
+      const std::unique_ptr<Stream> server = need(listener->accept(test_deadline(nodes.b)));
       greetings.push_back(receive(nodes.b, *server, 3));
     }
     std::sort(greetings.begin(), greetings.end());
@@ -71,8 +71,8 @@ TEST_CASE("network: an accept that timed out can be followed by one that succeed
   in_every_world([](Nodes& nodes) {
     const std::unique_ptr<Listener> listener = need(nodes.b.network.listen({nodes.b_host, 0}));
     CHECK(code_of(listener->accept(soon(nodes.b))) == Errc::timed_out);
-    const std::unique_ptr<Stream> client = need(nodes.a.network.connect(listener->local(), patience(nodes.a)));
-    const std::unique_ptr<Stream> server = need(listener->accept(patience(nodes.b)));
+    const std::unique_ptr<Stream> client = need(nodes.a.network.connect(listener->local(), test_deadline(nodes.a)));
+    const std::unique_ptr<Stream> server = need(listener->accept(test_deadline(nodes.b)));
     send(nodes.b, *server, "welcome");
     CHECK(receive(nodes.a, *client, 7) == "welcome");
   });
@@ -85,7 +85,7 @@ TEST_CASE("network: closing a listener ends its suspended accepts with closed, a
     int ended = 0;
     for (int i = 0; i < 3; ++i) {
       group.spawn("accept", [&] {
-        CHECK(code_of(listener->accept(patience(nodes.b))) == Errc::closed);
+        CHECK(code_of(listener->accept(test_deadline(nodes.b))) == Errc::closed);
         ++ended;
       });
     }
@@ -94,17 +94,17 @@ TEST_CASE("network: closing a listener ends its suspended accepts with closed, a
     listener->close();
     group.join();
     CHECK(ended == 3);
-    CHECK(code_of(listener->accept(patience(nodes.b))) == Errc::closed);
-    CHECK(code_of(nodes.a.network.connect(listener->local(), patience(nodes.a))) == Errc::connection_refused);
+    CHECK(code_of(listener->accept(test_deadline(nodes.b))) == Errc::closed);
+    CHECK(code_of(nodes.a.network.connect(listener->local(), test_deadline(nodes.a))) == Errc::connection_refused);
   });
 }
 
 TEST_CASE("network: connections that were never accepted are reset when the listener goes") {
   in_every_world([](Nodes& nodes) {
     std::unique_ptr<Listener> listener = need(nodes.b.network.listen({nodes.b_host, 0}));
-    const std::unique_ptr<Stream> client = need(nodes.a.network.connect(listener->local(), patience(nodes.a)));
+    const std::unique_ptr<Stream> client = need(nodes.a.network.connect(listener->local(), test_deadline(nodes.a)));
     listener.reset();
-    CHECK(code_of(receive_all(*client, patience(nodes.a))) == Errc::connection_reset);
+    CHECK(code_of(receive_all(*client, test_deadline(nodes.a))) == Errc::connection_reset);
   });
 }
 
@@ -117,10 +117,10 @@ TEST_CASE("network: hundreds of connections talk at the same time") {
     servers.spawn("acceptor", [&] {
       TaskGroup connections(nodes.b.tasks);
       for (int i = 0; i < count; ++i) {
-        std::unique_ptr<Stream> stream = need(listener->accept(patience(nodes.b)));
+        std::unique_ptr<Stream> stream = need(listener->accept(test_deadline(nodes.b)));
         connections.spawn("echo", [&nodes, stream = std::move(stream)] {
           for (;;) {
-            const std::string text = need(receive_some(*stream, 100, patience(nodes.b)));
+            const std::string text = need(receive_some(*stream, 100, test_deadline(nodes.b)));
             if (text.empty()) break;
             send(nodes.b, *stream, text);
           }
@@ -132,7 +132,7 @@ TEST_CASE("network: hundreds of connections talk at the same time") {
     TaskGroup clients(nodes.a.tasks);
     for (int i = 0; i < count; ++i) {
       clients.spawn("client", [&, i] {
-        const std::unique_ptr<Stream> stream = need(nodes.a.network.connect(listener->local(), patience(nodes.a)));
+        const std::unique_ptr<Stream> stream = need(nodes.a.network.connect(listener->local(), test_deadline(nodes.a)));
         for (int round = 0; round < rounds; ++round) {
           const std::string text = std::to_string(i * rounds + round);
           send(nodes.a, *stream, text);

@@ -1,5 +1,5 @@
-// The real world on trial: one process, one Env, loopback, a directory of its own; over epoll, and over io_uring where the kernel
-// has it.
+// The real world under test: one process, one Env, loopback, a directory of its own; over epoll, and over io_uring where the
+// kernel has it.
 #include "runtime/asio/real_world.h"
 
 #include <cstdlib>

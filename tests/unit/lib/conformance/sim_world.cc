@@ -1,4 +1,4 @@
-// The simulated world on trial: two nodes of a calm world, and of one whose ready fibers run in random order.
+// The simulated world under test: two nodes of a calm world, and of one whose ready fibers run in random order.
 #include "sim/world.h"
 
 #include "runtime/sync.h"

@@ -12,7 +12,7 @@ TEST_CASE("stream: bytes arrive in order, in both directions, however they were 
     const std::string hello = "hello";
     const std::string world = ", world";
     const std::array<Bytes, 3> pieces{as_bytes(hello), Bytes(), as_bytes(world)};
-    const std::size_t written = need(c.client->write_some(pieces, patience(nodes.a)));
+    const std::size_t written = need(c.client->write_some(pieces, test_deadline(nodes.a)));
     REQUIRE(written > 0);
     if (written < 12) send(nodes.a, *c.client, (hello + world).substr(written));
     CHECK(receive(nodes.b, *c.server, 3) == "hel");
@@ -36,7 +36,7 @@ TEST_CASE("stream: a read takes what has arrived, without waiting for the buffer
   in_every_world([](Nodes& nodes) {
     Connection c = connect(nodes);
     send(nodes.a, *c.client, "abc");
-    const std::string part = need(receive_some(*c.server, 1000, patience(nodes.b)));
+    const std::string part = need(receive_some(*c.server, 1000, test_deadline(nodes.b)));
     CHECK_FALSE(part.empty());
     CHECK(std::string("abc").starts_with(part));
   });
@@ -47,11 +47,11 @@ TEST_CASE("stream: after the peer ended its side, what it sent is read, then the
     Connection c = connect(nodes);
     send(nodes.a, *c.client, "question");
     need(c.client->shutdown_write());
-    CHECK(need(receive_all(*c.server, patience(nodes.b))) == "question");
-    CHECK(need(receive_some(*c.server, 10, patience(nodes.b))).empty());  // the end stays the end
+    CHECK(need(receive_all(*c.server, test_deadline(nodes.b))) == "question");
+    CHECK(need(receive_some(*c.server, 10, test_deadline(nodes.b))).empty());  // the end stays the end
     send(nodes.b, *c.server, "answer");
     need(c.server->shutdown_write());
-    CHECK(need(receive_all(*c.client, patience(nodes.a))) == "answer");
+    CHECK(need(receive_all(*c.client, test_deadline(nodes.a))) == "answer");
   });
 }
 
@@ -67,7 +67,7 @@ TEST_CASE("stream: the peer's end or reset is known before its last bytes are re
       } else {
         need(c.client->shutdown_write());
       }
-      for (const Time end = patience(nodes.b); !c.server->peer_has_ended() && nodes.b.clock.now() < end;)
+      for (const Time end = test_deadline(nodes.b); !c.server->peer_has_ended() && nodes.b.clock.now() < end;)
         need(sleep_until(nodes.b.clock.now() + 1ms));
       CHECK(c.server->peer_has_ended());
     });
@@ -78,7 +78,7 @@ TEST_CASE("stream: writing after shutdown_write fails with closed") {
   in_every_world([](Nodes& nodes) {
     Connection c = connect(nodes);
     need(c.client->shutdown_write());
-    CHECK(code_of(write_all(*c.client, as_bytes("x"), patience(nodes.a))) == Errc::closed);
+    CHECK(code_of(write_all(*c.client, as_bytes("x"), test_deadline(nodes.a))) == Errc::closed);
     send(nodes.b, *c.server, "still open");
     CHECK(receive(nodes.a, *c.client, 10) == "still open");
   });
@@ -90,7 +90,7 @@ TEST_CASE("stream: destroying one end is an orderly end for the other if everyth
     send(nodes.a, *c.client, "last words");
     CHECK(receive(nodes.b, *c.server, 10) == "last words");
     c.client.reset();
-    CHECK(need(receive_all(*c.server, patience(nodes.b))).empty());
+    CHECK(need(receive_all(*c.server, test_deadline(nodes.b))).empty());
   });
 }
 
@@ -99,7 +99,7 @@ TEST_CASE("stream: what was written before an orderly end is delivered") {
     Connection c = connect(nodes);
     send(nodes.a, *c.client, "last words");
     c.client.reset();
-    CHECK(need(receive_all(*c.server, patience(nodes.b))) == "last words");
+    CHECK(need(receive_all(*c.server, test_deadline(nodes.b))) == "last words");
   });
 }
 
@@ -111,7 +111,7 @@ TEST_CASE("stream: destroying an end with unread data resets the connection") {
     send(nodes.a, *c.client, "cd");
     // The second piece, or the rest of the first, is unread in any case.
     c.server.reset();
-    CHECK(code_of(receive_all(*c.client, patience(nodes.a))) == Errc::connection_reset);
+    CHECK(code_of(receive_all(*c.client, test_deadline(nodes.a))) == Errc::connection_reset);
   });
 }
 
@@ -121,15 +121,15 @@ TEST_CASE("stream: after a reset the peer reads a prefix of what was sent, then 
     send(nodes.a, *c.client, "unread");
     c.client->reset();
     std::string seen;
-    Result<std::string> part = receive_some(*c.server, 2, patience(nodes.b));
+    Result<std::string> part = receive_some(*c.server, 2, test_deadline(nodes.b));
     while (part.has_value() && !part->empty()) {
       seen += *part;
-      part = receive_some(*c.server, 2, patience(nodes.b));
+      part = receive_some(*c.server, 2, test_deadline(nodes.b));
     }
     CHECK(std::string("unread").starts_with(seen));
     CHECK(code_of(part) == Errc::connection_reset);
-    CHECK(code_of(receive_some(*c.server, 2, patience(nodes.b))) == Errc::connection_reset);
-    CHECK(code_of(write_all(*c.server, as_bytes("x"), patience(nodes.b))) == Errc::connection_reset);
+    CHECK(code_of(receive_some(*c.server, 2, test_deadline(nodes.b))) == Errc::connection_reset);
+    CHECK(code_of(write_all(*c.server, as_bytes("x"), test_deadline(nodes.b))) == Errc::connection_reset);
   });
 }
 
@@ -139,7 +139,7 @@ TEST_CASE("stream: a reset ends the suspended calls of the same end with closed,
     TaskGroup group(nodes.a.tasks);
     bool read_ended = false;
     group.spawn("reader", [&] {
-      CHECK(code_of(receive_some(*c.client, 10, patience(nodes.a))) == Errc::closed);
+      CHECK(code_of(receive_some(*c.client, 10, test_deadline(nodes.a))) == Errc::closed);
       read_ended = true;
     });
     need(yield());
@@ -147,10 +147,10 @@ TEST_CASE("stream: a reset ends the suspended calls of the same end with closed,
     c.client->reset();
     group.join();
     CHECK(read_ended);
-    CHECK(code_of(receive_some(*c.client, 10, patience(nodes.a))) == Errc::closed);
-    CHECK(code_of(write_all(*c.client, as_bytes("x"), patience(nodes.a))) == Errc::closed);
+    CHECK(code_of(receive_some(*c.client, 10, test_deadline(nodes.a))) == Errc::closed);
+    CHECK(code_of(write_all(*c.client, as_bytes("x"), test_deadline(nodes.a))) == Errc::closed);
     CHECK(code_of(c.client->shutdown_write()) == Errc::closed);
-    CHECK(code_of(receive_all(*c.server, patience(nodes.b))) == Errc::connection_reset);
+    CHECK(code_of(receive_all(*c.server, test_deadline(nodes.b))) == Errc::connection_reset);
   });
 }
 
@@ -160,7 +160,7 @@ TEST_CASE("stream: a peer that is gone is noticed by a writer that goes on writi
     c.server.reset();
     const std::string block(64 * 1024, 'x');
     Errc code = Errc::none;
-    while (code == Errc::none) code = code_of(write_all(*c.client, as_bytes(block), patience(nodes.a)));
+    while (code == Errc::none) code = code_of(write_all(*c.client, as_bytes(block), test_deadline(nodes.a)));
     CHECK(code == Errc::connection_reset);
   });
 }
@@ -184,11 +184,11 @@ TEST_CASE("stream: a timed-out read does not disturb a write that waits on the s
     const Slice block = Slice::copy_of(std::string(total, 'w'));
     TaskGroup group(nodes.a.tasks);
     group.spawn("writer", [&] {
-      need(write_all(*c.client, block.bytes(), patience(nodes.a)));
+      need(write_all(*c.client, block.bytes(), test_deadline(nodes.a)));
       need(c.client->shutdown_write());
     });
     for (int round = 0; round < 3; ++round) CHECK(code_of(receive_some(*c.client, 10, soon(nodes.a))) == Errc::timed_out);
-    CHECK(need(receive_all(*c.server, patience(nodes.b))).size() == total);
+    CHECK(need(receive_all(*c.server, test_deadline(nodes.b))).size() == total);
     group.join();
   });
 }
@@ -211,8 +211,8 @@ TEST_CASE("stream: a writer waits for its reader, with bounded memory, and goes 
     CHECK(written < limit);
     TaskGroup group(nodes.b.tasks);
     std::size_t seen = 0;
-    group.spawn("reader", [&] { seen = need(receive_all(*c.server, patience(nodes.b))).size(); });
-    need(write_all(*c.client, std::span<const Slice>(&block, 1), patience(nodes.a)));
+    group.spawn("reader", [&] { seen = need(receive_all(*c.server, test_deadline(nodes.b))).size(); });
+    need(write_all(*c.client, std::span<const Slice>(&block, 1), test_deadline(nodes.a)));
     need(c.client->shutdown_write());
     group.join();
     CHECK(seen == written + block.size());
@@ -230,7 +230,7 @@ TEST_CASE("stream: gathered writes of hundreds of pieces arrive whole") {
       pieces.push_back(Slice::copy_of(piece));
     }
     TaskGroup group(nodes.a.tasks);
-    group.spawn("writer", [&] { need(write_all(*c.client, pieces, patience(nodes.a))); });
+    group.spawn("writer", [&] { need(write_all(*c.client, pieces, test_deadline(nodes.a))); });
     CHECK(receive(nodes.b, *c.server, expected.size()) == expected);
     group.join();
   });

@@ -23,7 +23,7 @@ inline void in_every_world(const std::function<void(Nodes&)>& body) {
 }
 
 /// A deadline that a case which passes never meets: generous, because a loaded machine is slow.
-inline Time patience(Env& env) { return after(env.clock.now(), 30s); }
+inline Time test_deadline(Env& env) { return after(env.clock.now(), 30s); }
 
 /// A deadline that the case expects to meet.
 inline Time soon(Env& env) { return after(env.clock.now(), 20ms); }
@@ -55,18 +55,18 @@ inline Connection connect(Nodes& nodes) {
   Connection connection;
   connection.listener = need(nodes.b.network.listen({nodes.b_host, 0}));
   TaskGroup group(nodes.b.tasks);
-  group.spawn("accept", [&] { connection.server = need(connection.listener->accept(patience(nodes.b))); });
-  connection.client = need(nodes.a.network.connect(connection.listener->local(), patience(nodes.a)));
+  group.spawn("accept", [&] { connection.server = need(connection.listener->accept(test_deadline(nodes.b))); });
+  connection.client = need(nodes.a.network.connect(connection.listener->local(), test_deadline(nodes.a)));
   group.join();
   return connection;
 }
 
-inline void send(Env& env, Stream& stream, std::string_view text) { need(write_all(stream, as_bytes(text), patience(env))); }
+inline void send(Env& env, Stream& stream, std::string_view text) { need(write_all(stream, as_bytes(text), test_deadline(env))); }
 
 /// Exactly `count` bytes.
 inline std::string receive(Env& env, Stream& stream, std::size_t count) {
   std::string text(count, '\0');
-  need(read_exactly(stream, {reinterpret_cast<std::uint8_t*>(text.data()), count}, patience(env)));
+  need(read_exactly(stream, {reinterpret_cast<std::uint8_t*>(text.data()), count}, test_deadline(env)));
   return text;
 }
 

@@ -133,7 +133,7 @@ void Cluster::propose(Env& env, Node& node, std::size_t number) {
       commands.push_back(command_of(ids.back()));
     }
     const raft::ProposalOutcome outcome = node.propose(std::move(commands));
-    if (outcome.refusal != raft::Refusal::none) {
+    if (outcome.rejection != raft::Rejection::none) {
       oracle_.refused(ids);
       continue;
     }
@@ -203,8 +203,8 @@ bool Cluster::has_wanted_voters() {
          std::ranges::all_of(wanted_, [&](std::size_t i) { return voters.contains(machine(i).key); });
 }
 
-bool Cluster::run_until(const std::function<bool()>& reached, Duration patience) {
-  const Time end = after(world_.now(), patience);
+bool Cluster::run_until(const std::function<bool()>& reached, Duration timeout) {
+  const Time end = after(world_.now(), timeout);
   while (!reached()) {
     if (world_.now() >= end) return false;
     world_.run_for(20ms);

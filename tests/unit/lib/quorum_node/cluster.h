@@ -69,8 +69,8 @@ class Cluster {
 
   /// Has a machine's node do something, and waits for it. Requires: the machine runs.
   void call(std::size_t i, const std::function<void(Env&, Node&)>& job);
-  /// Runs until `reached`, looking now and then. Returns: whether it was reached before `patience` was over.
-  bool run_until(const std::function<bool()>& reached, Duration patience);
+  /// Runs until `reached`, looking now and then. Returns: whether it was reached before `timeout` was over.
+  bool run_until(const std::function<bool()>& reached, Duration timeout);
   /// Whether all machines run, and each has applied everything that any of them has.
   bool settled();
   /// The state of each machine, for the message of a test that fails.

@@ -154,7 +154,7 @@ TEST_CASE("quorum node: what was proposed to a leader that is cut off never coun
   cluster.world().partition({old.sim}, others);
   const Id id = cluster.oracle().next_id();
   const raft::ProposalOutcome outcome = old.node->propose({command_of(id)});
-  REQUIRE(outcome.refusal == raft::Refusal::none);
+  REQUIRE(outcome.rejection == raft::Rejection::none);
   cluster.world().schedule(after(cluster.world().now(), 2s), [&] { cluster.world().heal_all(); });
   const auto i = static_cast<std::size_t>(&old - &cluster.machine(0));
   cluster.call(i, [&](Env& env, Node& node) {
@@ -180,7 +180,7 @@ TEST_CASE("quorum node: proposals and reads are for the leader") {
     CHECK(node.read_index(after(env.clock.now(), 1s)).value() == outcome.last.index);
   });
   cluster.call(3, [&](Env& env, Node& node) {
-    CHECK(node.propose({command_of(1)}).refusal == raft::Refusal::not_leader);
+    CHECK(node.propose({command_of(1)}).rejection == raft::Rejection::not_leader);
     CHECK(node.read_index(after(env.clock.now(), 1s)).error() == Errc::unsupported);
     CHECK(node.core().leader() == leader.key);
     CHECK(node.endpoint_of(leader.key.node) == Endpoint{cluster.host(i), 9093});
@@ -193,7 +193,7 @@ TEST_CASE("quorum node: leadership is handed to the node that it is offered to")
   const Cluster::Machine& old = await_leader(cluster);
   cluster.world().run_for(1s);
   const raft::ReplicaKey successor = cluster.machine(&old == &cluster.machine(0) ? 1 : 0).key;
-  REQUIRE(old.node->transfer_leadership(successor).refusal == raft::Refusal::none);
+  REQUIRE(old.node->transfer_leadership(successor).rejection == raft::Rejection::none);
   cluster.world().run_for(100ms);
   CHECK(await_leader(cluster).key == successor);
   finish(cluster);
@@ -212,7 +212,7 @@ TEST_CASE("quorum node: a failed sync ends the node with the disk's error, and i
     CHECK(node.wait_applied(outcome.last, after(env.clock.now(), 1s)).error() == Errc::cancelled);
     CHECK(node.wait_applied(outcome.last, after(env.clock.now(), 1s)).error() == Errc::cancelled);
     CHECK(node.read_index(after(env.clock.now(), 1s)).error() == Errc::cancelled);
-    CHECK(node.propose({command_of(1)}).refusal == raft::Refusal::not_leader);
+    CHECK(node.propose({command_of(1)}).rejection == raft::Rejection::not_leader);
   });
   cluster.world().heal_all();
   cluster.world().run_for(1s);
@@ -222,7 +222,7 @@ TEST_CASE("quorum node: a failed sync ends the node with the disk's error, and i
   finish(cluster);
 }
 
-TEST_CASE("quorum node: a full disk ends the node, and with room again it goes on with everything that was acknowledged") {
+TEST_CASE("quorum node: a full disk ends the node, and with space again it goes on with everything that was acknowledged") {
   const int voters = GENERATE(1, 3);
   Cluster cluster({}, {.voters = voters});
   const Cluster::Machine& leader = await_leader(cluster);
@@ -241,7 +241,7 @@ TEST_CASE("quorum node: one that is told to end does so in the middle of a write
   for (int i = 0; i < 20; ++i) {
     await_leader(cluster);
     cluster.call(0, [&](Env& env, Node& node) {
-      REQUIRE(node.propose({command_of(cluster.oracle().next_id())}).refusal == raft::Refusal::none);
+      REQUIRE(node.propose({command_of(cluster.oracle().next_id())}).rejection == raft::Rejection::none);
       env.tasks.cancel_all();
     });
     REQUIRE(cluster.run_until([&] { return cluster.machine(0).ends.size() > static_cast<std::size_t>(i); }, 1s));
@@ -271,12 +271,12 @@ TEST_CASE("quorum node: a voter that was wiped comes back as an observer, and ta
 
 TEST_CASE("quorum node: a node of another cluster is not listened to") {
   Cluster cluster({}, {.voters = 3, .observers = 1});
-  const std::size_t stranger = cluster.add_observer(true);
-  cluster.machine(stranger).cluster_id = "another";
+  const std::size_t outsider = cluster.add_observer(true);
+  cluster.machine(outsider).cluster_id = "another";
   const raft::Term term = await_leader(cluster).node->core().term();
   cluster.world().run_for(5s);
-  CHECK(cluster.machine(stranger).node->applied() == raft::Index());
-  CHECK(cluster.machine(stranger).node->core().term() == raft::Term());
+  CHECK(cluster.machine(outsider).node->applied() == raft::Index());
+  CHECK(cluster.machine(outsider).node->core().term() == raft::Term());
   CHECK(await_leader(cluster).node->core().term() == term);
 }
 
@@ -330,7 +330,7 @@ TEST_CASE("quorum node: a hundred observers cost little more than their heartbea
   cluster.world().run_for(2s);
   const std::uint64_t before = cluster.world().event_count();
   cluster.world().run_for(10s);
-  // 51 heartbeats to 102 nodes, and their answers: a dozen events of the simulated network each.
+  // 51 heartbeats to 102 nodes, and their responses: a dozen events of the simulated network each.
   CHECK(cluster.world().event_count() - before < 150000);
   CHECK(await_leader(cluster).node->core().term() == term);
   finish(cluster);

@@ -218,7 +218,7 @@ class Chaos {
     if (!world_.up(leader)) return;
     const ProposalOutcome outcome = world_.ask(leader, AddVoter{world_.voter(node)});
     changed(outcome);
-    if (outcome.refusal != Refusal::not_caught_up) return;
+    if (outcome.rejection != Rejection::not_caught_up) return;
     world_.run_for(5ms);  // a sign of life is wanted
     if (world_.up(leader)) changed(world_.ask(leader, AddVoter{world_.voter(node)}));
   }
@@ -234,7 +234,7 @@ class Chaos {
     changed(world_.ask(leader, RemoveVoter{key}));
   }
 
-  void changed(const ProposalOutcome& outcome) { result_.voter_changes += outcome.refusal == Refusal::none ? 1 : 0; }
+  void changed(const ProposalOutcome& outcome) { result_.voter_changes += outcome.rejection == Rejection::none ? 1 : 0; }
 
   bool live_majority(const VoterSet& set) {
     std::size_t alive = 0;
@@ -245,7 +245,7 @@ class Chaos {
   void transfer(int leader, int node) {
     if (!world_.up(leader)) return;
     const auto target = random_.chance({1, 2}) ? std::optional(world_.node(node).key) : std::nullopt;
-    result_.transfers += world_.ask(leader, TransferLeadership{target}).refusal == Refusal::none ? 1 : 0;
+    result_.transfers += world_.ask(leader, TransferLeadership{target}).rejection == Rejection::none ? 1 : 0;
   }
 
   void snapshot(int node) {

@@ -21,7 +21,7 @@ int commit_some(World& world, int count) {
   REQUIRE(leader >= 0);
   for (int i = 0; i < count; ++i) {
     const ProposalOutcome outcome = world.propose(leader, "command");
-    REQUIRE(outcome.refusal == Refusal::none);
+    REQUIRE(outcome.rejection == Rejection::none);
     world.run_for(20ms);
     REQUIRE(world.oracle().committed_end() >= outcome.last.index);
   }
@@ -38,13 +38,13 @@ bool all_have(World& world, Index index) {
 
 int other_than(int node) { return node == 0 ? 1 : 0; }
 
-bool refused(const ProposalOutcome& outcome, Refusal why) { return outcome.refusal == why; }
+bool refused(const ProposalOutcome& outcome, Rejection why) { return outcome.rejection == why; }
 
 /// Asks twice, as an operator does: the leader adds a voter only after it has heard from it.
-Refusal let_vote(World& world, int leader, int node) {
+Rejection let_vote(World& world, int leader, int node) {
   (void)world.ask(leader, AddVoter{world.voter(node)});
   world.run_for(20ms);
-  return world.ask(leader, AddVoter{world.voter(node)}).refusal;
+  return world.ask(leader, AddVoter{world.voter(node)}).rejection;
 }
 
 }  // namespace
@@ -79,11 +79,11 @@ TEST_CASE("thesis 9.6: a follower that was cut off for long returns without an e
   REQUIRE_SOUND(world);
 }
 
-TEST_CASE("raft 5.3: a leader's unreplicated entries give way to those of its successor") {
+TEST_CASE("raft 5.3: a leader's unreplicated entries yield to those of its successor") {
   World world({.seed = 3});
   const int first = commit_some(world, 2);
   world.isolate(first);
-  for (int i = 0; i < 5; ++i) CHECK(world.propose(first, "lost").refusal == Refusal::none);
+  for (int i = 0; i < 5; ++i) CHECK(world.propose(first, "lost").rejection == Rejection::none);
   world.run_for(1s);
   commit_some(world, 2);
   world.heal();
@@ -107,8 +107,8 @@ TEST_CASE("thesis 3.10: leadership is handed over without an election timeout, a
   World world({.seed = 5});
   const int first = commit_some(world, 2);
   const int target = other_than(first);
-  CHECK(refused(world.ask(first, TransferLeadership{world.node(target).key}), Refusal::none));
-  CHECK(refused(world.propose(first, "late"), Refusal::transferring));
+  CHECK(refused(world.ask(first, TransferLeadership{world.node(target).key}), Rejection::none));
+  CHECK(refused(world.propose(first, "late"), Rejection::transferring));
   world.run_for(50ms);
   CHECK(world.core(target).leads());
   REQUIRE_SOUND(world);
@@ -119,10 +119,10 @@ TEST_CASE("thesis 3.10: a leader whose successor does not answer goes on") {
   const int leader = commit_some(world, 1);
   const int target = other_than(leader);
   world.crash(target);
-  CHECK(refused(world.ask(leader, TransferLeadership{world.node(target).key}), Refusal::none));
+  CHECK(refused(world.ask(leader, TransferLeadership{world.node(target).key}), Rejection::none));
   world.run_for(250ms);
-  CHECK(refused(world.propose(leader, "goes on"), Refusal::none));
-  CHECK(refused(world.ask(leader, TransferLeadership{ReplicaKey{NodeId(9), {}}}), Refusal::not_a_voter));
+  CHECK(refused(world.propose(leader, "goes on"), Rejection::none));
+  CHECK(refused(world.ask(leader, TransferLeadership{ReplicaKey{NodeId(9), {}}}), Rejection::not_a_voter));
 }
 
 TEST_CASE("thesis 3.10: a leader that is given no successor picks one that runs, and none that is leaving") {
@@ -136,17 +136,17 @@ TEST_CASE("thesis 3.10: a leader that is given no successor picks one that runs,
     const int there = first_is_gone ? other : one;
     world.crash(gone);
     world.run_for(50ms);
-    CHECK(refused(world.ask(leader, TransferLeadership{}), Refusal::none));
+    CHECK(refused(world.ask(leader, TransferLeadership{}), Rejection::none));
     world.run_for(50ms);
     CHECK(world.core(there).leads());
     REQUIRE_SOUND(world);
     world.restart(gone);
     world.run_for(50ms);
-    CHECK(refused(world.ask(there, TransferLeadership{std::nullopt, {world.node(leader).key.node}}), Refusal::none));
+    CHECK(refused(world.ask(there, TransferLeadership{std::nullopt, {world.node(leader).key.node}}), Rejection::none));
     world.run_for(50ms);
     CHECK(world.core(gone).leads());
     const std::set<NodeId> others{world.node(leader).key.node, world.node(there).key.node};
-    CHECK(refused(world.ask(gone, TransferLeadership{std::nullopt, others}), Refusal::not_a_voter));
+    CHECK(refused(world.ask(gone, TransferLeadership{std::nullopt, others}), Rejection::not_a_voter));
     REQUIRE_SOUND(world);
   }
 }
@@ -157,11 +157,11 @@ TEST_CASE("KIP-853: an observer follows, becomes a voter once it has caught up, 
   world.run_for(500ms);
   CHECK(all_have(world, world.oracle().committed_end()));
   CHECK_FALSE(world.core(1).is_voter());
-  CHECK(let_vote(world, leader, 1) == Refusal::none);
-  CHECK(refused(world.ask(leader, RemoveVoter{world.node(1).key}), Refusal::change_in_progress));
+  CHECK(let_vote(world, leader, 1) == Rejection::none);
+  CHECK(refused(world.ask(leader, RemoveVoter{world.node(1).key}), Rejection::change_in_progress));
   world.run_for(50ms);
   CHECK(world.core(1).is_voter());
-  CHECK(refused(world.ask(leader, AddVoter{world.voter(1)}), Refusal::already_voter));
+  CHECK(refused(world.ask(leader, AddVoter{world.voter(1)}), Rejection::already_voter));
   world.crash(1);
   const Index end = world.oracle().committed_end();
   (void)world.propose(leader, "needs both");
@@ -174,15 +174,15 @@ TEST_CASE("thesis 4.2.1: a node that is not heard of does not become a voter; th
   World world({.seed = 8, .voters = 1, .observers = 1});
   world.crash(1);
   const int leader = commit_some(world, 1);
-  CHECK(refused(world.ask(leader, AddVoter{world.voter(1)}), Refusal::not_caught_up));
-  CHECK(refused(world.ask(leader, RemoveVoter{world.node(0).key}), Refusal::last_voter));
-  CHECK(refused(world.ask(leader, RemoveVoter{world.node(1).key}), Refusal::not_a_voter));
+  CHECK(refused(world.ask(leader, AddVoter{world.voter(1)}), Rejection::not_caught_up));
+  CHECK(refused(world.ask(leader, RemoveVoter{world.node(0).key}), Rejection::last_voter));
+  CHECK(refused(world.ask(leader, RemoveVoter{world.node(1).key}), Rejection::not_a_voter));
 }
 
 TEST_CASE("thesis 4.2.2: a leader that removes itself leads until the change is committed, then another does") {
   World world({.seed = 9});
   const int first = commit_some(world, 1);
-  CHECK(refused(world.ask(first, RemoveVoter{world.node(first).key}), Refusal::none));
+  CHECK(refused(world.ask(first, RemoveVoter{world.node(first).key}), Rejection::none));
   CHECK(world.core(first).leads());
   world.run_for(100ms);
   CHECK_FALSE(world.core(first).leads());
@@ -199,7 +199,7 @@ TEST_CASE("thesis 4.2.2: a voter that alone has the entry that removes it still 
   const int first = commit_some(world, 1);
   const int second = other_than(first);
   world.cut(first, second);
-  CHECK(refused(world.ask(first, RemoveVoter{world.node(first).key}), Refusal::none));
+  CHECK(refused(world.ask(first, RemoveVoter{world.node(first).key}), Rejection::none));
   world.run_for(20ms);
   world.crash(first);
   world.heal();
@@ -213,7 +213,7 @@ TEST_CASE("thesis 4.1: a change of voters that is truncated is undone") {
   const int first = commit_some(world, 2);
   const VoterSet before = world.core(first).voters();
   world.isolate(first);
-  CHECK(refused(world.ask(first, RemoveVoter{world.node(other_than(first)).key}), Refusal::none));
+  CHECK(refused(world.ask(first, RemoveVoter{world.node(other_than(first)).key}), Rejection::none));
   CHECK(world.core(first).voters().size() == 2);
   world.run_for(1s);
   commit_some(world, 1);
@@ -271,10 +271,10 @@ TEST_CASE(
   world.run_for(500ms);
   CHECK_FALSE(world.core(wiped).is_voter());
   CHECK(all_have(world, world.oracle().committed_end()));
-  CHECK(refused(world.ask(leader, AddVoter{world.voter(wiped)}), Refusal::already_voter));
-  CHECK(refused(world.ask(leader, RemoveVoter{old}), Refusal::none));
+  CHECK(refused(world.ask(leader, AddVoter{world.voter(wiped)}), Rejection::already_voter));
+  CHECK(refused(world.ask(leader, RemoveVoter{old}), Rejection::none));
   world.run_for(50ms);
-  CHECK(let_vote(world, leader, wiped) == Refusal::none);
+  CHECK(let_vote(world, leader, wiped) == Rejection::none);
   world.run_for(50ms);
   CHECK(world.core(wiped).is_voter());
   REQUIRE_SOUND(world);
@@ -289,8 +289,8 @@ TEST_CASE("KIP-853: a voter that was down during the replacement of all voters f
     const int leader = world.run_until_leader();
     REQUIRE(leader >= 0);
     const bool joins = node > 2;
-    REQUIRE((joins ? let_vote(world, leader, node) : world.ask(leader, RemoveVoter{world.node(node).key}).refusal) ==
-            Refusal::none);
+    REQUIRE((joins ? let_vote(world, leader, node) : world.ask(leader, RemoveVoter{world.node(node).key}).rejection) ==
+            Rejection::none);
     world.run_for(200ms);
   }
   for (const int node : {0, 1, 2}) world.crash(node);

@@ -186,7 +186,7 @@ TEST_CASE("KIP-853: a node that says that it would never lead is not made a vote
       talk.step(AddVoter{{key(9), ""}});
     }
     REQUIRE(talk.last().proposal.has_value());
-    CHECK(talk.last().proposal->refusal == (votes_only ? Refusal::votes_only : Refusal::none));
+    CHECK(talk.last().proposal->rejection == (votes_only ? Rejection::votes_only : Rejection::none));
   }
 }
 
@@ -328,7 +328,7 @@ TEST_CASE("raft 5.2: only the votes of voters count") {
   CHECK(talk.core().leads());
 }
 
-TEST_CASE("KIP-853: a voter that gets no answers also asks the configured nodes, one after the other, to be served") {
+TEST_CASE("KIP-853: a voter that gets no responses also asks the configured nodes, one after the other, to be served") {
   Config config;
   config.bootstrap = {NodeId(1), NodeId(8), NodeId(9)};
   Talk talk(3, {}, config);
@@ -346,7 +346,7 @@ TEST_CASE("KIP-853: a voter that gets no answers also asks the configured nodes,
   CHECK_FALSE(talk.core().may_lead());
 }
 
-TEST_CASE("KIP-853: a voter that was replaced while it slept learns from the first answer of a later term who leads") {
+TEST_CASE("KIP-853: a voter that was replaced while it slept learns from the first response of a later term who leads") {
   Talk talk(1, {});
   talk.pass(2s);
   talk.ignore();
@@ -357,7 +357,7 @@ TEST_CASE("KIP-853: a voter that was replaced while it slept learns from the fir
   CHECK(std::holds_alternative<Observe>(talk.last().send.front().body));
 }
 
-TEST_CASE("raft 5.1: old requests learn of the new term, old answers are ignored") {
+TEST_CASE("raft 5.1: old requests learn of the new term, old responses are ignored") {
   Talk talk(4, {1});
   talk.hear(2, 3, append(at(1, 2), {}));
   CHECK(talk.said<AppendRejected>().previous == Index(2));
@@ -377,7 +377,7 @@ TEST_CASE("thesis 6.4: a read waits for an entry of the leader's term, then for 
   CHECK(talk.core().commit_index() == Index(2));
   CHECK(talk.last().reads.empty());
   talk.hear(2, term, AppendAccepted{.received = Index(2), .durable = Index(2), .read_round = 0});
-  CHECK(talk.last().reads.empty());  // an answer to what was sent before the read
+  CHECK(talk.last().reads.empty());  // a response to what was sent before the read
   talk.hear(2, term, AppendAccepted{.received = Index(2), .durable = Index(2), .read_round = 1});
   REQUIRE(talk.last().reads.size() == 1);
   CHECK(talk.last().reads[0].index == Index(2));

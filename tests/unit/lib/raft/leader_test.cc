@@ -20,10 +20,10 @@ int lead(Talk& talk) {
   return term;
 }
 
-Refusal asked(Talk& talk, Input input) {
+Rejection asked(Talk& talk, Input input) {
   talk.step(std::move(input));
   REQUIRE(talk.last().proposal.has_value());
-  return talk.last().proposal->refusal;
+  return talk.last().proposal->rejection;
 }
 
 }  // namespace
@@ -43,27 +43,27 @@ TEST_CASE("thesis 4.2.1: an observer is made a voter when it has caught up, unle
   const int term = lead(talk);
   const AddVoter add{.voter = {key(9), ""}};
   talk.hear(9, term, Observe{.last = at(0, 0)});
-  CHECK(asked(talk, add) == Refusal::not_caught_up);
+  CHECK(asked(talk, add) == Rejection::not_caught_up);
   talk.hear(9, term, accepted(2));
-  CHECK(asked(talk, add) == Refusal::not_caught_up);  // it may have died since: it is asked
+  CHECK(asked(talk, add) == Rejection::not_caught_up);  // it may have died since: it is asked
   talk.hear(9, term, accepted(2));
-  CHECK(asked(talk, add) == Refusal::not_caught_up);  // an answer to what was sent before
+  CHECK(asked(talk, add) == Rejection::not_caught_up);  // a response to what was sent before
   AppendAccepted answer = accepted(2);
   answer.read_round = 1;
   talk.hear(9, term, answer);
   talk.pass(1s);
-  CHECK(asked(talk, add) == Refusal::not_caught_up);
+  CHECK(asked(talk, add) == Rejection::not_caught_up);
   answer.read_round = 2;
   talk.hear(9, term, answer);
-  CHECK(asked(talk, add) == Refusal::none);
+  CHECK(asked(talk, add) == Rejection::none);
 }
 
 TEST_CASE("thesis 4.2.2: a leader that removes itself stays until that is committed, whatever is committed before") {
   Talk talk(1, {});
   const int term = lead(talk);
-  CHECK(asked(talk, Propose{{Slice::copy_of("a")}}) == Refusal::none);
+  CHECK(asked(talk, Propose{{Slice::copy_of("a")}}) == Rejection::none);
   talk.hear(3, term, accepted(2));
-  CHECK(asked(talk, RemoveVoter{key(1)}) == Refusal::none);
+  CHECK(asked(talk, RemoveVoter{key(1)}) == Rejection::none);
   talk.synced();
   for (const int voter : {2, 3}) talk.hear(voter, term, accepted(3));
   CHECK(talk.core().commit_index() == Index(3));
@@ -75,12 +75,12 @@ TEST_CASE("thesis 4.2.2: a leader that removes itself stays until that is commit
 TEST_CASE("KIP-853: no voter is removed while those that would stay are silent") {
   Talk talk(1, {});
   const int term = lead(talk);
-  CHECK(asked(talk, RemoveVoter{key(2)}) == Refusal::majority_silent);  // the third has not answered since the election
+  CHECK(asked(talk, RemoveVoter{key(2)}) == Rejection::majority_silent);  // the third has not answered since the election
   talk.hear(3, term, accepted(2));
   talk.pass(1s);
   talk.hear(2, term, accepted(2));  // the third is gone
-  CHECK(asked(talk, RemoveVoter{key(2)}) == Refusal::majority_silent);
-  CHECK(asked(talk, RemoveVoter{key(3)}) == Refusal::none);
+  CHECK(asked(talk, RemoveVoter{key(2)}) == Rejection::majority_silent);
+  CHECK(asked(talk, RemoveVoter{key(3)}) == Rejection::none);
 }
 
 TEST_CASE("KIP-853: the last voter that would lead is not removed") {
@@ -89,9 +89,9 @@ TEST_CASE("KIP-853: the last voter that would lead is not removed") {
   AppendAccepted votes_only = accepted(2);
   votes_only.votes_only = true;
   for (const int voter : {2, 3}) talk.hear(voter, term, votes_only);
-  CHECK(asked(talk, RemoveVoter{key(1)}) == Refusal::none_would_lead);
+  CHECK(asked(talk, RemoveVoter{key(1)}) == Rejection::none_would_lead);
   talk.hear(3, term, accepted(2));  // started again, with the role
-  CHECK(asked(talk, RemoveVoter{key(1)}) == Refusal::none);
+  CHECK(asked(talk, RemoveVoter{key(1)}) == Rejection::none);
 }
 
 TEST_CASE("KIP-853: a voter that is not there is not counted on to lead") {
@@ -99,26 +99,26 @@ TEST_CASE("KIP-853: a voter that is not there is not counted on to lead") {
   const int term = lead(talk);
   talk.hear(4, term, Observe{.last = at(0, 1)});
   talk.hear(4, term, accepted(2));
-  CHECK(asked(talk, AddVoter{{key(4), ""}}) == Refusal::not_caught_up);
+  CHECK(asked(talk, AddVoter{{key(4), ""}}) == Rejection::not_caught_up);
   talk.hear(4, term, AppendAccepted{.received = Index(2), .durable = Index(2), .read_round = 1});
-  CHECK(asked(talk, AddVoter{{key(4), ""}}) == Refusal::none);
+  CHECK(asked(talk, AddVoter{{key(4), ""}}) == Rejection::none);
   talk.synced();
   talk.pass(1s);
   AppendAccepted votes_only = accepted(3);
   votes_only.votes_only = true;
   for (const int voter : {2, 3}) talk.hear(voter, term, votes_only);
-  CHECK(asked(talk, RemoveVoter{key(1)}) == Refusal::none_would_lead);
+  CHECK(asked(talk, RemoveVoter{key(1)}) == Rejection::none_would_lead);
   talk.hear(4, term, accepted(3));
-  CHECK(asked(talk, RemoveVoter{key(1)}) == Refusal::none);
+  CHECK(asked(talk, RemoveVoter{key(1)}) == Rejection::none);
 }
 
 TEST_CASE("thesis 3.10: a successor is told when it has the whole log, and the voters do not change meanwhile") {
   Talk talk(1, {});
   const int term = lead(talk);
-  CHECK(asked(talk, Propose{{Slice::copy_of("a")}}) == Refusal::none);
+  CHECK(asked(talk, Propose{{Slice::copy_of("a")}}) == Rejection::none);
   talk.ignore();
-  CHECK(asked(talk, TransferLeadership{key(2)}) == Refusal::none);
-  CHECK(asked(talk, RemoveVoter{key(3)}) == Refusal::transferring);
+  CHECK(asked(talk, TransferLeadership{key(2)}) == Rejection::none);
+  CHECK(asked(talk, RemoveVoter{key(3)}) == Rejection::transferring);
   CHECK(talk.silent());
   talk.hear(2, term, accepted(3));
   talk.said<TimeoutNow>();
@@ -139,7 +139,7 @@ TEST_CASE("raft 5.3: a follower that has lost what it had acknowledged gets it a
   CHECK(again.entries.size() == 2);
 }
 
-TEST_CASE("raft 7: a snapshot of which nothing arrives gives way to a newer one") {
+TEST_CASE("raft 7: a snapshot of which nothing arrives yields to a newer one") {
   Talk talk(1, {1});
   const int term = lead(talk);
   const auto take_snapshot = [&](int index) {
@@ -166,8 +166,8 @@ TEST_CASE("thesis 4.2.1: an observer that answers at once, but lacks committed e
   const int term = lead(talk);
   const AddVoter add{.voter = {key(9), ""}};
   talk.hear(9, term, Observe{.last = at(0, 0)});
-  CHECK(asked(talk, add) == Refusal::not_caught_up);
+  CHECK(asked(talk, add) == Rejection::not_caught_up);
   talk.step(ReadIndex{.id = 1});
   talk.hear(9, term, AppendAccepted{.received = Index(1), .durable = Index(1), .read_round = 1});
-  CHECK(asked(talk, add) == Refusal::not_caught_up);
+  CHECK(asked(talk, add) == Rejection::not_caught_up);
 }

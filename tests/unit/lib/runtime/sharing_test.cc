@@ -1,4 +1,4 @@
-// How fibers share the processor (give_way) and memory (MemoryPool).
+// How fibers share the processor (maybe_yield) and memory (MemoryPool).
 #include <catch2/catch.hpp>
 #include <deque>
 #include <string>
@@ -31,13 +31,13 @@ class TimedWorld final : public Tasks, public Clock {
 
 constexpr std::size_t megabyte = 1'000'000;
 
-TEST_CASE("give_way: among a hundred busy fibers the loop turns every millisecond, and a short piece of work goes first") {
+TEST_CASE("maybe_yield: among a hundred busy fibers the loop turns every millisecond, and a short piece of work goes first") {
   FiberStackPool stacks;
   TimedWorld world(stacks);
   for (int i = 0; i < 100; ++i) {
     world.spawn_root("busy", [&] {
       for (;;) {
-        give_way_before(500us);
+        maybe_yield_before(500us);
         world.work(500us);
       }
     });
@@ -49,7 +49,7 @@ TEST_CASE("give_way: among a hundred busy fibers the loop turns every millisecon
   }
   bool done = false;
   world.spawn_root("short", [&] {
-    give_way();
+    maybe_yield();
     done = true;
   });
   world.run_ready();
@@ -58,7 +58,7 @@ TEST_CASE("give_way: among a hundred busy fibers the loop turns every millisecon
   CHECK_FALSE(world.has_ready());
 }
 
-TEST_CASE("memory pool: large charges leave room for smaller ones, and the smallest are always granted") {
+TEST_CASE("memory pool: large charges leave space for smaller ones, and the smallest are always granted") {
   MemoryPool pool(100 * megabyte);
   std::deque<MemoryAccount> accounts;
   std::deque<MemoryCharge> charges;

@@ -64,18 +64,18 @@ raft::AppendRequest committed_after(raft::Position last, raft::Term term, const 
 
 Slice command_of(const metadata::Record& record) { return metadata::encode({&record, 1}); }
 
-TEST_CASE("members: the key is not sent, and a proof that is replayed, reflected, cut or relayed fails") {
+TEST_CASE("authentication: the key is not sent, and a proof that is replayed, reflected, cut or relayed fails") {
   ClusterWorld cluster(brokers);
   cluster.as_client([&](Env& env) {
     const Handshake heard = overhear(env);
     for (const Slice& frame : {heard.hello, heard.challenge, heard.response})
       CHECK(std::ranges::search(frame.bytes(), test_key.secret).empty());
     for (const std::size_t attempt : {0U, 1U, 2U}) {
-      RawClient stranger(env, ClusterWorld::controller_address(1));
-      send_frame(stranger.stream(), heard.hello);
-      const Slice challenge = *stranger.next_frame();
-      send_frame(stranger.stream(), std::array{heard.response, challenge.from(32), Slice()}[attempt]);
-      CHECK_FALSE(counts_as_member(stranger));
+      RawClient outsider(env, ClusterWorld::controller_address(1));
+      send_frame(outsider.stream(), heard.hello);
+      const Slice challenge = *outsider.next_frame();
+      send_frame(outsider.stream(), std::array{heard.response, challenge.from(32), Slice()}[attempt]);
+      CHECK_FALSE(counts_as_member(outsider));
     }
     RawClient relay(env, ClusterWorld::controller_address(2));
     send_frame(relay.stream(), heard.hello);
@@ -85,7 +85,7 @@ TEST_CASE("members: the key is not sent, and a proof that is replayed, reflected
   });
 }
 
-TEST_CASE("members: a wrong key fails at both ends, with one line in the log of each") {
+TEST_CASE("authentication: a wrong key fails at both ends, with one line in the log of each") {
   ClusterWorld cluster(brokers);
   int lines = 0;
   cluster.world.on_event(
@@ -98,14 +98,14 @@ TEST_CASE("members: a wrong key fails at both ends, with one line in the log of 
   CHECK(lines == 2);
 }
 
-TEST_CASE("members: only a member can raise a term") {
+TEST_CASE("authentication: only a member can raise a term") {
   const bool with_key = GENERATE(false, true);
   ClusterWorld cluster(brokers);
   forge(cluster, with_key, 1, raft::Term(50), raft::VoteRequest{});
   CHECK((cluster.broker(1).quorum().core().term() >= raft::Term(50)) == with_key);
 }
 
-TEST_CASE("members: a stranger's fetches in the name of a follower acknowledge nothing") {
+TEST_CASE("authentication: an unauthenticated peer's fetches in the name of a follower acknowledge nothing") {
   ClusterWorld cluster(brokers);
   std::int32_t leader = 0;
   cluster.as_client([&](Env& env) {
@@ -119,20 +119,20 @@ TEST_CASE("members: a stranger's fetches in the name of a follower acknowledge n
     RawClient producer(env, ClusterWorld::address(leader));
     producer.send(produce_request("t", 0, batch_of({"x"}), -1, 500), newest_produce);
     static_cast<void>(sleep_until(env.clock.now() + 100ms));
-    RawClient stranger(env, ClusterWorld::address(leader));
+    RawClient outsider(env, ClusterWorld::address(leader));
     protocol::FetchRequest request = fetch_request("t", 0, 1);
     request.replica_id = other_than(leader);
-    CHECK(only(stranger.call(request, 4)).error_code == ErrorCode::cluster_authorization_failed);
-    stranger.end();
+    CHECK(only(outsider.call(request, 4)).error_code == ErrorCode::cluster_authorization_failed);
+    outsider.end();
     CHECK(only(producer.receive<protocol::ProduceResponse>(newest_produce)).error_code == ErrorCode::request_timed_out);
   });
 }
 
-TEST_CASE("members: an impossible term, leader, entry or snapshot of a member is refused and not stored") {
+TEST_CASE("authentication: an impossible term, leader, entry or snapshot of a member is refused and not stored") {
   ClusterWorld cluster(brokers);
   cluster.world.run_for(1s);
   int refusals = 0;
-  cluster.broker(1).quorum().on_refusal([&](const Error&) { ++refusals; });
+  cluster.broker(1).quorum().on_rejection([&](const Error&) { ++refusals; });
   const raft::Core& core = cluster.broker(1).quorum().core();
   const raft::Position last = core.log().last();
   const raft::Term later = last.term + 5;
@@ -148,7 +148,7 @@ TEST_CASE("members: an impossible term, leader, entry or snapshot of a member is
   CHECK(core.log().last() == last);
 }
 
-TEST_CASE("members: a committed record that does not fit the metadata ends no node, now or at its next start") {
+TEST_CASE("authentication: a committed record that does not fit the metadata ends no node, now or at its next start") {
   ClusterWorld cluster(brokers);
   cluster.world.run_for(1s);
   const raft::Position last = cluster.broker(1).quorum().core().log().last();
