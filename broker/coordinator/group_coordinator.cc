@@ -1,7 +1,9 @@
-#include <memory>
-
-#include "broker/coordinator/group/group_machine.h"
 #include "broker/coordinator/group_coordinator.h"
+
+#include <algorithm>
+#include <set>
+#include <string_view>
+
 #include "broker/metadata/topic_name.h"
 
 namespace faultline::coordinator {
@@ -28,10 +30,30 @@ void trace_note(Trace& trace, const group::Note& note) {
   }
 }
 
+/// One shard's part of a request about many groups.
+struct ShardWork {
+  std::shared_ptr<Shard> shard;
+  std::vector<std::size_t> verdicts = {};
+  Outcome<> outcome = {};
+};
+
+Outcome<> decide_part(const ShardWork& work, const ManyGroups& groups, const std::vector<GroupVerdict>& verdicts) {
+  if (groups.must_be_fresh) TRY(work.shard->confirm_leading());
+  for (const std::size_t verdict : work.verdicts) {
+    maybe_yield();
+    const auto decision = [&](group::GroupMachine& machine, Step& step) {
+      groups.decide(machine, step, verdicts[verdict].index);
+    };
+    TRY(work.shard->step<group::GroupMachine>(decision));
+  }
+  return {};
+}
+
 }  // namespace
 
 GroupCoordinator::GroupCoordinator(const CoordinatorHost& host, const BrokerConfig& config)
-    : memory_{static_cast<std::size_t>(config.group_coordinator_max_bytes)},
+    : host_(host),
+      memory_{static_cast<std::size_t>(config.group_coordinator_max_bytes)},
       shards_(host, {.topic = metadata::offsets_topic,
                      .make_machine = [this, &config] { return std::make_unique<group::GroupMachine>(config, memory_); },
                      .stepped =
@@ -39,5 +61,50 @@ GroupCoordinator::GroupCoordinator(const CoordinatorHost& host, const BrokerConf
                            for (const group::Note& note : shard.machine<group::GroupMachine>().take_notes())
                              trace_note(trace, note);
                          }}) {}
+
+Outcome<std::shared_ptr<Shard>> GroupCoordinator::shard_of(const std::string& id, EmptyGroupId empty) const {
+  if (id.size() > group::name_bytes_max || (id.empty() && empty == EmptyGroupId::invalid))
+    return ApiError(ErrorCode::invalid_group_id);
+  return shards_.of_key(id);
+}
+
+Outcome<> GroupCoordinator::decide(const std::string& id, EmptyGroupId empty, const Decide& decision) const {
+  const std::shared_ptr<Shard> shard = TRY(shard_of(id, empty));
+  return shard->decide<group::GroupMachine>(decision);
+}
+
+std::vector<GroupVerdict> GroupCoordinator::decide_each(const ManyGroups& groups, MemoryCharge& memory) const {
+  constexpr std::size_t response_bytes_max = 4 * group::group_bytes_max;
+  std::vector<GroupVerdict> verdicts;
+  std::vector<ShardWork> works;
+  std::set<std::string_view> seen;
+  std::size_t bytes = 0;
+  for (std::size_t i = 0; i < groups.ids.size(); ++i, maybe_yield()) {
+    if (!seen.insert(groups.ids[i]).second) continue;
+    const Outcome<std::shared_ptr<Shard>> shard = shard_of(groups.ids[i], EmptyGroupId::valid);
+    verdicts.push_back({i, shard ? ErrorCode::none : shard.error().code});
+    if (!shard) continue;
+    const std::size_t more = groups.response_bytes((*shard)->machine<group::GroupMachine>(), i);
+    if (bytes + more > response_bytes_max) {
+      // After COORDINATOR_LOAD_IN_PROGRESS, clients send another request for the remaining groups.
+      verdicts.back().error = more > response_bytes_max ? ErrorCode::message_too_large : ErrorCode::coordinator_load_in_progress;
+      continue;
+    }
+    bytes += more;
+    auto work = std::find_if(works.begin(), works.end(), [&](const ShardWork& known) { return known.shard == *shard; });
+    if (work == works.end()) work = works.insert(work, ShardWork{*shard});
+    work->verdicts.push_back(verdicts.size() - 1);
+  }
+
+  const bool has_memory = memory.grow(bytes).has_value();
+  for (ShardWork& work : works)
+    work.outcome = has_memory ? decide_part(work, groups, verdicts) : ApiError(ErrorCode::not_coordinator);
+  const Time deadline = after(host_.env.clock.now(), host_.commit_timeout);
+  for (const ShardWork& work : works) {
+    const ErrorCode error = group::code_of(work.outcome ? work.shard->wait_committed(deadline) : work.outcome);
+    for (const std::size_t verdict : work.verdicts) verdicts[verdict].error = error;
+  }
+  return verdicts;
+}
 
 }  // namespace faultline::coordinator

@@ -1,15 +1,47 @@
-// GroupCoordinator: the groups of one broker. It has a GroupMachine (broker/coordinator/group/group_machine.h) for each partition
-// of __consumer_offsets that the broker leads, and the memory that they share.
+// GroupCoordinator: this broker's part in groups. It has a GroupMachine (broker/coordinator/group/group_machine.h) for each
+// partition of __consumer_offsets that the broker leads, and the memory budget that these machines share.
+//
+// Like TransactionCoordinator, it finds the shard of a request, lets the machine decide, and waits until the records of the
+// decision are committed. The handlers (broker/server/handlers/groups) only deal with the versions of requests and with the
+// connection.
 #pragma once
 
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
 #include "broker/config/broker_config.h"
+#include "broker/coordinator/group/group_machine.h"
 #include "broker/coordinator/group/memory.h"
 #include "broker/coordinator/shards.h"
+#include "runtime/memory_pool.h"
 
 namespace faultline::coordinator {
 
+/// Whether an API accepts the empty group id. For old clients, the offset and admin APIs do.
+enum class EmptyGroupId : std::uint8_t { valid, invalid };
+
+/// A request about many groups. A group that the request names twice is handled once.
+struct ManyGroups {
+  std::vector<std::string> ids;
+  /// Estimates the size of the response for the group at an index of `ids`.
+  std::function<std::size_t(const group::GroupMachine&, std::size_t)> response_bytes;
+  /// Computes the response for the group at an index of `ids`.
+  std::function<void(group::GroupMachine&, Step&, std::size_t)> decide;
+  bool must_be_fresh = false;  // whether to call Shard::confirm_leading() first
+};
+
+struct GroupVerdict {
+  std::size_t index = 0;              // in ManyGroups::ids
+  ErrorCode error = ErrorCode::none;  // after an error, the caller must discard what `decide` has computed
+};
+
 class GroupCoordinator {
  public:
+  using Decide = std::function<void(group::GroupMachine&, Step&)>;
+
   /// `config` outlives this.
   GroupCoordinator(const CoordinatorHost& host, const BrokerConfig& config);
 
@@ -17,7 +49,15 @@ class GroupCoordinator {
   Result<> run() { return shards_.run(); }
   Shards& shards() { return shards_; }
 
+  /// Errors: INVALID_GROUP_ID, NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS.
+  Outcome<std::shared_ptr<Shard>> shard_of(const std::string& id, EmptyGroupId empty) const;
+  /// Calls Shard::decide() on the group's shard. Suspends. Errors: as shard_of() and Shard::decide().
+  Outcome<> decide(const std::string& id, EmptyGroupId empty, const Decide& decision) const;
+  /// Charges `memory` for all responses, takes a step for each group, and then waits for the commits of all shards. Suspends.
+  std::vector<GroupVerdict> decide_each(const ManyGroups& groups, MemoryCharge& memory) const;
+
  private:
+  const CoordinatorHost host_;
   group::GroupMemory memory_;
   Shards shards_;
 };

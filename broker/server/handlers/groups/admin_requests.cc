@@ -3,11 +3,13 @@
 
 #include "broker/coordinator/group_coordinator.h"
 #include "broker/server/handlers/authorized_operations.h"
-#include "broker/server/handlers/groups/shard_access.h"
+#include "broker/server/handlers/groups/handlers.h"
 
 namespace faultline {
 namespace {
 
+using coordinator::ManyGroups;
+using coordinator::Shard;
 using coordinator::Step;
 using group::GroupMachine;
 
@@ -21,7 +23,7 @@ std::vector<Description> describe_groups(GroupCall& call, const std::vector<std:
       .response_bytes = [&](const GroupMachine& machine, std::size_t i) { return machine.description_bytes(ids[i]); },
       .decide = [&](GroupMachine& machine, Step& step, std::size_t i) { described[i] = describe(machine, step, ids[i]); }};
   std::vector<Description> responses;
-  for (const auto& [i, error] : decide_each(call, groups)) {
+  for (const auto& [i, error] : call.groups().decide_each(groups, call.memory)) {
     Description& response =
         responses.emplace_back(error == ErrorCode::none ? std::move(described[i]) : group::error_response<Description>(error));
     response.group_id = ids[i];
@@ -31,10 +33,10 @@ std::vector<Description> describe_groups(GroupCall& call, const std::vector<std:
 }
 
 Outcome<protocol::ListGroupsResponse> list_groups(GroupCall& call, const protocol::ListGroupsRequest& request) {
-  const std::vector<ShardRef> shards = TRY(call.context.broker.groups().shards().all());
+  const std::vector<std::shared_ptr<Shard>> shards = TRY(call.groups().shards().all());
   std::size_t bytes = 0;
   std::size_t count = 0;
-  for (const ShardRef& shard : shards) {
+  for (const std::shared_ptr<Shard>& shard : shards) {
     bytes += shard->machine<GroupMachine>().list_bytes();
     count += shard->machine<GroupMachine>().group_count();
     maybe_yield();
@@ -42,8 +44,9 @@ Outcome<protocol::ListGroupsResponse> list_groups(GroupCall& call, const protoco
   if (!call.memory.grow(2 * bytes)) return ApiError(ErrorCode::coordinator_not_available);
   protocol::ListGroupsResponse response;
   response.groups.reserve(count);
-  for (const ShardRef& shard : shards) {
-    const Outcome<> listed = decide_on(shard, [&](GroupMachine& machine, Step&) { machine.list(request, response.groups); });
+  for (const std::shared_ptr<Shard>& shard : shards) {
+    const Outcome<> listed =
+        shard->decide<GroupMachine>([&](GroupMachine& machine, Step&) { machine.list(request, response.groups); });
     if (!listed) return ApiError(ErrorCode::coordinator_not_available);
     maybe_yield();
   }
@@ -82,7 +85,7 @@ protocol::DeleteGroupsResponse handle(GroupCall& call, const protocol::DeleteGro
       .response_bytes = [](const GroupMachine&, std::size_t) { return std::size_t{0}; },
       .decide = [&](GroupMachine& machine, Step& step, std::size_t i) { results[i] = machine.delete_group(step, ids[i]); }};
   protocol::DeleteGroupsResponse response;
-  for (const auto& [i, error] : decide_each(call, groups))
+  for (const auto& [i, error] : call.groups().decide_each(groups, call.memory))
     response.results.push_back({ids[i], error == ErrorCode::none ? results[i] : error});
   return response;
 }

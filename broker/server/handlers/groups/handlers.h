@@ -11,7 +11,12 @@ struct GroupCall {
   const protocol::RequestHeader& header;
   /// The memory for a response whose size depends on the group and not on the request. It is held until the response is sent.
   MemoryCharge memory;
+
+  coordinator::GroupCoordinator& groups() const { return context.broker.groups(); }
 };
+
+/// Errors: UNSUPPORTED_VERSION, unless the cluster has the groups of KIP-848.
+Outcome<> check_consumer_groups(const GroupCall& call);
 
 // member_requests.cc
 protocol::JoinGroupResponse handle(GroupCall& call, const protocol::JoinGroupRequest& request);

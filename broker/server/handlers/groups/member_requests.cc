@@ -1,12 +1,16 @@
 // The requests with which members join a group, stay in it and leave it.
 #include <utility>
 
-#include "broker/server/handlers/groups/shard_access.h"
+#include "broker/coordinator/group_coordinator.h"
+#include "broker/metadata/features.h"
+#include "broker/server/handlers/groups/handlers.h"
 
 namespace faultline {
 namespace {
 
+using coordinator::EmptyGroupId;
 using coordinator::RequestId;
+using coordinator::Shard;
 using coordinator::Step;
 using group::GroupMachine;
 
@@ -34,7 +38,7 @@ Outcome<> charge_response(GroupCall& call, std::size_t bytes) {
 template <class Response, class Ask>
 Outcome<Response> deferred_response(GroupCall& call, const std::string& group_id, Ask ask) {
   constexpr Duration look_interval = 5s;
-  const ShardRef shard = TRY(shard_of_named_group(call, group_id));
+  const std::shared_ptr<Shard> shard = TRY(call.groups().shard_of(group_id, EmptyGroupId::invalid));
   struct OpenRequest {
     group::DeferredResponses& deferred;
     RequestId request_id = deferred.open();
@@ -63,12 +67,12 @@ Outcome<protocol::ConsumerGroupHeartbeatResponse> consumer_heartbeat(GroupCall& 
   // Only the group's coordinator reports that the feature is off, because that error is fatal for clients, and another broker may
   // have just started with old metadata.
   if (const Outcome<> served = check_consumer_groups(call); !served) {
-    TRY(shard_of_group(call, request.group_id));
+    TRY(call.groups().shard_of(request.group_id, EmptyGroupId::valid));
     return served.error();
   }
   TRY(group::check_heartbeat(request, client_of(call), call.context.broker.config()));
   Outcome<protocol::ConsumerGroupHeartbeatResponse> response;
-  TRY(decide_on(shard_of_group(call, request.group_id), [&](GroupMachine& machine, Step& step) {
+  TRY(call.groups().decide(request.group_id, EmptyGroupId::valid, [&](GroupMachine& machine, Step& step) {
     response = machine.heartbeat(step, request, client_of(call));
     if (!response || !response->assignment) return;
     std::size_t bytes = 0;
@@ -79,6 +83,11 @@ Outcome<protocol::ConsumerGroupHeartbeatResponse> consumer_heartbeat(GroupCall& 
 }
 
 }  // namespace
+
+Outcome<> check_consumer_groups(const GroupCall& call) {
+  if (metadata::level_of(call.context.broker.image(), metadata::group_version) > 0) return {};
+  return ApiError(ErrorCode::unsupported_version, "the feature group.version is off in this cluster");
+}
 
 protocol::JoinGroupResponse handle(GroupCall& call, const protocol::JoinGroupRequest& request) {
   auto response = deferred_response<protocol::JoinGroupResponse>(
@@ -104,7 +113,7 @@ protocol::SyncGroupResponse handle(GroupCall& call, const protocol::SyncGroupReq
 // A heartbeat response grants nothing, so it does not wait for a commit. While the shard loads, the error code is NONE, because
 // any other code would make all members join again.
 protocol::HeartbeatResponse handle(GroupCall& call, const protocol::HeartbeatRequest& request) {
-  const Outcome<ShardRef> shard = shard_of_named_group(call, request.group_id);
+  const Outcome<std::shared_ptr<Shard>> shard = call.groups().shard_of(request.group_id, EmptyGroupId::invalid);
   if (!shard)
     return {.error_code = shard.error().code == ErrorCode::coordinator_load_in_progress ? ErrorCode::none : shard.error().code};
   const auto response =
@@ -114,7 +123,7 @@ protocol::HeartbeatResponse handle(GroupCall& call, const protocol::HeartbeatReq
 
 protocol::LeaveGroupResponse handle(GroupCall& call, const protocol::LeaveGroupRequest& request) {
   protocol::LeaveGroupResponse response;
-  const Outcome<> decided = decide_on(shard_of_named_group(call, request.group_id), [&](GroupMachine& machine, Step& step) {
+  const Outcome<> decided = call.groups().decide(request.group_id, EmptyGroupId::invalid, [&](GroupMachine& machine, Step& step) {
     response = machine.leave(step, request, call.header.api_version);
   });
   if (!decided) return group::error_response<protocol::LeaveGroupResponse>(decided.error().code);

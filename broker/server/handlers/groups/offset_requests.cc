@@ -1,12 +1,16 @@
 // The requests that commit, fetch and delete offsets.
 #include <utility>
 
+#include "broker/coordinator/group_coordinator.h"
 #include "broker/coordinator/transaction_coordinator.h"
-#include "broker/server/handlers/groups/shard_access.h"
+#include "broker/server/handlers/groups/handlers.h"
 
 namespace faultline {
 namespace {
 
+using coordinator::EmptyGroupId;
+using coordinator::ManyGroups;
+using coordinator::Shard;
 using coordinator::Step;
 using group::GroupMachine;
 using protocol::OffsetFetchRequest;
@@ -24,7 +28,7 @@ Response commit_error_response(const Request& request, ErrorCode error) {
 
 Outcome<protocol::TxnOffsetCommitResponse> commit_in_transaction(GroupCall& call,
                                                                  const protocol::TxnOffsetCommitRequest& request) {
-  const ShardRef shard = TRY(shard_of_named_group(call, request.group_id));
+  const std::shared_ptr<Shard> shard = TRY(call.groups().shard_of(request.group_id, EmptyGroupId::invalid));
   if (request.producer_id < 0 || request.producer_epoch < 0) return ApiError(ErrorCode::invalid_producer_id_mapping);
   const bool adds = call.header.api_version >= 5;
   const TransactionGuard guard = TRY(call.context.broker.transactions().add_or_verify(
@@ -46,7 +50,7 @@ std::vector<OffsetFetchResponse::Group> fetch_offsets(GroupCall& call, const std
                     .must_be_fresh = require_stable};
   for (const OffsetFetchRequest::Group& one : wanted) groups.ids.push_back(one.group_id);
   std::vector<OffsetFetchResponse::Group> responses;
-  for (auto [i, error] : decide_each(call, groups)) {
+  for (auto [i, error] : call.groups().decide_each(groups, call.memory)) {
     // Consumers before Kafka 3.9 retry after NOT_COORDINATOR, but not after COORDINATOR_NOT_AVAILABLE.
     if (error == ErrorCode::coordinator_not_available) error = ErrorCode::not_coordinator;
     responses.push_back(error == ErrorCode::none ? std::move(fetched[i])
@@ -59,7 +63,7 @@ std::vector<OffsetFetchResponse::Group> fetch_offsets(GroupCall& call, const std
 
 protocol::OffsetCommitResponse handle(GroupCall& call, const protocol::OffsetCommitRequest& request) {
   protocol::OffsetCommitResponse response;
-  const Outcome<> decided = decide_on(shard_of_group(call, request.group_id), [&](GroupMachine& machine, Step& step) {
+  const Outcome<> decided = call.groups().decide(request.group_id, EmptyGroupId::valid, [&](GroupMachine& machine, Step& step) {
     response = machine.commit(step, request, call.header.api_version);
   });
   if (!decided) return commit_error_response<protocol::OffsetCommitResponse>(request, decided.error().code);
@@ -98,7 +102,7 @@ OffsetFetchResponse handle(GroupCall& call, const OffsetFetchRequest& request) {
 
 protocol::OffsetDeleteResponse handle(GroupCall& call, const protocol::OffsetDeleteRequest& request) {
   protocol::OffsetDeleteResponse response;
-  const Outcome<> decided = decide_on(shard_of_named_group(call, request.group_id), [&](GroupMachine& machine, Step& step) {
+  const Outcome<> decided = call.groups().decide(request.group_id, EmptyGroupId::invalid, [&](GroupMachine& machine, Step& step) {
     response = machine.delete_offsets(step, request);
   });
   if (!decided) return group::error_response<protocol::OffsetDeleteResponse>(decided.error().code);
