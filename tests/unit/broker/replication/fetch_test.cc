@@ -60,9 +60,9 @@ TEST_CASE("follower: it cuts where the epochs part, and asks again if it lacks t
 TEST_CASE("follower: a log that was cut to nothing names its leader's epoch, but has nothing of it to show") {
   EpochCache epochs;
   const FollowerLog empty{30, 30, epochs};
-  CHECK(notes_epoch_after_cut(empty, {}));
-  CHECK_FALSE(notes_epoch_after_cut({0, 0, epochs}, {}));
-  CHECK_FALSE(notes_epoch_after_cut({20, 30, epochs}, {}));
+  CHECK(notes_epoch_after_cut(empty));
+  CHECK_FALSE(notes_epoch_after_cut({0, 0, epochs}));
+  CHECK_FALSE(notes_epoch_after_cut({20, 30, epochs}));
   FetchResult answer;
   answer.kind = FetchResult::Kind::records;
   answer.log_start = 20;
