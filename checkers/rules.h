@@ -157,7 +157,7 @@ inline constexpr std::string_view read_committed_cycle_process = "read-committed
 inline constexpr std::string_view read_atomic_cycle_process = "read-atomic-cycle-process";
 inline constexpr std::string_view causal_cycle = "causal-cycle";
 
-// The trial itself.
+// The harness itself.
 inline constexpr std::string_view surprise = "surprise";
 inline constexpr std::string_view no_progress = "no-progress";
 inline constexpr std::string_view write_stall = "write-stall";

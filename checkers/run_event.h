@@ -1,7 +1,8 @@
 // RunEvent: one thing that the system under test did or suffered: a node lost power, a replica began to lead, a key was written.
 //
-// A history says what clients saw, and events say what the system did meanwhile. No verdict depends on them: they are the material
-// of causal chains, timelines and pictures. Code decides by the typed fields only. `text` is for people, and may be reworded freely.
+// A history says what clients saw, and events say what the system did meanwhile. No verdict depends on them: they are the
+// material of causal chains, timelines and pictures. Code decides by the typed fields only. `text` is for people, and may be
+// reworded freely.
 #pragma once
 
 #include <algorithm>

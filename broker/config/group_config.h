@@ -1,4 +1,5 @@
-// The settings that one group can have for itself (resource type GROUP). The broker's setting "group.NAME" is the default of NAME.
+// The settings that one group can have for itself (resource type GROUP). The broker's setting "group.NAME" is the default of
+// NAME.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +24,8 @@ struct GroupConfig {
 
 const ConfigTable<GroupConfig>& group_config_table();
 
-/// The defaults of `broker` with `overrides` on top. Errors: invalid_argument, also if a session would end between two heartbeats.
+/// The defaults of `broker` with `overrides` on top. Errors: invalid_argument, also if a session would end between two
+/// heartbeats.
 Result<GroupConfig> group_config_of(const BrokerConfig& broker, const metadata::ConfigValues& overrides);
 
 /// The broker's defaults alone if the group's own settings do not go together with them.

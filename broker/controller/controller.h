@@ -153,7 +153,6 @@ class Controller {
   void end_session(BrokerId id);
   std::optional<LogState> reported_state(const TopicIdPartition& partition, BrokerId broker) const;
   BrokerId longest_log(const TopicIdPartition& partition, const std::vector<BrokerId>& candidates) const;
-  void update_broker(metadata::BrokerRecord broker);
   void fence(metadata::BrokerRecord broker);
   void unfence(metadata::BrokerRecord broker);
   void begin_shut_down(metadata::BrokerRecord broker);

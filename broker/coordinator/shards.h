@@ -1,5 +1,5 @@
-// Shards: the one driver of all coordinators. It keeps a Shard for each partition of an internal topic that this broker leads, and
-// finds the shard that holds a key.
+// Shards: the one driver of all coordinators. It keeps a Shard for each partition of an internal topic that this broker leads,
+// and finds the shard that holds a key.
 #pragma once
 
 #include <cstdint>

@@ -8,8 +8,8 @@
 
 namespace faultline::metadata {
 
-/// What logs may hold. Level 1: the batches of plain and idempotent producers, without gaps. Level 2: also transactions, the records
-/// of coordinators, and the gaps that compaction leaves.
+/// What logs may hold. Level 1: the batches of plain and idempotent producers, without gaps. Level 2: also transactions, the
+/// records of coordinators, and the gaps that compaction leaves.
 inline constexpr std::string_view metadata_version = "metadata.version";
 inline constexpr std::int16_t metadata_version_of_coordinators = 2;
 /// Level 1: groups of KIP-848.

@@ -2,8 +2,8 @@
 // a time.
 //
 // The leader's rules decide what follows from a response (broker/replica/replication/isr.h); this class only classifies it. A
-// response that did not come may have been a decision all the same, so the proposal is sent again as it was; the partition epoch in
-// it makes a second copy void.
+// response that did not come may have been a decision all the same, so the proposal is sent again as it was; the partition epoch
+// in it makes a second copy void.
 #pragma once
 
 #include <cstdint>

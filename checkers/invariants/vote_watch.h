@@ -34,7 +34,8 @@ struct LogPosition {
 
 /// `voter` tells another node of its vote in `term`.
 std::vector<Finding> check_vote_told(const Elector& voter, std::int64_t term, bool durable);
-/// `leader` appends a change of voters in `term`, while its log is committed up to `committed` and has `open_changes` other changes behind that.
+/// `leader` appends a change of voters in `term`, while its log is committed up to `committed` and has `open_changes` other
+/// changes behind that.
 std::vector<Finding> check_voter_change(const Elector& leader, std::int64_t term, const LogPosition& committed,
                                         std::int64_t open_changes);
 

@@ -1,3 +1,4 @@
+// Describes the transactions of a history and their operations in words, for the reports of anomalies.
 #include <algorithm>
 
 #include "checkers/isolation/check_transactions.h"

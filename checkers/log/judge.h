@@ -1,7 +1,7 @@
 // The judge of a partitioned log: does what clients were told fit one log per partition, with nothing lost, doubled, reordered or
 // invented, and is everything kept that the configuration promises?
 //
-// One function for all histories of logs: those of trials, of `faultline check`, and of tests on real processes. A pure function
+// One function for all histories of logs: those of simulated runs, of `faultline check`, and of tests on real processes. A pure function
 // of a history, near linear in practice. The foundations, per partition:
 //   committed   an operation that is ok, or indefinite with a value that an ok poll returned
 //   log         offset -> values, from the polls of any outcome and the sends of committed operations
@@ -64,7 +64,7 @@ struct LinearizabilityRules {
   bool atomic_batches = false;
 };
 
-/// What the configuration on trial promises. Sequences, group generations and commits, and the visibility of transactions are
+/// What the configuration under test promises. Sequences, group generations and commits, and the visibility of transactions are
 /// judged wherever the history tells of them; what needs a promise has a member here.
 struct LogPromises {
   /// Anomalies that are told but do not make the history invalid. The defaults are those of a producer without idempotence:

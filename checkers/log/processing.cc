@@ -1,8 +1,8 @@
 // Exactly once: of the records that a group's committed transactions read, none is read by two, and none is left out.
 //
 // A transaction that polls on behalf of a group processes what it polled, and commits it as processed, or neither. An indefinite
-// one may have done either, unless readers have shown which. Left out is a record between the first that the group read and the last that it has committed as
-// processed.
+// one may have done either, unless readers have shown which. Left out is a record between the first that the group read and the
+// last that it has committed as processed.
 #include <algorithm>
 #include <tuple>
 

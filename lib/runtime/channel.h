@@ -25,13 +25,6 @@ class Channel {
     return {};
   }
 
-  /// Sends without waiting. Returns: false if it is full or closed.
-  bool try_send(T value) {
-    if (closed_ || items_.size() >= capacity_) return false;
-    push(std::move(value));
-    return true;
-  }
-
   /// Errors: closed (and empty), timed_out, cancelled.
   Result<T> receive(Time deadline = no_deadline) {
     TRY(not_empty_.wait_until([&] { return closed_ || !items_.empty(); }, deadline));

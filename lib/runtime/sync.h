@@ -131,7 +131,6 @@ class Mutex {
     if (Result<> acquired = permit_.acquire(1, deadline); !acquired) return acquired.error();
     return Guard(*this);
   }
-  bool is_locked() const { return permit_.available() == 0; }
 
  private:
   Semaphore permit_{1};

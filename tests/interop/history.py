@@ -20,7 +20,8 @@ class History:
         self.file.write(json.dumps(line, separators=(",", ":")) + "\n")
 
     def event(self, operation, process, kind, f, **fields):
-        self.write({"time": time.monotonic_ns() - self.began, "op": operation, "process": process, "type": kind, "f": f, **fields})
+        self.write({"time": time.monotonic_ns() - self.began, "op": operation, "process": process, "type": kind, "f": f,
+                    **fields})
 
     def invoke(self, process, f, **fields):
         """Returns the operation's number, for complete()."""

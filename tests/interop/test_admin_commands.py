@@ -98,8 +98,10 @@ class AdminCommands(unittest.TestCase):
                 self.assertIn(plan, self.run_command("reassign", "start", "--plan", plan, status=USAGE))
 
     def test_what_makes_no_sense_ends_with_status_2(self):
-        for command in (("reassign", "start"), ("reassign", "start", "t:0"), ("reassign", "start", "t:x=1"), ("reassign", "start", "t:0=a"),
-                        ("reassign", "start", "--plan", "/nowhere"), ("config", "set", "topic", "t"), ("config", "set", "topic", "t", "x"),
+        for command in (("reassign", "start"), ("reassign", "start", "t:0"), ("reassign", "start", "t:x=1"),
+                        ("reassign", "start", "t:0=a"),
+                        ("reassign", "start", "--plan", "/nowhere"), ("config", "set", "topic", "t"),
+                        ("config", "set", "topic", "t", "x"),
                         ("config", "get", "rack", "t"), ("config", "get", "broker", "one"), ("leaders", "elect", ":1"),
                         ("quorum", "add", "4"), ("quorum", "add", "4", "--listener", "nowhere"), ("quorum", "remove")):
             self.run_command(*command, status=USAGE)

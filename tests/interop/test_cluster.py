@@ -89,7 +89,8 @@ class CommandProducer(threading.Thread):
 class ClusterUnderFire(unittest.TestCase):
     def test_acknowledged_messages_survive_killed_and_stopped_leaders(self):
         with Cluster(3, *SETTINGS) as cluster:
-            faults, _ = self.produce_during(cluster, lambda admin: self.strike_leaders(cluster, admin, time.monotonic() + SECONDS))
+            faults, _ = self.produce_during(cluster,
+                                            lambda admin: self.strike_leaders(cluster, admin, time.monotonic() + SECONDS))
             self.assertGreater(faults, SECONDS // 10)
 
     def test_a_rolling_restart_loses_nothing(self):

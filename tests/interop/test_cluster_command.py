@@ -326,7 +326,8 @@ class Format(unittest.TestCase):
             return file.read()
 
     def test_a_voter_takes_the_directory_that_the_voters_name(self):
-        self.assertIn("directory AAAAAAAAAAIAAAAAAAAAAg, a voter", self.run_format("--node-id", "2", "--initial-voters", self.VOTERS))
+        self.assertIn("directory AAAAAAAAAAIAAAAAAAAAAg, a voter",
+                      self.run_format("--node-id", "2", "--initial-voters", self.VOTERS))
         self.assertIn("directory.id=AAAAAAAAAAIAAAAAAAAAAg\n", self.meta())
         self.assertIn("cluster.id=c\nnode.id=2\n", self.meta())
 

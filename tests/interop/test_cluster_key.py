@@ -1,4 +1,4 @@
-"""The cluster's key on real processes: made by default, refused when it is wrong, and given to a running cluster that has none."""
+"""The cluster key on real processes: made by default, rejected if it is wrong, and given to a running cluster without one."""
 
 import pathlib
 import subprocess

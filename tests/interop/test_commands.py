@@ -105,7 +105,8 @@ class Commands(unittest.TestCase):
     def test_what_cannot_be_done_is_said_on_stderr_with_status_1(self):
         self.run_command("topic", "create", "there")
         self.assertIn("TOPIC_ALREADY_EXISTS", self.run_command("topic", "create", "there", status=FAILED))
-        self.assertIn("INVALID_CONFIG", self.run_command("topic", "create", "bad", "--config", "retention.ms=long", status=FAILED))
+        self.assertIn("INVALID_CONFIG",
+                      self.run_command("topic", "create", "bad", "--config", "retention.ms=long", status=FAILED))
         for command in (("topic", "describe"), ("topic", "delete"), ("consume",)):
             self.assertIn("UNKNOWN_TOPIC_OR_PARTITION", self.run_command(*command, "missing", "--timeout", "1000", status=FAILED))
         self.assertIn("OFFSET_OUT_OF_RANGE", self.run_command("consume", "there", "--from", "17", status=FAILED))
@@ -119,7 +120,8 @@ class Commands(unittest.TestCase):
 
     def test_without_a_broker_commands_give_up_after_their_timeout(self):
         begin = time.monotonic()
-        done = subprocess.run([FAULTLINE, "topic", "list", "-b", "127.0.0.1:1", "--timeout", "1000"], capture_output=True, text=True,
+        done = subprocess.run([FAULTLINE, "topic", "list", "-b", "127.0.0.1:1", "--timeout", "1000"], capture_output=True,
+                              text=True,
                               timeout=60)
         self.assertEqual(done.returncode, FAILED)
         self.assertTrue(done.stderr.startswith("faultline topic: "), done.stderr)

@@ -15,7 +15,8 @@ class Compaction(unittest.TestCase):
         self.log = []
 
     def faultline(self, *arguments):
-        return subprocess.run([FAULTLINE, *arguments, "-b", self.broker.address], check=True, capture_output=True, text=True).stdout
+        return subprocess.run([FAULTLINE, *arguments, "-b", self.broker.address], check=True, capture_output=True,
+                              text=True).stdout
 
     def create(self, *settings):
         settings = ("segment.bytes=4096", "max.compaction.lag.ms=100", *settings)
@@ -28,7 +29,8 @@ class Compaction(unittest.TestCase):
         """An empty value stands for a tombstone."""
         draws = random.Random(len(self.log))
         records = [(f"k{draws.randrange(400)}", draws.choice(["", f"v{i}", f"w{i}"])) for i in range(500)] + [("end", codec)]
-        kcat(self.broker, "-P", "-t", "table", "-K:", "-Z", "-z", codec, "-X", "batch.num.messages=20", "-X", "enable.idempotence=true",
+        kcat(self.broker, "-P", "-t", "table", "-K:", "-Z", "-z", codec, "-X", "batch.num.messages=20", "-X",
+             "enable.idempotence=true",
              stdin="".join(f"{key}:{value}\n" for key, value in records).encode())
         self.log += records
 

@@ -31,7 +31,8 @@ class Confluent(unittest.TestCase):
         return reports
 
     def consume(self, topic, count, partition=0, offset=OFFSET_BEGINNING, **settings):
-        consumer = Consumer({"bootstrap.servers": self.broker.address, "group.id": "unused", "enable.auto.commit": False, **settings})
+        consumer = Consumer({"bootstrap.servers": self.broker.address, "group.id": "unused", "enable.auto.commit": False,
+                             **settings})
         consumer.assign([TopicPartition(topic, partition, offset)])
         messages = []
         while len(messages) < count:

@@ -27,7 +27,8 @@ class KafkaPython(unittest.TestCase):
         return offsets
 
     def consumer(self, topic):
-        consumer = KafkaConsumer(bootstrap_servers=self.broker.address, consumer_timeout_ms=10_000, max_partition_fetch_bytes=4_000_000)
+        consumer = KafkaConsumer(bootstrap_servers=self.broker.address, consumer_timeout_ms=10_000,
+                                 max_partition_fetch_bytes=4_000_000)
         consumer.assign([TopicPartition(topic, 0)])
         consumer.seek_to_beginning()
         return consumer

@@ -98,7 +98,8 @@ class MemberCommands(unittest.TestCase):
         self.command("produce paid -p 0 --transactional-id paid --abort", "no\n")
         self.command("produce paid -p 0 --transactional-id paid", "yes\n")
         self.assertEqual(self.command("consume paid --from earliest -c 1"), ["yes"])
-        self.assertEqual(self.command("consume paid --from earliest -e --isolation-level read_uncommitted"), ["open", "no", "yes"])
+        self.assertEqual(self.command("consume paid --from earliest -e --isolation-level read_uncommitted"),
+                         ["open", "no", "yes"])
 
     def test_a_second_producer_fences_the_first(self):
         zombie = self.open_transaction("twins")

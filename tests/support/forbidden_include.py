@@ -58,7 +58,8 @@ def forbidden(folder, folders):
     if folder in PURE:
         no += DRIVERS
     # A pure folder may lie inside a driver's.
-    unseen = [other for other in folders if any(is_inside(other, start) and (start not in DRIVERS or other not in PURE) for start in no)]
+    unseen = [other for other in folders
+              if any(is_inside(other, start) and (start not in DRIVERS or other not in PURE) for start in no)]
     return sorted(other for other in unseen if other != folder)
 
 
@@ -124,7 +125,8 @@ def main():
     if options.self_test:
         return self_test(options.compiler)
 
-    components = [(folder, folders) for folder, *folders in (line.split("\t") for line in options.includes.read_text().splitlines())]
+    components = [(folder, folders) for folder,
+                  *folders in (line.split("\t") for line in options.includes.read_text().splitlines())]
     tried, wrong = check(options.compiler, options.source, components)
     print("\n".join(wrong))
     print(f"{len(components)} components, {tried} forbidden includes tried, {len(wrong)} findings")

@@ -1,7 +1,7 @@
 // Salvage: an operator gives up the damaged batches of a log of which no other copy exists, and keeps all the others.
 //
-// The broker does not run meanwhile. Empty batches take the place of the damaged ones, so every other record keeps its offset. The
-// log gets a note: if it ever follows another replica, which may have the records, it is copied anew from there.
+// The broker does not run meanwhile. Empty batches take the place of the damaged ones, so every other record keeps its offset.
+// The log gets a note: if it ever follows another replica, which may have the records, it is copied anew from there.
 #pragma once
 
 #include <cstdint>

@@ -10,8 +10,8 @@
 // it was busy. Then it syncs the log once and reports the last sequence number: a sync covers only writes that were complete
 // before it was issued. After a failure it writes and reports nothing more, and the node has to be opened again (the fsync trap).
 //
-// Any one of these files may be damaged. `promises` is the second copy of the vote, and tells a log that has lost entries from one
-// whose last write was interrupted. Lost entries come back from the leader (docs/broker/fault-model.md).
+// Any one of these files may be damaged. `promises` is the second copy of the vote, and tells a log that has lost entries from
+// one whose last write was interrupted. Lost entries come back from the leader (docs/broker/fault-model.md).
 //
 // open() writes everything that it has read again and syncs it before it returns: data that a killed process has left in the page
 // cache may never have been durable.

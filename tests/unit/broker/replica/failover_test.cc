@@ -17,7 +17,8 @@ bool leads(ReplicaCluster& cluster, BrokerId id, const TopicIdPartition& name) {
   return cluster.has(id, name) && cluster.partition(id, name)->leads();
 }
 
-/// Damages the checkpoint of orders-0, and the extent that could stand in for it. Requires: the broker is down, and has synced both.
+/// Damages the checkpoint of orders-0, and the extent that could stand in for it. Requires: the broker is down, and has synced
+/// both.
 void lose_checkpoint(ReplicaCluster& cluster, BrokerId id) {
   REQUIRE(cluster.world().rot(cluster.node(id), "orders-0/log-checkpoint"));
   for (int i = 0; i < 20; ++i) cluster.world().rot(cluster.node(id), extents_file);

@@ -118,15 +118,14 @@ TEST_CASE("jepsen logs: events are found at the end of lines of any make, and th
 }
 
 TEST_CASE("porcupine: operations become events in the order of their times, calls before returns") {
-  CHECK(
-      events_of(
-          R"({"ClientId":1,"Input":{"op":1,"key":"x","value":"b"},"Call":5,"Output":{},"Return":9})"
-          "\n"
-          R"({"ClientId":0,"Input":{"op":0,"key":"x"},"Call":1,"Output":{"value":"a"},"Return":5})"
-          "\n"
-          R"({"ClientId":2,"Input":{"op":"append","key":"x","value":"c"},"Call":6,"Output":null,"Return":9223372036854775807})") ==
-      Lines{"0 invoke get \"x\" nil", "1 invoke put \"x\" \"b\"", "0 ok get \"x\" \"a\"", "2 invoke append \"x\" \"c\"",
-            "1 ok put \"x\" nil"});
+  CHECK(events_of(R"({"ClientId":1,"Input":{"op":1,"key":"x","value":"b"},"Call":5,"Output":{},"Return":9})"
+                  "\n"
+                  R"({"ClientId":0,"Input":{"op":0,"key":"x"},"Call":1,"Output":{"value":"a"},"Return":5})"
+                  "\n"
+                  R"({"ClientId":2,"Input":{"op":"append","key":"x","value":"c"},"Call":6,)"
+                  R"("Output":null,"Return":9223372036854775807})") ==
+        Lines{"0 invoke get \"x\" nil", "1 invoke put \"x\" \"b\"", "0 ok get \"x\" \"a\"", "2 invoke append \"x\" \"c\"",
+              "1 ok put \"x\" nil"});
 }
 
 TEST_CASE("porcupine: the inputs and outputs of its register and its etcd model") {

@@ -53,12 +53,12 @@ TEST_CASE("cycle: the same for registers") {
 TEST_CASE("cycle: JSON and Graphviz say the same") {
   const TransactionHistory history = build(half_seen());
   const Cycle cycle = check_transactions(history, {}).cycles.at(0);
-  CHECK(
-      cycle_json(history, cycle) ==
-      R"({"anomaly":"G-single","failure":true,"steps":[{"op":1,"process":1,"transaction":"op 1 {read(k0) -> [1] read(k1) -> []}",)"
-      R"("dependency":"rw","key":"k1","value":"nil","newer":"1","because":"T1 found nothing in k1, to which T2 appended 1"},)"
-      R"({"op":0,"process":0,"transaction":"op 0 {append(k0, 1) append(k1, 1)}","dependency":"wr","key":"k0","value":"1",)"
-      R"("because":"T1 read k0 with 1 at its end, which T2 appended"}]})");
+  CHECK(cycle_json(history, cycle) ==
+        R"({"anomaly":"G-single","failure":true,"steps":[{"op":1,"process":1,)"
+        R"("transaction":"op 1 {read(k0) -> [1] read(k1) -> []}",)"
+        R"("dependency":"rw","key":"k1","value":"nil","newer":"1","because":"T1 found nothing in k1, to which T2 appended 1"},)"
+        R"({"op":0,"process":0,"transaction":"op 0 {append(k0, 1) append(k1, 1)}","dependency":"wr","key":"k0","value":"1",)"
+        R"("because":"T1 read k0 with 1 at its end, which T2 appended"}]})");
   const std::string dot = cycle_dot(history, cycle);
   CHECK(dot.find("T1 -> T2 [label=\"rw\"") != std::string::npos);
   CHECK(dot.find("T2 -> T1 [label=\"wr\"") != std::string::npos);
@@ -86,9 +86,13 @@ TEST_CASE("cycle: half of a transaction of lists is seen at no level with atomic
   CHECK(cycle.anomaly == "read-atomic-cycle");
   CHECK(cycle.failure);
   REQUIRE(cycle.steps.size() == 2);
-  CHECK(
-      cycle_json(history, cycle) ==
-      R"({"anomaly":"read-atomic-cycle","failure":true,"steps":[{"op":0,"process":0,"transaction":"op 0 {append(k0, 1) append(k1, 1)}","dependency":"commit","key":"k1","reader":1,"because":"T1 must commit before the initial state: op 1 {read(k0) -> [1] read(k1) -> []} could see T1 and read k1, which both wrote, from the initial state"},{"op":null,"process":null,"transaction":"the initial state","dependency":"wr","because":"the initial state precedes T1"}]})");
+  CHECK(cycle_json(history, cycle) ==
+        R"({"anomaly":"read-atomic-cycle","failure":true,"steps":[{"op":0,"process":0,)"
+        R"("transaction":"op 0 {append(k0, 1) append(k1, 1)}","dependency":"commit","key":"k1","reader":1,)"
+        R"("because":"T1 must commit before the initial state: op 1 {read(k0) -> [1] read(k1) -> []} could see T1 )"
+        R"(and read k1, which both wrote, from the initial state"},)"
+        R"({"op":null,"process":null,"transaction":"the initial state","dependency":"wr",)"
+        R"("because":"the initial state precedes T1"}]})");
   CHECK(cycle_dot(history, cycle).find("the initial state") != std::string::npos);
 }
 
