@@ -1,7 +1,7 @@
 // Histories from one format into another.
 #pragma once
 
-#include "checkers/formats/event_writer.h"
+#include "checkers/formats/write/event_writer.h"
 
 namespace faultline::formats {
 

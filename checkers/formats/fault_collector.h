@@ -13,7 +13,7 @@
 
 #include "base/result.h"
 #include "base/time.h"
-#include "checkers/formats/event_reader.h"
+#include "checkers/formats/read/event_reader.h"
 #include "checkers/history.h"
 
 namespace faultline::formats {

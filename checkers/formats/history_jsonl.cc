@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "checkers/formats/to_log.h"
-#include "checkers/formats/write_value.h"
+#include "checkers/formats/write/write_value.h"
 
 namespace faultline::formats {
 

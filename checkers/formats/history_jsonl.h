@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "checkers/formats/text_sink.h"
+#include "checkers/formats/write/text_sink.h"
 #include "checkers/history.h"
 
 namespace faultline::formats {

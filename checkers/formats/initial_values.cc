@@ -4,9 +4,9 @@
 #include <optional>
 #include <vector>
 
-#include "checkers/formats/form_parser.h"
 #include "checkers/formats/names.h"
 #include "checkers/formats/operation_syntax.h"
+#include "checkers/formats/read/form_parser.h"
 
 namespace faultline::formats {
 

@@ -9,8 +9,8 @@
 #include <memory>
 #include <set>
 
-#include "checkers/formats/event_reader.h"
-#include "checkers/formats/event_writer.h"
+#include "checkers/formats/read/event_reader.h"
+#include "checkers/formats/write/event_writer.h"
 #include "checkers/history.h"
 
 namespace faultline::formats {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-#include "checkers/formats/text_input.h"
+#include "checkers/formats/read/text_input.h"
 
 namespace faultline::formats {
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/formats/event_reader.h"
+#include "checkers/formats/read/event_reader.h"
 
 namespace faultline::formats {
 

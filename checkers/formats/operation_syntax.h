@@ -6,8 +6,8 @@
 
 #include "base/result.h"
 #include "checkers/formats/event.h"
-#include "checkers/formats/event_reader.h"
 #include "checkers/formats/names.h"
+#include "checkers/formats/read/event_reader.h"
 #include "checkers/linearizability/models.h"
 
 namespace faultline::formats {

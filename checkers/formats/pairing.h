@@ -11,7 +11,7 @@
 #include <unordered_map>
 
 #include "base/result.h"
-#include "checkers/formats/event_reader.h"
+#include "checkers/formats/read/event_reader.h"
 
 namespace faultline::formats {
 

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "base/result.h"
-#include "checkers/formats/event_reader.h"
+#include "checkers/formats/read/event_reader.h"
 
 namespace faultline::formats {
 

@@ -8,7 +8,7 @@
 #include <memory>
 
 #include "base/result.h"
-#include "checkers/formats/event_reader.h"
+#include "checkers/formats/read/event_reader.h"
 #include "checkers/history.h"
 
 namespace faultline::formats {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "checkers/formats/log_history_builder.h"
-#include "checkers/formats/write_value.h"
+#include "checkers/formats/write/write_value.h"
 
 namespace faultline::formats {
 

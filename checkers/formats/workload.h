@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "checkers/formats/event_reader.h"
+#include "checkers/formats/read/event_reader.h"
 #include "checkers/formats/to_operations.h"
 
 namespace faultline::formats {

@@ -8,7 +8,7 @@
 
 #include "base/check.h"
 #include "checkers/formats/convert.h"
-#include "checkers/formats/event_reader.h"
+#include "checkers/formats/read/event_reader.h"
 #include "checkers/formats/to_log.h"
 #include "checkers/formats/to_operations.h"
 #include "checkers/formats/to_transactions.h"

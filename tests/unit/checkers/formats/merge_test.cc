@@ -6,7 +6,7 @@
 #include "checkers/formats/history_jsonl.h"
 #include "checkers/formats/merged_reader.h"
 #include "checkers/formats/to_log.h"
-#include "checkers/formats/write_value.h"
+#include "checkers/formats/write/write_value.h"
 
 using namespace faultline;
 using namespace faultline::formats;

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/formats/event_reader.h"
+#include "checkers/formats/read/event_reader.h"
 #include "checkers/formats/to_log.h"
 
 using namespace faultline;

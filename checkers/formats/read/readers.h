@@ -3,7 +3,7 @@
 
 #include <memory>
 
-#include "checkers/formats/event_reader.h"
+#include "checkers/formats/read/event_reader.h"
 
 namespace faultline::formats {
 

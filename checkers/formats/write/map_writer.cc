@@ -7,8 +7,8 @@
 #include <array>
 #include <vector>
 
-#include "checkers/formats/write_value.h"
-#include "checkers/formats/writers.h"
+#include "checkers/formats/write/write_value.h"
+#include "checkers/formats/write/writers.h"
 
 namespace faultline::formats {
 

@@ -6,7 +6,7 @@
 
 #include "checkers/formats/utf8.h"
 #include "checkers/formats/value.h"
-#include "checkers/formats/write_value.h"
+#include "checkers/formats/write/write_value.h"
 
 namespace faultline::formats {
 

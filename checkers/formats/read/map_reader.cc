@@ -5,9 +5,9 @@
 #include <optional>
 #include <string>
 
-#include "checkers/formats/form_parser.h"
 #include "checkers/formats/initial_values.h"
-#include "checkers/formats/readers.h"
+#include "checkers/formats/read/form_parser.h"
+#include "checkers/formats/read/readers.h"
 
 namespace faultline::formats {
 

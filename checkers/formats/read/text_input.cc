@@ -1,4 +1,4 @@
-#include "checkers/formats/text_input.h"
+#include "checkers/formats/read/text_input.h"
 
 #include <fmt/format.h>
 

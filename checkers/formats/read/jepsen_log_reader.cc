@@ -4,9 +4,9 @@
 
 #include <limits>
 
-#include "checkers/formats/form_parser.h"
 #include "checkers/formats/line_syntax.h"
-#include "checkers/formats/readers.h"
+#include "checkers/formats/read/form_parser.h"
+#include "checkers/formats/read/readers.h"
 
 namespace faultline::formats {
 

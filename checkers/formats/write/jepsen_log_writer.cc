@@ -5,8 +5,8 @@
 #include <array>
 #include <unordered_set>
 
-#include "checkers/formats/write_value.h"
-#include "checkers/formats/writers.h"
+#include "checkers/formats/write/write_value.h"
+#include "checkers/formats/write/writers.h"
 
 namespace faultline::formats {
 

@@ -3,8 +3,8 @@
 
 #include <memory>
 
-#include "checkers/formats/event_writer.h"
 #include "checkers/formats/operation_syntax.h"
+#include "checkers/formats/write/event_writer.h"
 
 namespace faultline::formats {
 

@@ -17,8 +17,8 @@
 #include <limits>
 #include <tuple>
 
-#include "checkers/formats/form_parser.h"
-#include "checkers/formats/readers.h"
+#include "checkers/formats/read/form_parser.h"
+#include "checkers/formats/read/readers.h"
 
 namespace faultline::formats {
 

@@ -1,4 +1,4 @@
-#include "checkers/formats/form_parser.h"
+#include "checkers/formats/read/form_parser.h"
 
 #include <fmt/format.h>
 

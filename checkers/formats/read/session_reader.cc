@@ -8,7 +8,7 @@
 #include <unordered_set>
 
 #include "checkers/formats/line_syntax.h"
-#include "checkers/formats/readers.h"
+#include "checkers/formats/read/readers.h"
 
 namespace faultline::formats {
 

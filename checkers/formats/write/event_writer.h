@@ -13,9 +13,9 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "checkers/formats/event_reader.h"
-#include "checkers/formats/text_sink.h"
+#include "checkers/formats/read/event_reader.h"
 #include "checkers/formats/workload.h"
+#include "checkers/formats/write/text_sink.h"
 
 namespace faultline::formats {
 

@@ -15,7 +15,7 @@
 
 #include "base/result.h"
 #include "checkers/formats/event.h"
-#include "checkers/formats/text_input.h"
+#include "checkers/formats/read/text_input.h"
 
 namespace faultline::formats {
 

@@ -1,9 +1,9 @@
-#include "checkers/formats/event_writer.h"
+#include "checkers/formats/write/event_writer.h"
 
 #include <fmt/format.h>
 
 #include "checkers/formats/operation_syntax.h"
-#include "checkers/formats/writers.h"
+#include "checkers/formats/write/writers.h"
 
 namespace faultline::formats {
 

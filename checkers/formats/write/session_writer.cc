@@ -13,7 +13,7 @@
 
 #include "checkers/formats/pairing.h"
 #include "checkers/formats/to_transactions.h"
-#include "checkers/formats/writers.h"
+#include "checkers/formats/write/writers.h"
 #include "checkers/isolation/check_transactions.h"
 
 namespace faultline::formats {

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "checkers/formats/pairing.h"
-#include "checkers/formats/write_value.h"
-#include "checkers/formats/writers.h"
+#include "checkers/formats/write/write_value.h"
+#include "checkers/formats/write/writers.h"
 
 namespace faultline::formats {
 
