@@ -1,8 +1,9 @@
 // Value: what a history file says, before it is known what it means: JSON and EDN data as a tree.
 //
-// A value is 16 bytes and owns nothing: texts point into the file's window (checkers/formats/read/text_input.h) or, where an escape
-// had to be undone, into an arena; so do the items of collections. A whole event is therefore read without a single allocation,
-// and is gone when the next one is read. Numbers that are no 64-bit integer stay text: nothing here is decided by floating point.
+// A value is 16 bytes and owns nothing: texts point into the file's window (checkers/formats/read/text_input.h) or, where an
+// escape had to be undone, into an arena; so do the items of collections. A whole event is therefore read without a single
+// allocation, and is gone when the next one is read. Numbers that are no 64-bit integer stay text: nothing here is decided by
+// floating point.
 #pragma once
 
 #include <cstddef>

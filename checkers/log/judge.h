@@ -1,7 +1,7 @@
 // The judge of a partitioned log: does what clients were told fit one log per partition, with nothing lost, doubled, reordered or
 // invented, and is everything kept that the configuration promises?
 //
-// One function for all histories of logs: those of simulated runs, of `faultline check`, and of tests on real processes. A pure function
+// One function for all histories of logs: from simulated runs, `faultline check`, and tests on real processes. A pure function
 // of a history, near linear in practice. The foundations, per partition:
 //   committed   an operation that is ok, or indefinite with a value that an ok poll returned
 //   log         offset -> values, from the polls of any outcome and the sends of committed operations
