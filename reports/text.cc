@@ -35,15 +35,6 @@ std::string wrapped(std::string_view text, std::string_view first_indent, std::s
   return result + "\n";
 }
 
-std::string found(const Verdict& verdict) {
-  if (verdict.outcome == Verdict::Outcome::unknown) return verdict.reason;
-  std::string text;
-  for (const checkers::AnomalyCount& entry : verdict.counts) {
-    text += fmt::format("{}{} {}{}", text.empty() ? "" : ", ", entry.anomaly, entry.count, entry.failure ? "" : " (allowed)");
-  }
-  return text.empty() ? "nothing found" : text;
-}
-
 // "97.3 %", rounded down, so that 100 % means all.
 std::string share(std::uint64_t part, std::uint64_t whole) {
   if (whole == 0) return "none to count";
@@ -60,14 +51,9 @@ std::string names(const std::vector<std::string>& list) {
 
 }  // namespace
 
-std::string verdict_table(std::span<const NamedVerdict> verdicts) {
-  std::size_t width = 0;
-  for (const NamedVerdict& row : verdicts) width = std::max(width, row.checker.size());
+std::string rows_text(std::span<const Row> rows) {
   std::string text;
-  for (const NamedVerdict& row : verdicts) {
-    const std::string head = fmt::format("  {:<{}}  {:<7}  ", row.checker, width, checkers::to_string(row.verdict.outcome));
-    text += wrapped(found(row.verdict), head, std::string(head.size(), ' '));
-  }
+  for (const Row& row : rows) text += wrapped(row.text, fmt::format("  {:<12}  ", row.label), std::string(16, ' '));
   return text;
 }
 
@@ -93,33 +79,23 @@ std::string findings_text(const Verdict& verdict, const checkers::LogHistory* hi
   return text;
 }
 
-std::string vacuity_text(const Vacuity& did) {
-  std::string text;
-  text += fmt::format("  operations    {} ({} sends, {} polls): {} ok, {} failed, {} indefinite ({})\n", did.operations,
-                      did.sends, did.polls, did.ok, did.failed, did.indefinite, share(did.indefinite, did.operations));
-  text += fmt::format("  acknowledged  {} records, {} of them read ({})\n", did.acknowledged, did.acknowledged_read,
-                      share(did.acknowledged_read, did.acknowledged));
-  if (did.sent_acks_0 > 0) {
-    text += fmt::format("  sent, acks=0  {} records, {} of them read ({})\n", did.sent_acks_0, did.sent_acks_0_read,
-                        share(did.sent_acks_0_read, did.sent_acks_0));
-  }
-  text += fmt::format("  read          {} records in {} polls\n", did.records_read, did.ok_polls);
-  text += fmt::format("  faults        {}, {} of them during an operation\n", did.faults, did.faults_overlapping);
-  if (!did.never_polled.empty()) text += wrapped(names(did.never_polled), "  never polled  ", std::string(16, ' '));
-  if (!did.never_read_to_end.empty()) text += wrapped(names(did.never_read_to_end), "  end not read  ", std::string(16, ' '));
-  return text;
+std::vector<Row> vacuity_rows(const Vacuity& did) {
+  const auto records_read = [](std::uint64_t records, std::uint64_t read) {
+    return fmt::format("{} records, {} of them read ({})", records, read, share(read, records));
+  };
+  std::vector<Row> rows;
+  rows.push_back(
+      {"operations", fmt::format("{} ({} sends, {} polls): {} ok, {} failed, {} indefinite ({})", did.operations, did.sends,
+                                 did.polls, did.ok, did.failed, did.indefinite, share(did.indefinite, did.operations))});
+  rows.push_back({"acknowledged", records_read(did.acknowledged, did.acknowledged_read), true});
+  if (did.sent_acks_0 > 0) rows.push_back({"sent, acks=0", records_read(did.sent_acks_0, did.sent_acks_0_read), true});
+  rows.push_back({"read", fmt::format("{} records in {} polls", did.records_read, did.ok_polls)});
+  rows.push_back({"faults", fmt::format("{}, {} of them during an operation", did.faults, did.faults_overlapping)});
+  if (!did.never_polled.empty()) rows.push_back({"never polled", names(did.never_polled)});
+  if (!did.never_read_to_end.empty()) rows.push_back({"end not read", names(did.never_read_to_end)});
+  return rows;
 }
 
-std::string report_text(std::span<const NamedVerdict> verdicts, const checkers::LogHistory* history,
-                        std::span<const std::string> unmet_requirements) {
-  std::string text = "verdicts\n" + verdict_table(verdicts);
-  std::string findings;
-  for (const NamedVerdict& row : verdicts) findings += findings_text(row.verdict, history);
-  if (!findings.empty()) text += "findings\n" + findings;
-  if (!verdicts.empty()) text += "tested\n" + vacuity_text(verdicts.front().verdict.vacuity);
-  if (!unmet_requirements.empty()) text += "not enough was tested\n";
-  for (const std::string& requirement : unmet_requirements) text += wrapped(requirement, "  ", "    ");
-  return text;
-}
+std::string vacuity_text(const Vacuity& vacuity) { return rows_text(vacuity_rows(vacuity)); }
 
 }  // namespace faultline::reports

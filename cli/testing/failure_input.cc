@@ -44,12 +44,12 @@ std::string failure_file(const std::string& path) {
 
 Result<harness::Failure> load_failure(const FailureArgument& argument) {
   const std::string file = failure_file(argument.path);
-  const std::string text = TRY(read_text_file(file));
+  const InputFile input = TRY(read_input(file));
   harness::Failure failure;
-  if (reports::is_html(text) || file.ends_with(".html")) {
-    failure = TRY(failure_in_page(argument, file, text));
+  if (reports::is_html(input.text) || file.ends_with(".html")) {
+    failure = TRY(failure_in_page(argument, file, input.text));
   } else {
-    failure.scenario = TRY(parse_scenario(text, file, argument.settings));
+    failure.scenario = TRY(parse_scenario(input.text, input.path, argument.settings));
   }
   TRY(add_bugs(failure.scenario, argument.bugs));
   failure.seed = argument.seed.value_or(failure.seed);

@@ -1,4 +1,4 @@
-// What a FAILURE on the command line is: an artifact's folder, its report.html, or a scenario file with --seed.
+// What a FAILURE on the command line is: an artifact's folder, its report.html, or a scenario with --seed.
 //
 // A page carries its scenario, seed and build, so that a reader who got it by mail needs nothing else to repeat the run.
 #pragma once

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
-#include <filesystem>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <thread>
@@ -37,14 +36,9 @@ struct BugVerdict {
 };
 
 /// The scenarios of the folder, by name of the file. Each has one bug. Errors: of reading; invalid_argument for any other scenario.
-Result<std::vector<harness::Scenario>> scenarios_in(const std::string& folder) {
-  std::error_code failure;
-  std::vector<std::string> files;
-  for (const auto& entry : std::filesystem::directory_iterator(folder, failure)) {
-    if (entry.path().extension() == ".toml") files.push_back(entry.path().string());
-  }
-  if (failure) return Error(Errc::not_found, folder + ": " + failure.message() + " (--folder says where the scenarios are)");
-  std::sort(files.begin(), files.end());
+Result<std::vector<harness::Scenario>> bug_scenarios(const std::string& folder) {
+  const std::vector<std::string> files = folder.empty() ? built_in_names("known-bugs/") : scenarios_in(folder);
+  if (files.empty()) return Error(Errc::not_found, "--folder " + folder + ": expected a folder with scenarios");
   std::vector<harness::Scenario> scenarios;
   for (const std::string& file : files) {
     harness::Scenario scenario = TRY(load_scenario(file, {}));
@@ -186,7 +180,7 @@ ExitCode known_bugs(const KnownBugsOptions& options) {
     list_bugs(options);
     return ExitCode::ok;
   }
-  Result<std::vector<harness::Scenario>> scenarios = scenarios_in(options.folder);
+  Result<std::vector<harness::Scenario>> scenarios = bug_scenarios(options.folder);
   if (scenarios) {
     if (Result<> chosen = choose(*scenarios, options.only); !chosen) scenarios = std::move(chosen).error();
   }

@@ -10,7 +10,7 @@
 namespace faultline::cli {
 
 struct KnownBugsOptions {
-  std::string folder = "scenarios/known-bugs";
+  std::string folder;             // with a scenario for each; empty: the built-in ones
   std::uint64_t seeds = 1000;     // to hunt through at most
   std::uint64_t clean = 20;       // to run without the bug
   std::vector<std::string> only;  // names of bugs; empty: all

@@ -30,13 +30,16 @@ void add_failure(CLI::App& sub, FailureArgument& failure) {
 }
 
 void add_run(CLI::App& app, RunOptions& options, Command& command) {
-  CLI::App* sub = app.add_subcommand("run", "Put a scenario on trial");
-  sub->add_option("FILE", options.file, "The scenario (docs/testing/scenarios.md), or a report.html to repeat")->required();
+  CLI::App* sub = app.add_subcommand("run", "Run scenarios in the simulator, and check what happens");
+  sub->add_option("SCENARIO", options.scenarios,
+                  "A file (docs/testing/scenarios.md), a built-in name, a folder of scenarios, or a report.html to repeat");
+  sub->add_flag("--list", options.list, "Print the names of the built-in scenarios")->excludes("SCENARIO");
+  sub->add_flag("--verbose,-v", options.verbose, "Print all figures, findings and faults; default: what fits one screen");
   sub->add_option("--seed,--seeds", options.seeds, "One seed, or a range: 1..1000; default: 1, or that of the report")
       ->type_name("N|A..B");
   sub->add_option("--jobs,-j", options.jobs, "Processes that share the seeds; 0 is one per core")->capture_default_str();
   sub->add_flag("--twice", options.twice, "Run every seed twice; if the two differ, show the first event that does");
-  sub->add_option("--out", options.out, "Folder for the report of the first seed that is not as expected")->type_name("DIR");
+  sub->add_option("--out", options.out, "Folder for the report of the seed that is shown")->type_name("DIR");
   sub->add_option("--trace", options.trace, "File for every event of the run; one seed at a time")->type_name("FILE");
   sub->add_flag("--shrink", options.shrink, "Shrink the failure to the end, as `shrink` does; default: for a few seconds");
   sub->add_flag("--no-shrink", options.no_shrink, "Report the failure as it was found")->excludes("--shrink");
@@ -48,7 +51,10 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
   sub->footer(
       "Exit status: 0 as expected, 1 safety violated, expected finding not found or nothing tested, 2 bad usage or file,\n"
       "3 liveness violated, 4 not deterministic, 5 internal error (a crash among them), 130 interrupted with no failure so far.");
-  sub->callback([&] { command = [&] { return run(options); }; });
+  sub->callback([&] {
+    if (options.scenarios.empty() && !options.list) throw CLI::RequiredError("SCENARIO");
+    command = [&] { return run(options); };
+  });
 }
 
 void add_shrink(CLI::App& app, ShrinkOptions& options, Command& command) {
@@ -117,7 +123,7 @@ void add_known_bugs(CLI::App& app, KnownBugsOptions& options, Command& command) 
   sub->add_option("--seeds", options.seeds, "Seeds to hunt through for each bug, at most")->capture_default_str();
   sub->add_option("--clean", options.clean, "Seeds to run without the bug, which must all be valid")->capture_default_str();
   sub->add_option("--only", options.only, "One bug; may be repeated")->type_name("NAME")->allow_extra_args(false);
-  sub->add_option("--folder", options.folder, "Its scenarios")->type_name("DIR")->capture_default_str();
+  sub->add_option("--folder", options.folder, "A scenario for each; default: the built-in ones")->type_name("DIR");
   sub->add_option("--jobs,-j", options.jobs, "Processes that share the seeds; 0 is one per core")->capture_default_str();
   sub->add_flag("--json", options.json, "Report as JSON");
   sub->footer("Exit status: 0 each was found and nothing without it, 1 not so, 2 bad usage or file.");

@@ -29,8 +29,8 @@ bool names_a_run(const FailureArgument& argument) {
 }
 
 Result<std::string> page_of(const FailureArgument& argument) {
-  std::string text = TRY(read_text_file(failure_file(argument.path)));
-  if (reports::is_html(text) && !names_a_run(argument)) return text;
+  InputFile input = TRY(read_input(failure_file(argument.path)));
+  if (reports::is_html(input.text) && !names_a_run(argument)) return std::move(input.text);
   const harness::Failure failure = TRY(load_failure(argument));
   std::string folder = (std::filesystem::temp_directory_path() / "faultline-XXXXXX").string();
   if (::mkdtemp(folder.data()) == nullptr) return Error(Errc::io_error, folder + ": cannot be made");

@@ -5,15 +5,19 @@
 #include <charconv>
 #include <chrono>
 #include <cstdio>
+#include <filesystem>
 #include <functional>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <thread>
 
 #include "base/shell_quote.h"
+#include "cli/common/colour.h"
 #include "cli/common/interruption.h"
 #include "cli/common/progress.h"
 #include "cli/testing/failure_input.h"
+#include "cli/testing/run_output.h"
+#include "cli/testing/scenario_input.h"
 #include "cli/testing/shrink.h"
 #include "cli/testing/why.h"
 #include "harness/campaign/campaign.h"
@@ -25,12 +29,25 @@
 #include "harness/run/run.h"
 #include "harness/scenario/draw.h"
 #include "harness/systems/kafka/explain/live.h"
-#include "reports/explanation_text.h"
 #include "reports/json_text.h"
 #include "sim/trace_log.h"
 
 namespace faultline::cli {
 namespace {
+
+// One scenario of the command line.
+struct RunInput {
+  std::string file;          // as the user has named it
+  harness::Failure failure;  // the scenario, and what a page knows about its run
+  harness::SeedRange seeds;
+};
+
+// What the seeds of one scenario came to.
+struct RunTotals {
+  harness::Campaign campaign;
+  double seconds = 0;
+  bool interrupted = false;
+};
 
 std::optional<std::uint64_t> parse_seed(std::string_view text) {
   std::uint64_t seed = 0;
@@ -53,8 +70,10 @@ std::optional<harness::SeedRange> parse_seeds(std::string_view text) {
   return harness::SeedRange{*first, *last};
 }
 
+std::FILE* stream_for_people(const RunOptions& options) { return options.json ? stderr : stdout; }
+
 void print_at_once(const RunOptions& options, const std::string& text) {
-  std::FILE* to = options.json ? stderr : stdout;
+  std::FILE* to = stream_for_people(options);
   std::fputs(text.c_str(), to);
   std::fflush(to);
 }
@@ -94,12 +113,13 @@ std::string artifact_folder(const RunOptions& options, const harness::Scenario& 
 
 // The failure of the seed that is shown, as small and as well explained as a few seconds make it, or as small as it gets with
 // --shrink. With --out its artifact is written.
-harness::Failure failure_to_show(const RunOptions& options, harness::Failure failure, const harness::SeedReport& report,
+harness::Failure failure_to_show(const RunOptions& options, const RunInput& input, const harness::SeedReport& report,
                                  bool interrupted) {
   using enum harness::InvestigateOptions::Shrinking;
+  harness::Failure failure = input.failure;
   if (report.seed != failure.seed)
     failure = {.scenario = failure.scenario, .seed = report.seed, .program = failure.program, .settings = failure.settings};
-  failure.command = command_for(options, options.file, report.seed, true);
+  failure.command = command_for(options, input.file, report.seed, true);
   if (!report.divergence.empty()) failure.rule = harness::failure::not_deterministic;
   // SIGKILL comes from the user, or from the kernel for lack of memory: neither wants more runs than the artifact takes.
   const bool killed = report.crash.starts_with("killed by signal 9 ");
@@ -136,13 +156,11 @@ bool can_write_artifacts(const std::string& folder) {
 }
 
 // A seed means the same run only to the same code.
-void compare_with_page(const harness::Failure& page, const harness::SeedReport& report, std::FILE* to) {
-  if (page.hash == fmt::format("0x{:016x}", report.hash)) {
-    fmt::print(to, "this is the run of the page, event for event (hash {})\n", page.hash);
-  } else {
-    fmt::print(to, "this is NOT the run of the page\n  the page is of  {}\n  this program is {}\n", page.build,
-               reports::assets::build);
-  }
+std::vector<reports::Row> comparison_with_page(const harness::Failure& page, const harness::SeedReport& report) {
+  if (page.hash == fmt::format("0x{:016x}", report.hash))
+    return {{"page", fmt::format("this is the run of the page, event for event (hash {})", page.hash)}};
+  return {{"page", "this is NOT the run of the page, which is of " + page.build},
+          {"this program", std::string(reports::assets::build)}};
 }
 
 ExitCode trace_seed(const RunOptions& options, const harness::Scenario& scenario, std::uint64_t seed) {
@@ -153,130 +171,217 @@ ExitCode trace_seed(const RunOptions& options, const harness::Scenario& scenario
   return ExitCode::internal;
 }
 
-void show_seed(const RunOptions& options, const harness::Failure& failure, const harness::SeedReport& report, std::FILE* to) {
-  if (!failure.explanation.chain.empty())
-    fmt::print(to, "\n{}Why {}:\n{}", origin_text(failure), failure.rule, reports::chain_text(failure.explanation));
-  std::fprintf(to, "\nseed %llu:%s\n", static_cast<unsigned long long>(report.seed),
-               failure.command.empty() ? " as it was found, before shrinking" : "");
-  if (!report.crash.empty()) std::fprintf(to, "its process was %s\n", report.crash.c_str());
-  if (!report.divergence.empty()) std::fprintf(to, "not deterministic: %s\n", report.divergence.c_str());
-  if (!report.mask.empty()) {
-    std::fputs("drawn for this seed:", to);
-    for (const std::string& line : report.mask) std::fprintf(to, " [%s]", line.c_str());
-    std::fputs("\n", to);
+// Reads every scenario before any runs, and tells the mistakes of all of them. Errors: invalid_argument.
+Result<std::vector<RunInput>> load_inputs(const RunOptions& options, const std::vector<std::string>& files) {
+  const std::optional<harness::SeedRange> seeds = parse_seeds(options.seeds);
+  if (!seeds && !options.seeds.empty())
+    return Error(Errc::invalid_argument, "--seeds " + options.seeds + ": expected a number or a range such as 1..1000");
+  if (const bool several_seeds = seeds && seeds->size() > 1; several_seeds || files.size() > 1) {
+    const std::string advice = several_seeds ? ": one seed at a time, as in --seed 7" : ": one scenario at a time";
+    if (!options.trace.empty()) return Error(Errc::invalid_argument, "--trace " + options.trace + advice);
+    if (options.live) return Error(Errc::invalid_argument, "--live" + advice);
   }
-  std::fprintf(to, "%s", report.details.c_str());
-  if (const std::string& folder = failure.written_to; !folder.empty()) {
-    std::fprintf(to, "\nreport: %s/report.html\nto repeat the run of the report:\n  %s\n", folder.c_str(),
-                 command_for(options, folder + "/scenario.toml", failure.seed, false).c_str());
+  const std::optional<std::uint64_t> first = seeds ? std::optional(seeds->first) : std::nullopt;
+  std::vector<RunInput> inputs;
+  std::vector<std::string> problems;
+  for (const std::string& file : files) {
+    const Result<harness::Failure> input = load_failure({options.program, file, first, options.settings, options.bugs});
+    if (input) {
+      inputs.push_back({file, *input, seeds.value_or(harness::SeedRange{input->seed, input->seed})});
+    } else {
+      problems.push_back(input.error().detail);
+    }
   }
-  std::fprintf(to, "\nto repeat it:\n%s\n", command_for(options, options.file, report.seed, true).c_str());
+  if (!problems.empty()) return Error(Errc::invalid_argument, fmt::format("{}", fmt::join(problems, "\n")));
+  return inputs;
+}
+
+// If there is an `interruption`, Ctrl-C only ends the seeds. Returns: nothing, after a message, if not all seeds could be run.
+std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& input, std::optional<Interruption>& interruption) {
+  const harness::Scenario& scenario = input.failure.scenario;
+  RunTotals totals{harness::Campaign(scenario)};
+  harness::Campaign& campaign = totals.campaign;
+  Progress progress(input.seeds.size());
+  const auto work = [&](std::uint64_t seed) {
+    harness::SeedReport report = harness::report_of(run_seed(options, scenario, seed));
+    if (options.twice) report.divergence = divergence_of(scenario, seed, report.hash);
+    return harness::to_json(report);
+  };
+  const unsigned jobs = options.jobs != 0 ? options.jobs : std::max(1u, std::thread::hardware_concurrency());
+  const bool started = harness::run_in_workers(
+      input.seeds, jobs, work,
+      {.on_answer = [&](std::uint64_t, const std::string& answer) { campaign.add(harness::seed_report_from_json(answer)); },
+       .on_crash =
+           [&](std::uint64_t seed, std::string how) {
+             harness::SeedReport report;
+             report.seed = seed;
+             report.outcome = harness::SeedReport::Outcome::internal;
+             report.crash = std::move(how);
+             campaign.add(std::move(report));
+           },
+       .on_tick =
+           [&] {
+             if (!options.live) progress.show(campaign.size(), campaign.violations());
+           },
+       .enough = [&] { return interruption && interruption->requested(); }});
+  totals.seconds = progress.seconds();
+  // After one signal the handler stays, because the same request may come once more, for the group of the process.
+  totals.interrupted = interruption && interruption->requested();
+  if (!totals.interrupted) interruption.reset();
+  if (!started || (campaign.size() != input.seeds.size() && !totals.interrupted)) {
+    progress.say(fmt::format("only {} of {} seeds were run: no processes to run them", campaign.size(), input.seeds.size()));
+    return std::nullopt;
+  }
+  campaign.interrupt(input.seeds.size() - campaign.size());
+  return totals;
+}
+
+bool is_failure(ExitCode code) { return code != ExitCode::ok && code != ExitCode::interrupted; }
+
+// Investigates the seed that is shown, and writes the files that are asked for. `json` gets the results too.
+RunOutput output_of(const RunOptions& options, const RunInput& input, const RunTotals& totals, nlohmann::ordered_json& json) {
+  const harness::Campaign& campaign = totals.campaign;
+  RunOutput output{.figures = campaign.rows(totals.seconds)};
+  if (!input.failure.hash.empty() && !totals.interrupted)
+    output.notes = comparison_with_page(input.failure, campaign.report(input.failure.seed));
+  const harness::SeedReport* shown = campaign.seed_to_show();
+  // A seed that did what was expected is shown when the user asked for it alone, or for an artifact or a smaller scenario.
+  const bool asked = input.seeds.size() == 1 || !options.out.empty() || options.shrink;
+  if (shown == nullptr || !(asked || is_failure(campaign.exit_code()))) return output;
+
+  const auto began = std::chrono::steady_clock::now();
+  const harness::Failure failure = failure_to_show(options, input, *shown, totals.interrupted);
+  output.show(campaign, *shown, failure);
+  output.command = command_for(options, input.file, shown->seed, true);
+  if (options.json && !failure.explanation.chain.empty()) json["why"] = nlohmann::ordered_json::parse(explained_json(failure));
+  if (!failure.written_to.empty()) output.notes.push_back({"report", failure.written_to + "/report.html"});
+  if (!options.shrink || !failure.shrunk) return output;
+
+  const std::string file =
+      options.out.empty() ? shrunk_file_name(input.failure.scenario, shown->seed) : failure.written_to + "/shrunk.toml";
+  const Result<ShrunkFile> shrunk =
+      save_shrunk(failure, file, std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count());
+  output.notes.push_back({shrunk ? "shrunk" : "not shrunk", shrunk ? shrunk->file : shrunk.error().detail});
+  if (shrunk) {
+    output.details += "\n" + shrunk_text(*shrunk);
+    output.command = shrunk->command;
+    json["shrunk"] = shrunk_json(*shrunk);
+  }
+  return output;
+}
+
+std::vector<reports::TestCase> cases_of(const RunOptions& options, const RunInput& input, const harness::Campaign& campaign) {
+  return campaign.test_cases(input.file, [&](std::uint64_t seed) { return command_for(options, input.file, seed, true); });
+}
+
+ExitCode run_one(const RunOptions& options, const RunInput& input) {
+  const harness::Scenario& scenario = input.failure.scenario;
+  if (options.live) print_at_once(options, drawn_text(scenario, input.seeds.first) + "\n");
+  std::optional<Interruption> interruption;
+  if (input.seeds.size() > 1) interruption.emplace();
+  const std::optional<RunTotals> totals = run_seeds(options, input, interruption);
+  if (!totals) return ExitCode::internal;
+  const harness::Campaign& campaign = totals->campaign;
+  print_at_once(options, verdict_line(stream_for_people(options), campaign) + "\n");
+  nlohmann::ordered_json json = options.json ? campaign.json(totals->seconds) : nlohmann::ordered_json();
+  RunOutput output = output_of(options, input, *totals, json);
+  if (options.verbose && !options.live && input.seeds.size() == 1)
+    output.details.insert(0, "\n" + drawn_text(scenario, input.seeds.first));
+  output.print(stream_for_people(options), options.verbose);
+  if (options.json) fmt::print("{}\n", reports::json_text(json, 2));
+  if (!options.trace.empty()) {
+    if (const ExitCode traced = trace_seed(options, scenario, input.seeds.first); traced != ExitCode::ok) return traced;
+  }
+  return tell_ci(options.ci, scenario.name, cases_of(options, input, campaign), totals->seconds, campaign.exit_code());
+}
+
+// Each scenario gets a line as soon as it has ended. The total follows, and the command that repeats the worst.
+ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inputs) {
+  std::FILE* to = stream_for_people(options);
+  std::size_t width = 0;
+  for (const RunInput& input : inputs) width = std::max(width, input.file.size());
+  ExitCode worst = ExitCode::ok;
+  std::string command;
+  std::size_t as_expected = 0;
+  std::size_t with_loss = 0;
+  double seconds = 0;
+  std::vector<reports::TestCase> cases;
+  nlohmann::ordered_json all = nlohmann::ordered_json::array();
+  std::optional<Interruption> interruption;
+  for (const RunInput& input : inputs) {
+    interruption.emplace();
+    const std::optional<RunTotals> totals = run_seeds(options, input, interruption);
+    if (!totals) return ExitCode::internal;
+    const harness::Campaign& campaign = totals->campaign;
+    print_at_once(options, fmt::format("{:<{}}  {}\n", input.file, width, verdict_line(to, campaign)));
+    nlohmann::ordered_json& json = all.emplace_back(options.json ? campaign.json(totals->seconds) : nlohmann::ordered_json());
+    json["file"] = input.file;
+    if (options.verbose || options.shrink || !options.out.empty()) {
+      const RunOutput output = output_of(options, input, *totals, json);
+      if (options.verbose) output.print(to, true);
+      print_at_once(options, options.verbose ? "\n" : reports::rows_text(output.notes));
+    }
+    for (reports::TestCase& test : cases_of(options, input, campaign)) {
+      test.name = input.file + ": " + test.name;
+      cases.push_back(std::move(test));
+    }
+    const ExitCode code = campaign.exit_code();
+    const harness::SeedReport* shown = campaign.seed_to_show();
+    if (is_failure(code) && harness::worse_of(worst, code) != worst)
+      command = command_for(options, input.file, shown != nullptr ? shown->seed : input.seeds.first, true);
+    worst = harness::worse_of(worst, code);
+    as_expected += code == ExitCode::ok ? 1 : 0;
+    with_loss += campaign.harm().any() ? 1 : 0;
+    seconds += totals->seconds;
+    if (totals->interrupted) {
+      if (all.size() < inputs.size()) worst = harness::worse_of(worst, ExitCode::interrupted);
+      break;
+    }
+  }
+  const Colour colour = is_failure(worst)                         ? Colour::red
+                        : worst == ExitCode::ok && with_loss == 0 ? Colour::green
+                                                                  : Colour::yellow;
+  fmt::print(to, "\n{}{}{}; {:.1f} s\n",
+             coloured(to, colour, fmt::format("{} of {} scenarios as expected", as_expected, inputs.size())),
+             with_loss == 0 ? "" : fmt::format(", {} with loss", with_loss), interruption ? ", interrupted" : "", seconds);
+  if (!command.empty()) fmt::print(to, "To repeat the worst:\n{}\n", coloured(to, Colour::plain, command));
+  if (options.json) {
+    const nlohmann::ordered_json json{{"as_expected", worst == ExitCode::ok},
+                                      {"exit_code", static_cast<int>(worst)},
+                                      {"scenarios_not_run", inputs.size() - all.size()},
+                                      {"scenarios", all}};
+    fmt::print("{}\n", reports::json_text(json, 2));
+  }
+  return tell_ci(options.ci, "scenarios", cases, seconds, worst);
 }
 
 }  // namespace
 
 ExitCode run(const RunOptions& options) {
-  std::optional<harness::SeedRange> seeds = options.seeds.empty() ? harness::SeedRange() : parse_seeds(options.seeds);
-  if (!seeds) {
-    std::fprintf(stderr, "--seeds %s: expected a number or a range such as 1..1000\n", options.seeds.c_str());
-    return ExitCode::usage;
+  if (options.list) {
+    list_built_in_scenarios();
+    return ExitCode::ok;
   }
-  const Result<harness::Failure> input =
-      load_failure({options.program, options.file, options.seeds.empty() ? std::nullopt : std::optional(seeds->first),
-                    options.settings, options.bugs});
-  if (!input) {
-    std::fprintf(stderr, "%s\n", input.error().detail.c_str());
-    return ExitCode::usage;
+  std::vector<std::string> files;
+  for (const std::string& name : options.scenarios) {
+    std::error_code ignored;
+    const bool is_artifact = failure_file(name) != name && std::filesystem::exists(failure_file(name), ignored);
+    const std::vector<std::string> inside = is_artifact ? std::vector<std::string>() : scenarios_in(name);
+    files.insert(files.end(), inside.begin(), inside.end());
+    if (inside.empty()) files.push_back(name);
   }
-  if (options.seeds.empty()) seeds = {input->seed, input->seed};
-  const harness::Scenario* scenario = &input->scenario;
-  if (!options.trace.empty() && seeds->size() != 1) {
-    std::fprintf(stderr, "--trace %s: one seed at a time, as in --seed 7\n", options.trace.c_str());
-    return ExitCode::usage;
-  }
-  if (options.live && seeds->size() != 1) {
-    std::fputs("--live: one seed at a time, as in --seed 7\n", stderr);
+  const Result<std::vector<RunInput>> inputs = load_inputs(options, files);
+  if (!inputs) {
+    fmt::print(stderr, "{}\n", inputs.error().detail);
     return ExitCode::usage;
   }
   if (options.check_only) {
-    std::printf("%s: a scenario\n", options.file.c_str());
+    for (const std::string& file : files) fmt::print("{}: a scenario\n", file);
     return ExitCode::ok;
   }
   if (!can_write_artifacts(options.out) || !prepare_ci(options.ci)) return ExitCode::usage;
-
-  const std::string head = seeds->size() == 1 ? harness::seed_head(*scenario, seeds->first) + "\n" : "";
-  if (options.live) print_at_once(options, head);
-  std::optional<Interruption> interruption;
-  if (seeds->size() > 1) interruption.emplace();
-  harness::Campaign campaign(*scenario);
-  double seconds = 0;
-  bool started = false;
-  {
-    Progress progress(seeds->size());
-    const auto work = [&](std::uint64_t seed) {
-      harness::SeedReport report = harness::report_of(run_seed(options, *scenario, seed));
-      if (options.twice) report.divergence = divergence_of(*scenario, seed, report.hash);
-      return harness::to_json(report);
-    };
-    const unsigned jobs = options.jobs != 0 ? options.jobs : std::max(1u, std::thread::hardware_concurrency());
-    started = harness::run_in_workers(
-        *seeds, jobs, work,
-        {.on_answer = [&](std::uint64_t, const std::string& answer) { campaign.add(harness::seed_report_from_json(answer)); },
-         .on_crash =
-             [&](std::uint64_t seed, std::string how) {
-               harness::SeedReport report;
-               report.seed = seed;
-               report.outcome = harness::SeedReport::Outcome::internal;
-               report.crash = std::move(how);
-               campaign.add(std::move(report));
-             },
-         .on_tick =
-             [&] {
-               if (!options.live) progress.show(campaign.size(), campaign.violations());
-             },
-         .enough = [&] { return interruption && interruption->requested(); }});
-    seconds = progress.seconds();
-  }
-  // After one signal the handler stays, because the same request may come once more, for the group of the process.
-  const bool interrupted = interruption && interruption->requested();
-  if (!interrupted) interruption.reset();
-  if (!started || (campaign.size() != seeds->size() && !interrupted)) {
-    std::fprintf(stderr, "only %zu of %llu seeds were run: no processes to run them\n", campaign.size(),
-                 static_cast<unsigned long long>(seeds->size()));
-    return ExitCode::internal;
-  }
-  campaign.interrupt(seeds->size() - campaign.size());
-  std::FILE* prose = options.json ? stderr : stdout;
-  if (const std::string headline = campaign.headline(); !headline.empty())
-    fmt::print(prose, "{}\n{}", headline, head.empty() ? "" : "\n");
-  if (!options.live) print_at_once(options, head);
-  if (!options.json) std::printf("%s", campaign.text(seconds).c_str());
-  if (!input->hash.empty() && !interrupted) compare_with_page(*input, campaign.report(input->seed), prose);
-  const harness::SeedReport* shown = campaign.seed_to_show();
-  // A seed that did what was expected is shown when the user asked for it alone, or for an artifact or a smaller scenario.
-  const bool asked = seeds->size() == 1 || !options.out.empty() || options.shrink;
-  const bool failed = campaign.exit_code() != ExitCode::ok && campaign.exit_code() != ExitCode::interrupted;
-  nlohmann::ordered_json json = options.json ? campaign.json(seconds) : nlohmann::ordered_json();
-  if (shown != nullptr && (failed || asked)) {
-    const auto began = std::chrono::steady_clock::now();
-    const harness::Failure failure = failure_to_show(options, *input, *shown, interrupted);
-    show_seed(options, failure, *shown, prose);
-    if (options.json && !failure.explanation.chain.empty()) json["why"] = nlohmann::ordered_json::parse(explained_json(failure));
-    if (options.shrink && failure.shrunk) {
-      const std::string file =
-          options.out.empty() ? shrunk_file_name(*scenario, shown->seed) : failure.written_to + "/shrunk.toml";
-      const Result<ShrunkFile> shrunk =
-          save_shrunk(failure, file, std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count());
-      fmt::print(prose, "\n{}", shrunk ? shrunk_text(*shrunk) : shrunk.error().detail + "\n");
-      if (shrunk) json["shrunk"] = shrunk_json(*shrunk);
-    }
-  }
-  if (options.json) std::printf("%s\n", reports::json_text(json, 2).c_str());
-  if (!options.trace.empty()) {
-    if (const ExitCode traced = trace_seed(options, *scenario, seeds->first); traced != ExitCode::ok) return traced;
-  }
-  const auto command = [&](std::uint64_t seed) { return command_for(options, options.file, seed, true); };
-  return tell_ci(options.ci, scenario->name, campaign.test_cases(options.file, command), seconds, campaign.exit_code());
+  // The output for a folder has one form, however many files it has today.
+  return files.size() == 1 && files == options.scenarios ? run_one(options, inputs->front()) : run_several(options, *inputs);
 }
 
 }  // namespace faultline::cli

@@ -1,4 +1,4 @@
-// `faultline run`: puts a scenario on trial under one seed or many.
+// `faultline run`: runs one scenario or several, under one seed or many.
 #pragma once
 
 #include <cstdint>
@@ -11,8 +11,10 @@
 namespace faultline::cli {
 
 struct RunOptions {
-  std::string program;  // as it was called: for the command that repeats a finding
-  std::string file;
+  std::string program;                 // as it was called: for the command that repeats a finding
+  std::vector<std::string> scenarios;  // files, built-in names, folders
+  bool list = false;                   // only print the built-in names
+  bool verbose = false;
   std::string seeds;  // "N" or "A..B"; empty: 1, or that of a page
   unsigned jobs = 0;  // 0: one per core
   bool twice = false;

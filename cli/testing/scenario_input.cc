@@ -1,5 +1,7 @@
 #include "cli/testing/scenario_input.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
@@ -9,8 +11,10 @@
 
 #include "base/suggest.h"
 #include "broker/catalog/catalog.h"
+#include "cli/common/table.h"
 #include "harness/scenario/own_system.h"
 #include "harness/scenario/scenario_file.h"
+#include "harness/systems/kafka/built_in_scenarios.h"
 
 namespace faultline::cli {
 namespace {
@@ -21,8 +25,6 @@ constexpr std::size_t max_file_bytes = 16 << 20;
 struct CloseFile {
   void operator()(std::FILE* file) const { std::fclose(file); }
 };
-
-}  // namespace
 
 Result<std::string> read_text_file(const std::string& file) {
   const std::unique_ptr<std::FILE, CloseFile> input(std::fopen(file.c_str(), "rb"));
@@ -37,9 +39,81 @@ Result<std::string> read_text_file(const std::string& file) {
   return text;
 }
 
+std::string_view without_ending(std::string_view path) { return path.substr(0, path.size() - (path.ends_with(".toml") ? 5 : 0)); }
+std::string_view without_folder(std::string_view path) { return path.substr(path.rfind('/') + 1); }
+
+const harness::ScenarioFile* built_in_named(std::string_view name) {
+  for (const harness::ScenarioFile& file : harness::built_in_scenarios()) {
+    if (name == without_ending(file.path) || name == without_ending(without_folder(file.path))) return &file;
+  }
+  return nullptr;
+}
+
+// A path is never taken for a built-in scenario, because the user may mean a changed copy.
+std::string hint_for_missing(const std::string& name) {
+  std::vector<std::string_view> known;
+  for (const harness::ScenarioFile& file : harness::built_in_scenarios())
+    known.push_back(without_ending(without_folder(file.path)));
+  const std::string_view wanted = without_ending(without_folder(name));
+  const std::string_view closest = closest_word(wanted, known);
+  if (closest.empty()) return wanted == name ? "; `run --list` names the built-in scenarios" : "";
+  std::string names;
+  for (const harness::ScenarioFile& file : harness::built_in_scenarios()) {
+    if (without_ending(without_folder(file.path)) != closest) continue;
+    const std::string_view shortest = names.empty() ? closest : without_ending(file.path);
+    names += fmt::format("{}'{}' (scenarios/{})", names.empty() ? "" : " or ", shortest, file.path);
+  }
+  return "; did you mean the built-in scenario " + names + "?";
+}
+
+}  // namespace
+
+Result<InputFile> read_input(const std::string& name) {
+  Result<std::string> text = read_text_file(name);
+  if (text) return InputFile{name, *std::move(text)};
+  if (text.error() != Errc::not_found) return text.error();
+  if (const harness::ScenarioFile* file = built_in_named(name))
+    return InputFile{"scenarios/" + std::string(file->path), std::string(file->text)};
+  return Error(Errc::not_found, text.error().detail + hint_for_missing(name));
+}
+
+std::vector<std::string> built_in_names(std::string_view prefix) {
+  std::vector<std::string> names;
+  for (const harness::ScenarioFile& file : harness::built_in_scenarios()) {
+    if (file.path.starts_with(prefix)) names.emplace_back(without_ending(file.path));
+  }
+  return names;
+}
+
+std::vector<std::string> scenarios_in(const std::string& name) {
+  std::error_code failure;
+  if (!std::filesystem::exists(name, failure))
+    return built_in_named(name) != nullptr ? std::vector<std::string>() : built_in_names(name.ends_with('/') ? name : name + "/");
+  std::vector<std::string> files;
+  using Walk = std::filesystem::recursive_directory_iterator;
+  for (Walk entry(name, std::filesystem::directory_options::skip_permission_denied, failure); entry != Walk();
+       entry.increment(failure)) {
+    if (entry->path().extension() == ".toml") files.push_back(entry->path().string());
+  }
+  std::ranges::sort(files);
+  return files;
+}
+
+void list_built_in_scenarios() {
+  constexpr std::size_t columns = 76;
+  Table table({"NAME", "WHAT"});
+  for (const harness::ScenarioFile& file : harness::built_in_scenarios()) {
+    std::string what(file.text.starts_with("# ") ? file.text.substr(2, file.text.find('\n') - 2) : "");
+    if (const std::size_t end = what.find(". "); end != std::string::npos) what.resize(end + 1);
+    if (what.size() > columns) what = what.substr(0, what.rfind(' ', columns - 4)) + " ...";
+    table.add({std::string(without_ending(file.path)), what});
+  }
+  table.print();
+}
+
 Result<harness::Scenario> load_scenario(const std::string& file, std::span<const std::string> settings) {
-  const std::string text = TRY(read_text_file(file));
-  return parse_scenario(text, file, settings);
+  const InputFile input = TRY(read_input(file));
+  return parse_scenario(input.text, input.path, settings);
 }
 
 Result<harness::Scenario> parse_scenario(const std::string& text, const std::string& file,

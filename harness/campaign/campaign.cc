@@ -3,10 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <nlohmann/json.hpp>
 
+#include "harness/systems/kafka/summary.h"
 #include "reports/harm_json.h"
-#include "reports/text.h"
 
 namespace faultline::harness {
 namespace {
@@ -33,21 +34,36 @@ std::map<std::size_t, Total> totals_of(const std::map<std::uint64_t, SeedReport>
   return totals;
 }
 
-// The first seeds in which it was seen; `--json` has them all.
-std::string where_text(const Total& total) {
+std::string seeds_text(std::uint64_t count) { return fmt::format("{} seed{}", count, count == 1 ? "" : "s"); }
+
+// Failures come first. Each anomaly names the first seeds in which it was seen; `--json` has them all.
+std::string anomalies_text(const std::map<std::uint64_t, SeedReport>& reports) {
   constexpr std::size_t shown = 3;
-  std::string text = total.seeds.size() == 1 ? "; seed" : "; seeds";
-  for (std::size_t i = 0; i < std::min(shown, total.seeds.size()); ++i) text += fmt::format(" {}", total.seeds[i]);
-  return text + (total.seeds.size() > shown ? " ..." : "");
+  std::vector<std::string> failures;
+  std::vector<std::string> tolerated;
+  for (auto& [rank, total] : totals_of(reports)) {
+    std::string text = fmt::format("{} {}{}", total.count, total.anomaly, total.failure ? "" : " (tolerated)");
+    if (const std::size_t seeds = total.seeds.size(); reports.size() > 1) {
+      total.seeds.resize(std::min(seeds, shown));
+      text += fmt::format(" in {} ({}{})", seeds_text(seeds), fmt::join(total.seeds, " "), seeds > shown ? " ..." : "");
+    }
+    (total.failure ? failures : tolerated).push_back(std::move(text));
+  }
+  failures.insert(failures.end(), tolerated.begin(), tolerated.end());
+  return fmt::format("{}", fmt::join(failures, ", "));
+}
+
+std::string verdict_word(const SeedReport& report) {
+  if (!report.crash.empty()) return "crashed";
+  return report.divergence.empty() ? verdict_text(to_string(report.outcome), report.harm) : "not deterministic";
 }
 
 std::string counts_text(const std::map<std::string, std::uint64_t>& counts) {
   std::string text;
   for (const auto& [name, count] : counts) text += fmt::format("{}{} {}", text.empty() ? "" : ", ", count, name);
-  return text.empty() ? "nothing\n" : text + "\n";
+  return text.empty() ? "nothing" : text;
 }
 
-std::string seeds_text(std::uint64_t count) { return fmt::format("{} seed{}", count, count == 1 ? "" : "s"); }
 
 // The rule and the sentence of what a seed was not expected to do.
 std::pair<std::string, std::string> complaint_about(const SeedReport& report, const harness::Expect& expect) {
@@ -107,27 +123,37 @@ std::uint64_t Campaign::must_be_found() const {
 
 bool Campaign::found_enough() const { return scenario_.expect.finding.empty() || found() >= must_be_found(); }
 
-// The worst of all seeds counts: a run that cannot be trusted before one that is wrong, safety before liveness, what proved
-// nothing last.
-ExitCode Campaign::exit_code() const {
-  const auto ended = [this](ExitCode code, bool vacuous) {
-    return std::any_of(reports_.begin(), reports_.end(), [&](const auto& entry) {
-      return exit_code_of(entry.second) == code && (entry.second.outcome == SeedReport::Outcome::vacuous) == vacuous;
-    });
-  };
-  for (const ExitCode code :
-       {ExitCode::internal, ExitCode::not_deterministic, ExitCode::safety_violated, ExitCode::liveness_violated}) {
-    if (ended(code, false)) return code;
+ExitCode worse_of(ExitCode a, ExitCode b) {
+  constexpr std::array order{ExitCode::internal, ExitCode::not_deterministic, ExitCode::safety_violated,
+                             ExitCode::liveness_violated, ExitCode::interrupted};
+  return std::ranges::find(order, b) < std::ranges::find(order, a) ? b : a;
+}
+
+// A seed that tested nothing has the exit status of a safety violation, but every other failure comes before it.
+const SeedReport* Campaign::worst_seed() const {
+  const SeedReport* worst = nullptr;
+  const SeedReport* vacuous = nullptr;
+  ExitCode code = ExitCode::ok;
+  for (const auto& [seed, report] : reports_) {
+    const ExitCode own = exit_code_of(report);
+    if (own == ExitCode::vacuous && report.outcome == SeedReport::Outcome::vacuous) {
+      if (vacuous == nullptr) vacuous = &report;
+    } else if (worse_of(code, own) != code) {
+      code = own;
+      worst = &report;
+    }
   }
-  if (ended(ExitCode::vacuous, true)) return ExitCode::vacuous;
+  return worst != nullptr ? worst : vacuous;
+}
+
+ExitCode Campaign::exit_code() const {
+  if (const SeedReport* worst = worst_seed()) return exit_code_of(*worst);
   if (seeds_left_ > 0) return ExitCode::interrupted;
   return found_enough() ? ExitCode::ok : ExitCode::safety_violated;
 }
 
 const SeedReport* Campaign::seed_to_show() const {
-  for (const auto& [seed, report] : reports_) {
-    if (exit_code_of(report) != ExitCode::ok) return &report;
-  }
+  if (const SeedReport* worst = worst_seed()) return worst;
   for (const auto& [seed, report] : reports_) {
     if (report.failed(scenario_.expect.finding)) return &report;
   }
@@ -149,60 +175,43 @@ std::string Campaign::headline() const {
   return harm_text(harm()) + (size() == 1 ? "" : fmt::format(", in {} of {}", harmed, seeds_text(size())));
 }
 
+Campaign::Verdict Campaign::verdict() const {
+  std::string rule = scenario_.expect.finding;
+  std::uint64_t seeds = rule.empty() ? size() : found();
+  std::string word = verdict_text("valid", harm());
+  if (const SeedReport* worst = worst_seed()) {
+    word = verdict_word(*worst);
+    const bool violated = worst->outcome == SeedReport::Outcome::safety || worst->outcome == SeedReport::Outcome::liveness;
+    rule = violated && worst->divergence.empty() ? complaint_about(*worst, scenario_.expect).first : "";
+    seeds = static_cast<std::uint64_t>(std::ranges::count_if(reports_, [&](const auto& entry) {
+      return rule.empty() ? verdict_word(entry.second) == word : entry.second.failed(rule);
+    }));
+  } else if (seeds_left_ > 0) {
+    word = rule.empty() && size() > 0 ? "interrupted, so far " + word : "interrupted";
+  } else if (!rule.empty()) {
+    word = found_enough() ? verdict_word(*seed_to_show()) + ", as expected" : "NOT as expected";
+  }
+  std::string figures = fmt::format("{}{} of {}", rule.empty() ? "" : rule + " in ", seeds, seeds_text(size()));
+  if (violations_ == 0 && seeds_left_ == 0 && !found_enough()) figures += fmt::format(", at least {} expected", must_be_found());
+  if (!harm().any()) return {word, figures};
+  // If the loss is all there is to say, its count stands alone.
+  const bool only_loss = rule.empty() ? violations_ == 0 : checkers::is_loss(rule) && (violations_ > 0 || found_enough());
+  return {word, only_loss ? headline() : figures + "; " + headline()};
+}
+
+std::string Campaign::complaint(const SeedReport& report) const {
+  return exit_code_of(report) == ExitCode::ok ? "" : complaint_about(report, scenario_.expect).second;
+}
+
 std::string Campaign::interruption_text() const {
   constexpr std::size_t shown = 20;
-  if (seeds_left_ == 0) return {};
   std::vector<std::uint64_t> failing;
   for (const auto& [seed, report] : reports_) {
     if (exit_code_of(report) != ExitCode::ok && failing.size() < shown) failing.push_back(seed);
   }
-  const std::string text = fmt::format("interrupted after {} of {}", size(), seeds_text(size() + seeds_left_));
-  if (failing.empty()) return text + "\n";
-  return fmt::format("{}; failing seeds: {}{}\n", text, fmt::join(failing, " "), violations_ > shown ? " ..." : "");
-}
-
-checkers::Vacuity Campaign::tested() const {
-  checkers::Vacuity sum;
-  for (const auto& [seed, report] : reports_) {
-    const checkers::Vacuity& one = report.vacuity;
-    sum.operations += one.operations;
-    sum.sends += one.sends;
-    sum.polls += one.polls;
-    sum.ok += one.ok;
-    sum.failed += one.failed;
-    sum.indefinite += one.indefinite;
-    sum.acknowledged += one.acknowledged;
-    sum.acknowledged_read += one.acknowledged_read;
-    sum.sent_acks_0 += one.sent_acks_0;
-    sum.sent_acks_0_read += one.sent_acks_0_read;
-    sum.records_read += one.records_read;
-    sum.ok_polls += one.ok_polls;
-    sum.faults += one.faults;
-    sum.faults_overlapping += one.faults_overlapping;
-    sum.partitions = std::max(sum.partitions, one.partitions);
-  }
-  return sum;
-}
-
-// Of those seeds in which a majority had to do without the rest.
-std::string Campaign::core_text() const {
-  std::uint64_t seeds = 0;
-  harness::CoreReport sum;
-  std::map<std::string, std::uint64_t> excuses;  // of many seeds: without the partition
-  for (const auto& [seed, report] : reports_) {
-    if (!report.core) continue;
-    ++seeds;
-    sum.frozen += report.core->frozen;
-    sum.partitions += report.core->partitions;
-    sum.demanded += report.core->demanded;
-    for (const std::string& excuse : report.core->excused) ++excuses[size() == 1 ? excuse : excuse.substr(excuse.find(": ") + 2)];
-  }
-  if (seeds == 0) return {};
-  std::string text = fmt::format("  core          {} with {} servers frozen, {} of {} partitions demanded\n", seeds_text(seeds),
-                                 sum.frozen, sum.demanded, sum.partitions);
-  for (const auto& [excuse, count] : excuses)
-    text += fmt::format("  not demanded  {}{}\n", size() == 1 ? "" : fmt::format("{}: ", count), excuse);
-  return text;
+  std::string text = fmt::format("after {} of {}", size(), seeds_text(size() + seeds_left_));
+  if (failing.empty()) return text;
+  return fmt::format("{}; failing seeds: {}{}", text, fmt::join(failing, " "), violations_ > shown ? " ..." : "");
 }
 
 std::string Campaign::expectation_text() const {
@@ -225,36 +234,27 @@ std::string Campaign::time_text(double wall_seconds) const {
                      simulated / seconds, static_cast<double>(reports_.size()) / seconds);
 }
 
-std::string Campaign::text(double wall_seconds) const {
+std::vector<reports::Row> Campaign::rows(double wall_seconds) const {
   std::map<std::string, std::uint64_t> verdicts;
   std::map<std::string, std::uint64_t> ordered;
   std::map<std::string, std::uint64_t> faults;
-  std::uint64_t starts = 0;
-  std::uint64_t looked_up = 0;
   for (const auto& [seed, report] : reports_) {
-    ++verdicts[report.crash.empty() ? verdict_text(to_string(report.outcome), report.harm) : "crashed"];
-    if (!report.divergence.empty()) ++verdicts["not deterministic"];
+    ++verdicts[verdict_word(report)];
     for (const harness::FaultCount& fault : report.ordered) ordered[fault.kind] += fault.count;
     for (const harness::FaultCount& fault : report.faults) faults[fault.kind] += fault.count;
-    starts += report.broker_starts;
-    looked_up += report.records_looked_up;
   }
-  const auto totals = totals_of(reports_);
-  std::size_t width = std::max<std::size_t>(22, scenario_.name.size());
-  for (const auto& [rank, total] : totals) width = std::max(width, total.anomaly.size());
-  std::string text = fmt::format("\n{:<{}}  {:>8}\n", scenario_.name, width, "seeds");
-  for (const std::string& name : scenario_.bugs) text += bug_text(name);
-  for (const auto& [verdict, count] : verdicts) text += fmt::format("  {:<{}}{:>8}\n", verdict, width, count);
-  for (const auto& [rank, total] : totals) {
-    text += fmt::format("  {:<{}}{:>8}  {} in all{}{}\n", total.anomaly, width, total.seeds.size(), total.count,
-                        total.failure ? "" : ", tolerated", reports_.size() > 1 ? where_text(total) : "");
-  }
-  text += "\n" + reports::vacuity_text(tested()) + core_text();
-  text +=
-      fmt::format("recovered: {} starts of brokers, {} acknowledged records looked up in recovered logs\n", starts, looked_up);
-  text += "faults that found a target: " + counts_text(ordered) +
-          "their effects, with the power loss that ends each run: " + counts_text(faults);
-  return text + time_text(wall_seconds) + "\n" + interruption_text() + expectation_text() + "\n";
+  std::string name = scenario_.name;
+  if (!scenario_.bugs.empty())
+    name += fmt::format(", with the bug {}", fmt::join(scenario_.bugs, " and "));
+  std::vector<reports::Row> rows{{"scenario", name, true}};
+  if (seeds_left_ > 0) rows.push_back({"interrupted", interruption_text(), true});
+  rows.push_back({"seeds", counts_text(verdicts), verdicts.size() > 1});
+  if (const std::string anomalies = anomalies_text(reports_); !anomalies.empty()) rows.push_back({"found", anomalies, true});
+  std::ranges::move(tested_rows(reports_), std::back_inserter(rows));
+  rows.push_back({"injected", counts_text(ordered), true});
+  rows.push_back({"effects", counts_text(faults) + "; the power loss that ends each run is included"});
+  rows.push_back({"time", time_text(wall_seconds), seed_to_show() == nullptr || size() > 1});
+  return rows;
 }
 
 nlohmann::ordered_json Campaign::json(double wall_seconds) const {

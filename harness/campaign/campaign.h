@@ -11,6 +11,7 @@
 #include "harness/scenario/scenario.h"
 #include "reports/exit_code.h"
 #include "reports/page/ci.h"
+#include "reports/text.h"
 
 namespace faultline::harness {
 
@@ -27,14 +28,21 @@ class Campaign {
   /// Seeds that are not as expected.
   std::size_t violations() const { return violations_; }
   ExitCode exit_code() const;
-  /// The seed to show: the first that is not as expected, or else the first with the expected finding, or else the first that
-  /// has lost records; nullptr if there is none.
+  /// The seed to show: the first of the worst that are not as expected, or else the first with the expected finding, or else the
+  /// first that has lost records; nullptr if there is none.
   const SeedReport* seed_to_show() const;
 
-  /// The harm of all seeds in a line, with which the output begins; empty if there is none.
-  std::string headline() const;
-  /// Verdicts, anomalies, what was tested and done; for a terminal. `wall_seconds`: how long it all took.
-  std::string text(double wall_seconds) const;
+  /// The first line of the output, in two parts. The figures include the harm, if there is any.
+  struct Verdict {
+    std::string word;     // "safety violated, as expected"
+    std::string figures;  // "no-progress in 2 of 20 seeds"
+  };
+  Verdict verdict() const;
+  checkers::Harm harm() const;
+  /// In a sentence, what a seed did that the scenario does not expect; empty if it is as expected.
+  std::string complaint(const SeedReport& report) const;
+  /// What was found, tested and injected. `wall_seconds`: how long it all took.
+  std::vector<reports::Row> rows(double wall_seconds) const;
   nlohmann::ordered_json json(double wall_seconds) const;
   /// A case for each seed, and one for the finding that the scenario expects. `command`: what repeats a seed of `file`.
   std::vector<reports::TestCase> test_cases(const std::string& file,
@@ -48,10 +56,9 @@ class Campaign {
   std::uint64_t found() const;
   std::uint64_t must_be_found() const;
   bool found_enough() const;
-  checkers::Vacuity tested() const;
-  checkers::Harm harm() const;
+  const SeedReport* worst_seed() const;
+  std::string headline() const;
   std::string interruption_text() const;
-  std::string core_text() const;
   std::string expectation_text() const;
   std::string time_text(double wall_seconds) const;
 
@@ -60,5 +67,8 @@ class Campaign {
   std::size_t violations_ = 0;
   std::uint64_t seeds_left_ = 0;
 };
+
+/// Of two exit statuses the one that counts. From the worst on: internal error, not deterministic, safety, liveness, interrupted.
+ExitCode worse_of(ExitCode a, ExitCode b);
 
 }  // namespace faultline::harness

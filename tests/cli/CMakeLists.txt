@@ -6,18 +6,13 @@ foreach(name scenarios_smoke exit_codes)
   set_tests_properties(${name} PROPERTIES LABELS program)
 endforeach()
 
-add_test(NAME shrink_program
-  COMMAND ${FAULTLINE_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/shrink_program.py $<TARGET_FILE:faultline>)
-set_tests_properties(shrink_program PROPERTIES LABELS program)
-
-add_test(NAME why_program COMMAND ${FAULTLINE_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/why_program.py $<TARGET_FILE:faultline>)
-set_tests_properties(why_program PROPERTIES LABELS program)
-
-add_test(NAME loss_program COMMAND ${FAULTLINE_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/loss_program.py $<TARGET_FILE:faultline>)
-set_tests_properties(loss_program PROPERTIES LABELS program)
+foreach(name run_program shrink_program why_program loss_program)
+  add_test(NAME ${name} COMMAND ${FAULTLINE_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py $<TARGET_FILE:faultline>)
+  set_tests_properties(${name} PROPERTIES LABELS program)
+endforeach()
 
 # Every known bug is found, and none prints a failed assertion on the way; the seeds without it are many elsewhere.
-add_test(NAME known_bugs COMMAND faultline known-bugs --folder ${PROJECT_SOURCE_DIR}/scenarios/known-bugs --clean 3)
+add_test(NAME known_bugs COMMAND faultline known-bugs --clean 3)
 set_tests_properties(known_bugs PROPERTIES LABELS program FAIL_REGULAR_EXPRESSION "ENSURE")
 
 add_test(NAME hunt_program

@@ -71,7 +71,7 @@ with tempfile.TemporaryDirectory() as name:
                            (["topic", "lsit"], "faultline topic: there is no subcommand 'lsit'; did you mean 'list'?"),
                            (["zebra"], "faultline: there is no subcommand 'zebra'\n"),
                            (["quorum"], "A subcommand is required"),
-                           (["run"], "FILE is required")):
+                           (["run"], "SCENARIO is required")):
         mistyped = subprocess.run([program, *words], capture_output=True, text=True)
         expect(" ".join(words), mistyped, 2)
         assert message in mistyped.stderr, mistyped.stderr
@@ -109,16 +109,16 @@ with tempfile.TemporaryDirectory() as name:
     expect("a run that did too little", idle, 1)
     assert "tested nothing" in idle.stdout and "safety" not in idle.stdout, idle.stdout
 
-    expect("the first command of the README", run(folder / "unclean-election.toml"), 0)
+    expect("the first command of the README", run("unclean-election"), 0)
 
     inside = scratch / "inside"
-    expect("a finding that no client saw", run(folder / "known-bugs" / "kafka-7786.toml", "--seeds", "1..8", "--out", inside), 0)
+    expect("a finding that no client saw", run(folder / "known-bugs/kafka-7786.toml", "--seeds", "1..8", "--out", inside), 0)
     timeline = next(inside.iterdir()).joinpath("timeline.txt").read_text()
     for part in ("no-progress:\n", "! partition of ", "the trial is over", "broker-0 is fenced",
                  "leads orders-0 in leader epoch", "> no-progress: "):
         assert part in timeline, f"no {part!r} in\n{timeline}"
 
-    found = run(folder / "page-cache.toml", "--set", "expect={}", "--seeds", "1..4", "--out", scratch / "out")
+    found = run(folder / "disk/page-cache.toml", "--set", "expect={}", "--seeds", "1..4", "--out", scratch / "out")
     expect("lost writes that the scenario does not expect", found, 1)
     command = shlex.split(found.stdout.splitlines()[-1])
     again = subprocess.run(command, capture_output=True, text=True)

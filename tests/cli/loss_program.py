@@ -44,9 +44,9 @@ class Loss(unittest.TestCase):
 
     def test_a_loss_under_acks_1_passes_and_heads_every_output(self):
         ran = self.call(0, "run", "isolated.toml", "--out", "out", "--junit", "junit.xml", "--github")
-        headline = ran.stdout.splitlines()[0]
+        verdict, headline = ran.stdout.splitlines()[0].split(": ")
         self.assertRegex(headline, f"^{GONE} \\(acks=1\\)$")
-        self.assertIn("as expected: valid, with loss", ran.stdout)
+        self.assertEqual(verdict, "valid, with loss")
         self.assertRegex(ran.stderr, f"::warning .*{GONE}")
         self.assertEqual(ElementTree.parse(self.folder / "junit.xml").find(".//system-out").text, headline)
         page = "out/isolated-seed-1"
@@ -66,7 +66,7 @@ class Loss(unittest.TestCase):
 
     def test_acks_0_counts_as_sent(self):
         ran = self.call(0, "run", "isolated.toml", "--set", 'producer[0].acks="0"')
-        self.assertRegex(ran.stdout, r"\A[1-9]\d* of \d+ records sent with acks=0 are gone\n")
+        self.assertRegex(ran.stdout, r"\Avalid, with loss: [1-9]\d* of \d+ records sent with acks=0 are gone\n")
 
     def test_what_retention_deletes_is_no_loss(self):
         retention = 'topic[0].config={ "segment.bytes" = 1024, "retention.bytes" = 2048 }'
@@ -75,7 +75,8 @@ class Loss(unittest.TestCase):
         self.assertNotIn("gone", ran.stdout)
 
     def test_a_forbidden_loss_fails_and_its_shrunk_page_keeps_the_whole_count(self):
-        headline = self.call(1, "run", "isolated.toml", *FORBID, "--out", "out").stdout.splitlines()[0]
+        verdict, headline = self.call(1, "run", "isolated.toml", *FORBID, "--out", "out").stdout.splitlines()[0].split(": ")
+        self.assertEqual(verdict, "safety violated")
         summary = self.summary("out/isolated-seed-1")
         self.assertEqual((summary["anomaly"], summary["headline"]), ("lost-acks-1", headline))
         self.assertIn("checks.forbid", self.call(2, "run", "isolated.toml", "--set", 'expect.finding="lost-acks-1"').stderr)
@@ -96,7 +97,7 @@ class Loss(unittest.TestCase):
             finally:
                 run.kill()
         self.assertEqual(run.returncode, 1, said)
-        done = int(re.search(r"interrupted after (\d+) of 1000000 seeds; failing seeds: 1\b", said)[1])
+        done = int(re.search(r"interrupted +after (\d+) of 1000000 seeds; failing seeds: 1\b", said)[1])
         junit = ElementTree.parse(self.folder / "junit.xml").find("testsuite")
         self.assertEqual((junit.get("tests"), junit.get("skipped")), (str(done + 1), "1"))
         self.assertRegex(self.summary("out/isolated-seed-1")["headline"], GONE)

@@ -96,7 +96,7 @@ with tempfile.TemporaryDirectory() as name:
     # The invariant needs one fault. The loss, which would be followed first, needs two.
     failure = [KNOWN_BUGS / "kafka-7866.toml", "--set", "expect={}", "--set", "duration=5s", "--set", "checks.log=false"]
     assert "Shrunk" not in call(1, "run", *failure, "--no-shrink")
-    said = call(1, "run", *failure, "--out", "found")
+    said = call(1, "run", *failure, "--out", "found", "--verbose")
     assert re.search(r"(?s)Shrunk from seed 1 .*: 1 of \d+ faults.*Why .*had a full disk.*before shrinking", said), said
     folder = pathlib.Path("found/kafka-7866-seed-1")
     assert (folder / "scenario.toml").read_text().count("[[fault]]") == 1

@@ -3,3 +3,19 @@ faultline_component(kafka harness/systems/kafka SUBFOLDERS . workloads monitors 
   PRIVATE_LIBS fmt::fmt)
 # It includes the codec's definitions, with which its neighbours would compile the codec of every Kafka message once more.
 set_source_files_properties(explain/quorum_content.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
+# The rows of built_in_scenarios(). Its source is a unit of its own, so that a changed scenario recompiles nothing else.
+set(folder ${PROJECT_SOURCE_DIR}/scenarios)
+file(GLOB_RECURSE paths CONFIGURE_DEPENDS RELATIVE ${folder} ${folder}/*.toml)
+set(last ${paths})
+list(FILTER last INCLUDE REGEX "^(hunt|known-bugs)/")
+list(REMOVE_ITEM paths ${last})
+set(rows "")
+foreach(path IN LISTS paths last)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${folder}/${path})
+  file(READ ${folder}/${path} text)
+  string(APPEND rows "{\"${path}\", R\"toml(${text})toml\"},\n")
+endforeach()
+file(CONFIGURE OUTPUT generated/scenarios.inc CONTENT "@rows@" @ONLY)
+set_source_files_properties(built_in_scenarios.cc PROPERTIES
+  SKIP_UNITY_BUILD_INCLUSION ON INCLUDE_DIRECTORIES ${CMAKE_CURRENT_BINARY_DIR}/generated)

@@ -45,29 +45,22 @@ LogHistory lost_write() {
 
 }  // namespace
 
-TEST_CASE("reports: the text says the verdict, each finding with its witness, and what was tested") {
+TEST_CASE("reports: the text says each finding with its witness, and what was tested") {
   const LogHistory history = lost_write();
-  const std::array verdicts{NamedVerdict{"log", judge_log(history)}, NamedVerdict{"linearizability", {}}};
-  const std::array<std::string, 1> unmet{"1 records were read, 5 are required"};
-  CHECK(report_text(verdicts, &history, unmet) ==
-        "verdicts\n"
-        "  log              invalid  lost-write 1\n"
-        "  linearizability  valid    nothing found\n"
-        "findings\n"
+  const checkers::Verdict verdict = judge_log(history);
+  CHECK(findings_text(verdict, &history) ==
         "  lost-write: value writer#0 of t-0, acknowledged at offset 0 by op 0 (writer) at 0.002000 s, was\n"
         "    never returned by any read, although op 2 (reader) read on to offset 1 of that partition\n"
         "      rule: an acknowledged record stays in the log until retention deletes it (Jepsen's workload\n"
         "        kafka; Kafka documentation, acks)\n"
         "      op 0, writer: send t-0@0=writer#0: ok, 0.001000 s to 0.002000 s\n"
-        "      op 2, reader: poll t-0@1=writer#1: ok, 0.020000 s to 0.021000 s\n"
-        "tested\n"
+        "      op 2, reader: poll t-0@1=writer#1: ok, 0.020000 s to 0.021000 s\n");
+  CHECK(vacuity_text(verdict.vacuity) ==
         "  operations    5 (2 sends, 3 polls): 4 ok, 0 failed, 1 indefinite (20.0 %)\n"
         "  acknowledged  2 records, 1 of them read (50.0 %)\n"
         "  read          1 records in 2 polls\n"
         "  faults        2, 0 of them during an operation\n"
-        "  end not read  t-0\n"
-        "not enough was tested\n"
-        "  1 records were read, 5 are required\n");
+        "  end not read  t-0\n");
 }
 
 TEST_CASE("reports: one finding of each rule is shown, with how many more there are; allowed ones are marked") {
@@ -76,14 +69,6 @@ TEST_CASE("reports: one finding of each rule is shown, with how many more there 
   verdict.findings = {{"lost-write", true, "t-0", {}, "gone"},
                       {"lost-write", true, "t-0", {}, "gone as well"},
                       {"duplicate", false, "t-0", {}, "twice"}};
-  verdict.outcome = checkers::Verdict::Outcome::invalid;
-  checkers::Verdict unknown;
-  unknown.outcome = checkers::Verdict::Outcome::unknown;
-  unknown.reason = "time ran out";
-  const std::array verdicts{NamedVerdict{"a", verdict}, NamedVerdict{"b", unknown}};
-  CHECK(verdict_table(verdicts) ==
-        "  a  invalid  lost-write 5, duplicate 1 (allowed)\n"
-        "  b  unknown  time ran out\n");
   CHECK(findings_text(verdict, nullptr) ==
         "  lost-write: gone\n"
         "      rule: an acknowledged record stays in the log until retention deletes it (Jepsen's workload\n"

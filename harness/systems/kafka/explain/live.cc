@@ -7,35 +7,10 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/scenario/draw.h"
-#include "harness/scenario/text_values.h"
-
 namespace faultline::harness {
 namespace {
 
 using harness::Snapshot;
-
-std::string head_lines(std::string_view label, const std::vector<std::string>& items) {
-  constexpr std::size_t width = 120;
-  std::string text;
-  std::string line = fmt::format("  {:<9}", label);
-  for (const std::string& item : items) {
-    if (line.size() + item.size() > width) text += std::exchange(line, std::string(11, ' ')) + "\n";
-    line += " " + item + (&item == &items.back() ? "" : ",");
-  }
-  return text + line + (items.empty() ? " none\n" : "\n");
-}
-
-std::vector<std::string> fault_rates(const harness::Scenario& drawn) {
-  std::map<std::string_view, int> counts;
-  for (const harness::FaultSpec& fault : drawn.faults) ++counts[harness::info_of(fault.kind).name];
-  std::vector<std::string> rates;
-  for (const auto& [kind, count] : counts)
-    rates.push_back(count == 1 ? fmt::format("1 {}", kind)
-                               : fmt::format("{} {} (every {:.1f} s)", count, kind,
-                                             std::chrono::duration<double>(drawn.duration / count).count()));
-  return rates;
-}
 
 std::string live_partition(const Snapshot::Partition& partition) {
   std::string text = partition.leader < 0 ? "no leader" : fmt::format("broker-{} leads", partition.leader);
@@ -58,25 +33,6 @@ std::string live_list(const std::set<std::string>& items, std::string_view if_no
 }
 
 }  // namespace
-
-std::string seed_head(const harness::Scenario& scenario, std::uint64_t seed) {
-  const harness::Scenario drawn = harness::draw(scenario, seed).scenario;
-  std::vector<std::string> topics;
-  for (const harness::Topic& topic : drawn.topics)
-    topics.push_back(
-        fmt::format("{} (partitions {}, replicas {})", topic.name, topic.partitions.low, harness::replication_of(drawn, topic)));
-  std::vector<std::string> settings;
-  for (const auto& [key, value] : drawn.cluster.config) settings.push_back(key + "=" + value.text);
-  for (const harness::Topic& topic : drawn.topics) {
-    for (const auto& [key, value] : topic.config) settings.push_back(topic.name + ": " + key + "=" + value.text);
-  }
-  if (drawn.buggify) settings.emplace_back("buggify");
-  if (drawn.random_schedule) settings.emplace_back("random_schedule");
-  return fmt::format("seed {} of {} drew, for {}:\n", seed, drawn.name, harness::format_duration(drawn.duration)) +
-         head_lines("brokers", harness::broker_names(drawn)) + head_lines("voters", harness::voter_names(drawn)) +
-         head_lines("topics", topics) + head_lines("clients", harness::client_names(drawn)) + head_lines("settings", settings) +
-         head_lines("faults", fault_rates(drawn));
-}
 
 std::string LiveView::changes(const Snapshot& snapshot) {
   std::string lines;

@@ -1,7 +1,6 @@
-// One seed, readable while it runs: what it drew, and then a line for each change in the state of the cluster.
+// One seed, readable while it runs: a line for each change in the state of the cluster.
 #pragma once
 
-#include <cstdint>
 #include <map>
 #include <string>
 #include <vector>
@@ -10,9 +9,6 @@
 #include "harness/systems/kafka/monitors/snapshot.h"
 
 namespace faultline::harness {
-
-/// Some lines: the servers, topics, clients, settings and rates of faults of this seed.
-std::string seed_head(const harness::Scenario& scenario, std::uint64_t seed);
 
 class LiveView {
  public:

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <catch2/catch.hpp>
-#include <fstream>
 #include <map>
 #include <sstream>
 
 #include "harness/scenario/scenario_file.h"
+#include "harness/systems/kafka/built_in_scenarios.h"
 #include "harness/systems/kafka/workloads/record_number.h"
 
 using namespace faultline;
@@ -22,11 +22,11 @@ Scenario read(std::string_view text, const std::vector<std::string>& settings = 
 }
 
 Scenario read_file(const std::string& name, const std::vector<std::string>& settings = {}) {
-  std::ifstream file(std::string(FAULTLINE_TESTDATA) + "/../../scenarios/" + name + ".toml");
-  REQUIRE(file.good());
-  std::stringstream text;
-  text << file.rdbuf();
-  return read(text.str(), settings);
+  const auto files = built_in_scenarios();
+  const auto file = std::ranges::find_if(
+      files, [&](const ScenarioFile& each) { return ("/" + std::string(each.path)).ends_with("/" + name + ".toml"); });
+  REQUIRE(file != files.end());
+  return read(file->text, settings);
 }
 
 constexpr std::string_view calm = R"(duration = "3s"
@@ -333,7 +333,7 @@ TEST_CASE("trial: a topic that is made again under clients is a log of its own")
 }
 
 TEST_CASE("trial: a known mistake that is put back is found, and nothing without it") {
-  Scenario scenario = read_file("known-bugs/duplicate-acknowledged-early");
+  Scenario scenario = read_file("duplicate-acknowledged-early");
   std::uint64_t found = 0;
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
     const RunResult result = run_scenario(scenario, seed);

@@ -1,0 +1,27 @@
+// Colours for a terminal. A pipe or a file gets none, nor does a user who has set NO_COLOR (https://no-color.org).
+#pragma once
+
+#include <unistd.h>
+
+#include <cstdint>
+#include <cstdio>
+#include <cstdlib>
+#include <string>
+#include <string_view>
+
+namespace faultline::cli {
+
+/// All are bold. The values are those of ANSI's escape sequences.
+enum class Colour : std::uint8_t { red = 31, green = 32, yellow = 33, plain = 39 };
+
+/// `text` as it should be written to `to`.
+inline std::string coloured(std::FILE* to, Colour colour, const std::string& text) {
+  const auto variable = [](const char* name) {
+    const char* value = std::getenv(name);
+    return std::string_view(value == nullptr ? "" : value);
+  };
+  if (::isatty(::fileno(to)) != 1 || !variable("NO_COLOR").empty() || variable("TERM") == "dumb") return text;
+  return "\033[1;" + std::to_string(static_cast<int>(colour)) + "m" + text + "\033[0m";
+}
+
+}  // namespace faultline::cli

@@ -1,0 +1,113 @@
+#include "cli/testing/run_output.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <sstream>
+#include <string_view>
+
+#include "cli/common/colour.h"
+#include "harness/scenario/draw.h"
+#include "harness/scenario/text_values.h"
+#include "harness/systems/kafka/summary.h"
+#include "reports/explanation_text.h"
+
+namespace faultline::cli {
+namespace {
+
+constexpr std::size_t screen_lines = 24;
+constexpr std::size_t row_columns = 84;  // what reports::rows_text() has in one line for the text of a row
+
+std::size_t lines_in(std::string_view text) { return static_cast<std::size_t>(std::ranges::count(text, '\n')); }
+
+// Cuts a list after an item, so that it fits one line.
+std::string clipped(const std::string& list) {
+  if (list.size() <= row_columns) return list;
+  const std::size_t comma = list.rfind(", ", row_columns - 5);
+  return comma == std::string::npos ? list.substr(0, list.rfind(' ', row_columns - 4)) + " ..." : list.substr(0, comma) + ", ...";
+}
+
+// Leaves out the middle of a long chain, because its first events are the faults and its last ones the harm.
+std::string shortened(const std::string& cause, std::size_t max_lines) {
+  if (lines_in(cause) <= max_lines) return cause;
+  const std::string wrapped_line(12, ' ');  // a line that begins so goes on with the event before it
+  std::vector<std::string> events;
+  std::istringstream lines(cause);
+  for (std::string line; std::getline(lines, line);) {
+    if (events.empty() || !line.starts_with(wrapped_line)) events.emplace_back();
+    events.back() += line + "\n";
+  }
+  std::size_t left_out = 0;
+  for (std::size_t count = lines_in(cause) + 1; count > max_lines && !events.empty(); ++left_out) {
+    const auto middle = events.begin() + static_cast<std::ptrdiff_t>(events.size() / 2);
+    count -= lines_in(*middle);
+    events.erase(middle);
+  }
+  events.insert(events.begin() + static_cast<std::ptrdiff_t>((events.size() + 1) / 2),
+                fmt::format("{}... {} more event{}\n", wrapped_line, left_out, left_out == 1 ? "" : "s"));
+  return fmt::format("{}", fmt::join(events, ""));
+}
+
+std::string fault_rates(const harness::Scenario& drawn) {
+  std::map<std::string_view, int> counts;
+  for (const harness::FaultSpec& fault : drawn.faults) ++counts[harness::info_of(fault.kind).name];
+  std::vector<std::string> rates;
+  for (const auto& [kind, count] : counts) {
+    const double every = std::chrono::duration<double>(drawn.duration / count).count();
+    rates.push_back(count == 1 ? fmt::format("1 {}", kind) : fmt::format("{} {} (every {:.1f} s)", count, kind, every));
+  }
+  return rates.empty() ? "none" : fmt::format("{}", fmt::join(rates, ", "));
+}
+
+}  // namespace
+
+std::string verdict_line(std::FILE* to, const harness::Campaign& campaign) {
+  const ExitCode code = campaign.exit_code();
+  Colour colour = Colour::red;
+  if (code == ExitCode::ok || code == ExitCode::interrupted)
+    colour = code == ExitCode::ok && campaign.seed_to_show() == nullptr ? Colour::green : Colour::yellow;
+  const harness::Campaign::Verdict verdict = campaign.verdict();
+  return coloured(to, colour, verdict.word) + ": " + verdict.figures;
+}
+
+std::string drawn_text(const harness::Scenario& scenario, std::uint64_t seed) {
+  const harness::Scenario drawn = harness::draw(scenario, seed).scenario;
+  std::vector<reports::Row> rows = harness::setup_rows(drawn);
+  rows.push_back({"faults", fault_rates(drawn)});
+  return fmt::format("seed {} of {} drew, for {}:\n{}", seed, drawn.name, harness::format_duration(drawn.duration),
+                     reports::rows_text(rows));
+}
+
+void RunOutput::show(const harness::Campaign& campaign, const harness::SeedReport& report, const harness::Failure& failure) {
+  if (!report.divergence.empty()) {
+    cause = fmt::format("Two runs of seed {} differ: {}\n", report.seed, report.divergence);
+  } else if (!failure.explanation.chain.empty()) {
+    if (!failure.origin.empty()) cause = failure.origin + "\n";
+    cause += fmt::format("Why {}:\n{}", failure.rule, reports::chain_text(failure.explanation));
+    if (!report.crash.empty()) notes.push_back({"crash", "its process was " + report.crash});
+  } else if (const std::string complaint = campaign.complaint(report); !complaint.empty()) {
+    cause = reports::rows_text(std::vector<reports::Row>{{fmt::format("seed {}", report.seed), complaint}});
+  }
+  if (!failure.needs.empty()) details = fmt::format("\nleft after shrinking:\n  {}\n", fmt::join(failure.needs, "\n  "));
+  details += fmt::format("\nseed {}:{}\n", report.seed, failure.command.empty() ? " as it was found, before shrinking" : "");
+  if (!report.mask.empty()) details += fmt::format("drawn for this seed: [{}]\n", fmt::join(report.mask, "] ["));
+  details += report.details;
+}
+
+void RunOutput::print(std::FILE* to, bool verbose) const {
+  std::vector<reports::Row> rows;
+  for (const reports::Row& row : figures) {
+    if (verbose || row.brief) rows.push_back({row.label, verbose ? row.text : clipped(row.text)});
+  }
+  std::string rest = "\n" + reports::rows_text(rows);
+  for (const reports::Row& note : notes) rest += fmt::format("  {:<12}  {}\n", note.label, note.text);
+  if (verbose) rest += details;
+  if (!command.empty())
+    rest += fmt::format("\nTo repeat it{}:\n{}\n", verbose ? "" : " (--verbose says more)", coloured(to, Colour::plain, command));
+  const std::size_t taken = std::min(1 + lines_in(rest), screen_lines);
+  fmt::print(to, "{}{}", verbose ? cause : shortened(cause, screen_lines - taken), rest);
+}
+
+}  // namespace faultline::cli

@@ -1,0 +1,36 @@
+// What `run` prints: the verdict in the first line, then the cause, some figures, and in the last line the command that repeats
+// the run. That fits a screen of 24 lines. With --verbose nothing is shortened, and the rest is added.
+#pragma once
+
+#include <cstdint>
+#include <cstdio>
+#include <string>
+#include <vector>
+
+#include "harness/campaign/campaign.h"
+#include "harness/report/artifact.h"
+#include "reports/text.h"
+
+namespace faultline::cli {
+
+/// The first line, without its end. Its verdict is red for a failure, yellow for an expected one or a loss, and else green.
+std::string verdict_line(std::FILE* to, const harness::Campaign& campaign);
+
+/// What one seed has drawn: the system's setup, and the rates of faults.
+std::string drawn_text(const harness::Scenario& scenario, std::uint64_t seed);
+
+/// All that follows the first line.
+struct RunOutput {
+  std::vector<reports::Row> figures{};
+  std::vector<reports::Row> notes{};  // they name files, so they are never shortened
+  // The following are about the seed that is shown, and empty if there is none.
+  std::string cause{};
+  std::string details{};  // for --verbose
+  std::string command{};
+
+  /// Sets `cause` and `details`. `failure`: what is known about the seed of `report`.
+  void show(const harness::Campaign& campaign, const harness::SeedReport& report, const harness::Failure& failure);
+  void print(std::FILE* to, bool verbose) const;
+};
+
+}  // namespace faultline::cli

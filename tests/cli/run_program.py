@@ -1,0 +1,93 @@
+"""run_program.py PROGRAM: a result of `run` fits one screen; `run` takes built-in names, several files and folders."""
+
+import json
+import os
+import pathlib
+import pty
+import shlex
+import subprocess
+import sys
+import tempfile
+import unittest
+from xml.etree import ElementTree
+
+PROGRAM = os.path.abspath(sys.argv[1])
+
+CALM = 'duration = "1s"\ntopic = [{ name = "t" }]\nproducer = [{ name = "writer", every = "20ms" }]\n'
+LOSING = CALM.replace('"t" }', '"t", config = { "flush.messages" = 1000000 } }') + """
+fault = [{ at = "900ms", kind = "power_loss", restart_after = "50ms" }]
+"""
+STUCK = CALM + 'cluster.config = { "max.connections" = 1 }\nliveness.bound = "1s"\n'
+GONE = r"[1-9]\d* of \d+ acknowledged records are gone"
+
+
+class Run(unittest.TestCase):
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (self.folder / "mine/bad").mkdir(parents=True)
+        for name, text in (("calm", CALM), ("bad/losing", LOSING), ("bad/stuck", STUCK)):
+            (self.folder / f"mine/{name}.toml").write_text(text)
+
+    def call(self, status, *words):
+        ran = subprocess.run([PROGRAM, "run", "--no-shrink", *words], cwd=self.folder, capture_output=True, text=True)
+        self.assertEqual(ran.returncode, status, ran.stdout + ran.stderr)
+        return ran
+
+    def screen(self, status, *words):
+        said = self.call(status, *words).stdout
+        self.assertLessEqual(len(said.splitlines()), 24, said)
+        self.assertNotIn("\033", said)
+        return said.splitlines()
+
+    def test_the_verdict_is_first_and_the_command_last(self):
+        self.assertEqual(self.screen(0, "mine/calm.toml", "--seeds", "1..3")[0], "valid: 3 of 3 seeds")
+        self.assertEqual(self.screen(3, "mine/bad/stuck.toml")[0], "liveness violated: no-progress in 1 of 1 seed")
+        lines = self.screen(1, "mine/bad/losing.toml", "--seeds", "2..4", "--out", "out")
+        self.assertRegex(lines[0], f"^safety violated: .*{GONE}, in 3 of 3 seeds$")
+        self.assertRegex(lines[1], "^Why ")
+        self.assertEqual(shlex.split(lines[-1]), [PROGRAM, "run", "mine/bad/losing.toml", "--seed", "2"])
+
+    def test_the_first_line_says_what_was_expected(self):
+        self.assertEqual(self.screen(1, "mine/calm.toml", "--set", 'expect.finding="lost-write"')[0],
+                         "NOT as expected: lost-write in 0 of 1 seed, at least 1 expected")
+        self.assertRegex(self.screen(0, "unclean-election")[0], f"^safety violated, as expected: {GONE}$")
+
+    def test_verbose_has_the_rest(self):
+        said = self.call(1, "mine/bad/losing.toml", "--verbose").stdout
+        self.assertRegex(said, r"(?s)\Asafety violated: .*Why .*operations .*brokers +broker-0.*rule: .*faults of seed 1.*--seed 1\n\Z")
+
+    def test_only_a_terminal_gets_colour(self):
+        for no_colour, start in (("", b"\033[1;32mvalid\033[0m: "), ("1", b"valid: ")):
+            ours, theirs = pty.openpty()
+            subprocess.run([PROGRAM, "run", "mine/calm.toml"], cwd=self.folder, stdout=theirs, check=True,
+                           env={**os.environ, "TERM": "xterm", "NO_COLOR": no_colour})
+            self.assertEqual(os.read(ours, len(start)), start)
+            os.close(ours)
+            os.close(theirs)
+
+    def test_a_folder_has_a_line_for_each_file_and_the_worst_status(self):
+        lines = self.screen(1, "mine", "--junit", "junit.xml")
+        self.assertEqual([line.split()[:2] for line in lines[:3]],
+                         [["mine/bad/losing.toml", "safety"], ["mine/bad/stuck.toml", "liveness"], ["mine/calm.toml", "valid:"]])
+        self.assertRegex(lines[4], "^1 of 3 scenarios as expected, 1 with loss")
+        self.assertIn("mine/bad/losing.toml", lines[-1])
+        suite = ElementTree.parse(self.folder / "junit.xml").find("testsuite")
+        self.assertEqual((suite.get("tests"), suite.get("failures")), ("3", "2"))
+        told = json.loads(self.call(3, "mine/calm.toml", "mine/bad/stuck.toml", "--json").stdout)
+        self.assertEqual([(each["file"], each["exit_code"]) for each in told["scenarios"]],
+                         [("mine/calm.toml", 0), ("mine/bad/stuck.toml", 3)])
+
+    def test_nothing_runs_if_one_file_is_wrong(self):
+        self.assertEqual(self.call(2, "mine", "absent.toml").stdout, "")
+        self.call(2, "mine", "--live")
+
+    def test_built_in_scenarios_have_names(self):
+        names = [line.split()[0] for line in self.call(0, "--list").stdout.splitlines()[1:]]
+        self.assertIn("disk/power-loss", names)
+        self.call(0, *names, "kafka-0.8", "--check-only")
+        self.assertIn("clocks/clock-step", self.call(0, "clocks", "--check-only").stdout)
+        self.assertIn("did you mean the built-in scenario 'power-loss'", self.call(2, "power-los").stderr)
+        self.assertIn("scenarios/disk/power-loss.toml", self.call(2, "scenarios/power-loss.toml").stderr)
+
+
+unittest.main(argv=sys.argv[:1])
