@@ -11,39 +11,39 @@ from pathlib import Path
 
 from bench.versus.clusters import Failed, Faultline, Kafka
 from bench.versus.java import KAFKA_VERSION, NoJava, fetch_jars
-from ecosystem.hearing import HOME, Hearing, Unavailable
+from ecosystem.catalog import TESTS
+from ecosystem.fixture import HOME, Fixture, Unavailable
 from ecosystem.jvm import OPTIONS
-from ecosystem.panel import JUDGES
 
 SYSTEMS = {"faultline": "Faultline", "kafka": f"Apache Kafka {KAFKA_VERSION}"}
 PASSED, FAILED, NOT_RUN = "passed", "FAILED", "not run"
 
 
-def make_cluster(system, program, folder, judge):
-    settings = (f"default.replication.factor={len(judge.nodes)}", *judge.settings)
+def make_cluster(system, program, folder, test):
+    settings = (f"default.replication.factor={len(test.nodes)}", *test.settings)
     if system == "faultline":
-        return Faultline(program, folder, settings, judge.nodes)
+        return Faultline(program, folder, settings, test.nodes)
     # Flink asks for transactions of an hour, which Faultline allows by default.
-    return Kafka(program, folder, fetch_jars(), ("transaction.max.timeout.ms=3600000", *settings), OPTIONS, judge.nodes)
+    return Kafka(program, folder, fetch_jars(), ("transaction.max.timeout.ms=3600000", *settings), OPTIONS, test.nodes)
 
 
-def hear(judge, system, program, folder):
+def run_test(test, system, program, folder):
     """Returns the outcome and its evidence. The cluster's files stay only after a failure."""
     data = folder / "cluster"
     data.mkdir(parents=True)
     try:
-        with contextlib.closing(make_cluster(system, program, data, judge)) as cluster:
+        with contextlib.closing(make_cluster(system, program, data, test)) as cluster:
             cluster.start()
             cluster.wait_until_all_answer()
-            with contextlib.closing(Hearing(cluster, folder)) as hearing:
-                evidence = judge.run(hearing)
-                hearing.expect_all_brokers_alive()
+            with contextlib.closing(Fixture(cluster, folder)) as fixture:
+                evidence = test.run(fixture)
+                fixture.expect_all_brokers_alive()
     except (NoJava, Unavailable) as reason:
         return NOT_RUN, str(reason)
     except Failed as failure:
         return FAILED, " ".join(str(failure).split())
     shutil.rmtree(data)
-    return PASSED, evidence + (f"; {hearing.kills} brokers killed" if hearing.kills else "")
+    return PASSED, evidence + (f"; {fixture.kills} brokers killed" if fixture.kills else "")
 
 
 def verdict_file(name, system):
@@ -60,7 +60,7 @@ def renew_verdict(name, system, program):
     shutil.rmtree(file.parent, ignore_errors=True)
     print(f"{name} on {SYSTEMS[system]}, with logs in {file.parent} ...", file=sys.stderr)
     began = time.monotonic()
-    outcome, evidence = hear(JUDGES[name], system, program, file.parent)
+    outcome, evidence = run_test(TESTS[name], system, program, file.parent)
     file.write_text(json.dumps({"outcome": outcome, "evidence": evidence}))
     print(f"{name} on {SYSTEMS[system]}: {outcome} after {time.monotonic() - began:.0f} s", file=sys.stderr)
 
@@ -78,22 +78,22 @@ def table(names):
     def cell(name, system):
         return "{outcome}: {evidence}".format(**verdict(name, system)).removesuffix(": ")
 
-    rows = [["judge", "what it checks", *SYSTEMS.values()], ["---"] * (2 + len(SYSTEMS))]
-    rows += [[name, JUDGES[name].checks, *(cell(name, system) for system in SYSTEMS)] for name in names]
+    rows = [["test", "what it checks", *SYSTEMS.values()], ["---"] * (2 + len(SYSTEMS))]
+    rows += [[name, TESTS[name].checks, *(cell(name, system) for system in SYSTEMS)] for name in names]
     return "\n".join(f"| {' | '.join(row)} |" for row in rows)
 
 
 def parse_options():
-    parser = argparse.ArgumentParser(prog="./dev judges", description=__doc__,
+    parser = argparse.ArgumentParser(prog="./dev ecosystem", description=__doc__,
                                      epilog="Exit status: 0 all passed on Faultline (or on the system of --only), 1 not all.")
-    parser.add_argument("names", nargs="*", metavar="NAME", help=f"all, if none is named: {', '.join(JUDGES)}")
+    parser.add_argument("names", nargs="*", metavar="NAME", help=f"all, if none is named: {', '.join(TESTS)}")
     parser.add_argument("--program", type=Path, required=True, help="a build of Faultline that is ready: nothing is built")
     parser.add_argument("--only", choices=SYSTEMS, help="one system; otherwise Faultline, and Kafka where no verdict is kept")
     parser.add_argument("--resume", action="store_true", help="run only what has not passed yet")
     parser.add_argument("--table", action="store_true", help="run nothing; print the verdicts that are kept")
     options = parser.parse_intermixed_args()
-    if unknown := [name for name in options.names if name not in JUDGES]:
-        parser.error(f"no judge named '{unknown[0]}'; there are: {', '.join(JUDGES)}")
+    if unknown := [name for name in options.names if name not in TESTS]:
+        parser.error(f"no test named '{unknown[0]}'; there are: {', '.join(TESTS)}")
     if not options.table and not options.program.is_file():
         parser.error(f"no program at {options.program}")
     return options
@@ -101,7 +101,7 @@ def parse_options():
 
 def main():
     options = parse_options()
-    names = options.names or list(JUDGES)
+    names = options.names or list(TESTS)
     for system in SYSTEMS:
         for name in names:
             if is_due(name, system, options):

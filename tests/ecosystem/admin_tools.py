@@ -3,7 +3,7 @@
 import json
 import re
 
-from ecosystem.hearing import expect, until
+from ecosystem.fixture import expect, until
 from ecosystem.jvm import start_tool
 from ecosystem.system_tests import events
 from tests.interop.kafka_wire import Client, batch, now_ms
@@ -12,19 +12,19 @@ GROUPS, TRANSACTIONS = "consumer.group.ConsumerGroupCommand", "TransactionsComma
 
 
 class Terminal:
-    def __init__(self, hearing):
-        self.hearing, self.count = hearing, 0
+    def __init__(self, fixture):
+        self.fixture, self.count = fixture, 0
 
     def type(self, tool, arguments, *patterns):
         """Each pattern must occur in the output, in which all white space counts as one blank."""
         self.count += 1
-        output = " ".join(start_tool(self.hearing, tool, *arguments.split()).result().split())
+        output = " ".join(start_tool(self.fixture, tool, *arguments.split()).result().split())
         for pattern in patterns:
             expect(re.search(pattern, output), f"`{tool} {arguments}` has not printed '{pattern}'")
 
     def decode(self, topic, formatter, pattern):
         """Reads all of an internal topic with one of Kafka's formatters, which fail on a record that they cannot parse."""
-        count = len(self.hearing.read(topic, "%o", "read_uncommitted"))
+        count = len(self.fixture.read(topic, "%o", "read_uncommitted"))
         self.type("consumer.ConsoleConsumer", f"--topic {topic} --from-beginning --max-messages {count} "
                   f"--formatter org.apache.kafka.tools.consumer.{formatter}MessageFormatter", pattern)
 
@@ -32,11 +32,11 @@ class Terminal:
         return f"{self.count} commands"
 
 
-def group_tools(hearing):
-    terminal = Terminal(hearing)
-    hearing.create("orders", partitions=1)
-    hearing.write("orders", range(10))
-    members = [start_tool(hearing, "VerifiableConsumer", "--topic", "orders", "--group-id", group, "--group-protocol", protocol)
+def group_tools(fixture):
+    terminal = Terminal(fixture)
+    fixture.create("orders", partitions=1)
+    fixture.write("orders", range(10))
+    members = [start_tool(fixture, "VerifiableConsumer", "--topic", "orders", "--group-id", group, "--group-protocol", protocol)
                for group, protocol in (("old", "classic"), ("new", "consumer"))]
     until("a commit of both groups", lambda: all(events(member, "offsets_committed") for member in members), *members)
     terminal.type("GroupsCommand", "--list", "old Classic consumer", "new Consumer consumer")
@@ -50,7 +50,7 @@ def group_tools(hearing):
         member.stop()
     terminal.type(GROUPS, "--reset-offsets --all-groups --topic orders --shift-by -3 --execute",
                   "old orders 0 7", "new orders 0 7")
-    hearing.kill_each_broker()
+    fixture.kill_each_broker()
     terminal.type(GROUPS, "--describe --all-groups", "old orders 0 7 10 3 -", "new orders 0 7 10 3 -")
     terminal.type(GROUPS, "--delete-offsets --group new --topic orders", "orders 0 Successful")
     terminal.type(GROUPS, "--delete --all-groups", "was successful")
@@ -60,9 +60,9 @@ def group_tools(hearing):
     return terminal.evidence()
 
 
-def leave_hanging(hearing, topic):
+def leave_hanging(fixture, topic):
     """Writes a transactional record, half an hour old, of which no coordinator knows (KIP-664). Verification must be off."""
-    leader = Client(hearing.cluster.addresses[hearing.cluster.settle(topic)[0]])
+    leader = Client(fixture.cluster.addresses[fixture.cluster.settle(topic)[0]])
 
     def init_producer_id():
         _, error, producer_id, epoch = leader.call(22, 0, "si", [None, 1000], "ihqh")
@@ -74,20 +74,20 @@ def leave_hanging(hearing, topic):
     expect(error == 0, f"the record that should hang was refused with error {error}")
 
 
-def transaction_tools(hearing):
-    terminal = Terminal(hearing)
-    hearing.create("open", "stuck", partitions=1)
+def transaction_tools(fixture):
+    terminal = Terminal(fixture)
+    fixture.create("open", "stuck", partitions=1)
     terminal.type("FeatureCommand", "describe", r"transaction.version (\S+ ){4}FinalizedVersionLevel: 2")
-    producer = start_tool(hearing, "ProducerPerformance", "--topic", "open", "--num-records", 1000, "--record-size", 1,
+    producer = start_tool(fixture, "ProducerPerformance", "--topic", "open", "--num-records", 1000, "--record-size", 1,
                           "--throughput", 1, "--transactional-id", "slow", "--transaction-duration-ms", 900_000,
                           "--command-property", "transaction.timeout.ms=900000")
-    until("an open transaction", lambda: hearing.read("open", isolation="read_uncommitted"), producer)
+    until("an open transaction", lambda: fixture.read("open", isolation="read_uncommitted"), producer)
     producer.kill()
-    leave_hanging(hearing, "stuck")
+    leave_hanging(fixture, "stuck")
     for topic in ("open", "stuck"):
-        hearing.write(topic, ["behind"])
-    hearing.kill_each_broker()
-    expect(hearing.read("open") + hearing.read("stuck") == [], "read_committed has passed an open transaction")
+        fixture.write(topic, ["behind"])
+    fixture.kill_each_broker()
+    expect(fixture.read("open") + fixture.read("stuck") == [], "read_committed has passed an open transaction")
     terminal.type(TRANSACTIONS, "list", r"slow \d \d+ Ongoing")
     terminal.type(TRANSACTIONS, "describe --transactional-id slow", r"slow \d+ 0 Ongoing 900000 \d+ \d+ open-0")
     terminal.type(TRANSACTIONS, "describe-producers --topic stuck --partition 0", r"\d+ 0 -1 0 \d+ 0")
@@ -95,19 +95,19 @@ def transaction_tools(hearing):
     terminal.type(TRANSACTIONS, "find-hanging --broker-id 1", r"stuck 0 \d+ 0 -1 0")
     terminal.type(TRANSACTIONS, "abort --topic stuck --partition 0 --start-offset 0")
     terminal.type(TRANSACTIONS, "forceTerminateTransaction --transactionalId slow")
-    until("the records behind both transactions", lambda: hearing.read("open") == hearing.read("stuck") == ["behind"])
+    until("the records behind both transactions", lambda: fixture.read("open") == fixture.read("stuck") == ["behind"])
     terminal.decode("__transaction_state", "TransactionLog", '"transactionalId":"slow"}},"value":[^}]*"CompleteAbort"')
     return terminal.evidence()
 
 
-def topic_tools(hearing):
-    terminal = Terminal(hearing)
+def topic_tools(fixture):
+    terminal = Terminal(fixture)
     terminal.type("TopicCommand", "--create --topic moved --replica-assignment 1:2", "Created topic moved")
-    hearing.write("moved", range(1000))
-    plan = hearing.file("plan.json", [json.dumps({"partitions": [{"topic": "moved", "partition": 0, "replicas": [3, 2]}]})])
+    fixture.write("moved", range(1000))
+    plan = fixture.file("plan.json", [json.dumps({"partitions": [{"topic": "moved", "partition": 0, "replicas": [3, 2]}]})])
     move = "reassign.ReassignPartitionsCommand"
     terminal.type(move, f"--execute --throttle 1000000 --reassignment-json-file {plan.name}", "Successfully started")
-    until("the move", lambda: Client(hearing.cluster.addresses[3]).partition("moved")["replicas"] == [3, 2])
+    until("the move", lambda: Client(fixture.cluster.addresses[3]).partition("moved")["replicas"] == [3, 2])
     terminal.type(move, f"--verify --reassignment-json-file {plan.name}", "moved-0 is completed")
     terminal.type("ConfigCommand", "--topic moved --alter --add-config cleanup.policy=[compact,delete]", "Completed updating")
     terminal.type("TopicCommand", "--describe --topic moved", "cleanup.policy=compact,delete", "Leader: 3 Replicas: 3,2")

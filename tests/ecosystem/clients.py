@@ -15,7 +15,7 @@ import time
 from pathlib import Path
 
 from bench.versus.clusters import Failed
-from ecosystem.hearing import HOME, expect, expect_exactly_once, prepare, until
+from ecosystem.fixture import HOME, expect, expect_exactly_once, prepare, until
 
 SARAMA, KAFKA_GO, KAFKAJS, AIOKAFKA = "1.62.0", "0.4.51", "2.2.4", "0.15.0"
 PROGRAMS = Path(__file__).with_name("programs")
@@ -28,10 +28,10 @@ ENDINGS = ("commit", "abort")
 def go_program(name, module, version):
     folder = HOME / f"{name}-{version}"
     shutil.copytree(PROGRAMS / name, folder, dirs_exist_ok=True)
-    (folder / "go.mod").write_text(f"module judge\nrequire {module} v{version}\n")
+    (folder / "go.mod").write_text(f"module client\nrequire {module} v{version}\n")
     prepare("go", "-C", folder, "mod", "tidy")
     prepare("go", "-C", folder, "build")
-    return [folder / "judge"]
+    return [folder / "client"]
 
 
 def sarama():
@@ -89,52 +89,52 @@ def last_of_each_key(lines):
     return [lines[index] for index in sorted(last.values())]
 
 
-def write(hearing, program, topic, lines, *transactional_id):
-    hearing.start(f"write-{topic}", *program, "write", hearing.bootstrap, topic, hearing.file(topic, lines),
+def write(fixture, program, topic, lines, *transactional_id):
+    fixture.start(f"write-{topic}", *program, "write", fixture.bootstrap, topic, fixture.file(topic, lines),
                   *transactional_id).result()
     return lines
 
 
-def group_lag(hearing, group):
+def group_lag(fixture, group):
     try:
-        lags = [row["lag"] for row in json.loads(hearing.cluster.admin("group", "describe", group, "--json"))["offsets"]]
+        lags = [row["lag"] for row in json.loads(fixture.cluster.admin("group", "describe", group, "--json"))["offsets"]]
     except Failed:  # the group does not exist yet
         return None
     return sum(lags) if lags and None not in lags else None
 
 
-def read(hearing, program, topic, expected, lag_max):
+def read(fixture, program, topic, expected, lag_max):
     """Returns the values that a group has read when it has got as many as `expected`, and has committed the end."""
-    reader = hearing.start(f"read-{topic}", *program, "read", hearing.bootstrap, topic)
+    reader = fixture.start(f"read-{topic}", *program, "read", fixture.bootstrap, topic)
 
     def got():
         return values(reader.output().splitlines())
 
     until(f"{len(expected)} records of {topic}", lambda: len(got()) >= len(expected), reader)
-    until(f"the commit of the end of {topic}", lambda: group_lag(hearing, topic) in range(lag_max + 1), reader)
+    until(f"the commit of the end of {topic}", lambda: group_lag(fixture, topic) in range(lag_max + 1), reader)
     reader.kill()
     return got()
 
 
-def plain_topic(hearing, program):
-    hearing.create("plain")
-    expected = values(write(hearing, program, "plain", script(0, False)))
-    expect_exactly_once(expected, values(hearing.read("plain", "%k %s")))
-    expect_exactly_once(expected, read(hearing, program, "plain", expected, 0))
+def plain_topic(fixture, program):
+    fixture.create("plain")
+    expected = values(write(fixture, program, "plain", script(0, False)))
+    expect_exactly_once(expected, values(fixture.read("plain", "%k %s")))
+    expect_exactly_once(expected, read(fixture, program, "plain", expected, 0))
     return f"plain {len(expected)}"
 
 
-def one_partition(hearing, reader, writer, topic, compacted, transactional, hides_aborted):
+def one_partition(fixture, reader, writer, topic, compacted, transactional, hides_aborted):
     """Three producers write in turn. The last one closes the segment, and ends the log with a tombstone."""
-    hearing.create(topic, partitions=1, settings=COMPACTED if compacted else ())
+    fixture.create(topic, partitions=1, settings=COMPACTED if compacted else ())
     transactional_id = [topic] if transactional else []
-    lines = [line for part in (1, 2) for line in write(hearing, writer, topic, script(part, transactional), *transactional_id)]
+    lines = [line for part in (1, 2) for line in write(fixture, writer, topic, script(part, transactional), *transactional_id)]
     time.sleep(1.5 if compacted else 0)
-    lines += write(hearing, writer, topic, ["end v", "gone"] + ["commit"] * transactional, *transactional_id)
+    lines += write(fixture, writer, topic, ["end v", "gone"] + ["commit"] * transactional, *transactional_id)
     time.sleep(3 if compacted else 0)  # a broker that would compact the end away has done so by then
 
     def in_the_log(isolation):
-        return values(hearing.read(topic, "%k %s", isolation))
+        return values(fixture.read(topic, "%k %s", isolation))
 
     expected = values(last_of_each_key(committed_lines(lines)) if compacted else committed_lines(lines))
     until(f"kcat to find the right records in {topic}",
@@ -142,15 +142,15 @@ def one_partition(hearing, reader, writer, topic, compacted, transactional, hide
     if not hides_aborted:
         expected = in_the_log("read_uncommitted")
     # These clients commit the offset behind the last record, which is that of the marker.
-    got = read(hearing, reader, topic, expected, lag_max=int(transactional))
+    got = read(fixture, reader, topic, expected, lag_max=int(transactional))
     expect(got == expected, f"of {topic} the client read {got} instead of {expected}")
     return f"{topic} {len(expected)}"
 
 
-def write_and_read(client, producer_with_id, hearing, hides_aborted=True):
+def write_and_read(client, producer_with_id, fixture, hides_aborted=True):
     """`client` and `producer_with_id` return the commands of programs."""
     reader, writer = client(), producer_with_id()
-    evidence = [plain_topic(hearing, reader)]
+    evidence = [plain_topic(fixture, reader)]
     for topic, compacted, transactional in ("compacted", True, False), ("transactional", False, True), ("both", True, True):
-        evidence.append(one_partition(hearing, reader, writer, topic, compacted, transactional, hides_aborted))
+        evidence.append(one_partition(fixture, reader, writer, topic, compacted, transactional, hides_aborted))
     return "records: " + ", ".join(evidence)

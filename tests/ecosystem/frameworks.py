@@ -5,7 +5,7 @@ import time
 import urllib.request
 
 from bench.versus.clusters import free_addresses
-from ecosystem.hearing import expect, expect_exactly_once, until
+from ecosystem.fixture import expect, expect_exactly_once, until
 from ecosystem.jvm import LOGGER, SOURCES, TOOLS, Java
 
 FLINK, SPARK = "2.2.1", "4.3.0"
@@ -17,35 +17,35 @@ OPENS = [f"--add-opens=java.base/{name}=ALL-UNNAMED"
          for name in ("java.lang", "java.lang.invoke", "java.nio", "java.util", "sun.nio.ch", "sun.util.calendar")]
 
 
-def flink(naming, hearing):
+def flink(naming, fixture):
     written = []
 
     def write():
         more = range(len(written), len(written) + 500)
-        hearing.write("in", more)
+        fixture.write("in", more)
         written.extend(more)
 
-    hearing.create("in", "out")
-    job = Java(hearing, FLINK_JARS, SOURCES / "FlinkCopy.java", OPENS).start("FlinkCopy", hearing.bootstrap, naming)
+    fixture.create("in", "out")
+    job = Java(fixture, FLINK_JARS, SOURCES / "FlinkCopy.java", OPENS).start("FlinkCopy", fixture.bootstrap, naming)
     write()
-    until("the first checkpoint", lambda: hearing.read("out"), job)
-    with hearing.killing_brokers() as each_was_killed:
+    until("the first checkpoint", lambda: fixture.read("out"), job)
+    with fixture.killing_brokers() as each_was_killed:
         while not each_was_killed() or len(written) < 10_000:
             write()
             time.sleep(1)
-    until("all records to be copied", lambda: len(set(hearing.read("out"))) >= len(written), job)
-    expect_exactly_once(written, hearing.read("out"))
+    until("all records to be copied", lambda: len(set(fixture.read("out"))) >= len(written), job)
+    expect_exactly_once(written, fixture.read("out"))
     failures = job.output().count("failing on purpose")
     expect(failures, "the job has never failed")
-    return f"{len(written):,} records, {hearing.count_aborted('out'):,} aborted ones hidden, {failures} failures of the job"
+    return f"{len(written):,} records, {fixture.count_aborted('out'):,} aborted ones hidden, {failures} failures of the job"
 
 
-def spark(hearing):
+def spark(fixture):
     count = 20_000
-    hearing.create("numbers", "batch", "stream")
-    Java(hearing, SPARK_JARS, SOURCES / "SparkCopy.java", OPENS).start("SparkCopy", hearing.bootstrap, count).result()
+    fixture.create("numbers", "batch", "stream")
+    Java(fixture, SPARK_JARS, SOURCES / "SparkCopy.java", OPENS).start("SparkCopy", fixture.bootstrap, count).result()
     for topic in ("batch", "stream"):
-        expect_exactly_once(range(count), hearing.read(topic))
+        expect_exactly_once(range(count), fixture.read(topic))
     return f"{count:,} records"
 
 
@@ -60,24 +60,24 @@ def rest(address, path, body=None):
         return None
 
 
-def start_worker(hearing, java, address):
-    settings = {"bootstrap.servers": hearing.bootstrap, "group.id": "workers", "listeners": f"http://{address}",
+def start_worker(fixture, java, address):
+    settings = {"bootstrap.servers": fixture.bootstrap, "group.id": "workers", "listeners": f"http://{address}",
                 "exactly.once.source.support": "enabled", "plugin.discovery": "service_load",
                 "scheduled.rebalance.max.delay.ms": 0}
     settings |= {f"{kind}.storage.topic": f"connect-{kind}" for kind in ("config", "offset", "status")}
     settings |= {f"{part}.converter": "org.apache.kafka.connect.storage.StringConverter" for part in ("key", "value")}
-    file = hearing.properties(f"worker-{address.partition(':')[2]}", settings)
+    file = fixture.properties(f"worker-{address.partition(':')[2]}", settings)
     return java.start("org.apache.kafka.connect.cli.ConnectDistributed", file)
 
 
-def connect(hearing):
-    java = Java(hearing, TOOLS, SOURCES / "Counter.java")
+def connect(fixture):
+    java = Java(fixture, TOOLS, SOURCES / "Counter.java")
     services = java.classes / "META-INF" / "services"
     services.mkdir(parents=True)
     (services / "org.apache.kafka.connect.source.SourceConnector").write_text("Counter\n")
-    hearing.create("counted", partitions=2)
+    fixture.create("counted", partitions=2)
     addresses = free_addresses(2)
-    workers = [start_worker(hearing, java, address) for address in addresses]
+    workers = [start_worker(fixture, java, address) for address in addresses]
 
     def busy_workers():
         tasks = (rest(addresses[1], "connectors/counter/status") or {}).get("tasks", [])
@@ -88,7 +88,7 @@ def connect(hearing):
     def progress():
         """How far each task has counted."""
         counts = [0, 0]
-        for task, number in (map(int, line.split()) for line in hearing.read("counted", "%p %s")):
+        for task, number in (map(int, line.split()) for line in fixture.read("counted", "%p %s")):
             expect(number == counts[task], f"task {task} has committed {number} where {counts[task]} was due")
             counts[task] += 1
         return counts
@@ -97,8 +97,8 @@ def connect(hearing):
     connector = {"connector.class": "Counter", "tasks.max": "2", "exactly.once.support": "required"}
     until("the connector", lambda: rest(addresses[0], "connectors/counter/config", connector), *workers)
     until("a task on each worker", lambda: busy_workers() == sorted(addresses) and all(progress()), *workers)
-    with hearing.killing_brokers():
-        until("the first kill", lambda: hearing.kills)
+    with fixture.killing_brokers():
+        until("the first kill", lambda: fixture.kills)
         workers[0].kill()
     until("both tasks on the other worker", lambda: busy_workers() == [addresses[1]] * 2, workers[1])
     before = progress()

@@ -1,9 +1,9 @@
-"""Starts the judges that are Java programs."""
+"""Starts the Java programs of the tests."""
 
 from pathlib import Path
 
 from bench.versus.java import KAFKA, KAFKA_VERSION, fetch_jars
-from ecosystem.hearing import prepare
+from ecosystem.fixture import prepare
 
 # Up to eight virtual machines share the cores, and none lives long enough to gain by the optimising compiler.
 OPTIONS = ("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx1G")
@@ -15,8 +15,8 @@ SOURCES = Path(__file__).resolve().parent / "java"
 class Java:
     """A class path: Maven's artifacts, and what is compiled from `source`."""
 
-    def __init__(self, hearing, artifacts, source=None, options=()):
-        self.hearing, self.classes, temporary = hearing, hearing.folder / "classes", hearing.cluster.directory
+    def __init__(self, fixture, artifacts, source=None, options=()):
+        self.fixture, self.classes, temporary = fixture, fixture.folder / "classes", fixture.cluster.directory
         class_path = f"{self.classes}:{fetch_jars(artifacts).class_path}"
         self.command = ["java", *OPTIONS, *options, f"-Djava.io.tmpdir={temporary}", "-Dorg.slf4j.simpleLogger.showDateTime=true",
                         "-cp", class_path]
@@ -24,9 +24,9 @@ class Java:
             prepare("javac", *(f"-J{option}" for option in OPTIONS), "-proc:none", "-cp", class_path, "-d", self.classes, source)
 
     def start(self, main, *arguments):
-        return self.hearing.start(main.rpartition(".")[2], *self.command, main, *arguments)
+        return self.fixture.start(main.rpartition(".")[2], *self.command, main, *arguments)
 
 
-def start_tool(hearing, name, *arguments):
+def start_tool(fixture, name, *arguments):
     """One of the programs behind the scripts in Kafka's bin/."""
-    return Java(hearing, TOOLS).start(f"org.apache.kafka.tools.{name}", "--bootstrap-server", hearing.bootstrap, *arguments)
+    return Java(fixture, TOOLS).start(f"org.apache.kafka.tools.{name}", "--bootstrap-server", fixture.bootstrap, *arguments)

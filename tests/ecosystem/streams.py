@@ -5,7 +5,7 @@ import re
 import time
 
 from bench.versus.java import BUILD, KAFKA_VERSION
-from ecosystem.hearing import expect, until
+from ecosystem.fixture import expect, until
 from ecosystem.jvm import LOGGER, Java
 
 EOS_VERSION = "4.2.1"  # later test jars lack StreamsEosTest
@@ -13,65 +13,65 @@ EOS_JARS = (*(f"org.apache.kafka:kafka-{name}:{EOS_VERSION}{kind}" for name in (
             LOGGER)
 
 
-def eos_test(variant, hearing):
+def eos_test(variant, fixture):
     """`variant` is "" or "-complex"."""
-    java = Java(hearing, EOS_JARS)
+    java = Java(fixture, EOS_JARS)
 
     def start(command, name):
-        settings = {"bootstrap.servers": hearing.bootstrap, "processing.guarantee": "exactly_once_v2",
-                    "state.dir": hearing.cluster.directory / name, "session.timeout.ms": 15_000, "transaction.timeout.ms": 60_000}
-        return java.start("org.apache.kafka.streams.tests.StreamsEosTest", hearing.properties(name, settings), command)
+        settings = {"bootstrap.servers": fixture.bootstrap, "processing.guarantee": "exactly_once_v2",
+                    "state.dir": fixture.cluster.directory / name, "session.timeout.ms": 15_000, "transaction.timeout.ms": 60_000}
+        return java.start("org.apache.kafka.streams.tests.StreamsEosTest", fixture.properties(name, settings), command)
 
     def wait_for_progress(*instances):
         before = {each: each.output().count("processed") for each in instances}
         until("records to be processed", lambda: any(each.output().count("processed") > before[each] for each in before), *before)
 
-    hearing.create("data", "echo", "min", "max", "sum", "cnt", "repartition", partitions=5)
+    fixture.create("data", "echo", "min", "max", "sum", "cnt", "repartition", partitions=5)
     first, second = start("process" + variant, "first"), start("process" + variant, "second")
     driver = start("run", "driver")
     wait_for_progress(first)
-    with hearing.killing_brokers():
-        until("the first kill", lambda: hearing.kills)
+    with fixture.killing_brokers():
+        until("the first kill", lambda: fixture.kills)
         first.kill()
         first = start("process" + variant, "first")
         until("the instance to be back", lambda: "REBALANCING -> RUNNING" in first.output(), first)
     wait_for_progress(first, second)
     driver.stop()
-    count = len(hearing.read("data", "%o"))
+    count = len(fixture.read("data", "%o"))
     last = "cnt" if variant else "sum"
-    until("all records to be processed", lambda: len(hearing.read(last, "%o")) >= count, first, second)
+    until("all records to be processed", lambda: len(fixture.read(last, "%o")) >= count, first, second)
     first.stop()
     second.stop()
     expect("ALL-RECORDS-DELIVERED" in start("verify" + variant, "verifier").result(), "the verifier is not satisfied")
     return f"{count:,} records, 1 instance killed"
 
 
-def word_count(hearing):
-    java = Java(hearing, (f"org.apache.kafka:kafka-streams:{KAFKA_VERSION}", LOGGER),
+def word_count(fixture):
+    java = Java(fixture, (f"org.apache.kafka:kafka-streams:{KAFKA_VERSION}", LOGGER),
                 BUILD.parent / "examples" / "word-count" / "WordCount.java")
     lines = (BUILD.parent / "LICENSE").read_text().splitlines()
     expected = collections.Counter()
 
     def write():
-        hearing.write("lines", lines)
+        fixture.write("lines", lines)
         expected.update(re.findall(r"\w+", " ".join(lines).lower()))
 
     def all_counted():
-        counts = {word: int(count) for word, count in map(str.split, hearing.read("counts", "%k %s"))}
+        counts = {word: int(count) for word, count in map(str.split, fixture.read("counts", "%k %s"))}
         expect(all(count <= expected[word] for word, count in counts.items()), "a word was counted twice")
         return counts == expected
 
-    hearing.create("lines", "counts")
-    application = java.start("WordCount", hearing.bootstrap)
+    fixture.create("lines", "counts")
+    application = java.start("WordCount", fixture.bootstrap)
     write()
     until("the first counts", all_counted, application)
-    with hearing.killing_brokers() as each_was_killed:
+    with fixture.killing_brokers() as each_was_killed:
         while not each_was_killed():
             write()
             time.sleep(1)
     write()
     application.kill()
-    application = java.start("WordCount", hearing.bootstrap)
+    application = java.start("WordCount", fixture.bootstrap)
     write()
     until("all words to be counted", all_counted, application)
     return f"{expected.total():,} words, the application killed once"

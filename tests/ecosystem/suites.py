@@ -3,7 +3,7 @@
 import sys
 from xml.etree import ElementTree
 
-from ecosystem.hearing import HOME, expect, prepare
+from ecosystem.fixture import HOME, expect, prepare
 
 FRANZ_GO = "1.22.3"
 KAFKA_PYTHON = "3.0.13"
@@ -33,17 +33,17 @@ def build_franz_go():
     folder, package = HOME / f"franz-go-{FRANZ_GO}", "github.com/twmb/franz-go/pkg/kgo"
     if not (folder / "kgo.test").exists():
         folder.mkdir(exist_ok=True)
-        (folder / "go.mod").write_text("module judge\n")
+        (folder / "go.mod").write_text("module suite\n")
         prepare("go", "-C", folder, "get", "-t", f"{package}@v{FRANZ_GO}")
         prepare("go", "-C", folder, "test", "-c", package)
     return folder / "kgo.test", prepare("go", "-C", folder, "list", "-f", "{{.Dir}}", package).strip()
 
 
-def franz_go(selection, hearing):
+def franz_go(selection, fixture):
     program, sources = build_franz_go()
-    environment = {"KGO_SEEDS": hearing.bootstrap, "KGO_TEST_RF": "3", "KGO_TEST_RECORDS": "50000",
+    environment = {"KGO_SEEDS": fixture.bootstrap, "KGO_TEST_RF": "3", "KGO_TEST_RECORDS": "50000",
                    "KGO_TEST_MAX_TOPIC_PARTS": "7"}
-    suite = hearing.start("kgo", program, "-test.v", f"-test.timeout={SUITE_SECONDS}s", selection, environment=environment,
+    suite = fixture.start("kgo", program, "-test.v", f"-test.timeout={SUITE_SECONDS}s", selection, environment=environment,
                           directory=sources)
     status = suite.wait(SUITE_SECONDS + 10)
     ends = [line.split() for line in suite.output().splitlines() if line.lstrip().startswith("--- ")]
@@ -70,13 +70,13 @@ def outcome_of(case):
     return "fail" if tags & {"failure", "error"} else "skip" if "skipped" in tags else "pass"
 
 
-def kafka_python(hearing):
+def kafka_python(fixture):
     python, sources = fetch_kafka_python()
-    report = hearing.folder / "report.xml"
+    report = fixture.folder / "report.xml"
     # The suite wants a KAFKA_ROOT that exists even for an outside cluster.
-    environment = {"KAFKA_URI": f"kafka://{hearing.cluster.addresses[1]}", "KAFKA_VERSION": "4.2.0", "KAFKA_ROOT": str(sources)}
+    environment = {"KAFKA_URI": f"kafka://{fixture.cluster.addresses[1]}", "KAFKA_VERSION": "4.2.0", "KAFKA_ROOT": str(sources)}
     selection = " and ".join(f"not {name}" for name in NEED_THEIR_OWN_BROKER)
-    suite = hearing.start("pytest", python, "-m", "pytest", "-v", "test/integration", "-k", selection, "--log-level=INFO",
+    suite = fixture.start("pytest", python, "-m", "pytest", "-v", "test/integration", "-k", selection, "--log-level=INFO",
                           "--timeout=120", "--timeout-method=signal", f"--junit-xml={report}", environment=environment,
                           directory=sources)
     status = suite.wait(SUITE_SECONDS)

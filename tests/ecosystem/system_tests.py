@@ -3,7 +3,7 @@
 import re
 
 from bench.versus.clusters import NODES
-from ecosystem.hearing import expect, expect_exactly_once, until
+from ecosystem.fixture import expect, expect_exactly_once, until
 from ecosystem.jvm import TOOLS, Java, start_tool
 
 
@@ -11,42 +11,42 @@ def events(process, name):
     return [event for event in process.events() if event["name"] == name]
 
 
-def start_copier(hearing, partition):
+def start_copier(fixture, partition):
     # A copier waits 60 s for its offset before it fences its predecessor, whose transaction must time out sooner.
-    return Java(hearing, TOOLS).start(
-        "org.apache.kafka.tools.TransactionalMessageCopier", "--broker-list", hearing.bootstrap, "--input-topic", "in",
+    return Java(fixture, TOOLS).start(
+        "org.apache.kafka.tools.TransactionalMessageCopier", "--broker-list", fixture.bootstrap, "--input-topic", "in",
         "--input-partition", partition, "--output-topic", "out", "--consumer-group", "copiers", "--transaction-size", 50,
         "--transactional-id", f"copier-{partition}", "--enable-random-aborts", "--transaction-timeout", 40_000)
 
 
-def copy_with_a_kill(hearing, partitions):
+def copy_with_a_kill(fixture, partitions):
     """Copies what is new in the input. Returns how many copiers were killed in the middle of their work."""
     successors, killed = [], 0
-    for partition, process in [(each, start_copier(hearing, each)) for each in partitions]:
+    for partition, process in [(each, start_copier(fixture, each)) for each in partitions]:
         until("a copier's progress", lambda: any(event.get("consumed", 0) >= 500 for event in process.events()), process)
         killed += process.running()
         process.kill()
-        successors.append(start_copier(hearing, partition))
+        successors.append(start_copier(fixture, partition))
     for process in successors:
         process.result()
     return killed
 
 
-def copier(hearing):
+def copier(fixture):
     partitions, each_round, total, killed = range(2), 10_000, 0, 0
-    hearing.create("in", "out", partitions=len(partitions))
-    with hearing.killing_brokers() as each_was_killed:
+    fixture.create("in", "out", partitions=len(partitions))
+    with fixture.killing_brokers() as each_was_killed:
         while not each_was_killed():
             for partition in partitions:
-                hearing.write("in", range(total + partition, total + each_round, len(partitions)), partition)
+                fixture.write("in", range(total + partition, total + each_round, len(partitions)), partition)
             total += each_round
-            killed += copy_with_a_kill(hearing, partitions)
-    copies = [line.split() for line in hearing.read("out", "%p %s")]
+            killed += copy_with_a_kill(fixture, partitions)
+    copies = [line.split() for line in fixture.read("out", "%p %s")]
     expect_exactly_once(range(total), (value for _, value in copies))
     for partition in partitions:
         values = [int(value) for index, value in copies if int(index) == partition]
         expect(values == sorted(values), f"partition {partition} of the copy is out of order")
-    return f"{total:,} records, {hearing.count_aborted('out'):,} aborted ones hidden, {killed} copiers killed"
+    return f"{total:,} records, {fixture.count_aborted('out'):,} aborted ones hidden, {killed} copiers killed"
 
 
 def expect_commits_respected(consumers):
@@ -65,10 +65,10 @@ def expect_commits_respected(consumers):
     expect(committed, "no commit succeeded")
 
 
-def verifiable(protocol, hearing):
+def verifiable(protocol, fixture):
     def join():
         session = ["--session-timeout", 10_000] if protocol == "classic" else []
-        member = start_tool(hearing, "VerifiableConsumer", "--topic", "events", "--group-id", "readers", "--verbose",
+        member = start_tool(fixture, "VerifiableConsumer", "--topic", "events", "--group-id", "readers", "--verbose",
                             "--group-protocol", protocol, *session)
         until("a new member's first commit", lambda: events(member, "offsets_committed"), member)
         return member
@@ -76,11 +76,11 @@ def verifiable(protocol, hearing):
     def records(name, *processes):
         return {(each["partition"], each["offset"], each["value"]) for process in processes for each in events(process, name)}
 
-    hearing.create("events", partitions=6)
-    producer = start_tool(hearing, "VerifiableProducer", "--topic", "events", "--throughput", 50, "--repeating-keys", 100)
+    fixture.create("events", partitions=6)
+    producer = start_tool(fixture, "VerifiableProducer", "--topic", "events", "--throughput", 50, "--repeating-keys", 100)
     members = [join(), join()]
-    with hearing.killing_brokers():
-        until("the first kill", lambda: hearing.kills)
+    with fixture.killing_brokers():
+        until("the first kill", lambda: fixture.kills)
         members[0].kill()
         members.append(join())
     producer.stop()
@@ -91,11 +91,11 @@ def verifiable(protocol, hearing):
     return f"{len(acknowledged):,} records, 1 member killed"
 
 
-def compaction(hearing):
-    tester = start_tool(hearing, "LogCompactionTester", "--messages", 300_000, "--duplicates", 10, "--percent-deletes", 10,
+def compaction(fixture):
+    tester = start_tool(fixture, "LogCompactionTester", "--messages", 300_000, "--duplicates", 10, "--percent-deletes", 10,
                         "--sleep", 60)
     until("all records to be written", lambda: "Sleeping for" in tester.output(), tester)
-    hearing.kill_each_broker()  # while the logs are cleaned; the tester takes a pause in reading for the end of the log
+    fixture.kill_each_broker()  # while the logs are cleaned; the tester takes a pause in reading for the end of the log
     output = tester.result()
     expect("Data verification is completed" in output, "the tester has not verified its data")
     written, left = map(int, re.search(r"(\d+) rows of data produced, (\d+) rows", output).groups())
@@ -103,17 +103,17 @@ def compaction(hearing):
     return f"{written:,} records compacted to {left:,}"
 
 
-def java_client(hearing):
+def java_client(fixture):
     count = 50_000
-    hearing.create("load")
-    hearing.create("probe", partitions=1)
-    start_tool(hearing, "ProducerPerformance", "--topic", "load", "--num-records", count, "--record-size", 100,
+    fixture.create("load")
+    fixture.create("probe", partitions=1)
+    start_tool(fixture, "ProducerPerformance", "--topic", "load", "--num-records", count, "--record-size", 100,
                "--throughput", -1, "--transaction-duration-ms", 100).result()
-    report = start_tool(hearing, "ConsumerPerformance", "--topic", "load", "--num-records", count, "--timeout", 60_000).result()
+    report = start_tool(fixture, "ConsumerPerformance", "--topic", "load", "--num-records", count, "--timeout", 60_000).result()
     expect(f", {count}," in report, f"ConsumerPerformance has not read {count} records")
     features = "offsets-for-times", "cluster-id", "create-topics", "describe-configs", "idempotent-producer"
-    acls = "DescribeAcls(29): UNSUPPORTED" not in start_tool(hearing, "BrokerApiVersionsCommand").result()
-    start_tool(hearing, "ClientCompatibilityTest", "--topic", "probe", "--num-cluster-nodes", len(NODES),
+    acls = "DescribeAcls(29): UNSUPPORTED" not in start_tool(fixture, "BrokerApiVersionsCommand").result()
+    start_tool(fixture, "ClientCompatibilityTest", "--topic", "probe", "--num-cluster-nodes", len(NODES),
                "--expect-record-too-large-exception=false", f"--describe-acls-supported={str(acls).lower()}",
                *(f"--{feature}-supported=true" for feature in features)).result()
     return f"{count:,} records, all features" + ("" if acls else " but DescribeAcls")

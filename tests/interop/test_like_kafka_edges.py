@@ -1,6 +1,6 @@
 """Answers of Apache Kafka 4.4 at the edges of the protocol, and what the broker's log says of them.
 
-The differential test in judges/ has found these, and has many more. It needs Maven, so the main ones are repeated here.
+The differential test in tests/ecosystem has found these, and has many more. It needs Maven, so the main ones are repeated here.
 """
 
 import contextlib

@@ -1,4 +1,4 @@
-"""Three processes on loopback, each broker and controller, of Faultline or of Apache Kafka. The judges use them too.
+"""Three processes on loopback, each broker and controller, of Faultline or of Apache Kafka. The ecosystem tests use them too.
 
 The two differ in how a process is started. Everything else goes through Kafka's protocol, by the same commands for both.
 """
@@ -17,7 +17,7 @@ PATIENCE_SECONDS = 120
 
 
 class Failed(Exception):
-    """A measurement cannot go on, or a judge has found a fault."""
+    """A measurement cannot go on, or a test has found a fault."""
 
 
 def run(*command):

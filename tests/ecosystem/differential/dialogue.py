@@ -99,7 +99,7 @@ class Dialogue:
             return items if name in ORDERED else sorted(items, key=rank)
         if name in BY_CHANCE and value not in (None, -1):
             return "set"
-        # Kafka's first producer id is 0, which a response leaves out. The judge has used that one up.
+        # Kafka's first producer id is 0, which a response leaves out. The test has used that one up.
         if name in NUMBERED and value not in (None, -1):
             return self._numbers.setdefault(value, f"#{len(self._numbers) + 1}")
         if isinstance(value, int) and abs(value - time.time() * 1000) < 600_000:

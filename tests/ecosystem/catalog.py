@@ -1,4 +1,4 @@
-"""All judges, in the order of the table."""
+"""All ecosystem tests, in the order of the table."""
 
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -6,98 +6,98 @@ from functools import partial
 
 from bench.versus.clusters import NODES
 from ecosystem import admin_tools, clients, frameworks, streams, suites, system_tests
-from ecosystem.differential import judge as differential
+from ecosystem.differential import compare
 
 
 @dataclass
-class Judge:
+class EcosystemTest:
     run: Callable
     checks: str
     settings: tuple = ()  # of the brokers, the same for both systems
     nodes: tuple = NODES
 
 
-JUDGES = {
-    "differential": Judge(
-        differential.differential,
+TESTS = {
+    "differential": EcosystemTest(
+        compare.differential,
         "requests at the edges of the protocol get Kafka's answers, or the difference is [listed](protocol-differences.md)",
-        differential.SETTINGS, nodes=(1,)),
-    "franz-go-groups": Judge(
+        compare.SETTINGS, nodes=(1,)),
+    "franz-go-groups": EcosystemTest(
         partial(suites.franz_go, "-test.run=^TestGroupETL$"),
         f"franz-go {suites.FRANZ_GO}, TestGroupETL: chains of groups (range, cooperative, KIP-848, static) "
         "copy each record once"),
-    "franz-go-transactions": Judge(
+    "franz-go-transactions": EcosystemTest(
         partial(suites.franz_go, "-test.run=^TestTxnEtl$"),
         "TestTxnEtl: such chains in transactions"),
-    "franz-go-rest": Judge(
+    "franz-go-rest": EcosystemTest(
         partial(suites.franz_go, "-test.skip=^(TestGroupETL|TestTxnEtl)$"),
         "all other tests of its package kgo, of which many need no broker"),
-    "kafka-python": Judge(
+    "kafka-python": EcosystemTest(
         suites.kafka_python,
         f"the integration tests of kafka-python {suites.KAFKA_PYTHON}: admin calls, consumers, producers",
         ("num.partitions=4", "group.min.session.timeout.ms=1000")),
-    "sarama": Judge(
+    "sarama": EcosystemTest(
         partial(clients.write_and_read, clients.sarama, clients.sarama),
         f"sarama {clients.SARAMA} writes a plain, a compacted and a transactional topic, and one that is both; "
         "a group reads each to its end",
         clients.SETTINGS),
-    "kafka-go": Judge(
+    "kafka-go": EcosystemTest(
         partial(clients.write_and_read, clients.kafka_go, clients.sarama, hides_aborted=False),
         f"the same with segmentio/kafka-go {clients.KAFKA_GO}; sarama writes what needs a producer id",
         clients.SETTINGS),
-    "kafkajs": Judge(
+    "kafkajs": EcosystemTest(
         partial(clients.write_and_read, clients.kafkajs, clients.kafkajs),
         f"the same with kafkajs {clients.KAFKAJS}",
         clients.SETTINGS),
-    "aiokafka": Judge(
+    "aiokafka": EcosystemTest(
         partial(clients.write_and_read, clients.aiokafka, clients.aiokafka),
         f"the same with aiokafka {clients.AIOKAFKA}",
         clients.SETTINGS),
-    "copier": Judge(
+    "copier": EcosystemTest(
         system_tests.copier,
         "TransactionalMessageCopier with random aborts: the copy has each record once, in order"),
-    "verifiable-classic": Judge(
+    "verifiable-classic": EcosystemTest(
         partial(system_tests.verifiable, "classic"),
         "VerifiableProducer and VerifiableConsumer: a classic group reads all that was acknowledged, and never behind a commit"),
-    "verifiable-kip-848": Judge(
+    "verifiable-kip-848": EcosystemTest(
         partial(system_tests.verifiable, "consumer"),
         "the same with `group.protocol=consumer`"),
-    "compaction": Judge(
+    "compaction": EcosystemTest(
         system_tests.compaction,
         "LogCompactionTester: the log shrinks, and each key keeps its last value or stays deleted",
         ("log.segment.bytes=1048576", "log.cleaner.backoff.ms=1000")),
-    "java-client": Judge(
+    "java-client": EcosystemTest(
         system_tests.java_client,
         "ProducerPerformance in transactions, ConsumerPerformance, ClientCompatibilityTest"),
-    "group-tools": Judge(
+    "group-tools": EcosystemTest(
         admin_tools.group_tools,
         "`kafka-groups.sh` and `kafka-consumer-groups.sh` on both kinds of group; Kafka's formatters on `__consumer_offsets`"),
-    "transaction-tools": Judge(
+    "transaction-tools": EcosystemTest(
         admin_tools.transaction_tools,
         "`kafka-transactions.sh` finds and aborts a hanging transaction; Kafka's formatter on `__transaction_state`",
         ("transaction.partition.verification.enable=false",)),
-    "topic-tools": Judge(
+    "topic-tools": EcosystemTest(
         admin_tools.topic_tools,
         "`kafka-topics.sh`, `kafka-reassign-partitions.sh`, `kafka-configs.sh`, `kafka-get-offsets.sh`"),
-    "streams-eos": Judge(
+    "streams-eos": EcosystemTest(
         partial(streams.eos_test, ""),
         f"StreamsEosTest of Kafka Streams {streams.EOS_VERSION} on two instances: each minimum and sum is right"),
-    "streams-eos-complex": Judge(
+    "streams-eos-complex": EcosystemTest(
         partial(streams.eos_test, "-complex"),
         "the same through a repartition topic, with maxima and counts"),
-    "word-count": Judge(
+    "word-count": EcosystemTest(
         streams.word_count,
         "`examples/word-count` counts each word once"),
-    "connect": Judge(
+    "connect": EcosystemTest(
         frameworks.connect,
         "two workers of Kafka Connect with an exactly-once source: no gap and no repetition when a task moves"),
-    "flink-incrementing": Judge(
+    "flink-incrementing": EcosystemTest(
         partial(frameworks.flink, "INCREMENTING"),
         f"Flink {frameworks.FLINK} copies a topic exactly once through restarts; it probes for transactions that were left open"),
-    "flink-pooling": Judge(
+    "flink-pooling": EcosystemTest(
         partial(frameworks.flink, "POOLING"),
         "the same with transactional ids that are used again; it lists the open transactions"),
-    "spark": Judge(
+    "spark": EcosystemTest(
         frameworks.spark,
         f"Spark {frameworks.SPARK} writes a topic and copies it, as a batch and as a stream"),
 }

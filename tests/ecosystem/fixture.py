@@ -1,6 +1,6 @@
-"""One judge before one cluster: its programs, its topics, and the kills meanwhile.
+"""The fixture of one ecosystem test: the cluster, the test's programs, its topics, and the kills meanwhile.
 
-A judge is a function that takes a Hearing and returns its evidence in a few words, or raises Failed. Records are written and read
+A test is a function that takes a Fixture and returns its evidence in a few words, or raises Failed. Records are written and read
 back with kcat, so that no verdict rests on Faultline's own client.
 """
 
@@ -18,18 +18,18 @@ from bench.versus.clusters import NODES, Failed, run, wait_for
 from bench.versus.java import BUILD
 from ecosystem.process import PATIENCE_SECONDS, Process
 
-HOME = BUILD / "judges"
+HOME = BUILD / "ecosystem"
 SECONDS_BETWEEN_KILLS = 4
 # A new coordinator begins all sessions anew. Without a longer rest a group would never get rid of a member that was killed.
 SECONDS_BETWEEN_ROUNDS = 30
 
 
 class Unavailable(Exception):
-    """A judge cannot be fetched or built, which says nothing about the broker."""
+    """The program of a test cannot be fetched or built, which says nothing about the broker."""
 
 
 def prepare(*command):
-    """Runs a step of fetching or building a judge."""
+    """Runs a step of fetching or building the program of a test."""
     try:
         return run(*command)
     except (Failed, FileNotFoundError) as failure:
@@ -53,13 +53,13 @@ def until(what, condition, *needed):
     deadline = time.monotonic() + PATIENCE_SECONDS
     while not (result := condition()):
         for process in needed:
-            expect(process.running(), f"{process.out.stem} ended while the judge waited for {what}")
+            expect(process.running(), f"{process.out.stem} ended while the test waited for {what}")
         expect(time.monotonic() < deadline, f"waited {PATIENCE_SECONDS} s for {what}")
         time.sleep(0.5)
     return result
 
 
-class Hearing:
+class Fixture:
     def __init__(self, cluster, folder):
         self.cluster, self.folder, self.bootstrap = cluster, folder, cluster.bootstrap()
         self.kills = 0

@@ -1,6 +1,6 @@
 """Sends the requests of all cases to one broker, and compares the answers with those that Apache Kafka has given.
 
-kafka.jsonl has Kafka's answers. On Kafka the judge checks that file, or renews it if REWRITE=1 is set. On Faultline each
+kafka.jsonl has Kafka's answers. On Kafka the test checks that file, or renews it if REWRITE=1 is set. On Faultline each
 difference has to be in the tables of docs/broker/protocol-differences.md, and each entry of those tables has to be a difference.
 """
 
@@ -16,7 +16,7 @@ from bench.versus.java import fetch_jars
 from ecosystem.differential import cases_admin, cases_decoder, cases_groups, cases_records, cases_transactions
 from ecosystem.differential.dialogue import Dialogue, has_no_error
 from ecosystem.differential.messages import Messages
-from ecosystem.hearing import expect
+from ecosystem.fixture import expect
 
 CASES = [*cases_decoder.CASES, *cases_records.CASES, *cases_groups.CASES, *cases_transactions.CASES, *cases_admin.CASES]
 KAFKAS_ANSWERS = Path(__file__).with_name("kafka.jsonl")
@@ -59,7 +59,7 @@ def listed_differences():
     return [(label, re.findall("`(.*?)`", fields)) for labels, fields in rows for label in re.findall("`(.*?)`", labels)]
 
 
-def compare(hearing, answers, listed):
+def compare(fixture, answers, listed):
     kafkas = dict(json.loads(line) for line in KAFKAS_ANSWERS.read_text().splitlines())
     differences = {label: fields for label in kafkas | answers
                    if (fields := differing_fields(answers.get(label), kafkas.get(label)))}
@@ -69,7 +69,7 @@ def compare(hearing, answers, listed):
                    for allowed in fields)
 
     unlisted = [label for label, fields in differences.items() if not all(is_listed(label, field) for field in fields)]
-    report = hearing.file("unlisted.txt", (f"{label}: {sorted(differences[label])}\n  now:   {answers.get(label)}\n"
+    report = fixture.file("unlisted.txt", (f"{label}: {sorted(differences[label])}\n  now:   {answers.get(label)}\n"
                                            f"  Kafka: {kafkas.get(label)}" for label in unlisted))
     expect(not unlisted, f"{len(unlisted)} answers differ from Kafka's and are not listed in {PAGE.name}; see {report}")
     stale = [pattern for pattern, _ in listed if not any(fnmatch.fnmatchcase(label, pattern) for label in differences)]
@@ -77,9 +77,9 @@ def compare(hearing, answers, listed):
     return f"{len(answers)} requests" + (f", {len(differences)} listed differences" if differences else "")
 
 
-def differential(hearing):
-    answers = collect(hearing.bootstrap)
-    is_kafka = isinstance(hearing.cluster, Kafka)
+def differential(fixture):
+    answers = collect(fixture.bootstrap)
+    is_kafka = isinstance(fixture.cluster, Kafka)
     if is_kafka and os.environ.get("REWRITE"):
         KAFKAS_ANSWERS.write_text("".join(json.dumps(pair, separators=(",", ":")) + "\n" for pair in answers.items()))
-    return compare(hearing, answers, [] if is_kafka else listed_differences())
+    return compare(fixture, answers, [] if is_kafka else listed_differences())
