@@ -6,7 +6,7 @@ import re
 from ecosystem.fixture import expect, until
 from ecosystem.jvm import start_tool
 from ecosystem.system_tests import events
-from tests.interop.kafka_wire import Client, batch, now_ms
+from interop.wire import Client, batch, now_ms
 
 GROUPS, TRANSACTIONS = "consumer.group.ConsumerGroupCommand", "TransactionsCommand"
 

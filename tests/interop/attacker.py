@@ -17,7 +17,7 @@ class Attacker(contextlib.ExitStack):
         super().__init__()
         self.address = address
         self.seconds = seconds
-        self.ask = self.enter_context(contextlib.closing(wire.Client(address))).ask
+        self.ask = self.enter_context(contextlib.closing(wire.Connection(address))).ask
 
     def create(self, name, **options):
         """Returns the error code."""

@@ -8,13 +8,13 @@ from struct import pack, unpack_from
 
 import wire
 from attacker import CLOSED
-from wire import NO_TAGS, array, batch, compact_array, compact_string, record, request, string, varint
+from wire import NO_TAGS, array, compact_array, compact_string, raw_batch, record, request, string, varint
 
 MIB = 1 << 20
 MANY = 24_000  # just below max.request.elements
 CLUSTER_AUTHORIZATION_FAILED, INVALID_CONFIG, POLICY_VIOLATION, UNKNOWN_PRODUCER_ID = 31, 40, 44, 59
-TINY = batch(record(b"x"))
-LARGE = batch(record(bytes(1_000_000)))
+TINY = raw_batch(record(b"x"))
+LARGE = raw_batch(record(bytes(1_000_000)))
 TINY_SEGMENTS = [(b"segment.bytes", b"256")]
 
 ON_A_BROKER = {}
@@ -35,7 +35,7 @@ def names(count, letters=8):
 
 @functools.cache
 def gzipped(value_bytes=0, empty_headers=0):
-    return batch(gzip.compress(record(bytes(value_bytes), empty_headers), 4), wire.GZIP)
+    return raw_batch(gzip.compress(record(bytes(value_bytes), empty_headers), 4), wire.GZIP)
 
 
 # --- memory of requests ---
@@ -172,7 +172,7 @@ def fetch_much_and_not_read(a):
 
 @attack()
 def fetch_one_byte_of_a_huge_batch(a):
-    topic = a.topic([batch(record(bytes(20 * MIB)))], settings=[(b"max.message.bytes", b"100000000")])
+    topic = a.topic([raw_batch(record(bytes(20 * MIB)))], settings=[(b"max.message.bytes", b"100000000")])
     a.hold(wire.fetch(topic, [0], most=1), 200)
 
 
@@ -196,24 +196,24 @@ def produce_gzip_bombs(a):
 @attack(short=True)
 def produce_zstd_bombs(a):
     run_of_zeros = (128 * 1024 << 3 | 2).to_bytes(3, "little") + b"\0"
-    a.flood(wire.produce(a.topic(), [batch(b"\x28\xb5\x2f\xfd\0\x88" + run_of_zeros * 8000, wire.ZSTD)]), 50)
+    a.flood(wire.produce(a.topic(), [raw_batch(b"\x28\xb5\x2f\xfd\0\x88" + run_of_zeros * 8000, wire.ZSTD)]), 50)
 
 
 @attack()
 def produce_snappy_bombs(a):
     copies = 340_000
-    a.flood(wire.produce(a.topic(), [batch(varint(1 + 64 * copies) + b"\0\0" + b"\xfe\1\0" * copies, wire.SNAPPY)]))
+    a.flood(wire.produce(a.topic(), [raw_batch(varint(1 + 64 * copies) + b"\0\0" + b"\xfe\1\0" * copies, wire.SNAPPY)]))
 
 
 @attack()
 def produce_gzip_of_empty_members(a):
-    a.flood(wire.produce(a.topic(), [batch(gzip.compress(b"") * 50_000, wire.GZIP)]))
+    a.flood(wire.produce(a.topic(), [raw_batch(gzip.compress(b"") * 50_000, wire.GZIP)]))
 
 
 @attack()
 def have_noise_compressed(a):
     topic = a.topic(settings=[(b"compression.type", b"gzip")])
-    a.flood(wire.produce(topic, [batch(record(random.Random(1).randbytes(900_000)))]))
+    a.flood(wire.produce(topic, [raw_batch(record(random.Random(1).randbytes(900_000)))]))
 
 
 @attack()
@@ -280,14 +280,14 @@ def create_thousands_of_partitions(a):
 @attack(short=True)
 def use_producer_ids_in_advance(a):
     topic, last = a.topic(), a.producer_id()
-    assert a.write(topic, [batch(record(b"junk"), producer=last + n) for n in range(1, 2000)]) == UNKNOWN_PRODUCER_ID
-    assert a.write(topic, [batch(record(b"honest"), producer=a.producer_id())]) == 0
+    assert a.write(topic, [raw_batch(record(b"junk"), producer=last + n) for n in range(1, 2000)]) == UNKNOWN_PRODUCER_ID
+    assert a.write(topic, [raw_batch(record(b"honest"), producer=a.producer_id())]) == 0
     assert b"honest" in a.ask(wire.fetch(topic, [0]))
 
 
 @attack(short=True)
 def make_up_many_producer_ids(a):
-    a.flood(wire.produce(a.topic(), [batch(record(b""), producer=2**62 + n) for n in range(MANY)]))
+    a.flood(wire.produce(a.topic(), [raw_batch(record(b""), producer=2**62 + n) for n in range(MANY)]))
 
 
 @attack()
@@ -297,8 +297,8 @@ def take_producer_ids(a):
 
 @attack()
 def use_many_real_producer_ids(a):
-    topic = a.topic([batch(record(b""), producer=a.producer_id()) for _ in range(11_000)])
-    assert a.write(topic, [batch(record(b""), producer=a.producer_id())]) != 0
+    topic = a.topic([raw_batch(record(b""), producer=a.producer_id()) for _ in range(11_000)])
+    assert a.write(topic, [raw_batch(record(b""), producer=a.producer_id())]) != 0
 
 
 # --- descriptors ---
@@ -329,7 +329,7 @@ def write_more_segments_than_descriptors(a):
 @attack(descriptors=256, short=True)
 def read_more_segments_than_descriptors(a):
     topic = a.topic(settings=TINY_SEGMENTS)
-    for batches in [[batch(record(b"old" * 50))] * 6] * 50 + [[TINY] * MANY]:
+    for batches in [[raw_batch(record(b"old" * 50))] * 6] * 50 + [[TINY] * MANY]:
         assert a.write(topic, batches) == 0
     assert a.ask(wire.fetch(topic, range(300), each=250)).count(b"old" * 50) == 300
 
@@ -388,7 +388,7 @@ def register_as_a_living_broker(a, view):
     feature = compact_string(b"metadata.version") + pack(">hh", 1, 1) + NO_TAGS
     body = pack(">i", voter["node"]) + compact_string(view.cluster_id) + b"\xff" * 16 + compact_array([listener])
     body += compact_array([feature]) + b"\0\0" + compact_array([base64.urlsafe_b64decode(voter["directory"] + "==")])
-    client = wire.Client(view.controller)
+    client = wire.Connection(view.controller)
     a.callback(client.close)
     answer = client.ask(request(62, 3, NO_TAGS + body + pack(">q", -1) + NO_TAGS))
     assert unpack_from(">h", answer, 5)[0] == CLUSTER_AUTHORIZATION_FAILED

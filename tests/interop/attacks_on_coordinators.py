@@ -62,7 +62,7 @@ def expect_refusals(a, *pairs):
 
 def answers_to(a, requests):
     """Sends a hundred requests at a time, each on its own connection."""
-    clients = [a.enter_context(contextlib.closing(wire.Client(a.address))) for _ in range(100)]
+    clients = [a.enter_context(contextlib.closing(wire.Connection(a.address))) for _ in range(100)]
     while some := list(zip(clients, requests)):
         for client, request in some:
             client.socket.sendall(request.frame())

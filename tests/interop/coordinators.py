@@ -6,7 +6,7 @@ import subprocess
 from typing import NamedTuple
 
 from broker import FAULTLINE, wait_until
-from kafka_wire import Client, frame, write
+from wire import Client, frame, write
 
 # With one partition each, all groups have one coordinator, and all transactions have one.
 QUICK = ("offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1", "group.initial.rebalance.delay.ms=0",

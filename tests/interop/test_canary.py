@@ -44,7 +44,7 @@ def setUpModule():
 def sing(client, topic):
     """Returns how long the write took, and the read."""
     begin = time.monotonic()
-    error, offset = wire.produced(topic, client.ask(wire.produce(topic, [wire.batch(wire.record(CANARY_VALUE))])))
+    error, offset = wire.produced(topic, client.ask(wire.produce(topic, [wire.raw_batch(wire.record(CANARY_VALUE))])))
     written = time.monotonic()
     assert error == 0, f"the canary's write was refused with error {error}"
     assert CANARY_VALUE in client.ask(wire.fetch(topic, [offset], wait_ms=1000)), "the canary's record is missing"
@@ -55,7 +55,7 @@ def sing(client, topic):
 def canary(address, topic=b"canary"):
     """Sings in a process of its own. What it yields has `p99` afterwards."""
     def run():
-        client = wire.Client(address)
+        client = wire.Connection(address)
         theirs.send([sing(client, topic) for _ in range(10)])
         delays = []
         while not theirs.poll(0.01):

@@ -5,7 +5,7 @@ import unittest
 import coordinators as requests
 from broker import Broker, kcat, wait_until
 from coordinators import QUICK, faultline, partition_error, start_coordinators
-from kafka_wire import Client, batch, now_ms, write
+from wire import Client, batch, now_ms, write
 
 FAILED, USAGE = 1, 2
 NOON = 1_700_049_600_000  # 2023-11-15T12:00:00Z

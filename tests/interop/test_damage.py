@@ -12,7 +12,7 @@ import unittest
 from broker import FAULTLINE, Broker, wait_until
 from cluster import Cluster
 from coordinators import commit, faultline, partition_error, start_coordinators
-from kafka_wire import Client, batch
+from wire import Client, batch
 
 RECORDS = [f"acknowledged-{number}".encode() for number in range(4)]
 BATCH_BYTES = len(batch(RECORDS[0]))

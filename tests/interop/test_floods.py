@@ -46,13 +46,13 @@ class Floods(unittest.TestCase):
     def test_batches_that_a_topic_decompresses_do_not_add_up_to_megabytes(self):
         topic = self.attacker.topic(partitions=2, settings=[(b"compression.type", b"uncompressed")])
         producer, bomb = self.attacker.producer_id(), gzipped(1_000_000)
-        first = wire.batch(wire.record(b"v"), producer=producer)
+        first = wire.raw_batch(wire.record(b"v"), producer=producer)
         answer = self.attacker.ask(wire.produce(topic, [bomb, first] + [bomb] * 50, partitions=2))
         self.assertEqual([struct.unpack_from(">h", answer, 14 + len(topic) + 30 * index)[0] for index in range(52)],
                          [0] + [THROTTLING_QUOTA_EXCEEDED] * 51)
         self.assertLess(self.stored_bytes(), 2 * MIB)
         # The refused batch keeps its turn, although the partition does not know its producer yet.
-        second = wire.batch(wire.record(b"v"), producer=producer, sequence=1)
+        second = wire.raw_batch(wire.record(b"v"), producer=producer, sequence=1)
         for batch, error in (second, OUT_OF_ORDER_SEQUENCE_NUMBER), (first, 0), (second, 0):
             answer = self.attacker.ask(wire.produce(topic, [b"", batch], partitions=2))
             self.assertEqual(struct.unpack_from(">h", answer, 44 + len(topic))[0], error)

@@ -5,7 +5,6 @@ import os
 import pathlib
 import shutil
 import socket
-import struct
 import subprocess
 import tempfile
 import time
@@ -13,7 +12,7 @@ import unittest
 
 from broker import FAULTLINE, Broker, kcat, wait_until
 from cluster import Cluster
-from kafka_wire import APPEND, BROKER, DELETE, LOGGERS, NO_ID, SET, SUBTRACT, TOPIC, Client, batch, now_ms
+from wire import APPEND, BROKER, DELETE, LOGGERS, NO_ID, SET, SUBTRACT, TOPIC, Client, batch, connect, now_ms
 
 OK = 0
 NOT_LEADER_OR_FOLLOWER = 6
@@ -269,7 +268,7 @@ class FromProperties(unittest.TestCase):
             address = f"127.0.0.1:{probe.getsockname()[1]}"
         inside = self.start(["log.dir=logs", f"listeners=OUTSIDE://{address},PLAINTEXT://:0",
                              "advertised.listeners=OUTSIDE://far:1"])
-        self.assertEqual(inside.brokers(), {1: f"{socket.gethostname()}:{inside.address[1]}"})
+        self.assertEqual(inside.brokers(), {1: f"{socket.gethostname()}:{inside.address.rpartition(':')[2]}"})
         self.assertEqual(Client(address).brokers(), {1: "far:1"})
         self.assertEqual(Client(address).call(60, 0, "b", [0], "ihssi[isis]i", True)[5], [[1, "far", 1, None]])
 
@@ -301,9 +300,9 @@ class FromProperties(unittest.TestCase):
 
     def test_max_connections_changes_while_the_broker_runs(self):
         client = self.start()
-        self.enterContext(socket.create_connection(client.address))
+        self.enterContext(connect(client.address))
         self.assertEqual(client.alter(BROKER, "1", ("max.connections", SET, "1")), OK)
-        self.assertRaises((OSError, struct.error), client.brokers)
+        self.assertRaises(OSError, client.brokers)
 
 
 class ThreeBrokers(unittest.TestCase):

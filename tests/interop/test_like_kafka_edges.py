@@ -11,7 +11,7 @@ from kafka.record.default_records import DefaultRecordBatchBuilder
 
 import wire
 from broker import Broker, wait_until
-from kafka_wire import BROKER, DELETE, NO_ID, SET, TOPIC, Client, batch, now_ms, write
+from wire import BROKER, DELETE, NO_ID, SET, TOPIC, Client, batch, now_ms, write
 
 OK, UNKNOWN_TOPIC, OFFSET_METADATA_TOO_LARGE, INVALID_GROUP_ID, INVALID_TIMESTAMP, INVALID_REQUEST = 0, 3, 12, 24, 32, 42
 GROUP_SUBSCRIBED_TO_TOPIC, INVALID_RECORD, UNKNOWN_TOPIC_ID = 86, 87, 100
@@ -19,7 +19,7 @@ GROUP = 32
 
 
 def is_answered(address, frame):
-    with contextlib.closing(wire.Client(address)) as client, contextlib.suppress(ConnectionError):
+    with contextlib.closing(wire.Connection(address)) as client, contextlib.suppress(ConnectionError):
         return bool(client.ask(frame))
     return False
 
