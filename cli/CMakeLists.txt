@@ -20,7 +20,7 @@ target_include_directories(faultline PRIVATE ${root})
 target_compile_definitions(faultline PRIVATE FAULTLINE_VERSION="${PROJECT_VERSION}")
 target_link_libraries(faultline PRIVATE faultline_warnings CLI11::CLI11 nlohmann_json::nlohmann_json fmt::fmt
   faultline::commands faultline::formats faultline::log_checker faultline::linearizability faultline::isolation
-  faultline::server faultline::client faultline::asio faultline::bench)
+  faultline::server faultline::client faultline::asio)
 faultline_precompile(faultline)
 if(NOT FAULTLINE_SANITIZE AND NOT FAULTLINE_TSAN)  # they bring their own malloc
   target_link_libraries(faultline PRIVATE PkgConfig::jemalloc)

@@ -2,7 +2,6 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/admin/options.h"
-#include "cli/bench.h"
 #include "cli/client/options.h"
 #include "cli/cluster/options.h"
 #include "cli/histories/options.h"
@@ -11,17 +10,6 @@
 
 namespace faultline::cli {
 namespace {
-
-void add_bench(CLI::App& app, BenchOptions& options, Command& command) {
-  CLI::App* sub = app.add_subcommand("bench", "Measure, and print the figures with their goals and the machine's own limit");
-  sub->add_option("NAME", options.name, "sim, broker, cluster, coordinators or checkers")
-      ->required()
-      ->check(CLI::IsMember({"sim", "broker", "cluster", "coordinators", "checkers"}));
-  sub->add_option("--bootstrap", options.bootstrap, "coordinators: measure the empty cluster of three at HOST:PORT instead");
-  sub->add_flag("--json", options.json, "Print the figures as JSON");
-  sub->footer("Exit status: 0 measured, 2 bad usage, 5 internal error.");
-  sub->callback([&] { command = [&] { return bench(options); }; });
-}
 
 void add_all_commands(CLI::App& app, CommandLine& line) {
   app.description("Faultline: a Kafka-compatible broker, born inside a deterministic simulator");
@@ -32,7 +20,7 @@ void add_all_commands(CLI::App& app, CommandLine& line) {
   add_admin_commands(app, line);
   add_cluster_commands(app, line);
   add_client_commands(app, line);
-  add_bench(app, line.keep<BenchOptions>(), line.command);
+  add_removed_command(app, line, "bench", "the benchmarks are a program of their own; in the sources, run ./dev bench NAME");
 }
 
 }  // namespace

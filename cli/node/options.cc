@@ -21,6 +21,7 @@ void add_broker(CLI::App& app, BrokerOptions& options, Command& command) {
   sub->add_option("--io", options.io, "auto, uring or epoll")->capture_default_str();
   sub->add_option("--log-level", options.log_level, "What goes to stderr: debug, info, warning or error")->capture_default_str();
   sub->add_option("--sync-delay", options.sync_delay_ns, "For measurements: makes every sync take this much longer (2ms)")
+      ->envname("FAULTLINE_SYNC_DELAY")
       ->transform(as_nanoseconds())
       ->type_name("TIME");
   sub->footer(

@@ -8,6 +8,8 @@
 
 #include <cerrno>
 #include <charconv>
+#include <cstdlib>
+#include <filesystem>
 #include <fstream>
 
 namespace faultline::bench {
@@ -36,7 +38,18 @@ Result<std::uint16_t> port_of(const std::string& ready_line) {
   return port;
 }
 
+Result<> outcome_of(int status) {
+  if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return {};
+  if (WIFEXITED(status) && WEXITSTATUS(status) == no_such_program) return Error(Errc::not_found, "no such program");
+  return Error(Errc::internal, "a child ended with status " + std::to_string(status));
+}
+
 }  // namespace
+
+std::string faultline_program() {
+  if (const char* named = std::getenv("FAULTLINE")) return named;
+  return (std::filesystem::read_symlink("/proc/self/exe").parent_path() / "../../cli/faultline").string();
+}
 
 Result<ChildProcess> ChildProcess::start(const std::vector<std::string>& arguments, bool quiet) {
   std::vector<char*> raw;
@@ -94,10 +107,13 @@ Result<> ChildProcess::terminate() {
 
 Result<bool> ChildProcess::has_ended() {
   if (pid_ <= 0) return true;
-  const pid_t ended = waitpid(pid_, nullptr, WNOHANG);
+  int status = 0;
+  const pid_t ended = waitpid(pid_, &status, WNOHANG);
   if (ended < 0) return system_error("waitpid");
-  if (ended > 0) pid_ = -1;
-  return ended > 0;
+  if (ended == 0) return false;
+  pid_ = -1;
+  TRY(outcome_of(status));
+  return true;
 }
 
 Result<> ChildProcess::wait() {
@@ -106,14 +122,12 @@ Result<> ChildProcess::wait() {
     if (errno != EINTR) return system_error("waitpid");
   }
   pid_ = -1;
-  if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return {};
-  if (WIFEXITED(status) && WEXITSTATUS(status) == no_such_program) return Error(Errc::not_found, "no such program");
-  return Error(Errc::internal, "a child ended with status " + std::to_string(status));
+  return outcome_of(status);
 }
 
 Result<BrokerProcess> BrokerProcess::start(const std::vector<std::string>& options) {
   TemporaryDirectory directory = TRY(TemporaryDirectory::make());
-  std::vector<std::string> arguments{"/proc/self/exe", "broker", "--data", directory.path(), "--listen", "127.0.0.1:0"};
+  std::vector<std::string> arguments{faultline_program(), "broker", "--data", directory.path(), "--listen", "127.0.0.1:0"};
   arguments.insert(arguments.end(), options.begin(), options.end());
   const double started = now_seconds();
   ChildProcess child = TRY(ChildProcess::start(arguments));

@@ -1,4 +1,4 @@
-// A program that a benchmark runs beside itself: the broker, which is this very program, or a client such as kcat.
+// A program that a benchmark runs beside itself: the program `faultline`, or a client such as kcat.
 #pragma once
 
 #include <sys/types.h>
@@ -11,6 +11,9 @@
 #include "tests/bench/posix.h"
 
 namespace faultline::bench {
+
+/// The program whose brokers are measured: the one that the variable FAULTLINE names, or else the one of this build.
+std::string faultline_program();
 
 class ChildProcess {
  public:
@@ -31,7 +34,7 @@ class ChildProcess {
 
   /// Asks it to end, and waits.
   Result<> terminate();
-  /// Whether it has ended, well or not. Does not wait.
+  /// Whether it has ended. Does not wait. Errors: those of wait().
   Result<bool> has_ended();
   /// Waits for its end. Errors: internal, unless it exits with 0; not_found, if there was no such program.
   Result<> wait();

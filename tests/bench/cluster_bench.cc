@@ -19,7 +19,6 @@
 namespace faultline::bench {
 namespace {
 
-using client::Admin;
 using client::ClientResult;
 using client::ClusterConfig;
 using client::Producer;
@@ -171,12 +170,7 @@ Result<> measure_latency(const LatencyCase& how, BenchResult& result) {
                                              .ticks = steady::ticks,
                                              .before_sync = how.slower_sync,
                                              .parent = how.parent}));
-  std::vector<std::string> options;
-  if (how.slower_sync > Duration{}) {
-    const auto delay = std::chrono::duration_cast<std::chrono::milliseconds>(how.slower_sync);
-    options = {"--sync-delay", std::to_string(delay.count()) + "ms"};
-  }
-  ProcessCluster cluster = TRY(ProcessCluster::start(3, options, how.parent));
+  ProcessCluster cluster = TRY(ProcessCluster::start(3, {}, how.parent, how.slower_sync));
   TRY(in_real_world([&](Env& env) -> Result<> {
     ProducerConfig config = producer_config(cluster);
     config.requests_in_flight_max = how.requests_in_flight;
@@ -212,17 +206,10 @@ Result<> measure_latencies(BenchResult& result) {
   return measure_latency({"the same, logs in memory, 2 ms slower sync", memory, 2ms, 10}, result);
 }
 
-/// Stops a node in good order, starts it again, and waits until all replicas of the topic are in sync.
-Result<> restart(Env& env, ProcessCluster& cluster, Admin& admin, const std::string& topic, std::int32_t node) {
-  constexpr Duration poll = 5ms;
-  cluster.begin_stop(node);
-  while (!TRY(cluster.has_ended(node))) TRY(sleep_until(env.clock.now() + poll));
-  TRY(cluster.begin_start(node));
-  const auto in_sync = [](const client::TopicMetadata& metadata) {
-    return std::ranges::all_of(metadata.partitions,
-                               [](const auto& entry) { return entry.second.isr.size() == entry.second.replicas.size(); });
-  };
-  while (!in_sync(TRY(plain(admin.describe_topic(topic, env.clock.now() + 10s))))) TRY(sleep_until(env.clock.now() + poll));
+/// Other tasks go on while it waits.
+Result<> restart(Env& env, const ProcessCluster& cluster, std::int32_t node) {
+  ChildProcess restarting = TRY(cluster.begin_restart(node));
+  while (!TRY(restarting.has_ended())) TRY(sleep_until(env.clock.now() + 5ms));
   return {};
 }
 
@@ -233,7 +220,6 @@ Result<> measure_rolling_restart(BenchResult& result) {
   ProcessCluster cluster = TRY(ProcessCluster::start(nodes, {}));
   TRY(in_real_world([&](Env& env) -> Result<> {
     TRY(create_topic(env, cluster_config(cluster), "rolling", partitions));
-    Admin admin(env, cluster_config(cluster));
     Producer producer(env, producer_config(cluster));
     Result<> restarted;
     bool over = false;
@@ -241,7 +227,7 @@ Result<> measure_rolling_restart(BenchResult& result) {
     tasks.spawn("restarts", [&] {
       for (std::int32_t node = 1; node <= nodes && restarted; ++node) {
         restarted = sleep_until(env.clock.now() + 1s);
-        if (restarted) restarted = restart(env, cluster, admin, "rolling", node);
+        if (restarted) restarted = restart(env, cluster, node);
       }
       over = true;
     });

@@ -51,7 +51,7 @@ double megabytes_resident(pid_t pid) {
 
 Result<> compact_once(CompactionSamples& samples) {
   constexpr double patience_seconds = 60;
-  ProcessCluster broker = TRY(ProcessCluster::start(1, {"--set", "log.cleaner.backoff.ms=10"}, "/dev/shm"));
+  ProcessCluster broker = TRY(ProcessCluster::start(1, {"log.cleaner.backoff.ms=10"}, "/dev/shm"));
   KafkaLoad client = TRY(KafkaLoad::connect(broker.bootstrap().front().port));
   TRY(fill_table(client));
   TRY(client.create_topic("other", Durability::synced));

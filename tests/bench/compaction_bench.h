@@ -1,4 +1,4 @@
-// The figures of compaction in `faultline bench coordinators`: how fast one broker compacts a log in memory, what a producer of
+// The figures of compaction in `./dev bench coordinators`: how fast one broker compacts a log in memory, what a producer of
 // another topic notices of that, and the memory that it takes.
 #pragma once
 

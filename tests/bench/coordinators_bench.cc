@@ -50,9 +50,9 @@ Result<BenchResult> run_coordinators_bench(const std::string& bootstrap, const s
   TRY(measure_assignors(result));
 
   progress("groups and offsets on one broker");
-  ProcessCluster one = TRY(
-      ProcessCluster::start(1, {"--set", "offsets.topic.replication.factor=1", "--set",
-                                "group.consumer.heartbeat.interval.ms=500", "--set", "group.consumer.session.timeout.ms=2000"}));
+  ProcessCluster one =
+      TRY(ProcessCluster::start(1, {"offsets.topic.replication.factor=1", "group.consumer.heartbeat.interval.ms=500",
+                                    "group.consumer.session.timeout.ms=2000"}));
   for (const CoordinatorLoad load : {measure_settling, measure_commits}) TRY(put_load(load, one.bootstrap(), 500ms, result));
   TRY(one.stop());
 

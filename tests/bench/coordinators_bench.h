@@ -1,4 +1,4 @@
-// `faultline bench coordinators`: groups, offsets, transactions and compaction. docs/broker/benchmarks.md says how each is
+// `./dev bench coordinators`: groups, offsets, transactions and compaction. docs/broker/benchmarks.md says how each is
 // measured.
 #pragma once
 

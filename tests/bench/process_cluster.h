@@ -1,4 +1,4 @@
-// Three processes of this program as one cluster on loopback, each broker and controller.
+// Brokers on loopback for a benchmark, started and stopped by `faultline cluster`.
 #pragma once
 
 #include <cstdint>
@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "base/time.h"
 #include "runtime/network.h"
 #include "tests/bench/child_process.h"
 #include "tests/bench/posix.h"
@@ -14,34 +15,32 @@ namespace faultline::bench {
 
 class ProcessCluster {
  public:
-  /// Formats, starts and waits until every broker is ready. Each gets `options`. Data go where temporary files do, or to
-  /// `parent`.
-  static Result<ProcessCluster> start(std::int32_t brokers, const std::vector<std::string>& options,
-                                      const std::string& parent = {});
+  /// Waits until every broker serves. `settings` are KEY=VALUE. Data go where temporary files do, or to `parent`. Every sync
+  /// takes `sync_delay` longer.
+  static Result<ProcessCluster> start(std::int32_t brokers, const std::vector<std::string>& settings,
+                                      const std::string& parent = {}, Duration sync_delay = {});
+  ProcessCluster(ProcessCluster&&) = default;
+  ~ProcessCluster() { static_cast<void>(stop()); }
 
-  std::vector<Endpoint> bootstrap() const;
-  /// Node ids begin at 1.
-  pid_t pid_of(std::int32_t node) const { return nodes_.at(static_cast<std::size_t>(node) - 1).child.pid(); }
-  /// For a restart in good order while the caller does other things: asks the node to end; starts it once has_ended(), and does
-  /// not wait until it is ready.
-  void begin_stop(std::int32_t node) const;
-  Result<bool> has_ended(std::int32_t node);
-  Result<> begin_start(std::int32_t node);
-  /// Processor seconds of all.
+  const std::vector<Endpoint>& bootstrap() const { return bootstrap_; }
+  /// Node ids begin at 1. Requires, like processor_seconds(): no node was restarted.
+  pid_t pid_of(std::int32_t node) const { return pids_.at(static_cast<std::size_t>(node) - 1); }
+  /// Of all brokers together.
   Result<double> processor_seconds() const;
-  Result<> stop();
+  /// Returns: a process that stops the node in good order, starts it again, and ends when its replicas are in sync.
+  Result<ChildProcess> begin_restart(std::int32_t node) const;
+  Result<> stop() { return stopper_.pid() > 0 ? stopper_.terminate() : Result<>(); }
 
  private:
-  struct Node {
-    std::vector<std::string> command;
-    std::uint16_t port = 0;
-    ChildProcess child;
-  };
+  ProcessCluster(TemporaryDirectory directory, ChildProcess stopper)
+      : directory_(std::move(directory)), stopper_(std::move(stopper)) {}
 
-  explicit ProcessCluster(TemporaryDirectory directory) : directory_(std::move(directory)) {}
+  Result<> find_nodes();
 
   TemporaryDirectory directory_;
-  std::vector<Node> nodes_;
+  ChildProcess stopper_;  // stops the cluster when it is signalled, which also happens if the benchmark is killed
+  std::vector<Endpoint> bootstrap_;
+  std::vector<pid_t> pids_;
 };
 
 }  // namespace faultline::bench

@@ -3,6 +3,7 @@
 import argparse
 import contextlib
 import json
+import os
 import signal
 import subprocess
 import sys
@@ -17,7 +18,7 @@ from confluent_kafka import libversion
 from figures import table
 from java import NoJava, fetch_jars
 
-INTERNAL_ERROR = 5  # as of `faultline bench`
+INTERNAL_ERROR = 5  # as of faultline_bench
 
 
 @dataclass
@@ -68,8 +69,8 @@ def compare(options):
 
 
 def own_benchmark(options):
-    """What `faultline bench cluster` prints."""
-    done = subprocess.run([options.program, "bench", "cluster"] + ["--json"] * options.json, stdout=subprocess.PIPE, text=True)
+    """What `faultline_bench cluster` prints."""
+    done = subprocess.run([options.bench, "cluster"] + ["--json"] * options.json, stdout=subprocess.PIPE, text=True)
     if done.returncode != 0:
         sys.exit(done.returncode)
     return done.stdout
@@ -78,8 +79,9 @@ def own_benchmark(options):
 def parse_options():
     parser = argparse.ArgumentParser(prog="./dev bench", description=__doc__)
     parser.add_argument("name", choices=["versus", "cluster", "coordinators"],
-                        help="cluster: the figures of `faultline bench cluster` first")
+                        help="cluster: the figures of `faultline_bench cluster` first")
     parser.add_argument("--program", default="build/release/cli/faultline", help="the build of Faultline to measure")
+    parser.add_argument("--bench", default="build/release/tests/bench/faultline_bench", help="the program of the benchmarks")
     parser.add_argument("--alone", action="store_true", help="leave Apache Kafka out")
     parser.add_argument("--kills", type=int, default=20, help="how often a leader is killed (20; one of Kafka at most twice)")
     parser.add_argument("--json", action="store_true", help="print the figures as JSON")
@@ -91,6 +93,7 @@ def parse_options():
 
 def main():
     options = parse_options()
+    os.environ["FAULTLINE"] = options.program  # for faultline_bench
     own = own_benchmark(options) if options.name == "cluster" else None
     if own and not options.json:
         print(own, flush=True)

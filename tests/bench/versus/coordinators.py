@@ -1,4 +1,4 @@
-"""`faultline bench coordinators` on its own brokers, then its loads on three brokers of Apache Kafka."""
+"""`faultline_bench coordinators` on its own brokers, then its loads on three brokers of Apache Kafka."""
 
 import contextlib
 import json
@@ -15,8 +15,8 @@ SETTINGS = ("offsets.topic.replication.factor=1", "group.consumer.assignment.int
             "group.consumer.session.timeout.ms=2000", "group.consumer.min.session.timeout.ms=2000")
 
 
-def measure(program, *options):
-    done = subprocess.run([program, "bench", "coordinators", "--json", *options], stdout=subprocess.PIPE)
+def measure(bench, *options):
+    done = subprocess.run([bench, "coordinators", "--json", *options], stdout=subprocess.PIPE)
     if done.returncode != 0:
         raise Failed(f"`{' '.join(done.args)}` ended with {done.returncode}")
     return json.loads(done.stdout)
@@ -29,7 +29,7 @@ def figure_of(said):
 
 def compare(options):
     """Returns figures and notes."""
-    ours = measure(options.program)
+    ours = measure(options.bench)
     figures = {each["name"]: figure_of(each) for each in ours["figures"]}
     if options.alone:
         return figures.values(), ours["notes"]
@@ -41,7 +41,7 @@ def compare(options):
           contextlib.closing(Kafka(options.program, directory, jars, SETTINGS)) as kafka):
         kafka.start()
         kafka.wait_until_all_answer()
-        for each in measure(options.program, "--bootstrap", kafka.addresses[1])["figures"]:
+        for each in measure(options.bench, "--bootstrap", kafka.addresses[1])["figures"]:
             figures[each["name"]].kafka = each["value"]
     return figures.values(), ours["notes"] + [
         f"Apache Kafka {jars.version}: three brokers with all logs in memory, one replica of the offsets, 10 s of warm-up a load."]
