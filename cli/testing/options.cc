@@ -12,6 +12,12 @@
 namespace faultline::cli {
 namespace {
 
+// An option that no help shows, and that only gives an error with its present name.
+void add_renamed_option(CLI::App& sub, const std::string& old_name, const std::string& new_name) {
+  const auto refuse = [=](const std::string&) { throw CLI::ValidationError(old_name, "this option is now called " + new_name); };
+  sub.add_option_function<std::string>(old_name, refuse)->group("");
+}
+
 // What `run` and `shrink` put on trial besides what the file says.
 void add_changes(CLI::App& sub, std::vector<std::string>& settings, std::vector<std::string>& bugs) {
   sub.add_option("--set", settings, "Change a value of the file: chaos.power_loss.every=2s, producer[0].count=3")
@@ -20,7 +26,7 @@ void add_changes(CLI::App& sub, std::vector<std::string>& settings, std::vector<
   sub.add_option("--bug", bugs, "Put a known bug back into every broker: fsync-trap (faultline known-bugs --list)")
       ->type_name("NAME")
       ->allow_extra_args(false);
-  sub.add_option("--exhibit")->group("")->check([](const std::string&) { return "this option is now called --bug"; });
+  add_renamed_option(sub, "--exhibit", "--bug");
 }
 
 void add_failure(CLI::App& sub, FailureArgument& failure) {
@@ -89,7 +95,7 @@ void add_why(CLI::App& app, WhyOptions& options, Command& command) {
   sub->add_option("--branches", options.branches, "Runs for each instant, and at least for each part")
       ->check(CLI::Range(1, 999))
       ->capture_default_str();
-  sub->add_option("--futures")->group("")->check([](const std::string&) { return "this option is now called --branches"; });
+  add_renamed_option(*sub, "--futures", "--branches");
   sub->add_flag("--no-shrink", options.no_shrink, "Explain this very run, and not the smallest one that fails like it");
   sub->add_option("--out", options.out, "Folder for the report; default: that of FAILURE, if its own run is explained")
       ->type_name("DIR");
