@@ -147,10 +147,23 @@ Result<bool> PartitionDirectories::was_never_finished(const std::string& directo
   return true;
 }
 
+// If the files cannot be read, the opening fails too, and says why.
+Result<> PartitionDirectories::replace_lost_extent(const FoundDirectory& found) {
+  const TopicIdPartition id{found.topic_id, found.name.partition};
+  if (!extents_.is_incomplete() || extents_.of(id)) return {};
+  const Result<DamagedLog> log = open_damaged(found);
+  if (log && log->files().checkpoint_state != LogFiles::Checkpoint::read) return {};
+  const Result<DurableExtent> extent = log ? log->extent_of_files() : log.error();
+  if (!extent && extent.error() == Errc::cancelled) return extent.error();
+  if (extent && extent->end > extent->log_start) extents_.note(id, *extent);
+  return {};
+}
+
 Result<PartitionDirectories::FoundLog> PartitionDirectories::open_log(const FoundDirectory& found, const LogConfig& config) {
   FoundLog opened;
   const RecoveryReport& report = opened.report;
   const std::string directory = to_string(found.name);
+  TRY(replace_lost_extent(found));
   Result<std::unique_ptr<PartitionLog>> log =
       PartitionLog::open(LogContext::of(env_, &commons_), directory, LogOpen::existing, config, opened.report,
                          extents_.of({found.topic_id, found.name.partition}));

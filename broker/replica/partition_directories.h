@@ -67,6 +67,7 @@ class PartitionDirectories {
   Result<> delete_log(const TopicPartition& name);
 
  private:
+  Result<> replace_lost_extent(const FoundDirectory& found);
   Result<std::optional<Uuid>> read_topic_id(const std::string& directory, const std::vector<DirectoryEntry>& entries);
   Result<> write_topic_id(const std::string& directory, const Uuid& topic_id);
   Result<> remove_leftover(const std::string& directory);

@@ -59,7 +59,7 @@ Result<SegmentSurvey> DamagedLog::survey(std::int64_t offset) const {
     // As in recovery, anything else is the end of the log, or an interrupted write.
     const bool has_bytes = survey.end_position < survey.file.bytes;
     const bool is_damage = std::max(survey.end, files_.checkpoint.log_start) < durable_end() ||
-                           (has_bytes && file->has_filled()) ||
+                           file->filled_end() > survey.end_position ||
                            (has_bytes && TRY(was_written_whole(*file, timeout_, survey.end_position, survey.file.bytes)));
     if (!is_damage) break;
     const bool falls = header && *header && (*header)->base_offset == survey.end && (*header)->leader_epoch < survey.last_epoch;
@@ -68,7 +68,7 @@ Result<SegmentSurvey> DamagedLog::survey(std::int64_t offset) const {
     survey.end = gap.end;
     survey.end_position += gap.bytes;
   }
-  survey.unreadable = file->has_filled();
+  survey.unreadable = file->filled_end() > 0;
   return survey;
 }
 
@@ -110,6 +110,19 @@ Result<LogGap> DamagedLog::gap_behind(const SegmentSurvey& survey, File& file, s
   // Only the damaged batch itself says how many offsets it has.
   gap.end = bad && !bad->thinned ? gap.begin + bad->last_offset_delta + 1 : gap.begin + 1;
   return gap;
+}
+
+Result<DurableExtent> DamagedLog::extent_of_files() const {
+  const DamagedLog all_durable(disk_, timeout_, directory_, DurableExtent{.end = INT64_MAX}, files_);
+  const std::int64_t start = files_.checkpoint.log_start;
+  std::int64_t end = start;
+  for (auto segment = files_.segments.rbegin(); segment != files_.segments.rend() && end == start; ++segment) {
+    const SegmentSurvey survey = TRY(all_durable.survey(segment->base_offset));
+    const bool ends_in_gap = !survey.gaps.empty() && survey.gaps.back().end == survey.end;
+    const std::int64_t good_end = ends_in_gap ? survey.gaps.back().begin : survey.end;
+    if (good_end > segment->base_offset) end = std::max(start, good_end);
+  }
+  return DurableExtent{.log_start = start, .end = end, .high_watermark = end};
 }
 
 Result<DurableExtent> DamagedLog::former_extent() const {

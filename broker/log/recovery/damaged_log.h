@@ -58,6 +58,10 @@ class DamagedLog {
   /// Where the log ended before it was damaged, as far as that is known. Reads the last segment.
   Result<DurableExtent> former_extent() const;
 
+  /// For a log whose DurableExtent is lost: takes all up to the last good batch in the files for durable and committed. Recovery
+  /// then refuses a bad batch in front of it, which it would otherwise cut off as torn, with all that follows.
+  Result<DurableExtent> extent_of_files() const;
+
   /// A source returns one or more whole batches for a gap. The first batch holds `offset`.
   using Source = std::function<Result<Slice>(const LogGap& gap, std::int64_t offset)>;
   /// Of another replica's batches from `offset` on, those that were in the gap. (leader epoch, offset) identifies a batch.
@@ -76,7 +80,7 @@ class DamagedLog {
   /// Ends the log at `end`, which lies in a gap, and fills what is missing before it.
   /// Requires: can_cut(); the DurableExtent was withdrawn. Errors: as rewrite().
   Result<> cut(SegmentSurvey survey, std::int64_t end, const Source& source) const;
-  /// Deletes the records below `offset`, as retention does. Open the log anew afterwards. Requires: a batch begins there.
+  /// Deletes the records below `offset`, as retention does. Open the log anew afterwards.
   Result<> raise_start(std::int64_t offset) const;
   /// Writes LogFiles::checkpoint, to replace a checkpoint file that is missing or damaged.
   Result<> replace_checkpoint() const;

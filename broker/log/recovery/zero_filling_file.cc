@@ -25,8 +25,8 @@ Result<Slice> ZeroFillingFile::read_at(std::uint64_t offset, std::size_t count, 
     const Result<Slice> page = file_->read_at(offset + at, wanted, deadline);
     if (!page && page.error() != Errc::io_error) return page.error();
     if (page) std::ranges::copy(page->bytes(), bytes.data() + at);
-    has_filled_ = has_filled_ || !page;
     at += wanted;
+    if (!page) filled_end_ = std::max(filled_end_, offset + at);
   }
   return std::move(bytes).freeze();
 }

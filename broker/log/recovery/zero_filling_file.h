@@ -20,13 +20,13 @@ class ZeroFillingFile final : public File {
   Result<> truncate(std::uint64_t, Time) override { return Error(Errc::read_only); }
   Result<std::uint64_t> size() override { return bytes_; }
 
-  /// Whether a read has returned such zeros.
-  bool has_filled() const { return has_filled_; }
+  /// The position behind the last bytes that a read has replaced by zeros; 0: there are none.
+  std::uint64_t filled_end() const { return filled_end_; }
 
  private:
   std::unique_ptr<File> file_;
   std::uint64_t bytes_ = 0;
-  bool has_filled_ = false;
+  std::uint64_t filled_end_ = 0;
 };
 
 }  // namespace faultline

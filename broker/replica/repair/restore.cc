@@ -161,16 +161,19 @@ Result<PeerResponse> Replicas::first_batch_of(BrokerId other, const TopicIdParti
   return read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.fetch_timeout / 2));
 }
 
-/// Returns: the end of a gap whose records another replica has deleted. It has only deleted what no reader is owed any more.
+/// Returns: an offset in a gap, or at its end, below which another replica has deleted all records.
 std::optional<std::int64_t> Replicas::deleted_elsewhere(const TopicIdPartition& id, const Target& target, const DamagedLog& log,
                                                         const SegmentSurvey& survey) {
-  // A leader gives the same error for an offset behind its log. With a leader, this log is copied anew.
+  // With a leader, this log is copied anew.
   if (target.state.leader != replication::no_broker || log.files().checkpoint_state != LogFiles::Checkpoint::read) return {};
   for (const LogGap& gap : survey.gaps) {
-    if (gap.ends_log || gap.end <= std::max(gap.begin, log.files().checkpoint.log_start)) continue;
+    const std::int64_t first = std::max(gap.begin, log.files().checkpoint.log_start);
+    if (gap.end <= first) continue;
     for (const BrokerId other : others_with(id)) {
       const Result<PeerResponse> last = first_batch_of(other, id, gap.end - 1);
-      if (!last || last->error_code != ErrorCode::offset_out_of_range) continue;
+      if (last && last->error_code == ErrorCode::none && last->log_start_offset > first) return last->log_start_offset;
+      if (!last || last->error_code != ErrorCode::offset_out_of_range || gap.ends_log) continue;
+      // A leader gives the same error for an offset behind its log.
       const Result<PeerResponse> beyond = first_batch_of(other, id, INT64_MAX);
       if (beyond && beyond->error_code == ErrorCode::offset_not_available) return gap.end;
     }

@@ -65,7 +65,11 @@ Shortfall CoreProof::missing_at(Time deadline) {
 
 Shortfall CoreProof::not_settled() const {
   for (const auto& host : hosts_) {
-    if (core_.has(host->name()) && !host->serves()) return {"server-down", host->name() + " did not start"};
+    if (!core_.has(host->name())) continue;
+    // A broker whose disk has failed is about to end. What its logs can promise shows only when it has started again.
+    Broker* const broker = host->broker();
+    const bool is_ending = broker != nullptr && broker->config().has_broker_role() && broker->replicas().disk_failure();
+    if (!host->serves() || is_ending) return {"server-down", host->name() + " did not start"};
   }
   const metadata::ClusterImage* image = newest_image(core_servers());
   if (image == nullptr) return {"no-metadata", "no running server knows the cluster's metadata"};

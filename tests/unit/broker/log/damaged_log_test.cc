@@ -151,3 +151,11 @@ TEST_CASE_METHOD(RefusedLog, "damaged log: a misdirected batch does not widen th
     CHECK(survey.gaps[0].end == 10);
   });
 }
+
+TEST_CASE_METHOD(RefusedLog, "damaged log: without its extent, good batches behind a bad one still show that it is not torn") {
+  std::fill_n(disk.bytes_of(second_segment).begin(), batch_bytes, 0);
+  known.reset();
+  in_fiber([&] { known = DamagedLog::open(disk, {clock, 1s}, "t-0", known).value().extent_of_files().value(); });
+  CHECK(known->end == 18);
+  CHECK(open(LogOpen::existing).error() == Errc::corrupt);
+}
