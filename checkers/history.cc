@@ -47,10 +47,6 @@ void count_times_from(Time begin, LogHistory& history) {
     operation.invoked -= shift;
     if (operation.completion_index != no_event) operation.completed -= shift;
   }
-  for (FaultInterval& fault : history.faults) {
-    fault.begin = std::max(fault.begin, begin) - shift;
-    fault.end -= shift;
-  }
 }
 
 std::vector<EventRef> events_in_order(const LogHistory& history) {

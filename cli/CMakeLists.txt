@@ -1,6 +1,6 @@
 # The commands of the harness are a library, so that a program which tests a system of its own has them too.
 faultline_component(commands cli SUBFOLDERS common testing
-  DEPS campaign kafka reports page base
+  DEPS campaign reports page base
   PRIVATE_LIBS CLI11::CLI11)
 
 # The program. Its sources include each other's headers as cli/x/y.h, through an include root of its own like any component's.
@@ -19,7 +19,7 @@ add_executable(faultline ${sources})
 target_include_directories(faultline PRIVATE ${root})
 target_compile_definitions(faultline PRIVATE FAULTLINE_VERSION="${PROJECT_VERSION}")
 target_link_libraries(faultline PRIVATE faultline_warnings CLI11::CLI11 nlohmann_json::nlohmann_json fmt::fmt
-  faultline::commands faultline::formats faultline::log_checker faultline::linearizability faultline::isolation
+  faultline::commands faultline::kafka faultline::formats faultline::log_checker faultline::linearizability faultline::isolation
   faultline::server faultline::client faultline::asio)
 faultline_precompile(faultline)
 if(NOT FAULTLINE_SANITIZE AND NOT FAULTLINE_TSAN)  # they bring their own malloc

@@ -7,6 +7,7 @@
 #include "cli/histories/options.h"
 #include "cli/node/options.h"
 #include "cli/testing/options.h"
+#include "harness/systems/kafka/system.h"
 
 namespace faultline::cli {
 namespace {
@@ -14,7 +15,7 @@ namespace {
 void add_all_commands(CLI::App& app, CommandLine& line) {
   app.description("Faultline: a Kafka-compatible broker, born inside a deterministic simulator");
   app.set_version_flag("--version", "faultline " FAULTLINE_VERSION);
-  add_testing_commands(app, line);
+  add_testing_commands(app, line, harness::kafka_system());
   add_history_commands(app, line);
   add_node_commands(app, line);
   add_admin_commands(app, line);

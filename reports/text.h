@@ -9,15 +9,9 @@
 
 #include "checkers/history.h"
 #include "checkers/verdict.h"
+#include "reports/row.h"
 
 namespace faultline::reports {
-
-/// One line of a summary.
-struct Row {
-  std::string label;
-  std::string text;
-  bool brief = false;  // it is also part of the short form, which has to fit one screen
-};
 
 /// Two columns; a long text goes on in the next line.
 std::string rows_text(std::span<const Row> rows);

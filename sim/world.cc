@@ -126,6 +126,12 @@ NodeId World::add_node(std::string name, std::vector<std::string> hosts, Program
 
 std::size_t World::node_count() const { return state_->nodes.size(); }
 const std::string& World::name_of(NodeId node) const { return state_->node(node).name(); }
+NodeId World::node_named(std::string_view name) const {
+  for (std::size_t i = 0; i < node_count(); ++i) {
+    if (const NodeId node(static_cast<NodeId::rep>(i)); name_of(node) == name) return node;
+  }
+  return no_node;
+}
 bool World::is_running(NodeId node) const { return state_->node(node).running(); }
 NodeId World::current_node() const { return state_->running == nullptr ? no_node : state_->running->id(); }
 Env& World::env(NodeId node) { return state_->node(node).env(); }

@@ -56,6 +56,8 @@ class World {
   NodeId add_node(std::string name, std::vector<std::string> hosts, Program program, const NodeOptions& options);
   std::size_t node_count() const;
   const std::string& name_of(NodeId node) const;
+  /// no_node if there is none.
+  NodeId node_named(std::string_view name) const;
   bool is_running(NodeId node) const;
   /// The node whose turn it is; no_node between turns.
   NodeId current_node() const;

@@ -17,9 +17,9 @@ Result<harness::Failure> failure_in_page(const FailureArgument& argument, const 
   const Result<reports::Summary> summary = reports::summary_in(page);
   if (!summary) return Error(Errc::invalid_argument, file + ": " + summary.error().detail);
   if (summary->scenario.empty() || !summary->seed)
-    return Error(Errc::invalid_argument, file + ": the page carries no scenario: it is about a history or a system of its own");
+    return Error(Errc::invalid_argument, file + ": the page carries no scenario: it is about a history or a property");
   harness::Failure failure{.seed = *summary->seed};
-  failure.scenario = TRY(parse_scenario(summary->scenario, file, argument.settings));
+  failure.scenario = TRY(parse_scenario(*argument.program.system, summary->scenario, file, argument.settings));
   if (!keeps_run(argument, *summary)) return failure;
   failure.rule = summary->anomaly;
   failure.origin = summary->origin;
@@ -44,18 +44,18 @@ std::string failure_file(const std::string& path) {
 
 Result<harness::Failure> load_failure(const FailureArgument& argument) {
   const std::string file = failure_file(argument.path);
-  const InputFile input = TRY(read_input(file));
+  const InputFile input = TRY(read_input(*argument.program.system, file));
   harness::Failure failure;
   if (reports::is_html(input.text) || file.ends_with(".html")) {
     failure = TRY(failure_in_page(argument, file, input.text));
   } else {
-    failure.scenario = TRY(parse_scenario(input.text, input.path, argument.settings));
+    failure.scenario = TRY(parse_scenario(*argument.program.system, input.text, input.path, argument.settings));
   }
   TRY(add_bugs(failure.scenario, argument.bugs));
   failure.seed = argument.seed.value_or(failure.seed);
-  failure.program = argument.program;
+  failure.program = argument.program.name;
   failure.settings = argument.settings;
-  failure.command = shell_quote(argument.program) + " run " + shell_quote(file) + " --seed " + std::to_string(failure.seed);
+  failure.command = shell_quote(failure.program) + " run " + shell_quote(file) + " --seed " + std::to_string(failure.seed);
   for (const std::string& setting : argument.settings) failure.command += " --set " + shell_quote(setting);
   for (const std::string& name : argument.bugs) failure.command += " --bug " + shell_quote(name);
   return failure;

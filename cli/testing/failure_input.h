@@ -9,12 +9,13 @@
 #include <vector>
 
 #include "base/result.h"
+#include "cli/testing/test_program.h"
 #include "harness/why/investigate.h"
 
 namespace faultline::cli {
 
 struct FailureArgument {
-  std::string program{};  // as it was called: for the command that repeats the run
+  TestProgram program{};
   std::string path{};
   std::optional<std::uint64_t> seed{};  // none: that of the page; 1 for a scenario file
   std::vector<std::string> settings{};  // KEY=VALUE

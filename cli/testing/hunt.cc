@@ -9,7 +9,6 @@
 #include <thread>
 #include <utility>
 
-#include "broker/catalog/catalog.h"
 #include "cli/common/interruption.h"
 #include "cli/common/progress.h"
 #include "cli/common/table.h"
@@ -38,29 +37,31 @@ Result<std::uint64_t> shard_in(const std::string& text) {
 }
 
 Result<harness::Scenario> profile_with(const harness::Scenario& profile, std::span<const std::string> settings) {
-  harness::ReadScenario read = harness::read_scenario(harness::write_scenario(profile), profile.name, settings);
+  harness::ReadScenario read = harness::read_scenario(*profile.system, harness::write_scenario(profile), profile.name, settings);
   if (read.problems.empty()) return std::move(read.scenario);
   return Error(Errc::invalid_argument, to_string(read.problems.front(), profile.name));
 }
 
 Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
+  const harness::System& system = *options.program.system;
   const std::vector<std::string>& settings = options.settings;
   std::vector<std::string> files = options.focus;
   std::vector<harness::Scenario> profiles;
-  for (const harness::Scenario& profile : harness::built_in_profiles()) {
+  for (const harness::Scenario& profile : harness::built_in_profiles(system)) {
     if (options.focus.empty() || std::erase(files, profile.name) > 0) profiles.push_back(TRY(profile_with(profile, settings)));
   }
   for (const std::string& file : files) {
     std::error_code ignored;
     if (!std::filesystem::exists(file, ignored))
       return Error(Errc::invalid_argument,
-                   fmt::format("--focus {}: expected a scenario file, or one of `{} hunt list profiles`", file, options.program));
-    const harness::Scenario stated = TRY(load_scenario(file, settings));
-    profiles.push_back(harness::has_faults(stated) ? stated : harness::with_usual_faults(stated));
+                   fmt::format("--focus {}: expected a scenario file, or one of `{} hunt list profiles`", file, options.program.name));
+    const harness::Scenario stated = TRY(load_scenario(system, file, settings));
+    profiles.push_back(stated);
     if (harness::has_faults(stated)) continue;
+    system.add_usual_faults(profiles.back());
     fmt::print(stderr, "{} has no faults, so the hunt draws from {} usual families{}\n", file,
                profiles.back().chaos.families.size(),
-               harness::promises_timing(stated) ? "; its bounds on times and rates are not checked" : "");
+               system.promises_timing(stated) ? "; its bounds on times and rates are not checked" : "");
   }
   for (harness::Scenario& profile : profiles) {
     TRY(add_bugs(profile, options.bugs));
@@ -108,15 +109,20 @@ void print_hunted_cause(const harness::Cause& cause, const std::string& folder) 
   if (!cause.folder.empty() && cause.rule != harness::endless_run) fmt::print("  {}/{}/report.html\n", folder, cause.folder);
 }
 
-void print_hunt(const harness::Tally& tally, const std::string& folder, bool cut_short) {
+// ", 3 of 40 probes"; empty for a system that has none.
+std::string probes_text(const harness::Tally& tally) {
+  if (tally.probes.empty()) return "";
+  return fmt::format(", {} of {} probes", tally.probes.size() - tally.never_reached().size(), tally.probes.size());
+}
+
+void print_hunt(const harness::System& system, const harness::Tally& tally, const std::string& folder, bool cut_short) {
   if (tally.harm.any()) fmt::print("{}\n", tally.headline());
-  fmt::print("{} runs in {:.0f} s ({} forked, {} tested nothing), {:.0f} s simulated; {} states, {} of {} probes\n", tally.runs,
-             tally.seconds, tally.forked, tally.vacuous, tally.simulated_seconds, tally.states.size(), tally.probes.size(),
-             broker_probes().size());
+  fmt::print("{} runs in {:.0f} s ({} forked, {} tested nothing), {:.0f} s simulated; {} states{}\n", tally.runs,
+             tally.seconds, tally.forked, tally.vacuous, tally.simulated_seconds, tally.states.size(), probes_text(tally));
   // A hunt that its first finding has cut short has not looked for the other probes.
   const std::vector<std::string> missed = cut_short ? std::vector<std::string>() : tally.never_reached();
   if (!missed.empty()) fmt::print("\nnever reached:\n");
-  for (const Probe* probe : broker_probes()) {
+  for (const Probe* probe : system.catalog().probes) {
     if (std::ranges::count(missed, probe->name) > 0) fmt::print("  {:<28}{}\n", probe->name, probe->meaning);
   }
   for (const harness::Cause& cause : tally.causes) print_hunted_cause(cause, folder);
@@ -150,7 +156,7 @@ ExitCode conclude_hunt(const HuntOptions& options, const Result<harness::Tally>&
   if (options.json) {
     fmt::print("{}", harness::tally_json(*tally));
   } else {
-    print_hunt(*tally, hunt_folder_of(options), options.first && !tally->causes.empty());
+    print_hunt(*options.program.system, *tally, hunt_folder_of(options), options.first && !tally->causes.empty());
   }
   const ExitCode verdict = tally->causes.empty() && tally->runs > tally->vacuous ? ExitCode::ok : ExitCode::failed;
   return tell_ci(options.ci, "hunt", hunt_cases(*tally, hunt_folder_of(options)), tally->seconds, verdict);
@@ -163,8 +169,8 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
   double save_at = 0;
   plan.stop = [&] { return interruption.requested(); };
   plan.on_progress = [&](const harness::Tally& tally) -> Result<> {
-    progress.show(tally.runs, fmt::format(", {:.0f} s of {}, {} states, {} of {} probes, {} found", tally.seconds, options.budget,
-                                          tally.states.size(), tally.probes.size(), broker_probes().size(), tally.causes.size()));
+    progress.show(tally.runs, fmt::format(", {:.0f} s of {}, {} states{}, {} found", tally.seconds, options.budget,
+                                          tally.states.size(), probes_text(tally), tally.causes.size()));
     if (tally.seconds < save_at) return {};
     save_at = tally.seconds + seconds_between_saves;
     return harness::save_tally(folder, tally);
@@ -179,7 +185,7 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
     why.on_progress = [&](std::string_view doing, std::uint64_t) {
       progress.show(cause.first_run, fmt::format(", {}: {}", cause.rule, doing));
     };
-    return harness::report_cause(folder, options.program, cause, failure, why);
+    return harness::report_cause(folder, options.program.name, cause, failure, why);
   };
   harness::Tally tally = TRY(harness::hunt(plan));
   if (plan.stop()) progress.say("interrupted; the same command goes on from the corpus");
@@ -212,8 +218,8 @@ ExitCode list_for_hunt(const HuntOptions& options) {
   const auto add = [&](std::string_view list, std::string_view name, std::string_view what) {
     if (list == options.listed) table.add({std::string(name), std::string(what)});
   };
-  for (const Probe* probe : broker_probes()) add("probes", probe->name, probe->meaning);
-  for (const harness::Scenario& profile : harness::built_in_profiles()) {
+  for (const Probe* probe : options.program.system->catalog().probes) add("probes", probe->name, probe->meaning);
+  for (const harness::Scenario& profile : harness::built_in_profiles(*options.program.system)) {
     add("profiles", profile.name,
         fmt::format("{} with {} families of faults and {} stated faults", harness::format_duration(profile.duration),
                     profile.chaos.families.size(), profile.faults.size()));

@@ -1,4 +1,4 @@
-// `faultline hunt`: searches for failures without a scenario from the user. campaign/hunt does the work.
+// `faultline hunt`: searches for failures without a scenario from the user. harness/hunt does the work.
 #pragma once
 
 #include <cstdint>
@@ -6,12 +6,13 @@
 #include <vector>
 
 #include "cli/common/ci_output.h"
+#include "cli/testing/test_program.h"
 #include "reports/exit_code.h"
 
 namespace faultline::cli {
 
 struct HuntOptions {
-  std::string program;  // as it was called: for the commands that repeat findings
+  TestProgram program;
   std::string budget = "10m";
   std::uint64_t runs = UINT64_MAX;
   bool first = false;

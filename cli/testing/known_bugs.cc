@@ -10,7 +10,6 @@
 #include <thread>
 
 #include "base/suggest.h"
-#include "broker/catalog/catalog.h"
 #include "cli/testing/scenario_input.h"
 #include "harness/campaign/seed_report.h"
 #include "harness/campaign/worker_pool.h"
@@ -36,12 +35,14 @@ struct BugVerdict {
 };
 
 /// The scenarios of the folder, by name of the file. Each has one bug. Errors: of reading; invalid_argument for any other scenario.
-Result<std::vector<harness::Scenario>> bug_scenarios(const std::string& folder) {
-  const std::vector<std::string> files = folder.empty() ? built_in_names("known-bugs/") : scenarios_in(folder);
+Result<std::vector<harness::Scenario>> bug_scenarios(const harness::System& system, const std::string& folder) {
+  const std::vector<std::string> files = folder.empty() ? built_in_names(system, "known-bugs/") : scenarios_in(system, folder);
+  if (files.empty() && folder.empty())
+    return Error(Errc::not_found, "this program has no scenarios of known bugs built in; name their folder with --folder");
   if (files.empty()) return Error(Errc::not_found, "--folder " + folder + ": expected a folder with scenarios");
   std::vector<harness::Scenario> scenarios;
   for (const std::string& file : files) {
-    harness::Scenario scenario = TRY(load_scenario(file, {}));
+    harness::Scenario scenario = TRY(load_scenario(system, file, {}));
     if (scenario.bugs.size() != 1 || scenario.expect.finding.empty()) {
       return Error(Errc::invalid_argument, file + ": expected one 'bug', and 'expect.finding'");
     }
@@ -165,7 +166,7 @@ nlohmann::ordered_json json_of(const BugVerdict& verdict) {
 
 void list_bugs(const KnownBugsOptions& options) {
   nlohmann::ordered_json json = nlohmann::ordered_json::array();
-  for (const Bug* known : broker_bugs()) {
+  for (const Bug* known : options.program.system->catalog().bugs) {
     if (!options.only.empty() && std::ranges::count(options.only, known->name) == 0) continue;
     json.push_back({{"bug", known->name}, {"mistake", known->mistake}, {"rule", known->rule}});
     if (!options.json) fmt::print("{}\n  mistake: {}\n  rule:    {}\n", known->name, known->mistake, known->rule);
@@ -180,7 +181,7 @@ ExitCode known_bugs(const KnownBugsOptions& options) {
     list_bugs(options);
     return ExitCode::ok;
   }
-  Result<std::vector<harness::Scenario>> scenarios = bug_scenarios(options.folder);
+  Result<std::vector<harness::Scenario>> scenarios = bug_scenarios(*options.program.system, options.folder);
   if (scenarios) {
     if (Result<> chosen = choose(*scenarios, options.only); !chosen) scenarios = std::move(chosen).error();
   }

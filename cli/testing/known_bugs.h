@@ -5,11 +5,13 @@
 #include <string>
 #include <vector>
 
+#include "cli/testing/test_program.h"
 #include "reports/exit_code.h"
 
 namespace faultline::cli {
 
 struct KnownBugsOptions {
+  TestProgram program;
   std::string folder;             // with a scenario for each; empty: the built-in ones
   std::uint64_t seeds = 1000;     // to hunt through at most
   std::uint64_t clean = 20;       // to run without the bug

@@ -4,6 +4,7 @@
 
 #include "cli/testing/hunt.h"
 #include "cli/testing/known_bugs.h"
+#include "cli/testing/main.h"
 #include "cli/testing/report.h"
 #include "cli/testing/run.h"
 #include "cli/testing/shrink.h"
@@ -18,12 +19,12 @@ void add_renamed_option(CLI::App& sub, const std::string& old_name, const std::s
   sub.add_option_function<std::string>(old_name, refuse)->group("");
 }
 
-// What `run` and `shrink` put on trial besides what the file says.
+// What `run` and `shrink` change in the scenario of the file.
 void add_changes(CLI::App& sub, std::vector<std::string>& settings, std::vector<std::string>& bugs) {
-  sub.add_option("--set", settings, "Change a value of the file: chaos.power_loss.every=2s, producer[0].count=3")
+  sub.add_option("--set", settings, "Change a value of the file: duration=10s, fault[0].at=2s")
       ->type_name("KEY=VALUE")
       ->allow_extra_args(false);
-  sub.add_option("--bug", bugs, "Put a known bug back into every broker: fsync-trap (faultline known-bugs --list)")
+  sub.add_option("--bug", bugs, "Put a known bug back (known-bugs --list has their names)")
       ->type_name("NAME")
       ->allow_extra_args(false);
   add_renamed_option(sub, "--exhibit", "--bug");
@@ -52,7 +53,7 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
   sub->add_flag("--json", options.json, "Report as JSON on stdout");
   add_changes(*sub, options.settings, options.bugs);
   add_ci_options(*sub, options.ci);
-  sub->add_flag("--live", options.live, "Of one seed: a line for each change of state (who leads, who lags, what is cut)");
+  sub->add_flag("--live", options.live, "Of one seed: a line for each change of state, such as a new leader or a cut");
   sub->add_flag("--check-only", options.check_only, "Read the file, say what is wrong with it, and stop");
   sub->footer(
       "Exit status: 0 as expected, 1 safety violated, expected finding not found or nothing tested, 2 bad usage or file,\n"
@@ -144,7 +145,7 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
   sub->add_option("--focus", options.focus, "Hunt in this scenario, or this built-in profile, only; may be repeated")
       ->type_name("FILE")
       ->allow_extra_args(false);
-  sub->add_option("--strategy", options.strategy, "random, swarm, novelty, priority, or all of them mixed")
+  sub->add_option("--strategy", options.strategy, "random, swarm, novelty, or all of them mixed")
       ->capture_default_str();
   add_changes(*sub, options.settings, options.bugs);
   sub->add_option("--seed", options.seed, "Another seed is another hunt")->capture_default_str();
@@ -172,20 +173,29 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
 
 }  // namespace
 
-void add_testing_commands(CLI::App& app, CommandLine& line) {
+void add_testing_commands(CLI::App& app, CommandLine& line, const harness::System& system) {
   auto& run_options = line.keep<RunOptions>();
   auto& shrink_options = line.keep<ShrinkOptions>();
   auto& why_options = line.keep<WhyOptions>();
   auto& report_options = line.keep<ReportOptions>();
   auto& hunt_options = line.keep<HuntOptions>();
-  run_options.program = hunt_options.program = line.program;
-  shrink_options.failure.program = why_options.failure.program = report_options.failure.program = line.program;
+  auto& known_bugs_options = line.keep<KnownBugsOptions>();
+  const TestProgram program{line.program, &system};
+  run_options.program = hunt_options.program = known_bugs_options.program = program;
+  shrink_options.failure.program = why_options.failure.program = report_options.failure.program = program;
   add_run(app, run_options, line.command);
   add_shrink(app, shrink_options, line.command);
   add_why(app, why_options, line.command);
   add_report(app, report_options, line.command);
-  add_known_bugs(app, line.keep<KnownBugsOptions>(), line.command);
+  add_known_bugs(app, known_bugs_options, line.command);
   add_hunt(app, hunt_options, line.command);
 }
 
 }  // namespace faultline::cli
+
+int faultline::harness::main(int argc, char** argv, const System& system) {
+  return cli::run_program(argc, argv, [&](CLI::App& app, cli::CommandLine& line) {
+    app.description("Tests one system in Faultline's deterministic simulator");
+    cli::add_testing_commands(app, line, system);
+  });
+}

@@ -2,9 +2,10 @@
 #pragma once
 
 #include "cli/common/command_line.h"
+#include "cli/testing/test_program.h"
 
 namespace faultline::cli {
 
-void add_testing_commands(CLI::App& app, CommandLine& line);
+void add_testing_commands(CLI::App& app, CommandLine& line, const harness::System& system);
 
 }  // namespace faultline::cli

@@ -27,8 +27,7 @@
 #include "harness/campaign/worker_pool.h"
 #include "harness/report/artifact.h"
 #include "harness/run/run.h"
-#include "harness/scenario/draw.h"
-#include "harness/systems/kafka/explain/live.h"
+#include "harness/report/live.h"
 #include "reports/json_text.h"
 #include "sim/trace_log.h"
 
@@ -80,9 +79,11 @@ void print_at_once(const RunOptions& options, const std::string& text) {
 
 harness::RunResult run_seed(const RunOptions& options, const harness::Scenario& scenario, std::uint64_t seed) {
   if (!options.live) return harness::run_scenario(scenario, seed);
-  harness::LiveView view(harness::draw(scenario, seed).scenario);
-  const auto show = [&](const harness::Snapshot& snapshot) { print_at_once(options, view.changes(snapshot)); };
-  harness::RunResult result = harness::run_scenario(scenario, seed, {.on_snapshot = show});
+  harness::LiveView view;
+  const auto show = [&](const harness::Run& run, const harness::Deployment& deployment) {
+    print_at_once(options, view.changes(run, deployment));
+  };
+  harness::RunResult result = harness::run_scenario(scenario, seed, {.on_tick = show});
   print_at_once(options, "\n");
   return result;
 }
@@ -99,7 +100,7 @@ std::string divergence_of(const harness::Scenario& scenario, std::uint64_t seed,
 }
 
 std::string command_for(const RunOptions& options, const std::string& file, std::uint64_t seed, bool with_settings) {
-  std::string command = shell_quote(options.program) + " run " + shell_quote(file) + " --seed " + std::to_string(seed);
+  std::string command = shell_quote(options.program.name) + " run " + shell_quote(file) + " --seed " + std::to_string(seed);
   if (options.twice) command += " --twice";
   if (!with_settings) return command;
   for (const std::string& setting : options.settings) command += " --set " + shell_quote(setting);
@@ -359,14 +360,14 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
 
 ExitCode run(const RunOptions& options) {
   if (options.list) {
-    list_built_in_scenarios();
+    list_built_in_scenarios(*options.program.system);
     return ExitCode::ok;
   }
   std::vector<std::string> files;
   for (const std::string& name : options.scenarios) {
     std::error_code ignored;
     const bool is_artifact = failure_file(name) != name && std::filesystem::exists(failure_file(name), ignored);
-    const std::vector<std::string> inside = is_artifact ? std::vector<std::string>() : scenarios_in(name);
+    const std::vector<std::string> inside = is_artifact ? std::vector<std::string>() : scenarios_in(*options.program.system, name);
     files.insert(files.end(), inside.begin(), inside.end());
     if (inside.empty()) files.push_back(name);
   }

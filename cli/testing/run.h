@@ -6,12 +6,13 @@
 #include <vector>
 
 #include "cli/common/ci_output.h"
+#include "cli/testing/test_program.h"
 #include "reports/exit_code.h"
 
 namespace faultline::cli {
 
 struct RunOptions {
-  std::string program;                 // as it was called: for the command that repeats a finding
+  TestProgram program;
   std::vector<std::string> scenarios;  // files, built-in names, folders
   bool list = false;                   // only print the built-in names
   bool verbose = false;

@@ -11,7 +11,7 @@
 #include "cli/common/colour.h"
 #include "harness/scenario/draw.h"
 #include "harness/scenario/text_values.h"
-#include "harness/systems/kafka/summary.h"
+#include "harness/system.h"
 #include "reports/explanation_text.h"
 
 namespace faultline::cli {
@@ -74,7 +74,11 @@ std::string verdict_line(std::FILE* to, const harness::Campaign& campaign) {
 
 std::string drawn_text(const harness::Scenario& scenario, std::uint64_t seed) {
   const harness::Scenario drawn = harness::draw(scenario, seed).scenario;
-  std::vector<reports::Row> rows = harness::setup_rows(drawn);
+  const harness::Topology topology = harness::topology_of(drawn);
+  std::vector<reports::Row> rows = drawn.system->setup_rows(drawn);
+  rows.insert(rows.begin(), reports::list_row("servers", topology.servers));
+  rows.push_back(reports::list_row("clients", topology.clients));
+  rows.push_back(reports::list_row("settings", drawn.system->settings_in_words(drawn)));
   rows.push_back({"faults", fault_rates(drawn)});
   return fmt::format("seed {} of {} drew, for {}:\n{}", seed, drawn.name, harness::format_duration(drawn.duration),
                      reports::rows_text(rows));

@@ -10,11 +10,8 @@
 #include <memory>
 
 #include "base/suggest.h"
-#include "broker/catalog/catalog.h"
 #include "cli/common/table.h"
-#include "harness/scenario/own_system.h"
 #include "harness/scenario/scenario_file.h"
-#include "harness/systems/kafka/built_in_scenarios.h"
 
 namespace faultline::cli {
 namespace {
@@ -42,23 +39,23 @@ Result<std::string> read_text_file(const std::string& file) {
 std::string_view without_ending(std::string_view path) { return path.substr(0, path.size() - (path.ends_with(".toml") ? 5 : 0)); }
 std::string_view without_folder(std::string_view path) { return path.substr(path.rfind('/') + 1); }
 
-const harness::ScenarioFile* built_in_named(std::string_view name) {
-  for (const harness::ScenarioFile& file : harness::built_in_scenarios()) {
+const harness::ScenarioFile* built_in_named(const harness::System& system, std::string_view name) {
+  for (const harness::ScenarioFile& file : system.catalog().scenarios) {
     if (name == without_ending(file.path) || name == without_ending(without_folder(file.path))) return &file;
   }
   return nullptr;
 }
 
 // A path is never taken for a built-in scenario, because the user may mean a changed copy.
-std::string hint_for_missing(const std::string& name) {
+std::string hint_for_missing(const harness::System& system, const std::string& name) {
   std::vector<std::string_view> known;
-  for (const harness::ScenarioFile& file : harness::built_in_scenarios())
+  for (const harness::ScenarioFile& file : system.catalog().scenarios)
     known.push_back(without_ending(without_folder(file.path)));
   const std::string_view wanted = without_ending(without_folder(name));
   const std::string_view closest = closest_word(wanted, known);
-  if (closest.empty()) return wanted == name ? "; `run --list` names the built-in scenarios" : "";
+  if (closest.empty()) return wanted == name && !known.empty() ? "; `run --list` names the built-in scenarios" : "";
   std::string names;
-  for (const harness::ScenarioFile& file : harness::built_in_scenarios()) {
+  for (const harness::ScenarioFile& file : system.catalog().scenarios) {
     if (without_ending(without_folder(file.path)) != closest) continue;
     const std::string_view shortest = names.empty() ? closest : without_ending(file.path);
     names += fmt::format("{}'{}' (scenarios/{})", names.empty() ? "" : " or ", shortest, file.path);
@@ -68,27 +65,29 @@ std::string hint_for_missing(const std::string& name) {
 
 }  // namespace
 
-Result<InputFile> read_input(const std::string& name) {
+Result<InputFile> read_input(const harness::System& system, const std::string& name) {
   Result<std::string> text = read_text_file(name);
   if (text) return InputFile{name, *std::move(text)};
   if (text.error() != Errc::not_found) return text.error();
-  if (const harness::ScenarioFile* file = built_in_named(name))
+  if (const harness::ScenarioFile* file = built_in_named(system, name))
     return InputFile{"scenarios/" + std::string(file->path), std::string(file->text)};
-  return Error(Errc::not_found, text.error().detail + hint_for_missing(name));
+  return Error(Errc::not_found, text.error().detail + hint_for_missing(system, name));
 }
 
-std::vector<std::string> built_in_names(std::string_view prefix) {
+std::vector<std::string> built_in_names(const harness::System& system, std::string_view prefix) {
   std::vector<std::string> names;
-  for (const harness::ScenarioFile& file : harness::built_in_scenarios()) {
+  for (const harness::ScenarioFile& file : system.catalog().scenarios) {
     if (file.path.starts_with(prefix)) names.emplace_back(without_ending(file.path));
   }
   return names;
 }
 
-std::vector<std::string> scenarios_in(const std::string& name) {
+std::vector<std::string> scenarios_in(const harness::System& system, const std::string& name) {
   std::error_code failure;
-  if (!std::filesystem::exists(name, failure))
-    return built_in_named(name) != nullptr ? std::vector<std::string>() : built_in_names(name.ends_with('/') ? name : name + "/");
+  if (!std::filesystem::exists(name, failure)) {
+    if (built_in_named(system, name) != nullptr) return {};
+    return built_in_names(system, name.ends_with('/') ? name : name + "/");
+  }
   std::vector<std::string> files;
   using Walk = std::filesystem::recursive_directory_iterator;
   for (Walk entry(name, std::filesystem::directory_options::skip_permission_denied, failure); entry != Walk();
@@ -99,10 +98,10 @@ std::vector<std::string> scenarios_in(const std::string& name) {
   return files;
 }
 
-void list_built_in_scenarios() {
+void list_built_in_scenarios(const harness::System& system) {
   constexpr std::size_t columns = 76;
   Table table({"NAME", "WHAT"});
-  for (const harness::ScenarioFile& file : harness::built_in_scenarios()) {
+  for (const harness::ScenarioFile& file : system.catalog().scenarios) {
     std::string what(file.text.starts_with("# ") ? file.text.substr(2, file.text.find('\n') - 2) : "");
     if (const std::size_t end = what.find(". "); end != std::string::npos) what.resize(end + 1);
     if (what.size() > columns) what = what.substr(0, what.rfind(' ', columns - 4)) + " ...";
@@ -111,17 +110,14 @@ void list_built_in_scenarios() {
   table.print();
 }
 
-Result<harness::Scenario> load_scenario(const std::string& file, std::span<const std::string> settings) {
-  const InputFile input = TRY(read_input(file));
-  return parse_scenario(input.text, input.path, settings);
+Result<harness::Scenario> load_scenario(const harness::System& system, const std::string& file, std::span<const std::string> settings) {
+  const InputFile input = TRY(read_input(system, file));
+  return parse_scenario(system, input.text, input.path, settings);
 }
 
-Result<harness::Scenario> parse_scenario(const std::string& text, const std::string& file,
+Result<harness::Scenario> parse_scenario(const harness::System& system, const std::string& text, const std::string& file,
                                          std::span<const std::string> settings) {
-  harness::ReadScenario read = harness::read_scenario(text, std::filesystem::path(file).stem().string(), settings);
-  if (harness::is_own_system(read.scenario))
-    return Error(Errc::invalid_argument,
-                 file + ": a [system] is run by its own test, with check_property() (docs/testing/your-own-system.md)");
+  harness::ReadScenario read = harness::read_scenario(system, text, std::filesystem::path(file).stem().string(), settings);
   if (read.problems.empty()) return std::move(read.scenario);
   std::string all;
   for (const harness::Problem& problem : read.problems) all += (all.empty() ? "" : "\n") + to_string(problem, file);
@@ -129,13 +125,14 @@ Result<harness::Scenario> parse_scenario(const std::string& text, const std::str
 }
 
 Result<> add_bugs(harness::Scenario& scenario, std::span<const std::string> names) {
+  const harness::Catalog& catalog = scenario.system->catalog();
   for (const std::string& name : names) {
-    if (find_bug(broker_bugs(), name) == nullptr) {
+    if (catalog.find_bug(name) == nullptr) {
       std::vector<std::string_view> known;
-      for (const Bug* one : broker_bugs()) known.push_back(one->name);
+      for (const Bug* one : catalog.bugs) known.push_back(one->name);
       const std::string closest(closest_word(name, known));
       const std::string hint =
-          closest.empty() ? "`faultline known-bugs --list` has their names" : "did you mean '" + closest + "'?";
+          closest.empty() ? "`known-bugs --list` has their names" : "did you mean '" + closest + "'?";
       return Error(Errc::invalid_argument, "there is no known bug '" + name + "'; " + hint);
     }
     if (std::ranges::count(scenario.bugs, name) == 0) scenario.bugs.push_back(name);

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "harness/property/check.h"
+#include "harness/systems/kafka/property/check.h"
 #include "simulated_io.h"
 
 using namespace faultline;

@@ -6,7 +6,7 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
-#include "harness/systems/kafka/summary.h"
+#include "harness/campaign/tested_rows.h"
 #include "reports/harm_json.h"
 
 namespace faultline::harness {
@@ -252,7 +252,7 @@ std::vector<reports::Row> Campaign::rows(double wall_seconds) const {
   if (const std::string anomalies = anomalies_text(reports_); !anomalies.empty()) rows.push_back({"found", anomalies, true});
   std::ranges::move(tested_rows(reports_), std::back_inserter(rows));
   rows.push_back({"injected", counts_text(ordered), true});
-  rows.push_back({"effects", counts_text(faults) + "; the power loss that ends each run is included"});
+  rows.push_back({"effects", counts_text(faults)});
   rows.push_back({"time", time_text(wall_seconds), seed_to_show() == nullptr || size() > 1});
   return rows;
 }

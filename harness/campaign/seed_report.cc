@@ -5,10 +5,9 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "broker/catalog/catalog.h"
-#include "harness/scenario/enum_names.h"
+#include "harness/run/run.h"
 #include "harness/scenario/text_values.h"
-#include "harness/systems/kafka/explain/hooks.h"
+#include "harness/why/explainer.h"
 #include "reports/finding.h"
 #include "reports/harm_json.h"
 #include "reports/json.h"
@@ -47,7 +46,7 @@ ordered_json examples_of(const harness::RunResult& result) {
   ordered_json examples = ordered_json::array();
   for (const checkers::Finding& finding : result.findings) {
     const bool is_first = examples.empty() || examples.back()["anomaly"] != finding.anomaly;
-    if (is_first) examples.push_back(reports::finding_json(finding, history_of(result)));
+    if (is_first) examples.push_back(reports::finding_json(finding, result.log_history()));
   }
   return examples;
 }
@@ -59,19 +58,19 @@ bool SeedReport::failed(std::string_view anomaly) const {
                      [&](const checkers::AnomalyCount& count) { return count.failure && count.anomaly == anomaly; });
 }
 
-std::string bug_text(std::string_view name) {
-  const Bug& known = *find_bug(broker_bugs(), name);
+std::string bug_text(const System& system, std::string_view name) {
+  const Bug& known = *system.catalog().find_bug(name);
   return fmt::format("  bug {}: {} (right: {})\n", known.name, known.mistake, known.rule);
 }
 
 std::string details_of(const harness::RunResult& result) {
   checkers::Verdict all;
   all.findings = result.findings;
-  std::ranges::move(tolerated_losses(result), std::back_inserter(all.findings));
+  std::ranges::move(result.tolerated_losses(), std::back_inserter(all.findings));
   all.counts = result.counts;
   std::string text;
-  for (const std::string& name : result.drawn.bugs) text += bug_text(name);
-  text += reports::findings_text(all, history_of(result));
+  for (const std::string& name : result.drawn.bugs) text += bug_text(*result.drawn.system, name);
+  text += reports::findings_text(all, result.log_history());
   if (!result.drawn.faults.empty()) text += fmt::format("\nfaults of seed {}:\n", result.seed);
   std::size_t lines = 0;
   for (const harness::FaultSpec& fault : result.drawn.faults) {
@@ -92,11 +91,14 @@ SeedReport report_of(const harness::RunResult& result) {
   report.mask = result.mask;
   report.ordered = result.ordered;
   report.faults = result.faults;
-  report.harm = harm_of(result);
+  report.harm = result.log.harm;
   report.hash = result.hash;
   report.events = result.events;
   report.simulated_ns = result.simulated.count();
-  add_figures(report, result);
+  report.is_log = result.is_log;
+  report.vacuity = result.log.vacuity;
+  report.figures = result.figures;
+  report.exemptions = result.exemptions;
   if (!result.findings.empty() || report.harm.any()) report.details = details_of(result);
   report.findings = reports::json_text(examples_of(result));
   return report;
@@ -114,8 +116,7 @@ ordered_json public_json(const SeedReport& report) {
   json["hash"] = fmt::format("0x{:016x}", report.hash);
   json["events"] = report.events;
   json["simulated_ns"] = report.simulated_ns;
-  json["broker_starts"] = report.broker_starts;
-  json["records_looked_up"] = report.records_looked_up;
+  for (const Figure& figure : report.figures) json[figure.id] = figure.count;
   json["anomalies"] = ordered_json::array();
   for (const checkers::AnomalyCount& count : report.counts) {
     json["anomalies"].push_back({{"name", count.anomaly},
@@ -129,13 +130,8 @@ ordered_json public_json(const SeedReport& report) {
   for (const harness::FaultCount& fault : report.faults) json["faults"][fault.kind] = fault.count;
   json["mask"] = report.mask;
   json["findings"] = ordered_json::parse(report.findings);
-  json["tested"] = reports::vacuity_json(report.vacuity);
-  if (report.core) {
-    json["core"] = {{"frozen", report.core->frozen},
-                    {"partitions", report.core->partitions},
-                    {"demanded", report.core->demanded},
-                    {"excused", report.core->excused}};
-  }
+  if (report.is_log) json["tested"] = reports::vacuity_json(report.vacuity);
+  for (const Exemption& exemption : report.exemptions) json["not_demanded"][exemption.subject] = exemption.reason;
   if (!report.divergence.empty()) json["divergence"] = report.divergence;
   return json;
 }
@@ -145,6 +141,7 @@ std::string to_json(const SeedReport& report) {
   json["outcome"] = static_cast<int>(report.outcome);
   json["hash"] = report.hash;
   json["details"] = report.details;
+  for (const Figure& figure : report.figures) json["figures"][figure.id] = figure.noun;
   json["divergence"] = report.divergence;
   return reports::json_text(json);
 }
@@ -161,19 +158,16 @@ SeedReport seed_report_from_json(const std::string& text) {
   for (const auto& [kind, count] : json.at("ordered").items()) report.ordered.push_back({kind, count});
   for (const auto& [kind, count] : json.at("faults").items()) report.faults.push_back({kind, count});
   report.findings = reports::json_text(json.at("findings"));
-  report.vacuity = reports::vacuity_from(json.at("tested"));
+  report.is_log = json.contains("tested");
+  if (report.is_log) report.vacuity = reports::vacuity_from(json.at("tested"));
   json.at("harm").get_to(report.harm);
   json.at("hash").get_to(report.hash);
   json.at("events").get_to(report.events);
   json.at("simulated_ns").get_to(report.simulated_ns);
-  json.at("broker_starts").get_to(report.broker_starts);
-  json.at("records_looked_up").get_to(report.records_looked_up);
-  if (const auto core = json.find("core"); core != json.end()) {
-    report.core = {.frozen = core->at("frozen"),
-                   .partitions = core->at("partitions"),
-                   .demanded = core->at("demanded"),
-                   .excused = core->at("excused")};
-  }
+  const ordered_json figures = json.value("figures", ordered_json::object());
+  for (const auto& [id, noun] : figures.items()) report.figures.push_back({id, noun, json.at(id)});
+  const ordered_json exemptions = json.value("not_demanded", ordered_json::object());
+  for (const auto& [subject_name, reason] : exemptions.items()) report.exemptions.push_back({subject_name, reason});
   json.at("details").get_to(report.details);
   json.at("divergence").get_to(report.divergence);
   return report;

@@ -26,9 +26,9 @@ struct SeedReport {
   std::uint64_t hash = 0;
   std::uint64_t events = 0;
   std::int64_t simulated_ns = 0;
-  std::uint64_t broker_starts = 0;
-  std::uint64_t records_looked_up = 0;
-  std::optional<harness::CoreReport> core;
+  bool is_log = false;  // else `vacuity` is empty
+  std::vector<Figure> figures;
+  std::vector<Exemption> exemptions;
   std::string findings;    // an example of each broken rule: a JSON array of what reports/finding.h makes
   std::string details;     // findings in prose and the faults of the run, if there were findings or harm
   std::string divergence;  // of a second run, with --twice; empty if there was none
@@ -46,7 +46,7 @@ SeedReport seed_report_from_json(const std::string& text);
 nlohmann::ordered_json public_json(const SeedReport& report);
 
 /// A line for people: which mistake is on, and what would be right.
-std::string bug_text(std::string_view name);
+std::string bug_text(const System& system, std::string_view name);
 
 /// The findings of a run in prose, with their witnesses, and what was done to the system.
 std::string details_of(const harness::RunResult& result);

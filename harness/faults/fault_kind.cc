@@ -21,15 +21,15 @@ constexpr std::array<FaultInfo, 36> table{{
      .restart_after = span(50ms, 1s)},
     {.kind = FaultKind::stop,
      .name = "stop",
-     .what = "the broker is asked to stop in good order, and started again",
+     .what = "the server is asked to stop in good order, and started again",
      .restart_after = span(50ms, 1s)},
     {.kind = FaultKind::wipe,
      .name = "wipe",
-     .what = "the machine loses power, and the broker comes back on an empty disk; the operator creates the topics again",
+     .what = "the machine loses power, and the server comes back on an empty disk",
      .restart_after = span(50ms, 1s)},
     {.kind = FaultKind::rename_host,
      .name = "rename_host",
-     .what = "the broker's process dies, and comes back under another address; the one it had told its clients is gone",
+     .what = "the process dies, and comes back under another address; the one it had told its clients is gone",
      .restart_after = span(50ms, 1s)},
     {.kind = FaultKind::pause,
      .name = "pause",
@@ -167,6 +167,15 @@ const FaultInfo& info_of(FaultKind kind) {
   const FaultInfo& info = table[static_cast<std::size_t>(kind)];
   ENSURE(info.kind == kind);
   return info;
+}
+
+EnumNames<FaultKind> names_of(FaultKind) {
+  static constexpr auto names = [] {
+    std::array<std::pair<FaultKind, std::string_view>, table.size()> all{};
+    for (std::size_t i = 0; i < table.size(); ++i) all[i] = {table[i].kind, table[i].name};
+    return all;
+  }();
+  return names;
 }
 
 bool destroys_data(FaultKind kind) {

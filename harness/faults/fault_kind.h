@@ -12,17 +12,9 @@
 
 #include "base/random.h"
 #include "base/time.h"
+#include "harness/scenario/values.h"
 
 namespace faultline::harness {
-
-/// From `low` to `high`, both included; a single value has both equal.
-template <class T>
-struct Range {
-  T low{};
-  T high{};
-
-  bool operator==(const Range&) const = default;
-};
 
 enum class FaultKind : std::uint8_t {
   // process
@@ -88,6 +80,7 @@ struct FaultInfo {
 
 std::span<const FaultInfo> fault_infos();
 const FaultInfo& info_of(FaultKind kind);
+EnumNames<FaultKind> names_of(FaultKind);
 
 /// Whether it takes what a server has synced, behind its back.
 bool destroys_data(FaultKind kind);

@@ -55,14 +55,15 @@ void add_to_link(sim::LinkOptions& link, const FaultSpec& fault) {
 
 }  // namespace
 
-Nemesis::Nemesis(sim::World& world, const Scenario& scenario, std::uint64_t seed, std::map<std::string, sim::NodeId> nodes)
+Nemesis::Nemesis(sim::World& world, const Scenario& scenario, std::uint64_t seed, const Topology& topology,
+                 const std::map<std::string, sim::NodeId>& nodes, Deployment& deployment, const OnStrike& on_strike)
     : world_(world),
       scenario_(scenario),
       seed_(seed),
-      nodes_(std::move(nodes)),
-      servers_(server_names(scenario)),
-      brokers_(broker_names(scenario)),
-      voters_(voter_names(scenario)),
+      topology_(topology),
+      nodes_(nodes),
+      deployment_(deployment),
+      on_strike_(on_strike),
       calm_disk_(world.options().disk),
       calm_link_(world.options().link),
       active_(scenario.faults.size()) {}
@@ -78,7 +79,7 @@ void Nemesis::begin(std::size_t index) {
   const FaultSpec& fault = scenario_.faults[index];
   if (!fault.when.empty()) return waiting_.push_back(index);
   const std::vector<std::string> names = targets_of(fault);
-  if (!waits_for_target(fault)) return strike(index, names);
+  if (!waits_for_target(topology_, fault)) return strike(index, names);
   if (names.empty()) {
     world_.schedule(after(world_.now(), wait_interval), [this, index] { begin(index); });
   } else {
@@ -86,14 +87,14 @@ void Nemesis::begin(std::size_t index) {
   }
 }
 
-void Nemesis::reached(const Probe& probe, const std::string& actor, const std::string& subject) {
+void Nemesis::reached(const Probe& probe, const std::string& node, std::int32_t subject_id) {
   const auto is_due = [&](std::size_t index) { return scenario_.faults[index].when == probe.name; };
   for (const std::size_t index : waiting_) {
     if (!is_due(index)) continue;
-    world_.schedule(after(world_.now(), scenario_.faults[index].delay->low), [this, index, actor, subject] {
+    world_.schedule(after(world_.now(), scenario_.faults[index].delay->low), [this, index, node, subject_id] {
       const FaultSpec& fault = scenario_.faults[index];
-      if (fault.node != "actor" && fault.node != "subject") return strike(index, targets_of(fault));
-      const std::string& name = fault.node == "actor" ? actor : subject;
+      if (fault.node != actor && fault.node != subject) return strike(index, targets_of(fault));
+      const std::string name = fault.node == actor ? node : deployment_.server_with_id(subject_id);
       if (!name.empty()) strike(index, {name});
     });
   }
@@ -124,10 +125,9 @@ void Nemesis::strike(std::size_t index, const std::vector<std::string>& names) {
 }
 
 std::vector<std::string> Nemesis::targets_of(const FaultSpec& fault) const {
-  if (!info_of(fault.kind).takes_node) return {servers_.front()};  // struck once, for all
-  const std::optional<Target> target = parse_target(fault.node);
-  if (!target) return {fault.node};
-  return find_target_ ? find_target_(*target) : std::vector<std::string>{};
+  if (!info_of(fault.kind).takes_node) return {topology_.servers.front()};  // struck once, for all
+  if (const NodeSet* set = find_set(topology_, fault.node)) return set->nodes;
+  return find_role(topology_, fault.node) != nullptr ? deployment_.resolve(role_in(fault.node)) : NodeNames{fault.node};
 }
 
 void Nemesis::end(std::size_t index) {
@@ -158,7 +158,7 @@ bool Nemesis::strike(const FaultSpec& fault, const std::string& name, Active& ac
     case FaultKind::stop:
     case FaultKind::wipe:
     case FaultKind::rename_host:
-      if (running) strike_broker(fault, name);
+      if (running) strike_server(fault, name);
       return running;
     case FaultKind::disk_full: active.full_at[name] = world_.disk_used_bytes(node); return true;
     case FaultKind::disk_stall: world_.stall_disk(node, fault.lasts->low); return true;
@@ -217,21 +217,15 @@ void Nemesis::split(const FaultSpec& fault, const std::string& name, Active& act
   if (!left.empty() && !right.empty()) active.partitions.push_back(world_.partition(left, right));
 }
 
-void Nemesis::strike_broker(const FaultSpec& fault, const std::string& name) {
-  const Duration restart_after = fault.restart_after->low;
-  if (fault.kind == FaultKind::stop) return broker_acts_.stop(name, restart_after);
-  end_process(fault, name);
-  if (fault.kind == FaultKind::wipe) {
-    world_.wipe(id_of(name));
-    broker_acts_.wiped(name, restart_after);
-  } else {
-    broker_acts_.move(name);
-  }
+void Nemesis::strike_server(const FaultSpec& fault, const std::string& name) {
+  if (fault.kind != FaultKind::stop) end_process(fault, name);
+  if (fault.kind == FaultKind::wipe) world_.wipe(id_of(name));
+  deployment_.on_fault(fault, name);
 }
 
 void Nemesis::end_process(const FaultSpec& fault, const std::string& name) {
   const sim::NodeId node = id_of(name);
-  if (before_end_) before_end_(name);
+  deployment_.before_end(name);
   if (fault.kind == FaultKind::power_loss || fault.kind == FaultKind::wipe) {
     world_.crash(node);
   } else {
@@ -309,13 +303,9 @@ bool Nemesis::any_in_force(FaultKind kind, const std::string& node) const {
 }
 
 bool Nemesis::is_peer(const FaultSpec& fault, const std::string& node) const {
-  const auto among = [&](const std::vector<std::string>& names) {
-    return std::find(names.begin(), names.end(), node) != names.end();
-  };
-  if (fault.peer == "servers") return among(servers_);
-  if (fault.peer == "all brokers") return among(brokers_);
-  if (fault.peer == "all voters") return among(voters_);
-  return fault.peer.empty() || fault.peer == node;
+  if (fault.peer.empty() || fault.peer == node) return true;
+  const NodeSet* set = find_set(topology_, fault.peer);
+  return set != nullptr && std::ranges::count(set->nodes, node) > 0;
 }
 
 bool Nemesis::concerns(const FaultSpec& fault, const Active& active, const std::string& from, const std::string& to) const {
@@ -331,8 +321,8 @@ std::vector<sim::NodeId> Nemesis::peers_of(const FaultSpec& fault, const std::st
   return peers;
 }
 
-std::vector<Snapshot::Fault> Nemesis::in_force() const {
-  std::vector<Snapshot::Fault> faults;
+std::vector<Nemesis::InForce> Nemesis::in_force() const {
+  std::vector<InForce> faults;
   for_each_in_force([&](const FaultSpec& fault, const Active& active) {
     for (const std::string& node : active.nodes)
       faults.push_back({fault.kind, info_of(fault.kind).takes_node ? node : "all nodes", fault.peer});

@@ -11,43 +11,35 @@
 #include <vector>
 
 #include "base/probe.h"
-#include "harness/faults/targets.h"
-#include "harness/scenario/scenario.h"
-#include "harness/systems/kafka/monitors/snapshot.h"
+#include "harness/system.h"
 #include "sim/world.h"
 
 namespace faultline::harness {
 
 class Nemesis {
  public:
-  /// Requires: `scenario` was drawn; `world` and `scenario` outlive this; all nodes of the scenario are in `nodes`, by name.
-  Nemesis(sim::World& world, const Scenario& scenario, std::uint64_t seed, std::map<std::string, sim::NodeId> nodes);
-
-  /// Faults that need the help of the broker's host. The nemesis starts a wiped or moved broker again by itself.
-  struct BrokerActs {
-    std::function<void(const std::string& node, Duration restart_after)> stop;   // in good order, and start it again
-    std::function<void(const std::string& node, Duration restart_after)> wiped;  // it will come back on an empty disk
-    std::function<void(const std::string& node)> move;                           // it will come back under another address
-  };
-  void set_broker_acts(BrokerActs acts) { broker_acts_ = std::move(acts); }
-  /// The nodes that a target means at this moment; there may be none.
-  using FindTarget = std::function<std::vector<std::string>(const Target& target)>;
-  void set_find_target(FindTarget find) { find_target_ = std::move(find); }
-  /// Called with a node's name right before its process is ended: monitors take a last look at what only that node knows.
-  void set_before_end(std::function<void(const std::string& node)> look) { before_end_ = std::move(look); }
   using OnStrike = std::function<void(const FaultSpec& fault, const std::string& node)>;
-  void set_on_strike(OnStrike listener) { on_strike_ = std::move(listener); }
+
+  /// `nodes`: all of the topology, by name. `on_strike` may be null. Requires: `scenario` was drawn; all arguments outlive this.
+  Nemesis(sim::World& world, const Scenario& scenario, std::uint64_t seed, const Topology& topology,
+          const std::map<std::string, sim::NodeId>& nodes, Deployment& deployment, const OnStrike& on_strike);
+
   /// Orders all faults, counted from `start`.
   void schedule(Time start);
   /// Lets no further fault begin.
   void cease() { ceased_ = true; }
-  /// The server `actor` has reached a probe; `subject` may be empty. Faults that wait for it strike after the server's turn.
-  void reached(const Probe& probe, const std::string& actor, const std::string& subject);
+  /// `node` has reached a probe. Faults that wait for it strike after the node's turn.
+  void reached(const Probe& probe, const std::string& node, std::int32_t subject_id);
   /// Ends every fault, starts every node that is down, and lets no further fault begin.
   void heal();
 
+  struct InForce {
+    FaultKind kind;
+    std::string node;
+    std::string peer;
+  };
   /// The lasting faults that have begun and not ended, once for each node that they struck.
-  std::vector<Snapshot::Fault> in_force() const;
+  std::vector<InForce> in_force() const;
   /// How many faults of each kind began. Those that found nothing to happen to do not count.
   const std::map<FaultKind, std::uint64_t>& begun() const { return begun_; }
 
@@ -81,7 +73,7 @@ class Nemesis {
   std::vector<std::string> targets_of(const FaultSpec& fault) const;
   bool strike(const FaultSpec& fault, const std::string& name, Active& active);
   bool strike_links(const FaultSpec& fault, const std::string& name, Active& active);
-  void strike_broker(const FaultSpec& fault, const std::string& name);
+  void strike_server(const FaultSpec& fault, const std::string& name);
   void end_process(const FaultSpec& fault, const std::string& name);
   void split(const FaultSpec& fault, const std::string& name, Active& active);
   void apply_states(FaultKind kind);
@@ -104,17 +96,13 @@ class Nemesis {
   sim::World& world_;
   const Scenario& scenario_;
   const std::uint64_t seed_;
-  const std::map<std::string, sim::NodeId> nodes_;
-  const std::vector<std::string> servers_;
-  const std::vector<std::string> brokers_;
-  const std::vector<std::string> voters_;
+  const Topology& topology_;
+  const std::map<std::string, sim::NodeId>& nodes_;
+  Deployment& deployment_;
+  const OnStrike& on_strike_;
   const sim::DiskOptions calm_disk_;
   const sim::LinkOptions calm_link_;
   // Volatile.
-  BrokerActs broker_acts_;
-  FindTarget find_target_;
-  OnStrike on_strike_;
-  std::function<void(const std::string& node)> before_end_;
   std::vector<Active> active_;         // by index of the fault
   std::vector<std::size_t> in_force_;  // indices, in the order in which they began
   std::vector<std::size_t> waiting_;   // for their probes

@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "base/result.h"
+#include "harness/hunt/coverage.h"
 #include "harness/hunt/strategies.h"
-#include "harness/systems/kafka/explain/coverage.h"
 
 namespace faultline::harness {
 

@@ -27,10 +27,10 @@ Result<> copy_folder(const fs::path& from, const fs::path& to) {
   return {};
 }
 
-Result<bool> fails_again(const fs::path& folder, const Cause& cause) {
+Result<bool> fails_again(const System& system, const fs::path& folder, const Cause& cause) {
   const std::string page = TRY(harness::load_text(folder / cause.folder / "report.html"));
   const reports::Summary summary = TRY(reports::summary_in(page));
-  const harness::ReadScenario read = harness::read_scenario(summary.scenario, summary.name);
+  const harness::ReadScenario read = harness::read_scenario(system, summary.scenario, summary.name);
   if (!read.problems.empty() || !summary.seed) return false;
   return TRY(record_run(draw(read.scenario, *summary.seed).scenario, *summary.seed)).outcome.has(cause.rule);
 }
@@ -62,7 +62,8 @@ Tally inherited_tally(const fs::path& folder, std::span<const harness::Scenario>
   const Result<Tally> last = load_tally(folder);
   if (!last || last->profiles != tally.profiles) return tally;
   for (const Cause& cause : last->causes) {
-    if (const Result<bool> again = fails_again(folder, cause); again && *again) tally.causes.push_back(cause);
+    if (const Result<bool> again = fails_again(*profiles.front().system, folder, cause); again && *again)
+      tally.causes.push_back(cause);
   }
   return tally;
 }
@@ -89,7 +90,7 @@ Result<> save_tally(const fs::path& folder, const Tally& tally) {
   TRY(harness::save_text(folder / "hunt.json", tally_json(tally)));
   const std::vector<std::string> missed = tally.never_reached();
   reports::Facts facts{{"runs", fmt::format("{} in {:.0f} s", tally.runs, tally.seconds)},
-                       {"states of the cluster", std::to_string(tally.states.size())},
+                       {"states of the system", std::to_string(tally.states.size())},
                        {"code never reached", missed.empty() ? "none" : fmt::format("{}", fmt::join(missed, ", "))}};
   if (tally.harm.any()) facts.emplace(facts.begin(), "lost", tally.headline());
   return harness::write_index(folder.string(), facts);

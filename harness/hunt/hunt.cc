@@ -7,7 +7,6 @@
 #include "harness/hunt/corpus.h"
 #include "harness/hunt/profiles.h"
 #include "harness/hunt/runner.h"
-#include "harness/scenario/enum_names.h"
 
 namespace faultline::harness {
 
@@ -20,8 +19,8 @@ constexpr std::uint64_t futures_per_job = 2;
 constexpr std::size_t mature_corpus_size = 16;
 constexpr std::uint64_t events_per_second = 5'000;  // of a trial, roughly
 
-constexpr std::array mixture{Strategy::swarm,   Strategy::swarm,    Strategy::novelty,  Strategy::novelty,
-                             Strategy::novelty, Strategy::priority, Strategy::priority, Strategy::random};
+constexpr std::array mixture{Strategy::swarm,   Strategy::swarm,   Strategy::swarm,   Strategy::swarm,
+                             Strategy::novelty, Strategy::novelty, Strategy::novelty, Strategy::random};
 
 struct Profile {
   const harness::Scenario* scenario;
@@ -35,7 +34,7 @@ struct Profile {
   std::uint64_t guess() const { return events_per_second * static_cast<std::uint64_t>(1 + scenario->duration / 1s); }
   /// In events, which unlike seconds are the same on every machine. A profile that promises times has few different runs, so its work counts several times.
   std::uint64_t work() const {
-    return (promises_timing(*scenario) ? 4 : 1) * planned * (finished == 0 ? guess() : events / finished);
+    return (scenario->system->promises_timing(*scenario) ? 4 : 1) * planned * (finished == 0 ? guess() : events / finished);
   }
 };
 
@@ -47,6 +46,7 @@ class Hunt {
       profiles_.push_back({&profile, Corpus(options.corpus, profile)});
       tally_.states.insert(profiles_.back().corpus.states().begin(), profiles_.back().corpus.states().end());
     }
+    for (const Probe* probe : options.profiles.front().system->catalog().probes) tally_.probes[std::string(probe->name)];
     // A hunt that goes on from a corpus must not repeat the one that made it.
     random_ = RandomSource(options.seed).child(std::to_string(options.shard)).stream(std::to_string(tally_.states.size()));
   }
@@ -75,7 +75,6 @@ class Hunt {
 
   Attempt plan(Profile& profile, Strategy strategy) {
     if (strategy == Strategy::random) return draw_random(*profile.scenario, next_seed());
-    if (strategy == Strategy::priority) return draw_priorities(*profile.scenario, next_seed());
     // Mutations keep the cluster and its settings, so novelty needs fresh draws as well.
     if (strategy == Strategy::novelty && profile.corpus.size() >= mature_corpus_size && random_.chance({2, 3})) {
       const Corpus::Lead lead = profile.corpus.pick(random_);

@@ -18,9 +18,9 @@
 
 namespace faultline::harness {
 
-enum class Strategy : std::uint8_t { mixed, random, swarm, novelty, priority };
+enum class Strategy : std::uint8_t { mixed, random, swarm, novelty };
 /// In the order of the enum.
-inline constexpr std::array<std::string_view, 5> strategy_names{"mixed", "random", "swarm", "novelty", "priority"};
+inline constexpr std::array<std::string_view, 4> strategy_names{"mixed", "random", "swarm", "novelty"};
 
 struct Options {
   std::vector<harness::Scenario> profiles;  // each gets about the same share of the work

@@ -4,9 +4,9 @@
 #include <utility>
 #include <vector>
 
-#include "harness/faults/targets.h"
 #include "harness/hunt/profiles.h"
 #include "harness/hunt/strategies.h"
+#include "harness/run/run.h"
 #include "harness/scenario/draw.h"
 
 namespace faultline::harness {
@@ -29,7 +29,7 @@ class Mutation {
     if (donors_.empty()) return;
     const harness::FaultSpec donor = any_of(donors_);
     if (!is_of_family(donor)) return draw_again(donor);
-    if (promises_timing(profile_)) return;
+    if (profile_.system->promises_timing(profile_)) return;
     switch (random_.below(5)) {
       case 0: return add(donor);
       case 1: return add(aimed(donor, probes));
@@ -65,7 +65,7 @@ class Mutation {
   }
 
   harness::FaultSpec aimed(harness::FaultSpec fault, std::span<const std::string> probes) {
-    if (probes.empty() || harness::waits_for_target(fault)) return fault;
+    if (probes.empty() || waits_for_target(topology_of(child_), fault)) return fault;
     fault.when = random_.pick(probes);
     const Duration delay = up_to(50ms);
     fault.delay = {delay, delay};

@@ -1,4 +1,4 @@
-// Hunting profiles: scenarios that say what a hunt may do. Their families of faults are a menu, from which a correct cluster has to
+// Hunting profiles: scenarios that say what a hunt may do. Their families of faults are a menu, from which a correct system has to
 // survive any choice at any rate; their explicit faults stay within their ranges. So every failure in a profile is a finding.
 #pragma once
 
@@ -8,17 +8,10 @@
 
 namespace faultline::harness {
 
-/// Those of scenarios/hunt and scenarios/random.toml, as they were when the program was built.
-std::vector<harness::Scenario> built_in_profiles();
-
-/// Whether it bounds a time or a rate during its faults. That holds for the stated faults only, so a hunt adds none.
-bool promises_timing(const harness::Scenario& profile);
+/// Those of the system's built-in scenarios. If there are none: the scenario of an empty file, with the usual faults.
+std::vector<Scenario> built_in_profiles(const System& system);
 
 /// Whether any run of it can have a fault.
-bool has_faults(const harness::Scenario& scenario);
-
-/// A profile made of a scenario without faults. It gets the families of scenarios/random.toml that suit any cluster, aimed at its
-/// own first topic, group and pipeline. It loses its bounds on times and rates, which were stated for a calm run.
-harness::Scenario with_usual_faults(harness::Scenario scenario);
+bool has_faults(const Scenario& scenario);
 
 }  // namespace faultline::harness

@@ -7,12 +7,12 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "broker/catalog/catalog.h"
 #include "checkers/rules.h"
 #include "harness/campaign/branching.h"
+#include "harness/hunt/coverage.h"
 #include "harness/hunt/tally.h"
+#include "harness/run/run.h"
 #include "harness/shrink/reason.h"
-#include "harness/systems/kafka/explain/coverage.h"
 #include "reports/harm_json.h"
 
 namespace faultline::harness {
@@ -21,13 +21,13 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HuntOutcome, states, probes, events, simulate
 
 namespace {
 
-// SIGVTALRM ends a process that computes for a minute between two snapshots. A fork does not inherit the timer.
+// SIGVTALRM ends a process that computes for a minute between two ticks. A fork does not inherit the timer.
 harness::RunOptions watched(Coverage& coverage) {
   static constexpr itimerval patience{.it_interval = {}, .it_value = {.tv_sec = 60, .tv_usec = 0}};
   harness::RunOptions options = coverage.listeners();
-  options.on_snapshot = [look = options.on_snapshot](const harness::Snapshot& snapshot) {
+  options.on_tick = [earlier = options.on_tick](const Run& run, const Deployment& deployment) {
     ::setitimer(ITIMER_VIRTUAL, &patience, nullptr);
-    look(snapshot);
+    earlier(run, deployment);
   };
   return options;
 }
@@ -35,7 +35,7 @@ harness::RunOptions watched(Coverage& coverage) {
 std::string answer_of(const harness::RunResult& result, const Coverage& coverage) {
   HuntOutcome outcome;
   for (const auto& [state, at] : coverage.states()) outcome.states[state] = at.count();
-  for (const Probe* probe : broker_probes()) {
+  for (const Probe* probe : result.drawn.system->catalog().probes) {
     if (coverage.probes().contains(probe->name)) outcome.probes.emplace_back(probe->name);
   }
   outcome.events = result.events;

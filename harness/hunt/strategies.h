@@ -23,10 +23,6 @@ Attempt draw_random(const harness::Scenario& profile, std::uint64_t seed);
 /// A few families, each much more often, and what the profile's own `swarm` leaves on (Groce et al., "Swarm Testing", ISSTA 2012).
 Attempt draw_swarm(const harness::Scenario& profile, std::uint64_t seed);
 
-/// A swarm in which links and disks have random priorities, and at a few change points one drops to the lowest (Burckhardt et al.,
-/// ASPLOS 2010; for messages Ozkan et al., OOPSLA 2018). In a world with clocks, a lower priority is a longer delay.
-Attempt draw_priorities(const harness::Scenario& profile, std::uint64_t seed);
-
 /// `parent` with other faults around the time `near`; some wait for one of `probes`. The seed stays, and so does the run up to the
 /// first change. Requires: `parent` comes from `profile`.
 Attempt mutate(const harness::Scenario& profile, const Attempt& parent, Duration near, std::span<const std::string> probes,

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "broker/catalog/catalog.h"
+#include "harness/run/run.h"
 #include "reports/harm_json.h"
 
 namespace faultline::harness {
@@ -43,8 +43,8 @@ void Tally::add_figures(const Tally& other) {
 
 std::vector<std::string> Tally::never_reached() const {
   std::vector<std::string> names;
-  for (const Probe* probe : broker_probes()) {
-    if (!probes.contains(std::string(probe->name))) names.emplace_back(probe->name);
+  for (const auto& [probe, runs] : probes) {
+    if (runs == 0) names.push_back(probe);
   }
   return names;
 }

@@ -45,7 +45,7 @@ struct Tally {
   double seconds = 0;
   double simulated_seconds = 0;
   std::set<std::uint64_t> states;
-  std::map<std::string, std::uint64_t> probes;  // how many runs reached each
+  std::map<std::string, std::uint64_t> probes;  // of the catalog, and how many runs reached each
   std::vector<Cause> causes;
 
   /// Returns: whether the cause is new; it is the last of `causes` then.

@@ -1,1 +1,1 @@
-faultline_component(property harness/property DEPS campaign capture kafka sim)
+faultline_component(property harness/property DEPS campaign)

@@ -1,23 +1,23 @@
 // check_property(): runs a scenario under many seeds, finds one for which a predicate is false, and shrinks it.
 //
-//   REQUIRE(check_property(scenario, {1, 100}, [](const harness::RunResult& run) { return run.log.count("duplicate") == 0; }));
+//   REQUIRE(check_property(scenario, {1, 100}, [](const sim::Options& options, Faults& faults) { ... }));
 //
-// The result converts to bool and prints itself, which is all that a test framework asks for. docs/testing/your-own-system.md is
-// the guide.
+// It is an adapter for a test framework: the predicate becomes a System (harness/system.h), and the harness does the rest. The
+// result converts to bool and prints itself. docs/testing/properties.md is the guide. Properties of a Kafka cluster are in
+// harness/systems/kafka/property/check.h.
 #pragma once
 
-#include <cstdint>
 #include <functional>
 #include <iosfwd>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <variant>
 
+#include "harness/campaign/worker_pool.h"
 #include "harness/property/faults.h"
-#include "harness/run/run.h"
 #include "harness/shrink/shrink.h"
-#include "reports/capture/capture.h"
 
 namespace faultline::property {
 
@@ -34,22 +34,14 @@ struct Judgement {
 };
 
 /// A scenario, or the text of one (docs/testing/scenarios.md).
-struct Given {
-  Given(harness::Scenario stated);
-  Given(std::string_view text);
-  Given(const std::string& text) : Given(std::string_view(text)) {}
-  Given(const char* text) : Given(std::string_view(text)) {}
-
-  harness::Scenario scenario;
-  std::string problems;  // one a line; empty if the scenario can be run
-};
+using Given = std::variant<std::string_view, harness::Scenario>;
 
 struct CheckOptions {
   /// 0: the seeds run in this process, under the eyes of a debugger. Else in so many forks, and a crash is a failure that is
   /// shrunk like any other. Shrinking always runs in forks.
   unsigned jobs = 0;
-  Duration shrink_for = 30s;  // of wall time, at most; 0s: not at all
-  std::string out{};          // folder for the report.html of a failure (docs/testing/reports.md); empty: none
+  Duration shrink_for = 30s;                            // of wall time, at most; 0s: not at all
+  std::string out{};                                    // folder for the report.html of a failure; empty: none
   reports::Decoder decoder = reports::decode_as_bytes;  // of the messages of a [system], for that page
 };
 
@@ -63,18 +55,21 @@ struct [[nodiscard]] CheckResult {
 };
 std::ostream& operator<<(std::ostream& out, const CheckResult& result);
 
-/// Judges a run of a cluster of brokers.
-using ClusterPredicate = std::function<Judgement(const harness::RunResult& run)>;
 /// Makes a world with `options`, adds the nodes of the scenario's [system], calls faults.run(world), and judges what came of it.
 using WorldPredicate = std::function<Judgement(const sim::Options& options, Faults& faults)>;
 
-/// An exception that leaves a predicate is its complaint.
-CheckResult check_property(const Given& given, harness::SeedRange seeds, const ClusterPredicate& predicate,
-                           const CheckOptions& options = {});
+/// An exception that leaves the predicate is its complaint.
 CheckResult check_property(const Given& given, harness::SeedRange seeds, const WorldPredicate& predicate,
                            const CheckOptions& options = {});
 
-/// The predicate that `faultline run` has: no rule is broken, and no [[property]].
-Judgement keeps_all_rules(const harness::RunResult& run);
+// --- for adapters of other systems ---
+
+/// Calls a predicate. Returns: its complaint as a finding; nothing if it holds.
+std::optional<checkers::Finding> finding_of(const std::function<Judgement()>& predicate);
+
+/// Checks that no run of `judged` has a finding. The counterexample is a scenario of `plain`, which is the same system without the
+/// predicate, and must outlive it.
+CheckResult check_runs(const harness::System& judged, const harness::System& plain, const Given& given, harness::SeedRange seeds,
+                       const CheckOptions& options);
 
 }  // namespace faultline::property

@@ -1,34 +1,33 @@
 #include "harness/property/faults.h"
 
-#include <map>
 #include <utility>
 
 namespace faultline::property {
 
 void Faults::run(sim::World& world) {
-  ENSURE(nemesis_ == nullptr);
-  std::map<std::string, sim::NodeId> all;
-  for (std::uint32_t i = 0; i < world.node_count(); ++i) all[world.name_of(sim::NodeId(i))] = sim::NodeId(i);
-  std::map<std::string, sim::NodeId> named;
-  for (const auto* names : {&scenario_.system.servers, &scenario_.system.clients}) {
+  ENSURE(!run_.has_value());
+  harness::Run& run = run_.emplace(world, drawn_, options_);
+  for (const auto* names : {&run.topology.servers, &run.topology.clients}) {
     for (const std::string& name : *names) {
-      if (named.insert(all.extract(name)).inserted) continue;
+      if (world.node_named(name) != sim::no_node) continue;
       misuse_ = "[system] names '" + name + "', and the world has no such node";
       return;
     }
   }
   misuse_.clear();
-  if (observe_) observe_(world);
-  nemesis_ = std::make_unique<harness::Nemesis>(world, scenario_, seed_, std::move(named));
-  // A [system] has no other target than "all servers", and of the faults that a broker's host helps with only the wipe.
-  nemesis_->set_find_target([this](const harness::Target&) { return scenario_.system.servers; });
-  nemesis_->set_broker_acts({.stop = {}, .wiped = [](const std::string&, Duration) {}, .move = {}});
-  nemesis_->schedule(world.now());
-  world.run_for(scenario_.duration);
+  deployment_ = scenario().system->deploy(run);
+  run.begin(*deployment_);
+  run.work();
+  run.measure();  // the world may be gone when the predicate returns
 }
 
 void Faults::heal() {
-  if (nemesis_ != nullptr) nemesis_->heal();
+  if (misuse_.empty()) run_->heal();
+}
+
+harness::RunResult Faults::result(std::optional<checkers::Finding> finding) && {
+  if (finding) run_->report(*std::move(finding));
+  return run_->conclude();
 }
 
 }  // namespace faultline::property

@@ -9,9 +9,9 @@
 #include "base/shell_quote.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/own_process.h"
+#include "harness/report/history_files.h"
 #include "harness/report/run_diagram.h"
 #include "harness/report/run_summary.h"
-#include "harness/systems/kafka/explain/hooks.h"
 #include "reports/page/page.h"
 #include "reports/timeline.h"
 
@@ -54,7 +54,7 @@ Result<> run_and_write(const std::filesystem::path& folder, const Failure& failu
   const std::vector<RunEvent> events = readable_events(record);
   const HistoryFiles files = history_files(run.result, events);
   TRY(write_trace(folder / "trace.txt", run.result.trace, head_text(summary)));
-  TRY(save_text(folder / "history.jsonl", files.history));
+  if (!files.history.empty()) TRY(save_text(folder / "history.jsonl", files.history));
   if (!files.picture.empty()) TRY(save_text(folder / "finding.dot", head_text(summary, "// ") + files.picture));
   return write_reports(folder, summary, run.diagram, events, files.timelines);
 }

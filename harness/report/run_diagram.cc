@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "harness/report/run_summary.h"
-#include "harness/systems/kafka/explain/hooks.h"
+#include "harness/why/explainer.h"
 
 namespace faultline::harness {
 namespace {
@@ -55,14 +55,18 @@ DrawnRun run_for_diagram(const Failure& failure, const RunRecord& record) {
   options.on_built = [&](sim::World& world, const auto&) {
     capture.emplace(world, reports::CaptureOptions{sources.decoder, Time(record.set_up_time), keeps});
   };
-  sources = add_diagram_sources(options, failure.scenario, record, failure.explanation);
+  sources = explainer_of(failure.scenario).add_diagram_sources(options, failure.scenario, record, failure.explanation);
   RunResult result = run_scenario(failure.scenario, failure.seed, options);
 
   reports::Diagram captured = capture.value().take();
   diagram.end = Time(result.simulated - result.set_up_time);
   diagram.messages = std::move(captured.messages);
   diagram.marks = std::move(captured.marks);
-  sources.fill(diagram, result, finding_to_report(failure, result));
+  diagram.faults = result.fault_times;
+  for (const std::string& server : topology_of(result.drawn).servers) diagram.lanes.push_back({server, false});
+  const checkers::Finding finding = finding_to_report(failure, result);
+  set_operations(diagram, result.is_log ? reports::operations_of(result.history) : result.operations, finding.witness);
+  if (sources.fill) sources.fill(diagram, result, finding);
   for (const reports::Lane& lane : captured.lanes) {
     if (std::ranges::count(diagram.lanes, lane.name, &reports::Lane::name) == 0) diagram.lanes.push_back(lane);
   }

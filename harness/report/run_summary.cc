@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "broker/catalog/catalog.h"
 #include "harness/campaign/seed_report.h"
+#include "harness/run/run.h"
 #include "harness/scenario/draw.h"
 #include "harness/scenario/scenario_file.h"
-#include "harness/systems/kafka/explain/hooks.h"
+#include "harness/why/explainer.h"
 #include "reports/finding.h"
 #include "reports/json_text.h"
 
@@ -33,20 +33,22 @@ reports::Summary summary_of_setup(const Failure& failure, harness::Scenario draw
                            .explanation = failure.explanation,
                            .scenario = harness::write_scenario(drawn),
                            .seed = failure.seed,
-                           .settings = setup_in_words(drawn),
+                           .settings = drawn.system->settings_in_words(drawn),
                            .origin = failure.origin,
                            .needs = failure.needs,
                            .command = failure.command};
   for (const std::string& setting : failure.settings) summary.settings.push_back("--set " + setting);
   for (const std::string& name : drawn.bugs) {
-    const Bug& known = *find_bug(broker_bugs(), name);
+    const Bug& known = *drawn.system->catalog().find_bug(name);
     summary.mistakes.push_back(fmt::format("{}: {} (right: {})", known.name, known.mistake, known.rule));
   }
   return summary;
 }
 
 reports::Facts covered_by(const harness::RunResult& result) {
-  reports::Facts rows = work_in_words(result);
+  reports::Facts rows;
+  if (result.is_log) rows = reports::facts_in(reports::vacuity_text(result.log.vacuity));
+  if (!result.figures.empty()) rows.emplace_back("counted", figures_text(result.figures));
   std::vector<std::string> kinds;
   for (const harness::FaultCount& fault : result.ordered) kinds.push_back(fmt::format("{} {}", fault.count, fault.kind));
   if (!kinds.empty()) rows.emplace_back("struck", fmt::to_string(fmt::join(kinds, ", ")));
@@ -60,7 +62,7 @@ reports::Facts covered_by(const harness::RunResult& result) {
 checkers::Finding finding_to_report(const Failure& failure, const harness::RunResult& result) {
   const harness::Expect& expect = failure.scenario.expect;
   if (result.findings.empty()) {
-    const std::vector<checkers::Finding> losses = tolerated_losses(result);
+    const std::vector<checkers::Finding> losses = result.tolerated_losses();
     return losses.empty() ? checkers::Finding() : losses.front();
   }
   const auto rank = [&](const checkers::Finding& finding) {
@@ -82,19 +84,16 @@ reports::Summary summary_of(const Failure& failure, const harness::RunResult& re
     summary.verdict = "not deterministic";
     summary.anomaly = failure.rule;
     summary.headline = "Two runs of this seed differ";
-  } else if (failure.rule == harness::failure::predicate && !failure.explanation.chain.empty()) {
-    summary.verdict = "property broken";
-    summary.headline = failure.explanation.chain.back().text;
   } else if (!finding.anomaly.empty()) {
-    set_finding(summary, finding, history_of(result));
+    set_finding(summary, finding, result.log_history());
   }
   if (!finding.failure) summary.promise = summary.source = "";
-  set_harm(summary, harm_of(result), failure.harm_as_found);
+  set_harm(summary, result.log.harm, failure.harm_as_found);
   summary.hash = fmt::format("0x{:016x}", result.hash);
   summary.details = details_of(result);
   summary.covered = covered_by(result);
   nlohmann::ordered_json findings = nlohmann::ordered_json::array();
-  for (const checkers::Finding& each : result.findings) findings.push_back(reports::finding_json(each, history_of(result)));
+  for (const checkers::Finding& each : result.findings) findings.push_back(reports::finding_json(each, result.log_history()));
   summary.findings = reports::json_text(findings);
   return summary;
 }

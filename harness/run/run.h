@@ -1,113 +1,133 @@
-// A trial: one run of a scenario under one seed, from an empty disk to a verdict.
+// A run: one scenario under one seed, from empty disks to a verdict.
 //
-//   set up   the brokers start, the topics are created, nothing goes wrong
-//   trial    clients work, faults strike
-//   core     if asked for: a majority is well again, the rest is frozen; the majority must make progress (core.h)
-//   heal     faults end, nodes that are down start, clients finish what they were doing
-//   prove    every partition takes a write and is read from its beginning to its end, all within the liveness bound
-//   audit    one last power loss, and a look into the logs that are recovered
+//   set-up     the system starts, and nothing goes wrong
+//   workload   clients work and faults strike, for the scenario's duration
+//   healing    faults end, and nodes that are down start
+//   settling   the system catches up, and its final reads are made
+//   audit      an optional last test
 //
-// A pure function of (scenario, seed): run it twice and every byte is the same.
+// A run is a pure function of the scenario and the seed: run it twice, and every byte is the same.
 #pragma once
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "base/probe.h"
-#include "checkers/history.h"
-#include "checkers/verdict.h"
+#include "harness/faults/nemesis.h"
 #include "harness/run/event_log.h"
-#include "harness/run/property_bounds.h"
-#include "harness/scenario/scenario.h"
-#include "sim/trace_log.h"
-
-namespace faultline {
-class Broker;
-namespace sim {
-class World;
-}
-}  // namespace faultline
+#include "harness/run/result.h"
+#include "harness/scenario/draw.h"
+#include "harness/system.h"
+#include "sim/world.h"
 
 namespace faultline::harness {
 
-/// The process on a node; nullptr if the node is a client, or its process is not there to be looked at.
-using BrokerOn = std::function<Broker*(sim::NodeId node)>;
-
-struct Snapshot;
-
-struct FaultCount {
-  std::string kind;
-  std::uint64_t count = 0;
-};
-
-/// How much a core that was cut to a majority had to prove.
-struct CoreReport {
-  std::uint64_t frozen = 0;            // servers it had to manage without
-  std::uint64_t partitions = 0;        // of the scenario
-  std::uint64_t demanded = 0;          // of them those that owed it progress
-  std::vector<std::string> excused{};  // why each of the others did not, in a sentence
-};
-
+/// Listeners. None of them changes the run.
 struct RunOptions {
   bool keep_trace = false;  // every event, for first_divergence()
   /// The nodes exist and none has run: an observer can tap the world (sim/tap.h). Both arguments last as long as the run.
-  std::function<void(sim::World& world, BrokerOn broker_on)> on_built{};
+  std::function<void(sim::World& world, Deployment& deployment)> on_built{};
   /// Gets the phases of the run, and what the system adds to its EventLog.
   EventListener on_event{};
-  /// The trial begins, so long after the start of the run.
+  /// The workload begins, so long after the start of the run.
   std::function<void(Duration set_up_time)> on_begin{};
   /// A fault of the drawn scenario has struck `node`.
   std::function<void(const FaultSpec& fault, const std::string& node)> on_strike{};
-  /// Told of each probe that a server reaches from the start of the trial to the audit; `at` counts from the former.
-  std::function<void(Duration at, const Probe& probe, const std::string& server)> on_probe{};
-  /// Shown the cluster ten times a second, in the same span (harness/systems/kafka/monitors/snapshot.h).
-  std::function<void(const Snapshot&)> on_snapshot{};
-  /// Told at the end what was measured for each [[property]].
-  OnSamples on_samples{};
-  /// At each of these instants of the trial, `on_branch_point` is asked with its place in the list whether the run takes that
+  /// A node has reached a probe, between the start of the workload and the audit. `at` counts from the former.
+  std::function<void(Duration at, const Probe& probe, const std::string& node)> on_probe{};
+  /// Called ten times a second in the same span.
+  std::function<void(const Run& run, const Deployment& deployment)> on_tick{};
+  /// At each of these instants of the workload, `on_branch_point` is asked with its place in the list whether the run takes that
   /// branch. RunResult::drawn has those that were taken. harness/campaign/branching.h forks there.
   std::vector<Branch> branch_points{};
   std::function<bool(std::size_t place)> on_branch_point{};
 };
 
-struct RunResult {
-  /// vacuous: nothing was found wrong, but too little was done for that to mean anything.
-  enum class Outcome : std::uint8_t { valid, safety, liveness, internal, vacuous };
-
-  std::uint64_t seed = 0;
-  Outcome outcome = Outcome::valid;
-  checkers::Verdict log;                       // of the history
-  std::vector<checkers::Finding> findings;     // all that are failures, causes before their consequences
-  std::vector<checkers::AnomalyCount> counts;  // of every anomaly that occurred, tolerated ones too
-  std::vector<std::string> mask;               // what the swarm and the knobs did
-  std::vector<FaultCount> ordered;             // what the scenario's faults did, by kind
-  std::vector<FaultCount> faults;              // what came of it in the world, by the simulator's kinds
-  std::uint64_t hash = 0;
-  std::uint64_t events = 0;
-  Duration simulated{};
-  std::uint64_t broker_starts = 0;
-  std::uint64_t monitor_checks = 0;
-  std::uint64_t records_looked_up = 0;  // acknowledged records found again in recovered logs
-  std::optional<CoreReport> core;       // if there was one
-
-  /// How long the set-up took. All times of the result count from its end, the start of the trial, as those of the scenario's
-  /// faults do; if the trial never began, from the start of the run.
-  Duration set_up_time{};
-
-  Scenario drawn;  // the explicit scenario of this run
-  checkers::LogHistory history;
-  sim::RunLog trace;
-};
-
-std::string_view to_string(RunResult::Outcome outcome);
-
-/// The network, disks and scheduling that a drawn scenario asks for.
-sim::Options world_options_of(const Scenario& drawn, std::uint64_t seed);
-
 /// Runs `scenario` under `seed`. Requires: problems_of(scenario) is empty.
 RunResult run_scenario(const Scenario& scenario, std::uint64_t seed, const RunOptions& options = {});
+
+/// The same scenario, in which every loss of data is a failure. Its runs are the same, event for event.
+Scenario forbidding_loss(Scenario scenario);
+
+/// The network, disks and scheduling that a scenario asks for.
+sim::Options world_options_of(const DrawnScenario& drawn, const RunOptions& options);
+
+/// What a Deployment has of its run.
+class Run {
+ public:
+  /// Switches on the scenario's known bugs for as long as it lives. Requires: `drawn` and `options` outlive this.
+  Run(sim::World& simulated, const DrawnScenario& drawn, const RunOptions& options);
+
+  sim::World& world;
+  const Scenario& scenario;  // drawn
+  const std::uint64_t seed;
+  const Topology topology;
+  const EventLog events;
+  RunResult result;
+
+  /// Adds a machine whose host name is its name. A server starts at once, and any other node is down. The harness starts the
+  /// clients of the topology with the workload.
+  sim::NodeId add_node(const std::string& name, sim::Program program);
+  /// Runs the world until `condition()`. Returns: whether it held before the deadline.
+  bool wait_until(const std::function<bool()>& condition, Time deadline);
+  bool is_running(const std::string& node) const { return world.is_running(nodes_.at(node)); }
+
+  /// When the workload began; until then, the start of the run.
+  Time began() const { return began_; }
+  /// A time of the world as results have it.
+  Time since_begin(Time at) const { return at - (began_ - Time{}); }
+  /// Whether the faults have ended. Clients should finish then.
+  bool is_over() const { return is_over_; }
+  /// The lasting faults that are in force, once for each node that they struck.
+  std::vector<Nemesis::InForce> faults_in_force() const { return nemesis_->in_force(); }
+  /// Ends all faults now, and starts each node that is down.
+  void heal() { nemesis_->heal(); }
+
+  /// Reports that a rule is broken: a built-in one, or one of the Catalog. Before check(), the finding is dated now.
+  void report(checkers::Finding finding);
+  /// Reports all that a checker has found. The verdict says by itself what is tolerated.
+  void report(const checkers::Verdict& verdict);
+
+  // --- the phases, for System::run() ---
+
+  /// Returns: whether the set-up succeeded. Requires: the world has all nodes of the topology.
+  bool begin(Deployment& deployment);
+  void work();
+  /// Heals, settles and audits.
+  void settle();
+  /// Takes the hash and the other figures of the world. The world may be destroyed afterwards.
+  void measure();
+  RunResult conclude();
+
+ private:
+  /// The findings of one rule.
+  struct Broken {
+    std::vector<checkers::AnomalyCount> counts;
+    std::vector<checkers::Finding> findings;
+  };
+
+  void tick();
+  void reached(const Probe& probe, std::int32_t subject_id);
+  void schedule_branches();
+  void take(const Branch& branch);
+  void measure_faults();
+
+  // Constant after construction.
+  const RunOptions& options_;
+  const ArmedBugs bugs_;
+  const ProbeListener probes_;
+  // Volatile.
+  Deployment* deployment_ = nullptr;
+  std::map<std::string, sim::NodeId> nodes_;  // of the topology
+  std::optional<Nemesis> nemesis_;
+  std::map<std::size_t, Broken> broken_;  // by the rank of the rule
+  Time began_{};
+  Time settled_ = no_deadline;
+  bool is_watched_ = false;  // from the start of the workload to the audit
+  bool is_over_ = false;
+};
 
 }  // namespace faultline::harness

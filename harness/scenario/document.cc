@@ -4,6 +4,48 @@
 #include <utility>
 
 namespace faultline::harness {
+namespace {
+
+void add_toml(const Node& table, const std::string& path, std::string& text) {
+  for (const Node::Entry& entry : table.entries) {
+    if (!has_tables(entry.value)) text += quote_key(entry.key) + " = " + value_text(entry.value) + "\n";
+  }
+  for (const Node::Entry& entry : table.entries) {
+    if (!has_tables(entry.value)) continue;
+    const std::string below = (path.empty() ? "" : path + ".") + quote_key(entry.key);
+    if (entry.value.kind == Node::Kind::table) add_toml(entry.value, below, text += "\n[" + below + "]\n");
+    for (const Node& item : entry.value.items) add_toml(item, below, text += "\n[[" + below + "]]\n");
+  }
+}
+
+}  // namespace
+
+bool Node::operator==(const Node& other) const {
+  const auto same = [](const Entry& a, const Entry& b) { return a.key == b.key && a.value == b.value; };
+  return kind == other.kind && text == other.text && number == other.number && items == other.items &&
+         std::ranges::equal(entries, other.entries, same);
+}
+
+bool has_tables(const Node& node) {
+  return node.kind == Node::Kind::table || (!node.items.empty() && node.items.front().kind == Node::Kind::table);
+}
+
+std::string value_text(const Node& node) {
+  if (node.kind == Node::Kind::text) return quote_text(node.text);
+  if (node.kind == Node::Kind::boolean) return node.number != 0 ? "true" : "false";
+  if (node.kind != Node::Kind::array) return std::to_string(node.number);
+  std::string text;
+  for (const Node& item : node.items) text += (text.empty() ? "" : ", ") + value_text(item);
+  return "[" + text + "]";
+}
+
+std::string plain_text(const Node& node) { return node.kind == Node::Kind::text ? node.text : value_text(node); }
+
+std::string toml_text(const Node& root) {
+  std::string text;
+  add_toml(root, "", text);
+  return text;
+}
 
 const Node* Node::find(std::string_view key) const {
   for (const Entry& entry : entries) {

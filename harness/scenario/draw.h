@@ -1,5 +1,5 @@
 // draw(): from a scenario and a seed to the scenario of that one run, in which nothing is left to chance but what the clients and
-// the simulator draw as they go: every fault explicit, every knob fixed, every switch of the swarm thrown.
+// the simulator draw as they go: every fault explicit, every range fixed, every switch of the swarm thrown.
 //
 // Every value has a stream of its own, named after what it is for: taking a fault, a family, a knob or a client away moves no
 // other value. Nodes are picked so too: the highest of one hash per node wins, and a node that goes takes only its own faults.
@@ -14,9 +14,16 @@
 
 namespace faultline::harness {
 
+/// A scenario while it is drawn, and afterwards.
 struct DrawnScenario {
   Scenario scenario;
-  std::vector<std::string> mask;  // what the swarm switched off and what knobs were set to: "chaos.kill off", "knob x = 1"
+  RandomSource source;
+  std::vector<std::string> mask{};  // what was switched off and what was drawn, for people: "chaos.kill off", "knob x = 1"
+
+  /// Whether `what` stays on under this seed. It does, unless the scenario swarms `group`.
+  bool stays(SwarmGroup group, const std::string& what);
+  /// Makes `range` one of its values.
+  void fix(const std::string& what, Range<std::int64_t>& range);
 };
 
 DrawnScenario draw(const Scenario& scenario, std::uint64_t seed);

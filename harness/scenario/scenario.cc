@@ -1,66 +1,102 @@
 #include "harness/scenario/scenario.h"
 
-#include <algorithm>
+#include <array>
 
-#include "harness/scenario/own_system.h"
+#include "harness/system.h"
 
 namespace faultline::harness {
 namespace {
 
-// What a cluster has of anything unless it is told otherwise.
-constexpr std::int64_t usual = 3;
+constexpr Limits rule_name{.names_rule = true, .fixed = true};
+constexpr Limits a_millisecond{.min = 1'000'000, .fixed = true};
 
-std::vector<std::string> numbered(const std::string& name, std::int64_t count, std::int64_t first = 0) {
-  std::vector<std::string> names;
-  for (std::int64_t i = 0; i < count; ++i) names.push_back(name + "-" + std::to_string(first + i));
-  return names;
-}
-
-std::int64_t voter_count(const Cluster& cluster) {
-  if (cluster.voters.high == 0) {
-    const std::int64_t most = cluster.dedicated_controllers.high ? usual : std::min(cluster.brokers.high, usual);
-    return most % 2 == 0 ? most - 1 : most;
-  }
-  return cluster.dedicated_controllers.high ? cluster.voters.high : std::min(cluster.voters.high, cluster.brokers.high);
+void describe_parameters(Fields& fields, FaultParameters& fault) {
+  fields.add("node", fault.node);
+  fields.add("peer", fault.peer);
+  fields.add("when", fault.when);
+  fields.add("delay", fault.delay);
+  fields.add("for", fault.lasts);
+  fields.add("restart_after", fault.restart_after);
+  fields.add("latency", fault.latency);
+  fields.add("by", fault.by, any_sign);
+  fields.add("count", fault.count, at_least_one);
+  fields.add("ppm", fault.ppm, {.min = -500'000, .max = 1'000'000});
+  fields.add("factor", fault.factor, {.min = 2, .max = 1000});
+  fields.add("share", fault.share);
+  fields.add("path", fault.path);
 }
 
 }  // namespace
 
-std::vector<std::string> broker_names(const Scenario& scenario) {
-  return is_own_system(scenario) ? scenario.system.servers : numbered("broker", scenario.cluster.brokers.high);
+static void describe(Fields& fields, FaultSpec& fault) {
+  fields.add("at", fault.at, required);
+  fields.add("kind", fault.kind, required);
+  fields.add("id", fault.id);
+  describe_parameters(fields, fault);
 }
 
-std::vector<std::string> server_names(const Scenario& scenario) {
-  std::vector<std::string> names = broker_names(scenario);
-  if (!scenario.cluster.dedicated_controllers.high) return names;
-  const std::vector<std::string> controllers = voter_names(scenario);
-  names.insert(names.end(), controllers.begin(), controllers.end());
+static void describe(Fields& fields, FaultFamily& family) {
+  fields.add("kind", family.kind);
+  fields.add("every", family.every, a_millisecond);  // more faults than that are one long fault
+  describe_parameters(fields, family);
+}
+
+static void describe(Fields& fields, Branch& branch) {
+  fields.add("at", branch.at, required);
+  fields.add("seed", branch.seed);
+  fields.add("calm", branch.calm);
+}
+
+void describe(Fields& fields, Scenario& scenario) {
+  fields.add("name", scenario.name, fixed);
+  fields.add("duration", scenario.duration, a_millisecond);
+  fields.add("bug", scenario.bugs);
+  fields.renamed("exhibit", "bug");
+  fields.add("swarm", scenario.swarm);
+  fields.add("buggify", scenario.buggify);
+  fields.add("random_schedule", scenario.random_schedule);
+  fields.table("network").add("latency", scenario.network.latency);
+
+  Fields& disk = fields.table("disk");
+  disk.add("read_latency", scenario.disk.read_latency);
+  disk.add("write_latency", scenario.disk.write_latency);
+  disk.add("sync_latency", scenario.disk.sync_latency);
+  disk.add("capacity_bytes", scenario.disk.capacity_bytes);
+
+  fields.table("checks").add("tolerate", scenario.tolerate, rule_name);
+  fields.table("liveness").add("bound", scenario.liveness_bound, at_least_one);
+  scenario.spec.add_to(fields);
+
+  Fields& chaos = fields.table("chaos", fixed);
+  chaos.add("from", scenario.chaos.from);
+  chaos.add("until", scenario.chaos.until);
+  chaos.add("intensity", scenario.chaos.intensity);
+  chaos.add_rest(scenario.chaos.families);
+  fields.add("fault", scenario.faults, fixed);
+  fields.add("branch", scenario.branches, fixed);
+  fields.put_last("checks");
+  fields.put_last("liveness");
+
+  Fields& expect = fields.table("expect", fixed);
+  expect.add("finding", scenario.expect.finding, rule_name);
+  expect.add("share", scenario.expect.share);
+  expect.add("also", scenario.expect.also, rule_name);
+}
+
+Scenario::Scenario(const System& tested) : system(&tested), spec(tested.default_spec()) {}
+
+EnumNames<SwarmGroup> names_of(SwarmGroup) {
+  static constexpr auto names = std::to_array<std::pair<SwarmGroup, std::string_view>>(
+      {{SwarmGroup::chaos, "chaos"}, {SwarmGroup::knobs, "knobs"}, {SwarmGroup::clients, "clients"}, {SwarmGroup::code, "code"}});
   return names;
 }
 
-std::vector<std::string> voter_names(const Scenario& scenario) {
-  const std::int64_t count = voter_count(scenario.cluster);
-  return scenario.cluster.dedicated_controllers.high ? numbered("controller", count, first_controller_id)
-                                                     : numbered("broker", count);
-}
-
-std::int64_t replication_of(const Scenario& scenario, const Topic& topic) {
-  return std::min(topic.replication == 0 ? usual : topic.replication, scenario.cluster.brokers.high);
-}
-
-std::vector<std::string> client_names(const Scenario& scenario) {
-  std::vector<std::string> names = scenario.system.clients;
-  const auto add = [&](const auto& clients) {
-    for (const auto& client : clients) {
-      for (std::int64_t i = 0; i < client.count; ++i) names.push_back(client.name + "-" + std::to_string(i));
-    }
-  };
-  add(scenario.producers);
-  add(scenario.consumers);
-  add(scenario.admins);
-  add(scenario.groups);
-  add(scenario.pipelines);
-  return names;
+std::optional<FaultKind> family_kind(std::string_view name, const FaultFamily& family) {
+  if (family.kind) return family.kind;
+  for (const FaultInfo& info : fault_infos()) {
+    if (info.name == name) return info.kind;
+  }
+  return std::nullopt;
 }
 
 }  // namespace faultline::harness

@@ -6,7 +6,6 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.h"
 #include "harness/scenario/document.h"
 #include "harness/scenario/scenario.h"
 
@@ -19,13 +18,17 @@ struct ReadScenario {
 };
 
 /// Reads `text`. `name`: that of the scenario if the file states none. `settings`: KEY=VALUE, in force over the file.
-ReadScenario read_scenario(std::string_view text, std::string_view name, std::span<const std::string> settings = {});
+ReadScenario read_scenario(const System& system, std::string_view text, std::string_view name,
+                           std::span<const std::string> settings = {});
 
-/// What no value shows by itself: names that do not exist, faults that strike nothing, keys that the broker does not know.
-/// Positions are not filled in. `unread`: paths of values that could not be read; nothing is said that rests on them.
-std::vector<Problem> problems_of(const Scenario& scenario, std::span<const std::string> unread = {});
+/// Reports what no value shows by itself: names that do not exist, faults that strike nothing, and what the system refuses.
+void check_scenario(const Scenario& scenario, Problems& problems);
+/// The same for a scenario without a file.
+std::vector<Problem> problems_of(const Scenario& scenario);
 
-/// The scenario as a file: what is as it would be anyway is left out. read_scenario() reads it back.
+/// The scenario as a document, without the values that equal their defaults.
+Node document_of(const Scenario& scenario);
+/// The same as text. read_scenario() reads it back.
 std::string write_scenario(const Scenario& scenario);
 
 }  // namespace faultline::harness

@@ -9,8 +9,8 @@
 
 namespace faultline::harness {
 
-std::string fault_text(const harness::FaultSpec& fault);
-std::string setting_text(const Setting& setting);
+std::string fault_text(const Topology& topology, const FaultSpec& fault);
+std::string setting_text(const System& system, const Setting& setting);
 
 /// "power loss of broker-1 at 5.3 s", "min.insync.replicas=1", "3 brokers": faults first, then settings, clients, and what there
 /// is more than one of. Requires: `scenario` was drawn (harness/scenario/draw.h).

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/suggest.h"
-#include "harness/systems/kafka/explain/hooks.h"
+#include "harness/why/explainer.h"
 
 namespace faultline::harness {
 namespace {
@@ -49,7 +49,7 @@ Result<std::string> choose_rule(const RunOutcome& outcome, const harness::Expect
 bool RunOutcome::has(std::string_view rule) const { return std::ranges::find(failed, rule) != failed.end(); }
 
 RunOutcome outcome_of(const harness::RunResult& result) {
-  RunOutcome outcome{.hash = result.hash, .harm = harm_of(result)};
+  RunOutcome outcome{.hash = result.hash, .harm = result.log.harm};
   for (const checkers::Finding& finding : result.findings) {
     add_once(outcome.failed, finding.anomaly);
     add_once(outcome.reasons, Reason{finding.anomaly, finding.variant});

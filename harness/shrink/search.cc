@@ -33,8 +33,8 @@ constexpr std::size_t many_faults = 4;
 constexpr std::size_t last_faults = 8;
 constexpr std::uint64_t walk_seeds = 10'000;
 
-bool is_allowed(const Scenario& smaller, const Scenario& scenario) {
-  return harness::problems_of(smaller).empty() && promises_as_much(smaller, scenario);
+bool is_allowed(const Scenario& smaller, const Scenario& scenario, std::string_view rule = {}) {
+  return harness::problems_of(smaller).empty() && scenario.system->may_shrink_to(smaller, scenario, rule);
 }
 
 Scenario without_chunk(const Division& division, const Scenario& scenario, std::size_t begin, std::size_t chunk) {
@@ -70,12 +70,12 @@ class Search {
  private:
   // While times and clients are as they were. Once they are cut to what these faults need, fewer faults will rarely do.
   void leave_out_faults() {
-    leave_out(divisions().front());
+    leave_out(divisions_.front());
     const std::size_t left = best_.scenario.faults.size();
     if (left < 2) return;
     best_.tries = std::min(options_.max_tries, std::max<std::uint64_t>(runs_for_fewer_faults / left, 4));
-    leave_out(divisions().front());
-    while (leave_out_stretch()) leave_out(divisions().front());
+    leave_out(divisions_.front());
+    while (leave_out_stretch()) leave_out(divisions_.front());
     best_.tries = 1;
   }
 
@@ -107,7 +107,7 @@ class Search {
   void walk() {
     if (options_.max_tries == 1 || walk_patience() == 0 || fails_with_new_seeds(best_.scenario)) return;
     end_sooner();
-    leave_out(division_of("clients"));  // for quicker runs
+    if (const Division* clients = find_division(divisions_, "clients")) leave_out(*clients);  // for quicker runs
     turn_to("faults, at other times", 1);
     RandomStream random = RandomSource(first_seed_).stream("shrink: walk");
     Scenario here = best_.scenario;
@@ -120,7 +120,7 @@ class Search {
         scenario = wandered(here, first_, random);
         // The old seed stays lucky up to the first change: good for losing a fault, and no sign of failing often.
         const bool keeps_seed = scenario.faults.size() < here.faults.size() && random.chance({1, 2});
-        if (is_allowed(scenario, first_))
+        if (is_allowed(scenario, first_, options_.rule))
           candidates.push_back({&scenario, keeps_seed ? seed : new_seed(random.below(walk_seeds))});
       }
       const std::optional<std::size_t> failing = first_failing_(candidates);
@@ -145,13 +145,13 @@ class Search {
     std::uint64_t before = 0;
     do {
       before = steps_;
-      leave_out(divisions().front());
+      leave_out(divisions_.front());
       // Times are many, and depend on the faults more than on the rest. All further runs are shorter after this.
       if (std::exchange(faults_when_timed_, best_.scenario.faults.size()) != best_.scenario.faults.size()) {
         end_sooner();
         shorten_times();
       }
-      for (const Division& division : divisions().subspan(1)) leave_out(division);
+      for (const Division& division : std::span(divisions_).subspan(1)) leave_out(division);
     } while (steps_ != before && !options_.stop());
   }
 
@@ -259,7 +259,7 @@ class Search {
     std::vector<bool> worth_it;
     for (const Scenario& scenario : smaller) {
       names.push_back(name_of(scenario));
-      worth_it.push_back(names.back() != present && is_allowed(scenario, first_));
+      worth_it.push_back(names.back() != present && is_allowed(scenario, first_, options_.rule));
     }
     std::vector<Candidate> candidates;
     const auto place_of = [&](const Candidate& candidate) {
@@ -325,6 +325,7 @@ class Search {
   const FirstFailing& first_failing_;
   const SearchOptions& options_;
   const std::uint64_t first_seed_;
+  const std::vector<Division> divisions_ = divisions_of(*first_.system);
   // Volatile.
   Smallest best_;
   std::uint64_t steps_ = 0;
@@ -341,7 +342,7 @@ std::vector<Scenario> one_step_smaller(const Scenario& scenario) {
   const auto add = [&](Scenario one) {
     if (one != scenario && is_allowed(one, scenario)) smaller.push_back(std::move(one));
   };
-  for (const Division& division : divisions()) {
+  for (const Division& division : divisions_of(*scenario.system)) {
     const std::size_t count = division.count(scenario);
     for (std::size_t chunk = count; chunk > 0; chunk /= 2) {
       for (std::size_t begin = 0; begin < count; begin += chunk) add(without_chunk(division, scenario, begin, chunk));

@@ -24,6 +24,7 @@ namespace faultline::harness {
 
 struct SearchOptions {
   std::uint64_t max_tries = 64;  // seeds for each smaller scenario, at most
+  std::string rule{};            // that fails
   /// Whether to end now, with what there is.
   std::function<bool()> stop = [] { return false; };
   /// Told of the smallest scenario so far that fails, and of what is being made smaller: "faults".

@@ -88,10 +88,7 @@ class TrialRuns {
 // Without what changes nothing of the run: what it must have done to mean anything, and names of streams from which no fault
 // draws.
 harness::Scenario tidied(harness::Scenario scenario) {
-  harness::Checks& checks = scenario.checks;
-  checks.require = {};
-  checks.min_deletions = checks.min_started_over = checks.min_recreated = 0;
-  scenario.liveness.min_demanded = 0;
+  scenario.system->drop_requirements(scenario);
   for (harness::FaultSpec& fault : scenario.faults) {
     const bool draws = fault.kind == harness::FaultKind::split || fault.kind == harness::FaultKind::bridge;
     if (!draws) fault.id.clear();
@@ -132,13 +129,8 @@ harness::Expect expectation_of(const RunOutcome& failures, const std::string& ru
 // So little may be left that some seeds acknowledge no record, and the file has to pass once its mistake is repaired.
 void excuse_vacuity(harness::Scenario& scenario) {
   std::erase(scenario.expect.also, checkers::anomaly::vacuous);
-  std::erase(scenario.checks.tolerate, checkers::anomaly::vacuous);
-  scenario.checks.tolerate.emplace_back(checkers::anomaly::vacuous);
-}
-
-// A bound is promised of one cluster under one load: with a single broker no failover is quick.
-bool has_same_setup(const harness::Scenario& one, const harness::Scenario& other) {
-  return one.cluster == other.cluster && one.producers == other.producers && one.pipelines == other.pipelines;
+  std::erase(scenario.tolerate, checkers::anomaly::vacuous);
+  scenario.tolerate.emplace_back(checkers::anomaly::vacuous);
 }
 
 }  // namespace
@@ -154,13 +146,13 @@ Result<Shrunk> shrink(const harness::Scenario& scenario, std::uint64_t seed, con
   const bool still_fails = runs.fails(tidy, seed);
   const std::vector<Remedy> remedies = remedies_of(drawn, seed, runs);
   const auto same_cause = [&](const Candidate& smaller) {
-    if (runs.rule() == checkers::anomaly::property_broken && !has_same_setup(*smaller.scenario, drawn)) return false;
     const auto helps = [&](Remedy remedy) { return !runs.fails(remedy(*smaller.scenario), smaller.seed); };
     return std::ranges::all_of(remedies, helps) && !options.stop();
   };
   Smallest smallest = find_smallest(
       still_fails ? tidy : drawn, seed, [&](std::span<const Candidate> candidates) { return runs.first_failing(candidates); },
       {.max_tries = options.max_tries,
+       .rule = runs.rule(),
        .stop = options.stop,
        .on_search = [&](const harness::Scenario& smaller, std::string_view what) { runs.show(smaller, what); },
        .same_cause = same_cause});

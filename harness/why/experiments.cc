@@ -10,7 +10,7 @@
 #include "harness/campaign/branching.h"
 #include "harness/campaign/candidate_runs.h"
 #include "harness/campaign/encoding.h"
-#include "harness/faults/targets.h"
+#include "harness/run/run.h"
 #include "harness/why/causal_chain.h"
 #include "harness/why/curve.h"
 #include "harness/why/parts.h"
@@ -94,8 +94,9 @@ CurvePlan curve_plan(const harness::Scenario& drawn, const std::vector<reports::
   for (const reports::Cause& cause : chain) {
     if (cause.kind == reports::Cause::Kind::fault) plan.strikes.push_back(cause.at);
   }
+  const Topology topology = topology_of(drawn);
   for (const harness::FaultSpec& fault : drawn.faults) {
-    plan.faults_until = std::max(plan.faults_until, harness::waits_for_target(fault) ? drawn.duration : fault.at.low);
+    plan.faults_until = std::max(plan.faults_until, waits_for_target(topology, fault) ? drawn.duration : fault.at.low);
   }
   return plan;
 }

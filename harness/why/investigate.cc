@@ -7,8 +7,8 @@
 
 #include "harness/report/artifact.h"
 #include "harness/scenario/draw.h"
-#include "harness/systems/kafka/explain/hooks.h"
 #include "harness/why/experiments.h"
+#include "harness/why/explainer.h"
 #include "reports/page/assets.h"
 
 namespace faultline::harness {

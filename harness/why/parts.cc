@@ -18,10 +18,12 @@ class PartRemover {
  public:
   PartRemover(const Scenario& scenario, std::uint32_t batch, const MeasureOdds& measure)
       : scenario_(scenario), batch_(batch), measure_(measure) {
-    for (const FaultSpec& fault : scenario.faults) add(fault_text(fault)).fault_id = fault.id;
-    for (const Setting& setting : settings_of(scenario)) add(setting_text(setting));
+    const Topology topology = topology_of(scenario);
+    for (const FaultSpec& fault : scenario.faults) add(fault_text(topology, fault)).fault_id = fault.id;
+    for (const Setting& setting : settings_of(scenario)) add(setting_text(*scenario.system, setting));
     first_client_ = parts_.size();
-    for (const std::string& client : client_names(scenario)) add("client " + client);
+    if (clients_ == nullptr) return;
+    for (const std::string& client : topology.clients) add("client " + client);
   }
 
   PartTrials run() && {
@@ -72,12 +74,13 @@ class PartRemover {
       for (std::size_t part = first; part < end; ++part) marked.push_back(out.contains(part));
       return marked;
     };
-    harness::Scenario smaller = division_of("settings").without(scenario_, marks(scenario_.faults.size(), first_client_));
+    harness::Scenario smaller =
+        find_division(divisions_, "settings")->without(scenario_, marks(scenario_.faults.size(), first_client_));
     smaller.faults.clear();
     for (std::size_t part = 0; part < scenario_.faults.size(); ++part) {
       if (!out.contains(part)) smaller.faults.push_back(scenario_.faults[part]);
     }
-    smaller = division_of("clients").without(std::move(smaller), marks(first_client_, parts_.size()));
+    if (clients_ != nullptr) smaller = clients_->without(std::move(smaller), marks(first_client_, parts_.size()));
     reports::Odds odds;
     if (!problems_of(smaller).empty()) return odds;
     const std::uint32_t wanted = is_cured({0, whole_.runs}) ? whole_.runs : batch_;
@@ -116,7 +119,9 @@ class PartRemover {
     }
   }
 
-  const harness::Scenario& scenario_;
+  const Scenario& scenario_;
+  const std::vector<Division> divisions_ = divisions_of(*scenario_.system);
+  const Division* const clients_ = find_division(divisions_, "clients");
   const std::uint32_t batch_;
   const MeasureOdds& measure_;
   reports::Odds whole_;

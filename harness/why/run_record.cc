@@ -10,7 +10,7 @@
 #include "harness/campaign/shared_queue.h"
 #include "harness/campaign/worker_pool.h"
 #include "harness/faults/words.h"
-#include "harness/systems/kafka/explain/hooks.h"
+#include "harness/why/explainer.h"
 #include "reports/capture/capture.h"
 
 namespace faultline::harness {
@@ -48,14 +48,15 @@ RunEvent abandoned_event(const reports::Message& message, bool is_request) {
 
 // The first finding of each rule.
 std::vector<Violation> violations_of(const RunResult& result, std::span<const RunEvent> events) {
+  const Explainer& explainer = explainer_of(result.drawn);
   std::vector<Violation> all;
   std::vector<Violation> firsts;
   for (const checkers::Finding& finding : result.findings) {
-    Violation violation = violation_of(finding, result);
+    Violation violation = explainer.violation_of(finding, result);
     if (all.empty() || all.back().rule != finding.anomaly) {
       Violation& first = firsts.emplace_back(violation);
       find_root(first, all);
-      focus_chain(first, finding, result, events);
+      explainer.focus_chain(first, finding, result, events);
     }
     all.push_back(std::move(violation));
   }
@@ -85,7 +86,7 @@ RunRecord run_with_listeners(const Scenario& drawn, std::uint64_t seed, const Sh
   options.on_strike = [&](const FaultSpec& fault, const std::string& node) {
     EventLog(*world, listener).add(fault_event(fault, node, Time(set_up_time + drawn.duration) - world->now()));
   };
-  decoder = add_event_sources(options, drawn);
+  decoder = explainer_of(drawn).add_event_sources(options, drawn);
   const RunResult result = run_scenario(drawn, seed, options);
   for (RunEvent& event : events) event.at -= set_up_time;
   RunRecord record;

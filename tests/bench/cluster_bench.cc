@@ -15,6 +15,8 @@
 #include "tests/bench/raw_logs.h"
 #include "tests/bench/real_clients.h"
 #include "tests/bench/samples.h"
+#include "harness/systems/kafka/system.h"
+#include "harness/systems/kafka/spec/spec.h"
 
 namespace faultline::bench {
 namespace {
@@ -40,7 +42,7 @@ Result<harness::Scenario> load(const std::string& path) {
   if (!file) return Error(Errc::not_found, "cannot read " + path + ": run this from the root of the source tree");
   std::ostringstream text;
   text << file.rdbuf();
-  harness::ReadScenario read = harness::read_scenario(text.str(), path);
+  harness::ReadScenario read = harness::read_scenario(harness::kafka_system(), text.str(), path);
   if (!read.problems.empty()) return Error(Errc::malformed, harness::to_string(read.problems.front(), path));
   return std::move(read.scenario);
 }

@@ -18,7 +18,7 @@ import time
 import tomllib
 
 MUTANTS = pathlib.Path(__file__).resolve().parents[1] / "mutation/mutants.toml"
-STRATEGIES = ["mixed", "random", "swarm", "novelty", "priority"]
+STRATEGIES = ["mixed", "random", "swarm", "novelty"]
 FIRST_SECONDS = 4
 
 

@@ -30,7 +30,10 @@ MUST_NOT_SEE = {
     "checkers": ["runtime/asio", "sim", "codec", "quorum", "broker", "harness", "reports", "cli", "tests"],
     "reports": ["runtime/asio", "sim", "quorum", "broker", "harness", "cli", "tests"],
     "reports/capture": ["runtime/asio", "quorum", "broker", "harness", "cli", "tests"],
-    "harness": ["runtime/asio", "cli", "tests"],
+    "harness": ["runtime/asio", "quorum", "broker", "harness/systems", "cli", "tests"],
+    "harness/systems": ["runtime/asio", "cli", "tests"],
+    "cli/common": ["runtime/asio", "quorum", "broker", "harness/systems", "tests"],
+    "cli/testing": ["runtime/asio", "quorum", "broker", "harness/systems", "tests"],
 }
 
 # Functions of their arguments: they see neither the seam nor anything that is built on it.

@@ -1,5 +1,5 @@
-faultline_component(kafka harness/systems/kafka SUBFOLDERS . workloads monitors explain
-  DEPS harness campaign invariants log_checker protocol log client node server capture page reports formats checkers
+faultline_component(kafka harness/systems/kafka SUBFOLDERS . spec workloads monitors explain property
+  DEPS harness campaign property invariants log_checker protocol log client node server capture page reports formats checkers
   PRIVATE_LIBS fmt::fmt)
 # It includes the codec's definitions, with which its neighbours would compile the codec of every Kafka message once more.
 set_source_files_properties(explain/quorum_content.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
@@ -19,3 +19,4 @@ endforeach()
 file(CONFIGURE OUTPUT generated/scenarios.inc CONTENT "@rows@" @ONLY)
 set_source_files_properties(built_in_scenarios.cc PROPERTIES
   SKIP_UNITY_BUILD_INCLUSION ON INCLUDE_DIRECTORIES ${CMAKE_CURRENT_BINARY_DIR}/generated)
+faultline_fuzzer(scenario_toml ${PROJECT_SOURCE_DIR}/tests/fuzz/scenario_toml.cc DEPS kafka)

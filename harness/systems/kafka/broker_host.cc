@@ -5,8 +5,8 @@
 
 #include "broker/metadata/features.h"
 #include "broker/server/run_broker.h"
-#include "harness/faults/targets.h"
 #include "harness/systems/kafka/monitors/replay_monitor.h"
+#include "harness/systems/kafka/spec/targets.h"
 
 namespace faultline::harness {
 namespace {
@@ -67,7 +67,7 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
   BrokerConfig config = server_.config;
   config.advertised_listeners = address() + ":" + std::to_string(broker_port);
   if (incarnation_ == 1) {
-    for (const auto& [key, value] : state_.scenario.cluster.first_config) TRY(set_broker_config(config, key, value.text));
+    for (const auto& [key, value] : state_.spec.cluster.first_config) TRY(set_broker_config(config, key, value.text));
   }
   Event look;
   BrokerWatch watch;
@@ -79,11 +79,11 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
       if (!std::exchange(told, true))
         state_.surprise(name(), "faulty-voter", "a member of the quorum is faulty: " + to_string(why));
     });
-    if (!state_.scenario.checks.invariants) return;
+    if (!state_.spec.checks.invariants) return;
     broker.quorum().on_step([this](const raft::Core& core, const raft::Effects& effects) { votes_.stepped(core, effects); });
     if (broker.config().has_broker_role()) monitor_.check_all(incarnation_, broker);
   };
-  if (state_.scenario.checks.invariants && config.has_broker_role()) {
+  if (state_.spec.checks.invariants && config.has_broker_role()) {
     watch.companion = [&](Broker& broker) -> Result<> {
       for (;;) {
         Result<> asked = look.wait(after(env.clock.now(), replay_interval));
@@ -130,7 +130,7 @@ void BrokerHost::judge_end(const Error& error) {
 void BrokerHost::tick() {
   Broker* const broker = this->broker();
   if (broker == nullptr || !ready_ || !broker->config().has_broker_role()) return;
-  if (state_.scenario.checks.invariants) monitor_.check(incarnation_, *broker);
+  if (state_.spec.checks.invariants) monitor_.check(incarnation_, *broker);
   if (level_of(broker->image(), metadata::metadata_version) > broker->config().metadata_version_max) {
     state_.surprise(name(), "unknown-metadata-version",
                     "the cluster uses a level of metadata.version that this broker does not know");

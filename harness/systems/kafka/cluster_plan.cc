@@ -45,8 +45,8 @@ class Plan {
     config.node_id = server_id(name);
     config.listeners = "0.0.0.0:" + std::to_string(broker_port);
     config.advertised_listeners = name + ":" + std::to_string(broker_port);
-    if (scenario_.cluster.racks.high > 0 && is_broker(name)) {
-      config.rack = "rack-" + std::to_string(config.node_id % scenario_.cluster.racks.high);
+    if (spec_of(scenario_).cluster.racks.high > 0 && is_broker(name)) {
+      config.rack = "rack-" + std::to_string(config.node_id % spec_of(scenario_).cluster.racks.high);
     }
     // A clock that a fault has set back by days stays there, and its broker would refuse every record until the end.
     config.topic_defaults.message_timestamp_after_max_ms = INT64_MAX;
@@ -57,7 +57,7 @@ class Plan {
       for (const auto& [key, value] : quick) TRY(set_broker_config(config, key, value));
       join(server);
     }
-    for (const auto& [key, value] : scenario_.cluster.config) TRY(set_broker_config(config, key, value.text));
+    for (const auto& [key, value] : spec_of(scenario_).cluster.config) TRY(set_broker_config(config, key, value.text));
     TRY(config.validate());
     return server;
   }
@@ -105,7 +105,7 @@ bool is_broker(const std::string& name) { return name.starts_with("broker-"); }
 std::int32_t server_id(const std::string& name) { return std::stoi(name.substr(name.find('-') + 1)); }
 
 bool is_cluster(const Scenario& scenario) {
-  return scenario.cluster.brokers.high > 1 || scenario.cluster.dedicated_controllers.high;
+  return spec_of(scenario).cluster.brokers.high > 1 || spec_of(scenario).cluster.dedicated_controllers.high;
 }
 
 Result<std::vector<Server>> plan_cluster(const Scenario& scenario, std::uint64_t seed) { return Plan(scenario, seed).run(); }

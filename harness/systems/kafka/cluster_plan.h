@@ -8,7 +8,7 @@
 
 #include "broker/config/broker_config.h"
 #include "broker/node/format.h"
-#include "harness/scenario/scenario.h"
+#include "harness/systems/kafka/spec/spec.h"
 
 namespace faultline::harness {
 

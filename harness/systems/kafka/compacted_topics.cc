@@ -5,7 +5,7 @@
 
 #include "broker/log/partition_log.h"
 #include "broker/protocol/record.h"
-#include "harness/systems/kafka/topic_settings.h"
+#include "harness/systems/kafka/spec/topic_settings.h"
 
 namespace faultline::harness {
 namespace {

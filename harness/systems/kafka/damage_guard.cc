@@ -6,14 +6,10 @@
 #include "broker/node/format.h"
 #include "broker/replica/partition_directories.h"
 #include "harness/systems/kafka/monitors/cluster_monitor.h"
-#include "harness/systems/kafka/topic_settings.h"
+#include "harness/systems/kafka/spec/topic_settings.h"
 
 namespace faultline::harness {
 namespace {
-
-bool any_admin_does(const Scenario& scenario, AdminAction action) {
-  return std::ranges::any_of(scenario.admins, [&](const Admin& admin) { return std::ranges::count(admin.actions, action) > 0; });
-}
 
 std::shared_ptr<Partition> running_replica(const BrokerHost& host, const metadata::PartitionRecord& record) {
   Broker* const broker = host.broker();
@@ -25,7 +21,7 @@ std::shared_ptr<Partition> running_replica(const BrokerHost& host, const metadat
 }  // namespace
 
 bool DamageGuard::allows(const BrokerHost& host, std::string_view path, sim::FaultKind kind) {
-  const bool guards = state_.scenario.disk.spare_last_copy && kind != sim::FaultKind::lying_sync;
+  const bool guards = state_.spec.spare_last_copy && kind != sim::FaultKind::lying_sync;
   const std::string_view directory = parent_path(path);
   if (const std::optional<TopicPartition> partition = parse_partition_directory(directory)) {
     if (guards && !has_other_copy(host, *partition)) return false;
@@ -64,13 +60,14 @@ bool DamageGuard::quorum_survives(const BrokerHost& host) const {
   const auto is_other_victim = [&](const std::string& voter) {
     return voter != host.name() && state_.damage.struck_quorum(server_id(voter));
   };
-  return voters.size() >= 3 && scenario.liveness.core == CoreKind::all && std::ranges::none_of(voters, is_other_victim);
+  return voters.size() >= 3 && spec_of(scenario).liveness.core == CoreKind::all && std::ranges::none_of(voters, is_other_victim);
 }
 
 /// Whether each record of the topic is on two disks when it is committed, for the whole run.
 bool DamageGuard::commits_on_two(const std::string& topic) const {
   const Scenario& scenario = state_.scenario;
-  const bool minimum_changes = any_admin_does(scenario, AdminAction::alter_config) && scenario.liveness.core == CoreKind::all;
+  const bool minimum_changes =
+      any_admin_does(scenario, AdminAction::alter_config) && spec_of(scenario).liveness.core == CoreKind::all;
   return state_.min_insync_replicas(topic) >= 2 && (!minimum_changes || metadata::is_internal_topic(topic));
 }
 

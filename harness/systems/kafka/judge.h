@@ -19,7 +19,7 @@ struct Evidence {
   bool clients_achieved = false;   // during the trial: a record was acknowledged, or read
 };
 
-/// Fills in outcome, verdict, findings and counts. Takes the history out of `state`.
-void judge(RunResult& result, RunState& state, const Evidence& evidence);
+/// Reports all findings to the run, and gives its result the history, which it takes out of `state`.
+void judge(RunState& state, const Evidence& evidence);
 
 }  // namespace faultline::harness

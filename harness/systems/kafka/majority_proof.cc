@@ -21,9 +21,9 @@ std::vector<RunningServer> running_servers(const Hosts& hosts) {
 }
 
 CoreProof::CoreProof(RunState& state, const Hosts& hosts, std::uint32_t number) : state_(state), hosts_(hosts) {
-  reader_ = state_.add_stopped(
+  reader_ = state_.run.add_node(
       "core-reader", [this, number](Env& env) { run_final_reads(env, state_, "core-reader", number, demanded_, reads_); });
-  admin_ = state_.add_stopped("core-admin", [this](Env& env) {
+  admin_ = state_.run.add_node("core-admin", [this](Env& env) {
     const std::size_t replicas = std::min(core_.brokers(), proof_replicas);
     run_metadata_changes(env, state_, static_cast<std::int16_t>(replicas), metadata_changed_);
   });
@@ -35,7 +35,7 @@ bool CoreProof::run() {
   for (const auto& host : hosts_) {
     if (!core_.has(host->name())) freeze(*host);
   }
-  failure_ = missing_at(after(state_.now(), state_.scenario.liveness.bound));
+  failure_ = missing_at(after(state_.now(), state_.scenario.liveness_bound));
   return failure_.empty();
 }
 
@@ -46,20 +46,20 @@ Shortfall CoreProof::missing_at(Time deadline) {
     missing = std::move(what);
     return missing.empty();
   };
-  if (!state_.wait_until([&] { return nothing_missing(not_settled()); }, deadline)) return missing;
+  if (!state_.run.wait_until([&] { return nothing_missing(not_settled()); }, deadline)) return missing;
   demanded_ = demanded(state_, core_, *newest_image(core_servers()));
   excused_ = excuses(state_, core_, *newest_image(core_servers()));
   state_.world.restart(admin_, Duration{});
   state_.world.restart(reader_, Duration{});
-  if (!state_.wait_until([this] { return metadata_changed_; }, deadline))
+  if (!state_.run.wait_until([this] { return metadata_changed_; }, deadline))
     return {"no-metadata-change", "no topic could be created and deleted"};
-  if (!state_.wait_until([this] { return reads_.done; }, deadline)) {
+  if (!state_.run.wait_until([this] { return reads_.done; }, deadline)) {
     return {"final-reads",
             fmt::format("of {} partitions that owed progress {} had taken a write and {} were read; the last error was: {}",
                         demanded_.size(), reads_.written, reads_.read, reads_.last_error)};
   }
   const auto in_core = [this](std::int32_t broker) { return core_.has_broker(broker); };
-  state_.wait_until([&] { return nothing_missing(not_converged(demanded_, core_servers(), in_core)); }, deadline);
+  state_.run.wait_until([&] { return nothing_missing(not_converged(demanded_, core_servers(), in_core)); }, deadline);
   return missing;
 }
 
@@ -113,11 +113,10 @@ void CoreProof::thaw() {
   }
 }
 
-CoreReport CoreProof::report() const {
-  return {.frozen = core_.rest.size(),
-          .partitions = state_.partitions_of({}).size(),
-          .demanded = demanded_.size(),
-          .excused = excused_};
+void CoreProof::add_to(RunResult& result) const {
+  result.figures.push_back({"servers_frozen", "servers frozen", core_.rest.size()});
+  result.figures.push_back({"partitions_demanded", "partitions that owed progress without them", demanded_.size()});
+  result.exemptions = excused_;
 }
 
 }  // namespace faultline::harness

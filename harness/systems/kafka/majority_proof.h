@@ -40,7 +40,8 @@ class CoreProof {
 
   /// Empty unless run() has failed.
   const Shortfall& failure() const { return failure_; }
-  CoreReport report() const;
+  /// Says how much the majority had to prove.
+  void add_to(RunResult& result) const;
 
  private:
   Shortfall missing_at(Time deadline);
@@ -58,7 +59,7 @@ class CoreProof {
   Core core_;
   std::vector<sim::NetworkPartition> cuts_;
   std::vector<TopicPartition> demanded_;
-  std::vector<std::string> excused_;
+  std::vector<Exemption> excused_;
   FinalReads reads_;
   bool metadata_changed_ = false;
   Shortfall failure_;

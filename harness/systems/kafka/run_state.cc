@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "harness/systems/kafka/cluster_plan.h"
-#include "harness/systems/kafka/topic_settings.h"
+#include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/record_number.h"
 
 namespace faultline::harness {
@@ -13,9 +13,6 @@ namespace {
 
 // Kafka clients wait up to a second between attempts; a trial of some seconds has no use for that.
 constexpr BackoffConfig quick_backoff{10ms, 200ms};
-
-// How often a trial looks whether what it waits for has come.
-constexpr Duration wait_step = 20ms;
 
 }  // namespace
 
@@ -75,18 +72,6 @@ void RunState::report(std::vector<checkers::Finding> findings) {
   seen_inside.add(std::move(findings));
 }
 
-sim::NodeId RunState::add_stopped(const std::string& name, sim::Program program) {
-  return world.add_node(name, {name}, std::move(program), {.disk = world.options().disk, .clock = {}, .start = false});
-}
-
-bool RunState::wait_until(const std::function<bool()>& condition, Time deadline) {
-  while (!condition()) {
-    if (world.now() >= deadline) return false;
-    world.run_for(wait_step);
-  }
-  return true;
-}
-
 void RunState::judge_error(const std::string& node, const client::ClientError& error) {
   const bool unforeseen = error.code == protocol::ErrorCode::unknown_server_error;
   const bool nonsense = error.is_transport() && (error.transport == Errc::malformed || error.transport == Errc::unsupported ||
@@ -101,7 +86,7 @@ void RunState::surprise_at(const std::string& node, const client::ClientError& e
 
 std::vector<TopicPartition> RunState::partitions_of(const std::vector<std::string>& topics) const {
   std::vector<TopicPartition> partitions;
-  for (const Topic& topic : scenario.topics) {
+  for (const Topic& topic : spec_of(scenario).topics) {
     if (!topics.empty() && std::find(topics.begin(), topics.end(), topic.name) == topics.end()) continue;
     for (std::int64_t i = 0; i < topic.partitions.high; ++i) partitions.push_back({topic.name, static_cast<std::int32_t>(i)});
   }

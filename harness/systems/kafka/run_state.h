@@ -21,12 +21,12 @@
 #include "checkers/finding_list.h"
 #include "checkers/history.h"
 #include "checkers/invariants/log_invariants.h"
-#include "harness/run/event_log.h"
-#include "harness/scenario/scenario.h"
+#include "harness/run/run.h"
 #include "harness/systems/kafka/damage_ledger.h"
 #include "harness/systems/kafka/group_ledger.h"
 #include "harness/systems/kafka/remade_topics.h"
 #include "harness/systems/kafka/setting_changes.h"
+#include "harness/systems/kafka/spec/spec.h"
 #include "sim/world.h"
 
 namespace faultline::harness {
@@ -40,14 +40,15 @@ struct Surprise {
 };
 
 struct RunState {
-  RunState(const Scenario& drawn, std::uint64_t run_seed, sim::World& simulated)
-      : scenario(drawn), seed(run_seed), world(simulated), seen_inside(drawn.checks.tolerate, findings_spelled_out) {}
+  explicit RunState(Run& of_run)
+      : run(of_run),
+        scenario(run.scenario),
+        spec(spec_of(scenario)),
+        seed(run.seed),
+        world(run.world),
+        seen_inside(scenario.tolerate, findings_spelled_out) {}
 
   Time now() const { return world.now(); }
-  /// Adds a node that does not run until the trial starts it.
-  sim::NodeId add_stopped(const std::string& name, sim::Program program);
-  /// Runs the world until `condition()`. Returns: whether it held before the deadline.
-  bool wait_until(const std::function<bool()>& condition, Time deadline);
   checkers::PartitionIndex history_partition(const TopicPartition& partition);
   /// That of the topic with this id, of several that had the name one after the other.
   checkers::PartitionIndex history_partition(const TopicPartition& partition, const Uuid& topic_id);
@@ -67,8 +68,6 @@ struct RunState {
   }
   /// The same for an error that a client got. `context` begins the sentence.
   void surprise_at(const std::string& node, const client::ClientError& error, const std::string& context = {});
-  /// `at` as reports have it: since the start of the trial; before that, since the start of the run.
-  Time since_begin(Time at) const { return at - (began - Time{}); }
   /// Takes down what a look at the system from the inside has found just now.
   void report(std::vector<checkers::Finding> findings);
   /// Notes errors that a client must never see, whatever the faults.
@@ -92,15 +91,15 @@ struct RunState {
   static constexpr std::uint32_t findings_spelled_out = 8;  // of each anomaly
 
   // Constant after construction.
+  Run& run;
   const Scenario& scenario;
+  const KafkaSpec& spec;
   const std::uint64_t seed;
   sim::World& world;
-  EventLog events;
   /// The id of the topic of this name, once none but that can take a write.
   std::function<std::optional<Uuid>(const std::string& topic)> sole_topic;
 
   // Volatile.
-  Time began{};  // of the trial, since the start of the run; until then 0
   checkers::HistoryRecorder recorder;
   std::vector<Surprise> surprises;
   checkers::FindingList seen_inside;  // times are since the start of the run

@@ -98,16 +98,16 @@ std::vector<TopicPartition> demanded(const RunState& state, const Core& core, co
   return partitions;
 }
 
-std::vector<std::string> excuses(const RunState& state, const Core& core, const metadata::ClusterImage& image) {
-  std::vector<std::string> sentences;
+std::vector<Exemption> excuses(const RunState& state, const Core& core, const metadata::ClusterImage& image) {
+  std::vector<Exemption> exemptions;
   for (const TopicPartition& partition : state.partitions_of({})) {
     const metadata::TopicImage* topic = image.topic(partition.topic);
     const std::string excuse = topic == nullptr ? "its topic does not exist"
                                                 : excuse_of(state, core, partition.topic,
                                                             topic->partitions.at(static_cast<std::size_t>(partition.partition)));
-    if (!excuse.empty()) sentences.push_back(to_string(partition) + ": " + excuse);
+    if (!excuse.empty()) exemptions.push_back({to_string(partition), excuse});
   }
-  return sentences;
+  return exemptions;
 }
 
 Shortfall not_settled(const Core& core, const metadata::ClusterImage& image) {

@@ -49,7 +49,7 @@ Freeze draw_freeze(std::uint64_t seed, const std::string& server);
 /// Those partitions of the scenario that owe progress to the core, by what the metadata say.
 std::vector<TopicPartition> demanded(const RunState& state, const Core& core, const metadata::ClusterImage& image);
 /// Why each of the other partitions does not: "orders-0: ...".
-std::vector<std::string> excuses(const RunState& state, const Core& core, const metadata::ClusterImage& image);
+std::vector<Exemption> excuses(const RunState& state, const Core& core, const metadata::ClusterImage& image);
 
 /// What still keeps the metadata from being those of the core: a broker of the core that is fenced, or a frozen one that is not.
 /// Empty if nothing does. From then on only the core changes them, and it is settled which replicas may lead.

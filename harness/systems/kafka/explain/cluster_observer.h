@@ -9,6 +9,7 @@
 
 #include "broker/node/broker.h"
 #include "harness/run/run.h"
+#include "harness/systems/kafka/deployment.h"
 #include "harness/systems/kafka/explain/kafka_decoder.h"
 #include "harness/why/run_record.h"
 #include "reports/page/diagram.h"

@@ -8,7 +8,8 @@
 
 #include "broker/node/broker.h"
 #include "broker/replica/partition_directories.h"
-#include "harness/systems/kafka/explain/hooks.h"
+#include "harness/systems/kafka/deployment.h"
+#include "harness/systems/kafka/explain/explainer.h"
 #include "harness/systems/kafka/explain/kafka_decoder.h"
 #include "harness/systems/kafka/explain/partition_events.h"
 #include "harness/systems/kafka/explain/quorum_events.h"
@@ -126,11 +127,11 @@ class EventSources {
 
 }  // namespace
 
-reports::Decoder add_event_sources(RunOptions& options, const Scenario& drawn) {
+reports::Decoder KafkaExplainer::add_event_sources(RunOptions& options, const Scenario& drawn) const {
   const auto sources = std::make_shared<EventSources>(drawn.duration, options.on_event);  // the listeners own it together
-  options.on_built = [sources, earlier = options.on_built](sim::World& world, const BrokerOn& broker_on) {
-    if (earlier) earlier(world, broker_on);
-    sources->attach(world, broker_on);
+  options.on_built = [sources, earlier = options.on_built](sim::World& world, Deployment& deployment) {
+    if (earlier) earlier(world, deployment);
+    sources->attach(world, KafkaDeployment::of(deployment).broker_on);
   };
   options.on_begin = [sources, earlier = options.on_begin](Duration set_up_time) {
     if (earlier) earlier(set_up_time);

@@ -1,11 +1,12 @@
-// The hook that draws a cluster: its servers, the operations of its clients, the replicas of one log, and plots.
+// The part of the explainer that draws a cluster: its servers, the operations of its clients, the replicas of one log, and plots.
 #include <algorithm>
 #include <memory>
 #include <optional>
 
 #include "broker/replica/partition_directories.h"
+#include "harness/systems/kafka/deployment.h"
 #include "harness/systems/kafka/explain/cluster_observer.h"
-#include "harness/systems/kafka/explain/hooks.h"
+#include "harness/systems/kafka/explain/explainer.h"
 #include "harness/systems/kafka/explain/property_plot.h"
 #include "harness/systems/kafka/explain/subjects.h"
 #include "reports/finding.h"
@@ -28,30 +29,28 @@ std::optional<TopicPartition> log_to_follow(const Scenario& scenario, const RunR
   for (const reports::Cause& cause : explanation.chain) {
     if (auto partition = partition_called(cause.subject)) return partition;
   }
-  if (scenario.topics.empty()) return std::nullopt;
-  return TopicPartition{scenario.topics.front().name, 0};
+  if (spec_of(scenario).topics.empty()) return std::nullopt;
+  return TopicPartition{spec_of(scenario).topics.front().name, 0};
 }
 
 }  // namespace
 
-DiagramSources add_diagram_sources(RunOptions& options, const Scenario& scenario, const RunRecord& record,
-                                   const reports::Explanation& explanation) {
+DiagramSources KafkaExplainer::add_diagram_sources(RunOptions& options, const Scenario& scenario, const RunRecord& record,
+                                                   const reports::Explanation& explanation) const {
   // The listeners and the function that fills the diagram own these together.
   const auto observer = std::make_shared<ClusterObserver>(record, log_to_follow(scenario, record, explanation));
   const auto plots = std::make_shared<std::vector<reports::Plot>>();
-  options.on_built = [observer, earlier = options.on_built](sim::World& world, const BrokerOn& broker_on) {
-    if (earlier) earlier(world, broker_on);
-    observer->attach(world, broker_on);
-  };
-  options.on_samples = [plots, zero = Time(record.set_up_time)](const Property& property,
-                                                                std::span<const MeasureSample> samples) {
+  const OnSamples plot = [plots, zero = Time(record.set_up_time)](const Property& property,
+                                                                  std::span<const MeasureSample> samples) {
     plots->push_back(property_plot(property, samples, zero));
+  };
+  options.on_built = [observer, plot, earlier = options.on_built](sim::World& world, Deployment& deployment) {
+    if (earlier) earlier(world, deployment);
+    observer->attach(world, KafkaDeployment::of(deployment).broker_on);
+    KafkaDeployment::of(deployment).on_samples = plot;
   };
   const auto fill = [observer, plots, chain = explanation.chain](reports::Diagram& diagram, const RunResult& run,
                                                                  const checkers::Finding& finding) {
-    diagram.faults = run.history.faults;
-    for (const std::string& server : server_names(run.drawn)) diagram.lanes.push_back({server, false});
-    set_operations(diagram, reports::operations_of(run.history), finding.witness);
     diagram.plots = std::move(*plots);
     std::move(*observer).add_to(diagram);
     const bool in_chain = std::ranges::count(chain, diagram.log.name, &reports::Cause::subject) > 0;

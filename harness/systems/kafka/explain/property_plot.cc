@@ -4,8 +4,6 @@
 #include <map>
 #include <string>
 
-#include "harness/scenario/enum_names.h"
-
 namespace faultline::harness {
 
 reports::Plot property_plot(const harness::Property& property, std::span<const harness::MeasureSample> samples, Time zero) {

@@ -3,7 +3,7 @@
 
 #include <span>
 
-#include "harness/run/property_bounds.h"
+#include "harness/systems/kafka/spec/property_bounds.h"
 #include "reports/page/diagram.h"
 
 namespace faultline::harness {

@@ -37,7 +37,7 @@ TopicPartition partition_in(std::string_view directory) {
 }
 
 void log_trace_event(const RunState& state, const sim::TraceEvent& traced) {
-  if (!state.events.has_listener()) return;
+  if (!state.run.events.has_listener()) return;
   RunEvent event{.weight = Weight::detail};
   if (traced.node != sim::no_node) event.node = state.world.name_of(traced.node);
   const std::vector<std::string> servers = server_names(state.scenario);
@@ -69,7 +69,7 @@ void log_trace_event(const RunState& state, const sim::TraceEvent& traced) {
       event.subjects = partition_of(traced);
     }
   }
-  state.events.add(std::move(event));
+  state.run.events.add(std::move(event));
 }
 
 }  // namespace faultline::harness

@@ -1,4 +1,4 @@
-// The hooks that make a finding about a cluster into a violation, and say which events may explain it.
+// The parts of the explainer that make a finding about a cluster into a violation, and say which events may explain it.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -7,7 +7,8 @@
 #include <string>
 
 #include "harness/faults/words.h"
-#include "harness/systems/kafka/explain/hooks.h"
+#include "harness/systems/kafka/deployment.h"
+#include "harness/systems/kafka/explain/explainer.h"
 #include "harness/systems/kafka/explain/transaction_events.h"
 #include "reports/finding.h"
 #include "reports/scene.h"
@@ -111,7 +112,7 @@ bool is_about_removal(std::string_view rule) {
 
 }  // namespace
 
-Violation violation_of(const checkers::Finding& finding, const RunResult& result) {
+Violation KafkaExplainer::violation_of(const checkers::Finding& finding, const RunResult& result) const {
   using namespace checkers::anomaly;
   std::vector<Time> times;
   if (finding.anomaly != write_stall) {  // its sentence has both ends
@@ -130,8 +131,8 @@ Violation violation_of(const checkers::Finding& finding, const RunResult& result
   return violation;
 }
 
-void focus_chain(Violation& violation, const checkers::Finding& finding, const RunResult& result,
-                 std::span<const RunEvent> events) {
+void KafkaExplainer::focus_chain(Violation& violation, const checkers::Finding& finding, const RunResult& result,
+                                 std::span<const RunEvent> events) const {
   const checkers::Rule& rule = checkers::rule_of(finding.anomaly);
   const std::optional<Subject> partition = first_like(violation.subjects, about::partition());
   const std::optional<Subject> group = first_like(finding.also_about, about::group());

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "checkers/history.h"
-#include "harness/run/property_bounds.h"
+#include "harness/systems/kafka/spec/property_bounds.h"
 
 namespace faultline::harness {
 

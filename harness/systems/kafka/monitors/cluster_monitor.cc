@@ -196,7 +196,7 @@ void ClusterMonitor::note(const checkers::PartitionView& view) const {
   const std::string leader = view.leader < 0 ? "no broker" : names.node(view.leader);
   const std::string text = leader + " leads " + view.partition.name + " in leader epoch " + std::to_string(view.leader_epoch) +
                            ", ISR: " + list(view.isr) + (view.elr.empty() ? "" : ", ELR: " + list(view.elr));
-  state_.events.add({"metadata.partition", "metadata", text, {view.partition}, Weight::detail});
+  state_.run.events.add({"metadata.partition", "metadata", text, {view.partition}, Weight::detail});
 }
 
 void ClusterMonitor::note_standings(const metadata::ClusterImage& image) {
@@ -207,7 +207,7 @@ void ClusterMonitor::note_standings(const metadata::ClusterImage& image) {
     before = standing;
     const std::string text = state_.recorder.history().names.node(id) + " is " + standing + ", with broker epoch " +
                              std::to_string(broker.broker_epoch);
-    state_.events.add({"metadata.broker", "metadata", text, {}, Weight::detail});
+    state_.run.events.add({"metadata.broker", "metadata", text, {}, Weight::detail});
   }
 }
 
@@ -375,7 +375,7 @@ Shortfall not_as_asked(const Scenario& scenario, std::span<const TopicPartition>
   const metadata::ClusterImage* image = newest_image(servers);
   for (const TopicPartition& partition : partitions) {
     const auto& record = image->topic(partition.topic)->partitions.at(static_cast<std::size_t>(partition.partition));
-    const auto topic = std::ranges::find(scenario.topics, partition.topic, &Topic::name);
+    const auto topic = std::ranges::find(spec_of(scenario).topics, partition.topic, &Topic::name);
     const auto wanted = static_cast<std::size_t>(replication_of(scenario, *topic));
     if (record.replicas.size() != wanted) {
       return {"replica-count",

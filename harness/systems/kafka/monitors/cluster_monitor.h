@@ -17,7 +17,6 @@
 #include "broker/node/broker.h"
 #include "checkers/invariants/cluster_invariants.h"
 #include "checkers/invariants/quorum_invariants.h"
-#include "harness/faults/targets.h"
 #include "harness/systems/kafka/monitors/commit_monitor.h"
 #include "harness/systems/kafka/monitors/decision_monitor.h"
 #include "harness/systems/kafka/monitors/log_monitor.h"
@@ -25,6 +24,7 @@
 #include "harness/systems/kafka/monitors/vote_monitor.h"
 #include "harness/systems/kafka/run_state.h"
 #include "harness/systems/kafka/shortfall.h"
+#include "harness/systems/kafka/spec/targets.h"
 
 namespace faultline::harness {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "harness/faults/targets.h"
 #include "harness/systems/kafka/cluster_plan.h"
+#include "harness/systems/kafka/spec/targets.h"
 
 namespace faultline::harness {
 namespace {
@@ -68,7 +68,7 @@ bool metadata_keep_promises(const Scenario& scenario) { return none_breaks_promi
 CommitMonitor::CommitMonitor(const RunState& state)
     : state_(state),
       judges_(disks_keep_promises(state.scenario)),
-      minimum_is_fixed_(std::ranges::none_of(state.scenario.admins, alters_settings)) {}
+      minimum_is_fixed_(std::ranges::none_of(state.spec.admins, alters_settings)) {}
 
 std::vector<checkers::Finding> CommitMonitor::check(std::span<const RunningServer> servers, const DecidedViews& decided) {
   std::vector<checkers::Finding> findings;

@@ -4,7 +4,7 @@
 #include "broker/protocol/record_batch.h"
 #include "harness/systems/kafka/cluster_plan.h"
 #include "harness/systems/kafka/compacted_topics.h"
-#include "harness/systems/kafka/topic_settings.h"
+#include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/payload.h"
 
 namespace faultline::harness {

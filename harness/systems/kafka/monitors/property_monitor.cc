@@ -35,8 +35,8 @@ std::optional<std::int64_t> lag_behind_leader(const TopicPartition& partition, s
 
 void PropertyMonitor::start() {
   const Duration duration = state_.scenario.duration;
-  const Time began = state_.began;
-  for (const Property& property : state_.scenario.properties) {
+  const Time began = state_.run.began();
+  for (const Property& property : state_.spec.properties) {
     const Duration until = std::min(property.until.value_or(duration), duration);
     watches_.push_back({&property, {began + property.from, began + until, began + duration, property.topics}});
   }

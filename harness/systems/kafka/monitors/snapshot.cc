@@ -40,11 +40,11 @@ Snapshot::Replica glance_at_replica(const metadata::PartitionRecord& record, std
 
 }  // namespace
 
-Snapshot snapshot_of(const RunState& state, std::span<const RunningServer> servers, std::vector<Snapshot::Fault> faults) {
-  Snapshot snapshot{.at = state.now() - state.began, .servers = {}, .partitions = {}, .faults = std::move(faults)};
+Snapshot snapshot_of(const RunState& state, std::span<const RunningServer> servers) {
+  Snapshot snapshot;
   for (const RunningServer& server : servers) snapshot.servers.push_back(glance_at_server(server));
   const metadata::ClusterImage* image = newest_image(servers);
-  for (const Topic& stated : state.scenario.topics) {
+  for (const Topic& stated : state.spec.topics) {
     const metadata::TopicImage* topic = image == nullptr ? nullptr : image->topic(stated.name);
     if (topic == nullptr) continue;
     for (const metadata::PartitionRecord& record : topic->partitions) {

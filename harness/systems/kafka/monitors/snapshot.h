@@ -7,9 +7,6 @@
 #include <string>
 #include <vector>
 
-#include "base/time.h"
-#include "harness/faults/fault_kind.h"
-
 namespace faultline::harness {
 
 struct RunningServer;
@@ -43,18 +40,11 @@ struct Snapshot {
     std::int32_t leader_epoch = 0;
     std::vector<Replica> replicas;
   };
-  struct Fault {
-    FaultKind kind;
-    std::string node;
-    std::string peer;
-  };
 
-  Duration at{};  // since the start of the trial
   std::vector<Server> servers;
   std::vector<Partition> partitions;  // of the scenario's topics; none while no server runs
-  std::vector<Fault> faults;          // in force
 };
 
-Snapshot snapshot_of(const RunState& state, std::span<const RunningServer> servers, std::vector<Snapshot::Fault> faults);
+Snapshot snapshot_of(const RunState& state, std::span<const RunningServer> servers);
 
 }  // namespace faultline::harness

@@ -136,7 +136,7 @@ class AdminLoad {
     const std::int64_t minimum = actions_.between(1, min_insync_max);
     std::vector<client::ConfigChange> changes{{.name = "segment.bytes", .value = std::to_string(bytes)}};
     // What a core that is cut to a majority owes goes by a minimum that does not change.
-    if (state_.scenario.liveness.core == CoreKind::all) {
+    if (state_.spec.liveness.core == CoreKind::all) {
       changes.push_back({.name = "min.insync.replicas", .value = std::to_string(minimum)});
     }
     std::vector<std::size_t> numbers;
@@ -156,7 +156,7 @@ class AdminLoad {
     const TopicPartition partition = draw_partition();
     std::vector<std::int32_t> brokers;
     for (const std::string& name : broker_names(state_.scenario)) brokers.push_back(server_id(name));
-    const auto topic = std::find_if(state_.scenario.topics.begin(), state_.scenario.topics.end(),
+    const auto topic = std::find_if(state_.spec.topics.begin(), state_.spec.topics.end(),
                                     [&](const Topic& one) { return one.name == partition.topic; });
     const auto wanted = static_cast<std::size_t>(replication_of(state_.scenario, *topic));
     std::vector<std::int32_t> replicas;

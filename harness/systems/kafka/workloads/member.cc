@@ -110,7 +110,7 @@ client::ConsumerConfig Member::consumer_config() const {
   config.offset_reset = client::OffsetReset::none;
   config.isolation = client::Isolation::read_committed;
   config.fetch_wait_max = member_fetch_wait;
-  const std::int64_t racks = state_.scenario.cluster.racks.high;
+  const std::int64_t racks = state_.spec.cluster.racks.high;
   if (racks > 0) config.rack = "rack-" + std::to_string(life_.index % racks);
   return config;
 }
@@ -212,7 +212,7 @@ client::ClientResult<client::Places> Member::find_places(const client::Partition
 // a deposed leader also calls a position out of range that lies beyond its own end.
 void Member::recover(const client::PartitionError& failed) {
   state_.judge_error(life_.node, failed.error);
-  if (failed.error.code == ErrorCode::corrupt_message && state_.scenario.disk.spare_last_copy) return;  // it will be repaired
+  if (failed.error.code == ErrorCode::corrupt_message && state_.spec.spare_last_copy) return;  // it will be repaired
   std::int64_t next = failed.position + 1;
   if (failed.error.code != ErrorCode::corrupt_message) {
     const auto starts = consumer_->reader().beginning_offsets({failed.partition}, deadline());

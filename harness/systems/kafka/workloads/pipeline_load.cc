@@ -111,7 +111,7 @@ class PipelineLoad {
     for (checkers::RecordAttributes& known : attributes) {
       const std::int64_t number = record_number(life_.sender, life_.sent++);
       if (spec_.keys > 0) known.key = static_cast<std::int64_t>(targets_.below(static_cast<std::uint64_t>(spec_.keys)));
-      if (spec_.keys > 0) known.timestamp = state_.since_begin(state_.now());
+      if (spec_.keys > 0) known.timestamp = state_.run.since_begin(state_.now());
       const client::ProducerRecord& result = begun.results.emplace_back(make_result(number, known.key));
       sent.push_back({state_.history_partition({result.topic, *result.partition}), checkers::no_offset, number});
     }

@@ -5,9 +5,8 @@
 
 #include "broker/client/producer/producer.h"
 #include "broker/protocol/partitioner.h"
-#include "harness/scenario/enum_names.h"
 #include "harness/systems/kafka/cluster_plan.h"
-#include "harness/systems/kafka/topic_settings.h"
+#include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/payload.h"
 #include "harness/systems/kafka/workloads/record_number.h"
 #include "runtime/sync.h"
@@ -142,7 +141,7 @@ class ProducerLoad {
     if (spec_.keys > 0) attributes.assign(records.size(), {.key = key_number});
     for (checkers::RecordAttributes& known : attributes) {
       known.tombstone = spec_.tombstones.numerator != 0 && sizes_.chance(spec_.tombstones);
-      if (compacted_) known.timestamp = state_.since_begin(state_.now());
+      if (compacted_) known.timestamp = state_.run.since_begin(state_.now());
     }
     const OperationId operation = state_.recorder.invoke_send(process_, state_.now(), records, attributes);
     if (!promises()) state_.recorder.set_acks(operation, static_cast<checkers::Acks>(acks_of(spec_.acks)));

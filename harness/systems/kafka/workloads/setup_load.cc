@@ -10,7 +10,7 @@
 #include "broker/client/consumer/consumer.h"
 #include "broker/client/producer/producer.h"
 #include "harness/run/run.h"
-#include "harness/systems/kafka/topic_settings.h"
+#include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/consumer_load.h"
 #include "harness/systems/kafka/workloads/payload.h"
 #include "harness/systems/kafka/workloads/record_number.h"
@@ -76,7 +76,7 @@ class FinalReader {
     client::ConsumerConfig config;
     config.cluster = state.cluster_config("final-reader", own_request_timeout);
     config.offset_reset = client::OffsetReset::none;
-    if (!state.scenario.pipelines.empty()) config.isolation = client::Isolation::read_committed;
+    if (!state.spec.pipelines.empty()) config.isolation = client::Isolation::read_committed;
     return config;
   }
   static client::ProducerConfig producer_config(const RunState& state) {
@@ -174,7 +174,7 @@ class FinalReader {
       std::ranges::copy(polled->records, std::back_inserter(records));
       if (!polled->records.empty()) progress_by = after(env_.clock.now(), attempt_timeout);
       for (const client::PartitionError& error : polled->errors) {
-        const bool is_lost = error.error.code == protocol::ErrorCode::corrupt_message && !state_.scenario.disk.spare_last_copy;
+        const bool is_lost = error.error.code == protocol::ErrorCode::corrupt_message && !state_.spec.spare_last_copy;
         if (error.position < 0 || !is_lost) return give_up(error.error);
         reads_.last_error = to_string(error.error);
         consumer_.seek(partition, client::Place::offset(error.position + 1));
@@ -256,7 +256,7 @@ bool insist(Env& env, RunState& state, const Wish& wish, Ask ask) {
 
 void run_setup(Env& env, RunState& state, bool& done) {
   client::Admin admin(env, state.cluster_config("setup", own_request_timeout));
-  for (const Topic& topic : state.scenario.topics) {
+  for (const Topic& topic : state.spec.topics) {
     const client::NewTopic wanted = new_topic(state.scenario, topic);
     const Wish wish{"setup", "create " + topic.name, protocol::ErrorCode::topic_already_exists};
     if (!insist(env, state, wish, [&](Time deadline) { return admin.create_topic(wanted, deadline); })) return;
@@ -272,7 +272,7 @@ void remake_topic(Env& env, RunState& state, client::Admin& admin, const std::st
                   const Uuid& id) {
   const Wish gone{node, "delete " + name, protocol::ErrorCode::unknown_topic_id};
   if (!insist(env, state, gone, [&](Time deadline) { return admin.delete_topic(id, deadline); })) return;
-  const auto topic = std::ranges::find(state.scenario.topics, name, &Topic::name);
+  const auto topic = std::ranges::find(state.spec.topics, name, &Topic::name);
   const client::NewTopic wanted = new_topic(state.scenario, *topic);
   // While all brokers are fenced there is no leader for a new partition.
   const Wish there{node, "create " + name, protocol::ErrorCode::topic_already_exists,

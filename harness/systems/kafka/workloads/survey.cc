@@ -7,7 +7,7 @@
 #include "broker/protocol/fetch.h"
 #include "broker/protocol/offset_for_leader_epoch.h"
 #include "harness/run/run.h"
-#include "harness/systems/kafka/topic_settings.h"
+#include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/setup_load.h"
 
 namespace faultline::harness {

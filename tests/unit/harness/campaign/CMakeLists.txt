@@ -1,1 +1,1 @@
-faultline_test(campaign DEPS campaign)
+faultline_test(campaign DEPS campaign kafka)

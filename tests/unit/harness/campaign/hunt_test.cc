@@ -11,6 +11,8 @@
 #include "harness/hunt/profiles.h"
 #include "harness/hunt/runner.h"
 #include "scenarios.h"
+#include "harness/systems/kafka/system.h"
+#include "harness/systems/kafka/spec/spec.h"
 
 namespace faultline::harness {
 namespace {
@@ -34,8 +36,8 @@ Cause cause_with(std::vector<std::string> symptoms) {
 TEST_CASE("hunt: every strategy makes scenarios that are valid files, in every profile") {
   RandomStream random(1);
   const std::vector<std::string> probes{"isr_grows"};
-  for (const harness::Scenario& profile : built_in_profiles()) {
-    for (const auto draw : {draw_random, draw_swarm, draw_priorities}) {
+  for (const harness::Scenario& profile : built_in_profiles(kafka_system())) {
+    for (const auto draw : {draw_random, draw_swarm}) {
       Attempt attempt = draw(profile, random.next());
       for (int i = 0; i < 5; ++i) attempt = mutate(profile, attempt, profile.duration * i / 4, probes, random);
       CHECK(harness::scenario_from(harness::write_scenario(attempt.scenario)) == attempt.scenario);
@@ -47,10 +49,11 @@ TEST_CASE("hunt: a scenario without faults gets the usual ones that suit it, and
   for (const char* more : {"", "group = [{ name = 'readers' }]\nliveness.write_stall = '1s'"}) {
     const harness::Scenario calm = small_profile(more);
     REQUIRE_FALSE(has_faults(calm));
-    const harness::Scenario profile = with_usual_faults(calm);
+    harness::Scenario profile = calm;
+    kafka_system().add_usual_faults(profile);
     CHECK(harness::scenario_from(harness::write_scenario(profile)) == profile);
-    CHECK_FALSE(promises_timing(profile));
-    CHECK(profile.chaos.families.contains("kill_coordinator") == !calm.groups.empty());
+    CHECK_FALSE(profile.system->promises_timing(profile));
+    CHECK(profile.chaos.families.contains("kill_coordinator") == !spec_of(calm).groups.empty());
     const std::vector<harness::FaultSpec> faults = draw_random(profile, 1).scenario.faults;
     CHECK_FALSE(faults.empty());
     CHECK(std::ranges::none_of(faults, harness::destroys_data, &harness::FaultSpec::kind));
@@ -75,11 +78,6 @@ TEST_CASE("hunt: mutations keep a stated fault single and in its range, and fami
     }
   }
   CHECK(times.size() > 20);
-}
-
-TEST_CASE("hunt: priorities delay nothing where a time is promised") {
-  CHECK_FALSE(draw_priorities(small_profile(), 1).scenario.faults.empty());
-  CHECK(draw_priorities(small_profile("liveness.write_stall = '1s'"), 1).scenario.faults.empty());
 }
 
 TEST_CASE("hunt: the corpus keeps what is new, and prefers what is rare") {
@@ -139,10 +137,12 @@ TEST_CASE("probes: a fault waits for its probe, and strikes its actor or its sub
 
 TEST_CASE("core: a partition that owes a majority nothing says why") {
   harness::Scenario scenario = small_profile("liveness.core = 'majority'");
-  scenario.cluster.brokers = {3, 3};
-  scenario.cluster.config["min.insync.replicas"] = {"3"};
-  CHECK(harness::run_scenario(scenario, 1).core.value().excused ==
-        std::vector<std::string>{"orders-0: the majority has 2 of its replicas, and min.insync.replicas asks for 3"});
+  spec_of(scenario).cluster.brokers = {3, 3};
+  spec_of(scenario).cluster.config["min.insync.replicas"] = {"3"};
+  const std::vector<Exemption> exemptions = harness::run_scenario(scenario, 1).exemptions;
+  REQUIRE(exemptions.size() == 1);
+  CHECK(exemptions[0].subject == "orders-0");
+  CHECK(exemptions[0].reason == "the majority has 2 of its replicas, and min.insync.replicas asks for 3");
 }
 
 }  // namespace

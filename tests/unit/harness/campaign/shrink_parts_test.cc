@@ -5,6 +5,8 @@
 
 #include "harness/scenario/draw.h"
 #include "scenarios.h"
+#include "harness/systems/kafka/system.h"
+#include "harness/systems/kafka/spec/spec.h"
 
 using namespace faultline;
 using namespace faultline::harness;
@@ -13,8 +15,9 @@ using harness::Scenario;
 namespace {
 
 const Division& division(std::string_view name) {
-  const auto found = std::ranges::find(divisions(), name, &Division::name);
-  REQUIRE(found != divisions().end());
+  static const std::vector<Division> all = divisions_of(kafka_system());
+  const Division* found = find_division(all, name);
+  REQUIRE(found != nullptr);
   return *found;
 }
 
@@ -69,7 +72,7 @@ restart_after = "1s"
 
 TEST_CASE("shrink: brokers behind one that is left out move up, and faults follow them") {
   const Scenario smaller = without("servers", cluster(), {1});
-  CHECK(smaller.cluster.brokers == harness::Range<std::int64_t>{3, 3});
+  CHECK(spec_of(smaller).cluster.brokers == harness::Range<std::int64_t>{3, 3});
   CHECK(smaller.faults[0].node == "broker-1");
   CHECK(smaller.faults[1].node == "broker-2");
   CHECK(harness::problems_of(smaller).empty());
@@ -90,12 +93,12 @@ TEST_CASE("shrink: controllers that are processes of their own are left out one 
 
 TEST_CASE("shrink: a topic goes with its last partition, a group of clients with its last node") {
   const Scenario fewer = without("partitions", cluster(), {0, 1, 3});
-  REQUIRE(fewer.topics.size() == 1);
-  CHECK(fewer.topics[0].partitions.low == 1);
+  REQUIRE(spec_of(fewer).topics.size() == 1);
+  CHECK(spec_of(fewer).topics[0].partitions.low == 1);
   CHECK(fewer.faults[2].node == "leader of orders-0");
   const Scenario alone = without("clients", cluster(), {0, 3});
-  CHECK(alone.admins.empty());
-  CHECK(alone.producers[0].count == 2);
+  CHECK(spec_of(alone).admins.empty());
+  CHECK(spec_of(alone).producers[0].count == 2);
   CHECK(alone.faults[1].peer == "writer-1");
 }
 
@@ -107,20 +110,20 @@ TEST_CASE("shrink: a setting that is left out has the value that it has in a fil
                                          "mover actions preferred_leader"});
   const Scenario smaller = without("settings", cluster(), {0, 2, 5});
   CHECK_FALSE(smaller.buggify);
-  CHECK(smaller.cluster.config.empty());
-  CHECK(smaller.producers[0].keys == 5);
-  CHECK(smaller.admins[0].actions == std::vector{harness::AdminAction::reassign});
-  CHECK(without("settings", cluster(), {4, 5}).admins[0].actions == harness::Admin{}.actions);
+  CHECK(spec_of(smaller).cluster.config.empty());
+  CHECK(spec_of(smaller).producers[0].keys == 5);
+  CHECK(spec_of(smaller).admins[0].actions == std::vector{harness::AdminAction::reassign});
+  CHECK(spec_of(without("settings", cluster(), {4, 5})).admins[0].actions == harness::Admin{}.actions);
 }
 
 TEST_CASE("shrink: fewer copies promise less, once a fault takes records from a disk") {
   Scenario fewer = cluster();
-  fewer.cluster.config.clear();
-  CHECK(promises_as_much(fewer, cluster()));
+  spec_of(fewer).cluster.config.clear();
+  CHECK(kafka_system().may_shrink_to(fewer, cluster(), "lost-write"));
   fewer.faults[0].kind = harness::FaultKind::lying_flush;
-  CHECK_FALSE(promises_as_much(fewer, cluster()));
+  CHECK_FALSE(kafka_system().may_shrink_to(fewer, cluster(), "lost-write"));
   fewer.faults[0].kind = harness::FaultKind::power_loss;
-  CHECK(promises_as_much(fewer, cluster()));
-  fewer.topics[0].config["flush.messages"] = {"1000"};
-  CHECK_FALSE(promises_as_much(fewer, cluster()));
+  CHECK(kafka_system().may_shrink_to(fewer, cluster(), "lost-write"));
+  spec_of(fewer).topics[0].config["flush.messages"] = {"1000"};
+  CHECK_FALSE(kafka_system().may_shrink_to(fewer, cluster(), "lost-write"));
 }

@@ -8,6 +8,8 @@
 #include "base/random.h"
 #include "harness/shrink/parts.h"
 #include "scenarios.h"
+#include "harness/systems/kafka/system.h"
+#include "harness/systems/kafka/spec/spec.h"
 
 using namespace faultline;
 using namespace faultline::harness;
@@ -75,7 +77,7 @@ FirstFailing first_of(Fails fails) {
 // Whether none of the parts can go by itself.
 template <class Fails>
 bool is_minimal(const Smallest& smallest, Fails fails) {
-  for (const Division& division : divisions()) {
+  for (const Division& division : divisions_of(kafka_system())) {
     for (std::size_t i = 0; i < division.count(smallest.scenario); ++i) {
       std::vector<bool> out(division.count(smallest.scenario));
       out[i] = true;
@@ -108,7 +110,7 @@ TEST_CASE("shrink: what is left still fails, and none of it can be left out") {
     // Either of two causes will do: which of them stays depends on what was tried first.
     const auto fails = [&](const Scenario& scenario, std::uint64_t) {
       return (has_all(scenario, one) || has_all(scenario, other)) &&
-             (!needs_setting || scenario.cluster.config.contains("min.insync.replicas"));
+             (!needs_setting || spec_of(scenario).cluster.config.contains("min.insync.replicas"));
     };
     const Smallest smallest = find_smallest(busy(faults), 1, first_of(fails), {});
     CHECK(smallest.minimal);
@@ -116,7 +118,7 @@ TEST_CASE("shrink: what is left still fails, and none of it can be left out") {
     CHECK(is_minimal(smallest, fails));
     const Ids left = ids_of(smallest.scenario);
     CHECK((left == one || left == other));
-    const harness::ReadScenario read = harness::read_scenario(harness::write_scenario(smallest.scenario), "");
+    const harness::ReadScenario read = harness::read_scenario(harness::kafka_system(), harness::write_scenario(smallest.scenario), "");
     CHECK(read.problems.empty());
     CHECK(read.scenario == smallest.scenario);
   }
@@ -124,7 +126,7 @@ TEST_CASE("shrink: what is left still fails, and none of it can be left out") {
 
 TEST_CASE("shrink: a failure that needs nothing is left with a broker alone") {
   const Smallest smallest = find_smallest(busy(8), 1, first_of([](const auto&, auto) { return true; }), {});
-  Scenario nothing;
+  Scenario nothing(harness::kafka_system());
   nothing.name = "trial";
   nothing.duration = 1ms;
   CHECK(smallest.scenario == nothing);

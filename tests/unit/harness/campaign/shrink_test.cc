@@ -71,7 +71,7 @@ TEST_CASE("shrink: a record that was lost needs the flush that lied and the powe
   REQUIRE(shrunk->scenario.faults.size() == 2);
   CHECK(has(shrunk->scenario, FaultKind::lying_flush));
   CHECK(has(shrunk->scenario, FaultKind::power_loss));
-  CHECK(shrunk->scenario.producers.size() == 1);
+  CHECK(spec_of(shrunk->scenario).producers.size() == 1);
   CHECK(shrunk->needs.size() == 3);
   CHECK(shrunk->scenario.expect.finding == "lost-write");
   CHECK(shown > 0);
@@ -84,7 +84,7 @@ TEST_CASE("shrink: a record that was lost needs the flush that lied and the powe
 TEST_CASE("shrink: a seed that does not fail, or not by that rule, is refused") {
   Scenario calm = lying_disk();
   calm.faults.clear();
-  calm.checks.require.min_acknowledged = 1'000'000;
+  spec_of(calm).checks.require.min_acknowledged = 1'000'000;
   const Result<Shrunk> nothing = shrink(calm, 1, two_jobs());
   REQUIRE_FALSE(nothing.has_value());
   CHECK(nothing.error().detail == "the run tested nothing, and a smaller one would prove less");

@@ -200,14 +200,14 @@ TEST_CASE("reason: a failure that needs a planted mistake is not shrunk to one t
   scenario.bugs = {"kip-101"};
   ShrinkOptions options;
   options.run = [](const harness::Scenario& run, std::uint64_t) {
-    return run.bugs.empty() && !run.producers.empty() ? RunOutcome{} : RunOutcome{.failed = {"lost-write"}};
+    return run.bugs.empty() && !spec_of(run).producers.empty() ? RunOutcome{} : RunOutcome{.failed = {"lost-write"}};
   };
   CHECK(shrink(scenario, 1, options).value().needs == std::vector<std::string>{"bug kip-101", "producer writer"});
 }
 
 TEST_CASE("reason: a bound stays with the cluster and the load of which it was promised") {
   harness::Scenario scenario = unsynced_topic();
-  scenario.cluster.brokers = {3, 3};
+  spec_of(scenario).cluster.brokers = {3, 3};
   ShrinkOptions options;
   options.run = [](const harness::Scenario&, std::uint64_t) { return RunOutcome{.failed = {"property-broken"}}; };
   CHECK(shrink(scenario, 1, options).value().needs ==

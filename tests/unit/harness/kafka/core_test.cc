@@ -7,6 +7,9 @@
 #include "harness/scenario/draw.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/cluster_plan.h"
+#include "harness/systems/kafka/system.h"
+#include "harness/systems/kafka/spec/spec.h"
+#include "bare_run.h"
 
 using namespace faultline;
 using namespace faultline::harness;
@@ -14,7 +17,7 @@ using namespace faultline::harness;
 namespace {
 
 Scenario scenario_of(const std::string& text) {
-  ReadScenario read = read_scenario(text, "core");
+  ReadScenario read = read_scenario(kafka_system(), text, "core");
   for (const Problem& problem : read.problems) UNSCOPED_INFO(to_string(problem, "core"));
   REQUIRE(read.problems.empty());
   return read.scenario;
@@ -61,7 +64,8 @@ metadata::ClusterImage image_of(const Partitioned& partition, bool first_is_fenc
 std::size_t demanded_of(const Partitioned& partition, const std::string& more = {}) {
   const Scenario scenario = scenario_of(std::string(three) + more);
   sim::World world({});
-  const RunState state(scenario, 1, world);
+  BareRun bare(scenario, 1, world);
+  const RunState& state = bare.state;
   return demanded(state, last_two, image_of(partition)).size();
 }
 
@@ -74,7 +78,7 @@ TEST_CASE("core: a majority of the voters and of the brokers, no more, and every
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
       INFO(cluster << ", seed " << seed);
       sim::World world({});
-      const Core core = draw_core(RunState(scenario, seed, world), nullptr);
+      const Core core = draw_core(BareRun(scenario, seed, world).state, nullptr);
       REQUIRE(core.servers.size() + core.rest.size() == server_names(scenario).size());
       for (const std::string& server : core.rest) REQUIRE_FALSE(core.has(server));
       REQUIRE(core.brokers() == broker_names(scenario).size() / 2 + 1);
@@ -91,7 +95,8 @@ TEST_CASE("core: seeds differ in whom they freeze and how, and one seed always d
   std::set<Freeze> ways;
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     sim::World world({});
-    const RunState state(scenario, seed, world);
+    BareRun bare(scenario, seed, world);
+    const RunState& state = bare.state;
     const Core core = draw_core(state, nullptr);
     REQUIRE(draw_core(state, nullptr).rest == core.rest);
     frozen.insert(core.rest);
@@ -117,7 +122,7 @@ TEST_CASE("core: that one is drawn to which most is promised") {
   std::size_t promised = 0;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     sim::World world({});
-    promised += draw_core(RunState(scenario, seed, world), &image).has("broker-2") ? 1U : 0U;
+    promised += draw_core(BareRun(scenario, seed, world).state, &image).has("broker-2") ? 1U : 0U;
   }
   REQUIRE(promised == 20);
 }
@@ -136,9 +141,8 @@ TEST_CASE("core: a cluster proves its liveness without the frozen, and then with
     const RunResult result = run_scenario(scenario, seed);
     INFO((result.findings.empty() ? "" : to_text(result.findings.front().sentence, result.history)));
     REQUIRE(result.outcome == RunResult::Outcome::valid);
-    REQUIRE(result.core.has_value());
-    REQUIRE(result.core->frozen == 1);
-    REQUIRE(result.core->demanded == 1);
+    REQUIRE(result.figure("servers_frozen") == 1);
+    REQUIRE(result.figure("partitions_demanded") == 1);
     REQUIRE(result.log.vacuity.never_read_to_end.empty());
   }
 }
@@ -161,14 +165,14 @@ TEST_CASE("core: what the core owes and does not do is no progress, and owing to
 TEST_CASE("core: a drawn scenario says which of the two it is, and where a majority cannot be told none is drawn") {
   const Scenario either = scenario_of("[cluster]\nbrokers = 3\n[liveness]\ncore = \"either\"\n");
   std::set<CoreKind> kinds;
-  for (std::uint64_t seed = 1; seed <= 20; ++seed) kinds.insert(draw(either, seed).scenario.liveness.core);
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) kinds.insert(spec_of(draw(either, seed).scenario).liveness.core);
   REQUIRE(kinds == std::set{CoreKind::all, CoreKind::majority});
   for (const char* text :
        {"[liveness]\ncore = \"majority\"\n[chaos.wipe]\n",
         "[liveness]\ncore = \"either\"\n[[fault]]\nat = \"1s\"\nkind = \"bit_rot\"\n",
         "[liveness]\ncore = \"majority\"\n[[topic]]\nname = \"t\"\n[[admin]]\nname = \"a\"\nactions = [\"change_voters\"]\n",
         "[liveness]\nmin_demanded = 1\n", "[liveness]\ncore = \"majority\"\nwrite_stall = \"1s\"\n"}) {
-    const ReadScenario read = read_scenario(text, "core");
+    const ReadScenario read = read_scenario(kafka_system(), text, "core");
     REQUIRE(read.problems.size() == 1);
     REQUIRE(read.problems.front().path.starts_with("liveness."));
   }

@@ -6,6 +6,8 @@
 #include <tuple>
 
 #include "harness/scenario/scenario_file.h"
+#include "harness/systems/kafka/system.h"
+#include "harness/systems/kafka/spec/spec.h"
 
 using namespace faultline;
 using namespace faultline::harness;
@@ -39,7 +41,7 @@ kind = "kill"
 "log.segment.bytes" = [4096, 65536]
 "log.flush.interval.messages" = { one_of = [1, 10] }
 )";
-  ReadScenario read = read_scenario(text, "stormy");
+  ReadScenario read = read_scenario(kafka_system(), text, "stormy");
   for (const Problem& problem : read.problems) UNSCOPED_INFO(to_string(problem, "stormy"));
   REQUIRE(read.problems.empty());
   return read.scenario;
@@ -56,7 +58,7 @@ TEST_CASE("draw: the faults of a run are explicit, in order of time, within the 
   const Scenario drawn = draw(stormy(), 7).scenario;
   REQUIRE(drawn.faults.size() > 20);
   REQUIRE(drawn.chaos == Chaos{});
-  REQUIRE(drawn.knobs.empty());
+  REQUIRE(spec_of(drawn).knobs.empty());
   for (std::size_t i = 0; i < drawn.faults.size(); ++i) {
     const FaultSpec& fault = drawn.faults[i];
     REQUIRE(fault.at.low == fault.at.high);
@@ -71,7 +73,7 @@ TEST_CASE("draw: the faults of a run are explicit, in order of time, within the 
 TEST_CASE("draw: a drawn scenario is a scenario file, and drawn again it is itself") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     const Scenario drawn = draw(stormy(), seed).scenario;
-    const ReadScenario read = read_scenario(write_scenario(drawn), "stormy");
+    const ReadScenario read = read_scenario(kafka_system(), write_scenario(drawn), "stormy");
     for (const Problem& problem : read.problems) UNSCOPED_INFO(to_string(problem, "stormy"));
     REQUIRE(read.problems.empty());
     REQUIRE(read.scenario == drawn);
@@ -82,7 +84,7 @@ TEST_CASE("draw: a drawn scenario is a scenario file, and drawn again it is itse
 TEST_CASE("draw: seeds differ") { REQUIRE_FALSE(draw(stormy(), 1).scenario == draw(stormy(), 2).scenario); }
 
 TEST_CASE("draw: a broker is never cut off from itself") {
-  const ReadScenario read = read_scenario(R"(duration = "60s"
+  const ReadScenario read = read_scenario(kafka_system(), R"(duration = "60s"
 [cluster]
 brokers = 3
 [[topic]]
@@ -106,7 +108,7 @@ peer = "brokers"
 }
 
 TEST_CASE("draw: a fault that can strike nothing under a seed is left out, and what is drawn is a scenario file") {
-  const ReadScenario read = read_scenario(R"(duration = "10s"
+  const ReadScenario read = read_scenario(kafka_system(), R"(duration = "10s"
 [cluster]
 brokers = [1, 3]
 [[topic]]
@@ -135,8 +137,8 @@ node = "follower of t-0"
   std::set<std::pair<std::int64_t, std::size_t>> drawn;
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {
     const Scenario one = draw(read.scenario, seed).scenario;
-    drawn.emplace(one.cluster.brokers.high, one.faults.size());
-    REQUIRE(read_scenario(write_scenario(one), "cuts").problems.empty());
+    drawn.emplace(spec_of(one).cluster.brokers.high, one.faults.size());
+    REQUIRE(read_scenario(kafka_system(), write_scenario(one), "cuts").problems.empty());
   }
   REQUIRE(drawn == std::set<std::pair<std::int64_t, std::size_t>>{{1, 1}, {2, 3}, {3, 4}});
 }
@@ -176,7 +178,7 @@ TEST_CASE("draw: taking a client away moves only the faults that hit it") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     const Scenario whole = draw(stormy(), seed).scenario;
     Scenario less = stormy();
-    less.producers[0].count = 2;
+    spec_of(less).producers[0].count = 2;
     const Scenario without = draw(less, seed).scenario;
     REQUIRE(whole.faults.size() == without.faults.size());
     for (std::size_t i = 0; i < whole.faults.size(); ++i) {
@@ -202,10 +204,10 @@ TEST_CASE("draw: the swarm switches each family, knob and client on its own, and
     const bool reset = find(drawn.scenario, "reset-0") != nullptr;
     const auto& mask = drawn.mask;
     REQUIRE(power_loss == (std::find(mask.begin(), mask.end(), "chaos.power_loss off") == mask.end()));
-    REQUIRE(drawn.scenario.producers.size() == 1);
+    REQUIRE(spec_of(drawn.scenario).producers.size() == 1);
     with_power_loss += power_loss ? 1 : 0;
     with_both += power_loss && reset ? 1 : 0;
-    with_reader += drawn.scenario.consumers.size();
+    with_reader += spec_of(drawn.scenario).consumers.size();
   }
   REQUIRE(with_power_loss > 70);
   REQUIRE(with_power_loss < 130);
@@ -236,24 +238,24 @@ TEST_CASE("draw: a knob's value is in the broker's configuration of the run") {
   scenario.swarm.clear();
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     const Scenario drawn = draw(scenario, seed).scenario;
-    const std::int64_t bytes = std::stoll(drawn.cluster.config.at("log.segment.bytes").text);
+    const std::int64_t bytes = std::stoll(spec_of(drawn).cluster.config.at("log.segment.bytes").text);
     REQUIRE(bytes >= 4096);
     REQUIRE(bytes <= 65536);
-    const std::string flush = drawn.cluster.config.at("log.flush.interval.messages").text;
+    const std::string flush = spec_of(drawn).cluster.config.at("log.flush.interval.messages").text;
     REQUIRE((flush == "1" || flush == "10"));
   }
 }
 
 TEST_CASE("draw: no seed cuts the core to a majority while an admin changes the voters") {
   Scenario scenario = stormy();
-  scenario.liveness.core = CoreKind::either;
+  spec_of(scenario).liveness.core = CoreKind::either;
   scenario.swarm.clear();
-  scenario.admins.push_back({.name = "operator", .actions = {AdminAction::change_voters}});
+  spec_of(scenario).admins.push_back({.name = "operator", .actions = {AdminAction::change_voters}});
   std::size_t cut = 0;
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     const Scenario drawn = draw(scenario, seed).scenario;
-    const bool majority = drawn.liveness.core == CoreKind::majority;
-    REQUIRE(drawn.admins.size() == (majority ? scenario.admins.size() - 1 : scenario.admins.size()));
+    const bool majority = spec_of(drawn).liveness.core == CoreKind::majority;
+    REQUIRE(spec_of(drawn).admins.size() == (majority ? spec_of(scenario).admins.size() - 1 : spec_of(scenario).admins.size()));
     cut += majority ? 1 : 0;
   }
   REQUIRE(cut > 10);
@@ -262,19 +264,19 @@ TEST_CASE("draw: no seed cuts the core to a majority while an admin changes the 
 
 TEST_CASE("draw: seeds have clusters of different shapes") {
   Scenario scenario = stormy();
-  scenario.cluster.brokers = {2, 5};
-  scenario.cluster.voters = {1, 3};
-  scenario.cluster.dedicated_controllers = {false, true};
-  scenario.cluster.racks = {0, 2};
-  scenario.topics.front().partitions = {1, 3};
+  spec_of(scenario).cluster.brokers = {2, 5};
+  spec_of(scenario).cluster.voters = {1, 3};
+  spec_of(scenario).cluster.dedicated_controllers = {false, true};
+  spec_of(scenario).cluster.racks = {0, 2};
+  spec_of(scenario).topics.front().partitions = {1, 3};
   std::set<std::tuple<std::int64_t, bool, std::int64_t, std::int64_t>> shapes;
   for (std::uint64_t seed = 1; seed <= 1000; ++seed) {
     const Scenario drawn = draw(scenario, seed).scenario;
-    const Cluster& cluster = drawn.cluster;
+    const Cluster& cluster = spec_of(drawn).cluster;
     REQUIRE(cluster.racks.low == cluster.racks.high);
     REQUIRE(cluster.dedicated_controllers.low == cluster.dedicated_controllers.high);
     shapes.emplace(cluster.brokers.high, cluster.dedicated_controllers.high, cluster.racks.high,
-                   drawn.topics.front().partitions.high);
+                   spec_of(drawn).topics.front().partitions.high);
   }
   REQUIRE(shapes.size() == 4 * 2 * 3 * 3);
 }

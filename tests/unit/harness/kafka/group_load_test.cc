@@ -3,6 +3,8 @@
 #include "harness/run/run.h"
 #include "harness/scenario/draw.h"
 #include "harness/scenario/scenario_file.h"
+#include "harness/systems/kafka/system.h"
+#include "harness/systems/kafka/spec/spec.h"
 
 using namespace faultline;
 using namespace faultline::harness;
@@ -19,7 +21,7 @@ liveness = { ownership = "1500ms" }
 )";
 
 Scenario groups_with(const std::vector<std::string>& settings) {
-  const ReadScenario read = read_scenario(with_groups, "groups", settings);
+  const ReadScenario read = read_scenario(kafka_system(), with_groups, "groups", settings);
   for (const Problem& problem : read.problems) UNSCOPED_INFO(to_string(problem, "groups"));
   REQUIRE(read.problems.empty());
   return read.scenario;
@@ -60,7 +62,7 @@ TEST_CASE("groups: faults find members and coordinators, and the explicit scenar
       { at = "2s", kind = "kill", when = "producer_ends", node = "actor" }])"});
   const RunResult result = run_scenario(scenario, 1);
   CHECK(result.ordered.size() == 4);
-  const ReadScenario again = read_scenario(write_scenario(result.drawn), "groups");
+  const ReadScenario again = read_scenario(kafka_system(), write_scenario(result.drawn), "groups");
   REQUIRE(again.problems.empty());
   CHECK(run_scenario(again.scenario, 1).hash == result.hash);
 }
@@ -69,7 +71,7 @@ TEST_CASE("groups: the swarm takes a pipeline's topic away with it, unless a cli
   const Scenario scenario = groups_with({"swarm=['clients']", "group[0].topics=['out']"});
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {
     const Scenario drawn = draw(scenario, seed).scenario;
-    CHECK(drawn.topics.size() == (drawn.pipelines.empty() && drawn.groups.empty() ? 1 : 2));
+    CHECK(spec_of(drawn).topics.size() == (spec_of(drawn).pipelines.empty() && spec_of(drawn).groups.empty() ? 1 : 2));
   }
 }
 
@@ -85,7 +87,7 @@ TEST_CASE("groups: a key without effect, and a fault that finds nothing, are mis
       {"chaos.stop={ node = 'actor', when = 'member_joins' }", "strikes servers only"}};
   for (const auto& [setting, message] : mistakes) {
     INFO(setting);
-    const ReadScenario read = read_scenario(with_groups, "groups", std::vector{setting});
+    const ReadScenario read = read_scenario(kafka_system(), with_groups, "groups", std::vector{setting});
     REQUIRE(read.problems.size() == 1);
     CHECK_THAT(read.problems.front().message, Catch::Contains(message));
   }

@@ -3,6 +3,9 @@
 #include <catch2/catch.hpp>
 
 #include "harness/systems/kafka/run_state.h"
+#include "harness/systems/kafka/system.h"
+#include "harness/systems/kafka/spec/spec.h"
+#include "bare_run.h"
 
 using namespace faultline;
 using namespace faultline::harness;
@@ -38,9 +41,10 @@ TEST_CASE("remade topics: each incarnation has a name and a life of its own, and
 }
 
 TEST_CASE("remade topics: a record without a certain answer may turn up in the next topic, one that was acknowledged may not") {
-  const Scenario scenario;
+  const Scenario scenario(harness::kafka_system());
   sim::World world({});
-  RunState state(scenario, 1, world);
+  BareRun bare(scenario, 1, world);
+  RunState& state = bare.state;
   state.remade.stands("t", first);
   const checkers::PartitionIndex old_log = state.history_partition(partition, first);
   const checkers::PartitionIndex new_log = state.history_partition(partition, second);
@@ -61,9 +65,10 @@ TEST_CASE("remade topics: a record without a certain answer may turn up in the n
 }
 
 TEST_CASE("remade topics: what is known of a topic ends with it, and a consumer's place is one in all of its logs") {
-  const Scenario scenario;
+  const Scenario scenario(harness::kafka_system());
   sim::World world({});
-  RunState state(scenario, 1, world);
+  BareRun bare(scenario, 1, world);
+  RunState& state = bare.state;
   state.remade.stands("t", first);
   const checkers::PartitionIndex old_log = state.history_partition(partition);
   state.acknowledged[partition][3] = 7;

@@ -1,12 +1,12 @@
+#include "harness/systems/kafka/system.h"
+#include "harness/systems/kafka/spec/spec.h"
 
-TEST_CASE("scenario file: acks may be a number, and files of older programs are read") {
-  const std::string text = R"(
-cluster = { brokers = 3, dedicated_controllers = true }
-topic = [{ name = "t" }]
-producer = [{ name = "p", acks = 1 }]
-fault = [{ at = "1s", kind = "kill", node = "controller-2" }, { at = "2s", kind = "split", id = "split-0", node = "broker-1" }]
-)";
-  const ReadScenario read = read_scenario(text, "old");
-  REQUIRE(read.problems.empty());
-  CHECK(read.scenario.faults.at(0).node == "controller-1002");
+TEST_CASE("scenario file: acks may be a number, and an old key names the new one") {
+  const auto problem_of = [](const std::string& text) {
+    const ReadScenario read = read_scenario(kafka_system(), text, "old");
+    return read.problems.empty() ? "" : read.problems.front().message;
+  };
+  CHECK(problem_of("topic = [{ name = 't' }]\nproducer = [{ name = 'p', acks = 1 }]").empty());
+  CHECK(problem_of("cluster.controllers_apart = true") == "'controllers_apart' is now called 'dedicated_controllers'");
+  CHECK(problem_of("exhibit = []") == "'exhibit' is now called 'bug'");
 }

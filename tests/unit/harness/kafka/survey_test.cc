@@ -12,6 +12,9 @@
 #include "broker/client/consumer/consumer.h"
 #include "broker/client/producer/producer.h"
 #include "cluster_world.h"
+#include "harness/systems/kafka/system.h"
+#include "harness/systems/kafka/spec/spec.h"
+#include "bare_run.h"
 
 using namespace faultline;
 using namespace faultline::harness;
@@ -57,9 +60,10 @@ Records read(Env& env, const client::ClusterConfig& config) {
 /// The anomalies found when `mislead` has changed what was read, and what the trial knows.
 std::vector<std::string> found_after(const std::function<void(Records&, RunState&)>& mislead) {
   ClusterWorld cluster(brokers);
-  Scenario scenario;
-  scenario.cluster.brokers = {brokers + 1, brokers + 1};  // names count from 0 there, from 1 here
-  RunState state(scenario, 1, cluster.world);
+  Scenario scenario(harness::kafka_system());
+  spec_of(scenario).cluster.brokers = {brokers + 1, brokers + 1};  // names count from 0 there, from 1 here
+  BareRun bare(scenario, 1, cluster.world);
+  RunState& state = bare.state;
   cluster.as_client([&](Env& env) {
     const client::ClusterConfig config = state.cluster_config("reader", 2s);
     write(env, config);

@@ -8,6 +8,8 @@
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/built_in_scenarios.h"
 #include "harness/systems/kafka/workloads/record_number.h"
+#include "harness/systems/kafka/system.h"
+#include "harness/systems/kafka/spec/spec.h"
 
 using namespace faultline;
 using namespace faultline::harness;
@@ -15,7 +17,7 @@ using namespace faultline::harness;
 namespace {
 
 Scenario read(std::string_view text, const std::vector<std::string>& settings = {}) {
-  ReadScenario read = read_scenario(text, "trial", settings);
+  ReadScenario read = read_scenario(kafka_system(), text, "trial", settings);
   for (const Problem& problem : read.problems) UNSCOPED_INFO(to_string(problem, "trial"));
   REQUIRE(read.problems.empty());
   return read.scenario;
@@ -75,8 +77,8 @@ TEST_CASE("trial: without faults everything is acknowledged, read, and valid") {
   REQUIRE(tested.acknowledged_read == tested.acknowledged);
   REQUIRE(tested.indefinite == 0);
   REQUIRE(tested.never_read_to_end.empty());
-  REQUIRE(result.broker_starts == 2);  // the second is the audit's
-  REQUIRE(result.records_looked_up >= tested.acknowledged);
+  REQUIRE(result.figure("broker_starts") == 2);  // the second is the audit's
+  REQUIRE(result.figure("records_looked_up") >= tested.acknowledged);
 }
 
 TEST_CASE("trial: the history tells of every record who sent it, and with which key") {
@@ -162,8 +164,8 @@ TEST_CASE("trial: servers do rare things, and wake their fibers in any order, wh
 TEST_CASE("trial: taking one client away changes nothing in what the others send") {
   const Scenario whole = read(calm);
   Scenario less = whole;
-  less.producers[0].count = 1;
-  less.consumers.clear();
+  spec_of(less).producers[0].count = 1;
+  spec_of(less).consumers.clear();
   const auto with = sends_of(run_scenario(whole, 4), 0);
   const auto without = sends_of(run_scenario(less, 4), 0);
   const std::size_t common = std::min(with.size(), without.size());
@@ -218,7 +220,7 @@ TEST_CASE("trial: clients find a broker again that keeps coming back under anoth
   const RunResult result = run_scenario(read(std::string(calm) + move + "\"1s\"\n" + move + "\"2s\"\n"), 1);
   INFO(first_finding(result));
   REQUIRE(result.outcome == RunResult::Outcome::valid);
-  REQUIRE(result.broker_starts == 4);
+  REQUIRE(result.figure("broker_starts") == 4);
   const auto moved =
       std::find_if(result.faults.begin(), result.faults.end(), [](const auto& f) { return f.kind == "rename_host"; });
   REQUIRE(moved != result.faults.end());

@@ -4,8 +4,11 @@
 #include <cstdlib>
 #include <stdexcept>
 
-#include "harness/property/rapidcheck.h"
+#include "harness/systems/kafka/property/rapidcheck.h"
 #include "runtime/sync.h"
+#include "harness/systems/kafka/system.h"
+#include "harness/systems/kafka/spec/spec.h"
+#include "harness/campaign/files.h"
 
 using namespace faultline;
 using namespace faultline::property;
@@ -53,13 +56,13 @@ TEST_CASE("property: one that holds is asked of every seed, in this process") {
 }
 
 TEST_CASE("property: one of a cluster that is false is shrunk, and the printed scenario fails again") {
-  const auto starts_for_audit_only = [](const harness::RunResult& run) { return run.broker_starts == 2; };
+  const auto starts_for_audit_only = [](const harness::RunResult& run) { return run.figure("broker_starts") == 2; };
   const CheckResult result = check_property(lone_broker, {1, 10}, starts_for_audit_only);
   INFO(result);
   REQUIRE_FALSE(result);
   REQUIRE(result.counterexample->scenario.faults.size() == 1);
   CHECK(result.counterexample->scenario.faults[0].kind == harness::FaultKind::kill);
-  CHECK(result.counterexample->scenario.producers.size() == 1);
+  CHECK(spec_of(result.counterexample->scenario).producers.size() == 1);
   const std::uint64_t seed = result.counterexample->seed;
   const std::string printed = result.text.substr(result.text.find("\n\n"));
   CHECK(check_property(printed, {seed, seed}, starts_for_audit_only, {.shrink_for = 0s}).counterexample.has_value());
@@ -88,6 +91,15 @@ TEST_CASE("property: a world of one's own is shrunk, whether its predicate is fa
   CHECK_THAT(result.text, Contains(way == 0 ? "is false" : way == 1 ? "b again" : "signal 6"));
 }
 
+TEST_CASE("property: the page of a failure tells of the predicate") {
+  const auto once = [](const sim::Options& options, Faults& faults) { return starts_of_b(options, faults) == 1 ? "" : "b again"; };
+  const auto never = [](const harness::RunResult&) { return "too slow for us"; };
+  REQUIRE_THAT(check_property(two_nodes, {1, 10}, once, {.out = "own"}).text, Catch::EndsWith("# report: own/report.html\n"));
+  CHECK_THAT(harness::load_text("own/report.txt").value(), Contains("b again") && Contains("was killed"));
+  REQUIRE_FALSE(check_property(lone_broker, {1, 1}, never, {.shrink_for = {}, .out = "cluster"}));
+  CHECK_THAT(harness::load_text("cluster/report.txt").value(), Contains("too slow for us"));
+}
+
 TEST_CASE("property: a test that cannot test anything does not pass") {
   const auto refused = [](const CheckResult& result) { return result || result.counterexample ? "" : result.text; };
   const auto runs = [](const sim::Options& options, Faults& faults) { return starts_of_b(options, faults) > 0; };
@@ -97,11 +109,12 @@ TEST_CASE("property: a test that cannot test anything does not pass") {
   CHECK_THAT(refused(check_property("system.servers = ['c']", {1, 3}, runs)), Contains("no such node"));
   CHECK_THAT(refused(check_property("system.servers = ['a', 'a']", {1, 3}, runs)), Contains("is taken"));
   CHECK_THAT(refused(check_property("duraton = '1s'", {1, 3}, runs)), Contains("did you mean 'duration'"));
-  CHECK_THAT(refused(check_property(lone_broker, {1, 3}, runs)), Contains("no [system]"));
-  CHECK_THAT(refused(check_property(two_nodes, {1, 3}, keeps_all_rules)), Contains("builds its world"));
-  for (const std::string line : {"cluster.brokers = 3", "chaos.stop = {}", "chaos.kill.node = 'active controller'"}) {
-    CHECK_THAT(refused(check_property("system.servers = ['a']\n" + line, {1, 3}, runs)), Contains("does not go with [system]"));
-  }
+  CHECK_THAT(refused(check_property(lone_broker, {1, 3}, runs)), Contains("system.servers"));
+  CHECK_THAT(refused(check_property(two_nodes, {1, 3}, keeps_all_rules)), Contains("unknown key 'system'"));
+  const auto with = [&](const std::string& line) { return refused(check_property("system.servers = ['a']\n" + line, {1, 3}, runs)); };
+  CHECK_THAT(with("cluster.brokers = 3"), Contains("unknown key 'cluster'"));
+  CHECK_THAT(with("chaos.stop = {}"), Contains("needs the help of the system"));
+  CHECK_THAT(with("chaos.kill.node = 'active controller'"), Contains("unknown node"));
 }
 
 TEST_CASE("property: RapidCheck draws valid scenarios, and shrinks them by our steps") {
@@ -115,6 +128,6 @@ TEST_CASE("property: RapidCheck draws valid scenarios, and shrinks them by our s
   REQUIRE_FALSE(passed);
   REQUIRE(last.faults.size() == 1);
   CHECK(last.faults[0].at.low == 0s);
-  CHECK(last.cluster.brokers.high == 1);
+  CHECK(spec_of(last).cluster.brokers.high == 1);
   CHECK_THAT(rc::toString(last), Contains("kind = \"kill\""));
 }

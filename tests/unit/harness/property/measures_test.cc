@@ -1,6 +1,8 @@
 // [[property]]: each measure is kept by a calm cluster, and broken by the fault that it is there for.
 #include <catch2/catch.hpp>
 
+#include "harness/scenario/scenario_file.h"
+#include "harness/systems/kafka/system.h"
 #include "harness/property/check.h"
 
 using namespace faultline;
@@ -10,15 +12,16 @@ namespace {
 
 // What is wrong with the scenario, or else with its run.
 std::string verdict_on(const std::string& property, const std::string& fault = {}) {
-  const Given given(R"(
+  const harness::ReadScenario read = harness::read_scenario(harness::kafka_system(), R"(
 duration = "3s"
 cluster.brokers = 3
 topic = [{ name = "orders" }, { name = "idle" }]
 producer = [{ name = "writer", topics = ["orders"], every = "40ms", batch = 2, in_flight = 20 }]
 consumer = [{ name = "reader", topics = ["orders"] }]
 property = [{)" + property +
-                    "}]\n" + (fault.empty() ? "" : "fault = [{at = '1s', " + fault + "}]"));
-  return given.problems.empty() ? keeps_all_rules(harness::run_scenario(given.scenario, 1)).complaint : given.problems;
+                    "}]\n" + (fault.empty() ? "" : "fault = [{at = '1s', " + fault + "}]"), "property");
+  if (!read.problems.empty()) return to_string(read.problems.front(), "scenario");
+  return keeps_all_rules(harness::run_scenario(read.scenario, 1)).complaint;
 }
 
 constexpr auto stalled_disks = "kind = 'disk_stall', node = 'all brokers', for = '800ms'";

@@ -1,0 +1,51 @@
+// The system under test: one number, kept by a primary and a backup. It knows nothing of the simulator.
+//
+// An arbiter stores the view: which replica is the primary, and whether the other one is its backup. A view changes only by
+// compare-and-set. The rules, after "Vertical Paxos" (Lamport, Malkhi and Zhou, 2009):
+//
+//   - A replica begins to lead with a view in which it is alone. Only the primary or the backup of the last view may do that.
+//   - It makes the other replica its backup after it has sent it the number.
+//   - If it has a backup, it answers a client only after the backup has accepted the number. That holds for reads too: a backup
+//     that has taken over refuses, and so the old primary learns that it is deposed.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include "base/bug.h"
+#include "base/result.h"
+#include "runtime/env.h"
+
+namespace primary_backup {
+
+/// The planted mistake.
+inline constexpr faultline::Bug stale_read{"stale-read", "the primary answers a read without asking its backup",
+                                           "it asks, because the backup may have taken over"};
+
+/// Every request and every response.
+struct Message {
+  enum class Kind : std::uint32_t { read, write, replicate, ping, get_view, change_view, ok, refused };
+
+  Kind kind = Kind::ok;
+  std::uint16_t primary = 0;     // of a view
+  std::uint16_t has_backup = 0;  // of a view
+  std::uint64_t view = 0;
+  std::uint64_t sequence = 0;  // of a replicated number, within its view
+  std::int64_t value = 0;
+};
+
+/// Replica 0 and replica 1 are on the hosts "replica-0" and "replica-1", and the arbiter on "arbiter".
+std::string replica_host(int replica);
+
+/// Is told the view that a replica has installed as the primary; `leads` is false when it stops serving.
+using Observer = std::function<void(bool leads, const Message& view)>;
+
+void run_arbiter(faultline::Env& env);
+void run_replica(faultline::Env& env, int self, const Observer& observer);
+
+/// Sends a request. Errors: whatever happened to the connection; the request may have taken effect then.
+faultline::Result<Message> call(faultline::Env& env, const std::string& host, const Message& request,
+                                faultline::Duration timeout);
+
+}  // namespace primary_backup

@@ -1,0 +1,71 @@
+#include "harness/campaign/tested_rows.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+
+#include "reports/text.h"
+
+namespace faultline::harness {
+namespace {
+
+checkers::Vacuity total_vacuity(const std::map<std::uint64_t, SeedReport>& seeds) {
+  checkers::Vacuity sum;
+  for (const auto& [seed, report] : seeds) {
+    const checkers::Vacuity& one = report.vacuity;
+    sum.operations += one.operations;
+    sum.sends += one.sends;
+    sum.polls += one.polls;
+    sum.ok += one.ok;
+    sum.failed += one.failed;
+    sum.indefinite += one.indefinite;
+    sum.acknowledged += one.acknowledged;
+    sum.acknowledged_read += one.acknowledged_read;
+    sum.sent_acks_0 += one.sent_acks_0;
+    sum.sent_acks_0_read += one.sent_acks_0_read;
+    sum.records_read += one.records_read;
+    sum.ok_polls += one.ok_polls;
+    sum.faults += one.faults;
+    sum.faults_overlapping += one.faults_overlapping;
+    sum.partitions = std::max(sum.partitions, one.partitions);
+  }
+  return sum;
+}
+
+std::vector<Figure> total_figures(const std::map<std::uint64_t, SeedReport>& seeds) {
+  std::vector<Figure> sums;
+  for (const auto& [seed, report] : seeds) {
+    for (const Figure& figure : report.figures) {
+      const auto sum = std::ranges::find(sums, figure.id, &Figure::id);
+      if (sum == sums.end()) {
+        sums.push_back(figure);
+      } else {
+        sum->count += figure.count;
+      }
+    }
+  }
+  return sums;
+}
+
+}  // namespace
+
+std::vector<reports::Row> tested_rows(const std::map<std::uint64_t, SeedReport>& seeds) {
+  std::vector<reports::Row> rows;
+  if (std::ranges::any_of(seeds, [](const auto& seed) { return seed.second.is_log; }))
+    rows = reports::vacuity_rows(total_vacuity(seeds));
+  if (const std::vector<Figure> figures = total_figures(seeds); !figures.empty())
+    rows.push_back({"counted", figures_text(figures), rows.empty()});
+  // The exemptions of one seed are named. Those of many seeds are counted by their reason.
+  std::map<std::string, std::uint64_t> reasons;
+  for (const auto& [seed, report] : seeds) {
+    for (const Exemption& exemption : report.exemptions) {
+      if (seeds.size() == 1) rows.push_back({"not demanded", exemption.subject + ": " + exemption.reason});
+      if (seeds.size() > 1) ++reasons[exemption.reason];
+    }
+  }
+  for (const auto& [reason, times] : reasons) rows.push_back({"not demanded", fmt::format("{}: {}", times, reason)});
+  return rows;
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,34 @@
+// What a run has reached, as a set of abstract states (after Meng et al., "Greybox Fuzzing of Distributed Systems", CCS 2023).
+//
+// The deployment says what its states are (Deployment::abstract_states()). Two probes in a row on one node are a state as well.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+
+#include "harness/run/run.h"
+
+namespace faultline::harness {
+
+/// A hash, the same in every build.
+using State = std::uint64_t;
+/// Each with the time of the workload at which it was first reached.
+using States = std::map<State, Duration>;
+
+class Coverage {
+ public:
+  /// Options under which a run fills this. Requires: this outlives the run.
+  RunOptions listeners();
+
+  const States& states() const { return states_; }
+  const std::set<std::string_view>& probes() const { return probes_; }
+
+ private:
+  States states_;
+  std::set<std::string_view> probes_;
+  std::map<std::string, State> last_probes_;  // by node
+};
+
+}  // namespace faultline::harness

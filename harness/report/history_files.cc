@@ -1,0 +1,69 @@
+#include "harness/report/history_files.h"
+
+#include <fmt/format.h>
+#include <algorithm>
+#include <iterator>
+#include <set>
+#include "checkers/formats/history_jsonl.h"
+#include "reports/spacetime.h"
+#include "reports/text.h"
+#include "reports/timeline.h"
+
+namespace faultline::harness {
+namespace {
+
+// Kinds of findings that get a timeline; the first of each kind.
+constexpr std::size_t max_timelines = 6;
+
+// A picture has to fit on a screen. Of the operations it shows only the witness; the timeline has those around it.
+constexpr reports::SceneLimits picture_limits{.max_operations = 0, .max_faults = 8, .max_events = 12};
+
+std::vector<RunEvent> events_between(std::span<const RunEvent> events, Weight least, Weight most) {
+  std::vector<RunEvent> chosen;
+  std::ranges::copy_if(events, std::back_inserter(chosen),
+                       [&](const RunEvent& one) { return one.weight >= least && one.weight <= most; });
+  return chosen;
+}
+
+// The first finding that operations of clients show says most in a picture.
+std::string picture_of(const RunResult& result, std::span<const RunEvent> events) {
+  const auto shown = std::ranges::find_if(result.findings, [](const checkers::Finding& one) { return !one.witness.empty(); });
+  return reports::spacetime_dot(result.history, shown == result.findings.end() ? result.findings.front() : *shown,
+                                events_between(events, Weight::notable, Weight::alarming), picture_limits);
+}
+
+// A timeline has the lines that the servers would have logged. The other events say the same in other words.
+std::string timelines_of(const RunResult& result, std::span<const RunEvent> events) {
+  const std::vector<RunEvent> logged = events_between(events, Weight::detail, Weight::detail);
+  std::string text;
+  std::set<std::string> kinds;
+  for (const checkers::Finding& finding : result.findings) {
+    if (kinds.size() == max_timelines || !kinds.insert(finding.anomaly).second) continue;
+    text += fmt::format("{}{}:\n", text.empty() ? "" : "\n", finding.anomaly);
+    text += reports::timeline_text(result.history, finding, logged);
+  }
+  return text;
+}
+
+std::string witnesses_of(const RunResult& result) {
+  std::string text;
+  for (const checkers::Finding& finding : result.findings) {
+    text += fmt::format("{}: {}\n", finding.anomaly, to_text(finding.sentence, result.history.names));
+    for (const std::uint32_t index : finding.witness) {
+      const reports::Operation& operation = result.operations.at(index);
+      text += fmt::format("  {} to {}  {}: {}\n", checkers::seconds_text(operation.begin), checkers::seconds_text(operation.end),
+                          operation.lane, operation.text);
+    }
+  }
+  return text;
+}
+
+}  // namespace
+
+HistoryFiles history_files(const RunResult& result, std::span<const RunEvent> events) {
+  if (!result.is_log) return {"", witnesses_of(result), ""};
+  return {formats::write_history(result.history), timelines_of(result, events),
+          result.findings.empty() ? "" : picture_of(result, events)};
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,86 @@
+// LinearizableHistory: records what the clients of a run ask of an object, and judges it with the linearizability checker.
+//
+//   const std::size_t operation = history.invoke({.kind = Kind::write, .value = 3});
+//   if (write(3)) history.ok(operation, {});
+//
+// An operation that gets neither ok() nor fail() is indefinite: it may take effect at any later time, or never. So a client that
+// times out, or is killed, has nothing to record. The models are in checkers/linearizability/models.h.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "checkers/linearizability/models.h"
+#include "harness/run/run.h"
+
+namespace faultline::harness {
+
+template <class Model>
+class LinearizableHistory {
+ public:
+  using Input = typename Model::Input;
+  using Output = typename Model::Output;
+
+  explicit LinearizableHistory(Run& run, Model model = {}) : run_(run), model_(std::move(model)) {}
+
+  /// The client whose code is running begins an operation. Returns: its number.
+  std::size_t invoke(Input input) {
+    const sim::NodeId client = run_.world.current_node();
+    const Time now = run_.since_begin(run_.world.now());
+    operations_.push_back({.process = static_cast<std::int32_t>(client.value()),
+                           .invoke_index = events_++,
+                           .input = std::move(input),
+                           .source = static_cast<std::uint32_t>(operations_.size())});
+    shown_.push_back({.lane = run_.world.name_of(client), .begin = now, .end = now, .outcome = checkers::Outcome::indefinite});
+    return operations_.size() - 1;
+  }
+
+  void ok(std::size_t operation, Output output) {
+    operations_[operation].outcome = linearizability::Outcome::ok;
+    operations_[operation].output = std::move(output);
+    operations_[operation].completion_index = events_++;
+    end(operation, checkers::Outcome::ok);
+  }
+
+  /// The operation has certainly had no effect.
+  void fail(std::size_t operation) { end(operation, checkers::Outcome::fail); }
+
+  /// Call it from Deployment::check(). A run in which no operation succeeded is vacuous.
+  void check() {
+    std::vector<Operation> possible;
+    std::uint64_t succeeded = 0;
+    for (const Operation& operation : operations_) {
+      reports::Operation& shown = shown_[operation.source];
+      const Output* output = operation.ok() ? &operation.output : nullptr;
+      shown.text = to_text(model_.describe(operation.input, output), checkers::Names());
+      shown.writes = !model_.observes(operation.input, output);
+      if (shown.outcome != checkers::Outcome::fail) possible.push_back(operation);
+      if (operation.ok()) ++succeeded;
+    }
+    const linearizability::Result judged = linearizability::check(model_, possible);
+    const bool is_tolerated = std::ranges::count(run_.scenario.tolerate, checkers::anomaly::not_linearizable) > 0;
+    run_.report(to_verdict(judged, is_tolerated));
+    if (succeeded == 0) run_.report({.anomaly = std::string(checkers::anomaly::vacuous), .sentence = "no operation succeeded"});
+    run_.result.figures.push_back({"operations", "operations", operations_.size()});
+    run_.result.figures.push_back({"operations_ok", "of them ok", succeeded});
+    run_.result.operations = std::move(shown_);
+  }
+
+ private:
+  using Operation = linearizability::Operation<Input, Output>;
+
+  void end(std::size_t operation, checkers::Outcome outcome) {
+    shown_[operation].outcome = outcome;
+    shown_[operation].end = run_.since_begin(run_.world.now());
+  }
+
+  Run& run_;
+  const Model model_;
+  std::vector<Operation> operations_;
+  std::vector<reports::Operation> shown_;  // the same, as a page has them
+  std::uint32_t events_ = 0;
+};
+
+}  // namespace faultline::harness

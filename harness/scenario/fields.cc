@@ -1,0 +1,77 @@
+#include "harness/scenario/fields.h"
+
+#include <algorithm>
+
+#include "base/suggest.h"
+
+namespace faultline::harness {
+
+const Fields::Field* Fields::find(std::string_view key) const {
+  const auto found = std::ranges::find(fields_, key, &Field::key);
+  return found == fields_.end() ? nullptr : &*found;
+}
+
+Fields& Fields::table(std::string_view key, const Limits& limits) {
+  if (const Field* field = find(key)) return *field->table;
+  fields_.push_back({key, limits, nullptr, nullptr, nullptr, std::make_unique<Fields>()});
+  return *fields_.back().table;
+}
+
+void Fields::put_last(std::string_view key) {
+  const auto field = std::ranges::find(fields_, key, &Field::key);
+  std::rotate(field, field + 1, fields_.end());
+}
+
+void Fields::read(const Source& source) const {
+  if (source.node.kind != Node::Kind::table) return source.expected("a table");
+  for (const Field& field : fields_) {
+    const Node* node = source.node.find(field.key);
+    if (node == nullptr && field.limits.required && source.problems.all_was_parsed())
+      source.problems.unreadable(path_below(source.path, field.key), source.node.at, "missing");
+    if (node == nullptr) continue;
+    const Source value = source.below(field.key, *node, field.limits);
+    field.table != nullptr ? field.table->read(value) : field.read(value, field.value);
+  }
+  for (const Node::Entry& entry : source.node.entries) {
+    if (find(entry.key) != nullptr) continue;
+    rest_ != nullptr ? read_rest_(source.below(entry.key, entry.value), entry.key, rest_) : refuse(source, entry);
+  }
+}
+
+void Fields::refuse(const Source& source, const Node::Entry& entry) const {
+  for (const auto& [old_key, key] : renamed_) {
+    if (old_key != entry.key) continue;
+    return source.problems.unknown_key(source.path, entry, key, "'" + entry.key + "' is now called '" + std::string(key) + "'");
+  }
+  std::vector<std::string_view> known;
+  for (const Field& field : fields_) known.push_back(field.key);
+  source.problems.unknown_key(source.path, entry, closest_word(entry.key, known), unknown_word("key", entry.key, known));
+}
+
+Node Fields::write(const Fields& defaults) const {
+  static const Fields none;
+  Node written;
+  for (const Field& field : fields_) {
+    const Field* standard = defaults.find(field.key);
+    Node value =
+        field.table != nullptr ? field.table->write(standard != nullptr ? *standard->table : none) : field.write(field.value);
+    const bool is_default =
+        field.table != nullptr ? value.entries.empty() : standard != nullptr && value == standard->write(standard->value);
+    if (is_default && !field.limits.required) continue;
+    value.is_fixed = field.limits.fixed || field.limits.required;
+    written.entries.push_back({std::string(field.key), std::move(value)});
+  }
+  if (rest_ != nullptr) std::ranges::move(write_rest_(rest_).entries, std::back_inserter(written.entries));
+  return written;
+}
+
+bool Spec::operator==(const Spec& other) const {
+  const auto written = [](Spec spec) {
+    Fields fields;
+    spec.add_to(fields);
+    return fields.write({});
+  };
+  return written(*this) == written(other);
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,62 @@
+// Problems: collects what is wrong with a scenario, first while its file is read and then while its values are checked.
+//
+// It remembers where each value stands, so that a later check can point at a line. It also remembers which values could not be
+// read: a check does not complain about what rests on them.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/scenario/document.h"
+
+namespace faultline::harness {
+
+/// The path of the value under `key` in the table at `path`: "chaos.kill".
+std::string path_below(const std::string& path, std::string_view key);
+/// The path of an item of an array: "fault[2]".
+std::string item_path(std::string_view array, std::size_t index);
+/// "unknown key 'x'; did you mean 'y'?"
+std::string unknown_word(std::string_view what, std::string_view word, const std::vector<std::string_view>& known);
+
+class Problems {
+ public:
+  // --- for checks ---
+
+  /// Reports the value at `path`, unless it is already reported as unreadable.
+  void add(std::string path, std::string message);
+  /// Whether the value at `path` was read, with all that is in it.
+  bool was_read(std::string_view path) const;
+  /// Whether `key` was read in each table of `array`.
+  bool each_was_read(std::string_view array, std::string_view key) const;
+  bool all_was_read() const { return unread_.empty(); }
+  std::size_t count() const { return found_.size(); }
+
+  /// A system sets it if an unreadable value decides which nodes there are. Then the nodes that faults name are not checked.
+  bool nodes_are_unknown = false;
+
+  // --- for the reader ---
+
+  void note_position(const std::string& path, Position at) { positions_[path] = at; }
+  void unreadable(const std::string& path, Position at, std::string message);
+  /// `path`: of the table in which the key stands. `meant`: the key that the author may have meant.
+  void unknown_key(const std::string& path, const Node::Entry& entry, std::string_view meant, std::string message);
+  /// A problem of the syntax. A value that is missing may have been in that statement.
+  void unparsed(Problem problem);
+  bool all_was_parsed() const { return all_was_parsed_; }
+
+  /// In the order of the file.
+  std::vector<Problem> take() &&;
+
+ private:
+  Position position_of(std::string path) const;
+
+  std::vector<Problem> found_;
+  std::map<std::string, Position> positions_;
+  std::vector<std::string> unread_;
+  bool all_was_parsed_ = true;
+};
+
+}  // namespace faultline::harness

@@ -1,0 +1,174 @@
+// The values of a scenario's file: how each C++ type is read from the document, and how it is written back.
+//
+// Reading never stops at the first problem, so that a user sees all that is wrong in a file at once.
+#pragma once
+
+#include <cstdint>
+#include <limits>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+#include "base/random.h"
+#include "base/time.h"
+#include "harness/scenario/document.h"
+#include "harness/scenario/problems.h"
+#include "harness/scenario/range.h"
+
+namespace faultline::harness {
+
+/// What a value must satisfy by itself. The bounds of a duration are nanoseconds; they hold for both ends of a range, and for each
+/// item of an array.
+struct Limits {
+  std::int64_t min = 0;
+  std::int64_t max = std::numeric_limits<std::int64_t>::max();
+  bool required = false;
+  bool names_rule = false;  // the text is the name of a finding (checkers/rules.h)
+  bool fixed = false;       // the shrinker does not set it back to its default: it is a name, a size, a time or a check
+};
+
+inline constexpr Limits required{.required = true};
+inline constexpr Limits at_least_one{.min = 1};
+inline constexpr Limits any_sign{.min = std::numeric_limits<std::int64_t>::min()};
+inline constexpr Limits fixed{.fixed = true};
+
+/// A value of a system's configuration, as text, whatever its type in the file.
+struct ConfigText {
+  std::string text;
+
+  bool operator==(const ConfigText&) const = default;
+};
+
+/// A table of the file whose keys are free.
+template <class T>
+using Named = std::map<std::string, T, std::less<>>;
+
+/// The words by which an enumeration is written. To use one in a file, declare `EnumNames<E> names_of(E)` beside it.
+template <class Enum>
+using EnumNames = std::span<const std::pair<Enum, std::string_view>>;
+
+template <class Enum>
+std::string_view name_of(Enum value) {
+  for (const auto& [candidate, name] : names_of(value)) {
+    if (candidate == value) return name;
+  }
+  return "?";
+}
+
+/// A value that is being read.
+struct Source {
+  Problems& problems;
+  const Node& node;
+  std::string path;  // "fault[2].restart_after"
+  Limits limits{};
+
+  void complain(std::string message) const;
+  /// "expected `what`, got ...".
+  void expected(const std::string& what) const;
+  Source item(std::size_t index) const;
+  Source below(std::string_view key, const Node& value, const Limits& its_limits = {}) const;
+  /// Whether the value is an array. Complains if it is not.
+  bool is_array() const;
+  /// The place of the value among `words`. Complains if it is none of them.
+  std::optional<std::size_t> one_of(const std::vector<std::string_view>& words) const;
+  /// The entries of a table of settings. Their names may have dots, which TOML takes for tables in tables.
+  std::vector<std::pair<std::string, Source>> settings() const;
+};
+
+void read_value(const Source& source, std::string& value);
+void read_value(const Source& source, bool& value);
+void read_value(const Source& source, std::int64_t& value);
+void read_value(const Source& source, std::uint64_t& value);
+void read_value(const Source& source, Duration& value);
+void read_value(const Source& source, Ratio& value);
+void read_value(const Source& source, ConfigText& value);
+
+Node array_of(std::vector<Node> items);
+Node node_of(std::string_view value);
+inline Node node_of(const std::string& value) { return node_of(std::string_view(value)); }
+Node node_of(bool value);
+Node node_of(std::int64_t value);
+Node node_of(std::uint64_t value);
+Node node_of(Duration value);
+Node node_of(Ratio value);
+Node node_of(const ConfigText& value);
+
+template <class Enum>
+  requires std::is_enum_v<Enum>
+void read_value(const Source& source, Enum& value) {
+  std::vector<std::string_view> words;
+  for (const auto& [candidate, name] : names_of(value)) words.push_back(name);
+  if (const std::optional<std::size_t> place = source.one_of(words)) value = names_of(value)[*place].first;
+}
+
+template <class Enum>
+  requires std::is_enum_v<Enum>
+Node node_of(Enum value) {
+  return node_of(name_of(value));
+}
+
+template <class T>
+void read_value(const Source& source, Range<T>& value) {
+  if (source.node.kind != Node::Kind::array) {
+    read_value(source, value.low);
+    value.high = value.low;
+    return;
+  }
+  if (source.node.items.size() != 2) return source.complain("expected one value, or two: [lowest, highest]");
+  read_value(source.item(0), value.low);
+  read_value(source.item(1), value.high);
+  if (source.problems.was_read(source.path) && value.low > value.high)
+    source.complain("expected [lowest, highest], got the higher one first");
+}
+
+template <class T>
+Node node_of(const Range<T>& value) {
+  if (value.low == value.high) return node_of(value.low);
+  return array_of({node_of(value.low), node_of(value.high)});
+}
+
+template <class T>
+void read_value(const Source& source, std::optional<T>& value) {
+  read_value(source, value.emplace());
+}
+
+/// No value is written as an empty table, which differs from every value.
+template <class T>
+Node node_of(const std::optional<T>& value) {
+  return value ? node_of(*value) : Node();
+}
+
+template <class T>
+void read_value(const Source& source, std::vector<T>& values) {
+  if (!source.is_array()) return;
+  values.clear();
+  for (std::size_t i = 0; i < source.node.items.size(); ++i) read_value(source.item(i), values.emplace_back());
+}
+
+template <class T>
+Node node_of(const std::vector<T>& values) {
+  Node list = array_of({});
+  list.is_list = true;
+  for (const T& value : values) list.items.push_back(node_of(value));
+  return list;
+}
+
+template <class T>
+void read_value(const Source& source, Named<T>& values) {
+  values.clear();
+  for (const auto& [name, setting] : source.settings()) read_value(setting, values[name]);
+}
+
+template <class T>
+Node node_of(const Named<T>& values) {
+  Node table;
+  for (const auto& [name, value] : values) table.entries.push_back({name, node_of(value)});
+  return table;
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,403 @@
+#include "harness/systems/kafka/deployment.h"
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "broker/log/trace_points.h"
+#include "broker/replica/trace_points.h"
+#include "harness/systems/kafka/broker_host.h"
+#include "harness/systems/kafka/cluster_plan.h"
+#include "harness/systems/kafka/damage_guard.h"
+#include "harness/systems/kafka/explain/server_log.h"
+#include "harness/systems/kafka/judge.h"
+#include "harness/systems/kafka/majority_proof.h"
+#include "harness/systems/kafka/monitors/abstract_states.h"
+#include "harness/systems/kafka/monitors/cluster_monitor.h"
+#include "harness/systems/kafka/monitors/log_monitor.h"
+#include "harness/systems/kafka/monitors/property_monitor.h"
+#include "harness/systems/kafka/monitors/retention_monitor.h"
+#include "harness/systems/kafka/monitors/snapshot.h"
+#include "harness/systems/kafka/monitors/transaction_monitor.h"
+#include "harness/systems/kafka/sole_topic.h"
+#include "harness/systems/kafka/spec/targets.h"
+#include "harness/systems/kafka/system.h"
+#include "harness/systems/kafka/workloads/admin_load.h"
+#include "harness/systems/kafka/workloads/consumer_load.h"
+#include "harness/systems/kafka/workloads/group_load.h"
+#include "harness/systems/kafka/workloads/pipeline_load.h"
+#include "harness/systems/kafka/workloads/producer_load.h"
+#include "harness/systems/kafka/workloads/setup_load.h"
+#include "quorum/node/trace_points.h"
+
+namespace faultline::harness {
+namespace {
+
+constexpr Duration voting_request_life = 10s;  // with all attempts, and copies on their way
+constexpr Duration start_time = 20ms;
+constexpr Duration audit_restart = 10ms;
+constexpr Duration audit_time = 5s;
+
+/// Whether a client had a record acknowledged, sent one with acks=0, or read one.
+bool achieved_anything(const checkers::LogHistory& history) {
+  return std::ranges::any_of(history.operations, [](const checkers::LogOperation& operation) {
+    const bool moves_records = operation.kind == checkers::OperationKind::send || operation.kind == checkers::OperationKind::poll;
+    return moves_records && operation.told() == checkers::Outcome::ok && operation.record_count > 0;
+  });
+}
+
+class ClusterDeployment final : public KafkaDeployment {
+ public:
+  explicit ClusterDeployment(Run& run)
+      : run_(run),
+        world_(run.world),
+        spec_(spec_of(run.scenario)),
+        state_(run),
+        monitor_(state_),
+        cluster_monitor_(state_),
+        retention_(state_) {
+    // Servers are the first nodes of the world.
+    broker_on = [this](sim::NodeId node) { return node.value() < hosts_.size() ? hosts_[node.value()]->broker() : nullptr; };
+    world_.on_event([this](const sim::TraceEvent& traced) {
+      log_trace_event(state_, traced);
+      if (const auto batch = event_in<BatchOutOfOrder>(traced)) check_refusal(traced.node, *batch);
+      if (const auto change = event_in<quorum::LeaderChanged>(traced); change && change->leads) check_election();
+      if (traced.point != nullptr) check_retention(traced);
+    });
+    if (spec_.checks.invariants) {
+      world_.on_points(
+          {&WatermarkMoved::point, &LogCheckpointed::point, &MemberProposed::point}, [this](const sim::TraceEvent& traced) {
+            if (const auto moved = event_in<WatermarkMoved>(traced)) check_soon(moved->directory);
+            if (const auto saved = event_in<LogCheckpointed>(traced)) check_soon(saved->directory);
+            if (const auto member = event_in<MemberProposed>(traced)) {
+              state_.vouched_for.emplace(partition_in(member->directory), member->partition_epoch, member->broker_epoch);
+            }
+          });
+    }
+    add_servers();
+    add_clients();
+    world_.set_damage_filter([this](sim::NodeId node, std::string_view path, sim::FaultKind kind) {
+      return damage_guard_.allows(*hosts_.at(node.value()), path, kind);
+    });
+  }
+
+  bool set_up() override {
+    // Topics are spread over the brokers that there are: all of them first.
+    const bool brokers_serve = run_.wait_until([this] { return all_brokers_serve(); }, within(run_.scenario.liveness_bound));
+    world_.restart(setup_, Duration{});
+    is_set_up_ = brokers_serve && run_.wait_until([this] { return topics_exist_; }, within(run_.scenario.liveness_bound));
+    return is_set_up_;
+  }
+
+  void start_workload() override {
+    tell_topics_apart();
+    properties_.start();
+    at_work_ = true;
+  }
+
+  void stop_workload() override {
+    // The final reader writes and reads by itself later on: that a calm cluster works says nothing of the workload.
+    clients_achieved_ = achieved_anything(state_.recorder.history());
+    if (core_) {  // the clients work on meanwhile
+      run_.events.add_phase("phase.majority", "a majority heals, the rest is frozen");
+      core_->draw();
+      run_.heal();
+      majority_has_failed_ = !core_->run();
+    }
+    state_.stopping = true;
+    demand_progress_of_groups(state_);
+    if (core_) core_->thaw();
+  }
+
+  void settle() override {
+    if (majority_has_failed_) return;
+    const Time deadline = within(run_.scenario.liveness_bound);
+    const auto all_finished = [this] {
+      for (const auto& client : clients_) {
+        if (world_.is_running(client->node)) return false;
+      }
+      return true;
+    };
+    world_.run_for(start_time);  // what was down starts, sees that the trial is over, and ends
+    clients_finished_ = run_.wait_until(all_finished, deadline);
+    if (!clients_finished_) return;
+    run_.events.add_phase("phase.prove", "the clients have finished: each partition must take a write and be read to its end");
+    world_.restart(reader_, Duration{});
+    if (!run_.wait_until([this] { return reads_.done; }, deadline)) return;
+    const std::vector<TopicPartition> all = state_.partitions_of({});
+    const auto any_broker = [](std::int32_t) { return true; };
+    const auto converged = [&] {
+      const std::vector<RunningServer> servers = running_servers(hosts_);
+      not_converged_ = not_converged(all, servers, any_broker);
+      if (not_converged_.empty()) not_converged_ = not_as_asked(run_.scenario, all, servers);
+      return not_converged_.empty();
+    };
+    run_.wait_until(converged, deadline);
+  }
+
+  void audit() override {
+    at_work_ = false;
+    state_.auditing = true;
+    proved_ = world_.now();
+    run_.events.add_phase(audit_phase, "the audit: all servers lose power once more");
+    if (!spec_.checks.invariants) return;
+    check_producers();
+    std::uint64_t starts = 0;
+    cluster_monitor_.before_power_loss(running_servers(hosts_));
+    for (const auto& host : hosts_) {
+      starts += host->starts() + 1;
+      host->before_end();
+      world_.crash(host->node());
+      world_.restart(host->node(), audit_restart);
+    }
+    run_.wait_until([&] { return broker_starts() >= starts && all_brokers_serve(); }, within(audit_time));
+    if (is_cluster(run_.scenario)) cluster_monitor_.judge_recovered(monitor_.recovered());
+  }
+
+  void check() override {
+    if (is_set_up_) properties_.judge(on_samples);
+    std::vector<Figure>& figures = run_.result.figures;
+    figures.push_back({"broker_starts", "starts of servers", broker_starts()});
+    figures.push_back({"monitor_checks", "checks of logs", monitor_.checks()});
+    figures.push_back({"records_looked_up", "acknowledged records looked up in recovered logs",
+                       monitor_.records_looked_up() + cluster_monitor_.records_looked_up()});
+    if (core_ && is_set_up_) core_->add_to(run_.result);
+    judge(state_, {.retention = retention_,
+                   .reads = reads_,
+                   .not_converged = not_converged_,
+                   .core_failure = core_ ? core_->failure() : Shortfall(),
+                   .proof = {run_.began(), std::min(proved_, world_.now())},
+                   .set_up = is_set_up_,
+                   .clients_finished = clients_finished_,
+                   .clients_achieved = clients_achieved_});
+  }
+
+  NodeNames resolve(std::string_view role) const override {
+    const Target target = *parse_target(role);
+    std::vector<std::string> names;
+    std::vector<std::int32_t> ids = ids_of(target, running_servers(hosts_), state_.damage);
+    // No fault takes the disk of a server that is just being made a voter: of two voters, both are needed to take one out again.
+    if (target.kind == Target::Kind::replaceable_broker) {
+      std::erase_if(ids, [this](std::int32_t id) {
+        const auto asked = state_.asked_to_vote.find(id);
+        return asked != state_.asked_to_vote.end() && world_.now() < after(asked->second, voting_request_life);
+      });
+    }
+    for (const auto& host : hosts_) {
+      if (std::find(ids.begin(), ids.end(), host->node_id()) != ids.end()) names.push_back(host->name());
+    }
+    return names;
+  }
+
+  std::string server_with_id(std::int32_t id) const override {
+    const auto host = std::ranges::find_if(hosts_, [&](const auto& one) { return one->node_id() == id; });
+    return host == hosts_.end() ? std::string() : (*host)->name();
+  }
+
+  void before_end(const std::string& node) override {
+    if (!spec_.checks.invariants) return;
+    cluster_monitor_.check(running_servers(hosts_));
+    for (const auto& host : hosts_) {
+      if (host->name() == node) host->before_end();
+    }
+  }
+
+  void on_fault(const FaultSpec& fault, const std::string& node) override {
+    if (fault.kind == FaultKind::stop) return host_of(node).stop(fault.restart_after->low);
+    if (fault.kind == FaultKind::rename_host) return host_of(node).move();
+    monitor_.forget(host_of(node).node_id());
+    create_topics_again(fault.restart_after->low);
+  }
+
+  // Logs that move and elections are checked as soon as they do.
+  void on_tick() override {
+    for (const auto& host : hosts_) host->tick();
+    if (!spec_.checks.invariants) return;
+    cluster_monitor_.check(running_servers(hosts_));
+    const bool calm = state_.stopping || (!core_ && run_.faults_in_force().empty());
+    transactions_.check(state_, running_servers(hosts_), calm);
+  }
+
+  std::vector<reports::Row> status() const override { return status_of(snapshot_of(state_, running_servers(hosts_))); }
+  std::vector<std::uint64_t> abstract_states() const override { return states_of(snapshot_of(state_, running_servers(hosts_))); }
+
+ private:
+  void add_servers() {
+    for (Server& server : *plan_cluster(run_.scenario, state_.seed)) {
+      hosts_.push_back(std::make_unique<BrokerHost>(state_, monitor_, cluster_monitor_.votes(), std::move(server)));
+      BrokerHost& host = *hosts_.back();
+      const sim::NodeId node = world_.add_node(host.name(), host.hosts(), [&host](Env& env) { host.run(env); });
+      host.set_node(node);
+      state_.recorder.names().nodes[host.node_id()] = host.name();
+    }
+  }
+
+  void add_clients() {
+    std::uint32_t number = 0;
+    for (const Producer& spec : spec_.producers) {
+      add_group(spec.name, spec.count, [this, &spec, &number](Client& client) {
+        return
+            [this, &spec, &client, own = number++](Env& env) { run_producer(env, state_, spec, client.name, own, client.count); };
+      });
+    }
+    for (const Consumer& spec : spec_.consumers) {
+      add_group(spec.name, spec.count, [this, &spec](Client& client) {
+        return [this, &spec, &client](Env& env) { run_consumer(env, state_, spec, client.name, client.count); };
+      });
+    }
+    for (const Admin& spec : spec_.admins) {
+      add_group(spec.name, spec.count, [this, &spec](Client& client) {
+        return [this, &spec, &client](Env& env) { run_admin(env, state_, spec, client.name, client.count); };
+      });
+    }
+    for (const Group& spec : spec_.groups) add_members(spec, number, run_group_member);
+    for (const Pipeline& spec : spec_.pipelines) add_members(spec, number, run_pipeline_member);
+    setup_ = run_.add_node("setup", [this](Env& env) { run_setup(env, state_, topics_exist_); });
+    reader_ = run_.add_node("final-reader", [this, number](Env& env) {
+      run_final_reads(env, state_, "final-reader", number, state_.partitions_of({}), reads_);
+    });
+    if (spec_.liveness.core != CoreKind::all) core_.emplace(state_, hosts_, number + 1);
+  }
+
+  struct Client {
+    std::string name;
+    sim::NodeId node = sim::no_node;
+    std::uint64_t count = 0;  // over all its starts: records sent, or the starts themselves
+  };
+
+  template <class MakeProgram>
+  void add_group(const std::string& name, std::int64_t count, MakeProgram make_program) {
+    for (std::int64_t i = 0; i < count; ++i) {
+      clients_.push_back(std::make_unique<Client>());
+      Client& client = *clients_.back();
+      client.name = name + "-" + std::to_string(i);
+      client.node = run_.add_node(client.name, make_program(client));
+    }
+  }
+
+  template <class Kind>
+  void add_members(const Kind& spec, std::uint32_t& number, void (*program)(Env&, RunState&, const Kind&, MemberLife&)) {
+    std::int64_t index = 0;
+    add_group(spec.name, spec.count, [&](Client& client) {
+      MemberLife& life = state_.groups.members[client.name];
+      life.node = client.name;
+      life.index = index++;
+      life.sender = number++;
+      return [this, &spec, &life, program](Env& env) { program(env, state_, spec, life); };
+    });
+  }
+
+  Time within(Duration time) const { return after(world_.now(), time); }
+
+  void check_refusal(sim::NodeId node, const BatchOutOfOrder& batch) {
+    if (!spec_.checks.invariants) return;
+    for (const auto& host : hosts_) {
+      if (host->node() == node && host->broker() != nullptr) monitor_.check_refusal(*host->broker(), batch);
+    }
+  }
+
+  // Most wrong states last a millisecond, until the next sync or the next answer. So a look is taken as soon as a node has done
+  // the turn in which something moved that others rely on.
+  void check_soon(std::string_view directory) {
+    if (!at_work_) return;
+    if (moved_.empty()) world_.schedule(world_.now(), [this] { check_moved(); });
+    moved_.emplace(directory);
+  }
+
+  void check_moved() {
+    const std::vector<RunningServer> servers = running_servers(hosts_);
+    for (const std::string& log : std::exchange(moved_, {})) cluster_monitor_.check_one(partition_in(log), servers, monitor_);
+  }
+
+  void check_retention(const sim::TraceEvent& traced) {
+    for (const auto& host : hosts_) {
+      if (host->node() == traced.node) retention_.take_note(host->node_id(), host->broker(), traced);
+    }
+  }
+
+  // A quorum may have several leaders between two ticks.
+  void check_election() {
+    if (!at_work_ || !spec_.checks.invariants || !is_cluster(run_.scenario)) return;
+    world_.schedule(world_.now(), [this] { cluster_monitor_.check(running_servers(hosts_)); });
+  }
+
+  /// Requires: `name` is that of a broker; a scenario that aims such a fault at a client is refused.
+  BrokerHost& host_of(const std::string& name) const {
+    const auto host = std::find_if(hosts_.begin(), hosts_.end(), [&](const auto& one) { return one->name() == name; });
+    ENSURE(host != hosts_.end());
+    return **host;
+  }
+
+  // What an operator does who finds a broker without topics. A cluster's quorum still knows them.
+  void create_topics_again(Duration restart_after) {
+    if (is_cluster(run_.scenario)) return;
+    world_.kill(setup_);
+    world_.restart(setup_, restart_after);
+  }
+
+  // Those that an operator deletes and makes again are told apart from the beginning.
+  void tell_topics_apart() {
+    const bool any = any_admin_does(run_.scenario, AdminAction::recreate_topic);
+    state_.sole_topic = [this](const std::string& name) { return sole_topic(state_, name, running_servers(hosts_)); };
+    for (const Topic& topic : spec_.topics) {
+      if (any) state_.remade.stands(topic.name, newest_image(running_servers(hosts_))->topic(topic.name)->id);
+    }
+  }
+
+  // All is quiet: what a replica remembers of producers is what its log says.
+  void check_producers() {
+    for (const auto& host : hosts_) host->check_producers();
+    const auto is_checking = [](const auto& host) { return host->is_checking(); };
+    run_.wait_until([&] { return std::ranges::none_of(hosts_, is_checking); }, within(audit_time));
+  }
+
+  std::uint64_t broker_starts() const {
+    std::uint64_t starts = 0;
+    for (const auto& host : hosts_) starts += host->starts();
+    return starts;
+  }
+
+  bool all_brokers_serve() const {
+    for (const auto& host : hosts_) {
+      if (!host->serves()) return false;
+    }
+    return true;
+  }
+
+  // Constant after construction.
+  Run& run_;
+  sim::World& world_;
+  const KafkaSpec& spec_;
+  // Volatile.
+  RunState state_;
+  LogMonitor monitor_;
+  ClusterMonitor cluster_monitor_;
+  RetentionMonitor retention_;
+  TransactionMonitor transactions_;
+  Hosts hosts_;
+  PropertyMonitor properties_{state_, hosts_};
+  DamageGuard damage_guard_{state_, hosts_};
+  std::vector<std::unique_ptr<Client>> clients_;
+  sim::NodeId setup_ = sim::no_node;
+  sim::NodeId reader_ = sim::no_node;
+  FinalReads reads_;
+  Shortfall not_converged_;  // when time was up
+  std::optional<CoreProof> core_;
+  std::set<std::string> moved_;  // logs, since the last look at them
+  Time proved_ = no_deadline;
+  bool topics_exist_ = false;
+  bool is_set_up_ = false;
+  bool majority_has_failed_ = false;
+  bool clients_finished_ = false;
+  bool clients_achieved_ = false;
+  bool at_work_ = false;  // from the first client to the audit
+};
+
+}  // namespace
+
+std::unique_ptr<Deployment> KafkaSystem::deploy(Run& run) const { return std::make_unique<ClusterDeployment>(run); }
+
+}  // namespace faultline::harness

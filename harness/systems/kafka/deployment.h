@@ -1,0 +1,28 @@
+// A Kafka cluster in one run, as far as an observer may use it. deployment.cc has the phases.
+#pragma once
+
+#include <functional>
+
+#include "harness/run/run.h"
+#include "harness/systems/kafka/spec/property_bounds.h"
+
+namespace faultline {
+class Broker;
+}
+
+namespace faultline::harness {
+
+/// The process on a node; nullptr if the node is a client, or its process has not opened its files.
+using BrokerOn = std::function<Broker*(sim::NodeId node)>;
+
+class KafkaDeployment : public Deployment {
+ public:
+  /// Requires: it is that of a scenario of Kafka.
+  static KafkaDeployment& of(Deployment& deployment) { return dynamic_cast<KafkaDeployment&>(deployment); }
+
+  BrokerOn broker_on;
+  /// Told at the end what was measured for each [[property]]. May be null.
+  OnSamples on_samples;
+};
+
+}  // namespace faultline::harness

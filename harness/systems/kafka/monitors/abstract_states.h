@@ -1,0 +1,23 @@
+// A snapshot of a cluster as a hunt and `run --live` take it.
+//
+// A state leaves out names and numbers, and keeps relations: which replica is ahead of its leader, which voter is in an older
+// term. Otherwise every run would be new to the hunt.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "harness/hunt/coverage.h"
+#include "harness/systems/kafka/monitors/snapshot.h"
+
+namespace faultline::harness {
+
+State state_of(const Snapshot::Partition& partition);
+State quorum_state_of(const Snapshot& snapshot);
+/// That of the quorum, then that of each partition.
+std::vector<State> states_of(const Snapshot& snapshot);
+
+/// A row for the quorum, and one for each partition.
+std::vector<reports::Row> status_of(const Snapshot& snapshot);
+
+}  // namespace faultline::harness

@@ -1,0 +1,47 @@
+#include "harness/systems/kafka/property/check.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace faultline::property {
+namespace {
+
+class JudgedCluster final : public harness::KafkaSystem {
+ public:
+  explicit JudgedCluster(const ClusterPredicate& predicate) : predicate_(predicate) {}
+
+  // Most predicates are false of a run in which no client achieved anything. That is another failure, which the shrinker tells by
+  // the finding "vacuous" in front.
+  harness::RunResult run(const harness::DrawnScenario& drawn, const harness::RunOptions& options) const override {
+    harness::RunResult result = KafkaSystem::run(drawn, options);
+    std::optional<checkers::Finding> finding = finding_of([&] { return predicate_(result); });
+    std::erase_if(result.findings, [&](const auto& other) { return !finding || other.anomaly != checkers::anomaly::vacuous; });
+    result.counts.clear();
+    result.outcome = finding ? harness::RunResult::Outcome::safety : harness::RunResult::Outcome::valid;
+    if (!finding) return result;
+    result.counts.push_back({finding->anomaly, true, 1});
+    result.findings.push_back(*std::move(finding));
+    return result;
+  }
+
+  // A predicate does not ask whether a loss is tolerated.
+  void forbid_loss(harness::Scenario&) const override {}
+
+ private:
+  const ClusterPredicate& predicate_;
+};
+
+}  // namespace
+
+CheckResult check_property(const Given& given, harness::SeedRange seeds, const ClusterPredicate& predicate,
+                           const CheckOptions& options) {
+  return check_runs(JudgedCluster(predicate), harness::kafka_system(), given, seeds, options);
+}
+
+Judgement keeps_all_rules(const harness::RunResult& run) {
+  if (run.findings.empty()) return true;
+  const checkers::Finding& first = run.findings.front();
+  return {first.anomaly + "/" + first.variant, first.anomaly + ": " + to_text(first.sentence, run.history.names)};
+}
+
+}  // namespace faultline::property

@@ -1,0 +1,21 @@
+// check_property() for a Kafka cluster (harness/property/check.h).
+//
+//   REQUIRE(check_property(scenario, {1, 100}, [](const harness::RunResult& run) { return run.log.count("duplicate") == 0; }));
+#pragma once
+
+#include "harness/property/check.h"
+#include "harness/systems/kafka/spec/spec.h"
+#include "harness/systems/kafka/system.h"
+
+namespace faultline::property {
+
+using ClusterPredicate = std::function<Judgement(const harness::RunResult& run)>;
+
+/// Only the predicate decides: a broken rule is no failure by itself.
+CheckResult check_property(const Given& given, harness::SeedRange seeds, const ClusterPredicate& predicate,
+                           const CheckOptions& options = {});
+
+/// The predicate that `faultline run` has: no rule is broken, and no [[property]].
+Judgement keeps_all_rules(const harness::RunResult& run);
+
+}  // namespace faultline::property

@@ -1,0 +1,227 @@
+// What is wrong with Kafka's tables of a scenario, beyond the form of each value.
+#include <algorithm>
+#include <set>
+
+#include "broker/config/broker_config.h"
+#include "broker/config/topic_config.h"
+#include "harness/systems/kafka/spec/group_checks.h"
+#include "harness/systems/kafka/spec/property_bounds.h"
+#include "harness/systems/kafka/spec/targets.h"
+#include "harness/systems/kafka/spec/topic_settings.h"
+#include "harness/systems/kafka/system.h"
+
+namespace faultline::harness {
+namespace {
+
+class SpecChecker {
+ public:
+  SpecChecker(const Scenario& scenario, Problems& problems)
+      : scenario_(scenario),
+        spec_(spec_of(scenario)),
+        problems_(problems),
+        shape_is_known_(problems.was_read("cluster.brokers") && problems.was_read("cluster.voters") &&
+                        problems.was_read("cluster.dedicated_controllers")),
+        topics_are_known_(problems.each_was_read("topic", "name")) {}
+
+  void run() {
+    bool nodes_are_known = shape_is_known_ && topics_are_known_ && problems_.each_was_read("topic", "partitions");
+    for (const std::string_view kind : {"producer", "consumer", "admin", "group", "pipeline"})
+      nodes_are_known = nodes_are_known && problems_.each_was_read(kind, "name") && problems_.each_was_read(kind, "count");
+    problems_.nodes_are_unknown = !nodes_are_known;
+    check_names();
+    check_cluster();
+    check_config();
+    check_clients("producer", spec_.producers);
+    check_clients("consumer", spec_.consumers);
+    check_clients("group", spec_.groups);
+    check_clients("pipeline", spec_.pipelines);
+    if (topics_are_known_) check_groups(scenario_, problems_);
+    check_forbidden();
+    check_liveness();
+    check_recreation();
+    check_compaction();
+    check_clients("property", spec_.properties);
+    if (problems_.all_was_read()) check_properties(scenario_, problems_);
+  }
+
+ private:
+  void check_names() {
+    std::set<std::string> topics;
+    for (std::size_t i = 0; i < spec_.topics.size(); ++i) {
+      if (!topics.insert(spec_.topics[i].name).second) {
+        problems_.add(item_path("topic", i) + ".name", "there is another topic of this name");
+      }
+    }
+    std::set<std::string> clients{"broker", "controller"};
+    const auto check = [&](const std::string& kind, const auto& list) {
+      for (std::size_t i = 0; i < list.size(); ++i) {
+        const std::string path = item_path(kind, i) + ".name";
+        if (list[i].name.empty()) problems_.add(path, "expected a name");
+        if (!clients.insert(list[i].name).second)
+          problems_.add(path, "'" + list[i].name + "' is taken: nodes are named after it");
+      }
+    };
+    check("producer", spec_.producers);
+    check("consumer", spec_.consumers);
+    check("admin", spec_.admins);
+    check("group", spec_.groups);
+    check("pipeline", spec_.pipelines);
+  }
+
+  // Which record of a key is the last can be told only if none is appended twice or lost.
+  void check_compaction() {
+    for (std::size_t i = 0; i < spec_.pipelines.size(); ++i) {
+      const Pipeline& pipeline = spec_.pipelines[i];
+      if (pipeline.keys > 0 || !compacts(scenario_, pipeline.to)) continue;
+      problems_.add(item_path("pipeline", i), pipeline.to + " is compacted: the pipeline needs keys");
+    }
+    for (std::size_t i = 0; i < spec_.producers.size(); ++i) {
+      const Producer& producer = spec_.producers[i];
+      const std::string path = item_path("producer", i);
+      if (producer.tombstones.numerator != 0 && producer.keys == 0) problems_.add(path + ".tombstones", "tombstones need keys");
+      if (producer.keys > 0 && producer.idempotent && producer.acks == Acks::all) continue;
+      for (const Topic& topic : spec_.topics) {
+        const bool writes = producer.topics.empty() || std::ranges::count(producer.topics, topic.name) > 0;
+        if (writes && compacts(scenario_, topic.name))
+          problems_.add(path, topic.name + " is compacted: its producers need keys, idempotence and acks = \"all\"");
+      }
+    }
+  }
+
+  void check_cluster() {
+    if (!shape_is_known_) return;
+    const Cluster& cluster = spec_.cluster;
+    if (!cluster.dedicated_controllers.high && cluster.voters.high > cluster.brokers.high) {
+      problems_.add("cluster.voters", "there are more of them than brokers; say dedicated_controllers = true, or fewer");
+    }
+    for (std::size_t i = 0; i < spec_.topics.size(); ++i) {
+      if (spec_.topics[i].replication > cluster.brokers.high) {
+        problems_.add(item_path("topic", i) + ".replication", "there are not so many brokers");
+      }
+    }
+  }
+
+  void check_config() {
+    BrokerConfig broker;
+    bool fits = problems_.was_read("cluster.config");
+    for (const auto& [key, value] : spec_.cluster.config) {
+      fits = told("cluster.config." + quote_key(key), set_broker_config(broker, key, value.text)) && fits;
+    }
+    fits = fits && told("cluster.config", broker.validate());
+    BrokerConfig first = broker;
+    for (const auto& [key, value] : spec_.cluster.first_config) {
+      told("cluster.first_config." + quote_key(key), set_broker_config(first, key, value.text));
+    }
+    if (fits) told("cluster.first_config", first.validate());
+    for (const auto& [key, knob] : spec_.knobs) {
+      const std::string path = "knobs." + quote_key(key);
+      std::vector<ConfigText> values = knob.one_of;
+      if (knob.range) values = {ConfigText{std::to_string(knob.range->low)}, ConfigText{std::to_string(knob.range->high)}};
+      for (const ConfigText& value : values) {
+        BrokerConfig turned = broker;
+        if (told(path, set_broker_config(turned, key, value.text)) && fits) told(path, turned.validate());
+      }
+    }
+    for (std::size_t i = 0; i < spec_.topics.size(); ++i) {
+      TopicConfig topic;
+      for (const auto& [key, value] : spec_.topics[i].config) {
+        told(item_path("topic", i) + ".config." + quote_key(key), topic_config_table().set(topic, key, value.text));
+      }
+    }
+  }
+
+  bool told(const std::string& path, const Result<>& result) {
+    if (!result) problems_.add(path, result.error().detail);
+    return result.has_value();
+  }
+
+  template <class Client>
+  void check_clients(const std::string& kind, const std::vector<Client>& clients) {
+    if (!topics_are_known_) return;
+    std::vector<std::string_view> known;
+    for (const Topic& topic : spec_.topics) known.push_back(topic.name);
+    for (std::size_t i = 0; i < clients.size(); ++i) {
+      const std::string path = item_path(kind, i);
+      if (known.empty()) problems_.add(path, "there is no [[topic]] for it");
+      for (std::size_t j = 0; j < clients[i].topics.size(); ++j) {
+        const std::string& topic = clients[i].topics[j];
+        if (std::find(known.begin(), known.end(), topic) == known.end()) {
+          problems_.add(path + ".topics[" + std::to_string(j) + "]", unknown_word("topic", topic, known));
+        }
+      }
+    }
+  }
+
+  void check_forbidden() {
+    const Checks& checks = spec_.checks;
+    if (!checks.log && !checks.forbid.empty())
+      problems_.add("checks.forbid", "it needs the checker that 'log = false' switches off");
+    for (const std::string& name : checks.forbid) {
+      if (std::ranges::count(scenario_.tolerate, name) > 0)
+        problems_.add("checks.forbid", "'" + name + "' is also in 'tolerate'");
+    }
+    const std::string& expected = scenario_.expect.finding;
+    const bool unpromised = expected == checkers::anomaly::lost_acks_1 || expected == checkers::anomaly::lost_acks_0;
+    if (unpromised && problems_.was_read("checks.forbid") && std::ranges::count(checks.forbid, expected) == 0)
+      problems_.add("expect.finding", "'" + expected + "' is a failure only if 'checks.forbid' lists it");
+  }
+
+  // A majority can be told from outside only as long as the voters stay who they are, each with all that it has promised.
+  void check_liveness() {
+    const Liveness& liveness = spec_.liveness;
+    if (!problems_.was_read("liveness.core")) return;
+    if (liveness.core == CoreKind::all) {
+      if (liveness.min_demanded > 0) problems_.add("liveness.min_demanded", "it is demanded of core = \"majority\" only");
+      return;
+    }
+    if (liveness.write_stall.has_value()) {
+      problems_.add("liveness.write_stall", "what is frozen takes no writes: it goes with core = \"all\" only");
+    }
+    for (const FaultSpec& fault : scenario_.faults) check_against_core(fault.kind, fault);
+    for (const auto& [name, family] : scenario_.chaos.families) {
+      if (const auto kind = family_kind(name, family)) check_against_core(*kind, family);
+    }
+    // Where the seed chooses the kind of core, it chooses all servers if an admin changes the voters.
+    if (liveness.core == CoreKind::either) return;
+    if (any_admin_does(scenario_, AdminAction::change_voters))
+      problems_.add("liveness.core", "'change_voters' leaves open who is a majority of the voters: only \"all\" goes with it");
+  }
+
+  // Which topic an acknowledgement speaks of is known by how many brokers may still have part in an older one of its name.
+  void check_recreation() {
+    if (!any_admin_does(scenario_, AdminAction::recreate_topic)) {
+      if (spec_.checks.min_recreated > 0)
+        problems_.add("checks.min_recreated", "there is no [[admin]] that does 'recreate_topic'");
+      return;
+    }
+    if (!groups_of(scenario_).empty()) {
+      problems_.add(
+          "admin",
+          "'recreate_topic' does not go with groups and pipelines: a commit does not say which topic of a name it means");
+    }
+    if (any_admin_does(scenario_, AdminAction::alter_config)) {
+      problems_.add("admin", "'recreate_topic' does not go with 'alter_config', which changes min.insync.replicas");
+    }
+    if (spec_.liveness.core != CoreKind::all) {
+      problems_.add("liveness.core", "'recreate_topic' may leave a topic half made: only \"all\" goes with it");
+    }
+  }
+
+  void check_against_core(FaultKind kind, const FaultParameters& fault) {
+    if (!endangers_data(scenario_, kind, fault)) return;
+    problems_.add("liveness.core",
+                  "'" + std::string(info_of(kind).name) + "' takes from a voter what it has promised: only \"all\" goes with it");
+  }
+
+  const Scenario& scenario_;
+  const KafkaSpec& spec_;
+  Problems& problems_;
+  const bool shape_is_known_;  // of the cluster
+  const bool topics_are_known_;
+};
+
+}  // namespace
+
+void KafkaSystem::check(const Scenario& scenario, Problems& problems) const { SpecChecker(scenario, problems).run(); }
+
+}  // namespace faultline::harness

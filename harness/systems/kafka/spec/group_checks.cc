@@ -1,0 +1,48 @@
+#include "harness/systems/kafka/spec/group_checks.h"
+
+#include <algorithm>
+
+namespace faultline::harness {
+namespace {
+
+void check_members(const std::string& path, const Members& members, Problems& problems) {
+  if (members.protocols.empty()) return problems.add(path + ".protocols", "expected at least one");
+  const Members standard;
+  const auto of_consumer = std::ranges::count(members.protocols, GroupProtocol::consumer);
+  if (of_consumer == 0) {
+    const std::string unused = "it is for the protocol \"consumer\", which 'protocols' does not name";
+    if (members.regex) problems.add(path + ".regex", unused);
+    if (members.assignor != standard.assignor) problems.add(path + ".assignor", unused);
+  }
+  if (of_consumer == std::ssize(members.protocols)) {
+    const std::string instead = "under the protocol \"consumer\" the broker decides: set cluster.config.group.consumer.";
+    if (members.session_timeout != standard.session_timeout)
+      problems.add(path + ".session_timeout", instead + "session.timeout.ms");
+    if (members.heartbeat != standard.heartbeat) problems.add(path + ".heartbeat", instead + "heartbeat.interval.ms");
+  }
+  if (members.heartbeat >= members.session_timeout) problems.add(path + ".heartbeat", "expected less than 'session_timeout'");
+}
+
+void check_pipeline(const std::string& path, const Scenario& scenario, const Pipeline& pipeline, Problems& problems) {
+  check_members(path, pipeline, problems);
+  if (pipeline.versions.empty()) problems.add(path + ".versions", "expected at least one");
+  std::vector<std::string_view> known;
+  for (const Topic& topic : spec_of(scenario).topics) known.push_back(topic.name);
+  if (std::ranges::count(known, pipeline.to) == 0) problems.add(path + ".to", unknown_word("topic", pipeline.to, known));
+  const std::vector<std::string> read = topics_read_by(scenario, pipeline);
+  if (read.empty()) problems.add(path, "there is no other [[topic]] for it to read");
+  if (std::ranges::count(read, pipeline.to) > 0) problems.add(path + ".to", "the pipeline would read what it writes");
+}
+
+}  // namespace
+
+void check_groups(const Scenario& scenario, Problems& problems) {
+  for (std::size_t i = 0; i < spec_of(scenario).groups.size(); ++i) {
+    check_members(item_path("group", i), spec_of(scenario).groups[i], problems);
+  }
+  for (std::size_t i = 0; i < spec_of(scenario).pipelines.size(); ++i) {
+    check_pipeline(item_path("pipeline", i), scenario, spec_of(scenario).pipelines[i], problems);
+  }
+}
+
+}  // namespace faultline::harness

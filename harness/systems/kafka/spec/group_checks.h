@@ -1,0 +1,11 @@
+// What is wrong with the groups and pipelines of a scenario: keys that contradict each other, or that would have no effect.
+#pragma once
+
+#include "harness/systems/kafka/spec/spec.h"
+
+namespace faultline::harness {
+
+/// Requires: the names of all topics are known.
+void check_groups(const Scenario& scenario, Problems& problems);
+
+}  // namespace faultline::harness

@@ -1,0 +1,35 @@
+#include "harness/systems/kafka/spec/groups.h"
+
+#include <algorithm>
+
+#include "harness/systems/kafka/spec/spec.h"
+
+namespace faultline::harness {
+
+std::vector<const Members*> groups_of(const Scenario& scenario) {
+  std::vector<const Members*> groups;
+  for (const Group& group : spec_of(scenario).groups) groups.push_back(&group);
+  for (const Pipeline& pipeline : spec_of(scenario).pipelines) groups.push_back(&pipeline);
+  return groups;
+}
+
+std::vector<std::string> topics_read_by(const Scenario& scenario, const Members& members) {
+  if (!members.topics.empty()) return members.topics;
+  const bool is_pipeline =
+      std::ranges::find(spec_of(scenario).pipelines, members.name, &Members::name) != spec_of(scenario).pipelines.end();
+  std::vector<std::string> topics;
+  for (const Topic& topic : spec_of(scenario).topics) {
+    if (!is_pipeline || !has_transactions(scenario, topic.name)) topics.push_back(topic.name);
+  }
+  return topics;
+}
+
+bool has_transactions(const Scenario& scenario, std::string_view topic) {
+  return std::ranges::any_of(spec_of(scenario).pipelines, [&](const Pipeline& pipeline) { return pipeline.to == topic; });
+}
+
+std::string transactional_id_of(const Pipeline& pipeline, std::int64_t index) {
+  return pipeline.name + "-" + std::to_string(pipeline.transactional_ids == 0 ? index : index % pipeline.transactional_ids);
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,73 @@
+// The parts of a scenario that use coordinators: consumer groups, and pipelines of transactions. Plain data, as harness/scenario/scenario.h.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/random.h"
+#include "base/time.h"
+#include "harness/scenario/range.h"
+
+namespace faultline::harness {
+
+struct Scenario;
+
+enum class GroupProtocol : std::uint8_t { classic, cooperative, consumer };
+enum class Assignor : std::uint8_t { uniform, range };
+
+/// `count` clients that are the members of the group `name`.
+struct Members {
+  std::string name;
+  std::int64_t count = 1;
+  std::vector<std::string> topics;                               // empty: see topics_read_by()
+  bool subsets = false;                                          // each member but the first subscribes to some of them
+  std::vector<GroupProtocol> protocols{GroupProtocol::classic};  // one is drawn each time that a member joins
+  bool is_static = false;
+  Assignor assignor = Assignor::uniform;  // of the consumer protocol
+  bool regex = false;                     // under the consumer protocol, members subscribe by a regular expression
+  Range<Duration> every{10ms, 100ms};     // between polls
+  Range<Duration> work{1ms, 20ms};        // on the records of a poll
+  std::int64_t batch = 20;                // records of a poll, at most
+  std::optional<Range<Duration>> stay;    // until a member leaves; empty: it does not
+  Range<Duration> away{100ms, 1s};        // until it comes back, also after it was fenced
+  Duration session_timeout = 1500ms;
+  Duration heartbeat = 300ms;
+  Duration rebalance_timeout = 3s;
+  Duration request_timeout = 1s;
+
+  bool operator==(const Members&) const = default;
+};
+
+/// Members that read and commit.
+struct Group : Members {
+  Duration commit_every = 200ms;
+
+  bool operator==(const Group&) const = default;
+};
+
+/// Members that write a record to the topic `to` for each one that they read, in transactions.
+struct Pipeline : Members {
+  std::string to;
+  std::int64_t keys = 0;                  // distinct keys of what they write; 0: no keys
+  std::vector<std::int64_t> versions{2};  // of the transaction protocol; one is drawn for each start of a process
+  std::int64_t transactional_ids = 0;     // the members share so many, and fence each other; 0: each has its own
+  Ratio abort{1, 10};                     // of the transactions, on purpose
+  Duration transaction_timeout = 3s;
+  Duration delivery_timeout = 3s;
+
+  bool operator==(const Pipeline&) const = default;
+};
+
+/// The groups, then the pipelines.
+std::vector<const Members*> groups_of(const Scenario& scenario);
+/// Those that are stated. Else all topics for a group, and for a pipeline those that no pipeline writes to.
+std::vector<std::string> topics_read_by(const Scenario& scenario, const Members& members);
+/// Whether a pipeline writes to it. Its log has markers and aborted records then, and clients read what is committed.
+bool has_transactions(const Scenario& scenario, std::string_view topic);
+/// That of member `index`.
+std::string transactional_id_of(const Pipeline& pipeline, std::int64_t index);
+
+}  // namespace faultline::harness

@@ -1,0 +1,56 @@
+// What a hunt may do to a scenario of Kafka.
+#include <algorithm>
+
+#include "base/check.h"
+#include "harness/faults/fault_reach.h"
+#include "harness/scenario/scenario_file.h"
+#include "harness/systems/kafka/spec/targets.h"
+#include "harness/systems/kafka/system.h"
+
+namespace faultline::harness {
+namespace {
+
+// A correct broker survives these only in a cluster that was set up for them. Damage needs other copies, and a clock that
+// steps by days makes retention delete.
+bool needs_precautions(FaultKind kind) { return destroys_data(kind) || kind == FaultKind::clock_step; }
+
+// The node of the same role in `scenario`. If it has none, the word stays, and the fault misses.
+std::string same_role_in(const Scenario& scenario, const std::string& node) {
+  using Kind = Target::Kind;
+  const std::optional<Target> target = parse_target(node);
+  if (!target) return node;
+  const std::string role = node.substr(0, node.size() - target->partition.size() - target->key.size());
+  if (!target->partition.empty())
+    return spec_of(scenario).topics.empty() ? "brokers" : role + spec_of(scenario).topics.front().name + "-0";
+  if (target->kind == Kind::group_coordinator && !groups_of(scenario).empty()) return role + groups_of(scenario).front()->name;
+  if (target->kind == Kind::transaction_coordinator && !spec_of(scenario).pipelines.empty())
+    return role + transactional_id_of(spec_of(scenario).pipelines.front(), 0);
+  return node;
+}
+
+}  // namespace
+
+bool KafkaSystem::promises_timing(const Scenario& scenario) const {
+  const KafkaSpec& spec = spec_of(scenario);
+  return spec.liveness.write_stall || spec.checks.produce_p99 || !spec.properties.empty();
+}
+
+// They are the families of scenarios/random.toml that suit any cluster, aimed at the scenario's first topic, group and pipeline.
+void KafkaSystem::add_usual_faults(Scenario& scenario) const {
+  const auto random = std::ranges::find(catalog().scenarios, "random.toml", &ScenarioFile::path);
+  ENSURE(random != catalog().scenarios.end());
+  const Chaos usual = read_scenario(*this, random->text, "random").scenario.chaos;
+  scenario.chaos = {.from = std::min(usual.from, scenario.duration / 4)};
+  const Topology topology = topology_of(scenario);
+  for (auto [name, family] : usual.families) {
+    const FaultKind kind = *family_kind(name, family);
+    family.node = same_role_in(scenario, family.node);
+    if (!needs_precautions(kind) && !miss_of(*this, topology, kind, family)) scenario.chaos.families.emplace(name, family);
+  }
+  KafkaSpec& spec = spec_of(scenario);
+  spec.liveness.write_stall.reset();
+  spec.checks.produce_p99.reset();
+  spec.properties.clear();
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,247 @@
+// Which key of a scenario's file is which member of a KafkaSpec, and the words of its enumerations.
+#include <array>
+#include <utility>
+
+#include "harness/systems/kafka/spec/spec.h"
+
+namespace faultline::harness {
+
+// A thousand nodes are far more than a seed is worth.
+constexpr Limits node_count{.min = 1, .max = 1000, .fixed = true};
+
+static EnumNames<Acks> names_of(Acks) {
+  using enum Acks;
+  static constexpr auto names = std::to_array<std::pair<Acks, std::string_view>>({{none, "0"}, {leader, "1"}, {all, "all"}});
+  return names;
+}
+
+EnumNames<Codec> names_of(Codec) {
+  using enum Codec;
+  static constexpr auto names = std::to_array<std::pair<Codec, std::string_view>>(
+      {{none, "none"}, {gzip, "gzip"}, {snappy, "snappy"}, {lz4, "lz4"}, {zstd, "zstd"}});
+  return names;
+}
+
+static EnumNames<GroupProtocol> names_of(GroupProtocol) {
+  using enum GroupProtocol;
+  static constexpr auto names = std::to_array<std::pair<GroupProtocol, std::string_view>>(
+      {{classic, "classic"}, {cooperative, "cooperative"}, {consumer, "consumer"}});
+  return names;
+}
+
+static EnumNames<Assignor> names_of(Assignor) {
+  using enum Assignor;
+  static constexpr auto names = std::to_array<std::pair<Assignor, std::string_view>>({{uniform, "uniform"}, {range, "range"}});
+  return names;
+}
+
+static EnumNames<StartAt> names_of(StartAt) {
+  using enum StartAt;
+  static constexpr auto names = std::to_array<std::pair<StartAt, std::string_view>>({{earliest, "earliest"}, {latest, "latest"}});
+  return names;
+}
+
+static EnumNames<AdminAction> names_of(AdminAction) {
+  using enum AdminAction;
+  static constexpr auto names = std::to_array<std::pair<AdminAction, std::string_view>>({{create_topic, "create_topic"},
+                                                                                         {delete_topic, "delete_topic"},
+                                                                                         {create_partitions, "create_partitions"},
+                                                                                         {delete_records, "delete_records"},
+                                                                                         {list_offsets, "list_offsets"},
+                                                                                         {reassign, "reassign"},
+                                                                                         {alter_config, "alter_config"},
+                                                                                         {preferred_leader, "preferred_leader"},
+                                                                                         {change_voters, "change_voters"},
+                                                                                         {recreate_topic, "recreate_topic"}});
+  return names;
+}
+
+EnumNames<CoreKind> names_of(CoreKind) {
+  using enum CoreKind;
+  static constexpr auto names =
+      std::to_array<std::pair<CoreKind, std::string_view>>({{all, "all"}, {majority, "majority"}, {either, "either"}});
+  return names;
+}
+
+EnumNames<Measure> names_of(Measure) {
+  using enum Measure;
+  static constexpr auto names =
+      std::to_array<std::pair<Measure, std::string_view>>({{produce_latency, "produce_latency"},
+                                                           {end_to_end_latency, "end_to_end_latency"},
+                                                           {throughput, "throughput"},
+                                                           {consumer_lag, "consumer_lag"},
+                                                           {replica_lag, "replica_lag"},
+                                                           {time_without_leader, "time_without_leader"}});
+  return names;
+}
+
+static void read_value(const Source& source, Knob& knob) {
+  if (source.node.kind == Node::Kind::array) {
+    read_value({source.problems, source.node, source.path, any_sign}, knob.range);
+  } else if (source.node.kind == Node::Kind::table) {
+    Fields fields;
+    fields.add("one_of", knob.one_of, required);
+    fields.read(source);
+    if (source.node.find("one_of") != nullptr && knob.one_of.empty()) source.complain("'one_of' has nothing to choose from");
+  } else {
+    read_value(source, knob.one_of.emplace_back());
+  }
+}
+
+static Node node_of(const Knob& knob) {
+  if (knob.range) return array_of({node_of(knob.range->low), node_of(knob.range->high)});
+  if (knob.one_of.size() == 1) return node_of(knob.one_of.front());
+  return node_of(Named<std::vector<ConfigText>>{{"one_of", knob.one_of}});
+}
+
+static void describe(Fields& fields, Cluster& cluster) {
+  fields.add("brokers", cluster.brokers, {.min = 1, .max = 100, .fixed = true});
+  // Dedicated controllers are servers, which the shrinker removes one by one.
+  fields.add("voters", cluster.voters, {.max = 9, .fixed = cluster.dedicated_controllers.high});
+  fields.add("dedicated_controllers", cluster.dedicated_controllers);
+  fields.renamed("controllers_apart", "dedicated_controllers");
+  fields.add("racks", cluster.racks, {.min = 0, .max = 100});
+  fields.add("config", cluster.config);
+  fields.add("first_config", cluster.first_config);
+}
+
+static void describe(Fields& fields, Topic& topic) {
+  fields.add("name", topic.name, required);
+  fields.add("partitions", topic.partitions, {.min = 1, .max = 1000, .fixed = true});
+  fields.add("replication", topic.replication, {.min = 0, .max = 100});
+  fields.add("config", topic.config);
+}
+
+static void describe(Fields& fields, Producer& producer) {
+  fields.add("name", producer.name, required);
+  fields.add("count", producer.count, node_count);
+  fields.add("topics", producer.topics);
+  fields.add("every", producer.every, fixed);
+  fields.add("batch", producer.batch, {.min = 1, .max = 10'000});
+  fields.add("keys", producer.keys);
+  fields.add("tombstones", producer.tombstones);
+  fields.add("value_bytes", producer.value_bytes, {.min = 8, .max = 16 << 20});  // the value's number takes 8
+  fields.add("acks", producer.acks);
+  fields.add("idempotent", producer.idempotent);
+  fields.add("codecs", producer.codecs);
+  fields.add("in_flight", producer.in_flight, {.min = 1, .max = 1000});
+  fields.add("request_timeout", producer.request_timeout, at_least_one);
+  fields.add("delivery_timeout", producer.delivery_timeout, at_least_one);
+  fields.add("sends", producer.sends);
+}
+
+static void describe(Fields& fields, Consumer& consumer) {
+  fields.add("name", consumer.name, required);
+  fields.add("count", consumer.count, node_count);
+  fields.add("topics", consumer.topics);
+  fields.add("start", consumer.start);
+  fields.add("every", consumer.every, fixed);
+  fields.add("max_wait", consumer.max_wait);
+  fields.add("min_bytes", consumer.min_bytes);
+  fields.add("max_bytes", consumer.max_bytes, {.min = 1, .max = 1 << 30});
+  fields.add("seek_every", consumer.seek_every);
+}
+
+static void describe(Fields& fields, Admin& admin) {
+  fields.add("name", admin.name, required);
+  fields.add("count", admin.count, node_count);
+  fields.add("every", admin.every, fixed);
+  fields.add("actions", admin.actions);
+}
+
+static void describe_members(Fields& fields, Members& members) {
+  fields.add("name", members.name, required);
+  fields.add("count", members.count, node_count);
+  fields.add("topics", members.topics);
+  fields.add("subsets", members.subsets);
+  fields.add("protocols", members.protocols);
+  fields.add("static", members.is_static);
+  fields.add("assignor", members.assignor);
+  fields.add("regex", members.regex);
+  fields.add("every", members.every, {.min = 1, .fixed = true});
+  fields.add("work", members.work);
+  fields.add("batch", members.batch, {.min = 1, .max = 10'000});
+  fields.add("stay", members.stay, at_least_one);
+  fields.add("away", members.away, at_least_one);
+  fields.add("session_timeout", members.session_timeout, at_least_one);
+  fields.add("heartbeat", members.heartbeat, at_least_one);
+  fields.add("rebalance_timeout", members.rebalance_timeout, at_least_one);
+  fields.add("request_timeout", members.request_timeout, at_least_one);
+}
+
+static void describe(Fields& fields, Group& group) {
+  describe_members(fields, group);
+  fields.add("commit_every", group.commit_every);
+}
+
+static void describe(Fields& fields, Pipeline& pipeline) {
+  describe_members(fields, pipeline);
+  fields.add("to", pipeline.to, required);
+  fields.add("keys", pipeline.keys);
+  fields.add("versions", pipeline.versions, {.min = 1, .max = 2});
+  fields.add("transactional_ids", pipeline.transactional_ids);
+  fields.add("abort", pipeline.abort);
+  fields.add("transaction_timeout", pipeline.transaction_timeout, at_least_one);
+  fields.add("delivery_timeout", pipeline.delivery_timeout, at_least_one);
+}
+
+static void describe(Fields& fields, Property& property) {
+  fields.add("name", property.name);
+  fields.add("measure", property.measure, required);
+  fields.add("at_most", property.at_most);
+  fields.add("at_least", property.at_least);
+  fields.add("share", property.share);
+  fields.add("topics", property.topics);
+  fields.add("from", property.from);
+  fields.add("until", property.until);
+}
+
+static void describe_requirements(Fields& fields, checkers::Requirements& require) {
+  fields.add("min_acknowledged", require.min_acknowledged);
+  fields.add("min_records_read", require.min_records_read);
+  fields.add("min_read_share", require.min_read_share);
+  fields.add("max_indefinite_share", require.max_indefinite_share);
+  fields.add("min_faults_overlapping", require.min_faults_overlapping);
+  fields.add("every_partition_polled", require.every_partition_polled);
+  fields.add("every_partition_read_to_end", require.every_partition_read_to_end);
+}
+
+static void describe(Fields& fields, Checks& checks) {
+  fields.add("log", checks.log, fixed);
+  fields.add("invariants", checks.invariants, fixed);
+  fields.add("produce_p99", checks.produce_p99, at_least_one);
+  fields.add("forbid", checks.forbid, {.names_rule = true, .fixed = true});
+  fields.add("min_deletions", checks.min_deletions);
+  fields.add("min_started_over", checks.min_started_over);
+  fields.add("min_recreated", checks.min_recreated);
+  fields.add("min_compactions", checks.min_compactions);
+  fields.add("min_disks_freed", checks.min_disks_freed);
+  fields.add("min_assignments", checks.min_assignments);
+  fields.add("min_commits", checks.min_commits);
+  fields.add("min_transactions", checks.min_transactions);
+  describe_requirements(fields.table("require"), checks.require);
+}
+
+static void describe(Fields& fields, Liveness& liveness) {
+  fields.add("write_stall", liveness.write_stall, at_least_one);
+  fields.add("ownership", liveness.ownership, at_least_one);
+  fields.add("core", liveness.core);
+  fields.add("min_demanded", liveness.min_demanded);
+}
+
+void describe(Fields& fields, KafkaSpec& spec) {
+  fields.add("cluster", spec.cluster);
+  fields.table("disk").add("spare_last_copy", spec.spare_last_copy);
+  fields.add("knobs", spec.knobs);
+  fields.add("topic", spec.topics);
+  fields.add("producer", spec.producers);
+  fields.add("consumer", spec.consumers);
+  fields.add("admin", spec.admins);
+  fields.add("group", spec.groups);
+  fields.add("pipeline", spec.pipelines);
+  fields.add("checks", spec.checks);
+  fields.add("property", spec.properties, fixed);
+  fields.add("liveness", spec.liveness);
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,192 @@
+// How a scenario of Kafka becomes smaller: without clients, partitions, servers and properties.
+//
+// Nodes and partitions are named by their number. So those that stay are numbered from 0 again, and faults follow them to their
+// new names. A fault that strikes a node which has left makes the scenario invalid.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "checkers/rules.h"
+#include "harness/systems/kafka/spec/targets.h"
+#include "harness/systems/kafka/spec/topic_settings.h"
+#include "harness/systems/kafka/system.h"
+
+namespace faultline::harness {
+namespace {
+
+// Numbers the members of groups that stay from 0 on.
+class Renumbering {
+ public:
+  explicit Renumbering(const std::vector<bool>& out) : out_(out) {}
+
+  /// The next `count` parts are the members of `group`, numbered from `first`. Returns: how many of them stay.
+  std::int64_t staying(const std::string& group, std::int64_t count, std::int64_t first = 0) {
+    std::int64_t stay = 0;
+    for (std::int64_t i = 0; i < count; ++i) {
+      const bool goes = out_[next_++];
+      // The name of the group alone is that of no node.
+      names_[group + "-" + std::to_string(first + i)] = goes ? group : group + "-" + std::to_string(first + stay);
+      if (!goes) ++stay;
+    }
+    return stay;
+  }
+
+  std::string name_now(const std::string& name) const {
+    const auto found = names_.find(name);
+    return found == names_.end() ? name : found->second;
+  }
+
+  void rename_nodes(Scenario& scenario) const {
+    for (FaultSpec& fault : scenario.faults) {
+      fault.node = name_now(fault.node);
+      fault.peer = name_now(fault.peer);
+    }
+  }
+
+ private:
+  const std::vector<bool>& out_;
+  std::size_t next_ = 0;
+  std::map<std::string, std::string> names_;
+};
+
+std::size_t count_clients(const Scenario& scenario) { return client_names(scenario).size(); }
+
+Scenario without_clients(Scenario scenario, const std::vector<bool>& out) {
+  Renumbering numbers(out);
+  const auto reduce = [&](auto& groups) {
+    for (auto& group : groups) group.count = numbers.staying(group.name, group.count);
+    std::erase_if(groups, [](const auto& group) { return group.count == 0; });
+  };
+  reduce(spec_of(scenario).producers);  // in the order of client_names()
+  reduce(spec_of(scenario).consumers);
+  reduce(spec_of(scenario).admins);
+  reduce(spec_of(scenario).groups);
+  reduce(spec_of(scenario).pipelines);
+  numbers.rename_nodes(scenario);
+  return scenario;
+}
+
+std::size_t count_partitions(const Scenario& scenario) {
+  std::int64_t count = 0;
+  for (const Topic& topic : spec_of(scenario).topics) count += topic.partitions.low;
+  return static_cast<std::size_t>(count);
+}
+
+Scenario without_partitions(Scenario scenario, const std::vector<bool>& out) {
+  Renumbering numbers(out);
+  for (Topic& topic : spec_of(scenario).topics) {
+    topic.partitions.low = topic.partitions.high = numbers.staying(topic.name, topic.partitions.low);
+  }
+  std::erase_if(spec_of(scenario).topics, [](const Topic& topic) { return topic.partitions.low == 0; });
+  for (FaultSpec& fault : scenario.faults) {
+    const std::optional<Target> target = parse_target(fault.node);
+    if (!target || target->partition.empty()) continue;
+    fault.node.resize(fault.node.size() - target->partition.size());  // "leader of "
+    fault.node += numbers.name_now(target->partition);
+  }
+  return scenario;
+}
+
+std::int64_t dedicated_controllers(const Scenario& scenario) {
+  return spec_of(scenario).cluster.dedicated_controllers.high ? static_cast<std::int64_t>(voter_names(scenario).size()) : 0;
+}
+
+std::size_t count_servers(const Scenario& scenario) { return server_names(scenario).size(); }
+
+// A cluster keeps one broker and one voter: what would take the last one changes nothing.
+Scenario without_servers(Scenario scenario, const std::vector<bool>& out) {
+  Cluster& cluster = spec_of(scenario).cluster;
+  Renumbering numbers(out);
+  const std::int64_t apart = dedicated_controllers(scenario);
+  const std::int64_t brokers = numbers.staying("broker", cluster.brokers.low);
+  const std::int64_t controllers = numbers.staying("controller", apart, first_controller_id);
+  if (brokers == 0 || (apart > 0 && controllers == 0)) return scenario;
+  cluster.brokers = {brokers, brokers};
+  if (controllers != apart) cluster.voters = {controllers, controllers};
+  if (apart == 0 && cluster.voters.low > brokers) cluster.voters = cluster.brokers;
+  for (Topic& topic : spec_of(scenario).topics) topic.replication = std::min(topic.replication, brokers);
+  numbers.rename_nodes(scenario);
+  return scenario;
+}
+
+// On so many disks is a record of the topic when it is acknowledged.
+std::int64_t promised_copies(const Scenario& scenario, const Topic& topic) {
+  return std::min<std::int64_t>(min_insync_replicas(scenario, topic.name), replication_of(scenario, topic));
+}
+
+// Whether a fault takes records of the topic from a disk that has acknowledged them.
+bool is_endangered(const Scenario& scenario, const Topic& topic) {
+  return std::ranges::any_of(scenario.faults, [&](const FaultSpec& fault) {
+    return endangers_data(scenario, fault.kind, fault) || (fault.kind == FaultKind::power_loss && !syncs(scenario, topic.name));
+  });
+}
+
+std::size_t count_properties(const Scenario& scenario) { return spec_of(scenario).properties.size(); }
+
+Scenario without_properties(Scenario scenario, const std::vector<bool>& out) {
+  erase_marked(spec_of(scenario).properties, out);
+  return scenario;
+}
+
+template <class Client>
+void add_clients(std::vector<std::string>& needs, std::string_view kind, const std::vector<Client>& clients) {
+  for (const Client& client : clients) {
+    needs.push_back(client.count == 1 ? fmt::format("{} {}", kind, client.name)
+                                      : fmt::format("{}s {}-0 to {}-{}", kind, client.name, client.name, client.count - 1));
+  }
+}
+
+}  // namespace
+
+std::vector<Division> KafkaSystem::divisions() const {
+  return {{"clients", count_clients, without_clients},
+          {"partitions", count_partitions, without_partitions},
+          {"servers", count_servers, without_servers},
+          {"properties", count_properties, without_properties}};
+}
+
+bool KafkaSystem::may_shrink_to(const Scenario& smaller, const Scenario& scenario, std::string_view rule) const {
+  const KafkaSpec& small = spec_of(smaller);
+  const KafkaSpec& large = spec_of(scenario);
+  // A bound is promised of one cluster under one load: with a single broker no failover is quick.
+  const bool has_same_setup =
+      small.cluster == large.cluster && small.producers == large.producers && small.pipelines == large.pipelines;
+  if (rule == checkers::anomaly::property_broken && !has_same_setup) return false;
+  // A record that is lost with its only copy is another failure than one that was lost although there were two.
+  return std::ranges::all_of(small.topics, [&](const Topic& topic) {
+    const auto before = std::ranges::find(large.topics, topic.name, &Topic::name);
+    return !is_endangered(smaller, topic) || promised_copies(smaller, topic) >= promised_copies(scenario, *before);
+  });
+}
+
+void KafkaSystem::drop_requirements(Scenario& scenario) const {
+  KafkaSpec& spec = spec_of(scenario);
+  spec.checks.require = {};
+  spec.checks.min_deletions = spec.checks.min_started_over = spec.checks.min_recreated = 0;
+  spec.liveness.min_demanded = 0;
+}
+
+std::vector<std::string> KafkaSystem::needs(const Scenario& scenario) const {
+  std::vector<std::string> needs;
+  add_clients(needs, "producer", spec_of(scenario).producers);
+  add_clients(needs, "consumer", spec_of(scenario).consumers);
+  add_clients(needs, "admin", spec_of(scenario).admins);
+  add_clients(needs, "group member", spec_of(scenario).groups);
+  add_clients(needs, "pipeline member", spec_of(scenario).pipelines);
+  for (const Topic& topic : spec_of(scenario).topics) {
+    if (topic.partitions.low > 1) {
+      needs.push_back(fmt::format("{} partitions of {}", topic.partitions.low, topic.name));
+    } else if (spec_of(scenario).topics.size() > 1) {
+      needs.push_back("topic " + topic.name);
+    }
+  }
+  if (spec_of(scenario).cluster.brokers.low > 1)
+    needs.push_back(fmt::format("{} brokers", spec_of(scenario).cluster.brokers.low));
+  if (spec_of(scenario).cluster.dedicated_controllers.high && voter_names(scenario).size() > 1) {
+    needs.push_back(fmt::format("{} controllers", voter_names(scenario).size()));
+  }
+  return needs;
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,212 @@
+// KafkaSpec: the tables of a scenario's file that describe a Kafka cluster, its topics, its clients and their checks. Plain data.
+//
+// docs/testing/scenarios.md is the reference; keys.cc says under which keys the members are read and written.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "checkers/verdict.h"
+#include "harness/scenario/scenario.h"
+#include "harness/systems/kafka/spec/groups.h"
+
+namespace faultline::harness {
+
+using ConfigMap = Named<ConfigText>;
+
+struct Cluster {
+  Range<std::int64_t> brokers{1, 1};
+  Range<std::int64_t> voters{0, 0};   // of the quorum; 0: as many as brokers, three at most, an odd number
+  Range<bool> dedicated_controllers;  // voters are processes of their own; else the first brokers
+  Range<std::int64_t> racks{0, 0};    // brokers are spread over so many; 0: none
+  ConfigMap config;                   // Kafka's names
+  ConfigMap first_config;             // on top, until a process restarts
+
+  bool operator==(const Cluster&) const = default;
+};
+
+struct Topic {
+  std::string name;
+  Range<std::int64_t> partitions{1, 1};
+  std::int64_t replication = 0;  // 0: as many as brokers, three at most
+  ConfigMap config;
+
+  bool operator==(const Topic&) const = default;
+};
+
+enum class Acks : std::uint8_t { none, leader, all };
+enum class Codec : std::uint8_t { none, gzip, snappy, lz4, zstd };
+
+/// `count` clients that each send `batch` records, wait for `every`, and send again.
+struct Producer {
+  std::string name;
+  std::int64_t count = 1;
+  std::vector<std::string> topics;  // empty: all
+  Range<Duration> every{10ms, 50ms};
+  Range<std::int64_t> batch{1, 5};
+  std::int64_t keys = 0;   // distinct keys; 0: records without a key
+  Ratio tombstones{0, 1};  // the share of records without a value
+  Range<std::int64_t> value_bytes{16, 200};
+  Acks acks = Acks::all;
+  bool idempotent = true;                  // where acks is all
+  std::vector<Codec> codecs{Codec::none};  // one is drawn for each send
+  std::int64_t in_flight = 1;              // sends that may be under way at once
+  Duration request_timeout = 1s;
+  Duration delivery_timeout = 5s;
+  std::int64_t sends = 0;  // how many in all; 0: until the end
+
+  bool operator==(const Producer&) const = default;
+};
+
+enum class StartAt : std::uint8_t { earliest, latest };
+
+/// `count` clients that each read every partition of their topics, by assignment.
+struct Consumer {
+  std::string name;
+  std::int64_t count = 1;
+  std::vector<std::string> topics;  // empty: all
+  StartAt start = StartAt::earliest;
+  Range<Duration> every{1ms, 20ms};  // between polls
+  Duration max_wait = 200ms;
+  std::int64_t min_bytes = 1;
+  std::int64_t max_bytes = 1 << 20;
+  Duration seek_every{};  // on average; 0s: never
+
+  bool operator==(const Consumer&) const = default;
+};
+
+enum class AdminAction : std::uint8_t {
+  create_topic,
+  delete_topic,
+  create_partitions,
+  delete_records,
+  list_offsets,
+  reassign,          // a partition's replicas move to other brokers
+  alter_config,      // a topic of the scenario gets another size of segments, and another min.insync.replicas
+  preferred_leader,  // a partition is led by the first of its replicas again, if that is in sync
+  change_voters,     // a voter of the quorum is removed, or one that is none any more is added again
+  recreate_topic,    // a topic of the scenario is deleted, and made again under the same name
+};
+
+/// `count` clients that each do one of `actions` every so often, on topics of their own; what concerns records and replicas on
+/// those of the scenario.
+struct Admin {
+  std::string name;
+  std::int64_t count = 1;
+  Range<Duration> every{200ms, 2s};
+  std::vector<AdminAction> actions{AdminAction::create_topic, AdminAction::delete_topic};
+
+  bool operator==(const Admin&) const = default;
+};
+
+/// A value of the broker's configuration that is drawn for each seed. Exactly one of the two is set.
+struct Knob {
+  std::optional<Range<std::int64_t>> range;
+  std::vector<ConfigText> one_of;
+
+  bool operator==(const Knob&) const = default;
+};
+
+/// Which checkers look at the run, and what they require.
+struct Checks {
+  bool log = true;                        // the history of the clients
+  bool invariants = true;                 // the logs of the brokers, from the inside
+  std::optional<Duration> produce_p99{};  // 99 of 100 sends are acknowledged within it
+  std::vector<std::string> forbid;        // failures, although no promise of the broker rules them out
+  std::int64_t min_deletions = 0;         // so often retention has shortened a log, or the run is vacuous
+  std::int64_t min_started_over = 0;      // and so often a follower came back behind the start of its leader's log
+  std::int64_t min_recreated = 0;         // and so often a topic of the scenario was made again
+  std::int64_t min_compactions = 0;       // and so often a replica was compacted
+  std::int64_t min_disks_freed = 0;       // and so often a node whose disk was full had room again
+  std::int64_t min_assignments = 0;       // and so often a member of a group was given partitions
+  std::int64_t min_commits = 0;           // and so often offsets were committed
+  std::int64_t min_transactions = 0;      // and so often a transaction
+  checkers::Requirements require;
+
+  bool operator==(const Checks&) const = default;
+};
+
+enum class Measure : std::uint8_t {
+  produce_latency,      // from a send to its acknowledgement
+  end_to_end_latency,   // from a send to the first poll that returns its record
+  throughput,           // acknowledged records in each second
+  consumer_lag,         // acknowledged records of a partition that no consumer has read yet
+  replica_lag,          // records by which a running replica is behind its leader
+  time_without_leader,  // of a partition, at a stretch
+};
+
+/// A promise of the scenario's author: a bound on a measure.
+struct Property {
+  std::string name;  // empty: that of the measure
+  Measure measure = Measure::produce_latency;
+  std::optional<ConfigText> at_most;  // a duration or a number, as the measure is
+  std::optional<ConfigText> at_least;
+  Ratio share{1, 1};                // of the samples must keep the bounds
+  std::vector<std::string> topics;  // empty: all
+  Duration from{};
+  std::optional<Duration> until;  // empty: the end of the workload
+
+  bool operator==(const Property&) const = default;
+};
+
+/// Who has to make progress after the faults.
+enum class CoreKind : std::uint8_t {
+  all,       // all servers are well again
+  majority,  // first a majority of voters and brokers, drawn, while the rest is frozen; then all servers
+  either,    // one of the two, drawn
+};
+
+struct Liveness {
+  std::optional<Duration> write_stall{};  // how long a partition that is written to may take no write, faults or not
+  std::optional<Duration> ownership{};    // so long after the last fault or change of members, each partition has an owner
+  CoreKind core = CoreKind::all;
+  std::int64_t min_demanded = 0;  // partitions of which a majority must owe progress, or the run is vacuous
+
+  bool operator==(const Liveness&) const = default;
+};
+
+struct KafkaSpec {
+  Cluster cluster;
+  bool spare_last_copy = false;  // damage strikes only data of which a good copy remains (damage_guard.h)
+  std::vector<Topic> topics;
+  std::vector<Producer> producers;
+  std::vector<Consumer> consumers;
+  std::vector<Admin> admins;
+  std::vector<Group> groups;
+  std::vector<Pipeline> pipelines;
+  Named<Knob> knobs;
+  Checks checks;
+  std::vector<Property> properties;
+  Liveness liveness;
+};
+
+void describe(Fields& fields, KafkaSpec& spec);
+EnumNames<Codec> names_of(Codec);
+EnumNames<Measure> names_of(Measure);
+EnumNames<CoreKind> names_of(CoreKind);
+
+/// Requires: the scenario's system is Kafka.
+inline KafkaSpec& spec_of(Scenario& scenario) { return scenario.spec.as<KafkaSpec>(); }
+inline const KafkaSpec& spec_of(const Scenario& scenario) { return scenario.spec.as<KafkaSpec>(); }
+
+/// Whether an admin of the scenario has this among its actions.
+bool any_admin_does(const Scenario& scenario, AdminAction action);
+
+/// Controllers that are processes of their own have node ids from here on: above those of all brokers.
+inline constexpr std::int64_t first_controller_id = 1000;
+
+/// The names of all nodes of a scenario: "broker-0", "controller-1000" if controllers are apart, then "NAME-0", "NAME-1" for
+/// each client. Of a scenario that is not drawn: as many as there can be.
+std::vector<std::string> broker_names(const Scenario& scenario);
+/// Brokers, then controllers that are processes of their own.
+std::vector<std::string> server_names(const Scenario& scenario);
+/// Those servers that are the quorum's first voters.
+std::vector<std::string> voter_names(const Scenario& scenario);
+/// How many replicas the partitions of a topic have.
+std::int64_t replication_of(const Scenario& scenario, const Topic& topic);
+std::vector<std::string> client_names(const Scenario& scenario);
+
+}  // namespace faultline::harness

@@ -1,0 +1,25 @@
+#include "harness/systems/kafka/spec/targets.h"
+
+#include "harness/faults/topology.h"
+
+namespace faultline::harness {
+
+std::optional<Target> parse_target(std::string_view text) {
+  text = role_in(text);
+  for (const auto& [word, kind] : target_words) {
+    if (word.ends_with(' ') ? !text.starts_with(word) : text != word) continue;
+    const std::string name(text.substr(word.size()));
+    const bool is_replica = kind == Target::Kind::leader || kind == Target::Kind::follower;
+    return is_replica ? Target{.kind = kind, .partition = name} : Target{.kind = kind, .key = name};
+  }
+  return std::nullopt;
+}
+
+bool endangers_data(const Scenario& scenario, FaultKind kind, const FaultParameters& fault) {
+  if (kind != FaultKind::wipe)
+    return destroys_data(kind) && (kind == FaultKind::lying_flush || !spec_of(scenario).spare_last_copy);
+  const std::optional<Target> target = parse_target(fault.node);
+  return !target || target->kind != Target::Kind::replaceable_broker;
+}
+
+}  // namespace faultline::harness

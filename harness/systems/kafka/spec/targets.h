@@ -1,0 +1,45 @@
+// The roles in a Kafka cluster at which a fault can aim.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "harness/systems/kafka/spec/spec.h"
+
+namespace faultline::harness {
+
+struct Target {
+  enum class Kind : std::uint8_t {
+    active_controller,
+    next_controller,  // the fault waits until a controller was elected and has committed nothing yet
+    leader,
+    follower,                 // the first replica that does not lead
+    group_coordinator,        // of a group or a pipeline
+    transaction_coordinator,  // of a transactional id
+    replaceable_broker,       // one whose disk holds no last copy; without one, the fault is left out
+  };
+  Kind kind = Kind::leader;
+  std::string partition = {};  // of a leader or follower: "orders-0"
+  std::string key = {};        // of a coordinator: the group, or the transactional id
+};
+
+inline constexpr auto target_words = std::to_array<std::pair<std::string_view, Target::Kind>>(
+    {{"active controller", Target::Kind::active_controller},
+     {"next controller", Target::Kind::next_controller},
+     {"replaceable broker", Target::Kind::replaceable_broker},
+     {"leader of ", Target::Kind::leader},
+     {"follower of ", Target::Kind::follower},
+     {"coordinator of ", Target::Kind::group_coordinator},
+     {"transaction coordinator of ", Target::Kind::transaction_coordinator}});
+
+/// Nothing if the text is no role.
+std::optional<Target> parse_target(std::string_view text);
+
+/// Whether a fault can take from the cluster what it has promised to keep.
+bool endangers_data(const Scenario& scenario, FaultKind kind, const FaultParameters& fault);
+
+}  // namespace faultline::harness

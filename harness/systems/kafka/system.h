@@ -1,0 +1,41 @@
+// Kafka as a system under test: our broker, with producers, consumers, groups, pipelines and admins as its workload.
+//
+//   spec/        its tables of a scenario's file: keys, checks, drawing, shrinking
+//   workloads/   the clients
+//   monitors/    invariants, from the inside of the servers
+//   explain/     events for causal chains, and the panels of the page
+#pragma once
+
+#include "harness/system.h"
+
+namespace faultline::harness {
+
+class KafkaSystem : public System {
+ public:
+  KafkaSystem();
+
+  Topology topology(const Scenario& scenario) const override;
+  std::unique_ptr<Deployment> deploy(Run& run) const override;
+
+  Spec default_spec() const override;
+  void check(const Scenario& scenario, Problems& problems) const override;
+  void draw(DrawnScenario& drawn) const override;
+
+  std::vector<Division> divisions() const override;
+  std::vector<std::string> needs(const Scenario& scenario) const override;
+  bool may_shrink_to(const Scenario& smaller, const Scenario& scenario, std::string_view rule) const override;
+  void drop_requirements(Scenario& scenario) const override;
+  void forbid_loss(Scenario& scenario) const override;
+
+  bool promises_timing(const Scenario& scenario) const override;
+  void add_usual_faults(Scenario& scenario) const override;
+
+  std::vector<std::string> settings_in_words(const Scenario& drawn) const override;
+  std::vector<reports::Row> setup_rows(const Scenario& drawn) const override;
+  const Explainer* explainer() const override;
+};
+
+/// The one that programs and tests share.
+const KafkaSystem& kafka_system();
+
+}  // namespace faultline::harness
