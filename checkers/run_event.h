@@ -30,7 +30,7 @@ struct RunEvent {
     circumstance,   // its text continues that of the fault that strikes the same node at the same instant
     stall,          // a node has made no progress for a while; it explains only violations of liveness
     step,           // in the life of the items at `offsets`; it explains only violations that are about one of them
-    late_request,   // it reached `node` after its sender had closed the connection
+    late_request,   // it reached `node` after its sender had given up on it
     lost_response,  // `node` sent it, and the client closed the connection without it
     phase,          // of the run; it has no node
   };

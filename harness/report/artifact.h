@@ -1,5 +1,5 @@
-// The artifact of a failing run: everything it takes to see it, repeat it and change it, in one folder. docs/testing/reports.md lists
-// the files.
+// The artifact of a failing run: everything it takes to see it, repeat it and change it, in one folder. docs/testing/reports.md
+// lists the files.
 #pragma once
 
 #include <string>
@@ -11,8 +11,9 @@
 
 namespace faultline::harness {
 
-/// The last stage of investigate(). It repeats the run of `record` in a process of its own, and writes into `folder`, which is made
-/// if it does not exist. The artifact of a crash has the events up to there and the last words. Errors: io_error, resource_exhausted.
+/// The last stage of investigate(). It repeats the run of `record` in a process of its own, and writes into `folder`, which is
+/// made if it does not exist. The artifact of a crash has the events up to there and the last words. Errors: io_error,
+/// resource_exhausted.
 Result<> write_artifact(const std::string& folder, const Failure& failure, const RunRecord& record);
 
 /// Every event, a line each, after `head`. Errors: io_error.

@@ -27,7 +27,8 @@ using Weight = RunEvent::Weight;
 /// Gets each event at once, so that it is known also if the process dies. Times count from the start of the world.
 using EventListener = std::function<void(RunEvent event)>;
 
-/// The kind of the last phase of a run. What the harness does from then on is left out of pictures, unless the finding was made then.
+/// The kind of the last phase of a run. What the harness does from then on is left out of pictures, unless the finding was made
+/// then.
 inline constexpr std::string_view audit_phase = "phase.audit";
 
 class EventLog {

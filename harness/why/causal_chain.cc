@@ -25,6 +25,8 @@ constexpr std::size_t least_reactions = 4;
 constexpr int later_penalty = 3;
 // A node that handles a request is taken to be done with it within this time.
 constexpr Duration handling_time = 100ms;
+// What a node does so soon after a request has arrived is taken for its effect, whatever the subject.
+constexpr Duration immediately = 2ms;
 
 class ChainMaker {
  public:
@@ -100,7 +102,7 @@ class ChainMaker {
     if (event.role == Role::fault || is_message(event) || event.subjects.empty()) return true;
     if (violation_.interests.empty()) return violation_.subjects.empty() || shares_subject(event);
     return std::ranges::any_of(violation_.interests, [&](const Interest& interest) {
-      return event.weight >= interest.least && event.is_about(interest.subject);
+      return (event.weight >= interest.least || event.role == Role::circumstance) && event.is_about(interest.subject);
     });
   }
 
@@ -179,6 +181,7 @@ class ChainMaker {
   static bool is_handling_of(const RunEvent& link, const RunEvent& message) {
     const Duration gap = message.role == Role::late_request ? link.at - message.at : message.at - link.at;
     if (link.node != message.node || gap < Duration{} || gap > handling_time) return false;
+    if (message.role == Role::late_request && gap <= immediately) return true;
     const auto is_client = [](const Subject& subject) { return subject.overlaps(client_subject({})); };
     return std::ranges::all_of(message.subjects, is_client) ||
            std::ranges::any_of(message.subjects, [&](const Subject& subject) { return link.is_about(subject); });

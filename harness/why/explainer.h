@@ -31,7 +31,8 @@ class Explainer {
   /// Adds the witness, its spans and the interests to a violation that has its root. `events`: all of the run.
   virtual void focus_chain(Violation& violation, const checkers::Finding& finding, const RunResult& result,
                            std::span<const RunEvent> events) const;
-  /// Adds the listeners that the page needs to `options`. `record`, which outlives the run, is of an earlier run of the same seed.
+  /// Adds the listeners that the page needs to `options`. `record`, which outlives the run, is of an earlier run of the same
+  /// seed.
   virtual DiagramSources add_diagram_sources(RunOptions& options, const Scenario& scenario, const RunRecord& record,
                                              const reports::Explanation& explanation) const;
 };

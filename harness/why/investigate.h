@@ -53,7 +53,8 @@ struct InvestigateOptions {
   Shrinking shrinking = Shrinking::none;
   /// Of wall time. With none the explanation is the one that the failure has already, or else a causal chain from one run.
   Duration budget{};
-  /// The folder for the artifact. Without one, the artifact that the failure was read from gets a complete explanation of its run.
+  /// The folder for the artifact. Without one, the artifact that the failure was read from gets a complete explanation of its
+  /// run.
   std::string out{};
   bool must_fail = true;  // else a run with nothing to explain is reported as it is
   unsigned jobs = 1;

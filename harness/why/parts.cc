@@ -61,7 +61,8 @@ class PartRemover {
     return more.has_value();
   }
 
-  // Until as many runs without a failure would be significant. The run that is explained does not count: it was chosen for failing.
+  // Until as many runs without a failure would be significant. The run that is explained does not count: it was chosen for
+  // failing.
   void measure_whole() {
     while (whole_.runs < most_batches * batch_ && !is_cured({0, whole_.runs}) && add_batch(whole_, scenario_, 1)) {
     }

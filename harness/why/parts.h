@@ -1,7 +1,7 @@
 // Which parts of a scenario its failure needs: each fault, setting and client is left out in turn.
 //
-// That no run fails without a part proves little if the whole scenario seldom fails. So the whole is measured first, with more runs
-// the rarer its failure is, and a part is called necessary only if Fisher's exact test rules out chance.
+// That no run fails without a part proves little if the whole scenario seldom fails. So the whole is measured first, with more
+// runs the rarer its failure is, and a part is called necessary only if Fisher's exact test rules out chance.
 //
 // Leaving out single parts misses causes that stand in for each other: of two power losses either may do. So the parts that could
 // go one by one are then left out together, and where the failure goes with them, each is put back to see which brings it back.

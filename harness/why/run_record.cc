@@ -16,6 +16,9 @@
 namespace faultline::harness {
 namespace {
 
+// A late request takes at least so many times the longest latency of the network.
+constexpr int late_factor = 4;
+
 RunEvent fault_event(const FaultSpec& fault, const std::string& node, Duration time_left) {
   const FaultInfo& info = info_of(fault.kind);
   return {.kind = "fault." + std::string(info.name),
@@ -34,7 +37,7 @@ RunEvent abandoned_event(const reports::Message& message, bool is_request) {
     event.kind = "message.late_request";
     event.role = RunEvent::Role::late_request;
     event.node = message.to;
-    event.text = fmt::format("got a late {} request, which {} had sent {} earlier and given up on", content.kind, client,
+    event.text = fmt::format("got a late {} request, which {} had sent {} earlier", content.kind, client,
                              in_seconds(event.at - message.sent));
   } else {
     event.kind = "message.lost_response";
@@ -77,7 +80,9 @@ RunRecord run_with_listeners(const Scenario& drawn, std::uint64_t seed, const Sh
   options.on_built = [&](sim::World& built, const auto&) {
     world = &built;
     const auto on_abandoned = [&](const reports::Message& message, bool is_request) {
-      listener(abandoned_event(message, is_request));
+      // A request can outlive its sender, or be overtaken, without any delay.
+      const bool on_time = is_request && message.arrived <= message.sent + late_factor * drawn.network.latency.high;
+      if (!on_time) listener(abandoned_event(message, is_request));
     };
     // The world keeps the state of a capture alive.
     const reports::Capture capture(built,

@@ -43,7 +43,8 @@ struct Violation {
   std::vector<Interest> interests{};  // none: its subjects, or all events if it has no subject either
 };
 
-/// `witness_times`: when the operations of the finding's witness ended. `end`: of the run; a finding that names no time is dated then.
+/// `witness_times`: when the operations of the finding's witness ended. `end`: of the run; a finding that names no time is dated
+/// then.
 Violation plain_violation(const checkers::Finding& finding, const checkers::Names& names, std::vector<Time> witness_times,
                           Time end);
 

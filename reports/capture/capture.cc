@@ -6,6 +6,7 @@
 #include <array>
 #include <deque>
 #include <map>
+#include <tuple>
 
 #include "base/check.h"
 
@@ -65,17 +66,19 @@ struct Capture::State {
       ENSURE(message->bytes <= pending.size());
       pending.erase(pending.begin(), pending.begin() + static_cast<std::ptrdiff_t>(message->bytes));
       direction.decoded += message->bytes;
-      if (flow.to_server) conversation.watched = options.on_abandoned && !message->content.routine;
+      const Content& content = message->content;
+      if (flow.to_server) conversation.watched = options.on_abandoned && !content.routine;
+      const bool watched = conversation.watched && (flow.to_server || !(content.error || content.one_way));
       send(
-          conversation, direction,
+          direction, watched,
           {world.name_of(flow.from), world.name_of(flow.to), in_diagram(world.now()), std::nullopt, std::move(message->content)});
       if (conversation.client_closed) lose_responses(conversation);
     }
   }
 
-  void send(const Conversation& conversation, Direction& direction, Message message) {
+  void send(Direction& direction, bool watched, Message message) {
     InFlight sent{.end = direction.decoded};
-    if (conversation.watched) sent.watched = message;
+    if (watched) sent.watched = message;
     if (options.keeps(message.sent)) {
       sent.place = diagram.messages.size();
       diagram.messages.push_back(std::move(message));
@@ -89,7 +92,10 @@ struct Capture::State {
     for (; !in_flight.empty() && in_flight.front().end <= bytes; in_flight.pop_front()) {
       auto& [end, place, watched] = in_flight.front();
       if (place) diagram.messages[*place].arrived = in_diagram(world.now());
-      if (!watched || !flow.to_server || !conversation.client_closed) continue;
+      if (!watched || !flow.to_server) continue;
+      Time& newest = newest_arrived.try_emplace({flow.from, flow.to, watched->content.kind}, watched->sent).first->second;
+      newest = std::max(newest, watched->sent);
+      if (!conversation.client_closed && newest == watched->sent) continue;
       watched->arrived = in_diagram(world.now());
       conversation.watched = false;
       options.on_abandoned(*watched, true);
@@ -127,6 +133,8 @@ struct Capture::State {
   Diagram diagram{};
   std::vector<std::size_t> lasting{};  // faults
   std::map<std::uint32_t, Conversation> conversations{};
+  // By client, server and kind: when the newest request that has arrived was sent.
+  std::map<std::tuple<sim::NodeId, sim::NodeId, std::string>, Time> newest_arrived{};
 };
 
 std::optional<Decoded> decode_as_bytes(const sim::Flow& /*flow*/, Bytes pending) {

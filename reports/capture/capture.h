@@ -34,8 +34,9 @@ struct CaptureOptions {
   Time zero{};  // the time of the world from which those of the diagram count
   /// Whether a message that is sent at this time of the diagram is kept: those of a long run do not fit into memory.
   std::function<bool(Time)> keeps = [](Time) { return true; };
-  /// Called for each message, kept or not, that a client has given up on by closing its connection: a request that arrives all the
-  /// same, or a response that it does not get. Routine messages and their responses are left out.
+  /// Called for each message, kept or not, that a client has given up on: a request that arrives after the client has closed the
+  /// connection or after a later request of its kind, and a response that has not arrived when the client closes the connection.
+  /// Routine requests, their responses, and errors are left out.
   std::function<void(const Message& message, bool is_request)> on_abandoned{};
 };
 

@@ -29,6 +29,7 @@ struct Content {
   std::vector<std::string> subjects{};  // the partitions or keys that it is about
   bool routine = false;                 // a heartbeat, an empty poll: drawn faintly
   bool error = false;
+  bool one_way = false;  // it is not a response, whichever end of the connection sends it
 };
 
 struct Message {

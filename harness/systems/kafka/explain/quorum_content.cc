@@ -19,7 +19,8 @@ constexpr std::array quorum_kinds{"Vote",     "VoteReply",        "Append",     
 template <class M>
 reports::Content content_of(const M& message, std::int64_t term) {
   static_assert(M::key < quorum_kinds.size());
-  reports::Content content{.kind = fmt::format("Raft {}", quorum_kinds[M::key]), .gist = fmt::format("term {}", term)};
+  reports::Content content{
+      .kind = fmt::format("Raft {}", quorum_kinds[M::key]), .gist = fmt::format("term {}", term), .one_way = true};
   // The arrow says what the envelope does.
   std::string fields = codec::print(message, M::latest_version);
   fields.erase(1, fields.find("\"}") + 1);

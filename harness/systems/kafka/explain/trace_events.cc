@@ -182,6 +182,7 @@ void tell_event(const std::string& node, const sim::TraceEvent& traced, const Ev
   if (!event) event = named_event(traced);
   if (!event) return;
   event->kind = traced.point->name;
+  if (const std::string state = text_field(traced, {"state"}); !state.empty()) event->kind += "." + state;
   event->node = node;
   tell(*std::move(event));
 }
