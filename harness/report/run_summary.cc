@@ -12,6 +12,7 @@
 #include "harness/why/explainer.h"
 #include "reports/finding.h"
 #include "reports/json_text.h"
+#include "reports/text.h"
 
 namespace faultline::harness {
 namespace {
