@@ -248,7 +248,7 @@ constexpr std::array built_in_rules{
     Rule{anomaly::slow_produce, liveness, "log", "99 of 100 sends are acknowledged within the promised time",
          "docs/checkers/history-format.md"},
     Rule{anomaly::property_broken, liveness, "harness",
-         "each measure keeps the bounds that a [[property]] of the scenario states", "docs/testing/your-own-system.md"},
+         "each measure keeps the bounds that a [[property]] of the scenario states", "docs/testing/properties.md"},
     Rule{anomaly::vacuous, vacuous, "harness", "a run does enough for its verdict to mean something",
          "docs/testing/scenarios.md"},
 };

@@ -1,4 +1,4 @@
-# A project of its own, which finds Faultline where `cmake --install` has put it: docs/testing/your-own-system.md.
+# A project of its own, which finds Faultline where `cmake --install` has put it: docs/testing/properties.md.
 cmake_minimum_required(VERSION 3.25)
 project(outside LANGUAGES CXX)
 

@@ -1,8 +1,9 @@
-# The system includes only the seam. The program adds the harness, and links nothing of the broker.
+# A project of its own, which can be copied elsewhere: docs/testing/your-own-system.md. It links nothing of the broker.
+cmake_minimum_required(VERSION 3.25)
+project(primary_backup LANGUAGES CXX)
+if(PROJECT_IS_TOP_LEVEL)
+  find_package(Faultline 0.1 REQUIRED)
+endif()
+
 add_executable(primary_backup main.cc register.cc)
-set(root ${CMAKE_BINARY_DIR}/roots/primary_backup)
-file(MAKE_DIRECTORY ${root}/examples)
-file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR} ${root}/examples/primary_backup SYMBOLIC)
-target_include_directories(primary_backup PRIVATE ${root})
-target_link_libraries(primary_backup PRIVATE faultline_warnings faultline::commands faultline::linearizability)
-faultline_precompile(primary_backup)
+target_link_libraries(primary_backup PRIVATE faultline::commands faultline::linearizability)

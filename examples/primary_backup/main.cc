@@ -3,7 +3,7 @@
 
 #include <cstring>
 
-#include "examples/primary_backup/register.h"
+#include "register.h"
 #include "harness/run/linearizable_history.h"
 #include "runtime/sync.h"
 
@@ -36,7 +36,7 @@ class RegisterDeployment : public harness::Deployment {
     RandomStream random = env.random.stream("client");
     while (!run_.is_over() && sleep_until(env.clock.now() + random.between(Duration(5ms), Duration(80ms)))) {
       const std::string host = replica_host(random.chance({1, 2}) ? 1 : 0);
-      const bool writes = random.chance({1, 2});
+      const bool writes = random.chance({1, 5});
       const Message request{.kind = writes ? Kind::write : Kind::read, .value = writes ? ++last_value_ : 0};
       const std::size_t operation = history_.invoke(writes ? Operation{Operation::Kind::write, 0, request.value} : Operation());
       const Result<Message> response = call(env, host, request, 250ms);

@@ -1,4 +1,4 @@
-#include "examples/primary_backup/register.h"
+#include "register.h"
 
 #include <cstring>
 #include <memory>

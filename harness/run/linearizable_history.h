@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -61,7 +62,9 @@ class LinearizableHistory {
     }
     const linearizability::Result judged = linearizability::check(model_, possible);
     const bool is_tolerated = std::ranges::count(run_.scenario.tolerate, checkers::anomaly::not_linearizable) > 0;
-    run_.report(to_verdict(judged, is_tolerated));
+    checkers::Verdict verdict = to_verdict(judged, is_tolerated);
+    if (const std::optional<std::string> sentence = sentence_of(judged)) verdict.findings.at(0).sentence = *sentence;
+    run_.report(verdict);
     if (succeeded == 0) run_.report({.anomaly = std::string(checkers::anomaly::vacuous), .sentence = "no operation succeeded"});
     run_.result.figures.push_back({"operations", "operations", operations_.size()});
     run_.result.figures.push_back({"operations_ok", "of them ok", succeeded});
@@ -70,6 +73,20 @@ class LinearizableHistory {
 
  private:
   using Operation = linearizability::Operation<Input, Output>;
+
+  // The checker speaks of processes and numbered events. The reader of a run knows the clients by their names.
+  std::optional<std::string> sentence_of(const linearizability::Result& judged) const {
+    std::string stuck;
+    std::string others;
+    for (const linearizability::WitnessOperation& operation : judged.witness) {
+      const std::string text = "'" + operation.text + "' of " + shown_[operation.source].lane;
+      if (operation.stuck) stuck = text;
+      if (!operation.stuck) others += (others.empty() ? "" : ", ") + text;
+    }
+    if (judged.outcome != checkers::Verdict::Outcome::invalid) return std::nullopt;
+    if (stuck.empty() || others.empty() || judged.witness.size() > 5) return std::nullopt;
+    return stuck + " is impossible in every order with " + others;
+  }
 
   void end(std::size_t operation, checkers::Outcome outcome) {
     shown_[operation].outcome = outcome;

@@ -1,5 +1,5 @@
 // The bounds of a [[property]]: whether they make sense, and whether the samples of a run keep them
-// (docs/testing/your-own-system.md).
+// (docs/testing/properties.md).
 #pragma once
 
 #include <cstdint>
