@@ -52,4 +52,5 @@ function(faultline_install)
   install(TARGETS faultline)
 endfunction()
 
-faultline_install(faultline::commands faultline::kafka faultline::property faultline::asio faultline::linearizability faultline::isolation)
+faultline_install(faultline::commands faultline::kafka faultline::property faultline::asio
+  faultline::linearizability faultline::isolation)

@@ -1,7 +1,7 @@
 // Explanation: why a run failed, as plain data. harness/why/investigate.h finds it out; text, JSON and the page of a report show
 // it.
 //
-// All times count from the start of the trial of the run that was explained.
+// All times count from the start of the workload of the run that was explained.
 #pragma once
 
 #include <cstdint>

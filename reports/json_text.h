@@ -1,4 +1,4 @@
-// JSON as text. Names and paths come from users and strangers, and need not be UTF-8.
+// JSON as text. Names and paths come from users and untrusted files, and need not be UTF-8.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>

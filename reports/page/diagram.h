@@ -1,7 +1,7 @@
 // Diagram: all that a report draws, as plain data: lanes, what happened on and between them, logs of replicas, plots.
 //
 // It holds no positions: they follow from time and lane, as in Lamport's space-time diagrams (1978). Nothing in it is Kafka's,
-// so a trial, a user's own system and a recorded history fill in what they have, and the page shows what is there.
+// so a Kafka run, a user's own system and a recorded history fill in what they have, and the page shows what is there.
 #pragma once
 
 #include <cstdint>

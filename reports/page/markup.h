@@ -1,4 +1,4 @@
-// Text on its way into HTML, SVG or XML. Names and values come from the files of strangers, so all of it passes through here.
+// Text on its way into HTML, SVG or XML. Names and values come from untrusted files, so all of it passes through here.
 #pragma once
 
 #include <map>

@@ -83,7 +83,8 @@ class Picture {
     const int height = top_of(rows_.size()) + 12;
     std::string svg = fmt::format(
         R"(<svg id="picture" xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {0} {1}" width="{0}" height="{1}" role="img" )"
-        R"(font-family="Inter, system-ui, sans-serif" font-size="13" fill="#1b2230"><title>What happened, from top to bottom</title>)"
+        R"(font-family="Inter, system-ui, sans-serif" font-size="13" fill="#1b2230">)"
+        R"(<title>What happened, from top to bottom</title>)"
         R"({2}<rect class="paper" width="100%" height="100%" fill="#fff"/>)",
         text_left() + text_width, height, dark_colours);
     for (const std::string& lane : columns_) {

@@ -10,13 +10,13 @@
 #include "broker/client/producer/producer.h"
 #include "harness/run/run.h"
 #include "harness/scenario/scenario_file.h"
+#include "harness/systems/kafka/spec/spec.h"
+#include "harness/systems/kafka/system.h"
 #include "runtime/sync.h"
 #include "tests/bench/process_cluster.h"
 #include "tests/bench/raw_logs.h"
 #include "tests/bench/real_clients.h"
 #include "tests/bench/samples.h"
-#include "harness/systems/kafka/system.h"
-#include "harness/systems/kafka/spec/spec.h"
 
 namespace faultline::bench {
 namespace {
@@ -29,7 +29,7 @@ using client::ProducerRecord;
 
 // -- The simulator --------------------------------------------------------------------------------------------------------------
 
-struct Trials {
+struct Runs {
   const char* name;
   const char* file;
   std::uint64_t seeds;
@@ -54,14 +54,14 @@ struct Work {
   double operations = 0;
 };
 
-Result<Work> run_trials(const Trials& trials, const harness::Scenario& scenario) {
+Result<Work> run_seeds(const Runs& runs, const harness::Scenario& scenario) {
   Work work;
   const double before = TRY(processor_seconds(0));
-  for (std::uint64_t seed = 1; seed <= trials.seeds; ++seed) {
+  for (std::uint64_t seed = 1; seed <= runs.seeds; ++seed) {
     const harness::RunResult run = harness::run_scenario(scenario, seed);
     if (run.outcome != harness::RunResult::Outcome::valid)
       return Error(Errc::internal,
-                   std::string(trials.file) + ", seed " + std::to_string(seed) + ": " + std::string(to_string(run.outcome)));
+                   std::string(runs.file) + ", seed " + std::to_string(seed) + ": " + std::string(to_string(run.outcome)));
     work.simulated += static_cast<double>(run.simulated.count()) / 1e9;
     work.events += static_cast<double>(run.events);
     work.operations += static_cast<double>(run.history.operations.size());
@@ -71,18 +71,18 @@ Result<Work> run_trials(const Trials& trials, const harness::Scenario& scenario)
   return work;
 }
 
-Result<> measure_trials(const Trials& trials, BenchResult& result) {
-  const harness::Scenario scenario = TRY(load(trials.file));
+Result<> measure_runs(const Runs& runs, BenchResult& result) {
+  const harness::Scenario scenario = TRY(load(runs.file));
   Work work;
   Samples seconds;
-  for (int round = 0; round < trials.rounds; ++round) {
-    work = TRY(run_trials(trials, scenario));  // the same work each time
+  for (int round = 0; round < runs.rounds; ++round) {
+    work = TRY(run_seeds(runs, scenario));  // the same work each time
     seconds.push_back(work.seconds);
   }
   work.seconds = percentile(seconds, 0.5);
-  const std::string name = trials.name;
-  const double milliseconds = work.seconds / static_cast<double>(trials.seeds) * 1e3;
-  result.figures.push_back({name + ", a seed", milliseconds, "ms of a core", 0, trials.seconds_goal * 1e3});
+  const std::string name = runs.name;
+  const double milliseconds = work.seconds / static_cast<double>(runs.seeds) * 1e3;
+  result.figures.push_back({name + ", a seed", milliseconds, "ms of a core", 0, runs.seconds_goal * 1e3});
   result.figures.push_back({name + ", simulated : wall", work.simulated / work.seconds, "s/s"});
   result.figures.push_back({name + ", events", work.events / work.seconds, "1/s"});
   result.figures.push_back({name + ", client operations", work.operations / work.seconds, "1/s"});
@@ -305,9 +305,9 @@ Result<> measure_idle(BenchResult& result) {
 Result<BenchResult> run_cluster_bench(const std::function<void(std::string_view)>& progress) {
   BenchResult result{.name = "cluster", .figures = {}};
   progress("seeds of a small cluster");
-  TRY(measure_trials({"3 brokers, 30 s of faults", "scenarios/bench-cluster.toml", 20, 5, 0.07}, result));
+  TRY(measure_runs({"3 brokers, 30 s of faults", "scenarios/bench-cluster.toml", 20, 5, 0.07}, result));
   progress("a hundred brokers");
-  TRY(measure_trials({"100 brokers, 60 s", "scenarios/operations/hundred-brokers.toml", 1, 1, 60}, result));
+  TRY(measure_runs({"100 brokers, 60 s", "scenarios/operations/hundred-brokers.toml", 1, 1, 60}, result));
   progress("latency of three processes");
   TRY(measure_latencies(result));
   progress("a rolling restart");

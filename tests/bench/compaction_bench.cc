@@ -50,7 +50,7 @@ double megabytes_resident(pid_t pid) {
 }
 
 Result<> compact_once(CompactionSamples& samples) {
-  constexpr double patience_seconds = 60;
+  constexpr double timeout_seconds = 60;
   ProcessCluster broker = TRY(ProcessCluster::start(1, {"log.cleaner.backoff.ms=10"}, "/dev/shm"));
   KafkaLoad client = TRY(KafkaLoad::connect(broker.bootstrap().front().port));
   TRY(fill_table(client));
@@ -64,7 +64,7 @@ Result<> compact_once(CompactionSamples& samples) {
   Samples busy;
   double megabytes = megabytes_before;
   for (std::int64_t clean_end = 0; clean_end < table_records;) {
-    if (now_seconds() - began > patience_seconds) return Error(Errc::timed_out, "the log was not compacted");
+    if (now_seconds() - began > timeout_seconds) return Error(Errc::timed_out, "the log was not compacted");
     const Samples more = TRY(client.produce_timed("other", one, 200));
     busy.insert(busy.end(), more.begin(), more.end());
     megabytes = std::max(megabytes, megabytes_resident(broker.pid_of(1)));

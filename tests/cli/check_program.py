@@ -27,7 +27,8 @@ expect("one of two", check(valid, invalid), 1, "2 histories: 1 valid, 1 invalid,
 expect("stdin", check("-", text=valid.read_text()), 0, "stdin: valid")
 expect("a level that allows it", check("--consistency", "snapshot-isolation", corpus / "list-write-skew-snapshot.edn"), 0)
 expect("a level that does not", check("--consistency", "serializable", corpus / "list-write-skew-snapshot.edn"), 1, "G2-item")
-expect("a requirement that is not met", check("--require", "acknowledged=9", valid), 1, "3 records were acknowledged, 9 are required")
+expect("a requirement that is not met", check("--require", "acknowledged=9", valid), 1,
+       "3 records were acknowledged, 9 are required")
 expect("one that is met", check("--require", "acknowledged=3", valid), 0)
 
 young, unkept = corpus / "log-deleted-young.jsonl", "retention=t-0,log-start=1,retention.ms=3"
@@ -54,11 +55,13 @@ assert answer["verdict"] == "invalid" and answer["anomalies"][0]["anomaly"] == "
 assert answer["tested"]["operations"] == 3, answer
 assert answer["linearizability"]["minimal"] and len(answer["linearizability"]["witness"]) == 3, answer
 answer = json.loads(check("--json", "--consistency", "causal", corpus / "sessions-causal.txt").stdout)
-assert answer["cycles"][0]["anomaly"] == "causal-cycle" and "commit" in [step["dependency"] for step in answer["cycles"][0]["steps"]], answer
+assert answer["cycles"][0]["anomaly"] == "causal-cycle" and "commit" in [step["dependency"]
+                                                                         for step in answer["cycles"][0]["steps"]], answer
 
 expect("no such file", check(corpus / "none.edn"), 2, "none.edn: No such file or directory")
 expect("a broken line", check("-", text="{:type :ok}\n{:type :done}\n"), 2, "what it is about cannot be told from the file")
-expect("a broken line of a known workload", check("--model", "register", "-", text="{:type :done}\n"), 2, "stdin:1:8: \"type\" must be")
+expect("a broken line of a known workload", check("--model", "register", "-", text="{:type :done}\n"), 2,
+       "stdin:1:8: \"type\" must be")
 expect("no format", check("-", text="<html>"), 2, "say which: --format")
 expect("an unknown model", check("--model", "regster", valid), 2, "did you mean register?")
 expect("an unknown requirement", check("--require", "luck=1", valid), 2, "--require luck=1: there are acknowledged=N")
@@ -74,9 +77,11 @@ with tempfile.TemporaryDirectory() as name:
     picture.unlink()
 
     (scratch / "a.edn").write_text(invalid.read_text())
-    manifest = {"format": "faultline-corpus", "version": 1, "histories": [{"file": "a.edn", "check": "register", "verdict": "valid"}]}
+    manifest = {"format": "faultline-corpus", "version": 1,
+                "histories": [{"file": "a.edn", "check": "register", "verdict": "valid"}]}
     (scratch / "manifest.json").write_text(json.dumps(manifest))
-    expect("not as the manifest says", check(scratch / "manifest.json"), 1, "a.edn: expected valid, got invalid: not-linearizable", "0 of 1 are as the manifest says")
+    expect("not as the manifest says", check(scratch / "manifest.json"), 1,
+           "a.edn: expected valid, got invalid: not-linearizable", "0 of 1 are as the manifest says")
     manifest["histories"][0].update(verdict="invalid", anomalies=["not-linearizable"])
     (scratch / "manifest.json").write_text(json.dumps(manifest))
     expect("as the manifest says", check(scratch), 0, "1 of 1 are as the manifest says")
@@ -90,7 +95,8 @@ with tempfile.TemporaryDirectory() as name:
 
 with open("/dev/full", "w") as full:
     ran = subprocess.run([program, "check", valid], stdout=full, stderr=subprocess.PIPE, text=True)
-    assert ran.returncode == 5 and "faultline: " in ran.stderr, f"a full disk behind stdout: status {ran.returncode}\n{ran.stderr}"
+    assert ran.returncode == 5 and "faultline: " in ran.stderr, \
+        f"a full disk behind stdout: status {ran.returncode}\n{ran.stderr}"
 
 
 def convert(*arguments, text=None):
@@ -103,7 +109,8 @@ with tempfile.TemporaryDirectory() as name:
         written = scratch / form
         expect(f"to {form}", convert("--to", form, "--output", written, invalid), 0)
         expect(f"{form} judged", check(written), 1, f"format {form}", "not-linearizable 1")
-    expect("a format that cannot say it", convert("--to", "sessions", "-o", scratch / "x", invalid), 2, "cannot be written as sessions")
+    expect("a format that cannot say it", convert("--to", "sessions", "-o", scratch / "x", invalid), 2,
+           "cannot be written as sessions")
     assert not list(scratch.glob("x*")), "a file was left behind"
     link = scratch / "link"
     link.symlink_to(scratch / "target")
@@ -111,10 +118,12 @@ with tempfile.TemporaryDirectory() as name:
     assert link.is_symlink() and (scratch / "target").read_text(), "the link was replaced"
     expect("an unknown format", convert("--to", "jsn", invalid), 2, "--to jsn: unknown", "Did you mean json?")
     expect("to stdout", convert("--to", "json", "-", text=valid.read_text()), 0, '"type":"invoke"')
-    expect("a log of ours", convert("--to", "edn", "--lossy", corpus / "log-lost-commit.jsonl"), 0, "left out, the format has no word for it:")
+    expect("a log of ours", convert("--to", "edn", "--lossy", corpus / "log-lost-commit.jsonl"), 0,
+           "left out, the format has no word for it:")
     expect("a log of ours, whole", convert("--to", "edn", corpus / "log-lost-commit.jsonl"), 2, "--lossy leaves this out")
 
-    call = '{{"process":{0},"type":"invoke","f":"{1}","value":{2},"time":{3}}}\n{{"process":{0},"type":"ok","f":"{1}","value":{4},"time":{5}}}\n'
+    call = ('{{"process":{0},"type":"invoke","f":"{1}","value":{2},"time":{3}}}\n'
+        '{{"process":{0},"type":"ok","f":"{1}","value":{4},"time":{5}}}\n')
     writer, reader = scratch / "writer.json", scratch / "reader.json"
     writer.write_text(call.format(0, "write", 1, 10, 1, 20))
     reader.write_text(call.format(1, "read", "null", 30, "null", 40))

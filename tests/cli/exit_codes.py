@@ -51,7 +51,7 @@ with tempfile.TemporaryDirectory() as name:
     scratch = pathlib.Path(name)
 
     def file(text):
-        path = scratch / "trial.toml"
+        path = scratch / "scenario.toml"
         path.write_text(text)
         return path
 
@@ -61,11 +61,11 @@ with tempfile.TemporaryDirectory() as name:
 
     wrong = run(file(CALM + "kount = 2\n"))
     expect("an unknown key", wrong, 2)
-    assert "trial.toml:7:1: producer[0]: unknown key 'kount'; did you mean 'count'?" in wrong.stderr, wrong.stderr
+    assert "scenario.toml:7:1: producer[0]: unknown key 'kount'; did you mean 'count'?" in wrong.stderr, wrong.stderr
     expect("no such file", run(scratch / "none.toml"), 2)
     expect("seeds that are no range", run(file(CALM), "--seeds", "5..1"), 2)
     expect("an unknown option", run(file(CALM), "--bogus"), 2)
-    expect("a folder for artifacts that cannot be made", run(file(CALM), "--out", scratch / "trial.toml" / "out"), 2)
+    expect("a folder for artifacts that cannot be made", run(file(CALM), "--out", scratch / "scenario.toml" / "out"), 2)
 
     for words, message in ((["rnu"], "faultline: there is no subcommand 'rnu'; did you mean 'run'?"),
                            (["topic", "lsit"], "faultline topic: there is no subcommand 'lsit'; did you mean 'list'?"),
@@ -143,7 +143,8 @@ with tempfile.TemporaryDirectory() as name:
         crashing.stdout_text, crashing.stderr_text = crashing.communicate(timeout=60)
     finally:
         crashing.kill()
-    assert crashing.returncode == 5, f"a crashed worker: status {crashing.returncode}\n{crashing.stdout_text}\n{crashing.stderr_text}"
+    assert crashing.returncode == 5, \
+        f"a crashed worker: status {crashing.returncode}\n{crashing.stdout_text}\n{crashing.stderr_text}"
     assert "killed by signal 9" in crashing.stdout_text, crashing.stdout_text
     assert "crashed" in crashing.stdout_text, crashing.stdout_text
     assert crashing.stdout_text.splitlines()[-1].endswith("--seed 7"), crashing.stdout_text

@@ -54,7 +54,8 @@ class Run(unittest.TestCase):
 
     def test_verbose_has_the_rest(self):
         said = self.call(1, "mine/bad/losing.toml", "--verbose").stdout
-        self.assertRegex(said, r"(?s)\Asafety violated: .*Why .*operations .*brokers +broker-0.*rule: .*faults of seed 1.*--seed 1\n\Z")
+        self.assertRegex(said,
+                         r"(?s)\Asafety violated: .*Why .*operations .*brokers +broker-0.*rule: .*faults of seed 1.*--seed 1\n\Z")
 
     def test_only_a_terminal_gets_colour(self):
         for no_colour, start in (("", b"\033[1;32mvalid\033[0m: "), ("1", b"valid: ")):

@@ -9,7 +9,8 @@ import sys
 
 program, folder = sys.argv[1], pathlib.Path(sys.argv[2])
 LARGE = {"hundred-brokers": ["--set", "duration=1s", "--set", "checks.require={}"], "thousand-members": []}
-files = [file for file in sorted(folder.rglob("*.toml")) if file.parent.name not in ("hunt", "known-bugs") and file.stem not in LARGE]
+files = [file for file in sorted(folder.rglob("*.toml")) if file.parent.name not in ("hunt", "known-bugs")
+         and file.stem not in LARGE]
 assert len(files) >= 50, f"only {len(files)} scenarios in {folder}"
 runs = [[*files, "--seeds", "1..20"], *([name, *changes] for name, changes in LARGE.items())]
 if any([subprocess.run([program, "run", "--no-shrink", *words]).returncode for words in runs]):

@@ -16,7 +16,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from bench.versus.clusters import NODES, Failed, run, wait_for
 from bench.versus.java import BUILD
-from ecosystem.process import PATIENCE_SECONDS, Process
+from ecosystem.process import TIMEOUT_SECONDS, Process
 
 HOME = BUILD / "ecosystem"
 SECONDS_BETWEEN_KILLS = 4
@@ -50,11 +50,11 @@ def expect_exactly_once(written, read):
 
 def until(what, condition, *needed):
     """Returns the first true value of `condition`. Fails at once if one of the `needed` processes ends."""
-    deadline = time.monotonic() + PATIENCE_SECONDS
+    deadline = time.monotonic() + TIMEOUT_SECONDS
     while not (result := condition()):
         for process in needed:
             expect(process.running(), f"{process.out.stem} ended while the test waited for {what}")
-        expect(time.monotonic() < deadline, f"waited {PATIENCE_SECONDS} s for {what}")
+        expect(time.monotonic() < deadline, f"waited {TIMEOUT_SECONDS} s for {what}")
         time.sleep(0.5)
     return result
 
@@ -138,4 +138,4 @@ class Fixture:
         return all(len(each["isrs"]) == len(each["replicas"]) for topic in topics for each in topic["partitions"])
 
     def _kcat(self, *arguments):
-        return run("timeout", PATIENCE_SECONDS, "kcat", "-b", self.bootstrap, *arguments)
+        return run("timeout", TIMEOUT_SECONDS, "kcat", "-b", self.bootstrap, *arguments)

@@ -8,7 +8,7 @@ import subprocess
 
 from bench.versus.clusters import Failed
 
-PATIENCE_SECONDS = 300
+TIMEOUT_SECONDS = 300
 
 
 class Process:
@@ -31,7 +31,7 @@ class Process:
         """The complete lines of the output that are JSON objects."""
         return [json.loads(line) for line in self.output().split("\n")[:-1] if line.startswith("{")]
 
-    def wait(self, seconds=PATIENCE_SECONDS):
+    def wait(self, seconds=TIMEOUT_SECONDS):
         """Returns the exit status."""
         try:
             return self.child.wait(seconds)

@@ -23,7 +23,7 @@ class Plots {
   constructor() {
     this.box = byId("plots");
     this.whole = [run.begin, run.end + Math.max(run.end - run.begin, 1e-8) / 80];
-    // A short trial may have a long, quiet end.
+    // A short run may have a long, quiet end.
     const busy = run.plots[0]?.rows.findLast(row => row.slice(1).some(Boolean))?.[0] ?? run.end;
     this.range = [run.begin, Math.min(this.whole[1], run.begin + 1.3 * (Math.max(busy, ...run.instants) - run.begin) + 0.1)];
     const plots = [...probabilityPlots(), ...run.plots].filter(plot => plot.rows.length);

@@ -13,7 +13,7 @@ from pathlib import Path
 
 NODES = (1, 2, 3)
 PARTITIONS = 6
-PATIENCE_SECONDS = 120
+TIMEOUT_SECONDS = 120
 
 
 class Failed(Exception):
@@ -30,7 +30,7 @@ def run(*command):
 
 def wait_for(what, attempt, interval=0.05):
     """Calls `attempt` until it returns something true, and returns that. An attempt may raise Failed."""
-    deadline = time.monotonic() + PATIENCE_SECONDS
+    deadline = time.monotonic() + TIMEOUT_SECONDS
     last = ""
     while time.monotonic() < deadline:
         try:
@@ -39,7 +39,7 @@ def wait_for(what, attempt, interval=0.05):
         except Failed as failure:
             last = f"; {failure}"
         time.sleep(interval)
-    raise Failed(f"waited {PATIENCE_SECONDS} s for {what}{last}")
+    raise Failed(f"waited {TIMEOUT_SECONDS} s for {what}{last}")
 
 
 class Cluster:

@@ -44,4 +44,5 @@ def compare(options):
         for each in measure(options.bench, "--bootstrap", kafka.addresses[1])["figures"]:
             figures[each["name"]].kafka = each["value"]
     return figures.values(), ours["notes"] + [
-        f"Apache Kafka {jars.version}: three brokers with all logs in memory, one replica of the offsets, 10 s of warm-up a load."]
+        f"Apache Kafka {jars.version}: three brokers with all logs in memory, one replica of the offsets, "
+             "10 s of warm-up a load."]

@@ -4,7 +4,7 @@ import itertools
 import statistics
 import time
 
-from clusters import NODES, PARTITIONS, PATIENCE_SECONDS, Failed, run
+from clusters import NODES, PARTITIONS, TIMEOUT_SECONDS, Failed, run
 from confluent_kafka import Producer
 from figures import Figure
 
@@ -29,14 +29,14 @@ def measure_start(cluster):
 def measure_latency(cluster, warm_up_seconds):
     """One message at a time. At a fixed rate, a system that cannot keep up would show the length of its queue instead."""
     producer = Producer({"bootstrap.servers": cluster.bootstrap(), "linger.ms": 0, "socket.nagle.disable": True})
-    producer.list_topics(TOPIC, timeout=PATIENCE_SECONDS)
+    producer.list_topics(TOPIC, timeout=TIMEOUT_SECONDS)
     partitions = itertools.cycle(range(PARTITIONS))
 
     def one_message():
         errors = []
         began = time.monotonic()
         producer.produce(TOPIC, bytes(1000), partition=next(partitions), on_delivery=lambda error, _: errors.append(error))
-        producer.poll(PATIENCE_SECONDS)
+        producer.poll(TIMEOUT_SECONDS)
         if errors != [None]:
             raise Failed(f"a message was not acknowledged: {errors or 'no answer'}")
         return (time.monotonic() - began) * 1e3

@@ -10,7 +10,7 @@ from bench.versus.clusters import wait_for
 from ecosystem.differential import batches
 from ecosystem.differential.messages import read_unsigned, tags
 
-PATIENCE_SECONDS = 15
+TIMEOUT_SECONDS = 15
 # Only that such a field is set is compared.
 BY_CHANCE = {"host", "port", "cluster_id", "log_dir", "total_bytes", "usable_bytes", "client_host", "finalized_features_epoch"}
 # Each value of such a field is replaced by the number of its first appearance in the case.
@@ -38,7 +38,7 @@ class Dialogue:
     def send_frame(self, frame):
         if not self._socket:
             host, port = self.address.rsplit(":", 1)
-            self._socket = socket.create_connection((host, int(port)), PATIENCE_SECONDS)
+            self._socket = socket.create_connection((host, int(port)), TIMEOUT_SECONDS)
         self._socket.sendall(struct.pack(">i", len(frame)) + frame)
 
     def receive(self, api, version):
