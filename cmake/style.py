@@ -1,0 +1,201 @@
+#!/usr/bin/env python3
+"""Checks the rules of docs/internals/style.md that need no compiler. `./dev lint` runs it.
+
+usage: cmake/style.py [PATH...]     prints the findings below these paths (default: all), and exits with 1 if there are any
+
+Each check is a function from the tree, a dictionary of path and text, to findings. Before the script reads the repository, it
+tests every check against a small tree with one planted mistake, so a check that has stopped working cannot pass silently.
+"""
+import collections
+import os
+import pathlib
+import re
+import subprocess
+import sys
+
+COLUMNS_MAX = 130
+FOLDER_FILES_MAX = 45
+# Data, and files in formats that other projects define.
+NOT_CHECKED = ("checkers/corpus/", "tests/testdata/")
+CHECKED = (".h", ".cc", ".py", ".sh", ".md", ".toml", ".cmake", ".js", "CMakeLists.txt", "dev", ".ci/run")
+
+# Folders that are lists, with one file for each message or bug.
+LARGE_FOLDERS = ("broker/protocol", "scenarios/known-bugs")
+
+# The table "The field's words". Words that are also ordinary English (room, member, answer, mark, look) are left to review.
+RETIRED_WORDS = {
+    "trials?": "run, test",
+    "exhibits?|museum": "known bug",
+    "chronicles?|happenings": "event log, event",
+    "testimony|harvests?|breach(es)?": "run record, run result, violation",
+    "glances?": "snapshot",
+    "hollow": "vacuous",
+    "strangers?": "unauthenticated peer",
+    "couriers?|parcels?|enlist(s|ed|er|ing)?|sieves?": "request batcher, pending request, AddPartitionsToTxn, record filter",
+    "patience": "timeout",
+    "(gives?|gave|given|giving) way": "yield",
+    "stood still": "was paused",
+    "controllers apart": "dedicated controllers",
+}
+# Files that name old words on purpose, and which words.
+LEGITIMATE_USES = {
+    "cmake/style.py": ".*",
+    "docs/internals/style.md": ".*",
+    "CHANGELOG.md": ".*",
+    # The errors that tell the user of an old name the new one, and their tests.
+    "cli/common/command_line.cc": "museum",
+    "cli/testing/options.cc": "exhibit",
+    "harness/scenario/scenario.cc": "exhibit",
+    "harness/systems/kafka/spec/keys.cc": "controllers apart",
+    "tests/cli/exit_codes.py": "exhibit|museum",
+    "tests/unit/harness/kafka/scenario_file_test.cc": "exhibit|controllers apart",
+    # The name of a random stream. Another name would change the run of every seed.
+    "harness/systems/kafka/spec/draw.cc": "controllers apart",
+}
+
+# Functions that only the compiler, a library or the patch of the mutants calls.
+CALLED_FROM_OUTSIDE = ("await_ready", "await_suspend", "await_resume", "from_json", "showValue", "mutant")
+
+
+def lines_of(text):
+    return enumerate(text.splitlines(), 1)
+
+
+def prose_of(text):
+    """The lines of a document, without its code blocks: those show real output, and the files of users."""
+    in_block = False
+    for number, line in lines_of(text):
+        if line.lstrip().startswith("```"):
+            in_block = not in_block
+        elif not in_block:
+            yield number, line
+
+
+def long_lines(tree):
+    for path, text in tree.items():
+        for number, line in prose_of(text) if path.endswith(".md") else lines_of(text):
+            is_table = path.endswith(".md") and line.lstrip().startswith("|")
+            if len(line) > COLUMNS_MAX and not is_table:
+                yield path, number, f"the line has {len(line)} columns; the limit is {COLUMNS_MAX}"
+
+
+def retired_words(tree):
+    pattern = re.compile(r"\b(?:" + "|".join(RETIRED_WORDS) + r")\b")
+    for path, text in tree.items():
+        # The words inside identifiers and file names count too.
+        words = re.sub(r"_|(?<=[a-z])(?=[A-Z])", " ", path + "\n" + text).lower()
+        for found in pattern.finditer(words):
+            if re.fullmatch(LEGITIMATE_USES.get(path, ""), found[0]):
+                continue
+            better = next(new for old, new in RETIRED_WORDS.items() if re.fullmatch(old, found[0]))
+            yield path, max(words.count("\n", 0, found.start()), 1), f"'{found[0]}' is a retired word; write: {better}"
+
+
+def missing_introductions(tree):
+    """A header introduces its source, and the titles of tests introduce their file."""
+    for path, text in tree.items():
+        has_header = path.endswith(".cc") and path.removesuffix(".cc") + ".h" in tree
+        if path.endswith((".h", ".cc")) and not has_header and not path.endswith("_test.cc") and not text.startswith("//"):
+            yield path, 1, "the file does not open with a comment that says what it is for"
+
+
+def crowded_folders(tree):
+    for folder, count in collections.Counter(map(os.path.dirname, tree)).items():
+        if count > FOLDER_FILES_MAX and folder not in LARGE_FOLDERS:
+            yield folder, 1, f"the folder has {count} files; give it subfolders"
+
+
+def unused_functions(tree):
+    """Finds functions of headers whose name occurs nowhere but in their declaration and their definition."""
+    not_code = re.compile(r'//.*|"(?:\\.|[^"\\\n])*"')
+    code = {path: not_code.sub("", text) for path, text in tree.items() if path.endswith((".h", ".cc"))}
+    signature = re.compile(r"^( *)(?!return|else|using)\w[\w:<>,*& ]*[\w>*&] (?:\w+::)*([a-z]\w*)\((?!.*\boverride\b)", re.M)
+    uses = collections.Counter(name for text in code.values() for name in re.findall(r"\w+", text))
+    declared = {}
+    for path, text in code.items():
+        for found in signature.finditer(text):
+            indent, name = found.groups()
+            # Deeper in a file, `Type name(...)` is a variable.
+            if len(indent) <= (2 if path.endswith(".h") else 0):
+                uses[name] -= 1
+                if path.endswith(".h"):
+                    declared[name] = path, text.count("\n", 0, found.start()) + 1
+    for name, (path, number) in declared.items():
+        if uses[name] == 0 and name not in CALLED_FROM_OUTSIDE:
+            yield path, number, f"{name}() is never called"
+
+
+def anchors_of(text):
+    headings = (line.lstrip("#").strip().lower() for _, line in prose_of(text) if line.startswith("#"))
+    return {re.sub(r"[^\w -]", "", heading).replace(" ", "-") for heading in headings}
+
+
+def broken_references(tree):
+    """Checks the links of documents, and the paths from the root of the tree that documents and comments name.
+    A path with NAME in it is a pattern."""
+    known = {str(place) for path in tree for place in (path, *pathlib.PurePath(path).parents)}
+    tops = "|".join(sorted({re.escape(path.split("/")[0]) for path in tree if "/" in path}))
+    # In a document a path is set as code. In a comment it is recognised by its ending.
+    in_document = re.compile(rf"`((?:{tops})/[\w./-]*)(?::\d+)?`")
+    in_comment = re.compile(rf"(?<![\w./-])((?:{tops})/[\w./-]+\.(?:h|cc|md|py|toml|cmake))\b")
+    for path, text in tree.items():
+        is_document = path.endswith(".md")
+        for number, line in prose_of(text) if is_document else lines_of(text):
+            comment = re.search(r"(?:^|\s)(?://|# ).*", line)
+            for named in in_document.findall(line) if is_document else in_comment.findall(comment[0]) if comment else ():
+                places = (named, named + ".h", named + ".cc", os.path.join(os.path.dirname(path), named))
+                if "NAME" not in named and not any(os.path.normpath(place) in known for place in places):
+                    yield path, number, f"{named} does not exist"
+            for link, anchor in re.findall(r"\]\(([^):#\s]*)(?:#([^)\s]*))?\)", line) if is_document else ():
+                target = os.path.normpath(os.path.join(os.path.dirname(path), link)) if link else path
+                if target not in known:
+                    yield path, number, f"the link to {link} is broken"
+                elif anchor and target.endswith(".md") and anchor not in anchors_of(tree[target]):
+                    yield path, number, f"{target} has no heading #{anchor}"
+
+
+CHECKS = (long_lines, retired_words, missing_introductions, crowded_folders, unused_functions, broken_references)
+
+
+def self_test():
+    clean = {
+        "lib/a.h": "// See docs/a.md.\nint used();\nclass A {\n  int industrial() const;\n};\n",
+        "lib/a.cc": "int used() { return A().industrial(); }\nint A::industrial() const { return used(); }\n",
+        "docs/a.md": f"# A b\n[here](#a-b), [there](../lib/a.h), `lib/a`\n|{'x' * 200}|\n```\n`lib/b.h` {'x' * 200}\n```\n",
+    }
+    mistakes = [
+        (long_lines, {"docs/b.md": "x" * (COLUMNS_MAX + 1)}),
+        (retired_words, {"lib/b.cc": "// B.\nstruct DiskPatience;"}),
+        (retired_words, {"lib/b.cc": "// B.\nauto b = give_way;"}),
+        (missing_introductions, {"lib/b.cc": "int b;"}),
+        (crowded_folders, {f"docs/{i}.md": "" for i in range(FOLDER_FILES_MAX)}),
+        (unused_functions, {"lib/b.h": "// Call unused().\nint unused();", "lib/b.cc": "int unused() { return 0; }"}),
+        (broken_references, {"docs/b.md": "[b](c.md)"}),
+        (broken_references, {"docs/b.md": "[b](a.md#c)"}),
+        (broken_references, {"docs/b.md": "`lib/b.h`"}),
+        (broken_references, {"lib/b.cc": "// See docs/b.md."}),
+    ]
+    for expected, files in [(None, {}), *mistakes]:
+        alarmed = [check for check in CHECKS for _ in check(clean | files)]
+        assert alarmed == ([expected] if expected else []), f"self-test: {list(files)[:2]} alarms {alarmed}"
+
+
+def read_tree(root):
+    """Files that are not checked have an empty text: documents may still refer to them."""
+    paths = subprocess.check_output(["git", "-C", root, "ls-files", "-z"], text=True).split("\0")
+    return {path: (root / path).read_text() if path.endswith(CHECKED) and not path.startswith(NOT_CHECKED) else ""
+            for path in paths if (root / path).is_file()}
+
+
+def main(wanted):
+    self_test()
+    tree = read_tree(pathlib.Path(__file__).resolve().parent.parent)
+    findings = sorted(finding for check in CHECKS for finding in check(tree)
+                      if finding[0].startswith(tuple(wanted) or "") and not (finding[0] + "/").startswith(NOT_CHECKED))
+    for path, number, message in findings:
+        print(f"{path}:{number}: {message}")
+    return 1 if findings else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))
