@@ -3,7 +3,7 @@ faultline_component(commands cli SUBFOLDERS common testing
   DEPS campaign reports page base
   PRIVATE_LIBS CLI11::CLI11)
 
-# The program. Its sources include each other's headers as cli/NAME/NAME.h, through an include root of its own like any component's.
+# The program. Its sources include each other's headers as cli/NAME/NAME.h, through an include root like any component's.
 set(root ${CMAKE_BINARY_DIR}/roots/faultline_program)
 file(MAKE_DIRECTORY ${root})
 file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR} ${root}/cli SYMBOLIC)
