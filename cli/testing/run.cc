@@ -4,6 +4,7 @@
 
 #include <charconv>
 #include <chrono>
+#include <csignal>
 #include <cstdio>
 #include <filesystem>
 #include <functional>
@@ -123,7 +124,7 @@ harness::Failure failure_to_show(const RunOptions& options, const RunInput& inpu
   failure.command = command_for(options, input.file, report.seed, true);
   if (!report.divergence.empty()) failure.rule = harness::failure::not_deterministic;
   // SIGKILL comes from the user, or from the kernel for lack of memory: neither wants more runs than the artifact takes.
-  const bool killed = report.crash.starts_with("killed by signal 9 ");
+  const bool killed = harness::died_of(report.crash, SIGKILL);
   if (killed && options.out.empty() && !options.shrink) return failure;
   // A page, or the explicit scenario of an artifact, is run to see that very run. A tolerated loss stays as it is, too.
   const harness::Scenario& scenario = failure.scenario;

@@ -213,6 +213,8 @@ class Pool {
 
 }  // namespace
 
+bool died_of(const std::string& how, int signal) { return how.starts_with(cause_of_death(W_EXITCODE(0, signal), -1)); }
+
 std::string cause_of_death(int status, int words) {
   const std::string said = words >= 0 ? first_line_of(words) : std::string();
   return how_it_ended(status) + (said.empty() ? "" : ": " + said);

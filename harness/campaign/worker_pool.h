@@ -39,5 +39,7 @@ bool run_in_workers(SeedRange seeds, unsigned jobs, const std::function<std::str
 
 /// How a process died, as on_crash is told it. `status`: of waitpid(); `words`: a file that was its stderr, or -1.
 std::string cause_of_death(int status, int words);
+/// Whether `how`, which cause_of_death() has made, stands for this signal.
+bool died_of(const std::string& how, int signal);
 
 }  // namespace faultline::harness

@@ -68,7 +68,7 @@ Result<HuntOutcomes> collect(const Runner& runner, std::size_t count,
   events.on_crash = [&](std::uint64_t place, const std::string& how) {
     if (runner.stop()) return;  // the signal that ends the hunt reaches its workers too
     HuntOutcome& outcome = outcomes[place].emplace();
-    outcome.rule = how.starts_with("killed by signal " + std::to_string(SIGVTALRM)) ? endless_run : harness::failure::crash;
+    outcome.rule = died_of(how, SIGVTALRM) ? endless_run : harness::failure::crash;
     outcome.symptoms = {how};
     outcome.sentence = "the process was " + how;
   };
