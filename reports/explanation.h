@@ -32,7 +32,7 @@ struct Odds {
 };
 
 /// What came of leaving one part of the scenario out.
-struct PartTrial {
+struct PartExperiment {
   enum class Need : std::uint8_t {
     necessary,  // no run fails without it, and so many fail with it that this is not chance
     either,     // runs fail without it, but the parts in `others` and this one are necessary as a group
@@ -62,10 +62,10 @@ struct Decision {
 
 struct Explanation {
   std::string rule;
-  std::vector<Cause> chain;      // in the order of time; the last is the violation
-  std::vector<PartTrial> parts;  // empty if there was no time for experiments
-  Odds whole;                    // of the scenario with all its parts, under fresh random streams
-  std::vector<Outlook> curve;    // in the order of time; empty likewise
+  std::vector<Cause> chain;           // in the order of time; the last is the violation
+  std::vector<PartExperiment> parts;  // empty if there was no time for experiments
+  Odds whole;                         // of the scenario with all its parts, under fresh random streams
+  std::vector<Outlook> curve;         // in the order of time; empty likewise
   std::optional<Decision> decided;
   std::uint64_t runs = 0;  // that the experiments took
   bool complete = false;   // else time ran out

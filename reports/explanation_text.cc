@@ -22,7 +22,7 @@ std::string odds_bar(Odds odds) {
 std::string parts_text(const Explanation& explanation) {
   if (explanation.parts.empty()) return {};
   std::string text = "What it takes (runs that still fail without each part):\n";
-  for (const PartTrial& part : explanation.parts) {
+  for (const PartExperiment& part : explanation.parts) {
     text += fmt::format("  {:<11} {:>3}/{:<3} {}\n", need_text(part.need), part.without.failed, part.without.runs, part.part);
     for (const std::string& other : part.others) text += fmt::format("{:24}or {}\n", "", other);
   }
@@ -47,14 +47,14 @@ std::string curve_text(const Explanation& explanation) {
 
 }  // namespace
 
-std::string_view need_text(PartTrial::Need need) {
+std::string_view need_text(PartExperiment::Need need) {
   constexpr std::array<std::string_view, 4> texts{"necessary", "one of", "not needed", "cannot tell"};
   return texts.at(static_cast<std::size_t>(need));
 }
 
 std::string baseline_text(const Explanation& explanation) {
   if (explanation.parts.empty()) return {};
-  const bool in_doubt = std::ranges::count(explanation.parts, PartTrial::Need::unknown, &PartTrial::need) > 0;
+  const bool in_doubt = std::ranges::count(explanation.parts, PartExperiment::Need::unknown, &PartExperiment::need) > 0;
   return fmt::format("With all parts, {} of {} fail{}.", explanation.whole.failed, explanation.whole.runs,
                      in_doubt ? ": too few to tell which parts are necessary (raise --branches or --budget)" : "");
 }

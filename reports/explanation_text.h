@@ -14,7 +14,7 @@ std::string chain_text(const Explanation& explanation);
 std::string explanation_text(const Explanation& explanation);
 
 /// "necessary", "cannot tell".
-std::string_view need_text(PartTrial::Need need);
+std::string_view need_text(PartExperiment::Need need);
 /// How often the whole scenario fails: the table of parts means little without it. Empty if there is no table.
 std::string baseline_text(const Explanation& explanation);
 

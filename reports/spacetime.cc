@@ -60,7 +60,7 @@ std::vector<Box> boxes_of(const LogHistory& history, const Finding& finding, con
   for (std::size_t i = 0; i < scene.events.size(); ++i) {
     const RunEvent& event = *scene.events[i].event;
     boxes.push_back(
-        {event.node.empty() ? "trial" : event.node, event.at, event.at, fmt::format("event{}", i), event.text, event_style});
+        {event.node.empty() ? "run" : event.node, event.at, event.at, fmt::format("event{}", i), event.text, event_style});
   }
   if (scene.witness.empty() && finding.seen)
     boxes.push_back({"finding", finding.seen->at, finding.seen->at, "finding", finding.anomaly, witness_style});

@@ -14,7 +14,8 @@ struct CiOptions {
   bool github = false;  // annotations on stderr, so that stdout stays what scripts expect
 };
 
-/// Empties the JUnit file before the work, so that a job that is killed leaves no old verdict. Returns: whether that was possible.
+/// Empties the JUnit file before the work, so that a job that is killed leaves no old verdict. Returns: whether that was
+/// possible.
 bool prepare_ci(const CiOptions& options);
 
 /// Returns: `verdict`; internal if the file could not be written.

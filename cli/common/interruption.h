@@ -1,4 +1,5 @@
-// While an Interruption lives, Ctrl-C and SIGTERM end a search and not the program; another one, a second later, ends the program.
+// While an Interruption lives, Ctrl-C and SIGTERM end a search and not the program; another one, a second later, ends the
+// program.
 #pragma once
 
 #include <array>

@@ -81,7 +81,7 @@ class Judge {
     return task_.timeout_ns > 0 && std::chrono::steady_clock::now() - started_ > std::chrono::nanoseconds(task_.timeout_ns);
   }
 
-  // A consumer chooses its partitions and its place without the system on trial.
+  // A consumer chooses its partitions and its place without the system under test.
   bool anything_succeeded() const {
     if (!judgement_.history) return judgement_.verdict.vacuity.ok > 0;
     return std::ranges::any_of(judgement_.history->operations, [](const checkers::LogOperation& operation) {

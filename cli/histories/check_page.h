@@ -1,4 +1,5 @@
-// The page of `faultline check --out`: the same as that of a trial, with what a history tells: clients, operations and faults.
+// The page of `faultline check --out`: the same as that of a simulated run, with what a history tells: clients, operations and
+// faults.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// What the command line, or a manifest, says that the log on trial promises beyond order: text into checkers::LogPromises.
+// What the command line, or a manifest, says that the log under test promises beyond order: text into checkers::LogPromises.
 //
 // Partitions are named before a file is read and numbered after it, hence two steps.
 #pragma once
@@ -21,8 +21,8 @@ struct GivenPromises {
 };
 
 /// Adds "key-order", "linearizable", "recency=TIME", "writes=TIME", "produce-p99=TIME", "ownership=TIME", "exactly-once=GROUP",
-/// "member-epochs=GROUP", "rewind-on-abort", "retention=PARTITION,log-start=N,deleted-below=N,retention.ms=N,retention.bytes=N" or
-/// "retention=PARTITION,cleanup.policy=compact,min.compaction.lag.ms=N,delete.retention.ms=N", whose settings are Kafka's.
+/// "member-epochs=GROUP", "rewind-on-abort", "retention=PARTITION,log-start=N,deleted-below=N,retention.ms=N,retention.bytes=N"
+/// or "retention=PARTITION,cleanup.policy=compact,min.compaction.lag.ms=N,delete.retention.ms=N", whose settings are Kafka's.
 ///
 /// Errors: invalid_argument, with what was expected.
 Result<> add_promise(std::string_view text, GivenPromises& promises);

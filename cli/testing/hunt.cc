@@ -53,8 +53,8 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
   for (const std::string& file : files) {
     std::error_code ignored;
     if (!std::filesystem::exists(file, ignored))
-      return Error(Errc::invalid_argument,
-                   fmt::format("--focus {}: expected a scenario file, or one of `{} hunt list profiles`", file, options.program.name));
+      return Error(Errc::invalid_argument, fmt::format("--focus {}: expected a scenario file, or one of `{} hunt list profiles`",
+                                                       file, options.program.name));
     const harness::Scenario stated = TRY(load_scenario(system, file, settings));
     profiles.push_back(stated);
     if (harness::has_faults(stated)) continue;
@@ -117,8 +117,8 @@ std::string probes_text(const harness::Tally& tally) {
 
 void print_hunt(const harness::System& system, const harness::Tally& tally, const std::string& folder, bool cut_short) {
   if (tally.harm.any()) fmt::print("{}\n", tally.headline());
-  fmt::print("{} runs in {:.0f} s ({} forked, {} tested nothing), {:.0f} s simulated; {} states{}\n", tally.runs,
-             tally.seconds, tally.forked, tally.vacuous, tally.simulated_seconds, tally.states.size(), probes_text(tally));
+  fmt::print("{} runs in {:.0f} s ({} forked, {} tested nothing), {:.0f} s simulated; {} states{}\n", tally.runs, tally.seconds,
+             tally.forked, tally.vacuous, tally.simulated_seconds, tally.states.size(), probes_text(tally));
   // A hunt that its first finding has cut short has not looked for the other probes.
   const std::vector<std::string> missed = cut_short ? std::vector<std::string>() : tally.never_reached();
   if (!missed.empty()) fmt::print("\nnever reached:\n");

@@ -34,7 +34,8 @@ struct BugVerdict {
   bool passed() const { return seed.has_value() && dirty.empty(); }
 };
 
-/// The scenarios of the folder, by name of the file. Each has one bug. Errors: of reading; invalid_argument for any other scenario.
+/// The scenarios of the folder, by name of the file. Each has one bug. Errors: of reading; invalid_argument for any other
+/// scenario.
 Result<std::vector<harness::Scenario>> bug_scenarios(const harness::System& system, const std::string& folder) {
   const std::vector<std::string> files = folder.empty() ? built_in_names(system, "known-bugs/") : scenarios_in(system, folder);
   if (files.empty() && folder.empty())

@@ -145,8 +145,7 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
   sub->add_option("--focus", options.focus, "Hunt in this scenario, or this built-in profile, only; may be repeated")
       ->type_name("FILE")
       ->allow_extra_args(false);
-  sub->add_option("--strategy", options.strategy, "random, swarm, novelty, or all of them mixed")
-      ->capture_default_str();
+  sub->add_option("--strategy", options.strategy, "random, swarm, novelty, or all of them mixed")->capture_default_str();
   add_changes(*sub, options.settings, options.bugs);
   sub->add_option("--seed", options.seed, "Another seed is another hunt")->capture_default_str();
   sub->add_option("--shard", options.shard, "Be one of N independent hunts, for hunt merge")->type_name("I/N");

@@ -27,8 +27,8 @@
 #include "harness/campaign/seed_report.h"
 #include "harness/campaign/worker_pool.h"
 #include "harness/report/artifact.h"
-#include "harness/run/run.h"
 #include "harness/report/live.h"
+#include "harness/run/run.h"
 #include "reports/json_text.h"
 #include "sim/trace_log.h"
 
@@ -368,7 +368,8 @@ ExitCode run(const RunOptions& options) {
   for (const std::string& name : options.scenarios) {
     std::error_code ignored;
     const bool is_artifact = failure_file(name) != name && std::filesystem::exists(failure_file(name), ignored);
-    const std::vector<std::string> inside = is_artifact ? std::vector<std::string>() : scenarios_in(*options.program.system, name);
+    const std::vector<std::string> inside =
+        is_artifact ? std::vector<std::string>() : scenarios_in(*options.program.system, name);
     files.insert(files.end(), inside.begin(), inside.end());
     if (inside.empty()) files.push_back(name);
   }

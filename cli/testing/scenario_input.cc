@@ -49,8 +49,7 @@ const harness::ScenarioFile* built_in_named(const harness::System& system, std::
 // A path is never taken for a built-in scenario, because the user may mean a changed copy.
 std::string hint_for_missing(const harness::System& system, const std::string& name) {
   std::vector<std::string_view> known;
-  for (const harness::ScenarioFile& file : system.catalog().scenarios)
-    known.push_back(without_ending(without_folder(file.path)));
+  for (const harness::ScenarioFile& file : system.catalog().scenarios) known.push_back(without_ending(without_folder(file.path)));
   const std::string_view wanted = without_ending(without_folder(name));
   const std::string_view closest = closest_word(wanted, known);
   if (closest.empty()) return wanted == name && !known.empty() ? "; `run --list` names the built-in scenarios" : "";
@@ -110,7 +109,8 @@ void list_built_in_scenarios(const harness::System& system) {
   table.print();
 }
 
-Result<harness::Scenario> load_scenario(const harness::System& system, const std::string& file, std::span<const std::string> settings) {
+Result<harness::Scenario> load_scenario(const harness::System& system, const std::string& file,
+                                        std::span<const std::string> settings) {
   const InputFile input = TRY(read_input(system, file));
   return parse_scenario(system, input.text, input.path, settings);
 }
@@ -131,8 +131,7 @@ Result<> add_bugs(harness::Scenario& scenario, std::span<const std::string> name
       std::vector<std::string_view> known;
       for (const Bug* one : catalog.bugs) known.push_back(one->name);
       const std::string closest(closest_word(name, known));
-      const std::string hint =
-          closest.empty() ? "`known-bugs --list` has their names" : "did you mean '" + closest + "'?";
+      const std::string hint = closest.empty() ? "`known-bugs --list` has their names" : "did you mean '" + closest + "'?";
       return Error(Errc::invalid_argument, "there is no known bug '" + name + "'; " + hint);
     }
     if (std::ranges::count(scenario.bugs, name) == 0) scenario.bugs.push_back(name);

@@ -3,8 +3,8 @@
 
 #include <cstring>
 
-#include "register.h"
 #include "harness/run/linearizable_history.h"
+#include "register.h"
 #include "runtime/sync.h"
 
 using namespace faultline;

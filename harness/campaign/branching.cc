@@ -34,7 +34,7 @@ bool fork_branch(std::size_t place, const SharedQueue& queue) {
 // Makes the run up to the last of the branches at `places`.
 [[noreturn]] void run_trunk(const harness::Scenario& scenario, std::uint64_t seed, const Branching& branching,
                             const std::vector<std::size_t>& places, const SharedQueue& queue) {
-  harness::RunOptions options = branching.trial;
+  harness::RunOptions options = branching.options;
   for (const std::size_t place : places) options.branch_points.push_back(branching.branches[place]);
   std::optional<std::size_t> taken;
   std::size_t left = places.size();

@@ -19,7 +19,7 @@ struct Branching {
   std::vector<harness::Branch> branches;
   unsigned jobs = 1;
   /// What its listeners have collected up to a branch is copied with the process.
-  harness::RunOptions trial{};
+  harness::RunOptions options{};
   /// Called at the end of each branch, in its process. Returns: what on_answer is to get.
   std::function<std::string(std::size_t place, const harness::RunResult& result)> answer;
 };

@@ -64,7 +64,6 @@ std::string counts_text(const std::map<std::string, std::uint64_t>& counts) {
   return text.empty() ? "nothing" : text;
 }
 
-
 // The rule and the sentence of what a seed was not expected to do.
 std::pair<std::string, std::string> complaint_about(const SeedReport& report, const harness::Expect& expect) {
   if (!report.crash.empty()) return {"crash", "its process was " + report.crash};
@@ -244,8 +243,7 @@ std::vector<reports::Row> Campaign::rows(double wall_seconds) const {
     for (const harness::FaultCount& fault : report.faults) faults[fault.kind] += fault.count;
   }
   std::string name = scenario_.name;
-  if (!scenario_.bugs.empty())
-    name += fmt::format(", with the bug {}", fmt::join(scenario_.bugs, " and "));
+  if (!scenario_.bugs.empty()) name += fmt::format(", with the bug {}", fmt::join(scenario_.bugs, " and "));
   std::vector<reports::Row> rows{{"scenario", name, true}};
   if (seeds_left_ > 0) rows.push_back({"interrupted", interruption_text(), true});
   rows.push_back({"seeds", counts_text(verdicts), verdicts.size() > 1});

@@ -15,12 +15,12 @@ std::string verb_of(const FaultSpec& fault) {
     case FaultKind::stop: return "was asked to stop";
     case FaultKind::wipe: return "lost its disk";
     case FaultKind::rename_host: return "was moved to another address";
-    case FaultKind::pause: return "stood still";
+    case FaultKind::pause: return "was paused";
     case FaultKind::slow_node: return fmt::format("ran {} times slower", fault.factor->low);
     case FaultKind::disk_full: return "had a full disk";
     case FaultKind::read_only: return "had a read-only disk";
     case FaultKind::slow_disk: return "had a disk slower by " + in_seconds(fault.latency->low);
-    case FaultKind::disk_stall: return "had a disk that stood still";
+    case FaultKind::disk_stall: return "had a stalled disk";
     case FaultKind::bit_rot: return "had bits flipped on its disk";
     case FaultKind::lying_flush: return "had a disk that only pretended to sync";
     case FaultKind::partition: return "was cut off from " + peer;
@@ -38,7 +38,7 @@ std::string verb_of(const FaultSpec& fault) {
     case FaultKind::slow_network: return "had its traffic with " + peer + " delayed by " + in_seconds(fault.latency->low);
     case FaultKind::clock_step: return "had its wall clock moved by " + in_seconds(fault.by->low);
     case FaultKind::clock_drift: return fmt::format("had a clock that was off by {} ppm", fault.ppm->low);
-    case FaultKind::clock_freeze: return "had a clock that stood still";
+    case FaultKind::clock_freeze: return "had a frozen clock";
     default: return "had a disk with " + spoken(info_of(fault.kind).name) + "s";
   }
 }
@@ -76,7 +76,7 @@ std::string peer_text(const std::string& peer) {
 }
 
 std::string suffered(const FaultSpec& fault, Duration left) {
-  if (fault.lasts && fault.lasts->low > left) return verb_of(fault) + " for the last " + in_seconds(left) + " of the trial";
+  if (fault.lasts && fault.lasts->low > left) return verb_of(fault) + " for the last " + in_seconds(left) + " of the workload";
   return verb_of(fault) + (fault.lasts ? " for " + in_seconds(fault.lasts->low) : "");
 }
 

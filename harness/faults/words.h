@@ -21,7 +21,7 @@ std::string listed(const std::vector<std::string>& names);
 /// The other end of a link, as a fault names it.
 std::string peer_text(const std::string& peer);
 /// What happened to the node that `fault` struck: "was cut off from broker-1 for 2 s". Requires: the fault was drawn.
-/// `left`: until the end of the trial.
+/// `left`: until the end of the workload.
 std::string suffered(const FaultSpec& fault, Duration left);
 
 }  // namespace faultline::harness

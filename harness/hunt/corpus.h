@@ -1,8 +1,8 @@
-// The corpus of a profile: the runs that were the first to reach a state. Those whose states are seldom reached again are the most
-// promising to go on from (Böhme et al., "Coverage-based Greybox Fuzzing as Markov Chain", CCS 2016).
+// The corpus of a profile: the runs that were the first to reach a state. Those whose states are seldom reached again are the
+// most promising to go on from (Böhme et al., "Coverage-based Greybox Fuzzing as Markov Chain", CCS 2016).
 //
-// On disk an entry is a scenario file, named after its content, whose first line has its seed and its states. So corpora are merged
-// by copying files, and shards can share a folder.
+// On disk an entry is a scenario file, named after its content, whose first line has its seed and its states. So corpora are
+// merged by copying files, and shards can share a folder.
 #pragma once
 
 #include <cstddef>
@@ -19,7 +19,8 @@ namespace faultline::harness {
 
 class Corpus {
  public:
-  /// Reads what `root` has of this very profile: a profile that was edited may not allow the old entries. Files that cannot be read are passed over. An empty `root`: nothing is kept on disk.
+  /// Reads what `root` has of this very profile: a profile that was edited may not allow the old entries. Files that cannot be
+  /// read are passed over. An empty `root`: nothing is kept on disk.
   Corpus(const std::filesystem::path& root, const harness::Scenario& profile);
 
   /// Counts the states of a run, and keeps the run if one is new. Errors: io_error.

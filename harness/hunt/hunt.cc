@@ -17,7 +17,7 @@ constexpr std::uint64_t runs_per_job = 16;
 constexpr std::uint64_t futures_per_job = 2;
 // A young corpus has only states that any run reaches.
 constexpr std::size_t mature_corpus_size = 16;
-constexpr std::uint64_t events_per_second = 5'000;  // of a trial, roughly
+constexpr std::uint64_t events_per_second = 5'000;  // of a run, roughly
 
 constexpr std::array mixture{Strategy::swarm,   Strategy::swarm,   Strategy::swarm,   Strategy::swarm,
                              Strategy::novelty, Strategy::novelty, Strategy::novelty, Strategy::random};
@@ -32,7 +32,8 @@ struct Profile {
 
   /// The hunt estimates the number of events for a run that is still planned, or whose process has died.
   std::uint64_t guess() const { return events_per_second * static_cast<std::uint64_t>(1 + scenario->duration / 1s); }
-  /// In events, which unlike seconds are the same on every machine. A profile that promises times has few different runs, so its work counts several times.
+  /// In events, which unlike seconds are the same on every machine. A profile that promises times has few different runs, so its
+  /// work counts several times.
   std::uint64_t work() const {
     return (scenario->system->promises_timing(*scenario) ? 4 : 1) * planned * (finished == 0 ? guess() : events / finished);
   }

@@ -1,4 +1,5 @@
-// Mutations take all that they add from another draw of the same profile, so that a scenario never leaves what the profile allows.
+// Mutations take all that they add from another draw of the same profile, so that a scenario never leaves what the profile
+// allows.
 #include <algorithm>
 #include <string>
 #include <utility>

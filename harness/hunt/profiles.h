@@ -1,5 +1,5 @@
-// Hunting profiles: scenarios that say what a hunt may do. Their families of faults are a menu, from which a correct system has to
-// survive any choice at any rate; their explicit faults stay within their ranges. So every failure in a profile is a finding.
+// Hunting profiles: scenarios that say what a hunt may do. Their families of faults are a menu, from which a correct system has
+// to survive any choice at any rate; their explicit faults stay within their ranges. So every failure in a profile is a finding.
 #pragma once
 
 #include <vector>

@@ -23,10 +23,10 @@ namespace {
 
 // SIGVTALRM ends a process that computes for a minute between two ticks. A fork does not inherit the timer.
 harness::RunOptions watched(Coverage& coverage) {
-  static constexpr itimerval patience{.it_interval = {}, .it_value = {.tv_sec = 60, .tv_usec = 0}};
+  static constexpr itimerval cpu_limit{.it_interval = {}, .it_value = {.tv_sec = 60, .tv_usec = 0}};
   harness::RunOptions options = coverage.listeners();
   options.on_tick = [earlier = options.on_tick](const Run& run, const Deployment& deployment) {
-    ::setitimer(ITIMER_VIRTUAL, &patience, nullptr);
+    ::setitimer(ITIMER_VIRTUAL, &cpu_limit, nullptr);
     earlier(run, deployment);
   };
   return options;
@@ -95,7 +95,7 @@ Result<HuntOutcomes> Runner::fork(const Attempt& trunk, const std::vector<harnes
   harness::Branching branching;
   branching.branches = branches;
   branching.jobs = jobs;
-  branching.trial = watched(coverage);
+  branching.options = watched(coverage);
   branching.answer = [&](std::size_t, const harness::RunResult& result) { return answer_of(result, coverage); };
   return collect(*this, branches.size(), [&](const harness::PoolEvents& events) {
     return harness::run_branches(trunk.scenario, trunk.seed, branching, events);

@@ -1,4 +1,5 @@
-// The runs of a hunt, in processes of their own: a run of which the process dies, or that never ends, is a finding like any other.
+// The runs of a hunt, in processes of their own: a run of which the process dies, or that never ends, is a finding like any
+// other.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +17,7 @@ namespace faultline::harness {
 
 /// What a hunt takes from one run.
 struct HuntOutcome {
-  std::map<std::uint64_t, std::int64_t> states;  // with the nanoseconds of the trial at which they were reached
+  std::map<std::uint64_t, std::int64_t> states;  // with the nanoseconds of the workload at which they were reached
   std::vector<std::string> probes;
   std::uint64_t events = 0;
   std::int64_t simulated_ns = 0;

@@ -20,11 +20,12 @@ struct Attempt {
 /// All families of faults, clients and knobs of the profile at once, at the stated rates.
 Attempt draw_random(const harness::Scenario& profile, std::uint64_t seed);
 
-/// A few families, each much more often, and what the profile's own `swarm` leaves on (Groce et al., "Swarm Testing", ISSTA 2012).
+/// A few families, each much more often, and what the profile's own `swarm` leaves on (Groce et al., "Swarm Testing", ISSTA
+/// 2012).
 Attempt draw_swarm(const harness::Scenario& profile, std::uint64_t seed);
 
-/// `parent` with other faults around the time `near`; some wait for one of `probes`. The seed stays, and so does the run up to the
-/// first change. Requires: `parent` comes from `profile`.
+/// `parent` with other faults around the time `near`; some wait for one of `probes`. The seed stays, and so does the run up to
+/// the first change. Requires: `parent` comes from `profile`.
 Attempt mutate(const harness::Scenario& profile, const Attempt& parent, Duration near, std::span<const std::string> probes,
                RandomStream& random);
 

@@ -31,7 +31,8 @@ struct Cause {
   std::string folder;                             // of its report, in that of the hunt; empty: there is none
   checkers::Harm harm{};                          // of the first failure
 
-  /// One mistake breaks now this rule first and now that. Two failures are taken for one if either shows the other's first symptom.
+  /// One mistake breaks now this rule first and now that. Two failures are taken for one if either shows the other's first
+  /// symptom.
   bool explains(const Cause& other) const;
 };
 

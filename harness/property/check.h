@@ -67,8 +67,8 @@ CheckResult check_property(const Given& given, harness::SeedRange seeds, const W
 /// Calls a predicate. Returns: its complaint as a finding; nothing if it holds.
 std::optional<checkers::Finding> finding_of(const std::function<Judgement()>& predicate);
 
-/// Checks that no run of `judged` has a finding. The counterexample is a scenario of `plain`, which is the same system without the
-/// predicate, and must outlive it.
+/// Checks that no run of `judged` has a finding. The counterexample is a scenario of `plain`, which is the same system without
+/// the predicate, and must outlive it.
 CheckResult check_runs(const harness::System& judged, const harness::System& plain, const Given& given, harness::SeedRange seeds,
                        const CheckOptions& options);
 

@@ -1,4 +1,5 @@
-// The index of a folder of artifacts, such as a hunt leaves. It is made from the pages alone, so folders can be merged by copying.
+// The index of a folder of artifacts, such as a hunt leaves. It is made from the pages alone, so folders can be merged by
+// copying.
 #pragma once
 
 #include <string>

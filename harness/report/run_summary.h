@@ -1,4 +1,4 @@
-// What a report says in words about one run of a trial.
+// What a report says in words about one run.
 #pragma once
 
 #include <string>

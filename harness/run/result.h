@@ -1,5 +1,5 @@
-// RunResult: what came of one run. All its times count from the start of the workload, as those of the scenario's faults do; if the
-// workload never began, from the start of the run.
+// RunResult: what came of one run. All its times count from the start of the workload, as those of the scenario's faults do; if
+// the workload never began, from the start of the run.
 #pragma once
 
 #include <cstdint>
@@ -56,7 +56,8 @@ struct RunResult {
   Duration set_up_time{};
   sim::RunLog trace;
 
-  // Deployment::check() fills in those that it has. The witness of a finding is a list of places in `operations`, or in `history`.
+  // Deployment::check() fills in those that it has. The witness of a finding is a list of places in `operations`, or in
+  // `history`.
   std::vector<reports::Operation> operations;
   bool is_log = false;  // the clients send and poll records: the next two are filled, and `operations` is not
   checkers::LogHistory history;

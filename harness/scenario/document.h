@@ -26,7 +26,7 @@ struct Node {
   Kind kind = Kind::table;
   Position at;
   std::string text;            // of a text
-  std::int64_t number = 0;       // of an integer; of a boolean 0 or 1
+  std::int64_t number = 0;     // of an integer; of a boolean 0 or 1
   std::vector<Node> items;     // of an array
   std::vector<Entry> entries;  // of a table: sorted by key if it was parsed, else as they are written
   // Only Fields::write() sets these, for the shrinker.

@@ -1,4 +1,5 @@
-// Fields: which key of a table in the file is which member of a struct. It is said once, for the reader, the writer and the shrinker:
+// Fields: which key of a table in the file is which member of a struct. It is said once, for the reader, the writer and the
+// shrinker:
 //
 //   void describe(Fields& fields, Topic& topic) {
 //     fields.add("name", topic.name, required);

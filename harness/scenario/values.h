@@ -22,8 +22,8 @@
 
 namespace faultline::harness {
 
-/// What a value must satisfy by itself. The bounds of a duration are nanoseconds; they hold for both ends of a range, and for each
-/// item of an array.
+/// What a value must satisfy by itself. The bounds of a duration are nanoseconds; they hold for both ends of a range, and for
+/// each item of an array.
 struct Limits {
   std::int64_t min = 0;
   std::int64_t max = std::numeric_limits<std::int64_t>::max();

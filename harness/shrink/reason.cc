@@ -57,7 +57,7 @@ RunOutcome outcome_of(const harness::RunResult& result) {
   return outcome;
 }
 
-RunOutcome outcome_of_trial(const harness::Scenario& scenario, std::uint64_t seed) {
+RunOutcome outcome_of_run(const harness::Scenario& scenario, std::uint64_t seed) {
   return outcome_of(harness::run_scenario(scenario, seed));
 }
 

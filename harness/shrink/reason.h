@@ -42,7 +42,7 @@ struct RunOutcome {
   bool has(std::string_view rule) const;
 };
 RunOutcome outcome_of(const harness::RunResult& result);
-RunOutcome outcome_of_trial(const harness::Scenario& scenario, std::uint64_t seed);
+RunOutcome outcome_of_run(const harness::Scenario& scenario, std::uint64_t seed);
 RunOutcome outcome_of_crash(std::string how);
 
 /// One failure of one run.
@@ -60,8 +60,8 @@ struct Signature {
   bool same_reason(const RunOutcome& other) const;
 };
 
-/// `wanted` names the rule. If it is empty, the function prefers findings that `expect` does not name: the first loss, or else the
-/// first finding. Without such findings it takes the rule that `expect` names. Errors: not_found.
+/// `wanted` names the rule. If it is empty, the function prefers findings that `expect` does not name: the first loss, or else
+/// the first finding. Without such findings it takes the rule that `expect` names. Errors: not_found.
 Result<Signature> signature_of(const RunOutcome& outcome, const harness::Expect& expect, const std::string& wanted);
 
 }  // namespace faultline::harness

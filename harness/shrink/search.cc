@@ -21,8 +21,8 @@ constexpr std::size_t max_batch = 32;
 // A scenario gets as many seeds as the one before took to fail so often. One that fails as often then passes by chance in 5 % of
 // cases.
 constexpr int measured_failures = 3;
-// When the trial can end sooner, it is by these parts of its length.
-constexpr int trial_parts = 8;
+// When the workload can end sooner, it is by these parts of its length.
+constexpr int duration_parts = 8;
 // A shorter time is worth fewer seeds than a part less: there are many times, each with many shorter values.
 constexpr std::uint64_t most_tries_for_times = 4;
 // About so many runs are spent on one fault less, with other seeds, before anything else is made smaller.
@@ -79,10 +79,10 @@ class Search {
     best_.tries = 1;
   }
 
-  // The trial ends with its failure now, so the causes are among the last faults. A rare failure needs many seeds to come again,
-  // and a run of the last faults alone is short enough for that.
+  // The workload ends with its failure now, so the causes are among the last faults. A rare failure needs many seeds to come
+  // again, and a run of the last faults alone is short enough for that.
   void begin_later() {
-    turn_to("the beginning of the trial", options_.max_tries);
+    turn_to("the beginning of the workload", options_.max_tries);
     tries_ = options_.max_tries;
     const std::size_t count = best_.scenario.faults.size();
     for (std::size_t kept = last_faults; kept * 2 <= count; kept += kept / 2) {
@@ -105,7 +105,7 @@ class Search {
 
   // The random walk of harness/shrink/walk.h. The search walks before it shortens times, which makes a rare failure rarer.
   void walk() {
-    if (options_.max_tries == 1 || walk_patience() == 0 || fails_with_new_seeds(best_.scenario)) return;
+    if (options_.max_tries == 1 || walk_runs_max() == 0 || fails_with_new_seeds(best_.scenario)) return;
     end_sooner();
     if (const Division* clients = find_division(divisions_, "clients")) leave_out(*clients);  // for quicker runs
     turn_to("faults, at other times", 1);
@@ -113,7 +113,7 @@ class Search {
     Scenario here = best_.scenario;
     std::uint64_t seed = best_.seed;
     std::uint64_t in_vain = 0;
-    while (in_vain < walk_patience() && !options_.stop()) {
+    while (in_vain < walk_runs_max() && !options_.stop()) {
       std::vector<Scenario> near(max_batch);
       std::vector<Candidate> candidates;
       for (Scenario& scenario : near) {
@@ -135,7 +135,7 @@ class Search {
   }
 
   // How many runs a walk may make without losing a fault: more where more can be gained.
-  std::uint64_t walk_patience() const {
+  std::uint64_t walk_runs_max() const {
     const std::size_t faults = best_.scenario.faults.size();
     return faults < many_faults ? 0 : options_.max_tries * (faults == many_faults ? 8 : 128);
   }
@@ -163,11 +163,11 @@ class Search {
 
   // What came after the failure goes without moving anything before it.
   void end_sooner() {
-    turn_to("the end of the trial", most_tries_for_times);
+    turn_to("the end of the workload", most_tries_for_times);
     while (true) {
       std::vector<Scenario> sooner;
-      for (int i = 1; i < trial_parts; ++i) {
-        const Duration end = best_.scenario.duration * i / trial_parts;
+      for (int i = 1; i < duration_parts; ++i) {
+        const Duration end = best_.scenario.duration * i / duration_parts;
         sooner.push_back(ending_at(best_.scenario, std::chrono::ceil<std::chrono::milliseconds>(end)));
       }
       if (!step(std::move(sooner))) return;

@@ -14,9 +14,9 @@ namespace faultline::harness {
 namespace {
 
 // Runs candidates in processes of their own, and knows by which rule they have to fail.
-class TrialRuns {
+class ShrinkRuns {
  public:
-  explicit TrialRuns(const ShrinkOptions& options) : options_(options) {}
+  explicit ShrinkRuns(const ShrinkOptions& options) : options_(options) {}
 
   /// All by which a run fails. Errors: cancelled; resource_exhausted: no process could be started.
   Result<RunOutcome> failures_of(const Candidate& run, bool twice, const std::function<bool()>& stop) {
@@ -110,7 +110,7 @@ harness::Scenario with_no_fault(harness::Scenario scenario) {
 
 // What cures the first run has to cure each smaller one. A bound on throughput is also missed by too few producers, and that is
 // another failure than the one that a fault brought about. A rule of safety cannot be broken by doing less.
-std::vector<Remedy> remedies_of(const harness::Scenario& scenario, std::uint64_t seed, TrialRuns& runs) {
+std::vector<Remedy> remedies_of(const harness::Scenario& scenario, std::uint64_t seed, ShrinkRuns& runs) {
   std::vector<Remedy> remedies{with_no_mistake};
   if (runs.rule() == checkers::anomaly::property_broken || runs.rule() == failure::predicate) remedies.push_back(with_no_fault);
   std::erase_if(remedies, [&](Remedy remedy) { return remedy(scenario) == scenario || runs.fails(remedy(scenario), seed); });
@@ -136,7 +136,7 @@ void excuse_vacuity(harness::Scenario& scenario) {
 }  // namespace
 
 Result<Shrunk> shrink(const harness::Scenario& scenario, std::uint64_t seed, const ShrinkOptions& options) {
-  TrialRuns runs(options);
+  ShrinkRuns runs(options);
   harness::Scenario drawn = harness::draw(scenario, seed).scenario;
   drawn.expect = {};
   const RunOutcome failures = TRY(runs.failures_of({&drawn, seed}, true, options.stop));

@@ -33,7 +33,7 @@ struct ShrinkOptions {
   /// Whether to end now, with the smallest scenario so far.
   std::function<bool()> stop = [] { return false; };
   /// Called in processes of their own, which may die of it.
-  RunScenario run = outcome_of_trial;
+  RunScenario run = outcome_of_run;
 };
 
 struct Shrunk {

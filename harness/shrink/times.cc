@@ -14,7 +14,7 @@ using harness::FaultParameters;
 constexpr std::array stated_times{&FaultParameters::delay, &FaultParameters::lasts, &FaultParameters::restart_after,
                                   &FaultParameters::latency};
 
-constexpr Duration shortest_trial = 1ms;  // a file may not state less
+constexpr Duration shortest_duration = 1ms;  // a file may not state less
 
 // Puts `change(time)` in the place of each time, in the order of times_of().
 template <class Change>
@@ -27,7 +27,7 @@ void change_times(harness::Scenario& scenario, Change change) {
     now += change(pause);
     fault.at = {now, now};
   }
-  scenario.duration = std::max<Duration>(now + change(scenario.duration - before), shortest_trial);
+  scenario.duration = std::max<Duration>(now + change(scenario.duration - before), shortest_duration);
   for (harness::FaultSpec& fault : scenario.faults) {
     for (const auto member : stated_times) {
       std::optional<harness::Range<Duration>>& time = fault.*member;
@@ -83,7 +83,7 @@ std::vector<Duration> shorter_than(Duration time) {
 }
 
 harness::Scenario ending_at(harness::Scenario scenario, Duration end) {
-  scenario.duration = std::max<Duration>(end, shortest_trial);
+  scenario.duration = std::max<Duration>(end, shortest_duration);
   std::erase_if(scenario.faults, [&](const harness::FaultSpec& fault) { return fault.at.low > end; });
   drop_late_branches(scenario);
   return scenario;
@@ -96,7 +96,7 @@ harness::Scenario without_stretch(harness::Scenario scenario, std::size_t first,
   const Duration saved = end->at.low - begin->at.low;
   for (auto later = end; later != scenario.faults.end(); ++later) later->at.low = later->at.high -= saved;
   scenario.faults.erase(begin, end);
-  scenario.duration = std::max(scenario.duration - saved, shortest_trial);
+  scenario.duration = std::max(scenario.duration - saved, shortest_duration);
   drop_late_branches(scenario);
   return scenario;
 }

@@ -1,7 +1,7 @@
 // The times of a scenario, for shrinking: each may become shorter, and so rounder.
 //
-// Faults are placed by the pause before them: when one pause becomes shorter, all that follows moves along, the end of the trial
-// included.
+// Faults are placed by the pause before them: when one pause becomes shorter, all that follows moves along, the end of the
+// workload included.
 #pragma once
 
 #include <vector>
@@ -21,7 +21,7 @@ harness::Scenario with_times(harness::Scenario scenario, const std::vector<Durat
 /// Shorter times than `time` that are worth trying, the simplest first: nothing, a tenth, a half, `time` cut to fewer digits.
 std::vector<Duration> shorter_than(Duration time);
 
-/// The scenario as it is until `end`, when its trial is over.
+/// The scenario as it is until `end`, when its workload is over.
 harness::Scenario ending_at(harness::Scenario scenario, Duration end);
 
 /// The scenario without `count` faults from the `first` on, and without the time from there to the next fault: all that follows

@@ -23,11 +23,11 @@ void move_fault(harness::Scenario& scenario, std::size_t place, RandomStream& ra
   scenario.faults.insert(later, std::move(fault));
 }
 
-// The pause before a fault, or before the end of the trial.
-void change_pause(harness::Scenario& scenario, Duration longest_trial, RandomStream& random) {
+// The pause before a fault, or before the end of the workload.
+void change_pause(harness::Scenario& scenario, Duration longest_duration, RandomStream& random) {
   std::vector<Duration> times = times_of(scenario);
   Duration& pause = times[random.below(scenario.faults.size() + 1)];
-  pause = std::min(nudged(pause, scenario.duration, random), pause + longest_trial - scenario.duration);
+  pause = std::min(nudged(pause, scenario.duration, random), pause + longest_duration - scenario.duration);
   scenario = with_times(std::move(scenario), times);
 }
 

@@ -10,7 +10,8 @@
 namespace faultline::harness {
 
 /// `scenario` with faults at other instants, or exchanged for others of their kind from `first`, and often with fewer. No fault
-/// is harsher than those of `first`, and the trial is not longer. Requires: both were drawn; `scenario` has three faults or more.
+/// is harsher than those of `first`, and the workload is not longer. Requires: both were drawn; `scenario` has three faults or
+/// more.
 harness::Scenario wandered(harness::Scenario scenario, const harness::Scenario& first, RandomStream& random);
 
 }  // namespace faultline::harness

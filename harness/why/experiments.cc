@@ -49,7 +49,7 @@ class Experiments {
       candidates.push_back({&variant, seed_});
     }
     std::vector<std::optional<bool>> failed(candidates.size());
-    run_candidates(candidates, options_.jobs, outcome_of_trial, into(failed));
+    run_candidates(candidates, options_.jobs, outcome_of_run, into(failed));
     reports::Odds odds{.runs = count};
     for (const std::optional<bool> one : failed) {
       if (!one) return std::nullopt;
@@ -104,8 +104,8 @@ CurvePlan curve_plan(const harness::Scenario& drawn, const std::vector<reports::
 // A fault that makes the failure at least twice as likely stays in the chain, although a run can fail without it.
 void forget_needless(std::vector<RunEvent>& events, const reports::Explanation& explanation) {
   const reports::Odds whole = explanation.whole;
-  for (const reports::PartTrial& part : explanation.parts) {
-    if (part.fault_id.empty() || part.need != reports::PartTrial::Need::needless) continue;
+  for (const reports::PartExperiment& part : explanation.parts) {
+    if (part.fault_id.empty() || part.need != reports::PartExperiment::Need::needless) continue;
     if (2 * part.without.failed * whole.runs <= whole.failed * part.without.runs) continue;
     const std::vector subjects{fault_subject(part.fault_id)};
     std::erase_if(events, [&](const RunEvent& event) { return event.subjects == subjects; });
@@ -130,9 +130,9 @@ reports::Explanation explain(const Scenario& drawn, std::uint64_t seed, const Ru
   // A step among a few branches may be chance.
   if (experiments.complete()) explanation.decided = decision_in(explanation.curve);
   experiments.turn_to("leaving out parts", started + budget);
-  PartTrials trials = try_parts(drawn, options.branches, std::bind_front(&Experiments::odds, &experiments));
-  explanation.whole = trials.whole;
-  explanation.parts = std::move(trials.parts);
+  PartExperiments tried = try_parts(drawn, options.branches, std::bind_front(&Experiments::odds, &experiments));
+  explanation.whole = tried.whole;
+  explanation.parts = std::move(tried.parts);
   std::vector<RunEvent> events = record.events;
   if (experiments.complete()) forget_needless(events, explanation);
   explanation.chain = causal_chain(events, violation, explanation.decided);

@@ -26,7 +26,7 @@ class PartRemover {
     for (const std::string& client : topology.clients) add("client " + client);
   }
 
-  PartTrials run() && {
+  PartExperiments run() && {
     measure_whole();
     Out spare;
     for (std::size_t part = 0; part < parts_.size(); ++part) {
@@ -37,15 +37,15 @@ class PartRemover {
       spare.insert(part);
     }
     find_stand_ins(spare);
-    std::erase_if(parts_, [](const reports::PartTrial& part) { return part.without.runs == 0; });
+    std::erase_if(parts_, [](const reports::PartExperiment& part) { return part.without.runs == 0; });
     return {whole_, std::move(parts_)};
   }
 
  private:
   using Out = std::set<std::size_t>;
-  using Need = reports::PartTrial::Need;
+  using Need = reports::PartExperiment::Need;
 
-  reports::PartTrial& add(std::string text) {
+  reports::PartExperiment& add(std::string text) {
     parts_.emplace_back().part = std::move(text);
     return parts_.back();
   }
@@ -126,7 +126,7 @@ class PartRemover {
   const std::uint32_t batch_;
   const MeasureOdds& measure_;
   reports::Odds whole_;
-  std::vector<reports::PartTrial> parts_;  // faults, settings, clients
+  std::vector<reports::PartExperiment> parts_;  // faults, settings, clients
   std::size_t first_client_ = 0;
 };
 
@@ -139,7 +139,7 @@ double chance_of_none(reports::Odds whole, std::uint32_t runs_without) {
   return chance;
 }
 
-PartTrials try_parts(const Scenario& scenario, std::uint32_t batch, const MeasureOdds& measure) {
+PartExperiments try_parts(const Scenario& scenario, std::uint32_t batch, const MeasureOdds& measure) {
   return PartRemover(scenario, batch, measure).run();
 }
 

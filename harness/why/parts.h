@@ -22,14 +22,14 @@ namespace faultline::harness {
 using MeasureOdds =
     std::function<std::optional<reports::Odds>(const Scenario& scenario, std::uint32_t first, std::uint32_t count)>;
 
-struct PartTrials {
+struct PartExperiments {
   reports::Odds whole{};
-  std::vector<reports::PartTrial> parts{};
+  std::vector<reports::PartExperiment> parts{};
 };
 
 /// `batch`: the least number of runs of each scenario. A part without which the scenario is invalid is not listed, nor is one for
 /// which no time was left. Requires: `scenario` was drawn.
-PartTrials try_parts(const Scenario& scenario, std::uint32_t batch, const MeasureOdds& measure);
+PartExperiments try_parts(const Scenario& scenario, std::uint32_t batch, const MeasureOdds& measure);
 
 /// If a part made no difference, how likely would it be that all of `whole.failed` fell on the runs with it, and none on
 /// `runs_without` more runs? This is the one-sided p-value of Fisher's exact test.

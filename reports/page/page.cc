@@ -49,7 +49,7 @@ std::string chain_html(const Explanation& explanation, const Diagram& diagram) {
 std::string parts_html(const Summary& summary) {
   if (summary.explanation.parts.empty()) return list_items(summary.needs);
   std::string html;
-  for (const PartTrial& part : summary.explanation.parts) {
+  for (const PartExperiment& part : summary.explanation.parts) {
     const std::string need =
         part.others.empty() ? std::string(need_text(part.need)) : fmt::format("this or {}", fmt::join(part.others, ", "));
     html += fmt::format("<li>{} <small>{}: {} of {} runs fail without it</small></li>\n", markup(part.part), markup(need),

@@ -13,14 +13,16 @@ using nlohmann::ordered_json;
 constexpr int deepest_json = 16;
 
 constexpr std::array<std::string_view, 3> names_of(Cause::Kind) { return {"fault", "reaction", "violation"}; }
-constexpr std::array<std::string_view, 4> names_of(PartTrial::Need) { return {"necessary", "either", "needless", "unknown"}; }
+constexpr std::array<std::string_view, 4> names_of(PartExperiment::Need) {
+  return {"necessary", "either", "needless", "unknown"};
+}
 
 void list_fields(const JsonFields& field, Facts::value_type& it) { field("name", it.first)("value", it.second); }
 void list_fields(const JsonFields& field, Cause& it) {
   field("kind", it.kind)("at_ns", it.at)("node", it.node)("subject", it.subject)("text", it.text)("id", it.id);
 }
 void list_fields(const JsonFields& field, Odds& it) { field("failed", it.failed)("runs", it.runs); }
-void list_fields(const JsonFields& field, PartTrial& it) {
+void list_fields(const JsonFields& field, PartExperiment& it) {
   field("part", it.part)("need", it.need)("without", it.without)("others", it.others)("fault_id", it.fault_id);
 }
 void list_fields(const JsonFields& field, Outlook& it) { field("at_ns", it.at)("as_planned", it.as_planned)("calm", it.calm); }

@@ -114,7 +114,7 @@ with tempfile.TemporaryDirectory() as name:
     inside = scratch / "inside"
     expect("a finding that no client saw", run(folder / "known-bugs/kafka-7786.toml", "--seeds", "1..8", "--out", inside), 0)
     timeline = next(inside.iterdir()).joinpath("timeline.txt").read_text()
-    for part in ("no-progress:\n", "! partition of ", "the trial is over", "broker-0 is fenced",
+    for part in ("no-progress:\n", "! partition of ", "the workload is over", "broker-0 is fenced",
                  "leads orders-0 in leader epoch", "> no-progress: "):
         assert part in timeline, f"no {part!r} in\n{timeline}"
 

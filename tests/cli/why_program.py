@@ -19,7 +19,7 @@ program = os.path.abspath(sys.argv[1])
 CHAINS = {
     "aborted-record-supersedes": "a commit marker.*an abort marker.*compacted offset [^;]* has the same key",
     "aborts-forgotten": "an abort marker.*was killed.*had forgotten [^;]* aborted",
-    "commit-of-old-generation": "stood still.*expelled.*in generation 2.*committed offsets[^;]* in generation 1",
+    "commit-of-old-generation": "was paused.*expelled.*in generation 2.*committed offsets[^;]* in generation 1",
     "compaction-forgets-producer": "compacted offset [^;]* has the same key",
     "compaction-past-last-stable": "a commit marker.*appended offset.*compacted offset [^;]* has the same key",
     "coordinator-answers-early": "was cut off.*committed offset.*became the coordinator.*was told",

@@ -15,8 +15,8 @@ namespace {
 constexpr Duration operator_delay = 500ms;
 
 // How long an operator watches a log that could not be opened before the broker is started again: doubled each time.
-constexpr Duration patience_min = 500ms;
-constexpr Duration patience_max = 8s;
+constexpr Duration offline_timeout_min = 500ms;
+constexpr Duration offline_timeout_max = 8s;
 
 constexpr TracePoint broker_gave_up{"broker.gave_up", TraceLevel::error};
 
@@ -139,13 +139,13 @@ void BrokerHost::tick() {
   const auto is_being_restored = [&](const TopicIdPartition& log) { return broker->replicas().log_state(log).has_value(); };
   if (std::ranges::all_of(broker->replicas().offline(), is_being_restored)) {
     offline_since_ = no_deadline;
-    patience_ = patience_min;
+    offline_timeout_ = offline_timeout_min;
     return;
   }
   const Time now = state_.now();
   if (offline_since_ == no_deadline) offline_since_ = now;
-  if (now < after(offline_since_, patience_)) return;
-  patience_ = std::min(patience_ * 2, patience_max);
+  if (now < after(offline_since_, offline_timeout_)) return;
+  offline_timeout_ = std::min(offline_timeout_ * 2, offline_timeout_max);
   offline_since_ = no_deadline;
   stop(operator_delay);  // in good order: the other logs are well
 }

@@ -1,4 +1,4 @@
-// Hosts one process of a trial's cluster on a simulated node: formats its disk, starts it with every start of the node, looks
+// Hosts one process of a run's cluster on a simulated node: formats its disk, starts it with every start of the node, looks
 // into its logs, and plays the operator who starts again what has stopped.
 #pragma once
 
@@ -26,7 +26,7 @@ class BrokerHost {
   /// The node's program.
   void run(Env& env);
   /// Called many times a second: looks at the logs, and restarts a broker of which a log could not be opened, as an operator has
-  /// to: with growing patience, since that may be for good.
+  /// to: with a growing timeout, since that may be for good.
   void tick();
   /// Asks the broker to stop in good order; the operator starts it again `restart_after` it has.
   void stop(Duration restart_after);
@@ -82,7 +82,7 @@ class BrokerHost {
   Event* stop_ = nullptr;  // of the present process
   Event* look_ = nullptr;  // of the present broker; set while a look is taken
   Duration restart_after_{};
-  Duration patience_ = 500ms;  // with a log that is offline
+  Duration offline_timeout_ = 500ms;  // with a log that is offline
   Time offline_since_ = no_deadline;
 };
 

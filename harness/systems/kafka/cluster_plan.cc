@@ -6,7 +6,7 @@
 namespace faultline::harness {
 namespace {
 
-// A trial lasts seconds: what Kafka gives a cluster half a minute for must happen in one. A scenario's own values come on top.
+// A run lasts seconds: what Kafka gives a cluster half a minute for must happen in one. A scenario's own values come on top.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 6> quick{{
     {"broker.heartbeat.interval.ms", "300"},
     {"broker.session.timeout.ms", "1500"},
@@ -62,7 +62,7 @@ class Plan {
     return server;
   }
 
-  // Each partition of an internal topic costs as much as one of the scenario, and sessions have to end within a trial.
+  // Each partition of an internal topic costs as much as one of the scenario, and sessions have to end within a run.
   void fit_coordinators(BrokerConfig& config) const {
     const auto replicas = static_cast<std::int16_t>(replication_of(scenario_, Topic()));
     config.offsets_topic_num_partitions = config.transaction_state_log_num_partitions = 2;

@@ -1,4 +1,4 @@
-// What a trial does differently for compacted topics: what it promises the judge, and how it compares their replicas.
+// What a run does differently for compacted topics: what it promises the judge, and how it compares their replicas.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// What faults have damaged on the disks of a trial's servers. Checks that look inside a server ask it, so that they do not blame
+// What faults have damaged on the disks of a run's servers. Checks that look inside a server ask it, so that they do not blame
 // the server for what its disk has lost.
 #pragma once
 

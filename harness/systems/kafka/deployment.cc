@@ -121,7 +121,7 @@ class ClusterDeployment final : public KafkaDeployment {
       }
       return true;
     };
-    world_.run_for(start_time);  // what was down starts, sees that the trial is over, and ends
+    world_.run_for(start_time);  // what was down starts, sees that the workload is over, and ends
     clients_finished_ = run_.wait_until(all_finished, deadline);
     if (!clients_finished_) return;
     run_.events.add_phase("phase.prove", "the clients have finished: each partition must take a write and be read to its end");

@@ -1,4 +1,4 @@
-// What a trial keeps about its groups and pipelines while their processes come and go: how much they have done, and what they
+// What a run keeps about its groups and pipelines while their processes come and go: how much they have done, and what they
 // still owe after everything has healed.
 #pragma once
 

@@ -68,7 +68,7 @@ Shortfall missing_progress(const Scenario& scenario, const GroupLedger& ledger, 
   return after_healing(evidence.not_converged);
 }
 
-// What was seen from the inside, with times that count from the start of the trial.
+// What was seen from the inside, with times that count from the start of the workload.
 checkers::Verdict seen_inside(RunState& state) {
   checkers::Verdict verdict;
   std::move(state.seen_inside).into(verdict);
@@ -112,7 +112,7 @@ void judge(RunState& state, const Evidence& evidence) {
     run.report({.anomaly = std::string(anomaly::vacuous), .sentence = std::move(what)});
   };
   if (evidence.set_up && !evidence.clients_achieved) {
-    too_little(std::string("during the trial no record was acknowledged to a client, and none was read") +
+    too_little(std::string("during the workload no record was acknowledged to a client, and none was read") +
                (spec_of(scenario).producers.empty() ? ": the scenario has no [[producer]]" : ""));
   }
   for (const std::string& unmet : checkers::unmet(spec_of(scenario).checks.require, result.log.vacuity)) {

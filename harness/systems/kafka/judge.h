@@ -1,4 +1,4 @@
-// From what a trial has seen to what it means.
+// From what a run has seen to what it means.
 #pragma once
 
 #include "harness/run/run.h"
@@ -13,10 +13,10 @@ struct Evidence {
   const FinalReads& reads;
   const Shortfall& not_converged;  // why not all replicas were in sync when time was up; empty if they were
   Shortfall core_failure;          // what was promised to the core and did not come; empty if all did
-  checkers::Sighting proof;        // from the begin of the trial to when time was up
+  checkers::Sighting proof;        // from the begin of the workload to when time was up
   bool set_up = false;             // the topics came into being
   bool clients_finished = false;   // within the bound
-  bool clients_achieved = false;   // during the trial: a record was acknowledged, or read
+  bool clients_achieved = false;   // during the workload: a record was acknowledged, or read
 };
 
 /// Reports all findings to the run, and gives its result the history, which it takes out of `state`.

@@ -32,7 +32,7 @@ class CoreProof {
   /// Says who is in the core, as things are now.
   void draw();
   /// Freezes the rest and asks for what the core owes.
-  /// Requires: draw() was called, and the faults of the trial have been healed since.
+  /// Requires: draw() was called, and the faults of the run have been healed since.
   /// Returns: whether all of it came; else failure() says what did not.
   bool run();
   /// Lets the frozen servers go on.

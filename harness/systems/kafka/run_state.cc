@@ -11,7 +11,7 @@ namespace faultline::harness {
 
 namespace {
 
-// Kafka clients wait up to a second between attempts; a trial of some seconds has no use for that.
+// Kafka clients wait up to a second between attempts; a run of some seconds has no use for that.
 constexpr BackoffConfig quick_backoff{10ms, 200ms};
 
 }  // namespace

@@ -1,4 +1,4 @@
-// What the parts of a trial share: the recorder of the history, the time, and who the brokers are.
+// What the parts of a run share: the recorder of the history, the time, and who the brokers are.
 //
 // The state outlives every node: a client that is killed in the middle of an operation leaves it without a completion, which is
 // what the history has to say about it.
@@ -31,7 +31,7 @@
 
 namespace faultline::harness {
 
-/// An error that no fault explains: a defect of the program on trial, or of the trial.
+/// An error that no fault explains: a defect of the program under test, or of the harness.
 struct Surprise {
   Time at;
   std::string node;

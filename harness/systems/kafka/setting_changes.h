@@ -1,4 +1,4 @@
-// Settings of topics that administrators changed while the trial went on, and what they may be at its end: what was confirmed
+// Settings of topics that administrators changed while the workload went on, and what they may be at its end: what was confirmed
 // last, or what was asked for without an answer, which may come into force at any later time.
 #pragma once
 

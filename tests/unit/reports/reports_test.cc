@@ -148,7 +148,7 @@ TEST_CASE("reports: the timeline of what no operation shows has what the system 
       {.node = "broker-1", .text = "partition.leads partition=t-0", .subjects = {"t-0"}, .at = Time(3ms)},
       {.node = "broker-1", .text = "partition.leads partition=u-0", .subjects = {"u-0"}, .at = Time(4ms)},
       {.node = "node 0", .text = "crash", .role = Role::fault, .at = Time(5ms)},
-      {.text = "the trial is over", .role = Role::phase, .at = Time(6ms)},
+      {.text = "the workload is over", .role = Role::phase, .at = Time(6ms)},
       {.node = "broker-2", .text = "fails", .at = Time(7ms)},
       {.node = "broker-2", .text = "fails", .at = Time(8ms)},
       {.node = "broker-2", .text = "starts", .at = Time(10ms)},
@@ -160,7 +160,7 @@ TEST_CASE("reports: the timeline of what no operation shows has what the system 
   CHECK(timeline_text(history, finding, events) ==
         "    0.003000 s    broker-1: partition.leads partition=t-0\n"
         "    0.005000 s  ! crash of node \"0\", until 0.008000 s\n"
-        "    0.006000 s    --- the trial is over ---\n"
+        "    0.006000 s    --- the workload is over ---\n"
         "    0.007000 s    broker-2: fails (2 times)\n"
         "    0.009000 s  > watermark-went-back: from 5 to 3\n");
   const std::string picture = spacetime_dot(history, finding, events);

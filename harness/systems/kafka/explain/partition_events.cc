@@ -13,7 +13,7 @@ namespace {
 
 using enum Weight;
 
-// Longer than a healthy cluster of a trial takes to move a replica into the in-sync set or out of it.
+// Longer than a healthy cluster of a run takes to move a replica into the in-sync set or out of it.
 constexpr Duration lasting_time = 3s;
 
 bool among(const std::vector<std::int32_t>& brokers, std::int32_t id) { return std::ranges::find(brokers, id) != brokers.end(); }

@@ -46,7 +46,7 @@ std::vector<MeasureSample> latency_samples(const Journeys& journeys, const Measu
   std::vector<MeasureSample> samples;
   for (const auto& [value, journey] : journeys) {
     if (journey.sent < span.from || journey.sent >= span.until || (to_consumer && !journey.acknowledged)) continue;
-    const Time read = journey.read == no_deadline ? span.trial_end : journey.read;
+    const Time read = journey.read == no_deadline ? span.workload_end : journey.read;
     const Time end = to_consumer ? read : journey.answered;
     samples.push_back(
         {journey.sent, end, journey.acknowledged ? (end - journey.sent).count() : MeasureSample::endless, journey.partition});

@@ -13,7 +13,7 @@ namespace faultline::harness {
 struct MeasuredSpan {
   Time from{};
   Time until{};
-  Time trial_end{};                   // consumers stop there
+  Time workload_end{};                // consumers stop there
   std::vector<std::string> topics{};  // empty: all
 
   bool covers(const std::string& topic) const;

@@ -1,4 +1,4 @@
-// Holds the replicas that run to what has been committed, while the trial goes on (checkers/invariants/commit_watch.h).
+// Holds the replicas that run to what has been committed, while the workload goes on (checkers/invariants/commit_watch.h).
 //
 // What is committed is known from the watermarks of the replicas and from what producers were told; who must have it, from the
 // newest metadata that any process has applied and from what leaders have learned beyond them.

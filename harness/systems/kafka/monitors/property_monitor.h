@@ -16,7 +16,7 @@ class PropertyMonitor {
  public:
   PropertyMonitor(RunState& state, const Hosts& hosts) : state_(state), hosts_(hosts) {}
 
-  /// The trial begins.
+  /// The workload begins.
   void start();
   /// Adds its findings to those of the state. Requires: start().
   void judge(const OnSamples& on_samples);

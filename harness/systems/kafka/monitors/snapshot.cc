@@ -7,7 +7,7 @@
 namespace faultline::harness {
 namespace {
 
-Snapshot::Server glance_at_server(const RunningServer& server) {
+Snapshot::Server snapshot_of_server(const RunningServer& server) {
   const raft::Core& core = server.broker->quorum().core();
   return {.name = server.name,
           .votes = core.voters().contains(core.self()),
@@ -17,8 +17,8 @@ Snapshot::Server glance_at_server(const RunningServer& server) {
           .uncommitted = core.log().last().index.value() - core.commit_index().value()};
 }
 
-Snapshot::Replica glance_at_replica(const metadata::PartitionRecord& record, std::int32_t broker,
-                                    std::span<const RunningServer> servers) {
+Snapshot::Replica snapshot_of_replica(const metadata::PartitionRecord& record, std::int32_t broker,
+                                      std::span<const RunningServer> servers) {
   Snapshot::Replica replica{.broker = broker};
   if (replication::contains(record.isr, broker)) replica.standing = Snapshot::Standing::in_sync;
   if (replication::contains(record.elr, broker)) replica.standing = Snapshot::Standing::eligible;
@@ -42,7 +42,7 @@ Snapshot::Replica glance_at_replica(const metadata::PartitionRecord& record, std
 
 Snapshot snapshot_of(const RunState& state, std::span<const RunningServer> servers) {
   Snapshot snapshot;
-  for (const RunningServer& server : servers) snapshot.servers.push_back(glance_at_server(server));
+  for (const RunningServer& server : servers) snapshot.servers.push_back(snapshot_of_server(server));
   const metadata::ClusterImage* image = newest_image(servers);
   for (const Topic& stated : state.spec.topics) {
     const metadata::TopicImage* topic = image == nullptr ? nullptr : image->topic(stated.name);
@@ -50,7 +50,8 @@ Snapshot snapshot_of(const RunState& state, std::span<const RunningServer> serve
     for (const metadata::PartitionRecord& record : topic->partitions) {
       Snapshot::Partition partition{
           to_string(TopicPartition{stated.name, record.partition}), record.leader, record.leader_epoch, {}};
-      for (const std::int32_t broker : record.replicas) partition.replicas.push_back(glance_at_replica(record, broker, servers));
+      for (const std::int32_t broker : record.replicas)
+        partition.replicas.push_back(snapshot_of_replica(record, broker, servers));
       snapshot.partitions.push_back(std::move(partition));
     }
   }

@@ -1,5 +1,5 @@
-// A snapshot: the state of a whole cluster at one moment, as plain data. `run --live` prints what changes from one to the next, and
-// a hunt tells by it which states are new. Taking one changes nothing in the run.
+// A snapshot: the state of a whole cluster at one moment, as plain data. `run --live` prints what changes from one to the next,
+// and a hunt tells by it which states are new. Taking one changes nothing in the run.
 #pragma once
 
 #include <cstdint>

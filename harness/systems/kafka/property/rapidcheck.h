@@ -1,6 +1,7 @@
 // Scenarios for RapidCheck. They are drawn as a seed draws them, shrink by the steps of `faultline shrink`, and print as files.
 //
-//   rc::check([](const harness::Scenario& scenario) { RC_ASSERT(harness::run_scenario(scenario, 1).log.count("lost-write") == 0u); });
+//   rc::check([](const harness::Scenario& scenario) { RC_ASSERT(harness::run_scenario(scenario, 1).log.count("lost-write") ==
+// 0u); });
 //
 // Header only: the library does not depend on RapidCheck, a test that includes this does.
 #pragma once
@@ -9,10 +10,10 @@
 
 #include <ostream>
 
-#include "harness/systems/kafka/property/check.h"
 #include "harness/scenario/draw.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/shrink/search.h"
+#include "harness/systems/kafka/property/check.h"
 
 namespace faultline::harness {
 
@@ -29,7 +30,8 @@ inline rc::Gen<harness::Scenario> scenarios_of(std::string_view text) {
     return rc::shrinkable::shrinkRecur(harness::draw(family.scenario, random.next()).scenario,
                                        [](const harness::Scenario& scenario) {
                                          std::vector<harness::Scenario> smaller = harness::one_step_smaller(scenario);
-                                         // Without its last producer a run proves nothing, which breaks most properties for another reason.
+                                         // Without its last producer a run proves nothing, which breaks most properties for
+                                         // another reason.
                                          std::erase_if(smaller, [&](const harness::Scenario& one) {
                                            return spec_of(one).producers.empty() && !spec_of(scenario).producers.empty();
                                          });

@@ -1,4 +1,5 @@
-// The parts of a scenario that use coordinators: consumer groups, and pipelines of transactions. Plain data, as harness/scenario/scenario.h.
+// The parts of a scenario that use coordinators: consumer groups, and pipelines of transactions. Plain data, as
+// harness/scenario/scenario.h.
 #pragma once
 
 #include <cstdint>

@@ -16,7 +16,7 @@ namespace {
 constexpr std::uint64_t scratch_topics = 3;
 constexpr std::int64_t max_partitions = 4;
 
-// Of the segments of a topic: small enough that some are sealed in a trial.
+// Of the segments of a topic: small enough that some are sealed in a run.
 constexpr std::int64_t segment_bytes_min = 4 << 10;
 constexpr std::int64_t segment_bytes_max = 200 << 10;
 
@@ -46,7 +46,7 @@ class AdminLoad {
   }
 
  private:
-  // A request that is sent twice may take effect twice, the second time at any later moment. The trial could then not tell which
+  // A request that is sent twice may take effect twice, the second time at any later moment. The run could then not tell which
   // value a setting must have.
   static client::ClusterConfig without_retries(client::ClusterConfig config) {
     config.retry = {10 * own_request_timeout, 10 * own_request_timeout};

@@ -1,4 +1,4 @@
-// An administrating client of a trial: creates, grows and deletes topics of its own, deletes records of the scenario's.
+// An administrating client of a run: creates, grows and deletes topics of its own, deletes records of the scenario's.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace faultline::harness {
 
-/// The program of one administrating node. `starts` counts its starts. Returns when the trial stops.
+/// The program of one administrating node. `starts` counts its starts. Returns when the workload stops.
 void run_admin(Env& env, RunState& state, const Admin& spec, const std::string& node, std::uint64_t& starts);
 
 }  // namespace faultline::harness

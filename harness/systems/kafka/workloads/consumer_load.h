@@ -1,4 +1,4 @@
-// A consuming client of a trial: reads its partitions, by assignment, and writes down what it was given.
+// A consuming client of a run: reads its partitions, by assignment, and writes down what it was given.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@
 
 namespace faultline::harness {
 
-/// The program of one consuming node. `starts` counts its starts. Returns when the trial stops.
+/// The program of one consuming node. `starts` counts its starts. Returns when the workload stops.
 void run_consumer(Env& env, RunState& state, const Consumer& spec, const std::string& node, std::uint64_t& starts);
 
 /// The records of a poll as the history wants them: the number of each payload, or of its damage, and the producer that its batch

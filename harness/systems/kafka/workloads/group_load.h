@@ -7,7 +7,7 @@
 
 namespace faultline::harness {
 
-/// The program of one member's node. Returns when the trial is over and the group has caught up.
+/// The program of one member's node. Returns when the workload is over and the group has caught up.
 void run_group_member(Env& env, RunState& state, const Group& spec, MemberLife& life);
 
 /// Everything has healed: each group and pipeline owes a commit of all records that were acknowledged until now.

@@ -1,8 +1,8 @@
 // Member: what the nodes of a [[group]] and of a [[pipeline]] have in common. A member joins, follows its assignments, reads from
 // the group's offsets, leaves and comes back, and writes all that into the history.
 //
-// Each change of what the member owns is a `rebalance` there, also the loss of everything. When the trial is over the members go
-// on until their group has committed each partition up to the last record that was acknowledged by then (GroupLedger::owed).
+// Each change of what the member owns is a `rebalance` there, also the loss of everything. When the workload is over the members
+// go on until their group has committed each partition up to the last record that was acknowledged by then (GroupLedger::owed).
 #pragma once
 
 #include <functional>
@@ -46,7 +46,7 @@ class Member {
   Time deadline() const;
   /// Suspends for a time of that range.
   void rest(const Range<Duration>& time);
-  /// The same, but not after the trial, when the group has to catch up.
+  /// The same, but not after the workload, when the group has to catch up.
   void spend(const Range<Duration>& time);
   /// Whether a commit of the present positions would pay something that the group owes.
   bool can_pay() const;

@@ -1,4 +1,4 @@
-// A producing client of a trial: sends batches of numbered records and writes down what it was told.
+// A producing client of a run: sends batches of numbered records and writes down what it was told.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@
 namespace faultline::harness {
 
 /// The program of one producing node. `number` tells its records from those of all others. `sent` counts its records over all its
-/// starts. Returns when the trial stops.
+/// starts. Returns when the workload stops.
 void run_producer(Env& env, RunState& state, const Producer& spec, const std::string& node, std::uint32_t number,
                   std::uint64_t& sent);
 

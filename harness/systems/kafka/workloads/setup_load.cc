@@ -63,8 +63,8 @@ class FinalReader {
     }
     for (const auto& [topic, key] :
          state_.stopping ? state_.settings.settled() : std::set<std::pair<std::string, std::string>>()) {
-      const Time patience = after(env_.clock.now(), attempt_timeout);
-      while (!check_setting(topic, key, patience)) {
+      const Time give_up = after(env_.clock.now(), attempt_timeout);
+      while (!check_setting(topic, key, give_up)) {
         if (!sleep_until(after(env_.clock.now(), between_attempts))) return;
       }
     }
@@ -124,13 +124,13 @@ class FinalReader {
   // A leader that has been followed by another, and does not know it yet, answers with the end that it knew. What was written
   // here lies below the end; if that stays untrue, it is lost, and the checkers are to be told so.
   client::ClientResult<std::int64_t> end_of(const TopicPartition& partition) {
-    const Time patience = after(env_.clock.now(), attempt_timeout);
+    const Time give_up = after(env_.clock.now(), attempt_timeout);
     for (;;) {
       const auto ends = TRY(consumer_.end_offsets({partition}, after(env_.clock.now(), attempt_timeout)));
       const std::int64_t end = ends.at(partition);
       if (end > written_.at(partition)) return end;
       if (has_transactions(state_.scenario, partition.topic)) return held_back_at(partition, end);
-      if (env_.clock.now() >= patience) return end;
+      if (env_.clock.now() >= give_up) return end;
       TRY(sleep_until(after(env_.clock.now(), between_attempts)));
     }
   }
@@ -193,13 +193,13 @@ class FinalReader {
   }
 
   // A broker whose metadata are not the newest may answer, but not for ever. Returns: whether no more is to be asked.
-  bool check_setting(const std::string& topic, const std::string& key, Time patience) {
+  bool check_setting(const std::string& topic, const std::string& key, Time give_up) {
     const auto entries = admin_.describe_configs({client::ResourceType::topic, topic}, after(env_.clock.now(), attempt_timeout));
     if (!entries) return failed(entries.error());
     const auto entry = std::ranges::find(*entries, key, &client::ConfigEntry::name);
     const std::string value = entry == entries->end() ? "" : entry->value.value_or("");
     if (state_.settings.may_be(topic, key, value)) return true;
-    if (env_.clock.now() < patience) return false;
+    if (env_.clock.now() < give_up) return false;
     state_.report({{.anomaly = std::string(checkers::anomaly::wrong_setting),
                     .sentence = checkers::say("{}: {} is '{}', which is not what was confirmed last", topic, key, value)}});
     return true;

@@ -1,4 +1,4 @@
-// The first and the last client of a trial: one creates the topics before it begins, the other proves after it that the healed
+// The first and the last client of a run: one creates the topics before it begins, the other proves after it that the healed
 // system moves again, by a write to every partition, and reads everything there is.
 #pragma once
 
@@ -10,7 +10,7 @@
 
 namespace faultline::harness {
 
-/// How long the trial's own clients, those that the scenario does not name, and its administrators wait for an answer.
+/// How long the run's own clients, those that the scenario does not name, and its administrators wait for an answer.
 inline constexpr Duration own_request_timeout = 2s;
 
 /// Creates the scenario's topics, trying until they are there. Sets `done`.

@@ -10,9 +10,9 @@
 #include "harness/hunt/corpus.h"
 #include "harness/hunt/profiles.h"
 #include "harness/hunt/runner.h"
-#include "scenarios.h"
-#include "harness/systems/kafka/system.h"
 #include "harness/systems/kafka/spec/spec.h"
+#include "harness/systems/kafka/system.h"
+#include "scenarios.h"
 
 namespace faultline::harness {
 namespace {

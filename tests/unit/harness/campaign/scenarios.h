@@ -5,14 +5,14 @@
 #include <string_view>
 
 #include "harness/scenario/scenario_file.h"
-#include "harness/systems/kafka/system.h"
 #include "harness/systems/kafka/spec/spec.h"
+#include "harness/systems/kafka/system.h"
 
 namespace faultline::harness {
 
 inline Scenario scenario_from(std::string_view text) {
-  ReadScenario read = read_scenario(kafka_system(), text, "trial");
-  for (const Problem& problem : read.problems) UNSCOPED_INFO(to_string(problem, "trial"));
+  ReadScenario read = read_scenario(kafka_system(), text, "run");
+  for (const Problem& problem : read.problems) UNSCOPED_INFO(to_string(problem, "run"));
   REQUIRE(read.problems.empty());
   return read.scenario;
 }

@@ -4,9 +4,9 @@
 #include <catch2/catch.hpp>
 
 #include "harness/scenario/draw.h"
-#include "scenarios.h"
-#include "harness/systems/kafka/system.h"
 #include "harness/systems/kafka/spec/spec.h"
+#include "harness/systems/kafka/system.h"
+#include "scenarios.h"
 
 using namespace faultline;
 using namespace faultline::harness;

@@ -7,9 +7,9 @@
 
 #include "base/random.h"
 #include "harness/shrink/parts.h"
-#include "scenarios.h"
-#include "harness/systems/kafka/system.h"
 #include "harness/systems/kafka/spec/spec.h"
+#include "harness/systems/kafka/system.h"
+#include "scenarios.h"
 
 using namespace faultline;
 using namespace faultline::harness;
@@ -118,7 +118,8 @@ TEST_CASE("shrink: what is left still fails, and none of it can be left out") {
     CHECK(is_minimal(smallest, fails));
     const Ids left = ids_of(smallest.scenario);
     CHECK((left == one || left == other));
-    const harness::ReadScenario read = harness::read_scenario(harness::kafka_system(), harness::write_scenario(smallest.scenario), "");
+    const harness::ReadScenario read =
+        harness::read_scenario(harness::kafka_system(), harness::write_scenario(smallest.scenario), "");
     CHECK(read.problems.empty());
     CHECK(read.scenario == smallest.scenario);
   }
@@ -127,7 +128,7 @@ TEST_CASE("shrink: what is left still fails, and none of it can be left out") {
 TEST_CASE("shrink: a failure that needs nothing is left with a broker alone") {
   const Smallest smallest = find_smallest(busy(8), 1, first_of([](const auto&, auto) { return true; }), {});
   Scenario nothing(harness::kafka_system());
-  nothing.name = "trial";
+  nothing.name = "run";
   nothing.duration = 1ms;
   CHECK(smallest.scenario == nothing);
 }

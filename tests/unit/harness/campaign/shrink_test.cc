@@ -77,7 +77,7 @@ TEST_CASE("shrink: a record that was lost needs the flush that lied and the powe
   CHECK(shown > 0);
   // The file is what fails, and with the seed that is named.
   const std::vector<std::string> failed =
-      outcome_of_trial(harness::scenario_from(harness::write_scenario(shrunk->scenario)), shrunk->seed).failed;
+      outcome_of_run(harness::scenario_from(harness::write_scenario(shrunk->scenario)), shrunk->seed).failed;
   CHECK(std::ranges::count(failed, "lost-write") == 1);
 }
 

@@ -28,7 +28,7 @@ for = "1s"
 
 }  // namespace
 
-TEST_CASE("shrink: a shorter pause before a fault brings all that follows forward, the end of the trial too") {
+TEST_CASE("shrink: a shorter pause before a fault brings all that follows forward, the end of the workload too") {
   REQUIRE(times_of(two_faults()) == std::vector<Duration>{2s, 3s, 4s, 300ms, 1s});
   const Scenario sooner = with_times(two_faults(), {500ms, 3s, 1s, 100ms, 1s});
   CHECK(sooner.faults[0].at == harness::Range<Duration>{500ms, 500ms});
@@ -44,7 +44,7 @@ TEST_CASE("shrink: shorter times have fewer digits, the shortest come first, and
   CHECK(shorter_than(0s).empty());
 }
 
-TEST_CASE("shrink: a trial that ends sooner has no later faults") {
+TEST_CASE("shrink: a run that ends sooner has no later faults") {
   const Scenario sooner = ending_at(two_faults(), 3s);
   CHECK(sooner.duration == 3s);
   CHECK(sooner.faults.size() == 1);

@@ -31,12 +31,12 @@ fault = [{ at = "100ms", kind = "pause", for = "50ms" }, { at = "300ms", kind = 
 
 std::uint64_t seed_that_fails(const Scenario& scenario, std::string_view rule) {
   std::uint64_t seed = 1;
-  while (!outcome_of_trial(scenario, seed).has(rule)) REQUIRE(++seed < 20);
+  while (!outcome_of_run(scenario, seed).has(rule)) REQUIRE(++seed < 20);
   return seed;
 }
 
 // The scenario fails with every `period`-th set of random streams, as long as it has its power loss.
-PartTrials parts_of_rare_failure(std::uint32_t period) {
+PartExperiments parts_of_rare_failure(std::uint32_t period) {
   return try_parts(draw(unsynced_topic(), 1).scenario, 16,
                    [=](const Scenario& scenario, std::uint32_t first, std::uint32_t count) {
                      reports::Odds odds{0, count};
@@ -120,9 +120,9 @@ TEST_CASE("why: a lost write is decided by the power loss, and needs none of the
   REQUIRE(found.decided.has_value());
   CHECK(found.decided->from == 700ms);
   CHECK(found.decided->until == 701ms);
-  using enum reports::PartTrial::Need;
-  std::vector<reports::PartTrial::Need> needs;
-  for (const reports::PartTrial& part : found.parts) needs.push_back(part.need);
+  using enum reports::PartExperiment::Need;
+  std::vector<reports::PartExperiment::Need> needs;
+  for (const reports::PartExperiment& part : found.parts) needs.push_back(part.need);
   CHECK(needs == std::vector{needless, needless, necessary, necessary, needless, necessary});
   std::string chain;
   for (const reports::Cause& cause : found.chain) chain += cause.text + "; ";
@@ -136,9 +136,9 @@ TEST_CASE("why: of two faults that stand in for each other, neither is necessary
     return reports::Odds{fails ? count : 0, count};
   };
   const auto parts = try_parts(draw(unsynced_topic(), 1).scenario, 1, measure).parts;
-  CHECK(parts[0].need == reports::PartTrial::Need::either);
+  CHECK(parts[0].need == reports::PartExperiment::Need::either);
   CHECK(parts[0].others == std::vector{parts[2].part});
-  CHECK(parts[1].need == reports::PartTrial::Need::needless);
+  CHECK(parts[1].need == reports::PartExperiment::Need::needless);
   CHECK(parts[2].others == std::vector{parts[0].part});
 }
 
@@ -149,13 +149,13 @@ TEST_CASE("why: the chance of no failure without a part is that of Fisher's exac
 }
 
 TEST_CASE("why: a rare failure gets more runs, and of one that is too rare no part is called necessary") {
-  using enum reports::PartTrial::Need;
-  const PartTrials rare = parts_of_rare_failure(10);
+  using enum reports::PartExperiment::Need;
+  const PartExperiments rare = parts_of_rare_failure(10);
   CHECK(rare.whole.failed >= 7);
   CHECK(rare.parts[2].need == necessary);
   CHECK(rare.parts[2].without.runs == rare.whole.runs);
   for (const std::uint32_t period : {100u, 1000u}) {
-    const PartTrials too_rare = parts_of_rare_failure(period);
+    const PartExperiments too_rare = parts_of_rare_failure(period);
     CHECK(too_rare.parts[0].need == needless);
     CHECK(too_rare.parts[2].need == unknown);
   }
@@ -219,5 +219,5 @@ TEST_CASE("reason: a shrunk scenario that does too little to count is not failed
   options.run = [](const harness::Scenario&, std::uint64_t) { return RunOutcome{.failed = {"lost-write", "vacuous"}}; };
   const Shrunk shrunk = shrink(unsynced_topic(), 1, options).value();
   CHECK(harness::problems_of(shrunk.scenario).empty());
-  CHECK(outcome_of_trial(shrunk.scenario, 1).failed.empty());
+  CHECK(outcome_of_run(shrunk.scenario, 1).failed.empty());
 }

@@ -5,8 +5,8 @@
 
 #include "harness/scenario/draw.h"
 #include "harness/scenario/scenario_file.h"
-#include "harness/systems/kafka/system.h"
 #include "harness/systems/kafka/spec/spec.h"
+#include "harness/systems/kafka/system.h"
 
 using namespace faultline;
 using namespace faultline::harness;
@@ -14,7 +14,7 @@ using namespace faultline::harness;
 namespace {
 
 Scenario drawn(std::string_view text, std::uint64_t seed) {
-  const ReadScenario read = read_scenario(kafka_system(), text, "trial");
+  const ReadScenario read = read_scenario(kafka_system(), text, "run");
   REQUIRE(read.problems.empty());
   return draw(read.scenario, seed).scenario;
 }
@@ -52,7 +52,7 @@ TEST_CASE("cluster plan: voters are formatted alike, every server knows where th
   REQUIRE(servers[3].format->voters.empty());
 }
 
-TEST_CASE("cluster plan: a broker's node id is the number in its name, and controllers apart are counted from 1000") {
+TEST_CASE("cluster plan: a broker's node id is the number in its name, and dedicated controllers are counted from 1000") {
   REQUIRE(server_id("broker-0") == 0);
   REQUIRE(server_id("broker-12") == 12);
   REQUIRE(server_id("controller-1000") == 1000);
@@ -72,7 +72,7 @@ TEST_CASE("cluster plan: controllers can be processes of their own, and a seed g
 }
 
 TEST_CASE("cluster plan: a drawn topology stays within what is asked for, and is drawn once") {
-  const ReadScenario read = read_scenario(kafka_system(), "[cluster]\nbrokers = [1, 9]\nvoters = [1, 5]\n", "trial");
+  const ReadScenario read = read_scenario(kafka_system(), "[cluster]\nbrokers = [1, 9]\nvoters = [1, 5]\n", "run");
   REQUIRE(read.problems.empty());
   std::set<std::size_t> sizes;
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {

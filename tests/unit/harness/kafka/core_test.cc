@@ -3,13 +3,13 @@
 #include <catch2/catch.hpp>
 #include <set>
 
+#include "bare_run.h"
 #include "harness/run/run.h"
 #include "harness/scenario/draw.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/cluster_plan.h"
-#include "harness/systems/kafka/system.h"
 #include "harness/systems/kafka/spec/spec.h"
-#include "bare_run.h"
+#include "harness/systems/kafka/system.h"
 
 using namespace faultline;
 using namespace faultline::harness;

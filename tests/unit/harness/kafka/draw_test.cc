@@ -6,8 +6,8 @@
 #include <tuple>
 
 #include "harness/scenario/scenario_file.h"
-#include "harness/systems/kafka/system.h"
 #include "harness/systems/kafka/spec/spec.h"
+#include "harness/systems/kafka/system.h"
 
 using namespace faultline;
 using namespace faultline::harness;
@@ -54,7 +54,7 @@ const FaultSpec* find(const Scenario& scenario, std::string_view id) {
 
 }  // namespace
 
-TEST_CASE("draw: the faults of a run are explicit, in order of time, within the trial, and complete") {
+TEST_CASE("draw: the faults of a run are explicit, in order of time, within the workload, and complete") {
   const Scenario drawn = draw(stormy(), 7).scenario;
   REQUIRE(drawn.faults.size() > 20);
   REQUIRE(drawn.chaos == Chaos{});

@@ -2,10 +2,10 @@
 
 #include <catch2/catch.hpp>
 
-#include "harness/systems/kafka/run_state.h"
-#include "harness/systems/kafka/system.h"
-#include "harness/systems/kafka/spec/spec.h"
 #include "bare_run.h"
+#include "harness/systems/kafka/run_state.h"
+#include "harness/systems/kafka/spec/spec.h"
+#include "harness/systems/kafka/system.h"
 
 using namespace faultline;
 using namespace faultline::harness;

@@ -8,13 +8,13 @@
 #include <string>
 #include <vector>
 
+#include "bare_run.h"
 #include "broker/client/admin/admin.h"
 #include "broker/client/consumer/consumer.h"
 #include "broker/client/producer/producer.h"
 #include "cluster_world.h"
-#include "harness/systems/kafka/system.h"
 #include "harness/systems/kafka/spec/spec.h"
-#include "bare_run.h"
+#include "harness/systems/kafka/system.h"
 
 using namespace faultline;
 using namespace faultline::harness;
@@ -57,7 +57,7 @@ Records read(Env& env, const client::ClusterConfig& config) {
   return records;
 }
 
-/// The anomalies found when `mislead` has changed what was read, and what the trial knows.
+/// The anomalies found when `mislead` has changed what was read, and what the harness knows.
 std::vector<std::string> found_after(const std::function<void(Records&, RunState&)>& mislead) {
   ClusterWorld cluster(brokers);
   Scenario scenario(harness::kafka_system());

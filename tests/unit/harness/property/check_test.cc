@@ -4,11 +4,11 @@
 #include <cstdlib>
 #include <stdexcept>
 
-#include "harness/systems/kafka/property/rapidcheck.h"
-#include "runtime/sync.h"
-#include "harness/systems/kafka/system.h"
-#include "harness/systems/kafka/spec/spec.h"
 #include "harness/campaign/files.h"
+#include "harness/systems/kafka/property/rapidcheck.h"
+#include "harness/systems/kafka/spec/spec.h"
+#include "harness/systems/kafka/system.h"
+#include "runtime/sync.h"
 
 using namespace faultline;
 using namespace faultline::property;
@@ -92,7 +92,9 @@ TEST_CASE("property: a world of one's own is shrunk, whether its predicate is fa
 }
 
 TEST_CASE("property: the page of a failure tells of the predicate") {
-  const auto once = [](const sim::Options& options, Faults& faults) { return starts_of_b(options, faults) == 1 ? "" : "b again"; };
+  const auto once = [](const sim::Options& options, Faults& faults) {
+    return starts_of_b(options, faults) == 1 ? "" : "b again";
+  };
   const auto never = [](const harness::RunResult&) { return "too slow for us"; };
   REQUIRE_THAT(check_property(two_nodes, {1, 10}, once, {.out = "own"}).text, Catch::EndsWith("# report: own/report.html\n"));
   CHECK_THAT(harness::load_text("own/report.txt").value(), Contains("b again") && Contains("was killed"));
@@ -111,7 +113,9 @@ TEST_CASE("property: a test that cannot test anything does not pass") {
   CHECK_THAT(refused(check_property("duraton = '1s'", {1, 3}, runs)), Contains("did you mean 'duration'"));
   CHECK_THAT(refused(check_property(lone_broker, {1, 3}, runs)), Contains("system.servers"));
   CHECK_THAT(refused(check_property(two_nodes, {1, 3}, keeps_all_rules)), Contains("unknown key 'system'"));
-  const auto with = [&](const std::string& line) { return refused(check_property("system.servers = ['a']\n" + line, {1, 3}, runs)); };
+  const auto with = [&](const std::string& line) {
+    return refused(check_property("system.servers = ['a']\n" + line, {1, 3}, runs));
+  };
   CHECK_THAT(with("cluster.brokers = 3"), Contains("unknown key 'cluster'"));
   CHECK_THAT(with("chaos.stop = {}"), Contains("needs the help of the system"));
   CHECK_THAT(with("chaos.kill.node = 'active controller'"), Contains("unknown node"));

@@ -1,9 +1,9 @@
 // [[property]]: each measure is kept by a calm cluster, and broken by the fault that it is there for.
 #include <catch2/catch.hpp>
 
+#include "harness/property/check.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/system.h"
-#include "harness/property/check.h"
 
 using namespace faultline;
 using namespace faultline::property;
@@ -18,8 +18,8 @@ cluster.brokers = 3
 topic = [{ name = "orders" }, { name = "idle" }]
 producer = [{ name = "writer", topics = ["orders"], every = "40ms", batch = 2, in_flight = 20 }]
 consumer = [{ name = "reader", topics = ["orders"] }]
-property = [{)" + property +
-                    "}]\n" + (fault.empty() ? "" : "fault = [{at = '1s', " + fault + "}]"), "property");
+property = [{)" + property + "}]\n" + (fault.empty() ? "" : "fault = [{at = '1s', " + fault + "}]"),
+                                                            "property");
   if (!read.problems.empty()) return to_string(read.problems.front(), "scenario");
   return keeps_all_rules(harness::run_scenario(read.scenario, 1)).complaint;
 }

@@ -7,9 +7,9 @@
 
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/built_in_scenarios.h"
-#include "harness/systems/kafka/workloads/record_number.h"
-#include "harness/systems/kafka/system.h"
 #include "harness/systems/kafka/spec/spec.h"
+#include "harness/systems/kafka/system.h"
+#include "harness/systems/kafka/workloads/record_number.h"
 
 using namespace faultline;
 using namespace faultline::harness;
@@ -17,8 +17,8 @@ using namespace faultline::harness;
 namespace {
 
 Scenario read(std::string_view text, const std::vector<std::string>& settings = {}) {
-  ReadScenario read = read_scenario(kafka_system(), text, "trial", settings);
-  for (const Problem& problem : read.problems) UNSCOPED_INFO(to_string(problem, "trial"));
+  ReadScenario read = read_scenario(kafka_system(), text, "run", settings);
+  for (const Problem& problem : read.problems) UNSCOPED_INFO(to_string(problem, "run"));
   REQUIRE(read.problems.empty());
   return read.scenario;
 }
@@ -67,7 +67,7 @@ std::vector<std::pair<std::string, std::uint32_t>> sends_of(const RunResult& res
 
 }  // namespace
 
-TEST_CASE("trial: without faults everything is acknowledged, read, and valid") {
+TEST_CASE("run: without faults everything is acknowledged, read, and valid") {
   const RunResult result = run_scenario(read(calm), 1);
   INFO(first_finding(result));
   REQUIRE(result.outcome == RunResult::Outcome::valid);
@@ -81,7 +81,7 @@ TEST_CASE("trial: without faults everything is acknowledged, read, and valid") {
   REQUIRE(result.figure("records_looked_up") >= tested.acknowledged);
 }
 
-TEST_CASE("trial: the history tells of every record who sent it, and with which key") {
+TEST_CASE("run: the history tells of every record who sent it, and with which key") {
   const RunResult result = run_scenario(read(calm, {"producer[0].keys=3"}), 1);
   INFO(first_finding(result));
   REQUIRE(result.outcome == RunResult::Outcome::valid);
@@ -103,7 +103,7 @@ TEST_CASE("trial: the history tells of every record who sent it, and with which 
   REQUIRE(numbered == result.log.vacuity.records_read);
 }
 
-TEST_CASE("trial: a duplicate is a failure of those producers that are idempotent, and of no other") {
+TEST_CASE("run: a duplicate is a failure of those producers that are idempotent, and of no other") {
   const std::string network = "[chaos.reset]\nevery = \"100ms\"\n";
   std::uint64_t duplicates = 0;
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
@@ -115,7 +115,7 @@ TEST_CASE("trial: a duplicate is a failure of those producers that are idempoten
   REQUIRE(duplicates > 0);
 }
 
-TEST_CASE("trial: a producer with several sends in flight does not wait for one before the next, and all of them are judged") {
+TEST_CASE("run: a producer with several sends in flight does not wait for one before the next, and all of them are judged") {
   const auto acknowledged_with = [](const std::string& in_flight) {
     const RunResult result =
         run_scenario(read(std::string(calm) + "[network]\nlatency = [\"20ms\", \"30ms\"]\n",
@@ -127,7 +127,7 @@ TEST_CASE("trial: a producer with several sends in flight does not wait for one 
   REQUIRE(2 * acknowledged_with("4") > 3 * acknowledged_with("1"));
 }
 
-TEST_CASE("trial: the same scenario and seed give the same run, another seed another one") {
+TEST_CASE("run: the same scenario and seed give the same run, another seed another one") {
   const Scenario scenario = read_file("random", {"duration=5s"});
   const RunResult first = run_scenario(scenario, 5);
   const RunResult second = run_scenario(scenario, 5);
@@ -137,13 +137,13 @@ TEST_CASE("trial: the same scenario and seed give the same run, another seed ano
   REQUIRE(run_scenario(scenario, 6).hash != first.hash);
 }
 
-TEST_CASE("trial: the explicit scenario of a run is the same run") {
+TEST_CASE("run: the explicit scenario of a run is the same run") {
   const Scenario scenario = read_file("random", {"duration=10s"});
   const RunResult drawn = run_scenario(scenario, 3);
   REQUIRE(run_scenario(drawn.drawn, 3).hash == drawn.hash);
 }
 
-TEST_CASE("trial: servers do rare things, and wake their fibers in any order, where the scenario says so") {
+TEST_CASE("run: servers do rare things, and wake their fibers in any order, where the scenario says so") {
   const auto rare = [](const RunResult& result) {
     return std::any_of(result.faults.begin(), result.faults.end(),
                        [](const FaultCount& count) { return count.kind == "buggify"; });
@@ -161,7 +161,7 @@ TEST_CASE("trial: servers do rare things, and wake their fibers in any order, wh
   REQUIRE(run_scenario(shuffled.drawn, 1).hash == shuffled.hash);
 }
 
-TEST_CASE("trial: taking one client away changes nothing in what the others send") {
+TEST_CASE("run: taking one client away changes nothing in what the others send") {
   const Scenario whole = read(calm);
   Scenario less = whole;
   spec_of(less).producers[0].count = 1;
@@ -173,7 +173,7 @@ TEST_CASE("trial: taking one client away changes nothing in what the others send
   for (std::size_t i = 0; i < common; ++i) REQUIRE(with[i] == without[i]);
 }
 
-TEST_CASE("trial: a disk that lies about its syncs costs acknowledged records, and both halves of the checkers say so") {
+TEST_CASE("run: a disk that lies about its syncs costs acknowledged records, and both halves of the checkers say so") {
   const std::string text = std::string(calm) + R"([chaos.lying_flush]
 every = "200ms"
 for = "3s"
@@ -195,7 +195,7 @@ kind = "power_loss"
   REQUIRE(seen_from_inside > 0);
 }
 
-TEST_CASE("trial: a wiped sole broker has lost what was acknowledged, and both halves of the checkers say so") {
+TEST_CASE("run: a wiped sole broker has lost what was acknowledged, and both halves of the checkers say so") {
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
     const RunResult result = run_scenario(read(std::string(calm) + "[[fault]]\nat = \"2s\"\nkind = \"wipe\"\n"), seed);
     REQUIRE(result.outcome == RunResult::Outcome::safety);
@@ -215,7 +215,7 @@ TEST_CASE("trial: a wiped sole broker has lost what was acknowledged, and both h
   }
 }
 
-TEST_CASE("trial: clients find a broker again that keeps coming back under another address") {
+TEST_CASE("run: clients find a broker again that keeps coming back under another address") {
   const std::string move = "[[fault]]\nkind = \"rename_host\"\nrestart_after = \"100ms\"\nat = ";
   const RunResult result = run_scenario(read(std::string(calm) + move + "\"1s\"\n" + move + "\"2s\"\n"), 1);
   INFO(first_finding(result));
@@ -229,7 +229,7 @@ TEST_CASE("trial: clients find a broker again that keeps coming back under anoth
   REQUIRE(result.log.vacuity.acknowledged_read == result.log.vacuity.acknowledged);
 }
 
-TEST_CASE("trial: a broker that ends on a sound disk is a surprise, also when there are faults of disks in the scenario") {
+TEST_CASE("run: a broker that ends on a sound disk is a surprise, also when there are faults of disks in the scenario") {
   // The disk takes up to 2 ms, and the broker waits for one.
   const std::string text = std::string(calm) +
                            "[cluster.config]\n\"disk.timeout.ms\" = 1\n[liveness]\nbound = \"2s\"\n"
@@ -240,14 +240,14 @@ TEST_CASE("trial: a broker that ends on a sound disk is a surprise, also when th
   REQUIRE(surprises > 0);
 }
 
-TEST_CASE("trial: a broker that never comes back is a liveness violation, and no safety violation") {
+TEST_CASE("run: a broker that never comes back is a liveness violation, and no safety violation") {
   const std::string text = std::string(calm) + "[liveness]\nbound = \"1s\"\n[cluster.config]\n\"max.connections\" = 1\n";
   const RunResult result = run_scenario(read(text), 1);
   REQUIRE(result.outcome == RunResult::Outcome::liveness);
   REQUIRE(count_of(result, checkers::anomaly::no_progress) == 1);
 }
 
-TEST_CASE("trial: a partition that takes no write for longer than the scenario allows is a liveness violation") {
+TEST_CASE("run: a partition that takes no write for longer than the scenario allows is a liveness violation") {
   const std::string text = std::string(calm) + "[[fault]]\nat = \"1s\"\nkind = \"pause\"\nfor = \"2s\"\n";
   const RunResult result = run_scenario(read(text + "[liveness]\nwrite_stall = \"1s\"\n"), 1);
   REQUIRE(result.outcome == RunResult::Outcome::liveness);
@@ -256,7 +256,7 @@ TEST_CASE("trial: a partition that takes no write for longer than the scenario a
   REQUIRE(run_scenario(read(text), 1).outcome == RunResult::Outcome::valid);
 }
 
-TEST_CASE("trial: sends that take longer than is promised are a liveness violation, and no safety violation") {
+TEST_CASE("run: sends that take longer than is promised are a liveness violation, and no safety violation") {
   const RunResult quick = run_scenario(read(std::string(calm) + "[checks]\nproduce_p99 = \"20ms\"\n"), 1);
   REQUIRE(quick.outcome == RunResult::Outcome::valid);
   const RunResult slow = run_scenario(read(std::string(calm) + "[checks]\nproduce_p99 = \"100us\"\n"), 1);
@@ -264,14 +264,14 @@ TEST_CASE("trial: sends that take longer than is promised are a liveness violati
   REQUIRE(count_of(slow, checkers::anomaly::slow_produce) == 1);
 }
 
-TEST_CASE("trial: a run that did not do what its scenario requires is not a pass") {
+TEST_CASE("run: a run that did not do what its scenario requires is not a pass") {
   const RunResult result = run_scenario(read(std::string(calm) + "[checks.require]\nmin_faults_overlapping = 1\n"), 1);
   REQUIRE(result.outcome == RunResult::Outcome::vacuous);
   REQUIRE(to_string(result.outcome) == "tested nothing");
   REQUIRE(count_of(result, checkers::anomaly::vacuous) == 1);
 }
 
-TEST_CASE("trial: a run in which no client wrote or read anything proves nothing, though the cluster works") {
+TEST_CASE("run: a run in which no client wrote or read anything proves nothing, though the cluster works") {
   const std::string cluster = "duration = \"2s\"\n[cluster]\nbrokers = 3\n[[topic]]\nname = \"t\"\n";
   const std::string reader = "[[consumer]]\nname = \"reader\"\n";
   for (const std::string& clients : {std::string(), reader}) {
@@ -285,7 +285,7 @@ TEST_CASE("trial: a run in which no client wrote or read anything proves nothing
   REQUIRE(result.outcome == RunResult::Outcome::valid);
 }
 
-TEST_CASE("trial: a fault for the next controller waits until one is elected, and does not happen if none is") {
+TEST_CASE("run: a fault for the next controller waits until one is elected, and does not happen if none is") {
   const std::string cluster = std::string(calm) + "[cluster]\nbrokers = 3\n";
   const std::string waiting =
       "[[fault]]\nat = \"500ms\"\nkind = \"pause\"\nnode = \"next controller\"\ndelay = \"2ms\"\nfor = \"1s\"\n";
@@ -300,7 +300,7 @@ TEST_CASE("trial: a fault for the next controller waits until one is elected, an
   REQUIRE(result.outcome == RunResult::Outcome::valid);
 }
 
-TEST_CASE("trial: a broker's disk is replaced where others have its records, and nowhere else") {
+TEST_CASE("run: a broker's disk is replaced where others have its records, and nowhere else") {
   const std::string cluster = std::string(calm) + "[cluster]\nbrokers = 3\ncontrollers_apart = true\n";
   const std::string wipe = "[[fault]]\nat = \"1s\"\nkind = \"wipe\"\nnode = \"replaceable broker\"\n";
   const auto wipes = [](const RunResult& result) {
@@ -315,7 +315,7 @@ TEST_CASE("trial: a broker's disk is replaced where others have its records, and
   REQUIRE(result.outcome == RunResult::Outcome::valid);
 }
 
-TEST_CASE("trial: what retention deletes is owed no more, and a run in which it deletes nothing proves nothing") {
+TEST_CASE("run: what retention deletes is owed no more, and a run in which it deletes nothing proves nothing") {
   const Scenario scenario = read_file("retention-slow-follower");
   const RunResult result = run_scenario(scenario, 1);
   INFO(first_finding(result));
@@ -324,7 +324,7 @@ TEST_CASE("trial: what retention deletes is owed no more, and a run in which it 
   REQUIRE(kept.outcome == RunResult::Outcome::vacuous);
 }
 
-TEST_CASE("trial: a topic that is made again under clients is a log of its own") {
+TEST_CASE("run: a topic that is made again under clients is a log of its own") {
   const RunResult result = run_scenario(read_file("recreate-topic"), 1);
   INFO(first_finding(result));
   REQUIRE(result.outcome == RunResult::Outcome::valid);
@@ -334,7 +334,7 @@ TEST_CASE("trial: a topic that is made again under clients is a log of its own")
   REQUIRE(std::ranges::count_if(result.history.partitions, of_first) > 3);
 }
 
-TEST_CASE("trial: a known mistake that is put back is found, and nothing without it") {
+TEST_CASE("run: a known mistake that is put back is found, and nothing without it") {
   Scenario scenario = read_file("duplicate-acknowledged-early");
   std::uint64_t found = 0;
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
@@ -351,7 +351,7 @@ TEST_CASE("trial: a known mistake that is put back is found, and nothing without
   }
 }
 
-TEST_CASE("trial: every scenario of the repository comes to what it expects") {
+TEST_CASE("run: every scenario of the repository comes to what it expects") {
   for (const char* name : {"power-loss", "fsync-trap", "torn-write", "disk-full", "bit-rot", "misdirected-write", "slow-disk",
                            "clock-step", "flaky-network", "half-open", "kill-loop", "random"}) {
     for (std::uint64_t seed = 1; seed <= 2; ++seed) {
@@ -362,7 +362,7 @@ TEST_CASE("trial: every scenario of the repository comes to what it expects") {
   }
 }
 
-TEST_CASE("trial: with the page cache for a disk, lost writes are found, and numbers are missing of what producers sent") {
+TEST_CASE("run: with the page cache for a disk, lost writes are found, and numbers are missing of what producers sent") {
   std::uint64_t lost = 0;
   std::uint64_t gaps = 0;
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
@@ -374,7 +374,7 @@ TEST_CASE("trial: with the page cache for a disk, lost writes are found, and num
   REQUIRE(gaps > 0);
 }
 
-TEST_CASE("trial: who follows a run is told what servers do and what is done to them, and changes nothing by it") {
+TEST_CASE("run: who follows a run is told what servers do and what is done to them, and changes nothing by it") {
   const Scenario scenario = read(std::string(calm) + "[cluster]\nbrokers = 3\n[[fault]]\nat = \"1s\"\nkind = \"kill\"\n" +
                                  "node = \"leader of t-0\"\n");
   std::vector<checkers::RunEvent> events;
@@ -389,13 +389,13 @@ TEST_CASE("trial: who follows a run is told what servers do and what is done to 
   REQUIRE(told("broker-", "kill"));
   REQUIRE(told("broker-", "control.active"));
   REQUIRE(told("metadata", "broker-"));
-  REQUIRE(told("", "the trial begins"));
+  REQUIRE(told("", "the workload begins"));
   REQUIRE_FALSE(told("writer", ""));
   REQUIRE_FALSE(told("", "client."));
   REQUIRE(std::is_sorted(events.begin(), events.end(), [](const auto& a, const auto& b) { return a.at < b.at; }));
 }
 
-TEST_CASE("trial: all times of a result count from the start of the trial, as those of its faults do") {
+TEST_CASE("run: all times of a result count from the start of the workload, as those of its faults do") {
   const RunResult result = run_scenario(read(std::string(calm) + "[[fault]]\nat = \"1s\"\nkind = \"kill\"\n"), 1);
   REQUIRE(result.set_up_time > Duration::zero());
   REQUIRE(result.history.operations.front().invoked < Time(100ms));
@@ -404,7 +404,7 @@ TEST_CASE("trial: all times of a result count from the start of the trial, as th
   REQUIRE(kill->begin == Time(1s));
 }
 
-TEST_CASE("trial: the history knows its clients and servers by the names of the scenario, also those that started again") {
+TEST_CASE("run: the history knows its clients and servers by the names of the scenario, also those that started again") {
   const RunResult result =
       run_scenario(read(std::string(calm) + "[[fault]]\nat = \"1s\"\nkind = \"kill\"\nnode = \"reader-0\"\n"), 1);
   const checkers::Names& names = result.history.names;
