@@ -114,9 +114,9 @@ std::string to_string(const ClientError& error) {
   return text;
 }
 
-void throw_exception_from_error(const ClientError& error, const boost::source_location& where) {
+void missing_value(const ClientError& error, const char* file, int line) {
   std::fprintf(stderr, "value() of an error: %s\n", to_string(error).c_str());
-  check_failed("result.has_value()", where.file_name(), static_cast<int>(where.line()));
+  check_failed("result.has_value()", file, line);
 }
 
 }  // namespace faultline::client

@@ -44,10 +44,10 @@ struct ClientError {
 std::string to_string(const ClientError& error);
 
 template <class T = void>
-using ClientResult = boost::system::result<T, ClientError>;
+using ClientResult = Result<T, ClientError>;
 
 /// Called by value() of an error, which is a mistake of this program.
-[[noreturn]] void throw_exception_from_error(const ClientError& error, const boost::source_location& where);
+[[noreturn]] void missing_value(const ClientError& error, const char* file, int line);
 
 /// Whether the condition passes by itself, so that clients should try again.
 bool is_retriable(protocol::ErrorCode code);

@@ -88,7 +88,7 @@ class Shard : public std::enable_shared_from_this<Shard> {
     } else {
       auto result = decision(machine<Machine>(), taken);
       TRY(end_step(taken));
-      return {boost::system::in_place_value, std::move(result)};
+      return {std::in_place, std::move(result)};
     }
   }
 

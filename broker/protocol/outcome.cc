@@ -4,9 +4,8 @@
 
 namespace faultline {
 
-void throw_exception_from_error(const ApiError& rejection, const boost::source_location& where) {
-  throw_exception_from_error(Error(Errc::internal, std::string(protocol::to_string(rejection.code)) + " " + rejection.message),
-                             where);
+void missing_value(const ApiError& rejection, const char* file, int line) {
+  missing_value(Error(Errc::internal, std::string(protocol::to_string(rejection.code)) + " " + rejection.message), file, line);
 }
 
 }  // namespace faultline

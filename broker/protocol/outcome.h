@@ -2,7 +2,6 @@
 // client. Lower layers use Result and Errc; the mapping happens here, once.
 #pragma once
 
-#include <boost/system/result.hpp>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -33,9 +32,9 @@ struct ApiError {
   explicit ApiError(const Error& error) : code(protocol::error_code_of(error.code)), message(error.detail) {}
 };
 
-[[noreturn]] void throw_exception_from_error(const ApiError& rejection, const boost::source_location& where);
+[[noreturn]] void missing_value(const ApiError& rejection, const char* file, int line);
 
 template <class T = void>
-using Outcome = boost::system::result<T, ApiError>;
+using Outcome = Result<T, ApiError>;
 
 }  // namespace faultline

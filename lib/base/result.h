@@ -5,10 +5,11 @@
 // once, at the edge of a request handler.
 #pragma once
 
-#include <boost/system/result.hpp>
 #include <cstdint>
+#include <new>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 
 namespace faultline {
@@ -64,11 +65,129 @@ struct Error {
 /// "io_error: segment 00000000000000000000.log (injected)"
 std::string to_string(const Error& error);
 
-/// Called by boost::system::result::value() on an error: to read a value that is not there is a mistake of this program.
-[[noreturn]] void throw_exception_from_error(const Error& error, const boost::source_location& where);
+/// Ends the process, because the program has read the value of a Result that holds `error`. Each type of error has an overload.
+[[noreturn, gnu::cold]] void missing_value(const Error& error, const char* file, int line);
 
-template <class T = void>
-using Result = boost::system::result<T, Error>;
+namespace result_detail {
+
+// These concepts say what the standard library's traits say, but the compiler instantiates no class to evaluate them.
+template <class From, class To>
+concept Converts = requires(void (&take)(To), From&& from) { take(static_cast<From&&>(from)); };
+template <class From, class To>
+concept Constructs = requires(From&& from) { ::new To(static_cast<From&&>(from)); };
+
+struct NoValue {};
+
+}  // namespace result_detail
+
+/// A T, or the E that says why there is none. It converts implicitly from either. Result<> holds no value when it succeeds.
+///
+/// Hundreds of types are wrapped in a Result, so this class is written to be cheap to compile
+/// (docs/internals/decisions/0025-build-time.md).
+template <class T = void, class E = Error>
+class Result {
+  using Value = std::conditional_t<std::is_void_v<T>, result_detail::NoValue, T>;
+  using Reference = std::conditional_t<std::is_void_v<T>, void, Value&>;
+  using ConstReference = std::conditional_t<std::is_void_v<T>, void, const Value&>;
+
+ public:
+  using value_type = T;
+
+  Result() : value_(), has_value_(true) {}
+
+  template <class From = Value>
+    requires(!std::is_same_v<const std::remove_reference_t<From>, const Result> && result_detail::Converts<From, Value> &&
+             !result_detail::Constructs<From, E>)
+  Result(From&& value) : value_(static_cast<From&&>(value)), has_value_(true) {}
+
+  template <class From = E, class = void>
+    requires(!std::is_same_v<const std::remove_reference_t<From>, const Result> && result_detail::Converts<From, E> &&
+             !result_detail::Constructs<From, Value>)
+  Result(From&& error) : error_(static_cast<From&&>(error)), has_value_(false) {}
+
+  /// Holds `value`, also if it could be taken for an error.
+  Result(std::in_place_t /*tag*/, Value value) : value_(static_cast<Value&&>(value)), has_value_(true) {}
+
+  template <class OtherT, class OtherE>
+    requires(result_detail::Converts<typename Result<OtherT, OtherE>::Value, Value> && result_detail::Converts<OtherE, E>)
+  Result(Result<OtherT, OtherE> other) {
+    construct(static_cast<Result<OtherT, OtherE>&&>(other));
+  }
+
+  Result(const Result& other)
+    requires result_detail::Constructs<const Value&, Value>
+      : has_value_(other.has_value_) {
+    if (has_value_) {
+      ::new (static_cast<void*>(&value_)) Value(other.value_);
+    } else {
+      ::new (static_cast<void*>(&error_)) E(other.error_);
+    }
+  }
+  Result(Result&& other) noexcept { construct(static_cast<Result&&>(other)); }
+  Result& operator=(Result other) noexcept {
+    destroy();
+    construct(static_cast<Result&&>(other));
+    return *this;
+  }
+  ~Result() { destroy(); }
+
+  bool has_value() const noexcept { return has_value_; }
+  bool has_error() const noexcept { return !has_value_; }
+  explicit operator bool() const noexcept { return has_value_; }
+
+  /// The value. Requires: has_value(); otherwise the process ends with the error and the place of the call.
+  Reference value(const char* file = __builtin_FILE(), int line = __builtin_LINE()) & {
+    if (!has_value_) missing_value(error_, file, line);
+    return static_cast<Reference>(value_);
+  }
+  ConstReference value(const char* file = __builtin_FILE(), int line = __builtin_LINE()) const& {
+    if (!has_value_) missing_value(error_, file, line);
+    return static_cast<ConstReference>(value_);
+  }
+  T value(const char* file = __builtin_FILE(), int line = __builtin_LINE()) && {
+    if (!has_value_) missing_value(error_, file, line);
+    return static_cast<T>(static_cast<Value&&>(value_));
+  }
+
+  /// Requires: has_value().
+  Reference operator*() & { return value(); }
+  ConstReference operator*() const& { return value(); }
+  T operator*() && { return static_cast<Result&&>(*this).value(); }
+  Value* operator->() { return &value(); }
+  const Value* operator->() const { return &value(); }
+
+  /// The error, or a default E if there is a value.
+  E error() const& { return has_value_ ? E() : E(error_); }
+  E error() && { return has_value_ ? E() : E(static_cast<E&&>(error_)); }
+
+ private:
+  template <class, class>
+  friend class Result;
+
+  template <class Other>
+  void construct(Other&& other) {
+    has_value_ = other.has_value_;
+    if (has_value_) {
+      ::new (static_cast<void*>(&value_)) Value(static_cast<decltype(other.value_)&&>(other.value_));
+    } else {
+      ::new (static_cast<void*>(&error_)) E(static_cast<decltype(other.error_)&&>(other.error_));
+    }
+  }
+
+  void destroy() noexcept {
+    if (has_value_) [[likely]] {
+      value_.~Value();
+    } else {
+      error_.~E();
+    }
+  }
+
+  union {
+    Value value_;
+    E error_;
+  };
+  bool has_value_;
+};
 
 }  // namespace faultline
 
