@@ -1,9 +1,11 @@
 #include "broker/metadata/records.h"
 
+#include <fmt/format.h>
+
 #include <array>
 #include <utility>
 
-#include "codec/codec_impl.h"
+#include "codec/tables.h"
 
 namespace faultline::metadata {
 

@@ -10,7 +10,6 @@
 #include <optional>
 #include <span>
 #include <string>
-#include <tuple>
 #include <variant>
 #include <vector>
 
@@ -39,7 +38,7 @@ struct Endpoint {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return std::tuple(field("listener", &Self::listener), field("host", &Self::host), field("port", &Self::port));
+    return codec::field_list(field("listener", &Self::listener), field("host", &Self::host), field("port", &Self::port));
   }
 };
 
@@ -55,7 +54,7 @@ struct FeatureRange {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return std::tuple(field("name", &Self::name), field("min", &Self::min), field("max", &Self::max));
+    return codec::field_list(field("name", &Self::name), field("min", &Self::min), field("max", &Self::max));
   }
 };
 
@@ -79,10 +78,11 @@ struct BrokerRecord {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return std::tuple(field("broker_id", &Self::broker_id), field("broker_epoch", &Self::broker_epoch),
-                      field("incarnation", &Self::incarnation), field("endpoints", &Self::endpoints), field("rack", &Self::rack),
-                      field("directories", &Self::directories), field("fenced", &Self::fenced),
-                      field("shutting_down", &Self::shutting_down), field("features", &Self::features, codec::tagged(0, 0)));
+    return codec::field_list(field("broker_id", &Self::broker_id), field("broker_epoch", &Self::broker_epoch),
+                             field("incarnation", &Self::incarnation), field("endpoints", &Self::endpoints),
+                             field("rack", &Self::rack), field("directories", &Self::directories), field("fenced", &Self::fenced),
+                             field("shutting_down", &Self::shutting_down),
+                             field("features", &Self::features, codec::tagged(0, 0)));
   }
 };
 
@@ -93,7 +93,7 @@ struct RemoveBrokerRecord {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(codec::field("broker_id", &Self::broker_id));
+    return codec::field_list(codec::field("broker_id", &Self::broker_id));
   }
 };
 
@@ -106,7 +106,7 @@ struct TopicRecord {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return std::tuple(field("topic_id", &Self::topic_id), field("name", &Self::name));
+    return codec::field_list(field("topic_id", &Self::topic_id), field("name", &Self::name));
   }
 };
 
@@ -118,7 +118,7 @@ struct RemoveTopicRecord {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(codec::field("topic_id", &Self::topic_id));
+    return codec::field_list(codec::field("topic_id", &Self::topic_id));
   }
 };
 
@@ -144,11 +144,12 @@ struct PartitionRecord {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return std::tuple(field("topic_id", &Self::topic_id), field("partition", &Self::partition),
-                      field("replicas", &Self::replicas), field("adding", &Self::adding), field("removing", &Self::removing),
-                      field("isr", &Self::isr), field("elr", &Self::elr), field("last_known_elr", &Self::last_known_elr),
-                      field("leader", &Self::leader), field("leader_epoch", &Self::leader_epoch),
-                      field("partition_epoch", &Self::partition_epoch), field("recovering", &Self::recovering));
+    return codec::field_list(field("topic_id", &Self::topic_id), field("partition", &Self::partition),
+                             field("replicas", &Self::replicas), field("adding", &Self::adding),
+                             field("removing", &Self::removing), field("isr", &Self::isr), field("elr", &Self::elr),
+                             field("last_known_elr", &Self::last_known_elr), field("leader", &Self::leader),
+                             field("leader_epoch", &Self::leader_epoch), field("partition_epoch", &Self::partition_epoch),
+                             field("recovering", &Self::recovering));
   }
 };
 
@@ -166,8 +167,8 @@ struct ConfigRecord {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return std::tuple(field("scope", &Self::scope), field("name", &Self::name), field("key", &Self::key),
-                      field("value", &Self::value));
+    return codec::field_list(field("scope", &Self::scope), field("name", &Self::name), field("key", &Self::key),
+                             field("value", &Self::value));
   }
 };
 
@@ -182,9 +183,9 @@ struct ProducerIdsRecord {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(codec::field("next_producer_id", &Self::next_producer_id),
-                      codec::field("secret", &Self::secret, codec::tagged(0, 0)),
-                      codec::field("hidden_from", &Self::hidden_from, codec::tagged(1, 0)));
+    return codec::field_list(codec::field("next_producer_id", &Self::next_producer_id),
+                             codec::field("secret", &Self::secret, codec::tagged(0, 0)),
+                             codec::field("hidden_from", &Self::hidden_from, codec::tagged(1, 0)));
   }
 };
 
@@ -196,7 +197,7 @@ struct SnapshotRecord {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(codec::field("applied", &Self::applied));
+    return codec::field_list(codec::field("applied", &Self::applied));
   }
 };
 
@@ -210,7 +211,7 @@ struct FeatureRecord {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return std::tuple(field("name", &Self::name), field("level", &Self::level));
+    return codec::field_list(field("name", &Self::name), field("level", &Self::level));
   }
 };
 

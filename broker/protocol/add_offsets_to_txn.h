@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <string>
-#include <tuple>
 
 #include "broker/protocol/api.h"
 #include "broker/protocol/error_code.h"
@@ -24,7 +23,7 @@ struct AddOffsetsToTxnRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("transactional_id", &Self::transactional_id), field("producer_id", &Self::producer_id),
+    return field_list(field("transactional_id", &Self::transactional_id), field("producer_id", &Self::producer_id),
                       field("producer_epoch", &Self::producer_epoch), field("group_id", &Self::group_id));
   }
 };
@@ -39,7 +38,7 @@ struct AddOffsetsToTxnResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code));
   }
 };
 

@@ -4,7 +4,6 @@
 
 #include <cstdint>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "broker/protocol/api.h"
@@ -25,7 +24,7 @@ struct AddPartitionsToTxnRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("partitions", &Self::partitions));
+      return field_list(field("name", &Self::name), field("partitions", &Self::partitions));
     }
   };
 
@@ -40,7 +39,7 @@ struct AddPartitionsToTxnRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("transactional_id", &Self::transactional_id), field("producer_id", &Self::producer_id),
+      return field_list(field("transactional_id", &Self::transactional_id), field("producer_id", &Self::producer_id),
                         field("producer_epoch", &Self::producer_epoch), field("verify_only", &Self::verify_only),
                         field("topics", &Self::topics));
     }
@@ -56,7 +55,7 @@ struct AddPartitionsToTxnRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("transactions", &Self::transactions, since(4)),
+    return field_list(field("transactions", &Self::transactions, since(4)),
                       field("v3_and_below_transactional_id", &Self::v3_and_below_transactional_id, until(3)),
                       field("v3_and_below_producer_id", &Self::v3_and_below_producer_id, until(3)),
                       field("v3_and_below_producer_epoch", &Self::v3_and_below_producer_epoch, until(3)),
@@ -75,7 +74,7 @@ struct AddPartitionsToTxnResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("partition_index", &Self::partition_index),
+      return field_list(field("partition_index", &Self::partition_index),
                         field("partition_error_code", &Self::partition_error_code));
     }
   };
@@ -88,7 +87,7 @@ struct AddPartitionsToTxnResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("results_by_partition", &Self::results_by_partition));
+      return field_list(field("name", &Self::name), field("results_by_partition", &Self::results_by_partition));
     }
   };
 
@@ -100,7 +99,7 @@ struct AddPartitionsToTxnResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("transactional_id", &Self::transactional_id), field("topic_results", &Self::topic_results));
+      return field_list(field("transactional_id", &Self::transactional_id), field("topic_results", &Self::topic_results));
     }
   };
 
@@ -113,7 +112,7 @@ struct AddPartitionsToTxnResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code, since(4)),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code, since(4)),
                       field("results_by_transaction", &Self::results_by_transaction, since(4)),
                       field("results_by_topic_v3_and_below", &Self::results_by_topic_v3_and_below, until(3)));
   }

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "base/uuid.h"
@@ -28,7 +27,7 @@ struct AddRaftVoterRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("host", &Self::host), field("port", &Self::port));
+      return field_list(field("name", &Self::name), field("host", &Self::host), field("port", &Self::port));
     }
   };
 
@@ -42,7 +41,7 @@ struct AddRaftVoterRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("cluster_id", &Self::cluster_id), field("timeout_ms", &Self::timeout_ms),
+    return field_list(field("cluster_id", &Self::cluster_id), field("timeout_ms", &Self::timeout_ms),
                       field("voter_id", &Self::voter_id), field("voter_directory_id", &Self::voter_directory_id),
                       field("listeners", &Self::listeners));
   }
@@ -59,7 +58,7 @@ struct AddRaftVoterResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
                       field("error_message", &Self::error_message));
   }
 };

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <tuple>
 
 #include "broker/protocol/api.h"
 #include "broker/protocol/error_code.h"
@@ -21,7 +20,7 @@ struct AllocateProducerIdsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("broker_id", &Self::broker_id), field("broker_epoch", &Self::broker_epoch));
+    return field_list(field("broker_id", &Self::broker_id), field("broker_epoch", &Self::broker_epoch));
   }
 };
 
@@ -37,7 +36,7 @@ struct AllocateProducerIdsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
                       field("producer_id_start", &Self::producer_id_start), field("producer_id_len", &Self::producer_id_len));
   }
 };

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "broker/protocol/api.h"
@@ -27,7 +26,7 @@ struct AlterConfigsRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("name", &Self::name), field("value", &Self::value));
+        return field_list(field("name", &Self::name), field("value", &Self::value));
       }
     };
 
@@ -39,7 +38,7 @@ struct AlterConfigsRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("resource_type", &Self::resource_type), field("resource_name", &Self::resource_name),
+      return field_list(field("resource_type", &Self::resource_type), field("resource_name", &Self::resource_name),
                         field("configs", &Self::configs));
     }
   };
@@ -51,7 +50,7 @@ struct AlterConfigsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("resources", &Self::resources), field("validate_only", &Self::validate_only));
+    return field_list(field("resources", &Self::resources), field("validate_only", &Self::validate_only));
   }
 };
 
@@ -68,7 +67,7 @@ struct AlterConfigsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("error_code", &Self::error_code), field("error_message", &Self::error_message),
+      return field_list(field("error_code", &Self::error_code), field("error_message", &Self::error_message),
                         field("resource_type", &Self::resource_type), field("resource_name", &Self::resource_name));
     }
   };
@@ -81,7 +80,7 @@ struct AlterConfigsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("responses", &Self::responses),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("responses", &Self::responses),
                       field("metadata_applied", &Self::metadata_applied, tagged(own_tags, 2)));
   }
 };

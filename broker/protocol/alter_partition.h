@@ -4,7 +4,6 @@
 #pragma once
 
 #include <cstdint>
-#include <tuple>
 #include <vector>
 
 #include "base/uuid.h"
@@ -34,7 +33,7 @@ struct AlterPartitionRequest {
 
         template <class Self>
         static constexpr auto fields() {
-          return std::tuple(field("broker_id", &Self::broker_id), field("broker_epoch", &Self::broker_epoch));
+          return field_list(field("broker_id", &Self::broker_id), field("broker_epoch", &Self::broker_epoch));
         }
       };
 
@@ -49,7 +48,7 @@ struct AlterPartitionRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(
+        return field_list(
             field("partition_index", &Self::partition_index), field("leader_epoch", &Self::leader_epoch),
             field("new_isr", &Self::new_isr, until(2)), field("new_isr_with_epochs", &Self::new_isr_with_epochs, since(3)),
             field("leader_recovery_state", &Self::leader_recovery_state), field("partition_epoch", &Self::partition_epoch));
@@ -63,7 +62,7 @@ struct AlterPartitionRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("topic_id", &Self::topic_id), field("partitions", &Self::partitions));
+      return field_list(field("topic_id", &Self::topic_id), field("partitions", &Self::partitions));
     }
   };
 
@@ -75,7 +74,7 @@ struct AlterPartitionRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("broker_id", &Self::broker_id), field("broker_epoch", &Self::broker_epoch),
+    return field_list(field("broker_id", &Self::broker_id), field("broker_epoch", &Self::broker_epoch),
                       field("topics", &Self::topics));
   }
 };
@@ -98,7 +97,7 @@ struct AlterPartitionResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code),
+        return field_list(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code),
                           field("leader_id", &Self::leader_id), field("leader_epoch", &Self::leader_epoch),
                           field("isr", &Self::isr), field("leader_recovery_state", &Self::leader_recovery_state),
                           field("partition_epoch", &Self::partition_epoch),
@@ -113,7 +112,7 @@ struct AlterPartitionResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("topic_id", &Self::topic_id), field("partitions", &Self::partitions));
+      return field_list(field("topic_id", &Self::topic_id), field("partitions", &Self::partitions));
     }
   };
 
@@ -125,7 +124,7 @@ struct AlterPartitionResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
                       field("topics", &Self::topics));
   }
 };

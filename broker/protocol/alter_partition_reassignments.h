@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "broker/protocol/api.h"
@@ -26,7 +25,7 @@ struct AlterPartitionReassignmentsRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("partition_index", &Self::partition_index), field("replicas", &Self::replicas));
+        return field_list(field("partition_index", &Self::partition_index), field("replicas", &Self::replicas));
       }
     };
 
@@ -37,7 +36,7 @@ struct AlterPartitionReassignmentsRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("partitions", &Self::partitions));
+      return field_list(field("name", &Self::name), field("partitions", &Self::partitions));
     }
   };
 
@@ -49,7 +48,7 @@ struct AlterPartitionReassignmentsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("timeout_ms", &Self::timeout_ms),
+    return field_list(field("timeout_ms", &Self::timeout_ms),
                       field("allow_replication_factor_change", &Self::allow_replication_factor_change, since(1)),
                       field("topics", &Self::topics));
   }
@@ -68,7 +67,7 @@ struct AlterPartitionReassignmentsResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code),
+        return field_list(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code),
                           field("error_message", &Self::error_message));
       }
     };
@@ -80,7 +79,7 @@ struct AlterPartitionReassignmentsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("partitions", &Self::partitions));
+      return field_list(field("name", &Self::name), field("partitions", &Self::partitions));
     }
   };
 
@@ -95,7 +94,7 @@ struct AlterPartitionReassignmentsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
                       field("allow_replication_factor_change", &Self::allow_replication_factor_change, since(1)),
                       field("error_code", &Self::error_code), field("error_message", &Self::error_message),
                       field("responses", &Self::responses),

@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "broker/protocol/api.h"
@@ -24,7 +23,7 @@ struct AlterReplicaLogDirsRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("partitions", &Self::partitions));
+      return field_list(field("name", &Self::name), field("partitions", &Self::partitions));
     }
   };
 
@@ -36,7 +35,7 @@ struct AlterReplicaLogDirsRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("path", &Self::path), field("topics", &Self::topics));
+      return field_list(field("path", &Self::path), field("topics", &Self::topics));
     }
   };
 
@@ -46,7 +45,7 @@ struct AlterReplicaLogDirsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("dirs", &Self::dirs));
+    return field_list(field("dirs", &Self::dirs));
   }
 };
 
@@ -61,7 +60,7 @@ struct AlterReplicaLogDirsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code));
+      return field_list(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code));
     }
   };
 
@@ -73,7 +72,7 @@ struct AlterReplicaLogDirsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("topic_name", &Self::topic_name), field("partitions", &Self::partitions));
+      return field_list(field("topic_name", &Self::topic_name), field("partitions", &Self::partitions));
     }
   };
 
@@ -84,7 +83,7 @@ struct AlterReplicaLogDirsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("results", &Self::results));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("results", &Self::results));
   }
 };
 

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <type_traits>
 
-#include "codec/tables.h"
+#include "codec/codec.h"
 
 namespace faultline::protocol {
 
@@ -80,6 +80,12 @@ struct ApiInfo {
   Version advertised_min;  // what ApiVersions tells clients; below min_version only to please old feature probes
 
   constexpr bool has(Version version) const { return version >= min_version && version <= max_version; }
+
+  /// Requires: has(version).
+  Format format(Version version) const {
+    ENSURE(has(version));
+    return {version, version >= flexible_since};
+  }
 };
 
 /// In order of key. Produce is advertised from 0, because librdkafka drops gzip, snappy and lz4 when it is not.
@@ -154,9 +160,7 @@ template <class M>
   requires requires { M::api_key; }
 Format message_format(std::type_identity<M> /*message*/, Version version) {
   constexpr ApiInfo api = api_info(M::api_key);
-  ENSURE(version >= api.min_version);
-  ENSURE(version <= api.max_version);
-  return {version, version >= api.flexible_since};
+  return api.format(version);
 }
 
 /// "Fetch", or "?" for a key that is not in the table.

@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "broker/protocol/api.h"
@@ -23,7 +22,7 @@ struct ApiVersionsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("client_software_name", &Self::client_software_name, since(3)),
+    return field_list(field("client_software_name", &Self::client_software_name, since(3)),
                       field("client_software_version", &Self::client_software_version, since(3)));
   }
 };
@@ -40,7 +39,7 @@ struct ApiVersionsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("api_key", &Self::api_key), field("min_version", &Self::min_version),
+      return field_list(field("api_key", &Self::api_key), field("min_version", &Self::min_version),
                         field("max_version", &Self::max_version));
     }
   };
@@ -54,7 +53,7 @@ struct ApiVersionsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("min_version", &Self::min_version),
+      return field_list(field("name", &Self::name), field("min_version", &Self::min_version),
                         field("max_version", &Self::max_version));
     }
   };
@@ -68,7 +67,7 @@ struct ApiVersionsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("max_version_level", &Self::max_version_level),
+      return field_list(field("name", &Self::name), field("max_version_level", &Self::max_version_level),
                         field("min_version_level", &Self::min_version_level));
     }
   };
@@ -85,7 +84,7 @@ struct ApiVersionsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("error_code", &Self::error_code), field("api_keys", &Self::api_keys),
+    return field_list(field("error_code", &Self::error_code), field("api_keys", &Self::api_keys),
                       field("throttle_time_ms", &Self::throttle_time_ms, since(1)),
                       field("supported_features", &Self::supported_features, tagged(0, 3)),
                       field("finalized_features_epoch", &Self::finalized_features_epoch, tagged(1, 3)),

@@ -12,9 +12,9 @@ namespace faultline::protocol {
 namespace {
 
 std::int64_t nullable_bytes(const std::optional<Bytes>& value) {
-  if (!value.has_value()) return static_cast<std::int64_t>(varint_bytes(-1));
+  if (!value.has_value()) return static_cast<std::int64_t>(codec::varint_bytes(-1));
   const auto size = static_cast<std::int64_t>(value->size());
-  return static_cast<std::int64_t>(varint_bytes(size)) + size;
+  return static_cast<std::int64_t>(codec::varint_bytes(size)) + size;
 }
 
 std::optional<Bytes> bytes_of(const std::optional<Slice>& slice) {
@@ -36,8 +36,8 @@ BatchBuilder::BatchBuilder(BatchOptions options) : options_(options), encoder_(1
 }
 
 void BatchBuilder::varint(std::int64_t value) {
-  std::array<std::uint8_t, varint_bytes_max> room;
-  encoder_.bytes(Bytes(room.data(), write_varint(room.data(), value)));
+  std::array<std::uint8_t, codec::varint_bytes_max> room;
+  encoder_.bytes(Bytes(room.data(), codec::write_varint(room.data(), value)));
 }
 
 void BatchBuilder::nullable(const std::optional<Bytes>& value) {
@@ -55,8 +55,9 @@ void BatchBuilder::append(std::int64_t timestamp, std::optional<Bytes> key, std:
       static_cast<std::int64_t>(static_cast<std::uint64_t>(timestamp) - static_cast<std::uint64_t>(base_timestamp_));
 
   const auto header_count = static_cast<std::int64_t>(headers.size());
-  std::int64_t length = 1 + static_cast<std::int64_t>(varint_bytes(timestamp_delta) + varint_bytes(count_)) +
-                        nullable_bytes(key) + nullable_bytes(value) + static_cast<std::int64_t>(varint_bytes(header_count));
+  std::int64_t length = 1 + static_cast<std::int64_t>(codec::varint_bytes(timestamp_delta) + codec::varint_bytes(count_)) +
+                        nullable_bytes(key) + nullable_bytes(value) +
+                        static_cast<std::int64_t>(codec::varint_bytes(header_count));
   for (const RecordHeader& header : headers)
     length += nullable_bytes(as_bytes(header.key)) + nullable_bytes(bytes_of(header.value));
 

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <tuple>
 #include <vector>
 
 #include "base/uuid.h"
@@ -32,7 +31,7 @@ struct BrokerHeartbeatRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("topic_id", &Self::topic_id), field("partition", &Self::partition),
+      return field_list(field("topic_id", &Self::topic_id), field("partition", &Self::partition),
                         field("leader_epoch", &Self::leader_epoch), field("end_offset", &Self::end_offset),
                         field("torn", &Self::torn, tagged(0, 0)),
                         field("former_leader_epoch", &Self::former_leader_epoch, tagged(1, 0)),
@@ -52,7 +51,7 @@ struct BrokerHeartbeatRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("broker_id", &Self::broker_id), field("broker_epoch", &Self::broker_epoch),
+    return field_list(field("broker_id", &Self::broker_id), field("broker_epoch", &Self::broker_epoch),
                       field("current_metadata_offset", &Self::current_metadata_offset), field("want_fence", &Self::want_fence),
                       field("want_shut_down", &Self::want_shut_down),
                       field("offline_log_dirs", &Self::offline_log_dirs, tagged(0, 1)),
@@ -72,7 +71,7 @@ struct BrokerHeartbeatResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("topic_id", &Self::topic_id), field("partition", &Self::partition));
+      return field_list(field("topic_id", &Self::topic_id), field("partition", &Self::partition));
     }
   };
 
@@ -87,7 +86,7 @@ struct BrokerHeartbeatResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
                       field("is_caught_up", &Self::is_caught_up), field("is_fenced", &Self::is_fenced),
                       field("should_shut_down", &Self::should_shut_down),
                       field("log_ends_wanted", &Self::log_ends_wanted, tagged(own_tags, 0)));

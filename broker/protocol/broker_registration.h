@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "base/uuid.h"
@@ -30,7 +29,7 @@ struct BrokerRegistrationRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("host", &Self::host), field("port", &Self::port),
+      return field_list(field("name", &Self::name), field("host", &Self::host), field("port", &Self::port),
                         field("security_protocol", &Self::security_protocol));
     }
   };
@@ -44,7 +43,7 @@ struct BrokerRegistrationRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("min_supported_version", &Self::min_supported_version),
+      return field_list(field("name", &Self::name), field("min_supported_version", &Self::min_supported_version),
                         field("max_supported_version", &Self::max_supported_version));
     }
   };
@@ -58,7 +57,7 @@ struct BrokerRegistrationRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("topic_id", &Self::topic_id), field("partition", &Self::partition));
+      return field_list(field("topic_id", &Self::topic_id), field("partition", &Self::partition));
     }
   };
 
@@ -79,7 +78,7 @@ struct BrokerRegistrationRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(
+    return field_list(
         field("broker_id", &Self::broker_id), field("cluster_id", &Self::cluster_id),
         field("incarnation_id", &Self::incarnation_id), field("listeners", &Self::listeners), field("features", &Self::features),
         field("rack", &Self::rack), field("is_migrating_zk_broker", &Self::is_migrating_zk_broker, since(1)),
@@ -100,7 +99,7 @@ struct BrokerRegistrationResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
                       field("broker_epoch", &Self::broker_epoch));
   }
 };

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "base/uuid.h"
@@ -25,7 +24,7 @@ struct ConsumerGroupDescribeRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("group_ids", &Self::group_ids),
+    return field_list(field("group_ids", &Self::group_ids),
                       field("include_authorized_operations", &Self::include_authorized_operations));
   }
 };
@@ -42,7 +41,7 @@ struct ConsumerGroupDescribeResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("topic_id", &Self::topic_id), field("topic_name", &Self::topic_name),
+      return field_list(field("topic_id", &Self::topic_id), field("topic_name", &Self::topic_name),
                         field("partitions", &Self::partitions));
     }
   };
@@ -54,7 +53,7 @@ struct ConsumerGroupDescribeResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("topic_partitions", &Self::topic_partitions));
+      return field_list(field("topic_partitions", &Self::topic_partitions));
     }
   };
 
@@ -76,7 +75,7 @@ struct ConsumerGroupDescribeResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(
+        return field_list(
             field("member_id", &Self::member_id), field("instance_id", &Self::instance_id), field("rack_id", &Self::rack_id),
             field("member_epoch", &Self::member_epoch), field("client_id", &Self::client_id),
             field("client_host", &Self::client_host), field("subscribed_topic_names", &Self::subscribed_topic_names),
@@ -99,7 +98,7 @@ struct ConsumerGroupDescribeResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("error_code", &Self::error_code), field("error_message", &Self::error_message),
+      return field_list(field("error_code", &Self::error_code), field("error_message", &Self::error_message),
                         field("group_id", &Self::group_id), field("group_state", &Self::group_state),
                         field("group_epoch", &Self::group_epoch), field("assignment_epoch", &Self::assignment_epoch),
                         field("assignor_name", &Self::assignor_name), field("members", &Self::members),
@@ -114,7 +113,7 @@ struct ConsumerGroupDescribeResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("groups", &Self::groups));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("groups", &Self::groups));
   }
 };
 

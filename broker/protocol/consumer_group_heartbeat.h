@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "base/uuid.h"
@@ -27,7 +26,7 @@ struct ConsumerGroupHeartbeatRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("topic_id", &Self::topic_id), field("partitions", &Self::partitions));
+      return field_list(field("topic_id", &Self::topic_id), field("partitions", &Self::partitions));
     }
   };
 
@@ -46,7 +45,7 @@ struct ConsumerGroupHeartbeatRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("group_id", &Self::group_id), field("member_id", &Self::member_id),
+    return field_list(field("group_id", &Self::group_id), field("member_id", &Self::member_id),
                       field("member_epoch", &Self::member_epoch), field("instance_id", &Self::instance_id),
                       field("rack_id", &Self::rack_id), field("rebalance_timeout_ms", &Self::rebalance_timeout_ms),
                       field("subscribed_topic_names", &Self::subscribed_topic_names),
@@ -66,7 +65,7 @@ struct ConsumerGroupHeartbeatResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("topic_id", &Self::topic_id), field("partitions", &Self::partitions));
+      return field_list(field("topic_id", &Self::topic_id), field("partitions", &Self::partitions));
     }
   };
 
@@ -77,7 +76,7 @@ struct ConsumerGroupHeartbeatResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("topic_partitions", &Self::topic_partitions));
+      return field_list(field("topic_partitions", &Self::topic_partitions));
     }
   };
 
@@ -93,7 +92,7 @@ struct ConsumerGroupHeartbeatResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
                       field("error_message", &Self::error_message), field("member_id", &Self::member_id),
                       field("member_epoch", &Self::member_epoch), field("heartbeat_interval_ms", &Self::heartbeat_interval_ms),
                       field("assignment", &Self::assignment));

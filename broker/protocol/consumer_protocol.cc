@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "codec/codec_impl.h"
+#include "codec/tables.h"
 
 namespace faultline::protocol {
 namespace {

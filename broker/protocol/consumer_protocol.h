@@ -6,7 +6,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tuple>
 #include <vector>
 
 #include "base/bytes.h"
@@ -26,7 +25,7 @@ struct ConsumerProtocolTopic {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("topic", &Self::topic), field("partitions", &Self::partitions));
+    return field_list(field("topic", &Self::topic), field("partitions", &Self::partitions));
   }
 };
 
@@ -42,7 +41,7 @@ struct ConsumerProtocolSubscription {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("topics", &Self::topics), field("user_data", &Self::user_data),
+    return field_list(field("topics", &Self::topics), field("user_data", &Self::user_data),
                       field("owned_partitions", &Self::owned_partitions, since(1)),
                       field("generation_id", &Self::generation_id, since(2)), field("rack_id", &Self::rack_id, since(3)));
   }
@@ -57,7 +56,7 @@ struct ConsumerProtocolAssignment {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("assigned_partitions", &Self::assigned_partitions), field("user_data", &Self::user_data));
+    return field_list(field("assigned_partitions", &Self::assigned_partitions), field("user_data", &Self::user_data));
   }
 };
 

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "broker/protocol/api.h"
@@ -25,7 +24,7 @@ struct CreatePartitionsRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("broker_ids", &Self::broker_ids));
+        return field_list(field("broker_ids", &Self::broker_ids));
       }
     };
 
@@ -37,7 +36,7 @@ struct CreatePartitionsRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("count", &Self::count), field("assignments", &Self::assignments));
+      return field_list(field("name", &Self::name), field("count", &Self::count), field("assignments", &Self::assignments));
     }
   };
 
@@ -49,7 +48,7 @@ struct CreatePartitionsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("topics", &Self::topics), field("timeout_ms", &Self::timeout_ms),
+    return field_list(field("topics", &Self::topics), field("timeout_ms", &Self::timeout_ms),
                       field("validate_only", &Self::validate_only));
   }
 };
@@ -66,7 +65,7 @@ struct CreatePartitionsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("error_code", &Self::error_code),
+      return field_list(field("name", &Self::name), field("error_code", &Self::error_code),
                         field("error_message", &Self::error_message));
     }
   };
@@ -79,7 +78,7 @@ struct CreatePartitionsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("results", &Self::results),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("results", &Self::results),
                       field("metadata_applied", &Self::metadata_applied, tagged(own_tags, 2)));
   }
 };

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "base/uuid.h"
@@ -28,7 +27,7 @@ struct CreateTopicsRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("partition_index", &Self::partition_index), field("broker_ids", &Self::broker_ids));
+        return field_list(field("partition_index", &Self::partition_index), field("broker_ids", &Self::broker_ids));
       }
     };
 
@@ -40,7 +39,7 @@ struct CreateTopicsRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("name", &Self::name), field("value", &Self::value));
+        return field_list(field("name", &Self::name), field("value", &Self::value));
       }
     };
 
@@ -54,7 +53,7 @@ struct CreateTopicsRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("num_partitions", &Self::num_partitions),
+      return field_list(field("name", &Self::name), field("num_partitions", &Self::num_partitions),
                         field("replication_factor", &Self::replication_factor), field("assignments", &Self::assignments),
                         field("configs", &Self::configs));
     }
@@ -68,7 +67,7 @@ struct CreateTopicsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("topics", &Self::topics), field("timeout_ms", &Self::timeout_ms),
+    return field_list(field("topics", &Self::topics), field("timeout_ms", &Self::timeout_ms),
                       field("validate_only", &Self::validate_only));
   }
 };
@@ -88,7 +87,7 @@ struct CreateTopicsResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("name", &Self::name), field("value", &Self::value), field("read_only", &Self::read_only),
+        return field_list(field("name", &Self::name), field("value", &Self::value), field("read_only", &Self::read_only),
                           field("config_source", &Self::config_source), field("is_sensitive", &Self::is_sensitive));
       }
     };
@@ -106,7 +105,7 @@ struct CreateTopicsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("topic_id", &Self::topic_id, since(7)),
+      return field_list(field("name", &Self::name), field("topic_id", &Self::topic_id, since(7)),
                         field("error_code", &Self::error_code), field("error_message", &Self::error_message),
                         field("topic_config_error_code", &Self::topic_config_error_code, tagged(0, 5)),
                         field("num_partitions", &Self::num_partitions, since(5)),
@@ -123,7 +122,7 @@ struct CreateTopicsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("topics", &Self::topics),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("topics", &Self::topics),
                       field("metadata_applied", &Self::metadata_applied, tagged(own_tags, 5)));
   }
 };

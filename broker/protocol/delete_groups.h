@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "broker/protocol/api.h"
@@ -22,7 +21,7 @@ struct DeleteGroupsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("groups_names", &Self::groups_names));
+    return field_list(field("groups_names", &Self::groups_names));
   }
 };
 
@@ -37,7 +36,7 @@ struct DeleteGroupsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("group_id", &Self::group_id), field("error_code", &Self::error_code));
+      return field_list(field("group_id", &Self::group_id), field("error_code", &Self::error_code));
     }
   };
 
@@ -48,7 +47,7 @@ struct DeleteGroupsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("results", &Self::results));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("results", &Self::results));
   }
 };
 

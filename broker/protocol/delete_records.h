@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "broker/protocol/api.h"
@@ -25,7 +24,7 @@ struct DeleteRecordsRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("partition_index", &Self::partition_index), field("offset", &Self::offset));
+        return field_list(field("partition_index", &Self::partition_index), field("offset", &Self::offset));
       }
     };
 
@@ -36,7 +35,7 @@ struct DeleteRecordsRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("partitions", &Self::partitions));
+      return field_list(field("name", &Self::name), field("partitions", &Self::partitions));
     }
   };
 
@@ -47,7 +46,7 @@ struct DeleteRecordsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("topics", &Self::topics), field("timeout_ms", &Self::timeout_ms));
+    return field_list(field("topics", &Self::topics), field("timeout_ms", &Self::timeout_ms));
   }
 };
 
@@ -64,7 +63,7 @@ struct DeleteRecordsResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("partition_index", &Self::partition_index), field("low_watermark", &Self::low_watermark),
+        return field_list(field("partition_index", &Self::partition_index), field("low_watermark", &Self::low_watermark),
                           field("error_code", &Self::error_code));
       }
     };
@@ -76,7 +75,7 @@ struct DeleteRecordsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("partitions", &Self::partitions));
+      return field_list(field("name", &Self::name), field("partitions", &Self::partitions));
     }
   };
 
@@ -87,7 +86,7 @@ struct DeleteRecordsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("topics", &Self::topics));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("topics", &Self::topics));
   }
 };
 

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "base/uuid.h"
@@ -26,7 +25,7 @@ struct DeleteTopicsRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("topic_id", &Self::topic_id));
+      return field_list(field("name", &Self::name), field("topic_id", &Self::topic_id));
     }
   };
 
@@ -38,7 +37,7 @@ struct DeleteTopicsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("topics", &Self::topics, since(6)), field("topic_names", &Self::topic_names, until(5)),
+    return field_list(field("topics", &Self::topics, since(6)), field("topic_names", &Self::topic_names, until(5)),
                       field("timeout_ms", &Self::timeout_ms));
   }
 };
@@ -56,7 +55,7 @@ struct DeleteTopicsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name, nullable(6)), field("topic_id", &Self::topic_id, since(6)),
+      return field_list(field("name", &Self::name, nullable(6)), field("topic_id", &Self::topic_id, since(6)),
                         field("error_code", &Self::error_code), field("error_message", &Self::error_message, since(5)));
     }
   };
@@ -69,7 +68,7 @@ struct DeleteTopicsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("responses", &Self::responses),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("responses", &Self::responses),
                       field("metadata_applied", &Self::metadata_applied, tagged(own_tags, 4)));
   }
 };

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "broker/protocol/api.h"
@@ -26,7 +25,7 @@ struct DescribeClusterRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("include_cluster_authorized_operations", &Self::include_cluster_authorized_operations),
+    return field_list(field("include_cluster_authorized_operations", &Self::include_cluster_authorized_operations),
                       field("endpoint_type", &Self::endpoint_type, since(1)),
                       field("include_fenced_brokers", &Self::include_fenced_brokers, since(2)));
   }
@@ -46,7 +45,7 @@ struct DescribeClusterResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("broker_id", &Self::broker_id), field("host", &Self::host), field("port", &Self::port),
+      return field_list(field("broker_id", &Self::broker_id), field("host", &Self::host), field("port", &Self::port),
                         field("rack", &Self::rack), field("is_fenced", &Self::is_fenced, since(2)));
     }
   };
@@ -64,7 +63,7 @@ struct DescribeClusterResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
                       field("error_message", &Self::error_message), field("endpoint_type", &Self::endpoint_type, since(1)),
                       field("cluster_id", &Self::cluster_id), field("controller_id", &Self::controller_id),
                       field("brokers", &Self::brokers),

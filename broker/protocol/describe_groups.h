@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "base/bytes.h"
@@ -25,7 +24,7 @@ struct DescribeGroupsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("groups", &Self::groups),
+    return field_list(field("groups", &Self::groups),
                       field("include_authorized_operations", &Self::include_authorized_operations, since(3)));
   }
 };
@@ -46,7 +45,7 @@ struct DescribeGroupsResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("member_id", &Self::member_id), field("group_instance_id", &Self::group_instance_id, since(4)),
+        return field_list(field("member_id", &Self::member_id), field("group_instance_id", &Self::group_instance_id, since(4)),
                           field("client_id", &Self::client_id), field("client_host", &Self::client_host),
                           field("member_metadata", &Self::member_metadata), field("member_assignment", &Self::member_assignment));
       }
@@ -65,7 +64,7 @@ struct DescribeGroupsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("error_code", &Self::error_code), field("error_message", &Self::error_message, since(6)),
+      return field_list(field("error_code", &Self::error_code), field("error_message", &Self::error_message, since(6)),
                         field("group_id", &Self::group_id), field("group_state", &Self::group_state),
                         field("protocol_type", &Self::protocol_type), field("protocol_data", &Self::protocol_data),
                         field("members", &Self::members), field("authorized_operations", &Self::authorized_operations, since(3)));
@@ -79,7 +78,7 @@ struct DescribeGroupsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms, since(1)), field("groups", &Self::groups));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(1)), field("groups", &Self::groups));
   }
 };
 

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "broker/protocol/api.h"
@@ -25,7 +24,7 @@ struct DescribeLogDirsRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("topic", &Self::topic), field("partitions", &Self::partitions));
+      return field_list(field("topic", &Self::topic), field("partitions", &Self::partitions));
     }
   };
 
@@ -35,7 +34,7 @@ struct DescribeLogDirsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("topics", &Self::topics));
+    return field_list(field("topics", &Self::topics));
   }
 };
 
@@ -52,7 +51,7 @@ struct ReplicaCompaction {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("clean_end", &Self::clean_end), field("log_end", &Self::log_end),
+    return field_list(field("clean_end", &Self::clean_end), field("log_end", &Self::log_end),
                       field("dirty_bytes", &Self::dirty_bytes), field("passes", &Self::passes), field("percent", &Self::percent),
                       field("failure", &Self::failure));
   }
@@ -74,7 +73,7 @@ struct DescribeLogDirsResponse {
 
         template <class Self>
         static constexpr auto fields() {
-          return std::tuple(field("partition_index", &Self::partition_index), field("partition_size", &Self::partition_size),
+          return field_list(field("partition_index", &Self::partition_index), field("partition_size", &Self::partition_size),
                             field("offset_lag", &Self::offset_lag), field("is_future_key", &Self::is_future_key),
                             field("compaction", &Self::compaction, tagged(own_tags, 2)));
         }
@@ -87,7 +86,7 @@ struct DescribeLogDirsResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("name", &Self::name), field("partitions", &Self::partitions));
+        return field_list(field("name", &Self::name), field("partitions", &Self::partitions));
       }
     };
 
@@ -101,7 +100,7 @@ struct DescribeLogDirsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("error_code", &Self::error_code), field("log_dir", &Self::log_dir), field("topics", &Self::topics),
+      return field_list(field("error_code", &Self::error_code), field("log_dir", &Self::log_dir), field("topics", &Self::topics),
                         field("total_bytes", &Self::total_bytes, since(4)), field("usable_bytes", &Self::usable_bytes, since(4)));
     }
   };
@@ -114,7 +113,7 @@ struct DescribeLogDirsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code, since(3)),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code, since(3)),
                       field("results", &Self::results));
   }
 };

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "broker/protocol/api.h"
@@ -25,7 +24,7 @@ struct DescribeProducersRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("partition_indexes", &Self::partition_indexes));
+      return field_list(field("name", &Self::name), field("partition_indexes", &Self::partition_indexes));
     }
   };
 
@@ -35,7 +34,7 @@ struct DescribeProducersRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("topics", &Self::topics));
+    return field_list(field("topics", &Self::topics));
   }
 };
 
@@ -56,7 +55,7 @@ struct DescribeProducersResponse {
 
         template <class Self>
         static constexpr auto fields() {
-          return std::tuple(field("producer_id", &Self::producer_id), field("producer_epoch", &Self::producer_epoch),
+          return field_list(field("producer_id", &Self::producer_id), field("producer_epoch", &Self::producer_epoch),
                             field("last_sequence", &Self::last_sequence), field("last_timestamp", &Self::last_timestamp),
                             field("coordinator_epoch", &Self::coordinator_epoch),
                             field("current_txn_start_offset", &Self::current_txn_start_offset));
@@ -72,7 +71,7 @@ struct DescribeProducersResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code),
+        return field_list(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code),
                           field("error_message", &Self::error_message), field("active_producers", &Self::active_producers));
       }
     };
@@ -84,7 +83,7 @@ struct DescribeProducersResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("partitions", &Self::partitions));
+      return field_list(field("name", &Self::name), field("partitions", &Self::partitions));
     }
   };
 
@@ -95,7 +94,7 @@ struct DescribeProducersResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("topics", &Self::topics));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("topics", &Self::topics));
   }
 };
 

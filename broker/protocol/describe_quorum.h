@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "base/uuid.h"
@@ -28,7 +27,7 @@ struct DescribeQuorumRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("partition_index", &Self::partition_index));
+        return field_list(field("partition_index", &Self::partition_index));
       }
     };
 
@@ -39,7 +38,7 @@ struct DescribeQuorumRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("topic_name", &Self::topic_name), field("partitions", &Self::partitions));
+      return field_list(field("topic_name", &Self::topic_name), field("partitions", &Self::partitions));
     }
   };
 
@@ -49,7 +48,7 @@ struct DescribeQuorumRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("topics", &Self::topics));
+    return field_list(field("topics", &Self::topics));
   }
 };
 
@@ -67,7 +66,7 @@ struct DescribeQuorumResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(
+      return field_list(
           field("replica_id", &Self::replica_id), field("replica_directory_id", &Self::replica_directory_id, since(2)),
           field("log_end_offset", &Self::log_end_offset), field("last_fetch_timestamp", &Self::last_fetch_timestamp, since(1)),
           field("last_caught_up_timestamp", &Self::last_caught_up_timestamp, since(1)));
@@ -89,7 +88,7 @@ struct DescribeQuorumResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code),
+        return field_list(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code),
                           field("error_message", &Self::error_message, since(2)), field("leader_id", &Self::leader_id),
                           field("leader_epoch", &Self::leader_epoch), field("high_watermark", &Self::high_watermark),
                           field("current_voters", &Self::current_voters), field("observers", &Self::observers));
@@ -103,7 +102,7 @@ struct DescribeQuorumResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("topic_name", &Self::topic_name), field("partitions", &Self::partitions));
+      return field_list(field("topic_name", &Self::topic_name), field("partitions", &Self::partitions));
     }
   };
 
@@ -117,7 +116,7 @@ struct DescribeQuorumResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("name", &Self::name), field("host", &Self::host), field("port", &Self::port));
+        return field_list(field("name", &Self::name), field("host", &Self::host), field("port", &Self::port));
       }
     };
 
@@ -128,7 +127,7 @@ struct DescribeQuorumResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("node_id", &Self::node_id), field("listeners", &Self::listeners));
+      return field_list(field("node_id", &Self::node_id), field("listeners", &Self::listeners));
     }
   };
 
@@ -141,7 +140,7 @@ struct DescribeQuorumResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("error_code", &Self::error_code), field("error_message", &Self::error_message, since(2)),
+    return field_list(field("error_code", &Self::error_code), field("error_message", &Self::error_message, since(2)),
                       field("topics", &Self::topics), field("nodes", &Self::nodes, since(2)));
   }
 };

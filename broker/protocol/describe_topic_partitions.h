@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "base/uuid.h"
@@ -25,7 +24,7 @@ struct DescribeTopicPartitionsCursor {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("topic_name", &Self::topic_name), field("partition_index", &Self::partition_index));
+    return field_list(field("topic_name", &Self::topic_name), field("partition_index", &Self::partition_index));
   }
 };
 
@@ -39,7 +38,7 @@ struct DescribeTopicPartitionsRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name));
+      return field_list(field("name", &Self::name));
     }
   };
 
@@ -51,7 +50,7 @@ struct DescribeTopicPartitionsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("topics", &Self::topics), field("response_partition_limit", &Self::response_partition_limit),
+    return field_list(field("topics", &Self::topics), field("response_partition_limit", &Self::response_partition_limit),
                       field("cursor", &Self::cursor));
   }
 };
@@ -75,7 +74,7 @@ struct DescribeTopicPartitionsResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("error_code", &Self::error_code), field("partition_index", &Self::partition_index),
+        return field_list(field("error_code", &Self::error_code), field("partition_index", &Self::partition_index),
                           field("leader_id", &Self::leader_id), field("leader_epoch", &Self::leader_epoch),
                           field("replica_nodes", &Self::replica_nodes), field("isr_nodes", &Self::isr_nodes),
                           field("eligible_leader_replicas", &Self::eligible_leader_replicas),
@@ -94,7 +93,7 @@ struct DescribeTopicPartitionsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("error_code", &Self::error_code), field("name", &Self::name), field("topic_id", &Self::topic_id),
+      return field_list(field("error_code", &Self::error_code), field("name", &Self::name), field("topic_id", &Self::topic_id),
                         field("is_internal", &Self::is_internal), field("partitions", &Self::partitions),
                         field("topic_authorized_operations", &Self::topic_authorized_operations));
     }
@@ -108,7 +107,7 @@ struct DescribeTopicPartitionsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("topics", &Self::topics),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("topics", &Self::topics),
                       field("next_cursor", &Self::next_cursor));
   }
 };

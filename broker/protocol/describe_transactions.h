@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "broker/protocol/api.h"
@@ -22,7 +21,7 @@ struct DescribeTransactionsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("transactional_ids", &Self::transactional_ids));
+    return field_list(field("transactional_ids", &Self::transactional_ids));
   }
 };
 
@@ -38,7 +37,7 @@ struct DescribeTransactionsResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("topic", &Self::topic), field("partitions", &Self::partitions));
+        return field_list(field("topic", &Self::topic), field("partitions", &Self::partitions));
       }
     };
 
@@ -55,7 +54,7 @@ struct DescribeTransactionsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(
+      return field_list(
           field("error_code", &Self::error_code), field("transactional_id", &Self::transactional_id),
           field("transaction_state", &Self::transaction_state), field("transaction_timeout_ms", &Self::transaction_timeout_ms),
           field("transaction_start_time_ms", &Self::transaction_start_time_ms), field("producer_id", &Self::producer_id),
@@ -70,7 +69,7 @@ struct DescribeTransactionsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("transaction_states", &Self::transaction_states));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("transaction_states", &Self::transaction_states));
   }
 };
 

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "broker/protocol/api.h"
@@ -30,7 +29,7 @@ struct ElectLeadersRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("topic", &Self::topic), field("partitions", &Self::partitions));
+      return field_list(field("topic", &Self::topic), field("partitions", &Self::partitions));
     }
   };
 
@@ -42,7 +41,7 @@ struct ElectLeadersRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("election_type", &Self::election_type, since(1)), field("topic_partitions", &Self::topic_partitions),
+    return field_list(field("election_type", &Self::election_type, since(1)), field("topic_partitions", &Self::topic_partitions),
                       field("timeout_ms", &Self::timeout_ms));
   }
 };
@@ -60,7 +59,7 @@ struct ElectLeadersResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("partition_id", &Self::partition_id), field("error_code", &Self::error_code),
+        return field_list(field("partition_id", &Self::partition_id), field("error_code", &Self::error_code),
                           field("error_message", &Self::error_message));
       }
     };
@@ -72,7 +71,7 @@ struct ElectLeadersResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("topic", &Self::topic), field("partition_result", &Self::partition_result));
+      return field_list(field("topic", &Self::topic), field("partition_result", &Self::partition_result));
     }
   };
 
@@ -85,7 +84,7 @@ struct ElectLeadersResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code, since(1)),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code, since(1)),
                       field("replica_election_results", &Self::replica_election_results),
                       field("metadata_applied", &Self::metadata_applied, tagged(own_tags, 2)));
   }

@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <string>
-#include <tuple>
 
 #include "broker/protocol/api.h"
 #include "broker/protocol/error_code.h"
@@ -24,7 +23,7 @@ struct EndTxnRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("transactional_id", &Self::transactional_id), field("producer_id", &Self::producer_id),
+    return field_list(field("transactional_id", &Self::transactional_id), field("producer_id", &Self::producer_id),
                       field("producer_epoch", &Self::producer_epoch), field("committed", &Self::committed));
   }
 };
@@ -41,7 +40,7 @@ struct EndTxnResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
                       field("producer_id", &Self::producer_id, since(5)),
                       field("producer_epoch", &Self::producer_epoch, since(5)));
   }

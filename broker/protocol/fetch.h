@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "base/uuid.h"
@@ -29,7 +28,7 @@ struct FetchRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("replica_id", &Self::replica_id), field("replica_epoch", &Self::replica_epoch));
+      return field_list(field("replica_id", &Self::replica_id), field("replica_epoch", &Self::replica_epoch));
     }
   };
 
@@ -48,7 +47,7 @@ struct FetchRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(
+        return field_list(
             field("partition", &Self::partition), field("current_leader_epoch", &Self::current_leader_epoch, since(9)),
             field("fetch_offset", &Self::fetch_offset), field("last_fetched_epoch", &Self::last_fetched_epoch, since(12)),
             field("log_start_offset", &Self::log_start_offset, since(5)),
@@ -66,7 +65,7 @@ struct FetchRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("topic", &Self::topic, until(12)), field("topic_id", &Self::topic_id, since(13)),
+      return field_list(field("topic", &Self::topic, until(12)), field("topic_id", &Self::topic_id, since(13)),
                         field("partitions", &Self::partitions));
     }
   };
@@ -80,7 +79,7 @@ struct FetchRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("topic", &Self::topic, until(12)), field("topic_id", &Self::topic_id, since(13)),
+      return field_list(field("topic", &Self::topic, until(12)), field("topic_id", &Self::topic_id, since(13)),
                         field("partitions", &Self::partitions));
     }
   };
@@ -102,7 +101,7 @@ struct FetchRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("cluster_id", &Self::cluster_id, tagged(0, 12)), field("replica_id", &Self::replica_id, until(14)),
+    return field_list(field("cluster_id", &Self::cluster_id, tagged(0, 12)), field("replica_id", &Self::replica_id, until(14)),
                       field("replica_state", &Self::replica_state, tagged(1, 15)), field("max_wait_ms", &Self::max_wait_ms),
                       field("min_bytes", &Self::min_bytes), field("max_bytes", &Self::max_bytes),
                       field("isolation_level", &Self::isolation_level), field("session_id", &Self::session_id, since(7)),
@@ -125,7 +124,7 @@ struct FetchResponse {
 
         template <class Self>
         static constexpr auto fields() {
-          return std::tuple(field("epoch", &Self::epoch), field("end_offset", &Self::end_offset));
+          return field_list(field("epoch", &Self::epoch), field("end_offset", &Self::end_offset));
         }
       };
 
@@ -137,7 +136,7 @@ struct FetchResponse {
 
         template <class Self>
         static constexpr auto fields() {
-          return std::tuple(field("leader_id", &Self::leader_id), field("leader_epoch", &Self::leader_epoch));
+          return field_list(field("leader_id", &Self::leader_id), field("leader_epoch", &Self::leader_epoch));
         }
       };
 
@@ -149,7 +148,7 @@ struct FetchResponse {
 
         template <class Self>
         static constexpr auto fields() {
-          return std::tuple(field("end_offset", &Self::end_offset), field("epoch", &Self::epoch));
+          return field_list(field("end_offset", &Self::end_offset), field("epoch", &Self::epoch));
         }
       };
 
@@ -161,7 +160,7 @@ struct FetchResponse {
 
         template <class Self>
         static constexpr auto fields() {
-          return std::tuple(field("producer_id", &Self::producer_id), field("first_offset", &Self::first_offset));
+          return field_list(field("producer_id", &Self::producer_id), field("first_offset", &Self::first_offset));
         }
       };
 
@@ -181,7 +180,7 @@ struct FetchResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(
+        return field_list(
             field("partition_index", &Self::partition_index), field("error_code", &Self::error_code),
             field("high_watermark", &Self::high_watermark), field("last_stable_offset", &Self::last_stable_offset),
             field("log_start_offset", &Self::log_start_offset, since(5)),
@@ -200,7 +199,7 @@ struct FetchResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("topic", &Self::topic, until(12)), field("topic_id", &Self::topic_id, since(13)),
+      return field_list(field("topic", &Self::topic, until(12)), field("topic_id", &Self::topic_id, since(13)),
                         field("partitions", &Self::partitions));
     }
   };
@@ -215,7 +214,7 @@ struct FetchResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("node_id", &Self::node_id), field("host", &Self::host), field("port", &Self::port),
+      return field_list(field("node_id", &Self::node_id), field("host", &Self::host), field("port", &Self::port),
                         field("rack", &Self::rack));
     }
   };
@@ -230,7 +229,7 @@ struct FetchResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code, since(7)),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code, since(7)),
                       field("session_id", &Self::session_id, since(7)), field("responses", &Self::responses),
                       field("node_endpoints", &Self::node_endpoints, tagged(0, 16)));
   }

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "broker/protocol/api.h"
@@ -26,7 +25,7 @@ struct FindCoordinatorRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("key", &Self::key, until(3)), field("key_type", &Self::key_type, since(1)),
+    return field_list(field("key", &Self::key, until(3)), field("key_type", &Self::key_type, since(1)),
                       field("coordinator_keys", &Self::coordinator_keys, since(4)));
   }
 };
@@ -46,7 +45,7 @@ struct FindCoordinatorResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("key", &Self::key), field("node_id", &Self::node_id), field("host", &Self::host),
+      return field_list(field("key", &Self::key), field("node_id", &Self::node_id), field("host", &Self::host),
                         field("port", &Self::port), field("error_code", &Self::error_code),
                         field("error_message", &Self::error_message));
     }
@@ -64,7 +63,7 @@ struct FindCoordinatorResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms, since(1)),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(1)),
                       field("error_code", &Self::error_code, until(3)),
                       field("error_message", &Self::error_message, since(1), until(3)),
                       field("node_id", &Self::node_id, until(3)), field("host", &Self::host, until(3)),

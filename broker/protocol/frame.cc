@@ -70,4 +70,22 @@ void encode_response_header(Encoder& encoder, ApiKey key, Version version, std::
   if (response_header_is_flexible(key, version)) encoder.uvarint(0);
 }
 
+std::vector<Slice> request_frame(const RequestHeader& header, const WireType& type, const void* message) {
+  Encoder encoder;
+  encoder.integer(std::int32_t{0});
+  encode_request_header(encoder, header);
+  write(encoder, type, message, api_info(header.api_key).format(header.api_version));
+  return finish_frame(std::move(encoder));
+}
+
+std::vector<Slice> response_frame(ApiKey key, std::int32_t correlation_id, Version version, const WireType& type,
+                                  const void* message, Pause pause) {
+  Encoder encoder;
+  encoder.set_pause(pause);
+  encoder.integer(std::int32_t{0});
+  encode_response_header(encoder, key, version, correlation_id);
+  write(encoder, type, message, api_info(key).format(version));
+  return finish_frame(std::move(encoder));
+}
+
 }  // namespace faultline::protocol

@@ -44,26 +44,20 @@ Result<std::int32_t> decode_response_header(codec::Reader& reader, ApiKey key, V
 
 void encode_response_header(Encoder& encoder, ApiKey key, Version version, std::int32_t correlation_id);
 
-/// A whole request frame, length included.
+/// Whole frames, length included. `message` points to an object of `type`.
+std::vector<Slice> request_frame(const RequestHeader& header, const WireType& type, const void* message);
+std::vector<Slice> response_frame(ApiKey key, std::int32_t correlation_id, Version version, const WireType& type,
+                                  const void* message, Pause pause);
+
 template <class M>
 std::vector<Slice> request_frame(std::int32_t correlation_id, std::optional<std::string> client_id, Version version,
                                  const M& message) {
-  Encoder encoder;
-  encoder.integer(std::int32_t{0});
-  encode_request_header(encoder, {M::api_key, version, correlation_id, std::move(client_id)});
-  encode(encoder, message, version);
-  return finish_frame(std::move(encoder));
+  return request_frame({M::api_key, version, correlation_id, std::move(client_id)}, wire_type<M>(), &message);
 }
 
-/// A whole response frame, length included.
 template <class M>
 std::vector<Slice> response_frame(std::int32_t correlation_id, Version version, const M& message, Pause pause = no_pause) {
-  Encoder encoder;
-  encoder.set_pause(pause);
-  encoder.integer(std::int32_t{0});
-  encode_response_header(encoder, M::api_key, version, correlation_id);
-  encode(encoder, message, version);
-  return finish_frame(std::move(encoder));
+  return response_frame(M::api_key, correlation_id, version, wire_type<M>(), &message, pause);
 }
 
 }  // namespace faultline::protocol

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 
 #include "broker/protocol/api.h"
 #include "broker/protocol/error_code.h"
@@ -25,7 +24,7 @@ struct HeartbeatRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("group_id", &Self::group_id), field("generation_id", &Self::generation_id),
+    return field_list(field("group_id", &Self::group_id), field("generation_id", &Self::generation_id),
                       field("member_id", &Self::member_id), field("group_instance_id", &Self::group_instance_id, since(3)));
   }
 };
@@ -40,7 +39,7 @@ struct HeartbeatResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms, since(1)), field("error_code", &Self::error_code));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(1)), field("error_code", &Self::error_code));
   }
 };
 

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "broker/protocol/api.h"
@@ -30,7 +29,7 @@ struct IncrementalAlterConfigsRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("name", &Self::name), field("config_operation", &Self::config_operation),
+        return field_list(field("name", &Self::name), field("config_operation", &Self::config_operation),
                           field("value", &Self::value));
       }
     };
@@ -43,7 +42,7 @@ struct IncrementalAlterConfigsRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("resource_type", &Self::resource_type), field("resource_name", &Self::resource_name),
+      return field_list(field("resource_type", &Self::resource_type), field("resource_name", &Self::resource_name),
                         field("configs", &Self::configs));
     }
   };
@@ -55,7 +54,7 @@ struct IncrementalAlterConfigsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("resources", &Self::resources), field("validate_only", &Self::validate_only));
+    return field_list(field("resources", &Self::resources), field("validate_only", &Self::validate_only));
   }
 };
 
@@ -72,7 +71,7 @@ struct IncrementalAlterConfigsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("error_code", &Self::error_code), field("error_message", &Self::error_message),
+      return field_list(field("error_code", &Self::error_code), field("error_message", &Self::error_message),
                         field("resource_type", &Self::resource_type), field("resource_name", &Self::resource_name));
     }
   };
@@ -85,7 +84,7 @@ struct IncrementalAlterConfigsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("responses", &Self::responses),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("responses", &Self::responses),
                       field("metadata_applied", &Self::metadata_applied, tagged(own_tags, 1)));
   }
 };

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 
 #include "broker/protocol/api.h"
 #include "broker/protocol/error_code.h"
@@ -25,7 +24,7 @@ struct InitProducerIdRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(
+    return field_list(
         field("transactional_id", &Self::transactional_id), field("transaction_timeout_ms", &Self::transaction_timeout_ms),
         field("producer_id", &Self::producer_id, since(3)), field("producer_epoch", &Self::producer_epoch, since(3)));
   }
@@ -43,7 +42,7 @@ struct InitProducerIdResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
                       field("producer_id", &Self::producer_id), field("producer_epoch", &Self::producer_epoch));
   }
 };

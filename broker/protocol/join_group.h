@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "base/bytes.h"
@@ -26,7 +25,7 @@ struct JoinGroupRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("metadata", &Self::metadata));
+      return field_list(field("name", &Self::name), field("metadata", &Self::metadata));
     }
   };
 
@@ -43,7 +42,7 @@ struct JoinGroupRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("group_id", &Self::group_id), field("session_timeout_ms", &Self::session_timeout_ms),
+    return field_list(field("group_id", &Self::group_id), field("session_timeout_ms", &Self::session_timeout_ms),
                       field("rebalance_timeout_ms", &Self::rebalance_timeout_ms, since(1)), field("member_id", &Self::member_id),
                       field("group_instance_id", &Self::group_instance_id, since(5)),
                       field("protocol_type", &Self::protocol_type), field("protocols", &Self::protocols),
@@ -63,7 +62,7 @@ struct JoinGroupResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("member_id", &Self::member_id), field("group_instance_id", &Self::group_instance_id, since(5)),
+      return field_list(field("member_id", &Self::member_id), field("group_instance_id", &Self::group_instance_id, since(5)),
                         field("metadata", &Self::metadata));
     }
   };
@@ -82,7 +81,7 @@ struct JoinGroupResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms, since(2)), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(2)), field("error_code", &Self::error_code),
                       field("generation_id", &Self::generation_id), field("protocol_type", &Self::protocol_type, since(7)),
                       field("protocol_name", &Self::protocol_name, nullable(7)), field("leader", &Self::leader),
                       field("skip_assignment", &Self::skip_assignment, since(9)), field("member_id", &Self::member_id),

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "broker/protocol/api.h"
@@ -26,7 +25,7 @@ struct LeaveGroupRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("member_id", &Self::member_id), field("group_instance_id", &Self::group_instance_id),
+      return field_list(field("member_id", &Self::member_id), field("group_instance_id", &Self::group_instance_id),
                         field("reason", &Self::reason, since(5)));
     }
   };
@@ -39,7 +38,7 @@ struct LeaveGroupRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("group_id", &Self::group_id), field("member_id", &Self::member_id, until(2)),
+    return field_list(field("group_id", &Self::group_id), field("member_id", &Self::member_id, until(2)),
                       field("members", &Self::members, since(3)));
   }
 };
@@ -56,7 +55,7 @@ struct LeaveGroupResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("member_id", &Self::member_id), field("group_instance_id", &Self::group_instance_id),
+      return field_list(field("member_id", &Self::member_id), field("group_instance_id", &Self::group_instance_id),
                         field("error_code", &Self::error_code));
     }
   };
@@ -69,7 +68,7 @@ struct LeaveGroupResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms, since(1)), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(1)), field("error_code", &Self::error_code),
                       field("members", &Self::members, since(3)));
   }
 };

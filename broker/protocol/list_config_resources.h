@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "broker/protocol/api.h"
@@ -22,7 +21,7 @@ struct ListConfigResourcesRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("resource_types", &Self::resource_types));
+    return field_list(field("resource_types", &Self::resource_types));
   }
 };
 
@@ -37,7 +36,7 @@ struct ListConfigResourcesResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("resource_name", &Self::resource_name), field("resource_type", &Self::resource_type));
+      return field_list(field("resource_name", &Self::resource_name), field("resource_type", &Self::resource_type));
     }
   };
 
@@ -49,7 +48,7 @@ struct ListConfigResourcesResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
                       field("config_resources", &Self::config_resources));
   }
 };

@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "broker/protocol/api.h"
@@ -23,7 +22,7 @@ struct ListGroupsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("states_filter", &Self::states_filter, since(4)),
+    return field_list(field("states_filter", &Self::states_filter, since(4)),
                       field("types_filter", &Self::types_filter, since(5)));
   }
 };
@@ -41,7 +40,7 @@ struct ListGroupsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("group_id", &Self::group_id), field("protocol_type", &Self::protocol_type),
+      return field_list(field("group_id", &Self::group_id), field("protocol_type", &Self::protocol_type),
                         field("group_state", &Self::group_state, since(4)), field("group_type", &Self::group_type, since(5)));
     }
   };
@@ -54,7 +53,7 @@ struct ListGroupsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms, since(1)), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(1)), field("error_code", &Self::error_code),
                       field("groups", &Self::groups));
   }
 };

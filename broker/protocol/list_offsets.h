@@ -5,7 +5,6 @@
 
 #include <cstdint>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "broker/protocol/api.h"
@@ -28,7 +27,7 @@ struct ListOffsetsRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("partition_index", &Self::partition_index),
+        return field_list(field("partition_index", &Self::partition_index),
                           field("current_leader_epoch", &Self::current_leader_epoch, since(4)),
                           field("timestamp", &Self::timestamp));
       }
@@ -41,7 +40,7 @@ struct ListOffsetsRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("partitions", &Self::partitions));
+      return field_list(field("name", &Self::name), field("partitions", &Self::partitions));
     }
   };
 
@@ -54,7 +53,7 @@ struct ListOffsetsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("replica_id", &Self::replica_id), field("isolation_level", &Self::isolation_level, since(2)),
+    return field_list(field("replica_id", &Self::replica_id), field("isolation_level", &Self::isolation_level, since(2)),
                       field("topics", &Self::topics), field("timeout_ms", &Self::timeout_ms, since(10)));
   }
 };
@@ -74,7 +73,7 @@ struct ListOffsetsResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code),
+        return field_list(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code),
                           field("timestamp", &Self::timestamp), field("offset", &Self::offset),
                           field("leader_epoch", &Self::leader_epoch, since(4)));
       }
@@ -87,7 +86,7 @@ struct ListOffsetsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("partitions", &Self::partitions));
+      return field_list(field("name", &Self::name), field("partitions", &Self::partitions));
     }
   };
 
@@ -98,7 +97,7 @@ struct ListOffsetsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms, since(2)), field("topics", &Self::topics));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(2)), field("topics", &Self::topics));
   }
 };
 

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "broker/protocol/api.h"
@@ -25,7 +24,7 @@ struct ListPartitionReassignmentsRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("partition_indexes", &Self::partition_indexes));
+      return field_list(field("name", &Self::name), field("partition_indexes", &Self::partition_indexes));
     }
   };
 
@@ -36,7 +35,7 @@ struct ListPartitionReassignmentsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("timeout_ms", &Self::timeout_ms), field("topics", &Self::topics));
+    return field_list(field("timeout_ms", &Self::timeout_ms), field("topics", &Self::topics));
   }
 };
 
@@ -54,7 +53,7 @@ struct ListPartitionReassignmentsResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("partition_index", &Self::partition_index), field("replicas", &Self::replicas),
+        return field_list(field("partition_index", &Self::partition_index), field("replicas", &Self::replicas),
                           field("adding_replicas", &Self::adding_replicas), field("removing_replicas", &Self::removing_replicas));
       }
     };
@@ -66,7 +65,7 @@ struct ListPartitionReassignmentsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("partitions", &Self::partitions));
+      return field_list(field("name", &Self::name), field("partitions", &Self::partitions));
     }
   };
 
@@ -79,7 +78,7 @@ struct ListPartitionReassignmentsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
                       field("error_message", &Self::error_message), field("topics", &Self::topics));
   }
 };

@@ -1,5 +1,5 @@
-// Every message of this folder, for code that treats them alike: dispatch tables, tests, fuzzers. Handlers include the one API
-// they serve.
+// Every message of this folder, for code that treats them alike: the dispatch tables. Handlers include the one API that they
+// serve.
 #pragma once
 
 #include "broker/protocol/add_offsets_to_txn.h"
@@ -54,45 +54,3 @@
 #include "broker/protocol/unregister_broker.h"
 #include "broker/protocol/update_features.h"
 #include "broker/protocol/write_txn_markers.h"
-
-namespace faultline::protocol {
-
-template <class... Messages>
-struct MessageList {
-  /// Calls visit.template operator()<M>() for each message.
-  template <class Visit>
-  static void each(Visit&& visit) {
-    (visit.template operator()<Messages>(), ...);
-  }
-};
-
-using AllRequests =
-    MessageList<ProduceRequest, FetchRequest, ListOffsetsRequest, MetadataRequest, OffsetCommitRequest, OffsetFetchRequest,
-                FindCoordinatorRequest, JoinGroupRequest, HeartbeatRequest, LeaveGroupRequest, SyncGroupRequest,
-                DescribeGroupsRequest, ListGroupsRequest, ApiVersionsRequest, CreateTopicsRequest, DeleteTopicsRequest,
-                DeleteRecordsRequest, InitProducerIdRequest, OffsetForLeaderEpochRequest, AddPartitionsToTxnRequest,
-                AddOffsetsToTxnRequest, EndTxnRequest, WriteTxnMarkersRequest, TxnOffsetCommitRequest, DescribeConfigsRequest,
-                AlterConfigsRequest, AlterReplicaLogDirsRequest, DescribeLogDirsRequest, CreatePartitionsRequest,
-                DeleteGroupsRequest, ElectLeadersRequest, IncrementalAlterConfigsRequest, AlterPartitionReassignmentsRequest,
-                ListPartitionReassignmentsRequest, OffsetDeleteRequest, DescribeQuorumRequest, AlterPartitionRequest,
-                UpdateFeaturesRequest, DescribeClusterRequest, DescribeProducersRequest, BrokerRegistrationRequest,
-                BrokerHeartbeatRequest, UnregisterBrokerRequest, DescribeTransactionsRequest, ListTransactionsRequest,
-                AllocateProducerIdsRequest, ConsumerGroupHeartbeatRequest, ConsumerGroupDescribeRequest,
-                ListConfigResourcesRequest, DescribeTopicPartitionsRequest, AddRaftVoterRequest, RemoveRaftVoterRequest>;
-
-using AllResponses =
-    MessageList<ProduceResponse, FetchResponse, ListOffsetsResponse, MetadataResponse, OffsetCommitResponse, OffsetFetchResponse,
-                FindCoordinatorResponse, JoinGroupResponse, HeartbeatResponse, LeaveGroupResponse, SyncGroupResponse,
-                DescribeGroupsResponse, ListGroupsResponse, ApiVersionsResponse, CreateTopicsResponse, DeleteTopicsResponse,
-                DeleteRecordsResponse, InitProducerIdResponse, OffsetForLeaderEpochResponse, AddPartitionsToTxnResponse,
-                AddOffsetsToTxnResponse, EndTxnResponse, WriteTxnMarkersResponse, TxnOffsetCommitResponse,
-                DescribeConfigsResponse, AlterConfigsResponse, AlterReplicaLogDirsResponse, DescribeLogDirsResponse,
-                CreatePartitionsResponse, DeleteGroupsResponse, ElectLeadersResponse, IncrementalAlterConfigsResponse,
-                AlterPartitionReassignmentsResponse, ListPartitionReassignmentsResponse, OffsetDeleteResponse,
-                DescribeQuorumResponse, AlterPartitionResponse, UpdateFeaturesResponse, DescribeClusterResponse,
-                DescribeProducersResponse, BrokerRegistrationResponse, BrokerHeartbeatResponse, UnregisterBrokerResponse,
-                DescribeTransactionsResponse, ListTransactionsResponse, AllocateProducerIdsResponse,
-                ConsumerGroupHeartbeatResponse, ConsumerGroupDescribeResponse, ListConfigResourcesResponse,
-                DescribeTopicPartitionsResponse, AddRaftVoterResponse, RemoveRaftVoterResponse>;
-
-}  // namespace faultline::protocol

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "base/uuid.h"
@@ -31,7 +30,7 @@ struct OffsetCommitRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("partition_index", &Self::partition_index), field("committed_offset", &Self::committed_offset),
+        return field_list(field("partition_index", &Self::partition_index), field("committed_offset", &Self::committed_offset),
                           field("committed_leader_epoch", &Self::committed_leader_epoch, since(6)),
                           field("committed_metadata", &Self::committed_metadata));
       }
@@ -45,7 +44,7 @@ struct OffsetCommitRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name, until(9)), field("topic_id", &Self::topic_id, since(10)),
+      return field_list(field("name", &Self::name, until(9)), field("topic_id", &Self::topic_id, since(10)),
                         field("partitions", &Self::partitions));
     }
   };
@@ -61,7 +60,7 @@ struct OffsetCommitRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("group_id", &Self::group_id),
+    return field_list(field("group_id", &Self::group_id),
                       field("generation_id_or_member_epoch", &Self::generation_id_or_member_epoch),
                       field("member_id", &Self::member_id), field("group_instance_id", &Self::group_instance_id, since(7)),
                       field("retention_time_ms", &Self::retention_time_ms, until(4)), field("topics", &Self::topics));
@@ -80,7 +79,7 @@ struct OffsetCommitResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code));
+        return field_list(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code));
       }
     };
 
@@ -92,7 +91,7 @@ struct OffsetCommitResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name, until(9)), field("topic_id", &Self::topic_id, since(10)),
+      return field_list(field("name", &Self::name, until(9)), field("topic_id", &Self::topic_id, since(10)),
                         field("partitions", &Self::partitions));
     }
   };
@@ -104,7 +103,7 @@ struct OffsetCommitResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms, since(3)), field("topics", &Self::topics));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(3)), field("topics", &Self::topics));
   }
 };
 

@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "broker/protocol/api.h"
@@ -24,7 +23,7 @@ struct OffsetDeleteRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("partition_index", &Self::partition_index));
+        return field_list(field("partition_index", &Self::partition_index));
       }
     };
 
@@ -35,7 +34,7 @@ struct OffsetDeleteRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("partitions", &Self::partitions));
+      return field_list(field("name", &Self::name), field("partitions", &Self::partitions));
     }
   };
 
@@ -46,7 +45,7 @@ struct OffsetDeleteRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("group_id", &Self::group_id), field("topics", &Self::topics));
+    return field_list(field("group_id", &Self::group_id), field("topics", &Self::topics));
   }
 };
 
@@ -62,7 +61,7 @@ struct OffsetDeleteResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code));
+        return field_list(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code));
       }
     };
 
@@ -73,7 +72,7 @@ struct OffsetDeleteResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name), field("partitions", &Self::partitions));
+      return field_list(field("name", &Self::name), field("partitions", &Self::partitions));
     }
   };
 
@@ -85,7 +84,7 @@ struct OffsetDeleteResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("error_code", &Self::error_code), field("throttle_time_ms", &Self::throttle_time_ms),
+    return field_list(field("error_code", &Self::error_code), field("throttle_time_ms", &Self::throttle_time_ms),
                       field("topics", &Self::topics));
   }
 };

@@ -4,7 +4,6 @@
 
 #include <cstdint>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "broker/protocol/api.h"
@@ -27,7 +26,7 @@ struct OffsetForLeaderEpochRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("partition", &Self::partition), field("current_leader_epoch", &Self::current_leader_epoch),
+        return field_list(field("partition", &Self::partition), field("current_leader_epoch", &Self::current_leader_epoch),
                           field("leader_epoch", &Self::leader_epoch));
       }
     };
@@ -39,7 +38,7 @@ struct OffsetForLeaderEpochRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("topic", &Self::topic), field("partitions", &Self::partitions));
+      return field_list(field("topic", &Self::topic), field("partitions", &Self::partitions));
     }
   };
 
@@ -50,7 +49,7 @@ struct OffsetForLeaderEpochRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("replica_id", &Self::replica_id, since(3)), field("topics", &Self::topics));
+    return field_list(field("replica_id", &Self::replica_id, since(3)), field("topics", &Self::topics));
   }
 };
 
@@ -68,7 +67,7 @@ struct OffsetForLeaderEpochResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("error_code", &Self::error_code), field("partition", &Self::partition),
+        return field_list(field("error_code", &Self::error_code), field("partition", &Self::partition),
                           field("leader_epoch", &Self::leader_epoch), field("end_offset", &Self::end_offset));
       }
     };
@@ -80,7 +79,7 @@ struct OffsetForLeaderEpochResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("topic", &Self::topic), field("partitions", &Self::partitions));
+      return field_list(field("topic", &Self::topic), field("partitions", &Self::partitions));
     }
   };
 
@@ -91,7 +90,7 @@ struct OffsetForLeaderEpochResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("topics", &Self::topics));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("topics", &Self::topics));
   }
 };
 

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "base/uuid.h"
@@ -32,7 +31,7 @@ struct ProduceRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("index", &Self::index), field("records", &Self::records));
+        return field_list(field("index", &Self::index), field("records", &Self::records));
       }
     };
 
@@ -44,7 +43,7 @@ struct ProduceRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name, until(12)), field("topic_id", &Self::topic_id, since(13)),
+      return field_list(field("name", &Self::name, until(12)), field("topic_id", &Self::topic_id, since(13)),
                         field("partition_data", &Self::partition_data));
     }
   };
@@ -58,7 +57,7 @@ struct ProduceRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("transactional_id", &Self::transactional_id), field("acks", &Self::acks),
+    return field_list(field("transactional_id", &Self::transactional_id), field("acks", &Self::acks),
                       field("timeout_ms", &Self::timeout_ms), field("topic_data", &Self::topic_data));
   }
 };
@@ -76,7 +75,7 @@ struct ProduceResponse {
 
         template <class Self>
         static constexpr auto fields() {
-          return std::tuple(field("batch_index", &Self::batch_index),
+          return field_list(field("batch_index", &Self::batch_index),
                             field("batch_index_error_message", &Self::batch_index_error_message));
         }
       };
@@ -89,7 +88,7 @@ struct ProduceResponse {
 
         template <class Self>
         static constexpr auto fields() {
-          return std::tuple(field("leader_id", &Self::leader_id), field("leader_epoch", &Self::leader_epoch));
+          return field_list(field("leader_id", &Self::leader_id), field("leader_epoch", &Self::leader_epoch));
         }
       };
 
@@ -106,7 +105,7 @@ struct ProduceResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(
+        return field_list(
             field("index", &Self::index), field("error_code", &Self::error_code), field("base_offset", &Self::base_offset),
             field("log_append_time_ms", &Self::log_append_time_ms), field("log_start_offset", &Self::log_start_offset, since(5)),
             field("record_errors", &Self::record_errors, since(8)), field("error_message", &Self::error_message, since(8)),
@@ -122,7 +121,7 @@ struct ProduceResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name, until(12)), field("topic_id", &Self::topic_id, since(13)),
+      return field_list(field("name", &Self::name, until(12)), field("topic_id", &Self::topic_id, since(13)),
                         field("partition_responses", &Self::partition_responses));
     }
   };
@@ -137,7 +136,7 @@ struct ProduceResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("node_id", &Self::node_id), field("host", &Self::host), field("port", &Self::port),
+      return field_list(field("node_id", &Self::node_id), field("host", &Self::host), field("port", &Self::port),
                         field("rack", &Self::rack));
     }
   };
@@ -150,7 +149,7 @@ struct ProduceResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("responses", &Self::responses), field("throttle_time_ms", &Self::throttle_time_ms),
+    return field_list(field("responses", &Self::responses), field("throttle_time_ms", &Self::throttle_time_ms),
                       field("node_endpoints", &Self::node_endpoints, tagged(0, 10)));
   }
 };

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 
 #include "base/uuid.h"
 #include "broker/protocol/api.h"
@@ -25,7 +24,7 @@ struct RemoveRaftVoterRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("cluster_id", &Self::cluster_id), field("voter_id", &Self::voter_id),
+    return field_list(field("cluster_id", &Self::cluster_id), field("voter_id", &Self::voter_id),
                       field("voter_directory_id", &Self::voter_directory_id));
   }
 };
@@ -41,7 +40,7 @@ struct RemoveRaftVoterResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
                       field("error_message", &Self::error_message));
   }
 };

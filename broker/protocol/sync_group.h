@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "base/bytes.h"
@@ -26,7 +25,7 @@ struct SyncGroupRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("member_id", &Self::member_id), field("assignment", &Self::assignment));
+      return field_list(field("member_id", &Self::member_id), field("assignment", &Self::assignment));
     }
   };
 
@@ -42,7 +41,7 @@ struct SyncGroupRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("group_id", &Self::group_id), field("generation_id", &Self::generation_id),
+    return field_list(field("group_id", &Self::group_id), field("generation_id", &Self::generation_id),
                       field("member_id", &Self::member_id), field("group_instance_id", &Self::group_instance_id, since(3)),
                       field("protocol_type", &Self::protocol_type, since(5)),
                       field("protocol_name", &Self::protocol_name, since(5)), field("assignments", &Self::assignments));
@@ -62,7 +61,7 @@ struct SyncGroupResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms, since(1)), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(1)), field("error_code", &Self::error_code),
                       field("protocol_type", &Self::protocol_type, since(5)),
                       field("protocol_name", &Self::protocol_name, since(5)), field("assignment", &Self::assignment));
   }

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "base/uuid.h"
@@ -31,7 +30,7 @@ struct TxnOffsetCommitRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("partition_index", &Self::partition_index), field("committed_offset", &Self::committed_offset),
+        return field_list(field("partition_index", &Self::partition_index), field("committed_offset", &Self::committed_offset),
                           field("committed_leader_epoch", &Self::committed_leader_epoch, since(2)),
                           field("committed_metadata", &Self::committed_metadata));
       }
@@ -45,7 +44,7 @@ struct TxnOffsetCommitRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name, until(5)), field("topic_id", &Self::topic_id, since(6)),
+      return field_list(field("name", &Self::name, until(5)), field("topic_id", &Self::topic_id, since(6)),
                         field("partitions", &Self::partitions));
     }
   };
@@ -63,7 +62,7 @@ struct TxnOffsetCommitRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("transactional_id", &Self::transactional_id), field("group_id", &Self::group_id),
+    return field_list(field("transactional_id", &Self::transactional_id), field("group_id", &Self::group_id),
                       field("producer_id", &Self::producer_id), field("producer_epoch", &Self::producer_epoch),
                       field("generation_id_or_member_epoch", &Self::generation_id_or_member_epoch, since(3)),
                       field("member_id", &Self::member_id, since(3)),
@@ -83,7 +82,7 @@ struct TxnOffsetCommitResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code));
+        return field_list(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code));
       }
     };
 
@@ -95,7 +94,7 @@ struct TxnOffsetCommitResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("name", &Self::name, until(5)), field("topic_id", &Self::topic_id, since(6)),
+      return field_list(field("name", &Self::name, until(5)), field("topic_id", &Self::topic_id, since(6)),
                         field("partitions", &Self::partitions));
     }
   };
@@ -107,7 +106,7 @@ struct TxnOffsetCommitResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("topics", &Self::topics));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("topics", &Self::topics));
   }
 };
 

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 
 #include "broker/protocol/api.h"
 #include "broker/protocol/error_code.h"
@@ -22,7 +21,7 @@ struct UnregisterBrokerRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("broker_id", &Self::broker_id));
+    return field_list(field("broker_id", &Self::broker_id));
   }
 };
 
@@ -38,7 +37,7 @@ struct UnregisterBrokerResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
                       field("error_message", &Self::error_message),
                       field("metadata_applied", &Self::metadata_applied, tagged(own_tags, 0)));
   }

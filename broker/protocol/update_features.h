@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "broker/protocol/api.h"
@@ -35,7 +34,7 @@ struct UpdateFeaturesRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("feature", &Self::feature), field("max_version_level", &Self::max_version_level),
+      return field_list(field("feature", &Self::feature), field("max_version_level", &Self::max_version_level),
                         field("allow_downgrade", &Self::allow_downgrade, until(0)),
                         field("upgrade_type", &Self::upgrade_type, since(1)));
     }
@@ -49,7 +48,7 @@ struct UpdateFeaturesRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("timeout_ms", &Self::timeout_ms), field("feature_updates", &Self::feature_updates),
+    return field_list(field("timeout_ms", &Self::timeout_ms), field("feature_updates", &Self::feature_updates),
                       field("validate_only", &Self::validate_only, since(1)));
   }
 };
@@ -66,7 +65,7 @@ struct UpdateFeaturesResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("feature", &Self::feature), field("error_code", &Self::error_code),
+      return field_list(field("feature", &Self::feature), field("error_code", &Self::error_code),
                         field("error_message", &Self::error_message));
     }
   };
@@ -81,7 +80,7 @@ struct UpdateFeaturesResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
                       field("error_message", &Self::error_message), field("results", &Self::results, until(1)),
                       field("metadata_applied", &Self::metadata_applied, tagged(own_tags, 0)));
   }

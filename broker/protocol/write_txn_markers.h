@@ -4,7 +4,6 @@
 
 #include <cstdint>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "broker/protocol/api.h"
@@ -26,7 +25,7 @@ struct WriteTxnMarkersRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("name", &Self::name), field("partition_indexes", &Self::partition_indexes));
+        return field_list(field("name", &Self::name), field("partition_indexes", &Self::partition_indexes));
       }
     };
 
@@ -42,7 +41,7 @@ struct WriteTxnMarkersRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("producer_id", &Self::producer_id), field("producer_epoch", &Self::producer_epoch),
+      return field_list(field("producer_id", &Self::producer_id), field("producer_epoch", &Self::producer_epoch),
                         field("transaction_result", &Self::transaction_result), field("topics", &Self::topics),
                         field("coordinator_epoch", &Self::coordinator_epoch),
                         field("transaction_version", &Self::transaction_version, since(2)),
@@ -56,7 +55,7 @@ struct WriteTxnMarkersRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("markers", &Self::markers));
+    return field_list(field("markers", &Self::markers));
   }
 };
 
@@ -73,7 +72,7 @@ struct WriteTxnMarkersResponse {
 
         template <class Self>
         static constexpr auto fields() {
-          return std::tuple(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code));
+          return field_list(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code));
         }
       };
 
@@ -84,7 +83,7 @@ struct WriteTxnMarkersResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return std::tuple(field("name", &Self::name), field("partitions", &Self::partitions));
+        return field_list(field("name", &Self::name), field("partitions", &Self::partitions));
       }
     };
 
@@ -95,7 +94,7 @@ struct WriteTxnMarkersResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("producer_id", &Self::producer_id), field("topics", &Self::topics));
+      return field_list(field("producer_id", &Self::producer_id), field("topics", &Self::topics));
     }
   };
 
@@ -105,7 +104,7 @@ struct WriteTxnMarkersResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("markers", &Self::markers));
+    return field_list(field("markers", &Self::markers));
   }
 };
 

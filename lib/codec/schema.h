@@ -2,20 +2,24 @@
 //
 //   template <class Self>
 //   static constexpr auto fields() {
-//     return std::tuple(field("name", &Self::name, until(12)), field("topic_id", &Self::topic_id, since(13)));
+//     return field_list(field("name", &Self::name, until(12)), field("topic_id", &Self::topic_id, since(13)));
 //   }
 //
-// From this table come the decoder, the encoder, the printer (codec_impl.h) and the generator of the property tests. It is a
-// template so that a header that is only included costs nothing: the tuple exists where a codec is instantiated.
+// The compiler turns this table into constant data, a WireType (tables.h). One decoder, one encoder and one printer interpret
+// that data for all messages (codec.cc), and so does the generator of the property tests. The table is a template so that a
+// header that is only included costs nothing.
 //
 // A field that does not exist in some version keeps its default member initializer when decoded and is left out when encoded;
 // a tagged field is left out while it equals that default. The C++ type says the rest: std::optional is nullable.
 #pragma once
 
+#include <array>
+#include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <span>
+#include <string>
 #include <string_view>
-#include <tuple>
 
 namespace faultline::codec {
 
@@ -26,35 +30,85 @@ inline constexpr Version never = std::numeric_limits<Version>::max();
 /// The first tag of this program's own fields in Kafka's messages. Kafka counts its tags from 0. docs/internals/formats/wire.md
 inline constexpr int own_tags = 10000;
 
-template <class Owner, class T>
+/// How a value is written. An enum has the kind of its underlying integer.
+enum class WireKind : std::uint8_t {
+  boolean,
+  int8,
+  int16,
+  int32,
+  int64,
+  float64,
+  uuid,
+  string,
+  blob,
+  records,
+  array,     // std::vector
+  optional,  // std::optional
+  structure,
+};
+
+struct WireType;
+
+/// One member of a struct.
 struct Field {
-  std::string_view name;
-  T Owner::* member;
+  const WireType* type;
+  std::uint16_t offset;  // in the struct, in bytes
+  WireKind kind;         // a copy of the type's, so that the codec does not load the type of a number
   Version since = 0;
   Version until = never - 1;
   Version nullable_since = 0;  // of a std::optional: null is not on the wire before this version
   int tag = -1;
+  const char* name = nullptr;
 
   constexpr bool is_tagged() const { return tag >= 0; }
   constexpr bool exists(Version version) const { return version >= since && version <= until; }
 };
 
+/// What the codec knows of a C++ type. Its functions take the address of an object of that type.
+struct WireType {
+  /// The elements of an array, or the one of an optional that has a value.
+  struct Elements {
+    const void* first;
+    std::size_t count;
+  };
+
+  WireKind kind;
+  bool has_tagged_fields = false;
+  std::uint32_t size;  // sizeof
+
+  // Of a structure.
+  std::span<const Field> fields = {};
+
+  // Of an array or an optional.
+  const WireType* element = nullptr;
+  Elements (*elements)(const void* container) = nullptr;
+  /// Replaces the elements by `count` default ones. Returns: the first.
+  void* (*assign)(void* container, std::size_t count) = nullptr;
+
+  /// A default object: of a structure with tagged fields, or of the element of an optional.
+  const void* (*defaults)() = nullptr;
+
+  /// Of an enum with a to_string(): appends the name of the value.
+  void (*print)(std::string& out, const void* value) = nullptr;
+  bool is_unsigned = false;
+};
+
 struct Since {
   Version version;
-  constexpr void apply(auto& target) const { target.since = version; }
+  constexpr void apply(Field& target) const { target.since = version; }
 };
 struct Until {
   Version version;
-  constexpr void apply(auto& target) const { target.until = version; }
+  constexpr void apply(Field& target) const { target.until = version; }
 };
 struct Nullable {
   Version version;
-  constexpr void apply(auto& target) const { target.nullable_since = version; }
+  constexpr void apply(Field& target) const { target.nullable_since = version; }
 };
 struct Tagged {
   int tag;
   Version version;
-  constexpr void apply(auto& target) const {
+  constexpr void apply(Field& target) const {
     target.tag = tag;
     target.since = version;
   }
@@ -69,11 +123,30 @@ constexpr Nullable nullable(Version version) { return {version}; }
 /// A tagged field with this number, from `version` on.
 constexpr Tagged tagged(int tag, Version version) { return {tag, version}; }
 
+/// Defined in tables.h, which only the sources that compile tables include.
+template <class T>
+struct Described;
+
+/// The position of a member in its struct. A constant expression cannot subtract the two addresses, but it can compare them.
+template <class Owner, class T>
+constexpr std::uint16_t offset_of(T Owner::* member) {
+  const typename Described<Owner>::Storage storage;
+  const void* const address = &(storage.object.*member);
+  std::size_t offset = 0;
+  while (address != &storage.bytes[offset]) offset += alignof(T);
+  return static_cast<std::uint16_t>(offset);
+}
+
 template <class Owner, class T, class... Options>
-constexpr Field<Owner, T> field(std::string_view name, T Owner::* member, Options... options) {
-  Field<Owner, T> result{name, member};
+constexpr Field field(const char* name, T Owner::* member, Options... options) {
+  Field result{.type = &Described<T>::type, .offset = offset_of(member), .kind = Described<T>::type.kind, .name = name};
   (options.apply(result), ...);
   return result;
+}
+
+template <class... Fields>
+constexpr std::array<Field, sizeof...(Fields)> field_list(const Fields&... fields) {
+  return {fields...};
 }
 
 }  // namespace faultline::codec

@@ -1,66 +1,129 @@
-// Walking over the field tables of messages: what the codec and the generator of the property tests have in common.
+// From a C++ type and its table of fields to the constant data that the codec interprets. A source that includes this header
+// compiles the tables that it uses. Other sources only see the declaration of wire_type(), and link to a FAULTLINE_MESSAGE.
 #pragma once
 
-#include <concepts>
 #include <optional>
-#include <tuple>
+#include <string>
 #include <type_traits>
 #include <vector>
 
-#include "base/check.h"
-#include "codec/schema.h"
+#include "base/uuid.h"
+#include "codec/codec.h"
+#include "codec/records.h"
 
 namespace faultline::codec {
 
 template <class T>
-inline constexpr bool is_optional = false;
-template <class T>
-inline constexpr bool is_optional<std::optional<T>> = true;
-template <class T>
-inline constexpr bool is_vector = false;
-template <class T>
-inline constexpr bool is_vector<std::vector<T>> = true;
+const void* defaults_of() {
+  static const T defaults{};
+  return &defaults;
+}
+
+constexpr bool any_tagged(std::span<const Field> fields) {
+  for (const Field& field : fields) {
+    if (field.is_tagged()) return true;
+  }
+  return false;
+}
 
 template <class T>
-concept Struct = requires { T::template fields<T>(); };
+inline constexpr auto field_table = T::template fields<T>();
+
 template <class T>
-concept Number = std::integral<T> || std::is_enum_v<T>;
+struct Described {
+  /// For offset_of(). No T is ever constructed in it.
+  union Storage {
+    constexpr Storage() : bytes() {}
+    constexpr ~Storage() {}
+    char bytes[sizeof(T)];
+    T object;
+  };
 
-template <Struct T>
-inline constexpr auto table = T::template fields<T>();
+  static constexpr WireKind kind() {
+    if constexpr (std::is_same_v<T, bool>) return WireKind::boolean;
+    if constexpr (std::is_same_v<T, double>) return WireKind::float64;
+    if constexpr (std::is_same_v<T, Uuid>) return WireKind::uuid;
+    if constexpr (std::is_same_v<T, std::string>) return WireKind::string;
+    if constexpr (std::is_same_v<T, Records>) return WireKind::records;
+    static_assert(std::is_integral_v<T> || std::is_enum_v<T> || std::is_same_v<T, double> || std::is_same_v<T, Uuid> ||
+                      std::is_same_v<T, std::string> || std::is_same_v<T, Records>,
+                  "the codec does not know this type");
+    return sizeof(T) == 1   ? WireKind::int8
+           : sizeof(T) == 2 ? WireKind::int16
+           : sizeof(T) == 4 ? WireKind::int32
+                            : WireKind::int64;
+  }
 
-/// How a message of this version writes lengths and whether its structs end in tagged fields.
-struct Format {
-  Version version;
-  bool flexible;
+  static constexpr WireType describe() {
+    if constexpr (requires { T::template fields<T>(); }) {
+      constexpr bool has_tags = any_tagged(field_table<T>);
+      WireType result{.kind = WireKind::structure, .has_tagged_fields = has_tags, .size = sizeof(T), .fields = field_table<T>};
+      if constexpr (has_tags) result.defaults = defaults_of<T>;
+      return result;
+    } else {
+      WireType result{.kind = kind(), .size = sizeof(T), .is_unsigned = std::is_unsigned_v<T>};
+      if constexpr (std::is_enum_v<T>) {
+        result.is_unsigned = std::is_unsigned_v<std::underlying_type_t<T>>;
+        if constexpr (requires(T value) { to_string(value); })
+          result.print = [](std::string& out, const void* value) { out += to_string(*static_cast<const T*>(value)); };
+      }
+      return result;
+    }
+  }
+
+  static constexpr WireType type = describe();
 };
 
-/// Calls `visit` for each field of the table until it returns false.
-template <Struct T, class Visit>
-constexpr bool each_field(Visit&& visit) {
-  return std::apply([&](const auto&... fields) { return (visit(fields) && ...); }, table<T>);
-}
+template <>
+struct Described<Blob> {
+  static constexpr WireType type{.kind = WireKind::blob, .size = sizeof(Blob)};
+};
 
-template <Struct T>
-constexpr bool has_tagged_fields() {
-  return !each_field<T>([](const auto& field) { return !field.is_tagged(); });
-}
-
-/// A message that names its own latest version: it begins at version 0 and is always flexible.
-template <class M>
-concept SelfVersioned = requires { M::latest_version; };
-
-/// Requires: `version` is one of M's. For messages that are not SelfVersioned, the protocol that they belong to has a function
-/// `Format message_format(std::type_identity<M>, Version)` beside them.
-template <class M>
-Format format_of(Version version) {
-  if constexpr (SelfVersioned<M>) {
-    ENSURE(version >= 0);
-    ENSURE(version <= M::latest_version);
-    return {version, true};
-  } else {
-    return message_format(std::type_identity<M>(), version);
+template <class T>
+struct Described<std::vector<T>> {
+  static WireType::Elements elements(const void* container) {
+    const auto& array = *static_cast<const std::vector<T>*>(container);
+    return {array.data(), array.size()};
   }
+  static void* assign(void* container, std::size_t count) {
+    auto& array = *static_cast<std::vector<T>*>(container);
+    std::vector<T>(count).swap(array);  // resize() would also compile the code that moves elements
+    return array.data();
+  }
+  static constexpr WireType type{.kind = WireKind::array,
+                                 .size = sizeof(std::vector<T>),
+                                 .element = &Described<T>::type,
+                                 .elements = elements,
+                                 .assign = assign};
+};
+
+template <class T>
+struct Described<std::optional<T>> {
+  static_assert(Described<T>::type.kind >= WireKind::string, "only what has a length, and a struct, can be null");
+
+  static WireType::Elements elements(const void* container) {
+    const auto& optional = *static_cast<const std::optional<T>*>(container);
+    return optional ? WireType::Elements{&*optional, 1} : WireType::Elements{nullptr, 0};
+  }
+  static void* assign(void* container, std::size_t count) {
+    auto& optional = *static_cast<std::optional<T>*>(container);
+    optional.reset();
+    return count == 0 ? nullptr : &optional.emplace();
+  }
+  static constexpr WireType type{.kind = WireKind::optional,
+                                 .size = sizeof(std::optional<T>),
+                                 .element = &Described<T>::type,
+                                 .elements = elements,
+                                 .assign = assign,
+                                 .defaults = defaults_of<T>};
+};
+
+template <class T>
+const WireType& wire_type() {
+  return Described<T>::type;
 }
 
 }  // namespace faultline::codec
+
+// Compiles the table of a message for other sources. It stands in the namespace codec.
+#define FAULTLINE_MESSAGE(M) template const WireType& wire_type<M>()

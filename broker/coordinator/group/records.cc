@@ -2,7 +2,7 @@
 #include <utility>
 
 #include "broker/coordinator/group/records.h"
-#include "codec/codec_impl.h"
+#include "codec/tables.h"
 
 namespace faultline::group {
 namespace {

@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <variant>
 #include <vector>
 
@@ -52,10 +51,10 @@ struct OffsetValue {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return std::tuple(field("offset", &Self::offset), field("leader_epoch", &Self::leader_epoch, codec::since(3)),
-                      field("metadata", &Self::metadata), field("commit_ms", &Self::commit_ms),
-                      field("expire_ms", &Self::expire_ms, codec::since(1), codec::until(1)),
-                      field("topic_id", &Self::topic_id, codec::tagged(0, 4)));
+    return codec::field_list(field("offset", &Self::offset), field("leader_epoch", &Self::leader_epoch, codec::since(3)),
+                             field("metadata", &Self::metadata), field("commit_ms", &Self::commit_ms),
+                             field("expire_ms", &Self::expire_ms, codec::since(1), codec::until(1)),
+                             field("topic_id", &Self::topic_id, codec::tagged(0, 4)));
   }
 };
 
@@ -74,11 +73,11 @@ struct ClassicMemberValue {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return std::tuple(field("member_id", &Self::member_id), field("instance_id", &Self::instance_id, codec::since(3)),
-                      field("client_id", &Self::client_id), field("client_host", &Self::client_host),
-                      field("rebalance_timeout_ms", &Self::rebalance_timeout_ms, codec::since(1)),
-                      field("session_timeout_ms", &Self::session_timeout_ms), field("subscription", &Self::subscription),
-                      field("assignment", &Self::assignment));
+    return codec::field_list(field("member_id", &Self::member_id), field("instance_id", &Self::instance_id, codec::since(3)),
+                             field("client_id", &Self::client_id), field("client_host", &Self::client_host),
+                             field("rebalance_timeout_ms", &Self::rebalance_timeout_ms, codec::since(1)),
+                             field("session_timeout_ms", &Self::session_timeout_ms), field("subscription", &Self::subscription),
+                             field("assignment", &Self::assignment));
   }
 };
 
@@ -96,9 +95,9 @@ struct ClassicValue {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return std::tuple(field("protocol_type", &Self::protocol_type), field("generation", &Self::generation),
-                      field("protocol", &Self::protocol), field("leader", &Self::leader),
-                      field("state_since_ms", &Self::state_since_ms, codec::since(2)), field("members", &Self::members));
+    return codec::field_list(field("protocol_type", &Self::protocol_type), field("generation", &Self::generation),
+                             field("protocol", &Self::protocol), field("leader", &Self::leader),
+                             field("state_since_ms", &Self::state_since_ms, codec::since(2)), field("members", &Self::members));
   }
 };
 
@@ -111,7 +110,7 @@ struct GroupEpochValue {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return std::tuple(field("epoch", &Self::epoch), field("topics_hash", &Self::topics_hash, codec::tagged(0, 0)));
+    return codec::field_list(field("epoch", &Self::epoch), field("topics_hash", &Self::topics_hash, codec::tagged(0, 0)));
   }
 };
 
@@ -125,7 +124,7 @@ struct Protocol {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return std::tuple(field("name", &Self::name), field("metadata", &Self::metadata));
+    return codec::field_list(field("name", &Self::name), field("metadata", &Self::metadata));
   }
 };
 
@@ -139,7 +138,7 @@ struct ClassicTerms {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return std::tuple(field("session_timeout_ms", &Self::session_timeout_ms), field("protocols", &Self::protocols));
+    return codec::field_list(field("session_timeout_ms", &Self::session_timeout_ms), field("protocols", &Self::protocols));
   }
 };
 
@@ -159,11 +158,11 @@ struct MemberValue {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return std::tuple(field("instance_id", &Self::instance_id), field("rack_id", &Self::rack_id),
-                      field("client_id", &Self::client_id), field("client_host", &Self::client_host),
-                      field("topics", &Self::topics), field("pattern", &Self::pattern),
-                      field("rebalance_timeout_ms", &Self::rebalance_timeout_ms), field("assignor", &Self::assignor),
-                      field("classic", &Self::classic, codec::tagged(0, 0)));
+    return codec::field_list(field("instance_id", &Self::instance_id), field("rack_id", &Self::rack_id),
+                             field("client_id", &Self::client_id), field("client_host", &Self::client_host),
+                             field("topics", &Self::topics), field("pattern", &Self::pattern),
+                             field("rebalance_timeout_ms", &Self::rebalance_timeout_ms), field("assignor", &Self::assignor),
+                             field("classic", &Self::classic, codec::tagged(0, 0)));
   }
 };
 
@@ -175,7 +174,7 @@ struct TargetEpochValue {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return std::tuple(field("epoch", &Self::epoch));
+    return codec::field_list(field("epoch", &Self::epoch));
   }
 };
 
@@ -189,8 +188,8 @@ struct TopicShare {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return std::tuple(field("topic_id", &Self::topic_id), field("partitions", &Self::partitions),
-                      field("epochs", &Self::epochs, codec::tagged(0, 0)));
+    return codec::field_list(field("topic_id", &Self::topic_id), field("partitions", &Self::partitions),
+                             field("epochs", &Self::epochs, codec::tagged(0, 0)));
   }
 };
 
@@ -202,7 +201,7 @@ struct TargetValue {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return std::tuple(field("topics", &Self::topics));
+    return codec::field_list(field("topics", &Self::topics));
   }
 };
 
@@ -224,8 +223,9 @@ struct CurrentValue {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return std::tuple(field("epoch", &Self::epoch), field("previous_epoch", &Self::previous_epoch), field("state", &Self::state),
-                      field("assigned", &Self::assigned), field("revoking", &Self::revoking));
+    return codec::field_list(field("epoch", &Self::epoch), field("previous_epoch", &Self::previous_epoch),
+                             field("state", &Self::state), field("assigned", &Self::assigned),
+                             field("revoking", &Self::revoking));
   }
 };
 
@@ -240,8 +240,8 @@ struct PatternValue {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return std::tuple(field("topics", &Self::topics), field("metadata_offset", &Self::metadata_offset),
-                      field("resolved_ms", &Self::resolved_ms));
+    return codec::field_list(field("topics", &Self::topics), field("metadata_offset", &Self::metadata_offset),
+                             field("resolved_ms", &Self::resolved_ms));
   }
 };
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "broker/metadata/topic_name.h"
-#include "codec/codec_impl.h"
+#include "codec/tables.h"
 
 namespace faultline::transaction {
 namespace {
@@ -30,7 +30,7 @@ struct LogValue {
 
     template <class Self>
     static constexpr auto fields() {
-      return std::tuple(field("topic", &Self::topic), field("partition_ids", &Self::partition_ids));
+      return field_list(field("topic", &Self::topic), field("partition_ids", &Self::partition_ids));
     }
   };
 
@@ -48,7 +48,7 @@ struct LogValue {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("producer_id", &Self::producer_id), field("producer_epoch", &Self::producer_epoch),
+    return field_list(field("producer_id", &Self::producer_id), field("producer_epoch", &Self::producer_epoch),
                       field("timeout_ms", &Self::timeout_ms), field("status", &Self::status),
                       field("partitions", &Self::partitions), field("last_update_ms", &Self::last_update_ms),
                       field("start_ms", &Self::start_ms),

@@ -5,8 +5,8 @@
 #include <optional>
 #include <utility>
 
-#include "codec/codec_impl.h"
 #include "codec/encoder.h"
+#include "codec/tables.h"
 #include "quorum/wire/convert.h"
 
 namespace faultline::quorum {

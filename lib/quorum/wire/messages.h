@@ -7,7 +7,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "base/uuid.h"
@@ -17,6 +16,7 @@
 namespace faultline::quorum::wire {
 
 using codec::field;
+using codec::field_list;
 using codec::Records;
 using codec::tagged;
 using codec::Version;
@@ -29,7 +29,7 @@ struct ReplicaKey {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("node", &Self::node), field("directory", &Self::directory));
+    return field_list(field("node", &Self::node), field("directory", &Self::directory));
   }
 };
 
@@ -41,7 +41,7 @@ struct Position {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("term", &Self::term), field("index", &Self::index));
+    return field_list(field("term", &Self::term), field("index", &Self::index));
   }
 };
 
@@ -53,7 +53,7 @@ struct Voter {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("key", &Self::key), field("endpoint", &Self::endpoint));
+    return field_list(field("key", &Self::key), field("endpoint", &Self::endpoint));
   }
 };
 
@@ -68,7 +68,7 @@ struct Entry {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("at", &Self::at), field("command", &Self::command), field("leader", &Self::leader, tagged(0, 0)),
+    return field_list(field("at", &Self::at), field("command", &Self::command), field("leader", &Self::leader, tagged(0, 0)),
                       field("voters", &Self::voters, tagged(1, 0)));
   }
 };
@@ -82,7 +82,7 @@ struct SnapshotMeta {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("last", &Self::last), field("voters", &Self::voters), field("size_bytes", &Self::size_bytes));
+    return field_list(field("last", &Self::last), field("voters", &Self::voters), field("size_bytes", &Self::size_bytes));
   }
 };
 
@@ -99,7 +99,7 @@ struct Envelope {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("cluster_id", &Self::cluster_id), field("from", &Self::from), field("to", &Self::to),
+    return field_list(field("cluster_id", &Self::cluster_id), field("from", &Self::from), field("to", &Self::to),
                       field("term", &Self::term), field("leader_endpoint", &Self::leader_endpoint, tagged(0, 0)));
   }
 };
@@ -116,7 +116,7 @@ struct VoteRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("envelope", &Self::envelope), field("kind", &Self::kind), field("last", &Self::last));
+    return field_list(field("envelope", &Self::envelope), field("kind", &Self::kind), field("last", &Self::last));
   }
 };
 
@@ -133,7 +133,7 @@ struct VoteReply {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("envelope", &Self::envelope), field("kind", &Self::kind), field("granted", &Self::granted),
+    return field_list(field("envelope", &Self::envelope), field("kind", &Self::kind), field("granted", &Self::granted),
                       field("leader", &Self::leader));
   }
 };
@@ -152,7 +152,7 @@ struct AppendRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("envelope", &Self::envelope), field("previous", &Self::previous), field("entries", &Self::entries),
+    return field_list(field("envelope", &Self::envelope), field("previous", &Self::previous), field("entries", &Self::entries),
                       field("commit", &Self::commit), field("read_round", &Self::read_round));
   }
 };
@@ -171,7 +171,7 @@ struct AppendAccepted {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("envelope", &Self::envelope), field("received", &Self::received), field("durable", &Self::durable),
+    return field_list(field("envelope", &Self::envelope), field("received", &Self::received), field("durable", &Self::durable),
                       field("read_round", &Self::read_round), field("votes_only", &Self::votes_only, tagged(0, 0)));
   }
 };
@@ -189,7 +189,7 @@ struct AppendRejected {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("envelope", &Self::envelope), field("previous", &Self::previous), field("hint", &Self::hint),
+    return field_list(field("envelope", &Self::envelope), field("previous", &Self::previous), field("hint", &Self::hint),
                       field("read_round", &Self::read_round));
   }
 };
@@ -208,7 +208,7 @@ struct SnapshotChunk {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("envelope", &Self::envelope), field("snapshot", &Self::snapshot), field("offset", &Self::offset),
+    return field_list(field("envelope", &Self::envelope), field("snapshot", &Self::snapshot), field("offset", &Self::offset),
                       field("data", &Self::data), field("read_round", &Self::read_round));
   }
 };
@@ -226,7 +226,7 @@ struct SnapshotProgress {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("envelope", &Self::envelope), field("snapshot", &Self::snapshot),
+    return field_list(field("envelope", &Self::envelope), field("snapshot", &Self::snapshot),
                       field("received_bytes", &Self::received_bytes), field("read_round", &Self::read_round));
   }
 };
@@ -241,7 +241,7 @@ struct TimeoutNow {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("envelope", &Self::envelope));
+    return field_list(field("envelope", &Self::envelope));
   }
 };
 
@@ -256,7 +256,7 @@ struct Observe {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("envelope", &Self::envelope), field("last", &Self::last));
+    return field_list(field("envelope", &Self::envelope), field("last", &Self::last));
   }
 };
 
@@ -271,7 +271,7 @@ struct LeaderHint {
 
   template <class Self>
   static constexpr auto fields() {
-    return std::tuple(field("envelope", &Self::envelope), field("leader", &Self::leader));
+    return field_list(field("envelope", &Self::envelope), field("leader", &Self::leader));
   }
 };
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <initializer_list>
 
+#include "broker/protocol/any_message.h"
 #include "broker/protocol/frame.h"
-#include "broker/protocol/messages.h"
 #include "harness/systems/kafka/explain/quorum_content.h"
 #include "quorum/auth/authenticator.h"
 #include "quorum/wire/frame.h"
@@ -51,14 +51,9 @@ Content kafka_content(std::string_view api, std::string text, const TopicNames& 
   return content;
 }
 
-template <class Messages>
-std::string printed_body(const protocol::RequestHeader& header, codec::Reader& reader) {
-  std::string text;
-  Messages::each([&]<class M>() {
-    if (M::api_key != header.api_key) return;
-    const Result<M> message = codec::decode<M>(reader, header.api_version);
-    text = message ? codec::print(*message, header.api_version) : to_string(message.error());
-  });
+std::string printed_body(const protocol::AnyMessage& kind, const protocol::RequestHeader& header, codec::Reader& reader) {
+  const Result<protocol::AnyMessage::Object> message = kind.decode(reader, header.api_version);
+  const std::string text = message ? kind.print(*message, header.api_version) : to_string(message.error());
   return fmt::format("version {}, correlation id {}\n{}", header.api_version, header.correlation_id, text);
 }
 
@@ -91,7 +86,8 @@ class KafkaDecoder {
     codec::Reader reader(frame);
     const protocol::RequestHeader header = TRY(protocol::decode_request_header(reader));
     requests_[header.correlation_id] = header;
-    return kafka_content(to_string(header.api_key), "request, " + printed_body<protocol::AllRequests>(header, reader), topics_);
+    return kafka_content(to_string(header.api_key),
+                         "request, " + printed_body(protocol::request_of(header.api_key), header, reader), topics_);
   }
 
   Result<Content> response(const Slice& frame) {
@@ -101,8 +97,8 @@ class KafkaDecoder {
     const protocol::RequestHeader& header = asked.mapped();
     codec::Reader reader(frame);
     TRY(protocol::decode_response_header(reader, header.api_key, header.api_version));
-    Content content =
-        kafka_content(to_string(header.api_key), "response, " + printed_body<protocol::AllResponses>(header, reader), topics_);
+    Content content = kafka_content(to_string(header.api_key),
+                                    "response, " + printed_body(protocol::response_of(header.api_key), header, reader), topics_);
     if (content.gist.empty()) content.gist = "ok";
     return content;
   }

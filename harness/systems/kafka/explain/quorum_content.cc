@@ -5,7 +5,7 @@
 #include <array>
 #include <variant>
 
-#include "codec/codec_impl.h"
+#include "codec/tables.h"
 #include "quorum/wire/convert.h"
 #include "quorum/wire/frame.h"
 

@@ -40,13 +40,22 @@ class Session {
   }
 
  private:
-  using Requests = protocol::MessageList<
-      protocol::BrokerRegistrationRequest, protocol::BrokerHeartbeatRequest, protocol::AlterPartitionRequest,
-      protocol::AllocateProducerIdsRequest, protocol::UnregisterBrokerRequest, protocol::CreateTopicsRequest,
-      protocol::DeleteTopicsRequest, protocol::CreatePartitionsRequest, protocol::AlterConfigsRequest,
-      protocol::IncrementalAlterConfigsRequest, protocol::ElectLeadersRequest, protocol::AlterPartitionReassignmentsRequest,
-      protocol::ListPartitionReassignmentsRequest, protocol::UpdateFeaturesRequest, protocol::DescribeQuorumRequest,
-      protocol::AddRaftVoterRequest, protocol::RemoveRaftVoterRequest, protocol::DescribeClusterRequest>;
+  template <class... Messages>
+  struct List {
+    /// Calls visit.template operator()<M>() for each message.
+    template <class Visit>
+    static void each(Visit&& visit) {
+      (visit.template operator()<Messages>(), ...);
+    }
+  };
+
+  using Requests =
+      List<protocol::BrokerRegistrationRequest, protocol::BrokerHeartbeatRequest, protocol::AlterPartitionRequest,
+           protocol::AllocateProducerIdsRequest, protocol::UnregisterBrokerRequest, protocol::CreateTopicsRequest,
+           protocol::DeleteTopicsRequest, protocol::CreatePartitionsRequest, protocol::AlterConfigsRequest,
+           protocol::IncrementalAlterConfigsRequest, protocol::ElectLeadersRequest, protocol::AlterPartitionReassignmentsRequest,
+           protocol::ListPartitionReassignmentsRequest, protocol::UpdateFeaturesRequest, protocol::DescribeQuorumRequest,
+           protocol::AddRaftVoterRequest, protocol::RemoveRaftVoterRequest, protocol::DescribeClusterRequest>;
 
   template <class Request>
   bool answer(const protocol::RequestHeader& header, const Slice& body) {

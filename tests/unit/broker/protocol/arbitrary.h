@@ -6,14 +6,15 @@
 
 #include <rapidcheck.h>
 
+#include <cstring>
 #include <limits>
 #include <sstream>
 #include <string>
 
 #include "base/slice.h"
 #include "base/uuid.h"
+#include "broker/protocol/api.h"
 #include "codec/records.h"
-#include "codec/tables.h"
 
 namespace faultline::protocol::arbitrary {
 
@@ -42,36 +43,43 @@ inline std::string text() {
 }
 
 template <class T>
-void fill(T& value, codec::Format format) {
-  if constexpr (std::same_as<T, bool>) {
-    value = number(0, 1) == 1;
-  } else if constexpr (std::is_enum_v<T>) {
-    value = static_cast<T>(edge_or_number<std::underlying_type_t<T>>());
-  } else if constexpr (std::integral<T>) {
-    value = edge_or_number<T>();
-  } else if constexpr (std::same_as<T, Uuid>) {
-    value = Uuid::of(static_cast<std::uint64_t>(edge_or_number<std::int64_t>()), static_cast<std::uint64_t>(number(0, 255)));
-  } else if constexpr (std::same_as<T, std::string>) {
-    value = text();
-  } else if constexpr (std::same_as<T, Records>) {
-    value = Records();
-    for (std::size_t parts = count(2); parts > 0; --parts) value.append(Slice::copy_of(std::string(count(1000), 'r')));
-  } else if constexpr (codec::is_vector<T>) {
-    value.resize(count(3));
-    for (auto& element : value) fill(element, format);
-  } else if constexpr (codec::is_optional<T>) {
-    value.reset();
-    if (number(0, 2) > 0) fill(value.emplace(), format);
-  } else {
-    codec::each_field<T>([&]<class F>(const Field<T, F>& field) {
-      if (!field.exists(format.version)) return true;
-      F& member = value.*field.member;
-      fill(member, format);
-      if constexpr (codec::is_optional<F>) {
-        if (!member.has_value() && format.version < field.nullable_since) member.emplace();
+void set(void* value, const T& drawn) {
+  std::memcpy(value, &drawn, sizeof drawn);
+}
+
+/// `value` points to a default object of `type`.
+inline void fill(const WireType& type, void* value, Format format, bool may_be_null = true) {
+  auto* const bytes = static_cast<char*>(value);
+  switch (type.kind) {
+    case WireKind::boolean: return set(value, number(0, 1) == 1);
+    case WireKind::int8: return set(value, edge_or_number<std::int8_t>());
+    case WireKind::int16: return set(value, edge_or_number<std::int16_t>());
+    case WireKind::int32: return set(value, edge_or_number<std::int32_t>());
+    case WireKind::int64: return set(value, edge_or_number<std::int64_t>());
+    case WireKind::float64: return set(value, static_cast<double>(edge_or_number<std::int32_t>()));
+    case WireKind::uuid:
+      return set(value, Uuid::of(static_cast<std::uint64_t>(edge_or_number<std::int64_t>()),
+                                 static_cast<std::uint64_t>(number(0, 255))));
+    case WireKind::string: *static_cast<std::string*>(value) = text(); return;
+    case WireKind::blob: {
+      const std::string drawn = text();
+      return static_cast<Blob*>(value)->assign(drawn.begin(), drawn.end());
+    }
+    case WireKind::records:
+      for (std::size_t parts = count(2); parts > 0; --parts)
+        static_cast<Records*>(value)->append(Slice::copy_of(std::string(count(1000), 'r')));
+      return;
+    case WireKind::array:
+    case WireKind::optional: {
+      const std::size_t elements = type.kind == WireKind::array ? count(3) : !may_be_null || number(0, 2) > 0 ? 1 : 0;
+      auto* const first = static_cast<char*>(type.assign(value, elements));
+      for (std::size_t i = 0; i < elements; ++i) fill(*type.element, first + i * type.element->size, format);
+      return;
+    }
+    case WireKind::structure:
+      for (const Field& field : type.fields) {
+        if (field.exists(format.version)) fill(*field.type, bytes + field.offset, format, format.version >= field.nullable_since);
       }
-      return true;
-    });
   }
 }
 

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/protocol/any_message.h"
 #include "broker/protocol/frame.h"
 #include "broker/protocol/messages.h"
 #include "broker/protocol/produced_batch.h"
@@ -45,18 +46,11 @@ M golden_message(const std::string& name) {
   return decode<M>(reader.rest(), header.api_version).value();
 }
 
-/// Decodes `body` as the message of `key` in Messages, and gives it to `frame_of`.
-template <class Messages, class FrameOf>
-Slice encoded_again(ApiKey key, const Slice& body, Version version, FrameOf frame_of) {
-  Slice result;
-  Messages::each([&]<class M>() {
-    if (M::api_key != key) return;
-    const Result<M> message = decode<M>(body, version);
-    INFO((message.has_error() ? to_string(message.error()) : print(*message, version)));
-    REQUIRE(message.has_value());
-    result = concatenate(frame_of(*message));
-  });
-  return result;
+AnyMessage::Object golden_body(const AnyMessage& kind, Reader& reader, Version version) {
+  Result<AnyMessage::Object> message = kind.decode(reader, version);
+  INFO(to_string(message.error()));
+  REQUIRE(message.has_value());
+  return *std::move(message);
 }
 
 }  // namespace
@@ -70,9 +64,8 @@ TEST_CASE("golden: every captured frame is encoded again byte for byte") {
     const Slice frame = golden_frame(entry.path());
     Reader reader(frame.from(frame_length_bytes));
     const RequestHeader header = decode_request_header(reader).value();
-    const Slice again = encoded_again<AllRequests>(header.api_key, reader.rest(), header.api_version, [&](const auto& message) {
-      return request_frame(header.correlation_id, header.client_id, header.api_version, message);
-    });
+    const AnyMessage& kind = request_of(header.api_key);
+    const Slice again = concatenate(request_frame(header, kind.type, golden_body(kind, reader, header.api_version).get()));
     REQUIRE(as_text(again) == as_text(frame));
   }
   REQUIRE(frames > 30);
@@ -91,13 +84,9 @@ TEST_CASE("golden: every message of another implementation, in every version, is
     const auto* const api = std::find_if(apis.begin(), apis.end(), [&](const ApiInfo& info) { return info.name == api_name; });
     REQUIRE(api != apis.end());
     const Slice body = hex == "-" ? Slice() : Slice::copy_of(bytes_of_hex(hex));
-    const auto encode_again = [&](const auto& message) {
-      Encoder encoder;
-      encode(encoder, message, version);
-      return std::move(encoder).finish();
-    };
-    const Slice again = response ? encoded_again<AllResponses>(api->key, body, version, encode_again)
-                                 : encoded_again<AllRequests>(api->key, body, version, encode_again);
+    const AnyMessage& kind = response ? response_of(api->key) : request_of(api->key);
+    Reader reader(body);
+    const Slice again = kind.encode(golden_body(kind, reader, version), version);
     REQUIRE(as_text(again) == as_text(body));
     ++versions[api_name];
   }

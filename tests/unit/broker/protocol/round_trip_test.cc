@@ -4,127 +4,119 @@
 #include <vector>
 
 #include "arbitrary.h"
-#include "broker/protocol/messages.h"
+#include "broker/protocol/any_message.h"
 
 using namespace faultline;
 using namespace faultline::protocol;
 
 namespace {
 
-template <class Check>
-void each_message(Check check) {
-  AllRequests::each(check);
-  AllResponses::each(check);
+std::vector<AnyMessage> all_messages() {
+  std::vector<AnyMessage> all(all_requests().begin(), all_requests().end());
+  for (const AnyMessage& response : all_responses()) all.push_back(response);
+  return all;
 }
 
-template <class M>
-Slice encoded(const M& message, Version version) {
-  Encoder encoder;
-  encode(encoder, message, version);
-  return concatenate(std::move(encoder).finish());
+Result<AnyMessage::Object> decoded_as(const AnyMessage& kind, const Slice& body, Version version) {
+  Reader reader(body);
+  return kind.decode(reader, version);
 }
 
-template <class M>
-M arbitrary_message(Version version) {
-  M message;
-  arbitrary::fill(message, codec::format_of<M>(version));
-  return message;
-}
-
-template <class M>
-void check_round_trip() {
-  const ApiInfo api = api_info(M::api_key);
-  for (Version version = api.min_version; version <= api.max_version; ++version) {
-    const std::string failure = arbitrary::failure_of(20, [version] {
-      const M message = arbitrary_message<M>(version);
-      const Result<M> decoded = decode<M>(encoded(message, version), version);
-      RC_ASSERT(decoded.has_value());
-      RC_ASSERT(*decoded == message);
-    });
-    INFO(api.name << " version " << version << "\n" << failure);
-    REQUIRE(failure.empty());
+/// Checks `property(kind, message, version)` on `cases` arbitrary messages of each kind and version.
+template <class Property>
+void check_arbitrary_messages(int cases, Property property) {
+  for (const AnyMessage& kind : all_messages()) {
+    const ApiInfo api = api_info(kind.key);
+    for (Version version = api.min_version; version <= api.max_version; ++version) {
+      const std::string failure = arbitrary::failure_of(cases, [&] {
+        const AnyMessage::Object message = kind.make();
+        arbitrary::fill(kind.type, message.get(), api_info(kind.key).format(version));
+        property(kind, message, version);
+      });
+      INFO(api.name << (&kind.type == &request_of(kind.key).type ? " request" : " response") << " version " << version << "\n"
+                    << failure);
+      REQUIRE(failure.empty());
+    }
   }
 }
 
-template <class M>
-void check_cuts() {
-  const ApiInfo api = api_info(M::api_key);
-  for (Version version = api.min_version; version <= api.max_version; ++version) {
-    const std::string failure = arbitrary::failure_of(3, [version] {
-      const Slice whole = encoded(arbitrary_message<M>(version), version);
-      for (std::size_t size = 0; size < whole.size(); ++size) RC_ASSERT(decode<M>(whole.part(0, size), version).has_error());
-    });
-    INFO(api.name << " version " << version << "\n" << failure);
-    REQUIRE(failure.empty());
-  }
-}
-
-template <class M>
-void check_unknown_tags() {
-  const ApiInfo api = api_info(M::api_key);
-  for (Version version = std::max(api.min_version, api.flexible_since); version <= api.max_version; ++version) {
-    const M message{};
-    const Slice plain = encoded(message, version);
-    // The last byte is the number of tagged fields of the outermost struct: none is written while all have their defaults.
-    REQUIRE(plain[plain.size() - 1] == 0);
-    const Slice pieces[] = {plain.part(0, plain.size() - 1), Slice::copy_of("\x02\x63\x03xyz\x64"),
-                            Slice::copy_of(std::string_view("\0", 1))};
-    const Result<M> decoded = decode<M>(concatenate(pieces), version);
-    INFO(api.name << " version " << version);
-    REQUIRE(decoded.has_value());
-    REQUIRE(*decoded == decode<M>(plain, version).value());  // a null that this version cannot say comes back empty
-  }
+std::size_t alignment_of(const WireType& type) {
+  if (type.kind < WireKind::uuid) return type.size;
+  if (type.kind == WireKind::uuid) return alignof(Uuid);
+  if (type.kind == WireKind::optional) return alignment_of(*type.element);
+  if (type.kind != WireKind::structure) return alignof(void*);
+  std::size_t alignment = 1;
+  for (const Field& field : type.fields) alignment = std::max(alignment, alignment_of(*field.type));
+  return alignment;
 }
 
 /// A member that is missing from the table would never reach the wire; it shows as bytes of the struct that no field covers.
-template <class T>
-void check_table_covers() {
-  struct Extent {
-    std::size_t offset;
-    std::size_t size;
-    std::size_t alignment;
-  };
-  const T value{};
-  std::vector<Extent> extents;
+void check_table_covers(const WireType& type) {
+  if (type.element != nullptr) check_table_covers(*type.element);
+  if (type.fields.empty()) return;
   int last_tag = -1;
-  codec::each_field<T>([&]<class F>(const Field<T, F>& field) {
-    const auto* base = reinterpret_cast<const char*>(&value);
-    const auto* member = reinterpret_cast<const char*>(&(value.*field.member));
-    extents.push_back({static_cast<std::size_t>(member - base), sizeof(F), alignof(F)});
-    if (field.is_tagged()) {
-      REQUIRE(field.tag > last_tag);
-      last_tag = field.tag;
-    }
-    if constexpr (codec::Struct<F>) {
-      check_table_covers<F>();
-    } else if constexpr (codec::is_vector<F>) {
-      if constexpr (codec::Struct<typename F::value_type>) check_table_covers<typename F::value_type>();
-    }
-    return true;
-  });
-  std::sort(extents.begin(), extents.end(), [](const Extent& a, const Extent& b) { return a.offset < b.offset; });
-  std::size_t end = 0;
-  for (const Extent& extent : extents) {
-    REQUIRE(extent.offset == (end + extent.alignment - 1) / extent.alignment * extent.alignment);
-    end = extent.offset + extent.size;
+  for (const Field& field : type.fields) {
+    check_table_covers(*field.type);
+    if (!field.is_tagged()) continue;
+    REQUIRE(field.tag > last_tag);
+    last_tag = field.tag;
   }
-  REQUIRE((extents.empty() || sizeof(T) - end < alignof(T)));
+  std::vector<Field> fields(type.fields.begin(), type.fields.end());
+  std::sort(fields.begin(), fields.end(), [](const Field& a, const Field& b) { return a.offset < b.offset; });
+  std::size_t end = 0;
+  for (const Field& field : fields) {
+    INFO(field.name);
+    const std::size_t alignment = alignment_of(*field.type);
+    REQUIRE(field.offset == (end + alignment - 1) / alignment * alignment);
+    end = field.offset + field.type->size;
+  }
+  REQUIRE(type.size - end < alignment_of(type));
 }
 
 }  // namespace
 
 TEST_CASE("codec: every message survives a round trip at every version") {
-  each_message([]<class M>() { check_round_trip<M>(); });
+  check_arbitrary_messages(20, [](const AnyMessage& kind, const AnyMessage::Object& message, Version version) {
+    const Result<AnyMessage::Object> decoded = decoded_as(kind, kind.encode(message, version), version);
+    RC_ASSERT(decoded.has_value());
+    RC_ASSERT(equal_values(kind.type, decoded->get(), message.get()));
+  });
 }
 
 TEST_CASE("codec: every message cut at any byte is an error") {
-  each_message([]<class M>() { check_cuts<M>(); });
+  check_arbitrary_messages(3, [](const AnyMessage& kind, const AnyMessage::Object& message, Version version) {
+    const Slice whole = kind.encode(message, version);
+    for (std::size_t size = 0; size < whole.size(); ++size) RC_ASSERT(decoded_as(kind, whole.part(0, size), version).has_error());
+  });
+}
+
+TEST_CASE("codec: values are equal if and only if their bytes on the wire are") {
+  check_arbitrary_messages(3, [](const AnyMessage& kind, const AnyMessage::Object& message, Version version) {
+    const AnyMessage::Object other = kind.make();
+    arbitrary::fill(kind.type, other.get(), api_info(kind.key).format(version));
+    const bool same_bytes = as_text(kind.encode(message, version)) == as_text(kind.encode(other, version));
+    RC_ASSERT(equal_values(kind.type, message.get(), other.get()) == same_bytes);
+  });
 }
 
 TEST_CASE("codec: unknown tagged fields are skipped") {
-  each_message([]<class M>() { check_unknown_tags<M>(); });
+  for (const AnyMessage& kind : all_messages()) {
+    const ApiInfo api = api_info(kind.key);
+    for (Version version = std::max(api.min_version, api.flexible_since); version <= api.max_version; ++version) {
+      INFO(api.name << " version " << version);
+      const Slice plain = kind.encode(kind.make(), version);
+      // The last byte is the number of tagged fields of the outermost struct: none is written while all have their defaults.
+      REQUIRE(plain[plain.size() - 1] == 0);
+      const Slice pieces[] = {plain.part(0, plain.size() - 1), Slice::copy_of("\x02\x63\x03xyz\x64"),
+                              Slice::copy_of(std::string_view("\0", 1))};
+      const Result<AnyMessage::Object> decoded = decoded_as(kind, concatenate(pieces), version);
+      REQUIRE(decoded.has_value());
+      // A null that this version cannot say comes back empty, so the comparison is not with the default message.
+      REQUIRE(equal_values(kind.type, decoded->get(), decoded_as(kind, plain, version)->get()));
+    }
+  }
 }
 
 TEST_CASE("codec: every member of every struct is in its table, tags in ascending order") {
-  each_message([]<class M>() { check_table_covers<M>(); });
+  for (const AnyMessage& kind : all_messages()) check_table_covers(kind.type);
 }

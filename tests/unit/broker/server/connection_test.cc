@@ -220,12 +220,12 @@ TEST_CASE("connection: what ApiVersions lists is served, and nothing else") {
     const auto is_listed = [&](protocol::ApiKey key) {
       return std::ranges::any_of(versions.api_keys, [&](const auto& api) { return api.api_key == key; });
     };
-    protocol::AllRequests::each([&]<class Request>() {
-      if (is_listed(Request::api_key)) return;
+    for (const protocol::AnyMessage& request : protocol::all_requests()) {
+      if (is_listed(request.key)) continue;
       RawClient other(env);
-      other.send(Request{}, protocol::api_info(Request::api_key).max_version);
+      other.send_default(request);
       other.end();
-    });
+    }
     REQUIRE(answers(client));
   });
 }

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "broker/client/calls.h"
+#include "broker/protocol/any_message.h"
 #include "broker/protocol/batch_builder.h"
 #include "broker/protocol/messages.h"
 #include "broker_world.h"
@@ -30,6 +31,11 @@ class RawClient {
   template <class Request>
   void send(const Request& request, Version version) {
     send_slices(protocol::request_frame(next_sent_++, "raw", version, request));
+  }
+  /// A default request in the highest version.
+  void send_default(const protocol::AnyMessage& kind) {
+    const protocol::RequestHeader header{kind.key, protocol::api_info(kind.key).max_version, next_sent_++, "raw"};
+    send_slices(protocol::request_frame(header, kind.type, kind.make().get()));
   }
   /// For Produce with acks=0.
   template <class Request>

@@ -317,12 +317,12 @@ TEST_CASE("cluster: a controller's port serves the controllers' APIs and closes 
     for (const auto& api : versions.api_keys) served.insert(api.api_key);
     REQUIRE(served.contains(protocol::ApiKey::alter_partition));
     REQUIRE_FALSE(served.contains(protocol::ApiKey::produce));
-    protocol::AllRequests::each([&]<class Request>() {
-      if (served.contains(Request::api_key)) return;
+    for (const protocol::AnyMessage& request : protocol::all_requests()) {
+      if (served.contains(request.key)) continue;
       RawClient other(env, ClusterWorld::controller_address(1));
-      other.send(Request{}, protocol::api_info(Request::api_key).max_version);
+      other.send_default(request);
       other.end();
-    });
+    }
     protocol::DescribeClusterRequest describe;
     REQUIRE(client.call(describe, 2).error_code == ErrorCode::mismatched_endpoint_type);
     describe.endpoint_type = 2;

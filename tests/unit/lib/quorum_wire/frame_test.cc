@@ -8,8 +8,8 @@
 
 #include "arbitrary.h"
 #include "broker/protocol/frame.h"
-#include "codec/codec_impl.h"
 #include "codec/encoder.h"
+#include "codec/tables.h"
 #include "quorum/wire/convert.h"
 
 namespace faultline::quorum {
