@@ -39,8 +39,8 @@ Result<FinishRequest> start_api_versions(const protocol::RequestHeader& header, 
     });
   }
   return FinishRequest([header, body, served = std::move(served), &caller, &image]() -> Result<Reply> {
-    const auto request = decode_charged<protocol::ApiVersionsRequest>(body, header.api_version, caller, image);
-    if (!request) return error_in(header, request.error());
+    protocol::ApiVersionsRequest request;
+    const MemoryCharge memory = TRY(decode_charged(header, body, caller, image, RequestSlot(request)));
     return reply_to(header, describe(served, image, header.api_version));
   });
 }

@@ -2,8 +2,7 @@
 // response charged to its connection. Dispatchers decode clients' requests in no other way, so that no handler can forget.
 #pragma once
 
-#include <algorithm>
-#include <utility>
+#include <cstddef>
 
 #include "broker/protocol/frame.h"
 #include "broker/server/handlers/caller.h"
@@ -12,42 +11,26 @@
 
 namespace faultline {
 
-template <class Request>
-struct Charged {
-  Request request;
-  MemoryCharge memory;
+/// A default request of any type to decode into, so that decode_charged() is compiled once.
+struct RequestSlot {
+  template <class Request>
+  explicit RequestSlot(Request& request)
+      : type(protocol::wire_type<Request>()),
+        object(&request),
+        described_bytes([](const void* decoded, const metadata::ClusterImage& image) {
+          return description_bytes(*static_cast<const Request*>(decoded), image);
+        }),
+        clear([](void* decoded) { *static_cast<Request*>(decoded) = {}; }) {}
+
+  const protocol::WireType& type;
+  void* object;
+  std::size_t (*described_bytes)(const void* object, const metadata::ClusterImage& image);
+  void (*clear)(void* object);
 };
 
-/// Suspends until there is memory. Errors: as decode; cancelled.
-template <class Request>
-Result<Charged<Request>> decode_charged(const Slice& body, protocol::Version version, Caller& caller,
-                                        const metadata::ClusterImage& image) {
-  // An element is in the request, the handler's tables, the response with an error message, and the frame; a text in each too.
-  constexpr std::size_t bytes_per_element = 512;
-  constexpr std::size_t copies_of_text = 6;
-  constexpr std::size_t text_bytes_per_element = 128;
-  constexpr Duration time_per_element = 40ns;
-  constexpr bool appends = Request::api_key == protocol::ApiKey::produce;
-  const std::size_t text_bytes_max = caller.elements_max * text_bytes_per_element;
-  const auto yield_to_clients = [&](std::size_t elements) {
-    if (!caller.is_node) maybe_yield_before(time_per_element * static_cast<std::int64_t>(elements));
-  };
-  MemoryCharge memory(appends ? caller.memory.appends : caller.memory.responses);
-  for (bool charged = false;; charged = true) {
-    if (!appends) yield_to_clients(std::min(body.size(), caller.elements_max));
-    protocol::Reader reader(body, caller.elements_max, text_bytes_max);
-    reader.be_lenient();
-    Request request = TRY(protocol::decode<Request>(reader, version));
-    const std::size_t elements = caller.elements_max - reader.elements_left();
-    const std::size_t bytes = elements * bytes_per_element + (text_bytes_max - reader.text_bytes_left()) * copies_of_text +
-                              description_bytes(request, image);
-    if (charged || memory.try_grow(bytes)) {
-      yield_to_clients(bytes / bytes_per_element);
-      return Charged<Request>{std::move(request), std::move(memory)};
-    }
-    request = {};  // it waits as bytes, which are charged already
-    TRY(memory.grow(bytes));
-  }
-}
+/// Decodes `body` into `slot`. Suspends until there is memory. Returns: the memory that was charged.
+/// Errors: as decode; cancelled. The detail names the request and its client, because only the broker's log tells of the error.
+Result<MemoryCharge> decode_charged(const protocol::RequestHeader& header, const Slice& body, Caller& caller,
+                                    const metadata::ClusterImage& image, const RequestSlot& slot);
 
 }  // namespace faultline

@@ -35,9 +35,10 @@ Result<FinishRequest> defer_forwarded(BrokerCall call) {
 
 /// For responses whose size only the handler can tell. They are charged like the records of a fetch.
 template <class Request>
-Result<FinishRequest> defer_view(BrokerCall call) {
-  return FinishRequest([call = std::move(call)]() -> Result<Reply> {
-    auto [request, memory] = TRY(decode_call<Request>(call));
+Result<FinishRequest> defer_view(BrokerCall deferred) {
+  return defer(std::move(deferred), [](const BrokerCall& call) -> Result<Reply> {
+    Request request;
+    MemoryCharge memory = TRY(decode_call(call, request));
     MemoryCharge described(call.context.caller.memory.records);
     const auto response = TRY(view(call.context, request, described));
     Reply reply = reply_to(call.header, response, std::move(memory));
@@ -48,9 +49,10 @@ Result<FinishRequest> defer_view(BrokerCall call) {
 }
 
 template <class Request>
-Result<FinishRequest> defer_for_group(BrokerCall call) {
-  return FinishRequest([call = std::move(call)]() -> Result<Reply> {
-    auto [request, memory] = TRY(decode_call<Request>(call));
+Result<FinishRequest> defer_for_group(BrokerCall deferred) {
+  return defer(std::move(deferred), [](const BrokerCall& call) -> Result<Reply> {
+    Request request;
+    MemoryCharge memory = TRY(decode_call(call, request));
     GroupCall group_call{call.context, call.header, MemoryCharge(call.context.caller.memory.records)};
     Reply reply = reply_to(call.header, handle(group_call, request), std::move(memory));
     reply.records = std::move(group_call.memory);
@@ -58,9 +60,10 @@ Result<FinishRequest> defer_for_group(BrokerCall call) {
   });
 }
 
-Result<FinishRequest> defer_fetch(BrokerCall call) {
-  return FinishRequest([call = std::move(call)]() -> Result<Reply> {
-    auto [request, memory] = TRY(decode_call<protocol::FetchRequest>(call));
+Result<FinishRequest> defer_fetch(BrokerCall deferred) {
+  return defer(std::move(deferred), [](const BrokerCall& call) -> Result<Reply> {
+    protocol::FetchRequest request;
+    MemoryCharge memory = TRY(decode_call(call, request));
     FetchResult response = TRY(handle_fetch(call.context, request, call.header.api_version));
     Reply reply = reply_to(call.header, response.response, std::move(memory));
     reply.records = std::move(response.memory);
@@ -69,7 +72,8 @@ Result<FinishRequest> defer_fetch(BrokerCall call) {
 }
 
 Result<FinishRequest> start_produce_request(BrokerCall call) {
-  auto [request, memory] = TRY(decode_call<protocol::ProduceRequest>(call));
+  protocol::ProduceRequest request;
+  MemoryCharge memory = TRY(decode_call(call, request));
   const bool answered = request.acks != 0;
   FinishProduce finish = start_produce(call.context, request, call.header.api_version, std::move(memory));
   return FinishRequest([header = std::move(call.header), answered, finish = std::move(finish)]() -> Result<Reply> {

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <span>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -32,20 +33,10 @@ struct ServedApi {
   StartCall<Context> start;
 };
 
-/// `error`, with the request and its client in front of the detail: the broker's log is the only place that tells of it.
-inline Error error_in(const protocol::RequestHeader& header, const Error& error) {
-  constexpr std::size_t client_id_bytes_max = 100;
-  return Error(error.code, std::string(to_string(header.api_key)) + " version " + std::to_string(header.api_version) +
-                               " of client '" + header.client_id.value_or("").substr(0, client_id_bytes_max) +
-                               "': " + error.detail);
-}
-
+/// As decode_charged().
 template <class Request, class Context>
-Result<Charged<Request>> decode_call(const Call<Context>& call) {
-  const protocol::Version version = call.header.api_version;
-  auto decoded = decode_charged<Request>(call.body, version, call.context.caller, call.context.broker.image());
-  if (!decoded) return error_in(call.header, decoded.error());
-  return decoded;
+Result<MemoryCharge> decode_call(const Call<Context>& call, Request& request) {
+  return decode_charged(call.header, call.body, call.context.caller, call.context.broker.image(), RequestSlot(request));
 }
 
 /// May suspend. `memory`: what was charged for the response.
@@ -54,12 +45,20 @@ Reply reply_to(const protocol::RequestHeader& header, const Response& response, 
   return Reply{protocol::response_frame(header.correlation_id, header.api_version, response, maybe_yield), std::move(memory)};
 }
 
-/// For handlers that do all their work when the request's turn comes: `respond(call, request)` returns the response.
+/// Calls `finish` when the request's turn comes. It is a plain function, so that all requests share one type of closure.
+template <class Context>
+FinishRequest defer(Call<Context>&& call, std::type_identity_t<Result<Reply> (*)(const Call<Context>&)> finish) {
+  return [call = std::move(call), finish] { return finish(call); };
+}
+
+/// For handlers that do all their work when the request's turn comes. `Respond` is a lambda without captures, which takes the
+/// call and the request and returns the response.
 template <class Request, class Context, class Respond>
-Result<FinishRequest> defer_call(Call<Context> call, Respond respond) {
-  return FinishRequest([call = std::move(call), respond]() -> Result<Reply> {
-    Charged<Request> charged = TRY(decode_call<Request>(call));
-    Reply reply = reply_to(call.header, respond(call, charged.request), std::move(charged.memory));
+FinishRequest defer_call(Call<Context>&& call, Respond /*respond*/) {
+  return defer(std::move(call), [](const Call<Context>& taken) -> Result<Reply> {
+    Request request;
+    MemoryCharge memory = TRY(decode_call(taken, request));
+    Reply reply = reply_to(taken.header, Respond()(taken, request), std::move(memory));
     reply.memory.correct_to(reply.frame.front().held_bytes());
     return reply;
   });
