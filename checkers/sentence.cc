@@ -8,6 +8,17 @@
 
 namespace faultline::checkers {
 
+Sentence::Sentence(std::string text) { add(std::move(text)); }
+Sentence::Sentence(std::string_view text) : Sentence(std::string(text)) {}
+Sentence::Sentence(const char* text) : Sentence(std::string(text)) {}
+Sentence::Sentence(const Sentence& other) = default;
+Sentence::Sentence(Sentence&& other) noexcept = default;
+Sentence& Sentence::operator=(const Sentence& other) = default;
+Sentence& Sentence::operator=(Sentence&& other) noexcept = default;
+Sentence::~Sentence() = default;
+
+void Sentence::add_named(Part part) { parts_.push_back(std::move(part)); }
+
 void Sentence::add(std::string text) {
   if (text.empty()) return;
   auto* last = parts_.empty() ? nullptr : std::get_if<std::string>(&parts_.back());

@@ -79,14 +79,23 @@ concept NamedPart = is_one_of<T, Part> && !std::same_as<T, std::string>;
 class Sentence {
  public:
   Sentence() = default;
-  Sentence(std::string text) { add(std::move(text)); }
-  Sentence(std::string_view text) : Sentence(std::string(text)) {}
-  Sentence(const char* text) : Sentence(std::string(text)) {}
+  Sentence(std::string text);
+  Sentence(std::string_view text);
+  Sentence(const char* text);
   template <NamedPart P>
-  Sentence(P part) : parts_{Part(std::in_place_type<P>, part)} {}
+  Sentence(P part) {
+    add_named(Part(std::in_place_type<P>, part));
+  }
   /// A number that stands for itself.
   template <std::integral I>
   explicit Sentence(I number) : Sentence(part::Number{static_cast<std::int64_t>(number)}) {}
+
+  // These are not inline, because hundreds of calls of say() would each compile them again.
+  Sentence(const Sentence& other);
+  Sentence(Sentence&& other) noexcept;
+  Sentence& operator=(const Sentence& other);
+  Sentence& operator=(Sentence&& other) noexcept;
+  ~Sentence();
 
   Sentence& operator+=(const Sentence& more);
   friend Sentence operator+(Sentence first, const Sentence& second) { return first += second; }
@@ -98,6 +107,7 @@ class Sentence {
 
  private:
   void add(std::string text);
+  void add_named(Part part);
 
   std::vector<Part> parts_;
 };
