@@ -12,20 +12,22 @@ option(FAULTLINE_SANITIZE "AddressSanitizer, UndefinedBehaviorSanitizer and, wit
 option(FAULTLINE_TSAN "ThreadSanitizer (clang: gcc 12 costs 870 KB a fiber)" OFF)
 set(FAULTLINE_PROFILE "" CACHE STRING "\"use\" the profile under cmake/, or \"record\" a new one (clang 19)")
 
-option(FAULTLINE_UNITY "Compile up to 16 sources of a folder at once: faster for all of them, slower for one" ON)
+option(FAULTLINE_UNITY "Compile the sources of a component as one unit: faster for all of them, slower for one" ON)
 
 set(CMAKE_UNITY_BUILD ${FAULTLINE_UNITY})
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 16)
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
 
+set(FAULTLINE_TIMER ${PROJECT_SOURCE_DIR}/cmake/timed)
+set(CMAKE_CXX_COMPILER_LAUNCHER ${FAULTLINE_TIMER})
 find_program(CCACHE ccache)
 if(CCACHE)
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE})
+  list(APPEND CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE})
 endif()
 
 list(APPEND CMAKE_MODULE_PATH ${PROJECT_SOURCE_DIR}/cmake)
 include(Libraries)
 include(Profile)
-include(Precompiled)
+include(Compile)
 include(Component)
 enable_testing()
 

@@ -1,5 +1,5 @@
 # The commands of the harness are a library, so that a program which tests a system of its own has them too.
-faultline_component(commands cli SUBFOLDERS common testing
+faultline_component(commands cli SUBFOLDERS common testing COLD
   DEPS campaign reports page base
   PRIVATE_LIBS CLI11::CLI11)
 
@@ -8,11 +8,7 @@ set(root ${CMAKE_BINARY_DIR}/roots/faultline_program)
 file(MAKE_DIRECTORY ${root})
 file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR} ${root}/cli SYMBOLIC)
 
-# The sources that include the option parser come first, so that only one unit of a unity build compiles it.
-file(GLOB parsers CONFIGURE_DEPENDS main.cc */options.cc)
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cc)
-list(PREPEND sources ${parsers})
-list(REMOVE_DUPLICATES sources)
 list(FILTER sources EXCLUDE REGEX "/cli/(common|testing)/[^/]*$")
 
 add_executable(faultline ${sources})
@@ -21,7 +17,7 @@ target_compile_definitions(faultline PRIVATE FAULTLINE_VERSION="${PROJECT_VERSIO
 target_link_libraries(faultline PRIVATE faultline_warnings CLI11::CLI11 nlohmann_json::nlohmann_json fmt::fmt
   faultline::commands faultline::kafka faultline::formats faultline::log_checker faultline::linearizability faultline::isolation
   faultline::server faultline::client faultline::asio)
-faultline_precompile(faultline)
+faultline_compile(faultline cold)
 if(NOT FAULTLINE_SANITIZE AND NOT FAULTLINE_TSAN)  # they bring their own malloc
   target_link_libraries(faultline PRIVATE PkgConfig::jemalloc)
 endif()

@@ -1,4 +1,5 @@
-# faultline_component(NAME FOLDER [SUBFOLDERS folder...] [DEPS component...] [LIBS target...] [PRIVATE_LIBS target...])
+# faultline_component(NAME FOLDER [SUBFOLDERS folder...] [COLD [pattern...]] [DEPS component...] [LIBS target...]
+#                     [PRIVATE_LIBS target...])
 #
 # One library per folder. What a component may include is decided here and nowhere else: its headers are linked, one by one, into
 # an include root of its own (build/roots/NAME/FOLDER/*.h), and it sees that root and those of its DEPS. An include of anything
@@ -6,11 +7,13 @@
 #
 #   FOLDER        as an include names it: "base" for lib/base
 #   SUBFOLDERS    those that make up the component, if it is not just this folder, which is "."
+#   COLD          the sources that are compiled without optimisation (cmake/Compile.cmake): those that match a pattern such as
+#                 "explain/*.cc", or all of them if there is no pattern
 #   DEPS          components whose headers it may include (they are public: dependants see them too)
 #   LIBS          outside libraries that its headers use
 #   PRIVATE_LIBS  outside libraries that only its sources use
 function(faultline_component NAME FOLDER)
-  cmake_parse_arguments(ARG "" "" "SUBFOLDERS;DEPS;LIBS;PRIVATE_LIBS" ${ARGN})
+  cmake_parse_arguments(ARG "" "" "SUBFOLDERS;COLD;DEPS;LIBS;PRIVATE_LIBS" ${ARGN})
   if(NOT ARG_SUBFOLDERS)
     set(ARG_SUBFOLDERS .)
   endif()
@@ -42,10 +45,14 @@ function(faultline_component NAME FOLDER)
 
   set(target faultline_${NAME})
   if(sources)
-    add_library(${target} STATIC ${sources})
+    if(COLD IN_LIST ARG_KEYWORDS_MISSING_VALUES)
+      add_library(${target} STATIC ${sources})
+      faultline_compile(${target} cold)
+    else()
+      faultline_hot_library(${target} "${sources}" ${ARG_COLD})
+    endif()
     set(scope PUBLIC)
     target_link_libraries(${target} PRIVATE faultline_warnings)
-    faultline_precompile(${target})
     set_property(GLOBAL APPEND PROPERTY FAULTLINE_LIBRARIES ${target})
   else()
     add_library(${target} INTERFACE)
@@ -65,27 +72,42 @@ function(faultline_component NAME FOLDER)
   set_property(GLOBAL APPEND PROPERTY FAULTLINE_COMPONENTS ${target})
 endfunction()
 
-# faultline_test_options(TARGET): how the sources of a test are compiled: as quickly as they can be. They are not what is tested,
-# so that AddressSanitizer need not watch them, only the libraries that they call.
-function(faultline_test_options TARGET)
-  if(FAULTLINE_SANITIZE)
-    target_compile_options(${TARGET} PRIVATE -O0 -fno-sanitize=all)
-    return()
+# faultline_hot_library(TARGET SOURCES [pattern...]): a library of optimised code, apart from the sources that match a pattern.
+function(faultline_hot_library TARGET SOURCES)
+  if(ARGN)
+    file(GLOB cold CONFIGURE_DEPENDS ${ARGN})
+    list(REMOVE_ITEM SOURCES ${cold})
+    add_library(${TARGET}_cold OBJECT ${cold})
+    faultline_compile(${TARGET}_cold cold)
+    target_link_libraries(${TARGET}_cold PRIVATE faultline_warnings)
+    target_include_directories(${TARGET}_cold PRIVATE $<TARGET_PROPERTY:${TARGET},INCLUDE_DIRECTORIES>)
+    target_compile_definitions(${TARGET}_cold PRIVATE $<TARGET_PROPERTY:${TARGET},COMPILE_DEFINITIONS>)
+    list(APPEND SOURCES $<TARGET_OBJECTS:${TARGET}_cold>)
   endif()
-  if(FAULTLINE_PROFILE)
-    target_compile_options(${TARGET} PRIVATE -O1)
+  add_library(${TARGET} STATIC ${SOURCES})
+  faultline_compile(${TARGET} hot)
+  # Of the copies of an inline function or a template the linker keeps the first. Link options come before all objects, so an
+  # optimised copy always wins over one from cold code or from a test.
+  target_link_options(${TARGET} INTERFACE $<TARGET_OBJECTS:${TARGET}>)
+  if(NOT ARGN)
+    set_target_properties(${TARGET} PROPERTIES FAULTLINE_ALL_HOT ON)
   endif()
-  faultline_precompile(${TARGET})
 endfunction()
 
-# faultline_test(NAME [DEPS component...] [LIBS target...]): every *.cc of this folder as one Catch2 executable and one CTest.
+# faultline_test(NAME [HOT] [DEPS component...] [LIBS target...]): every *.cc of this folder as one Catch2 executable and one
+# CTest. HOT is for a test that spends its time in its own code, such as a brute-force oracle: it is compiled with -O1.
 function(faultline_test NAME)
-  cmake_parse_arguments(ARG "" "" "DEPS;LIBS" ${ARGN})
+  cmake_parse_arguments(ARG "HOT" "" "DEPS;LIBS" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
   set(target test_${NAME})
   add_executable(${target} ${sources})
   target_link_libraries(${target} PRIVATE faultline_warnings faultline_catch_main ${ARG_LIBS})
-  faultline_test_options(${target})
+  if(ARG_HOT AND FAULTLINE_PROFILE)
+    faultline_compile(${target} hot)
+    target_compile_options(${target} PRIVATE -O1)
+  else()
+    faultline_compile(${target} test)
+  endif()
   foreach(dep IN LISTS ARG_DEPS)
     target_link_libraries(${target} PRIVATE faultline::${dep})
   endforeach()
@@ -109,7 +131,7 @@ function(faultline_fuzzer NAME SOURCE)
   set(target fuzz_${NAME})
   add_executable(${target} EXCLUDE_FROM_ALL ${SOURCE})
   target_link_libraries(${target} PRIVATE faultline_warnings ${ARG_LIBS})
-  faultline_precompile(${target})
+  faultline_compile(${target} hot)
   target_link_options(${target} PRIVATE -fsanitize=fuzzer)
   foreach(dep IN LISTS ARG_DEPS)
     target_link_libraries(${target} PRIVATE faultline::${dep})

@@ -7,7 +7,7 @@
 set(names "SHELL:-mllvm -static-func-full-module-prefix=false")
 
 if(FAULTLINE_PROFILE STREQUAL "record")
-  add_compile_options(-fprofile-generate ${names})
+  set(FAULTLINE_PROFILE_OPTIONS -fprofile-generate ${names})
   add_link_options(-fprofile-generate)
 elseif(FAULTLINE_PROFILE STREQUAL "use")
   set(archive ${PROJECT_SOURCE_DIR}/cmake/profile.tar.xz)
@@ -16,7 +16,7 @@ elseif(FAULTLINE_PROFILE STREQUAL "use")
   string(SUBSTRING ${hash} 0 8 hash)
   set(folder profile/${hash})  # another profile is another command line, and so compiles everything again
   file(ARCHIVE_EXTRACT INPUT ${archive} DESTINATION ${CMAKE_BINARY_DIR}/${folder})
-  add_compile_options(-fprofile-use=${folder}/faultline.profdata ${names}
+  set(FAULTLINE_PROFILE_OPTIONS -fprofile-use=${folder}/faultline.profdata ${names}
     -Wno-profile-instr-unprofiled -Wno-profile-instr-out-of-date -Wno-backend-plugin)
 elseif(FAULTLINE_PROFILE)
   message(FATAL_ERROR "FAULTLINE_PROFILE is \"${FAULTLINE_PROFILE}\": \"use\", \"record\" or empty")

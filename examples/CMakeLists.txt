@@ -1,3 +1,3 @@
 add_subdirectory(primary_backup)
 target_link_libraries(primary_backup PRIVATE faultline_warnings)
-faultline_precompile(primary_backup)
+faultline_compile(primary_backup cold)

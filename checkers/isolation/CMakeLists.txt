@@ -1,1 +1,2 @@
-faultline_component(isolation checkers/isolation DEPS base checkers PRIVATE_LIBS nlohmann_json::nlohmann_json)
+faultline_component(isolation checkers/isolation COLD describe.cc render_cycle.cc DEPS base checkers
+  PRIVATE_LIBS nlohmann_json::nlohmann_json)

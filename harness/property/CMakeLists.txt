@@ -1,1 +1,1 @@
-faultline_component(property harness/property DEPS campaign)
+faultline_component(property harness/property COLD DEPS campaign)

@@ -1,4 +1,4 @@
-faultline_component(page reports/page DEPS reports checkers base PRIVATE_LIBS nlohmann_json::nlohmann_json fmt::fmt)
+faultline_component(page reports/page COLD DEPS reports checkers base PRIVATE_LIBS nlohmann_json::nlohmann_json fmt::fmt)
 
 include(Embed)
 find_file(FAULTLINE_DYGRAPHS dygraph.min.js PATHS /usr/share/javascript/dygraphs REQUIRED

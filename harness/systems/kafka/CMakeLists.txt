@@ -1,8 +1,8 @@
 faultline_component(kafka harness/systems/kafka SUBFOLDERS . spec workloads monitors explain property
+  COLD explain/*.cc property/*.cc
+    spec/checks.cc spec/draw.cc spec/group_checks.cc spec/hunting.cc spec/keys.cc spec/property_bounds.cc spec/shrinking.cc
   DEPS harness campaign property invariants log_checker protocol log client node server capture page reports formats checkers
   PRIVATE_LIBS fmt::fmt)
-# It includes the codec's definitions, with which its neighbours would compile the codec of every Kafka message once more.
-set_source_files_properties(explain/quorum_content.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # The rows of built_in_scenarios(). Its source is a unit of its own, so that a changed scenario recompiles nothing else.
 set(folder ${PROJECT_SOURCE_DIR}/scenarios)

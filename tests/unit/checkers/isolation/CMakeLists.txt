@@ -1,1 +1,1 @@
-faultline_test(isolation DEPS isolation)
+faultline_test(isolation HOT DEPS isolation)

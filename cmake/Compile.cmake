@@ -1,0 +1,52 @@
+# The three ways in which a source is compiled: docs/internals/decisions/0025-build-time.md.
+#
+#   hot    with the flags of the preset: the simulator, the broker and the checkers
+#   cold   without optimisation: code that runs once for a command or a failure, and not for each event of a run
+#   test   without optimisation and without sanitizers, which need to watch only the libraries that a test calls
+#
+# With clang each kind has a precompiled header, cmake/precompiled/KIND.h; g++ accepts one only if every flag is the same. Only
+# outside headers belong there: one of ours would be visible across the arrows that Component.cmake keeps. A source still includes
+# what it uses: `./dev lint --includes` compiles each one without the precompiled headers.
+set(FAULTLINE_hot_OPTIONS ${FAULTLINE_PROFILE_OPTIONS})
+set(FAULTLINE_cold_OPTIONS -O0)
+set(FAULTLINE_test_OPTIONS -O0 $<$<BOOL:${FAULTLINE_SANITIZE}>:-fno-sanitize=all>)
+
+function(faultline_precompiled_header KIND)
+  set(target faultline_precompiled_${KIND})
+  set(header ${PROJECT_SOURCE_DIR}/cmake/precompiled/${KIND}.h)
+  add_library(${target} OBJECT EXCLUDE_FROM_ALL ${PROJECT_SOURCE_DIR}/cmake/precompiled/empty.cc)
+  target_link_libraries(${target} PRIVATE fmt::fmt ${ARGN})
+  target_compile_options(${target} PRIVATE ${FAULTLINE_${KIND}_OPTIONS})
+  target_precompile_headers(${target} PRIVATE ${header})
+  # The result contains its own path, so ccache must not hand it to another clone.
+  set_target_properties(${target} PROPERTIES CXX_COMPILER_LAUNCHER "${FAULTLINE_TIMER}" UNITY_BUILD OFF)
+
+  # ccache hashes this file in place of the result. It holds the preprocessed header, which is the same in every clone.
+  set(result ${CMAKE_BINARY_DIR}/CMakeFiles/${target}.dir/cmake_pch.hxx.pch)
+  set(folders $<TARGET_PROPERTY:${target},INCLUDE_DIRECTORIES>)
+  add_custom_command(OUTPUT ${result}.sum DEPENDS ${result} VERBATIM COMMAND_EXPAND_LISTS
+    COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -DFMT_SHARED "$<$<BOOL:${folders}>:-I$<JOIN:${folders},;-I>>" -E -P -x c++ ${header}
+            -o ${result}.sum)
+  add_custom_target(${target}_header DEPENDS ${result}.sum)
+  add_dependencies(faultline_precompiled_headers ${target}_header)
+endfunction()
+
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  add_compile_options("SHELL:-Xclang -fno-pch-timestamp")  # else ccache takes no source that uses a precompiled header
+  add_custom_target(faultline_precompiled_headers)
+  faultline_precompiled_header(hot)
+  faultline_precompiled_header(cold nlohmann_json::nlohmann_json)
+  if(FAULTLINE_TESTS)
+    faultline_precompiled_header(test Catch2::Catch2)
+  endif()
+endif()
+
+# faultline_compile(TARGET KIND): the target's sources are compiled as hot, cold or test code. CMake's own REUSE_FROM would name
+# the precompiled header by the path of the clone, so that clones could not share what ccache has compiled.
+function(faultline_compile TARGET KIND)
+  target_compile_options(${TARGET} PRIVATE ${FAULTLINE_${KIND}_OPTIONS})
+  if(TARGET faultline_precompiled_${KIND})
+    target_compile_options(${TARGET} PRIVATE "SHELL:-include-pch CMakeFiles/faultline_precompiled_${KIND}.dir/cmake_pch.hxx.pch")
+    add_dependencies(${TARGET} faultline_precompiled_${KIND}_header)
+  endif()
+endfunction()
