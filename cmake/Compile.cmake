@@ -4,7 +4,7 @@
 #   cold   without optimisation: code that runs once for a command or a failure, and not for each event of a run
 #   test   without optimisation and without sanitizers, which need to watch only the libraries that a test calls
 #
-# With clang each kind has a precompiled header, cmake/precompiled/KIND.h; g++ accepts one only if every flag is the same. Only
+# With clang each kind has a precompiled header in cmake/precompiled/; g++ accepts one only if every flag is the same. Only
 # outside headers belong there: one of ours would be visible across the arrows that Component.cmake keeps. A source still includes
 # what it uses: `./dev lint --includes` compiles each one without the precompiled headers.
 set(FAULTLINE_hot_OPTIONS ${FAULTLINE_PROFILE_OPTIONS})

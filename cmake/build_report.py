@@ -44,8 +44,8 @@ def print_seconds(build):
 
 def hot_functions(profile):
     """(name, hash) of each. The name of a local function begins with that of its source and a semicolon."""
-    listing = subprocess.run(["llvm-profdata-19", "show", "--all-functions", "--counts", profile], check=True, capture_output=True,
-                             text=True).stdout
+    listing = subprocess.run(["llvm-profdata-19", "show", "--all-functions", "--counts", profile], check=True,
+                             capture_output=True, text=True).stdout
     records = re.findall(r"^  (\S*_Z\S+):\n +Hash: (\w+)\n.*\n +Block counts: \[(.*)\]", listing, re.MULTILINE)
     counts = collections.Counter({(name, int(digest, 16)): sum(map(int, blocks.split(","))) for name, digest, blocks in records})
     left = HOT_SHARE * sum(counts.values())

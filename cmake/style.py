@@ -121,7 +121,7 @@ def unused_functions(tree):
                 if path.endswith(".h"):
                     declared[name] = path, text.count("\n", 0, found.start()) + 1
     for name, (path, number) in declared.items():
-        if uses[name] == 0 and name not in CALLED_FROM_OUTSIDE:
+        if uses[name] == 0 and name not in CALLED_FROM_OUTSIDE and not path.startswith("cmake/precompiled/"):
             yield path, number, f"{name}() is never called"
 
 

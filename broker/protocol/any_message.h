@@ -1,5 +1,5 @@
-// Kafka's messages by their API key, for code that treats them all alike: the decoder of captured traffic, tests and fuzzers. Such
-// code is compiled once, and not for each of a hundred types.
+// Kafka's messages by their API key, for code that treats them all alike: the decoder of captured traffic, tests and fuzzers.
+// Such code is compiled once, and not for each of a hundred types.
 #pragma once
 
 #include <memory>
