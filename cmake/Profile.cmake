@@ -17,8 +17,6 @@ elseif(FAULTLINE_PROFILE STREQUAL "use")
   set(folder profile/${hash})  # another profile is another command line, and so compiles everything again
   file(ARCHIVE_EXTRACT INPUT ${archive} DESTINATION ${CMAKE_BINARY_DIR}/${folder})
   set(FAULTLINE_PROFILE_OPTIONS -fprofile-use=${folder}/faultline.profdata ${names}
-    # Calls that the profile knows to be hot have a limit of their own. Inlining the others only costs the build time.
-    "SHELL:-mllvm -inline-threshold=25"
     -Wno-profile-instr-unprofiled -Wno-profile-instr-out-of-date -Wno-backend-plugin)
 elseif(FAULTLINE_PROFILE)
   message(FATAL_ERROR "FAULTLINE_PROFILE is \"${FAULTLINE_PROFILE}\": \"use\", \"record\" or empty")
