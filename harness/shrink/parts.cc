@@ -50,7 +50,11 @@ class SettingWalk {
     if (value.kind == Node::Kind::table) {
       walk(owner.empty() ? key : owner + "." + key, value);
     } else if (has_tables(value)) {
-      for (Node& item : value.items) walk(item.find("name") != nullptr ? item.find("name")->text : key, item);
+      for (Node& item : value.items) {
+        const std::string name =
+            item.find("name") != nullptr ? item.find("name")->text : key;  // a copy: walk() moves the entries
+        walk(name, item);
+      }
     } else if (value.is_list) {
       std::vector<bool> gone;
       for (const Node& item : value.items) gone.push_back(goes(owner, key, item));

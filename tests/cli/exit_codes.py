@@ -115,7 +115,7 @@ with tempfile.TemporaryDirectory() as name:
     expect("a finding that no client saw", run(folder / "known-bugs/kafka-7786.toml", "--seeds", "1..8", "--out", inside), 0)
     timeline = next(inside.iterdir()).joinpath("timeline.txt").read_text()
     for part in ("no-progress:\n", "! partition of ", "the workload is over", "broker-0 is fenced",
-                 "leads orders-0 in leader epoch", "> no-progress: "):
+                 " in leader epoch 1, ISR: ", "> no-progress: "):
         assert part in timeline, f"no {part!r} in\n{timeline}"
 
     found = run(folder / "disk/page-cache.toml", "--set", "expect={}", "--seeds", "1..4", "--out", scratch / "out")

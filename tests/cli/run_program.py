@@ -55,7 +55,7 @@ class Run(unittest.TestCase):
     def test_verbose_has_the_rest(self):
         said = self.call(1, "mine/bad/losing.toml", "--verbose").stdout
         self.assertRegex(said,
-                         r"(?s)\Asafety violated: .*Why .*operations .*brokers +broker-0.*rule: .*faults of seed 1.*--seed 1\n\Z")
+                         r"(?s)\Asafety violated: .*Why .*operations .*servers +broker-0.*rule: .*faults of seed 1.*--seed 1\n\Z")
 
     def test_only_a_terminal_gets_colour(self):
         for no_colour, start in (("", b"\033[1;32mvalid\033[0m: "), ("1", b"valid: ")):

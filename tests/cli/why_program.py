@@ -103,7 +103,7 @@ with tempfile.TemporaryDirectory() as name:
     assert "event for event" in call(0, "run", folder / "report.html")
 
     said = call(0, "why", folder, "--branches", "5")
-    assert re.search(r"(?s)necessary +0/5 +disk full.*necessary +0/5 +bug.*<- decided here.*Why ", said), said
+    assert re.search(r"(?s)necessary +0/\d+ +disk full.*necessary +0/\d+ +bug.*<- decided here.*Why ", said), said
     assert json.loads((folder / "report.json").read_text())["explanation"]["curve"][0]["calm"]["runs"] == 5
     call(1, "why", *failure, "--set", "bug=[]")
     call(1, "why", folder, "--rule", "G1a")

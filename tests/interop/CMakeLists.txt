@@ -1,7 +1,7 @@
 # Clients that others wrote, and our own command line, against the real program on loopback sockets. Debian's python3 has
 # the client libraries.
 foreach(suite kcat confluent kafka_python like_kafka hostile canary kill commands admin_commands cluster_command compaction
-              damage cluster_key cluster groups isolation coordinator_commands member_commands upgrade like_kafka_edges
+              damage cluster_key cluster groups transactions coordinator_commands member_commands upgrade like_kafka_edges
               floods full_disk)
   add_test(NAME interop_${suite} COMMAND /usr/bin/python3 -m unittest -v test_${suite}
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})

@@ -129,7 +129,7 @@ def self_test(nm, compiler):
             if found := findings(text):
                 wrong.append(f"found in clean code: {found}\n{text}")
         findings(GUILTY["memory maps"][0])
-        if audit(nm, "runtime", binary):
+        if audit(nm, "lib/runtime", binary):
             wrong.append("the runtime may map memory")
     print("\n".join(wrong) or f"{sum(map(len, GUILTY.values()))} guilty and {len(INNOCENT)} innocent snippets judged rightly")
     return 1 if wrong else 0

@@ -60,7 +60,7 @@ TEST_CASE("cluster plan: a broker's node id is the number in its name, and dedic
 }
 
 TEST_CASE("cluster plan: controllers can be processes of their own, and a seed gives other ids") {
-  const Scenario scenario = drawn("[cluster]\nbrokers = 1\ncontrollers_apart = true\n", 1);
+  const Scenario scenario = drawn("[cluster]\nbrokers = 1\ndedicated_controllers = true\n", 1);
   const std::vector<Server> servers = *plan_cluster(scenario, 1);
   REQUIRE(servers.size() == 4);
   REQUIRE(servers[0].config.process_roles == "broker");

@@ -73,7 +73,7 @@ std::size_t demanded_of(const Partitioned& partition, const std::string& more = 
 
 TEST_CASE("core: a majority of the voters and of the brokers, no more, and every server is in it or frozen") {
   for (const char* cluster : {"brokers = 1", "brokers = 4", "brokers = 5\nvoters = 4", "brokers = 9\nvoters = 5",
-                              "brokers = 9\nvoters = 1", "brokers = 4\nvoters = 3\ncontrollers_apart = true"}) {
+                              "brokers = 9\nvoters = 1", "brokers = 4\nvoters = 3\ndedicated_controllers = true"}) {
     const Scenario scenario = scenario_of("[cluster]\n" + std::string(cluster) + "\n");
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
       INFO(cluster << ", seed " << seed);

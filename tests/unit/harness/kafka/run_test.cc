@@ -301,7 +301,7 @@ TEST_CASE("run: a fault for the next controller waits until one is elected, and 
 }
 
 TEST_CASE("run: a broker's disk is replaced where others have its records, and nowhere else") {
-  const std::string cluster = std::string(calm) + "[cluster]\nbrokers = 3\ncontrollers_apart = true\n";
+  const std::string cluster = std::string(calm) + "[cluster]\nbrokers = 3\ndedicated_controllers = true\n";
   const std::string wipe = "[[fault]]\nat = \"1s\"\nkind = \"wipe\"\nnode = \"replaceable broker\"\n";
   const auto wipes = [](const RunResult& result) {
     return std::ranges::find(result.ordered, "wipe", &FaultCount::kind) != result.ordered.end();
