@@ -21,7 +21,7 @@ namespace faultline {
 
 class FollowerRole {
  public:
-  FollowerRole(replication::Follower rules, replication::BrokerId leader) : rules_(std::move(rules)), leader_(leader) {}
+  FollowerRole(const replication::Follower& rules, replication::BrokerId leader) : rules_(rules), leader_(leader) {}
 
   const replication::Follower& rules() const { return rules_; }
   replication::Follower& rules() { return rules_; }

@@ -62,7 +62,7 @@ Result<> Partition::begin_following(const replication::PartitionState& state) {
   replication::Follower rules(state.leader_epoch, std::min(high_watermark_, log_->log_end()));
   const replication::FollowerStep first = rules.first_step(follower_log());
   reachable(probes::follower_begins, state.leader);
-  role_.emplace<FollowerRole>(std::move(rules), state.leader);
+  role_.emplace<FollowerRole>(rules, state.leader);
   in_sync_ = replication::contains(state.isr, host_.self);
   host_.env.trace.emit(began_following, {{"partition", name_},
                                          {"epoch", state.leader_epoch},
