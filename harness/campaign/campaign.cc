@@ -195,7 +195,7 @@ Campaign::Verdict Campaign::verdict() const {
   if (!harm().any()) return {word, figures};
   // If the loss is all there is to say, its count stands alone.
   const bool only_loss = rule.empty() ? violations_ == 0 : checkers::is_loss(rule) && (violations_ > 0 || found_enough());
-  return {word, only_loss ? headline() : figures + "; " + headline()};
+  return {word, only_loss ? headline() : headline() + "; " + figures};
 }
 
 std::string Campaign::complaint(const SeedReport& report) const {
