@@ -1,1 +1,2 @@
 faultline_component(sim sim DEPS runtime base)
+add_subdirectory(process)

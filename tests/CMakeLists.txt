@@ -4,6 +4,7 @@ foreach(folder
     unit/lib/asio
     unit/lib/conformance
     unit/sim
+    unit/process
     unit/broker/protocol
     unit/broker/metadata
     unit/broker/config

@@ -2,7 +2,8 @@
 
 Whatever runs in the simulator may only get these through the seam, or a seed would no longer determine a run. The check reads the
 undefined symbols of each static library (`nm -uC`), so that it also sees what came in through another library's header. The
-parts which may touch the machine are not looked at: the real backend, and the program with its campaigns.
+parts which may touch the machine are not looked at: the real backend, the supervisor of other programs, and the program with
+its campaigns.
 
   symbol_audit.py --libraries FILE     FILE has a line per library: folder, TAB, path of the archive
   symbol_audit.py --self-test COMPILER  proves on compiled snippets that each kind of call is found, and that clean code passes
@@ -15,7 +16,7 @@ import subprocess
 import sys
 import tempfile
 
-EXEMPT = {"lib/runtime/asio", "harness/campaign", "harness/property", "cli/common"}
+EXEMPT = {"lib/runtime/asio", "sim/process", "harness/campaign", "harness/property", "cli/common"}
 
 # What is forbidden, by kind. C functions are whole symbols; C++ names are prefixes of demangled ones.
 FORBIDDEN_C = {

@@ -1,0 +1,61 @@
+#include "sim/process/command.h"
+
+#include <fcntl.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <csignal>
+#include <cstdlib>
+#include <cstring>
+#include <filesystem>
+#include <sstream>
+
+namespace faultline::sim::process {
+
+void execute(const Command& command, int output, int errors, void (*last_step)()) {
+  ::setsid();  // Ctrl-C is for Faultline
+  for (int signal = 1; signal < NSIG; ++signal) std::signal(signal, SIG_DFL);
+  sigset_t none;
+  ::sigemptyset(&none);
+  ::sigprocmask(SIG_SETMASK, &none, nullptr);
+  const rlimit no_core{0, 0};
+  ::setrlimit(RLIMIT_CORE, &no_core);
+  ::dup2(output, STDOUT_FILENO);
+  ::dup2(errors, STDERR_FILENO);
+  ::dup2(::open("/dev/null", O_RDONLY), STDIN_FILENO);
+  ::close_range(3, ~0u, 0);
+  // The output is a terminal so that it is not buffered. It should still be plain text.
+  ::setenv("TERM", "dumb", 1);
+  ::setenv("NO_COLOR", "1", 1);
+  for (const std::string& variable : command.environment) ::putenv(const_cast<char*>(variable.c_str()));
+  if (!command.directory.empty() && ::chdir(command.directory.c_str()) != 0) ::_exit(errno);
+  std::vector<char*> arguments;
+  arguments.reserve(command.arguments.size() + 1);
+  for (const std::string& argument : command.arguments) arguments.push_back(const_cast<char*>(argument.c_str()));
+  arguments.push_back(nullptr);
+  last_step();
+  ::execvp(arguments[0], arguments.data());
+  ::_exit(errno);
+}
+
+Result<> find_executable(const Command& command) {
+  const std::string& name = command.arguments.front();
+  const char* path = std::getenv("PATH");
+  std::istringstream directories(name.find('/') != std::string::npos || path == nullptr ? "." : path);
+  for (std::string directory; std::getline(directories, directory, ':');) {
+    if (::access((std::filesystem::path(command.directory) / directory / name).c_str(), X_OK) == 0) return {};
+  }
+  return cannot_start(command, errno);
+}
+
+Error cannot_start(const Command& command, int status) {
+  const std::string& name = command.arguments.front();
+  std::string remedy = "check the name, and that it is in PATH";
+  if (name.find('/') != std::string::npos) remedy = "check the path, and the interpreter that a script names in its first line";
+  if (name.find(' ') != std::string::npos) remedy = "give each argument as a word of its own, or use sh -c '...'";
+  if (status == EACCES) remedy = "make it executable, or name its interpreter first";
+  return {Errc::not_found, "'" + name + "' cannot be started: " + std::strerror(status) + "; " + remedy};
+}
+
+}  // namespace faultline::sim::process

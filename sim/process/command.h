@@ -1,0 +1,18 @@
+// Becoming the process of a Command.
+#pragma once
+
+#include "sim/process/machine.h"
+
+namespace faultline::sim::process {
+
+/// Replaces this process, a fresh child, by the command. It reads from /dev/null and writes to the two descriptors.
+/// `last_step` runs just before. If the command cannot be started, the exit status is the value of errno.
+[[noreturn]] void execute(const Command& command, int output, int errors, void (*last_step)());
+
+/// Errors: as cannot_start(), if execute() would not find the command.
+Result<> find_executable(const Command& command);
+
+/// The error for the user if execute() has ended with `status`.
+Error cannot_start(const Command& command, int status);
+
+}  // namespace faultline::sim::process

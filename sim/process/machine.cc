@@ -1,0 +1,41 @@
+#include "sim/process/machine.h"
+
+#include <utility>
+
+#include "sim/process/container.h"
+#include "sim/process/supervisor.h"
+
+namespace faultline::sim::process {
+namespace {
+
+class SupervisedMachine final : public Machine {
+ public:
+  explicit SupervisedMachine(std::shared_ptr<Container> container) : container_(std::move(container)) {}
+
+  Result<Exit> run(Env& env, const OnLine& on_line) override {
+    // A world may unwind this fiber after the machine is gone. The container has to outlive its processes.
+    const std::shared_ptr<Container> container = container_;
+    const auto supervisor = std::make_shared<Supervisor>(env, *container, on_line, ++starts_);
+    running_ = supervisor;
+    return supervisor->run();
+  }
+
+  void terminate() override {
+    if (const std::shared_ptr<Supervisor> supervisor = running_.lock()) supervisor->terminate();
+  }
+
+ private:
+  const std::shared_ptr<Container> container_;
+  std::weak_ptr<Supervisor> running_;
+  std::uint64_t starts_ = 0;
+};
+
+}  // namespace
+
+Result<std::unique_ptr<Machine>> Machine::supervised(MachineOptions options) {
+  auto container = std::make_shared<Container>(std::move(options));
+  TRY(container->open());
+  return std::unique_ptr<Machine>(std::make_unique<SupervisedMachine>(std::move(container)));
+}
+
+}  // namespace faultline::sim::process

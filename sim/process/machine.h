@@ -1,0 +1,68 @@
+// Machine: runs an unmodified Linux program on a node of the simulated world. This is the public interface of sim/process.
+//
+//   const auto machine = TRY(Machine::supervised({.command = {{"python3", "app.py"}}, .hosts = {"app-0", "broker-0"}}));
+//   world.add_node("app-0", {"app-0"}, [&](Env& env) { (void)machine->run(env, print_line); });
+//
+// The program gets its clocks, random bytes and TCP connections from the node's Env, so every fault of the node strikes it. Its
+// files last as long as the Machine, and nobody else sees them. docs/internals/supervisor.md explains how that works.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "runtime/env.h"
+
+namespace faultline::sim::process {
+
+struct Command {
+  std::vector<std::string> arguments;      // the first one is looked up in PATH
+  std::vector<std::string> environment{};  // NAME=VALUE, in force over the environment of this process
+  std::string directory{};                 // empty: that of this process
+};
+
+struct MachineOptions {
+  Command command;
+  /// The names that the program can resolve. The first one is that of its own machine.
+  std::vector<std::string> hosts;
+  /// In real time: loopback addresses on which the machine listens. Each leads to the simulated host of the same name.
+  std::vector<Endpoint> served{};
+};
+
+enum class Output : std::uint8_t { standard, error };
+/// Gets each line that the program prints, without its end and without escape sequences.
+using OnLine = std::function<void(Output output, std::string_view line)>;
+
+struct Exit {
+  int status = 0;
+  int signal = 0;  // that killed it; 0: it exited with `status`
+
+  bool succeeded() const { return status == 0 && signal == 0; }
+};
+
+class Machine {
+ public:
+  /// A machine whose program runs in virtual time, one thread at a time, and repeats with the seed.
+  /// Errors: unsupported, with the remedy, if the kernel forbids namespaces or tracing; not_found: there is no such directory.
+  static Result<std::unique_ptr<Machine>> supervised(MachineOptions options);
+  /// A machine whose program is an ordinary child of this process. It isolates neither the network nor files, and its runs do not
+  /// repeat. Errors: address_in_use.
+  static Result<std::unique_ptr<Machine>> in_real_time(MachineOptions options);
+
+  virtual ~Machine() = default;
+
+  /// Starts the program, and returns when its first process has ended. Its other processes are killed then, and also when the
+  /// node is killed. Requires: called from a fiber of the node, and not twice at a time.
+  /// Errors: not_found: it cannot be started; unsupported: it does what cannot be simulated. The detail names the remedy.
+  virtual Result<Exit> run(Env& env, const OnLine& on_line) = 0;
+  /// Sends SIGTERM to the program's first process, if it runs.
+  virtual void terminate() = 0;
+  /// In real time, a node that no fault strikes has to run this. It holds the world to the pace of the wall clock.
+  virtual void keep_pace(Env& /*env*/) {}
+};
+
+}  // namespace faultline::sim::process

@@ -1,0 +1,20 @@
+// The files that a supervised program sees.
+//
+// It can read all that the user can. Its own directory, the home directory and the temporary ones are overlays whose changes go
+// to memory, and everything else is read-only. Files that describe the real machine or the real time have fixed contents, because
+// they are inputs that would differ between two runs.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace faultline::sim::process {
+
+/// Requires: this process has a mount namespace of its own. `hosts`: the text of /etc/hosts. Returns: false, with errno, on
+/// failure.
+bool make_files_private(const std::string& directory, std::string_view hosts);
+
+/// Returns: false, with errno, on failure.
+bool write_file(const std::string& path, std::string_view text);
+
+}  // namespace faultline::sim::process

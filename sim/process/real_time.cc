@@ -1,0 +1,179 @@
+// The Machine without a supervisor: an ordinary child process, and a world that waits for the wall clock.
+//
+// The program connects to real ports of the loopback interface. Each such connection is carried to the simulated host of the same
+// address, so the faults of the network still strike it.
+#include <arpa/inet.h>
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <netinet/tcp.h>
+#include <sys/wait.h>
+
+#include <chrono>
+#include <csignal>
+#include <cstring>
+#include <thread>
+
+#include "sim/process/command.h"
+#include "sim/process/sockets.h"
+#include "sim/process/terminal.h"
+
+namespace faultline::sim::process {
+namespace {
+
+constexpr Duration real_time_step = 2ms;
+// If the node has missed its turns for so long, it is paused.
+constexpr Duration pause_noticed_after = 20ms;
+
+Result<Descriptor> listen_on_loopback(const Endpoint& endpoint) {
+  sockaddr_in address{
+      .sin_family = AF_INET, .sin_port = htons(endpoint.port), .sin_addr = {htonl(INADDR_LOOPBACK)}, .sin_zero = {}};
+  ::inet_pton(AF_INET, endpoint.host.c_str(), &address.sin_addr);
+  Descriptor listener(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  constexpr int on = 1;
+  ::setsockopt(listener.number(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+  ::setsockopt(listener.number(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+  if (::bind(listener.number(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 &&
+      ::listen(listener.number(), 64) == 0)
+    return listener;
+  return Error(Errc::address_in_use,
+               fmt::format("cannot listen on {}: {}. Stop the server that has this port: in real time the program "
+                           "would reach it, and write into it",
+                           to_string(endpoint), std::strerror(errno)));
+}
+
+// A client that tries the IPv6 address of localhost first must find no server there either.
+bool is_taken_on_ipv6(std::uint16_t port) {
+  const sockaddr_in6 address{
+      .sin6_family = AF_INET6, .sin6_port = htons(port), .sin6_flowinfo = 0, .sin6_addr = in6addr_loopback, .sin6_scope_id = 0};
+  const Descriptor socket(::socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  return socket && ::bind(socket.number(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 &&
+         errno == EADDRINUSE;
+}
+
+/// The process group of one start. A second child kills the group as soon as this process closes a pipe, or dies.
+class ProcessGroup {
+ public:
+  ProcessGroup(const Command& command, const Terminal& output, const Terminal& errors) : leader_(::fork()) {
+    if (leader_ == 0) execute(command, output.slave.number(), errors.slave.number(), [] {});
+    int ends[2];
+    if (leader_ < 0 || ::pipe2(ends, O_CLOEXEC) != 0) return;
+    const Descriptor watched(ends[0]);
+    lifeline_ = Descriptor(ends[1]);
+    watcher_ = ::fork();
+    if (watcher_ != 0) return;
+    ::setsid();
+    ::dup2(ends[0], STDIN_FILENO);
+    ::close_range(1, ~0u, 0);
+    char byte = 0;
+    TEMP_FAILURE_RETRY(::read(STDIN_FILENO, &byte, 1));
+    signal_all(SIGKILL);
+    ::_exit(0);
+  }
+  ~ProcessGroup() {
+    signal_all(SIGKILL);
+    lifeline_ = {};
+    for (const pid_t child : {watcher_, leader_}) {
+      if (child > 0) TEMP_FAILURE_RETRY(::waitpid(child, nullptr, 0));
+    }
+  }
+  ProcessGroup(const ProcessGroup&) = delete;
+  ProcessGroup& operator=(const ProcessGroup&) = delete;
+
+  bool has_started() const { return watcher_ > 0; }
+  void signal_leader(int signal) const { ::kill(leader_, signal); }
+  void signal_all(int signal) const {
+    if (leader_ > 0 && ::kill(-leader_, signal) != 0) signal_leader(signal);  // it has not made its group yet
+  }
+  /// The leader stays a zombie, so that no other process gets its id.
+  std::optional<Exit> exit() const {
+    siginfo_t end{};
+    if (::waitid(P_PID, static_cast<id_t>(leader_), &end, WEXITED | WNOHANG | WNOWAIT) != 0 || end.si_pid == 0)
+      return std::nullopt;
+    return end.si_code == CLD_EXITED ? Exit{.status = end.si_status} : Exit{.signal = end.si_status};
+  }
+
+ private:
+  const pid_t leader_;
+  pid_t watcher_ = -1;
+  Descriptor lifeline_;
+};
+
+void read_lines(const Terminal& terminal, LineBuffer& lines) {
+  char block[4096];
+  for (int blocks = 0; blocks < 64; ++blocks) {
+    const ssize_t count = ::read(terminal.master.number(), block, sizeof block);
+    if (count <= 0) return;
+    lines.add({block, static_cast<std::size_t>(count)});
+  }
+}
+
+class RealTimeMachine final : public Machine {
+ public:
+  RealTimeMachine(MachineOptions options, std::vector<Descriptor> listeners)
+      : options_(std::move(options)), listeners_(std::move(listeners)) {}
+
+  Result<Exit> run(Env& env, const OnLine& on_line) override {
+    TRY(find_executable(options_.command));
+    const Terminal output = TRY(Terminal::open());
+    const Terminal errors = TRY(Terminal::open());
+    LineBuffer output_lines(Output::standard, on_line);
+    LineBuffer error_lines(Output::error, on_line);
+    Condition changed;
+    Sockets sockets(env, options_.hosts, changed);
+    const auto group = std::make_shared<ProcessGroup>(options_.command, output, errors);
+    if (!group->has_started()) return Error(Errc::resource_exhausted, "no process could be made for the program");
+    running_ = group;
+    for (std::optional<Exit> exit; !exit;) {
+      if (std::exchange(missed_, Duration{}) >= pause_noticed_after) group->signal_all(SIGCONT);
+      exit = group->exit();
+      read_lines(output, output_lines);
+      read_lines(errors, error_lines);
+      for (std::size_t i = 0; i < listeners_.size(); ++i) {
+        while (Descriptor accepted{::accept4(listeners_[i].number(), nullptr, nullptr, SOCK_CLOEXEC)})
+          sockets.adopt(std::move(accepted), options_.served[i]);
+      }
+      std::vector<pollfd> files;
+      sockets.add_waits(files);
+      ::poll(files.data(), files.size(), 0);
+      sockets.wake(files);
+      TRY(sleep_until(env.clock.now() + real_time_step));
+    }
+    output_lines.finish();
+    error_lines.finish();
+    return group->exit().value_or(Exit{});
+  }
+
+  void terminate() override {
+    if (const std::shared_ptr<ProcessGroup> group = running_.lock()) group->signal_leader(SIGTERM);
+  }
+
+  void keep_pace(Env& env) override {
+    for (auto due = std::chrono::steady_clock::now(); sleep_until(env.clock.now() + real_time_step);) {
+      std::this_thread::sleep_until(due += real_time_step);
+      missed_ += real_time_step;
+      if (const std::shared_ptr<ProcessGroup> group = running_.lock(); group && missed_ == pause_noticed_after)
+        group->signal_all(SIGSTOP);
+    }
+  }
+
+ private:
+  const MachineOptions options_;
+  const std::vector<Descriptor> listeners_;  // for options_.served
+  std::weak_ptr<ProcessGroup> running_;
+  Duration missed_{};  // since the node's last turn
+};
+
+}  // namespace
+
+Result<std::unique_ptr<Machine>> Machine::in_real_time(MachineOptions options) {
+  std::vector<Descriptor> listeners;
+  for (const Endpoint& endpoint : options.served) {
+    listeners.push_back(TRY(listen_on_loopback(endpoint)));
+    if (endpoint.host == "localhost" && is_taken_on_ipv6(endpoint.port))
+      return Error(Errc::address_in_use,
+                   fmt::format("a server listens on [::1]:{}. Stop it: the program would reach it", endpoint.port));
+  }
+  return std::unique_ptr<Machine>(std::make_unique<RealTimeMachine>(std::move(options), std::move(listeners)));
+}
+
+}  // namespace faultline::sim::process

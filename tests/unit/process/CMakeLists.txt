@@ -1,0 +1,1 @@
+faultline_test(process DEPS process sim)

@@ -1,0 +1,178 @@
+// Real programs under the supervisor: a shell, and the system's Python for what a shell cannot call.
+#include <unistd.h>
+
+#include <catch2/catch.hpp>
+#include <csignal>
+#include <filesystem>
+#include <optional>
+#include <string>
+
+#include "runtime/sync.h"
+#include "sim/process/machine.h"
+#include "sim/world.h"
+
+using namespace faultline;
+using Catch::Contains;
+using sim::process::Exit;
+using sim::process::Machine;
+
+namespace {
+
+std::vector<std::string> shell(std::string script) { return {"sh", "-c", std::move(script)}; }
+std::vector<std::string> python(const std::string& script) { return {"/usr/bin/python3", "-S", "-c", script}; }
+
+/// A world with the program on "app", and a server on "echo" that sends back what it gets.
+struct Supervised {
+  explicit Supervised(std::vector<std::string> command, std::uint64_t seed = 1)
+      : machine(Machine::supervised({.command = {std::move(command)}, .hosts = {"app", "echo"}}).value()), world({.seed = seed}) {
+    app = world.add_node("app", {"app"}, [this](Env& env) {
+      end = machine->run(env, [&](auto, std::string_view line) { printed += std::string(line) + "\n"; });
+      ended = world.now();
+    });
+    echo = world.add_node("echo", {"echo"}, [](Env& env) {
+      const std::unique_ptr<Stream> stream = env.network.listen({"0.0.0.0", 7}).value()->accept(no_deadline).value();
+      std::vector<std::uint8_t> buffer(4096);
+      for (auto count = stream->read_some(buffer, no_deadline); count && *count > 0;
+           count = stream->read_some(buffer, no_deadline))
+        (void)write_all(*stream, Bytes(buffer).first(*count), no_deadline);
+    });
+  }
+
+  std::string run() {
+    world.run_for(24h);
+    REQUIRE(end.has_value());
+    return *end ? printed : end->error().detail;
+  }
+
+  std::string printed;
+  std::optional<Result<Exit>> end;
+  Time ended{};
+  std::unique_ptr<Machine> machine;
+  sim::World world;
+  sim::NodeId app = sim::no_node;
+  sim::NodeId echo = sim::no_node;
+};
+
+}  // namespace
+
+TEST_CASE("supervisor: an hour of sleep passes in the node's time, and the program reads the node's clock") {
+  Supervised program(shell("date -u +%F; sleep 3600; date -u +%H:%M; exit 3"));
+  CHECK(program.run() == "2023-11-14\n23:13\n");
+  CHECK(program.end->value().status == 3);
+  CHECK(program.ended - Time{} < 3601s);
+
+  Supervised stepped(shell("sleep 10; date -u +%F"));
+  stepped.world.schedule(Time(5s), [&] { stepped.world.step_wall_clock(stepped.app, 48h); });
+  CHECK(stepped.run() == "2023-11-16\n");
+}
+
+TEST_CASE("supervisor: the seed decides random bytes and the order of threads, and nothing else does") {
+  const auto racing = python(R"(
+import os, threading, time
+def count(name):
+    for _ in range(30): os.write(1, name)
+threads = [threading.Thread(target=count, args=(name,)) for name in (b"a", b"b", b"c")]
+for thread in threads: thread.start()
+for thread in threads: thread.join()
+print(os.urandom(8).hex(), open("/dev/urandom", "rb").read(8).hex(), hash("x"), id(threads), os.getpid(), time.time_ns()))");
+  const std::string first = Supervised(racing, 1).run();
+  CHECK(Supervised(racing, 1).run() == first);
+  const std::string other = Supervised(racing, 2).run();
+  CHECK(other.substr(0, 90) != first.substr(0, 90));
+  CHECK(other.substr(90, 16) != first.substr(90, 16));
+}
+
+TEST_CASE("supervisor: children, pipes that fill up, and signals work") {
+  CHECK(Supervised(shell("seq 1 100000 | sort -r | (sleep 5; wc -l)")).run() == "100000\n");
+  CHECK(Supervised(shell("timeout 60 sleep 1000; echo $?")).run() == "124\n");
+  CHECK(Supervised(shell("sleep 1000 & kill -9 $!; wait $! 2>/dev/null; echo $?")).run() == "137\n");
+  CHECK(Supervised(shell("sleep 100000 & echo done")).run() == "done\n");  // the child ends with the first process
+
+  Supervised suicide(
+      python("import os, threading, time\nthreading.Thread(target=time.sleep, args=(9,)).start()\nos.kill(os.getpid(), 9)"));
+  suicide.run();
+  CHECK(suicide.end->value().signal == SIGKILL);
+
+  Supervised stopped(python("import signal, sys, time\nsignal.signal(15, lambda *_: sys.exit(print('bye')))\ntime.sleep(1000)"));
+  stopped.world.schedule(Time(10s), [&] { stopped.machine->terminate(); });
+  CHECK(stopped.run() == "bye\n");
+  CHECK(stopped.ended - Time{} < 11s);
+}
+
+TEST_CASE("supervisor: timers and the waits for files take virtual time") {
+  CHECK(Supervised(python(R"(
+import ctypes, os, select, signal, struct, time
+def timed(wait):
+    began = time.monotonic()
+    wait()
+    print(round(time.monotonic() - began))
+silent, _ = os.pipe()
+timed(lambda: select.select([silent], [], [], 10))
+timed(lambda: select.poll().poll(20000))
+timed(lambda: select.epoll().poll(30))
+signal.signal(signal.SIGALRM, lambda *_: None)
+signal.alarm(40)
+timed(signal.pause)
+libc = ctypes.CDLL(None)
+timer = libc.timerfd_create(1, 0)
+libc.timerfd_settime(timer, 0, struct.pack("4q", 0, 0, 50, 0), None)
+timed(lambda: os.read(timer, 8))
+def poll_the_clock(end):
+    while time.monotonic() < end: pass
+timed(lambda: poll_the_clock(time.monotonic() + 2)))"))
+            .run() == "10\n20\n30\n40\n50\n2\n");
+}
+
+TEST_CASE("supervisor: TCP goes through the simulated network, with its faults") {
+  const auto client = python(R"(
+import socket, threading, time
+for address in (("echo", 8), ("192.0.2.1", 80), ("example.org", 80)):
+    try: socket.create_connection(address)
+    except OSError as error: print(type(error).__name__)
+peer = socket.create_connection(("echo", 7))
+threading.Thread(target=peer.sendall, args=(bytes(1000000),)).start()
+print(len(peer.makefile("rb").read(1000000)), peer.getpeername())
+try: peer.recv(1)
+except OSError as error: print(type(error).__name__))");
+  Supervised program(client);
+  program.world.schedule(Time(100s), [&] { program.world.reset_connections(program.app, program.echo); });
+  CHECK(program.run() == "ConnectionRefusedError\nOSError\ngaierror\n1000000 ('10.0.0.2', 7)\nConnectionResetError\n");
+
+  CHECK(Supervised(python(R"(
+import socket
+server = socket.create_server(("", 0))
+client = socket.create_connection(("localhost", server.getsockname()[1]))
+client.sendall(b"hello")
+client.close()
+print(server.accept()[0].makefile().read()))"))
+            .run() == "hello\n");
+}
+
+TEST_CASE("supervisor: files outlive a kill of the program, and reach neither the user nor another machine") {
+  const std::string file = "written-by-" + std::to_string(::getpid());
+  const auto counting =
+      shell("echo x >> " + file + "; echo x >> /tmp/" + file + "; cat " + file + " /tmp/" + file + " | wc -l; sleep 9");
+  for (int machines = 0; machines < 2; ++machines) {
+    Supervised program(counting);
+    program.world.schedule(Time(5s), [&] {
+      program.world.kill(program.app);
+      program.world.restart(program.app, 1s);
+    });
+    CHECK(program.run() == "2\n4\n");
+  }
+  CHECK_FALSE(std::filesystem::exists(file));
+  CHECK_FALSE(std::filesystem::exists("/tmp/" + file));
+  CHECK_THAT(Supervised(shell("echo x > /etc/" + file)).run(), Contains("cannot create"));
+}
+
+TEST_CASE("supervisor: the output is a terminal, and its lines are plain text") {
+  CHECK(Supervised(shell(R"(test -t 1 && printf '\033[1;31mred\033[0m\r\nlast')")).run() == "red\nlast\n");
+}
+
+TEST_CASE("supervisor: what cannot be simulated is an error with a remedy, and never a hang") {
+  CHECK_THAT(Supervised({"no-such-program"}).run(), Contains("cannot be started") && Contains("PATH"));
+  CHECK_THAT(Supervised(python("import os; os.sync()")).run(), Contains("system call sync") && Contains("--real-time"));
+  CHECK_THAT(Supervised(shell("while :; do :; done")).run(), Contains("without a system call"));
+  CHECK_THAT(Supervised(shell("mkfifo /tmp/never-written; cat /tmp/never-written")).run(),
+             Contains("waits in the system call openat"));
+}
