@@ -1,0 +1,92 @@
+#include "checkers/output_guarantee.h"
+
+#include <algorithm>
+#include <map>
+#include <string_view>
+#include <utility>
+
+namespace faultline::checkers {
+namespace {
+
+/// A topic, and an id or a key.
+using OutputName = std::pair<std::string_view, std::string_view>;
+
+std::map<OutputName, std::size_t> copies_in(std::span<const OutputRecord> records) {
+  std::map<OutputName, std::size_t> copies;
+  for (const OutputRecord& record : records) ++copies[{record.topic, record.id}];
+  return copies;
+}
+
+std::map<OutputName, std::size_t> last_of_each_key(std::span<const OutputRecord> records) {
+  std::map<OutputName, std::size_t> last;
+  for (std::size_t i = 0; i < records.size(); ++i) last[{records[i].topic, records[i].key}] = i;
+  return last;
+}
+
+OutputDifference compare_last_values(std::span<const OutputRecord> owed, std::span<const OutputRecord> written) {
+  OutputDifference difference;
+  const std::map<OutputName, std::size_t> last_written = last_of_each_key(written);
+  for (const auto& [key, place] : last_of_each_key(owed)) {
+    const auto last = last_written.find(key);
+    if (last == last_written.end()) {
+      difference.lost.push_back(place);
+    } else if (written[last->second].id != owed[place].id) {
+      difference.wrong_last.push_back(last->second);
+    }
+  }
+  std::ranges::sort(difference.lost);
+  std::ranges::sort(difference.wrong_last);
+  return difference;
+}
+
+// A record that is owed several times has no single place, so its order is not judged.
+std::vector<std::size_t> out_of_order(std::span<const OutputRecord> owed, std::span<const OutputRecord> written) {
+  const std::map<OutputName, std::size_t> copies = copies_in(owed);
+  std::map<OutputName, std::size_t> unseen;  // places in `owed`
+  for (std::size_t i = 0; i < owed.size(); ++i) {
+    if (const OutputName id(owed[i].topic, owed[i].id); copies.at(id) == 1) unseen[id] = i;
+  }
+  std::map<OutputName, std::size_t> latest;  // of each key
+  std::vector<std::size_t> reordered;
+  for (std::size_t i = 0; i < written.size(); ++i) {
+    const auto first_copy = unseen.extract({written[i].topic, written[i].id});
+    if (first_copy.empty()) continue;
+    std::size_t& reached = latest[{written[i].topic, written[i].key}];
+    if (first_copy.mapped() < reached) reordered.push_back(i);
+    reached = std::max(reached, first_copy.mapped());
+  }
+  return reordered;
+}
+
+}  // namespace
+
+bool OutputDifference::breaks(Guarantee guarantee) const {
+  const bool has_too_much = guarantee == Guarantee::exactly_once && !(duplicated.empty() && unexpected.empty());
+  return has_too_much || !lost.empty() || !wrong_last.empty() || !reordered.empty();
+}
+
+OutputDifference compare_output(const OutputPromise& promise, std::span<const OutputRecord> written) {
+  if (promise.guarantee == Guarantee::last_value) return compare_last_values(promise.owed, written);
+  OutputDifference difference;
+  std::map<OutputName, std::size_t> there = copies_in(written);
+  for (std::size_t i = 0; i < promise.owed.size(); ++i) {
+    std::size_t& left = there[{promise.owed[i].topic, promise.owed[i].id}];
+    if (left == 0) difference.lost.push_back(i);
+    if (left > 0) --left;
+  }
+  std::map<OutputName, std::size_t> permitted = copies_in(promise.permitted);
+  for (std::size_t i = 0; i < written.size(); ++i) {
+    const auto left = permitted.find({written[i].topic, written[i].id});
+    if (left == permitted.end()) {
+      difference.unexpected.push_back(i);
+    } else if (left->second == 0) {
+      difference.duplicated.push_back(i);
+    } else {
+      --left->second;
+    }
+  }
+  if (promise.ordered) difference.reordered = out_of_order(promise.owed, written);
+  return difference;
+}
+
+}  // namespace faultline::checkers
