@@ -2,6 +2,7 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/admin/options.h"
+#include "cli/app/options.h"
 #include "cli/client/options.h"
 #include "cli/cluster/options.h"
 #include "cli/histories/options.h"
@@ -15,6 +16,7 @@ namespace {
 void add_all_commands(CLI::App& app, CommandLine& line) {
   app.description("Faultline: a Kafka-compatible broker, born inside a deterministic simulator");
   app.set_version_flag("--version", "faultline " FAULTLINE_VERSION);
+  add_app_command(app, line);
   add_testing_commands(app, line, harness::kafka_system());
   add_history_commands(app, line);
   add_node_commands(app, line);

@@ -16,6 +16,7 @@
 
 #include "base/bug.h"
 #include "base/probe.h"
+#include "base/result.h"
 #include "checkers/rules.h"
 #include "harness/faults/topology.h"
 #include "harness/scenario/scenario.h"
@@ -54,7 +55,8 @@ class Deployment {
   virtual std::string server_with_id(std::int32_t /*id*/) const { return {}; }
   /// A fault is about to end the process of `node`.
   virtual void before_end(const std::string& /*node*/) {}
-  /// Carries out `stop`. After `wipe` and `rename_host` the node is down, and the harness will start it again.
+  /// Carries out `stop` and the faults of responses. After `wipe` and `rename_host` the node is down, and the harness will start
+  /// it again.
   virtual void on_fault(const FaultSpec& /*fault*/, const std::string& /*node*/) {}
   /// Called ten times a second from the start of the workload to the audit: the place for invariants.
   virtual void on_tick() {}
@@ -124,6 +126,13 @@ class System {
   virtual void check(const Scenario& /*scenario*/, Problems& /*problems*/) const {}
   /// Turns their ranges into the values of one seed.
   virtual void draw(DrawnScenario& /*drawn*/) const {}
+
+  /// Whether any node of the scenario has this probe of the catalog in its code.
+  virtual bool can_reach(const Probe& /*probe*/, const Scenario& /*scenario*/) const { return true; }
+  /// Called once before the runs of a command, whose processes inherit what it has computed. Errors: a message for the user.
+  virtual Result<> prepare(const Scenario& /*scenario*/) const { return {}; }
+  /// Whether fork() copies a whole run. If not, each branch of a run is run from the start.
+  virtual bool is_forkable(const Scenario& /*scenario*/) const { return true; }
 
   // --- shrinking ---
 

@@ -63,6 +63,7 @@ struct Decision {
 struct Explanation {
   std::string rule;
   std::vector<Cause> chain;           // in the order of time; the last is the violation
+  std::string remedy;                 // the usual one, if the failure looks like a known mistake
   std::vector<PartExperiment> parts;  // empty if there was no time for experiments
   Odds whole;                         // of the scenario with all its parts, under fresh random streams
   std::vector<Outlook> curve;         // in the order of time; empty likewise

@@ -45,6 +45,19 @@ std::string curve_text(const Explanation& explanation) {
   return text + "\n";
 }
 
+// `text` behind `line`, in as many lines as it needs.
+std::string wrapped(std::string line, const std::string& text) {
+  const std::size_t indent = line.size();
+  std::string lines;
+  std::istringstream words(text);
+  for (std::string word; words >> word; line += " " + word) {
+    if (line.size() + word.size() < chain_columns) continue;
+    lines += line + "\n";
+    line.assign(indent, ' ');
+  }
+  return lines + line + "\n";
+}
+
 }  // namespace
 
 std::string_view need_text(PartExperiment::Need need) {
@@ -59,20 +72,13 @@ std::string baseline_text(const Explanation& explanation) {
                      in_doubt ? ": too few to tell which parts are necessary (raise --branches or --budget)" : "");
 }
 
+std::string remedy_text(const std::string& remedy) { return remedy.empty() ? "" : wrapped("Remedy:", remedy); }
+
 std::string chain_text(const Explanation& explanation) {
   std::string text;
-  for (const Cause& cause : explanation.chain) {
-    std::string line = fmt::format("  {:>9} {}", instant_text(cause.at), text.empty() ? "  " : "->");
-    const std::size_t indent = line.size();
-    std::istringstream words(cause.text);
-    for (std::string word; words >> word; line += " " + word) {
-      if (line.size() + word.size() < chain_columns) continue;
-      text += line + "\n";
-      line.assign(indent, ' ');
-    }
-    text += line + "\n";
-  }
-  return text;
+  for (const Cause& cause : explanation.chain)
+    text += wrapped(fmt::format("  {:>9} {}", instant_text(cause.at), text.empty() ? "  " : "->"), cause.text);
+  return text + remedy_text(explanation.remedy);
 }
 
 std::string explanation_text(const Explanation& explanation) {

@@ -199,7 +199,7 @@ ExitCode run_hunt(const HuntOptions& options) {
   Result<harness::Options> plan = hunt_plan_of(options);
   if (!plan) return conclude_hunt(options, plan.error(), ExitCode::usage);
   // Before the first run: a user should not wait for a finding that cannot be written down.
-  if (!prepare_ci(options.ci)) return ExitCode::usage;
+  if (!prepare_ci(options.ci) || !std::ranges::all_of(plan->profiles, prepare_runs)) return ExitCode::usage;
   plan->inherited = harness::inherited_tally(hunt_folder_of(options), plan->profiles);
   for (const harness::Cause& cause : plan->inherited.causes)
     fmt::print(stderr, "{}/{}, which the last hunt found, still fails\n", hunt_folder_of(options), cause.folder);

@@ -122,13 +122,8 @@ class BugTester {
         seeds, jobs_, work,
         {.on_answer = [&](std::uint64_t,
                           const std::string& answer) { reports.push_back(harness::seed_report_from_json(answer)); },
-         .on_crash =
-             [&](std::uint64_t seed, std::string how) {
-               harness::SeedReport& report = reports.emplace_back();
-               report.seed = seed;
-               report.outcome = harness::SeedReport::Outcome::internal;
-               report.crash = std::move(how);
-             },
+         .on_crash = [&](std::uint64_t seed,
+                         std::string how) { reports.push_back(harness::report_of_crash(seed, std::move(how))); },
          .on_tick = [] {},
          // A known bug may well break an assertion. Without one, a broken assertion is news.
          .quiet = !scenario.bugs.empty()});

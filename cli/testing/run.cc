@@ -213,14 +213,7 @@ std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& in
   const bool started = harness::run_in_workers(
       input.seeds, jobs, work,
       {.on_answer = [&](std::uint64_t, const std::string& answer) { campaign.add(harness::seed_report_from_json(answer)); },
-       .on_crash =
-           [&](std::uint64_t seed, std::string how) {
-             harness::SeedReport report;
-             report.seed = seed;
-             report.outcome = harness::SeedReport::Outcome::internal;
-             report.crash = std::move(how);
-             campaign.add(std::move(report));
-           },
+       .on_crash = [&](std::uint64_t seed, std::string how) { campaign.add(harness::report_of_crash(seed, std::move(how))); },
        .on_tick =
            [&] {
              if (!options.live) progress.show(campaign.size(), campaign.violations());
@@ -381,6 +374,9 @@ ExitCode run(const RunOptions& options) {
   if (options.check_only) {
     for (const std::string& file : files) fmt::print("{}: a scenario\n", file);
     return ExitCode::ok;
+  }
+  for (const RunInput& input : *inputs) {
+    if (!prepare_runs(input.failure.scenario)) return ExitCode::usage;
   }
   if (!can_write_artifacts(options.out) || !prepare_ci(options.ci)) return ExitCode::usage;
   // The output for a folder has one form, however many files it has today.

@@ -124,6 +124,12 @@ Result<harness::Scenario> parse_scenario(const harness::System& system, const st
   return Error(Errc::invalid_argument, all);
 }
 
+bool prepare_runs(const harness::Scenario& scenario) {
+  const Result<> ready = scenario.system->prepare(scenario);
+  if (!ready) fmt::print(stderr, "{}: {}\n", scenario.name, ready.error().detail);
+  return ready.has_value();
+}
+
 Result<> add_bugs(harness::Scenario& scenario, std::span<const std::string> names) {
   const harness::Catalog& catalog = scenario.system->catalog();
   for (const std::string& name : names) {

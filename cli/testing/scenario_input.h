@@ -23,6 +23,9 @@ Result<harness::Scenario> parse_scenario(const harness::System& system, const st
 /// Adds the known bugs of these names to those of the scenario. Errors: invalid_argument, with a suggestion for an unknown name.
 Result<> add_bugs(harness::Scenario& scenario, std::span<const std::string> names);
 
+/// System::prepare(). Returns: false, after a message, if the scenario cannot be run.
+bool prepare_runs(const harness::Scenario& scenario);
+
 struct InputFile {
   std::string path;  // of a built-in scenario: where it is in the sources
   std::string text;

@@ -24,7 +24,7 @@ public class WordCount {
     var streams = new KafkaStreams(builder.build(), new StreamsConfig(Map.of(
         "bootstrap.servers", arguments.length > 0 ? arguments[0] : "127.0.0.1:9092",
         "application.id", "word-count",
-        "processing.guarantee", "exactly_once_v2",
+        "processing.guarantee", arguments.length > 1 ? arguments[1] : "exactly_once_v2",
         "default.key.serde", Serdes.StringSerde.class,
         "default.value.serde", Serdes.StringSerde.class)));
     Runtime.getRuntime().addShutdownHook(new Thread(streams::close));

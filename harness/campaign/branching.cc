@@ -49,10 +49,22 @@ bool fork_branch(std::size_t place, const SharedQueue& queue) {
   ::_exit(0);
 }
 
+bool run_branches_from_start(const Scenario& scenario, std::uint64_t seed, const Branching& branching, PoolEvents events) {
+  const auto work = [&](std::uint64_t place) {
+    RunOptions options = branching.options;
+    options.branch_points = {branching.branches[place]};
+    options.on_branch_point = [](std::size_t) { return true; };
+    return branching.answer(place, run_scenario(scenario, seed, options));
+  };
+  events.quiet = true;
+  return run_in_workers({0, branching.branches.size() - 1}, branching.jobs, work, events);
+}
+
 }  // namespace
 
 bool run_branches(const harness::Scenario& scenario, std::uint64_t seed, const Branching& branching, const PoolEvents& events) {
   if (branching.branches.empty()) return true;
+  if (!scenario.system->is_forkable(scenario)) return run_branches_from_start(scenario, seed, branching, events);
   SharedQueue queue;
   if (!queue.usable()) return false;
   const std::size_t trunks = std::clamp<std::size_t>(branching.jobs, 1, branching.branches.size());

@@ -35,7 +35,7 @@ void list_fields(const JsonFields& field, RunOutcome& it) {
 void list_fields(const JsonFields& field, Violation& it) {
   field("rule", it.rule)("subjects", it.subjects)("text", it.text)("from_ns", it.from)("at_ns", it.at);
   field("witness_times", it.witness_times)("root", it.root)("offset", it.offset)("witness", it.witness)("spans", it.spans);
-  field("interests", it.interests);
+  field("interests", it.interests)("remedy", it.remedy);
 }
 
 void list_fields(const JsonFields& field, RunRecord& it) {

@@ -52,4 +52,8 @@ Result<std::string> load_text(const std::filesystem::path& path, std::size_t byt
   return text;
 }
 
+Result<std::string> load_text_in(const std::string& folder, const std::string& name, std::size_t bytes) {
+  return load_text(std::filesystem::path(folder) / name, bytes);
+}
+
 }  // namespace faultline::harness

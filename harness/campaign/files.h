@@ -18,5 +18,7 @@ Result<> save_text(const std::filesystem::path& path, std::string_view content);
 
 /// The last `bytes` of the file, or all of a shorter one. Errors: io_error.
 Result<std::string> load_text(const std::filesystem::path& path, std::size_t bytes = 16 << 20);
+/// The same for a file that is named relative to `folder`, or by its whole path.
+Result<std::string> load_text_in(const std::string& folder, const std::string& name, std::size_t bytes);
 
 }  // namespace faultline::harness

@@ -83,6 +83,14 @@ std::string details_of(const harness::RunResult& result) {
   return text;
 }
 
+SeedReport report_of_crash(std::uint64_t seed, std::string how) {
+  SeedReport report;
+  report.seed = seed;
+  report.outcome = SeedReport::Outcome::internal;
+  report.crash = std::move(how);
+  return report;
+}
+
 SeedReport report_of(const harness::RunResult& result) {
   SeedReport report;
   report.seed = result.seed;

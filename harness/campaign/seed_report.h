@@ -38,6 +38,8 @@ struct SeedReport {
 };
 
 SeedReport report_of(const harness::RunResult& result);
+/// Of a seed whose worker has died.
+SeedReport report_of_crash(std::uint64_t seed, std::string how);
 
 std::string to_json(const SeedReport& report);
 /// Requires: made by to_json.

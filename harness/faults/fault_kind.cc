@@ -10,7 +10,7 @@ namespace {
 constexpr Range<Duration> span(Duration low, Duration high) { return {low, high}; }
 
 // In the order of FaultKind.
-constexpr std::array<FaultInfo, 36> table{{
+constexpr std::array<FaultInfo, 39> table{{
     {.kind = FaultKind::power_loss,
      .name = "power_loss",
      .what = "the machine loses power: what was not synced is kept, lost or torn, page by page",
@@ -21,7 +21,7 @@ constexpr std::array<FaultInfo, 36> table{{
      .restart_after = span(50ms, 1s)},
     {.kind = FaultKind::stop,
      .name = "stop",
-     .what = "the server is asked to stop in good order, and started again",
+     .what = "the server is asked to stop in good order (a program gets SIGTERM), and is started again",
      .restart_after = span(50ms, 1s)},
     {.kind = FaultKind::wipe,
      .name = "wipe",
@@ -157,6 +157,14 @@ constexpr std::array<FaultInfo, 36> table{{
      .lasts = span(1s, 20s),
      .ppm = Range<std::int64_t>{-100'000, 100'000}},
     {.kind = FaultKind::clock_freeze, .name = "clock_freeze", .what = "the node's clocks stand still", .lasts = span(100ms, 5s)},
+    {.kind = FaultKind::lost_response, .name = "lost_response", .what = "a program's connection breaks in place of one response"},
+    {.kind = FaultKind::late_response,
+     .name = "late_response",
+     .what = "one response to a program is late, and so are those behind it",
+     .latency = span(1s, 65s)},
+    {.kind = FaultKind::error_response,
+     .name = "error_response",
+     .what = "a program gets a retriable error for a request that was carried out"},
 }};
 
 }  // namespace
@@ -177,6 +185,8 @@ EnumNames<FaultKind> names_of(FaultKind) {
   }();
   return names;
 }
+
+bool needs_system(FaultKind kind) { return kind == FaultKind::stop || kind == FaultKind::rename_host || strikes_response(kind); }
 
 bool destroys_data(FaultKind kind) {
   return kind == FaultKind::wipe || (kind >= FaultKind::bit_rot && kind <= FaultKind::lying_flush);

@@ -57,6 +57,10 @@ enum class FaultKind : std::uint8_t {
   clock_step,
   clock_drift,
   clock_freeze,
+  // the responses that an unmodified program gets
+  lost_response,
+  late_response,
+  error_response,
 };
 
 /// What a fault does to what, in one line of the reference.
@@ -81,6 +85,10 @@ struct FaultInfo {
 std::span<const FaultInfo> fault_infos();
 const FaultInfo& info_of(FaultKind kind);
 EnumNames<FaultKind> names_of(FaultKind);
+
+/// Whether only Deployment::on_fault() can carry it out.
+bool needs_system(FaultKind kind);
+inline bool strikes_response(FaultKind kind) { return kind >= FaultKind::lost_response; }
 
 /// Whether it takes what a server has synced, behind its back.
 bool destroys_data(FaultKind kind);

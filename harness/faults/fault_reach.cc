@@ -47,7 +47,10 @@ std::string no_such_node(const std::string& word) {
 std::optional<Miss> miss_of_node(const Topology& topology, FaultKind kind, const std::string& node) {
   const NodeSpan struck = nodes_meant_by(topology, node);
   if (struck.empty()) return Miss{"node", no_such_node(node)};
-  if (is_among(topology.clients, struck.front()) && !strikes_clients(kind)) {
+  const bool is_program = is_among(topology.programs, struck.front());
+  if (strikes_response(kind) && !is_program)
+    return Miss{"node", "'" + std::string(info_of(kind).name) + "' strikes programs only: say node = \"clients\""};
+  if (is_among(topology.clients, struck.front()) && !strikes_clients(kind) && !(is_program && kind == FaultKind::stop)) {
     return Miss{"node", "'" + std::string(info_of(kind).name) +
                             "' strikes servers only: clients have no disk, no address and are not asked to stop"};
   }
@@ -114,14 +117,16 @@ std::optional<Miss> miss_of_path(const Topology& topology, const std::string& pa
 
 std::optional<Miss> miss_of(const System& system, const Topology& topology, FaultKind kind, const FaultParameters& fault) {
   const FaultInfo& info = info_of(kind);
-  if ((kind == FaultKind::stop || kind == FaultKind::rename_host) && std::ranges::count(topology.own_faults, kind) == 0)
-    return Miss{"kind", "'" + std::string(info.name) + "' needs the help of the system under test, and this one offers none"};
+  if (needs_system(kind) && std::ranges::count(topology.own_faults, kind) == 0)
+    return Miss{"kind",
+                "'" + std::string(info.name) + "' needs the help of the system under test, which offers none in this scenario"};
   if (std::optional<Miss> found = miss_of_values(fault)) return found;
   if (!info.takes_node) return std::nullopt;
   const Probe* probe = fault.node == actor ? system.catalog().find_probe(fault.when) : nullptr;
-  if (std::optional<Miss> found = miss_of_node(topology, kind, probe != nullptr && probe->on_client ? "clients" : fault.node))
-    return found;
-  if (info.takes_peer) return miss_of_peer(topology, fault);
+  FaultParameters aimed = fault;
+  if (probe != nullptr && probe->on_client) aimed.node = "clients";
+  if (std::optional<Miss> found = miss_of_node(topology, kind, aimed.node)) return found;
+  if (info.takes_peer) return miss_of_peer(topology, aimed);
   return info.takes_path ? miss_of_path(topology, fault.path) : std::nullopt;
 }
 

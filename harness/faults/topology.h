@@ -40,7 +40,8 @@ struct Topology {
   std::vector<NodeSet> sets{};          // "servers", "all servers" and "clients" are always there
   NodeNames usual_victims{};            // a fault that names no node strikes one of them; none: any server
   NodeNames internal{};                 // servers to which no client connects
-  std::vector<FaultKind> own_faults{};  // of `stop` and `rename_host`, those that Deployment::on_fault() carries out
+  NodeNames programs{};                 // clients that are unmodified programs: they take `stop`, and the faults of responses
+  std::vector<FaultKind> own_faults{};  // those that Deployment::on_fault() carries out (needs_system())
   /// Paths of the files that servers may have, with 0 for any number. A fault's `path` must match one. None: any path.
   std::vector<std::string> files{};
 };

@@ -39,6 +39,9 @@ std::string verb_of(const FaultSpec& fault) {
     case FaultKind::clock_step: return "had its wall clock moved by " + in_seconds(fault.by->low);
     case FaultKind::clock_drift: return fmt::format("had a clock that was off by {} ppm", fault.ppm->low);
     case FaultKind::clock_freeze: return "had a frozen clock";
+    case FaultKind::lost_response: return "lost its connection in place of a response";
+    case FaultKind::late_response: return "had a response delayed by " + in_seconds(fault.latency->low);
+    case FaultKind::error_response: return "was given a retriable error in place of a response";
     default: return "had a disk with " + spoken(info_of(fault.kind).name) + "s";
   }
 }

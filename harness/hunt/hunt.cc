@@ -46,8 +46,10 @@ class Hunt {
     for (const harness::Scenario& profile : options.profiles) {
       profiles_.push_back({&profile, Corpus(options.corpus, profile)});
       tally_.states.insert(profiles_.back().corpus.states().begin(), profiles_.back().corpus.states().end());
+      for (const Probe* probe : profile.system->catalog().probes) {
+        if (profile.system->can_reach(*probe, profile)) tally_.probes[std::string(probe->name)];
+      }
     }
-    for (const Probe* probe : options.profiles.front().system->catalog().probes) tally_.probes[std::string(probe->name)];
     // A hunt that goes on from a corpus must not repeat the one that made it.
     random_ = RandomSource(options.seed).child(std::to_string(options.shard)).stream(std::to_string(tally_.states.size()));
   }

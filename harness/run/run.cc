@@ -132,7 +132,8 @@ bool Run::begin(Deployment& deployment) {
   }
   nemesis_.emplace(world, scenario, seed, topology, nodes_, deployment, options_.on_strike);
   if (options_.on_built) options_.on_built(world, deployment);
-  return deployment.set_up();
+  is_set_up_ = deployment.set_up();
+  return is_set_up_;
 }
 
 void Run::work() {
@@ -220,6 +221,8 @@ void Run::measure_faults() {
 }
 
 RunResult Run::conclude() {
+  if (!is_set_up_ && deployment_ != nullptr && broken_.empty())
+    report({.anomaly = std::string(checkers::anomaly::vacuous), .sentence = "the system did not become ready"});
   for (auto& [rank, rule] : broken_) {
     std::ranges::move(rule.counts, std::back_inserter(result.counts));
     std::ranges::move(rule.findings, std::back_inserter(result.findings));

@@ -127,6 +127,7 @@ class Run {
   Time began_{};
   Time settled_ = no_deadline;
   bool is_watched_ = false;  // from the start of the workload to the audit
+  bool is_set_up_ = false;
   bool is_over_ = false;
 };
 

@@ -124,6 +124,7 @@ class ScenarioChecker {
     }
     const Probe* probe = catalog_.find_probe(fault.when);
     if (probe == nullptr) return problems_.add(path + ".when", unknown_word("probe", fault.when, names_in(catalog_.probes)));
+    if (!scenario_.system->can_reach(*probe, scenario_)) problems_.add(path + ".when", "no node of this scenario can reach it");
     if (fault.node == subject && !probe->has_subject) problems_.add(path + ".node", "'" + fault.when + "' has no subject");
     if (const NodeRole* role = find_role(topology_, fault.node); role != nullptr && role->awaited)
       problems_.add(path + ".node", "a fault waits for it or for 'when', not for both");

@@ -120,6 +120,7 @@ reports::Explanation explain(const Scenario& drawn, std::uint64_t seed, const Ru
   const Violation& violation = *record.violation_of(signature.rule);
   reports::Explanation explanation;
   explanation.rule = signature.rule;
+  explanation.remedy = violation.remedy;
   explanation.chain = causal_chain(record.events, violation);
   if (budget <= Duration{}) return explanation;
 

@@ -72,6 +72,7 @@ Result<Recorded> record_failure(const Failure& failure) {
 
 Result<Failure> investigate(Failure failure, const InvestigateOptions& options) {
   const auto started = std::chrono::steady_clock::now();
+  TRY(failure.scenario.system->prepare(failure.scenario));
   Duration budget = options.budget;
   if (options.shrinking == Shrinking::to_the_end || (options.shrinking == Shrinking::within_budget && budget > Duration{})) {
     const Result<Shrunk> shrunk = shrink_failure(failure, options);

@@ -37,6 +37,7 @@ struct Violation {
   std::vector<Time> witness_times{};  // when the operations of its witness ended
   std::optional<RunEvent> root{};     // the first rule that broke before it on the same subject
   // The system under test may add the following.
+  std::string remedy{};                  // the usual one, if the finding looks like a known mistake
   std::optional<std::int64_t> offset{};  // of the item that it is about; the chain follows the steps of that item
   std::vector<RunEvent> witness{};       // operations of clients, which the chain tells in any case
   std::vector<WitnessSpan> spans{};

@@ -110,6 +110,7 @@ std::string page_html(const Summary& summary, const Diagram& diagram) {
                      {"sentence", summary.sentence.ends_with(summary.headline) ? "" : shown(summary.sentence)},
                      {"caveat", shown(summary.caveat)},
                      {"chain", chain_html(summary.explanation, diagram)},
+                     {"remedy", shown(summary.explanation.remedy)},
                      {"promise", shown(summary.promise)},
                      {"source", shown(summary.source)},
                      {"mistakes", list_items(summary.mistakes)},

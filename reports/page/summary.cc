@@ -17,8 +17,10 @@ void set_finding(Summary& summary, const checkers::Finding& finding, const check
   summary.source = rule.source;
   const std::vector<Cause>& chain = summary.explanation.chain;
   constexpr std::size_t max_headline_bytes = 120;
-  const bool is_short = !chain.empty() && chain.back().text.size() <= max_headline_bytes;
-  summary.headline = is_short ? chain.back().text : "A promise is broken: “" + summary.promise + "”";
+  std::string told = chain.empty() ? "" : chain.back().text;
+  // The finding about a program is the harm, a colon, and its story.
+  if (rule.checker == "program") told.resize(std::min(told.size(), told.find(": it ")));
+  summary.headline = !told.empty() && told.size() <= max_headline_bytes ? told : "A promise is broken: “" + summary.promise + "”";
 }
 
 void set_harm(Summary& summary, const checkers::Harm& harm, const std::optional<checkers::Harm>& as_found) {

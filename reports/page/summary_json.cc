@@ -29,7 +29,7 @@ void list_fields(const JsonFields& field, Outlook& it) { field("at_ns", it.at)("
 void list_fields(const JsonFields& field, Decision& it) { field("from_ns", it.from)("until_ns", it.until); }
 void list_fields(const JsonFields& field, Explanation& it) {
   field("rule", it.rule)("chain", it.chain)("parts", it.parts)("curve", it.curve)("decided", it.decided);
-  field("whole", it.whole)("runs", it.runs)("complete", it.complete);
+  field("whole", it.whole)("runs", it.runs)("complete", it.complete)("remedy", it.remedy);
 }
 void list_fields(const JsonFields& field, Summary& it) {
   field("name", it.name)("verdict", it.verdict)("anomaly", it.anomaly)("headline", it.headline)("sentence", it.sentence);

@@ -35,3 +35,8 @@ foreach(name report_program report_page)
     COMMAND ${FAULTLINE_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py $<TARGET_FILE:faultline> ${PROJECT_SOURCE_DIR})
   set_tests_properties(${name} PROPERTIES LABELS program TIMEOUT 300)
 endforeach()
+
+add_test(NAME app_program
+  COMMAND ${FAULTLINE_PYTHON} -B ${PROJECT_SOURCE_DIR}/tests/applications/app_program.py $<TARGET_FILE:faultline>)
+# In real time it takes port 9092.
+set_tests_properties(app_program PROPERTIES LABELS program RESOURCE_LOCK port_9092 COST 300)

@@ -32,6 +32,8 @@ def run_test(test, system, program, folder):
     data = folder / "cluster"
     data.mkdir(parents=True)
     try:
+        if not test.nodes:
+            return PASSED, test.run(program, folder)
         with contextlib.closing(make_cluster(system, program, data, test)) as cluster:
             cluster.start()
             cluster.wait_until_all_answer()
@@ -66,7 +68,7 @@ def renew_verdict(name, system, program):
 
 
 def is_due(name, system, options):
-    if options.table or options.only not in (None, system):
+    if options.table or options.only not in (None, system) or (system == "kafka" and not TESTS[name].nodes):
         return False
     outcome = verdict(name, system)["outcome"]
     if options.resume:

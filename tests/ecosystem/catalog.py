@@ -4,8 +4,9 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 
+from applications import runtimes
 from bench.versus.clusters import NODES
-from ecosystem import admin_tools, clients, frameworks, streams, suites, system_tests
+from ecosystem import admin_tools, applications, clients, frameworks, streams, suites, system_tests
 from ecosystem.differential import compare
 
 
@@ -14,7 +15,7 @@ class EcosystemTest:
     run: Callable
     checks: str
     settings: tuple = ()  # of the brokers, the same for both systems
-    nodes: tuple = NODES
+    nodes: tuple = NODES  # none: the test gets the program and a folder, and does not run on Apache Kafka
 
 
 TESTS = {
@@ -100,4 +101,16 @@ TESTS = {
     "spark": EcosystemTest(
         frameworks.spark,
         f"Spark {frameworks.SPARK} writes a topic and copies it, as a batch and as a stream"),
+    "app-go": EcosystemTest(
+        partial(applications.find_mistake, runtimes.go),
+        "`faultline app` finds the mistake in `examples/applications/go`, and its seeds repeat", nodes=()),
+    "app-node": EcosystemTest(
+        partial(applications.find_mistake, runtimes.node),
+        "`faultline app` finds the mistake in `examples/applications/node`, and its seeds repeat", nodes=()),
+    "app-java": EcosystemTest(
+        partial(applications.find_mistake, runtimes.java),
+        "`faultline app` finds the mistake in `examples/applications/java`, and its seeds repeat", nodes=()),
+    "app-streams": EcosystemTest(
+        applications.word_count,
+        "under `faultline app`, `examples/word-count` holds with exactly_once_v2, and counts twice without", nodes=()),
 }

@@ -1,8 +1,9 @@
-faultline_component(kafka harness/systems/kafka SUBFOLDERS . spec workloads monitors explain property
-  COLD explain/*.cc property/*.cc
+faultline_component(kafka harness/systems/kafka SUBFOLDERS . spec workloads monitors explain property programs
+  COLD system.cc explain/*.cc programs/*.cc property/*.cc
     spec/checks.cc spec/draw.cc spec/group_checks.cc spec/hunting.cc spec/keys.cc spec/property_bounds.cc spec/shrinking.cc
-  DEPS harness campaign property invariants log_checker protocol log client node server capture page reports formats checkers
-  PRIVATE_LIBS fmt::fmt)
+  DEPS harness campaign property invariants log_checker protocol log client node server
+    capture page reports formats checkers process
+  PRIVATE_LIBS fmt::fmt PkgConfig::re2)
 
 # The rows of built_in_scenarios(). Its source is a unit of its own, so that a changed scenario recompiles nothing else.
 set(folder ${PROJECT_SOURCE_DIR}/scenarios)
@@ -20,3 +21,4 @@ file(CONFIGURE OUTPUT generated/scenarios.inc CONTENT "@rows@" @ONLY)
 set_source_files_properties(built_in_scenarios.cc PROPERTIES
   SKIP_UNITY_BUILD_INCLUSION ON INCLUDE_DIRECTORIES ${CMAKE_CURRENT_BINARY_DIR}/generated)
 faultline_fuzzer(scenario_toml ${PROJECT_SOURCE_DIR}/tests/fuzz/scenario_toml.cc DEPS kafka)
+faultline_fuzzer(program_bytes ${PROJECT_SOURCE_DIR}/tests/fuzz/program_bytes.cc DEPS kafka SEEDS fuzz/protocol_requests)

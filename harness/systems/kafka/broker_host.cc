@@ -157,6 +157,10 @@ void BrokerHost::stop(Duration restart_after) {
   stop_->set();
 }
 
+std::string BrokerHost::address() const {
+  return state_.spec.programs.empty() ? name() + ".at-" + std::to_string(moves_) : address_for_program(state_.scenario, name());
+}
+
 void BrokerHost::move() {
   ++moves_;
   state_.world.rename_hosts(node_, hosts());

@@ -49,7 +49,7 @@ class BrokerHost {
   const std::string& name() const { return server_.name; }
   std::int32_t node_id() const { return server_.config.node_id; }
   /// The names under which the machine can be reached: the one that never changes, and its present address.
-  std::vector<std::string> hosts() const { return {name(), address()}; }
+  std::vector<std::string> hosts() const { return name() == address() ? std::vector{name()} : std::vector{name(), address()}; }
   void set_node(sim::NodeId node) { node_ = node; }
   sim::NodeId node() const { return node_; }
   std::uint64_t starts() const { return incarnation_; }
@@ -59,7 +59,7 @@ class BrokerHost {
   Broker* broker() const { return broker_ != nullptr && state_.world.is_running(node_) ? broker_ : nullptr; }
 
  private:
-  std::string address() const { return name() + ".at-" + std::to_string(moves_); }
+  std::string address() const;
   Result<> format(Env& env);
   Result<> serve(Env& env, Event& stop);
   void judge_end(const Error& error);

@@ -28,6 +28,9 @@ bool is_broker(const std::string& name);
 /// The node id of a server: N of broker-N or controller-N.
 std::int32_t server_id(const std::string& name);
 
+/// The name under which a server of a scenario with a [[program]] is advertised.
+std::string address_for_program(const Scenario& scenario, const std::string& server);
+
 /// Whether there is more than one process.
 bool is_cluster(const Scenario& scenario);
 

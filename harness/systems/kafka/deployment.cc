@@ -24,7 +24,6 @@
 #include "harness/systems/kafka/monitors/transaction_monitor.h"
 #include "harness/systems/kafka/sole_topic.h"
 #include "harness/systems/kafka/spec/targets.h"
-#include "harness/systems/kafka/system.h"
 #include "harness/systems/kafka/workloads/admin_load.h"
 #include "harness/systems/kafka/workloads/consumer_load.h"
 #include "harness/systems/kafka/workloads/group_load.h"
@@ -174,6 +173,8 @@ class ClusterDeployment final : public KafkaDeployment {
                    .clients_finished = clients_finished_,
                    .clients_achieved = clients_achieved_});
   }
+
+  void report_surprises() override { harness::report_surprises(state_); }
 
   NodeNames resolve(std::string_view role) const override {
     const Target target = *parse_target(role);
@@ -398,6 +399,6 @@ class ClusterDeployment final : public KafkaDeployment {
 
 }  // namespace
 
-std::unique_ptr<Deployment> KafkaSystem::deploy(Run& run) const { return std::make_unique<ClusterDeployment>(run); }
+std::unique_ptr<KafkaDeployment> deploy_cluster(Run& run) { return std::make_unique<ClusterDeployment>(run); }
 
 }  // namespace faultline::harness

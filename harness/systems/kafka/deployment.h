@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 
 #include "harness/run/run.h"
 #include "harness/systems/kafka/spec/property_bounds.h"
@@ -20,9 +21,15 @@ class KafkaDeployment : public Deployment {
   /// Requires: it is that of a scenario of Kafka.
   static KafkaDeployment& of(Deployment& deployment) { return dynamic_cast<KafkaDeployment&>(deployment); }
 
+  /// Reports the errors of servers that no fault explains. check() does that too.
+  virtual void report_surprises() = 0;
+
   BrokerOn broker_on;
   /// Told at the end what was measured for each [[property]]. May be null.
   OnSamples on_samples;
 };
+
+/// The servers of a scenario, and our own clients.
+std::unique_ptr<KafkaDeployment> deploy_cluster(Run& run);
 
 }  // namespace faultline::harness

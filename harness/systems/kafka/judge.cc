@@ -79,6 +79,17 @@ checkers::Verdict seen_inside(RunState& state) {
 
 }  // namespace
 
+void report_surprises(const RunState& state) {
+  Run& run = state.run;
+  for (const Surprise& surprise : state.surprises) {
+    const Time at = run.since_begin(surprise.at);
+    run.report({.anomaly = std::string(anomaly::surprise),
+                .sentence = say("{}: {}", surprise.node, surprise.what),
+                .seen = checkers::Sighting{after(at, -RunState::sighting_background), at},
+                .variant = surprise.variant});
+  }
+}
+
 void judge(RunState& state, const Evidence& evidence) {
   Run& run = state.run;
   RunResult& result = run.result;
@@ -101,13 +112,7 @@ void judge(RunState& state, const Evidence& evidence) {
                 .seen = checkers::Sighting{run.since_begin(evidence.proof.from), run.since_begin(evidence.proof.at)},
                 .variant = missing.variant});
   }
-  for (const Surprise& surprise : state.surprises) {
-    const Time at = run.since_begin(surprise.at);
-    run.report({.anomaly = std::string(anomaly::surprise),
-                .sentence = say("{}: {}", surprise.node, surprise.what),
-                .seen = checkers::Sighting{after(at, -RunState::sighting_background), at},
-                .variant = surprise.variant});
-  }
+  report_surprises(state);
   const auto too_little = [&](checkers::Sentence what) {
     run.report({.anomaly = std::string(anomaly::vacuous), .sentence = std::move(what)});
   };

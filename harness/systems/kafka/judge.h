@@ -21,5 +21,7 @@ struct Evidence {
 
 /// Reports all findings to the run, and gives its result the history, which it takes out of `state`.
 void judge(RunState& state, const Evidence& evidence);
+/// The part of it that reports `state.surprises`.
+void report_surprises(const RunState& state);
 
 }  // namespace faultline::harness

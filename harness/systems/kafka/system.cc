@@ -5,21 +5,56 @@
 #include "broker/catalog/catalog.h"
 #include "harness/systems/kafka/built_in_scenarios.h"
 #include "harness/systems/kafka/explain/explainer.h"
+#include "harness/systems/kafka/programs/diagnosis.h"
+#include "harness/systems/kafka/programs/oracle.h"
+#include "harness/systems/kafka/programs/programs.h"
+#include "harness/systems/kafka/programs/request_probes.h"
 #include "harness/systems/kafka/spec/spec.h"
 
 namespace faultline::harness {
 
+namespace {
+
+std::vector<const Probe*> kafka_probes() {
+  std::vector<const Probe*> probes(broker_probes().begin(), broker_probes().end());
+  for (const RequestProbes& request : request_probes()) probes.insert(probes.end(), {&request.before, &request.after});
+  return probes;
+}
+
+}  // namespace
+
 KafkaSystem::KafkaSystem()
     : System({.bugs = {broker_bugs().begin(), broker_bugs().end()},
-              .probes = {broker_probes().begin(), broker_probes().end()},
+              .probes = kafka_probes(),
+              .rules = {program_rules::all().begin(), program_rules::all().end()},
               .scenarios = {built_in_scenarios().begin(), built_in_scenarios().end()},
               .setting_names = {{"unclean.leader.election.enable=true", "unclean election"}}}) {}
+
+std::unique_ptr<Deployment> KafkaSystem::deploy(Run& run) const {
+  if (program_of(run.scenario) == nullptr) return deploy_cluster(run);
+  return deploy_program(run, deploy_cluster(run));
+}
+
+bool KafkaSystem::can_reach(const Probe& probe, const Scenario& scenario) const {
+  return !probe.on_client || is_request_probe(probe) == (program_of(scenario) != nullptr);
+}
+
+Result<> KafkaSystem::prepare(const Scenario& scenario) const {
+  if (program_of(scenario) == nullptr) return {};
+  const Result<Observation>& oracle = oracle_of(harness::draw(scenario, oracle_seed).scenario);
+  return oracle ? Result<>() : oracle.error();
+}
+
+bool KafkaSystem::is_forkable(const Scenario& scenario) const { return program_of(scenario) == nullptr; }
 
 Spec KafkaSystem::default_spec() const { return Spec(KafkaSpec()); }
 
 std::vector<std::string> KafkaSystem::settings_in_words(const Scenario& drawn) const {
   const KafkaSpec& spec = spec_of(drawn);
   std::vector<std::string> settings{fmt::format("brokers={}", spec.cluster.brokers.low)};
+  if (const Program* program = program_of(drawn))
+    settings.insert(settings.begin(),
+                    {fmt::format("{}", fmt::join(program->command, " ")), std::string(name_of(program->guarantee))});
   for (const auto& [key, value] : spec.cluster.config) settings.push_back(key + "=" + value.text);
   for (const Topic& topic : spec.topics) {
     for (const auto& [key, value] : topic.config) settings.push_back(topic.name + ": " + key + "=" + value.text);

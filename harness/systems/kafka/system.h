@@ -2,6 +2,7 @@
 //
 //   spec/        its tables of a scenario's file: keys, checks, drawing, shrinking
 //   workloads/   the clients
+//   programs/    an unmodified application as the client
 //   monitors/    invariants, from the inside of the servers
 //   explain/     events for causal chains, and the panels of the page
 #pragma once
@@ -20,6 +21,10 @@ class KafkaSystem : public System {
   Spec default_spec() const override;
   void check(const Scenario& scenario, Problems& problems) const override;
   void draw(DrawnScenario& drawn) const override;
+
+  bool can_reach(const Probe& probe, const Scenario& scenario) const override;
+  Result<> prepare(const Scenario& scenario) const override;
+  bool is_forkable(const Scenario& scenario) const override;
 
   std::vector<Division> divisions() const override;
   std::vector<std::string> needs(const Scenario& scenario) const override;

@@ -84,8 +84,13 @@ class KafkaDecoder {
 
   Result<Content> request(const Slice& frame) {
     codec::Reader reader(frame);
-    const protocol::RequestHeader header = TRY(protocol::decode_request_header(reader));
+    protocol::RequestHeader header = TRY(protocol::decode_request_header(reader));
+    // A client that is newer than the broker begins with a version of ApiVersions that is answered in version 0.
+    const bool is_known = protocol::api_info(header.api_key).has(header.api_version);
+    if (!is_known) header.api_version = 0;
     requests_[header.correlation_id] = header;
+    if (!is_known)
+      return Content{.kind = "ApiVersions", .text = "request, in a version that the broker does not know", .routine = true};
     return kafka_content(to_string(header.api_key),
                          "request, " + printed_body(protocol::request_of(header.api_key), header, reader), topics_);
   }

@@ -9,6 +9,7 @@
 #include "harness/systems/kafka/explain/explainer.h"
 #include "harness/systems/kafka/explain/property_plot.h"
 #include "harness/systems/kafka/explain/subjects.h"
+#include "harness/systems/kafka/programs/programs.h"
 #include "reports/finding.h"
 
 namespace faultline::harness {
@@ -49,10 +50,13 @@ DiagramSources KafkaExplainer::add_diagram_sources(RunOptions& options, const Sc
     observer->attach(world, KafkaDeployment::of(deployment).broker_on);
     KafkaDeployment::of(deployment).on_samples = plot;
   };
-  const auto fill = [observer, plots, chain = explanation.chain](reports::Diagram& diagram, const RunResult& run,
-                                                                 const checkers::Finding& finding) {
+  const auto fill = [observer, plots, &record, chain = explanation.chain](reports::Diagram& diagram, const RunResult& run,
+                                                                          const checkers::Finding& finding) {
     diagram.plots = std::move(*plots);
     std::move(*observer).add_to(diagram);
+    for (const RunEvent& event : record.events) {
+      if (event.is_about(about_program())) diagram.marks.push_back({.at = event.at, .lane = event.node, .text = event.text});
+    }
     const bool in_chain = std::ranges::count(chain, diagram.log.name, &reports::Cause::subject) > 0;
     if (finding.subject.partition || diagram.log.quorum || in_chain) diagram.subject = diagram.log.name;
     if (const std::int64_t offset = reports::record_of(finding, run.history); offset != checkers::no_offset)

@@ -4,6 +4,7 @@
 
 #include "broker/config/broker_config.h"
 #include "broker/config/topic_config.h"
+#include "harness/systems/kafka/programs/programs.h"
 #include "harness/systems/kafka/spec/group_checks.h"
 #include "harness/systems/kafka/spec/property_bounds.h"
 #include "harness/systems/kafka/spec/targets.h"
@@ -25,7 +26,7 @@ class SpecChecker {
 
   void run() {
     bool nodes_are_known = shape_is_known_ && topics_are_known_ && problems_.each_was_read("topic", "partitions");
-    for (const std::string_view kind : {"producer", "consumer", "admin", "group", "pipeline"})
+    for (const std::string_view kind : {"producer", "consumer", "admin", "group", "pipeline", "program"})
       nodes_are_known = nodes_are_known && problems_.each_was_read(kind, "name") && problems_.each_was_read(kind, "count");
     problems_.nodes_are_unknown = !nodes_are_known;
     check_names();
@@ -36,6 +37,7 @@ class SpecChecker {
     check_clients("group", spec_.groups);
     check_clients("pipeline", spec_.pipelines);
     if (topics_are_known_) check_groups(scenario_, problems_);
+    check_programs(scenario_, problems_);
     check_forbidden();
     check_liveness();
     check_recreation();
@@ -66,6 +68,7 @@ class SpecChecker {
     check("admin", spec_.admins);
     check("group", spec_.groups);
     check("pipeline", spec_.pipelines);
+    check("program", spec_.programs);
   }
 
   // Which record of a key is the last can be told only if none is appended twice or lost.

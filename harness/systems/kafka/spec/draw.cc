@@ -20,6 +20,8 @@ class SpecDrawing {
     draw_shape();
     draw_core_kind();
     draw_knobs();
+    // The monitors know only the records of our own clients.
+    if (!spec_.programs.empty()) spec_.checks.invariants = false;
   }
 
  private:

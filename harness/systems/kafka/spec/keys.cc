@@ -239,6 +239,7 @@ void describe(Fields& fields, KafkaSpec& spec) {
   fields.add("admin", spec.admins);
   fields.add("group", spec.groups);
   fields.add("pipeline", spec.pipelines);
+  fields.add("program", spec.programs);
   fields.add("checks", spec.checks);
   fields.add("property", spec.properties, fixed);
   fields.add("liveness", spec.liveness);

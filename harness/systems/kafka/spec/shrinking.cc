@@ -63,6 +63,7 @@ Scenario without_clients(Scenario scenario, const std::vector<bool>& out) {
   reduce(spec_of(scenario).admins);
   reduce(spec_of(scenario).groups);
   reduce(spec_of(scenario).pipelines);
+  reduce(spec_of(scenario).programs);
   numbers.rename_nodes(scenario);
   return scenario;
 }
@@ -149,6 +150,9 @@ std::vector<Division> KafkaSystem::divisions() const {
 bool KafkaSystem::may_shrink_to(const Scenario& smaller, const Scenario& scenario, std::string_view rule) const {
   const KafkaSpec& small = spec_of(smaller);
   const KafkaSpec& large = spec_of(scenario);
+  // Each other setup of a program would need an oracle of its own.
+  if (!large.programs.empty())
+    return small.programs == large.programs && small.topics == large.topics && small.cluster == large.cluster;
   // A bound is promised of one cluster under one load: with a single broker no failover is quick.
   const bool has_same_setup =
       small.cluster == large.cluster && small.producers == large.producers && small.pipelines == large.pipelines;
@@ -169,6 +173,7 @@ void KafkaSystem::drop_requirements(Scenario& scenario) const {
 
 std::vector<std::string> KafkaSystem::needs(const Scenario& scenario) const {
   std::vector<std::string> needs;
+  if (!spec_of(scenario).programs.empty()) return needs;
   add_clients(needs, "producer", spec_of(scenario).producers);
   add_clients(needs, "consumer", spec_of(scenario).consumers);
   add_clients(needs, "admin", spec_of(scenario).admins);

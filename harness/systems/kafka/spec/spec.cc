@@ -63,6 +63,7 @@ std::vector<std::string> client_names(const Scenario& scenario) {
   add(spec_of(scenario).admins);
   add(spec_of(scenario).groups);
   add(spec_of(scenario).pipelines);
+  add(spec_of(scenario).programs);
   return names;
 }
 

@@ -12,6 +12,7 @@
 #include "checkers/verdict.h"
 #include "harness/scenario/scenario.h"
 #include "harness/systems/kafka/spec/groups.h"
+#include "harness/systems/kafka/spec/program.h"
 
 namespace faultline::harness {
 
@@ -177,6 +178,7 @@ struct KafkaSpec {
   std::vector<Admin> admins;
   std::vector<Group> groups;
   std::vector<Pipeline> pipelines;
+  std::vector<Program> programs;
   Named<Knob> knobs;
   Checks checks;
   std::vector<Property> properties;

@@ -100,6 +100,12 @@ Topology KafkaSystem::topology(const Scenario& scenario) const {
                     .internal = spec_of(scenario).cluster.dedicated_controllers.low ? voters : NodeNames(),
                     .own_faults = {FaultKind::stop, FaultKind::rename_host},
                     .files = server_files(scenario)};
+  if (!spec_of(scenario).programs.empty()) {
+    topology.programs = topology.clients;
+    topology.sets.push_back({"all programs", topology.programs, true});
+    // A program resolves the names that its machine knew at its start, so no broker can get a new one.
+    topology.own_faults = {FaultKind::stop, FaultKind::lost_response, FaultKind::late_response, FaultKind::error_response};
+  }
   for (const Members* group : groups_of(scenario)) {
     NodeSet& members = topology.sets.emplace_back(NodeSet{"member of " + group->name, {}});
     for (std::int64_t i = 0; i < group->count; ++i) members.nodes.push_back(group->name + "-" + std::to_string(i));

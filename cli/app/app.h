@@ -1,0 +1,34 @@
+// `faultline app`: tests an unmodified Kafka application under faults. harness/systems/kafka/programs does the work.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "cli/common/ci_output.h"
+#include "harness/systems/kafka/spec/program.h"
+#include "reports/exit_code.h"
+
+namespace faultline::cli {
+
+struct AppOptions {
+  std::string program;  // Faultline itself, as it was called
+  harness::Program tested;
+  std::string guarantee = "at-least-once";
+  std::int64_t input_time_ns = Duration(harness::Program().input_time).count();
+  std::int64_t partitions = 3;
+  std::vector<std::string> environment;  // NAME=VALUE
+  std::vector<std::string> topics;       // that it needs besides those that it reads and writes
+  std::vector<std::string> faults;       // kinds; empty: all
+  std::int64_t budget_ns = Duration(1min).count();
+  std::uint64_t runs = UINT64_MAX;
+  unsigned jobs = 0;  // 0: one per core
+  std::string out = "app-report";
+  std::string save;
+  bool json = false;
+  CiOptions ci;
+};
+
+ExitCode test_app(const AppOptions& options);
+
+}  // namespace faultline::cli

@@ -1,0 +1,73 @@
+#include "cli/app/options.h"
+
+#include <CLI/CLI.hpp>
+
+#include "cli/app/app.h"
+#include "harness/systems/kafka/programs/fault_plan.h"
+
+namespace faultline::cli {
+
+void add_app_command(CLI::App& app, CommandLine& line) {
+  auto& options = line.keep<AppOptions>();
+  options.program = line.program;
+  harness::Program& tested = options.tested;
+  CLI::App* sub = app.add_subcommand("app", "Test your own Kafka application, unmodified: does it lose or duplicate records?");
+  const auto add_list = [&](const char* name, std::vector<std::string>& list, const char* type, const std::string& help) {
+    return sub->add_option(name, list, help)->type_name(type)->delimiter(',')->allow_extra_args(false);
+  };
+  sub->add_option("COMMAND", tested.command, "After --: the program and its arguments")->required()->type_name("");
+  add_list("--reads", tested.reads, "TOPIC", "Its input, with commas between several; none for a pure producer");
+  add_list("--writes", tested.writes, "TOPIC", "Its output; - is the lines that it prints")->required();
+  sub->add_option("--guarantee", options.guarantee, "What it promises; last-value is per key, for aggregations")
+      ->check(CLI::IsMember({"at-least-once", "exactly-once", "last-value"}))
+      ->type_name("")
+      ->capture_default_str();
+  sub->add_flag("--ordered", tested.ordered, "The records of each key must also keep their order");
+  sub->add_option("--id", tested.id, "What identifies a record: a pattern in its value, a JSON pointer, or key")
+      ->type_name("WHAT");
+  sub->add_option("--confirms", tested.confirms, "For a producer: only records that printed lines confirm are owed")
+      ->type_name("PATTERN");
+  sub->add_option("--input", tested.input, "Lines, or JSON lines with key, value and headers; default: generated")
+      ->type_name("FILE");
+  sub->add_option("--records", tested.records, "How many to generate")
+      ->check(CLI::Range(1, 100'000))
+      ->type_name("N")
+      ->capture_default_str();
+  sub->add_option("--input-time", options.input_time_ns, "The input arrives over this time; 0s: before the start; default: 2s")
+      ->transform(as_nanoseconds())
+      ->type_name("TIME");
+  sub->add_option("--partitions", options.partitions, "Of each topic")
+      ->check(CLI::Range(1, 100))
+      ->type_name("N")
+      ->capture_default_str();
+  add_list("--topic", options.topics, "TOPIC", "Another topic that must exist");
+  sub->add_option("--instances", tested.count, "Copies of the program; each finds its name in $INSTANCE")
+      ->check(CLI::Range(1, 16))
+      ->type_name("N")
+      ->capture_default_str();
+  sub->add_option("--env", options.environment, "Besides your own environment")->type_name("NAME=VALUE")->allow_extra_args(false);
+  std::string kinds;
+  for (const harness::AimedKind& kind : harness::aimed_kinds()) kinds += (kinds.empty() ? "" : ", ") + std::string(kind.name);
+  add_list("--faults", options.faults, "KIND", "Only these kinds, with commas between them, of:\n" + kinds);
+  sub->add_option("--budget", options.budget_ns, "How long to search for a failure; default: 1m")
+      ->transform(as_nanoseconds())
+      ->type_name("TIME");
+  sub->add_option("--runs", options.runs, "End after so many runs with faults")->check(CLI::PositiveNumber)->type_name("N");
+  sub->add_option("--jobs,-j", options.jobs, "Processes that share the runs; default: one per core")
+      ->check(CLI::Range(0, 1024))
+      ->type_name("N");
+  sub->add_flag("--real-time", tested.real_time,
+                "Without the supervisor, on loopback ports: for a program that needs a database");
+  sub->add_option("--out", options.out, "Folder for the page of a failure")->type_name("DIR")->capture_default_str();
+  sub->add_option("--save", options.save, "Write the test as a scenario, for run, shrink, why and hunt")->type_name("FILE");
+  sub->add_flag("--json", options.json, "Report as JSON on stdout");
+  add_ci_options(*sub, options.ci);
+  sub->footer(
+      "Example: faultline app --reads in --writes out -- python3 app.py\n"
+      "The program finds its brokers in $KAFKA_BOOTSTRAP_SERVERS, and at localhost:9092. Guide: docs/applications/tutorial.md\n"
+      "Exit status: 0 held, 1 records lost or duplicated, or nothing tested, 2 bad usage, or the program cannot be tested,\n"
+      "3 it does not catch up, 5 internal error, 130 interrupted with no failure so far.");
+  sub->callback([&] { line.command = [&] { return test_app(options); }; });
+}
+
+}  // namespace faultline::cli

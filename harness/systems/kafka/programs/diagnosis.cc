@@ -1,0 +1,185 @@
+#include "harness/systems/kafka/programs/diagnosis.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "harness/faults/words.h"
+#include "harness/systems/kafka/programs/story.h"
+
+namespace faultline::harness {
+namespace {
+
+using checkers::Guarantee;
+using checkers::OutputRecord;
+
+// With `confirms`, one copy for each start that has confirmed it. A confirmation does not say of which topic it speaks.
+std::vector<OutputRecord> owed_by(const Program& program, const Observation& seen, const Observation& oracle) {
+  if (program.confirms.empty()) return oracle.output;
+  std::vector<OutputRecord> owed;
+  for (const auto& [start, id] : seen.confirmed) owed.push_back({"", "", id});
+  return owed;
+}
+
+class ProgramJudge {
+ public:
+  ProgramJudge(Run& run, const ProgramEvidence& evidence)
+      : run_(run),
+        evidence_(evidence),
+        program_(evidence.program),
+        seen_(evidence.seen),
+        owed_(owed_by(program_, seen_, evidence.oracle)),
+        difference_(difference_of(program_, seen_, evidence.oracle)) {}
+
+  void judge() {
+    add_operations();
+    if (!evidence_.has_caught_up) {
+      const std::string what =
+          difference_.lost.empty() ? "has not finished its work" : "has not written " + share_of(difference_.lost);
+      report(program_rules::stalled,
+             fmt::format("{} after the last fault, the program {}", in_seconds(evidence_.settled_at - evidence_.healed_at), what),
+             story_of_stall(seen_, evidence_.healed_at));
+    } else {
+      judge_completeness();
+    }
+    judge_surplus();
+    if (!difference_.reordered.empty()) {
+      report(program_rules::reordered, share_of(difference_.reordered) + " came behind later records of their keys",
+             story_of_disorder(seen_, seen_.output[difference_.reordered.front()]));
+    }
+    run_.result.figures = {
+        {"records_owed", "records owed", owed_.size()},
+        {"records_lost", "lost", difference_.lost.size()},
+        {"records_duplicated", "duplicated", difference_.duplicated.size()},
+        {"records_wrong", "wrong", difference_.wrong_last.size() + (is_exactly_once() ? difference_.unexpected.size() : 0)},
+        {"records_reordered", "reordered", difference_.reordered.size()},
+        {"program_starts", "starts of the program", seen_.starts.size()}};
+  }
+
+ private:
+  bool is_exactly_once() const { return program_.guarantee == Guarantee::exactly_once; }
+
+  std::string share_of(const std::vector<std::size_t>& places) const {
+    if (program_.guarantee == Guarantee::last_value) return counted(std::ssize(places), "key");
+    return fmt::format("{} of {} {}records", places.size(), owed_.size(), program_.confirms.empty() ? "" : "confirmed ");
+  }
+
+  void judge_completeness() {
+    if (!difference_.lost.empty()) {
+      std::vector<OutputRecord> lost;
+      for (const std::size_t place : difference_.lost) lost.push_back(owed_[place]);
+      Story story = story_of_loss(seen_, lost);
+      // Printed lines often have a log among them. Other records in a topic may well be the missing ones in another form.
+      const auto is_of_topic = [&](std::size_t place) { return !seen_.output[place].topic.empty(); };
+      if (const auto other = std::ranges::find_if(difference_.unexpected, is_of_topic); other != difference_.unexpected.end()) {
+        story = {fmt::format(
+            "it wrote others in their place, such as {}. If those are the same records, say with --id what identifies them. "
+            "If they are sums, use --guarantee last-value",
+            quoted_bytes(seen_.output[*other].id))};
+      }
+      report(program_rules::lost, fmt::format("{} never reached {}", share_of(difference_.lost), destination_of(program_)),
+             story);
+    }
+    if (difference_.wrong_last.empty()) return;
+    const OutputRecord& wrong = seen_.output[difference_.wrong_last.front()];
+    const auto has_its_key = [&](const OutputRecord& one) { return one.topic == wrong.topic && one.key == wrong.key; };
+    const OutputRecord& right = *std::find_if(owed_.rbegin(), owed_.rend(), has_its_key);
+    report(program_rules::wrong_value,
+           fmt::format("{} ended with a wrong value, such as {} with {} in place of {}", share_of(difference_.wrong_last),
+                       quoted_bytes(wrong.key), quoted_bytes(wrong.id), quoted_bytes(right.id)),
+           story_of_repetition(seen_));
+  }
+
+  void judge_surplus() {
+    if (!is_exactly_once()) return;
+    if (!difference_.duplicated.empty()) {
+      report(program_rules::duplicated,
+             fmt::format("{} reached {} twice", share_of(difference_.duplicated), destination_of(program_)),
+             story_of_duplicate(seen_, seen_.output[difference_.duplicated.front()]));
+    }
+    if (difference_.unexpected.empty()) return;
+    report(program_rules::unexpected,
+           fmt::format("it wrote {} that it does not write without faults, such as {}",
+                       counted(std::ssize(difference_.unexpected), "record"),
+                       quoted_bytes(seen_.output[difference_.unexpected.front()].id)),
+           story_of_repetition(seen_));
+  }
+
+  void add_operations() {
+    for (const Exchange& exchange : seen_.wire.exchanges) {
+      const checkers::Outcome outcome = exchange.is_acknowledged() ? checkers::Outcome::ok : checkers::Outcome::indefinite;
+      const Time end = run_.since_begin(exchange.answered.value_or(exchange.sent));
+      // A fetch may have waited long for its records.
+      const Time begin = exchange.api == protocol::ApiKey::fetch ? end : run_.since_begin(exchange.sent);
+      run_.result.operations.push_back({.lane = seen_.starts[exchange.start].node,
+                                        .begin = begin,
+                                        .end = end,
+                                        .text = deed_in(exchange),
+                                        .outcome = outcome,
+                                        .writes = exchange.api == protocol::ApiKey::produce,
+                                        .gist = std::string(to_string(exchange.api))});
+    }
+  }
+
+  void report(std::string_view rule, const std::string& harm, const Story& story) {
+    checkers::Finding finding{.anomaly = std::string(rule),
+                              .sentence = story.text.empty() ? harm : harm + ": " + story.text,
+                              .variant = std::string(story.mistake)};
+    for (std::uint32_t place = 0; place < seen_.wire.exchanges.size(); ++place) {
+      if (std::ranges::count(story.witness, &seen_.wire.exchanges[place]) > 0) finding.witness.push_back(place);
+    }
+    run_.report(std::move(finding));
+  }
+
+  Run& run_;
+  const ProgramEvidence& evidence_;
+  const Program& program_;
+  const Observation& seen_;
+  const std::vector<OutputRecord> owed_;
+  const checkers::OutputDifference difference_;
+};
+
+}  // namespace
+
+std::span<const checkers::Rule> program_rules::all() {
+  using enum checkers::Severity;
+  constexpr std::string_view source = "docs/applications/reference.md";
+  static constexpr checkers::Rule rules[] = {
+      {not_run, internal, "program", "the program can be started, and does only what can be simulated", source},
+      {lost, safety, "program", "under faults the program writes every record that it writes without them", source},
+      {wrong_value, safety, "program", "under faults each key ends with the value that it ends with without them", source},
+      {duplicated, safety, "program", "under faults the program writes no record more often than without them", source},
+      {unexpected, safety, "program", "under faults the program writes no record that it does not write without them", source},
+      {reordered, safety, "program", "under faults the records of a key come in the order that they have without them", source},
+      {stalled, liveness, "program", "the program catches up after the faults have ended", source}};
+  return rules;
+}
+
+checkers::OutputDifference difference_of(const Program& program, const Observation& seen, const Observation& oracle) {
+  if (program.confirms.empty())
+    return compare_output({program.guarantee, program.ordered, oracle.output, oracle.output}, seen.output);
+  // A producer that is started again begins from its beginning, so each start may write each record.
+  std::vector<OutputRecord> written;
+  std::map<std::string_view, std::size_t> copies;
+  for (const OutputRecord& record : oracle.output) ++copies[record.id];
+  for (const OutputRecord& record : seen.output) {
+    written.push_back({"", "", record.id});
+    copies.try_emplace(record.id, 1);
+  }
+  const std::size_t instances = std::min(seen.starts.size(), static_cast<std::size_t>(program.count));
+  const std::size_t restarts = program.reads.empty() ? seen.starts.size() - instances : 0;
+  std::vector<OutputRecord> permitted;
+  for (const auto& [id, count] : copies) permitted.insert(permitted.end(), count * (1 + restarts), {"", "", std::string(id)});
+  return compare_output({program.guarantee, false, owed_by(program, seen, oracle), permitted}, written);
+}
+
+void judge_program(Run& run, const ProgramEvidence& evidence) { ProgramJudge(run, evidence).judge(); }
+
+std::string destination_of(const Program& program) {
+  std::vector<std::string> names;
+  for (const std::string& topic : program.writes)
+    names.push_back(topic == standard_output ? "standard output" : "'" + topic + "'");
+  return listed(names);
+}
+
+}  // namespace faultline::harness

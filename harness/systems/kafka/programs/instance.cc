@@ -1,0 +1,137 @@
+#include "harness/systems/kafka/programs/instance.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstring>
+
+#include "harness/systems/kafka/cluster_plan.h"
+#include "harness/systems/kafka/programs/programs.h"
+#include "runtime/sync.h"
+
+namespace faultline::harness {
+namespace {
+
+constexpr Duration grace_period = 30s;
+constexpr Duration restart_delay_min = 1s;
+constexpr Duration restart_delay_max = 16s;
+constexpr std::size_t last_lines_kept = 12;
+constexpr std::size_t lines_told_max = 5000;  // as events
+constexpr std::size_t line_bytes_told_max = 300;
+
+// Through it, all that a program prints is part of the run's hash.
+constexpr TracePoint program_printed{"program.printed"};
+
+sim::process::MachineOptions machine_options(const Scenario& scenario, const Program& program, const std::string& name) {
+  sim::process::MachineOptions options{.command = {program.command, {}, program.directory}, .hosts = {name}};
+  std::vector<std::string> servers;
+  if (program.real_time) options.served.push_back({"localhost", broker_port});
+  for (const std::string& broker : broker_names(scenario)) {
+    const Endpoint address{address_for_program(scenario, broker), broker_port};
+    servers.push_back(to_string(address));
+    options.hosts.push_back(address.host);
+    options.served.push_back(address);
+  }
+  options.command.environment = {fmt::format("KAFKA_BOOTSTRAP_SERVERS={}", fmt::join(servers, ",")), "INSTANCE=" + name};
+  for (const auto& [variable, value] : program.environment) options.command.environment.push_back(variable + "=" + value.text);
+  return options;
+}
+
+}  // namespace
+
+std::string how_it_ended(const ProgramStart& start) {
+  if (!start.exit) return "was killed";
+  if (start.exit->signal != 0) return fmt::format("died of signal {} ({})", start.exit->signal, ::strsignal(start.exit->signal));
+  return fmt::format("exited with status {}{}", start.exit->status, start.terminated ? " after SIGTERM" : "");
+}
+
+Instance::Instance(Run& run, const Program& program, std::string name, Observation& seen)
+    : run_(run), program_(program), name_(std::move(name)), seen_(seen) {
+  using sim::process::Machine;
+  node_ = run.add_node(name_, [this](Env& env) { keep_running(env); });
+  if (seen.failure) return;
+  Result<std::unique_ptr<Machine>> machine =
+      (program.real_time ? Machine::in_real_time : Machine::supervised)(machine_options(run.scenario, program, name_));
+  if (!machine) seen.failure = machine.error();
+  if (machine) machine_ = *std::move(machine);
+  if (machine_ && program.real_time) run.world.add_node("pace", {"pace"}, [this](Env& env) { machine_->keep_pace(env); });
+}
+
+void Instance::keep_running(Env& env) {
+  for (Duration delay = restart_delay_min; !has_finished_ && !is_removed_ && !seen_.failure;) {
+    const Result<sim::process::Exit> exit = run_once(env);
+    if (!exit && exit.error() != Errc::cancelled) seen_.failure = exit.error();
+    if (!exit) return;
+    ProgramStart& start = *std::exchange(start_, nullptr);
+    start.ended = run_.world.now();
+    start.exit = *exit;
+    run_.events.add("program.ended", how_it_ended(start), {about_program()});
+    has_finished_ = exit->succeeded() && !start.terminated;
+    const bool has_failed_soon = *start.ended - start.began < restart_delay_max;
+    if (has_finished_ || !sleep_until(env.clock.now() + (start.terminated ? restart_after_stop_ : delay))) return;
+    delay = has_failed_soon ? std::min(delay * 2, restart_delay_max) : restart_delay_min;
+  }
+}
+
+Result<sim::process::Exit> Instance::run_once(Env& env) {
+  const bool is_first = std::ranges::count(seen_.starts, name_, &ProgramStart::node) == 0;
+  run_.events.add("program.started", is_first ? "started" : "was started again", {about_program()},
+                  is_first ? Weight::detail : Weight::notable);
+  start_number_ = seen_.starts.size();
+  start_ = &seen_.starts.emplace_back(ProgramStart{name_, run_.world.now()});
+  RequestProxy proxy(env, run_, seen_);
+  proxy_ = &proxy;
+  Env behind_proxy{env.clock, proxy, env.disk, env.random, env.tasks, env.trace, env.buggify};
+  Result<sim::process::Exit> exit = machine_->run(behind_proxy, [&](auto output, auto line) { on_line(env, output, line); });
+  proxy_ = nullptr;
+  return exit;
+}
+
+void Instance::on_line(Env& env, sim::process::Output output, std::string_view line) {
+  env.trace.emit(program_printed, {{"line", line}});
+  const std::string shown(line.substr(0, line_bytes_told_max));
+  start_->last_lines.push_back(shown);
+  if (start_->last_lines.size() > last_lines_kept) start_->last_lines.pop_front();
+  if (++lines_ <= lines_told_max) run_.events.add("program.printed", "printed: " + shown, {about_program()}, Weight::detail);
+  if (seen_.output.size() + seen_.confirmed.size() >= output_records_max) {
+    seen_.failure = too_much_output();
+    return;
+  }
+  if (std::optional<std::string> id = seen_.identity.confirmed_by(line)) seen_.confirmed.emplace(start_number_, *std::move(id));
+  if (output != sim::process::Output::standard || std::ranges::count(program_.writes, standard_output) == 0) return;
+  if (std::optional<checkers::OutputRecord> record = seen_.identity.of_line(line)) {
+    seen_.output.push_back(*std::move(record));
+    seen_.last_output = run_.world.now();
+  }
+}
+
+void Instance::on_fault(const FaultSpec& fault) {
+  if (start_ == nullptr || proxy_ == nullptr) return;
+  if (fault.kind != FaultKind::stop) return proxy_->strike_response(fault);
+  if (start_->terminated) return;
+  start_->terminated = run_.world.now();
+  restart_after_stop_ = fault.restart_after->low;
+  machine_->terminate();
+  run_.world.schedule(after(run_.world.now(), grace_period), [this, stopped = start_] {
+    if (start_ != stopped) return;
+    run_.events.add({"program.ended", name_, "was killed, 30 s after SIGTERM", {about_program()}});
+    before_kill();
+    run_.world.kill(node_);
+    run_.world.restart(node_, restart_after_stop_);
+  });
+}
+
+void Instance::before_kill() {
+  if (start_ != nullptr) start_->ended = run_.world.now();
+  start_ = nullptr;
+  proxy_ = nullptr;
+}
+
+void Instance::remove() {
+  is_removed_ = true;
+  start_ = nullptr;
+  proxy_ = nullptr;
+  if (run_.world.is_running(node_)) run_.world.kill(node_);
+}
+
+}  // namespace faultline::harness

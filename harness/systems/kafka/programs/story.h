@@ -1,0 +1,31 @@
+// How one record of a program's output came to be lost or duplicated, as far as the wire shows it. Pure.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/systems/kafka/programs/observation.h"
+
+namespace faultline::harness {
+
+struct Story {
+  std::string text{};                      // "it committed offset 20 of in-0, and was killed before ..."; may be empty
+  std::string_view mistake{};              // an id of mistakes.h; empty if none fits
+  std::vector<const Exchange*> witness{};  // those that show it
+};
+
+/// Requires: `lost` is not empty.
+Story story_of_loss(const Observation& seen, std::span<const checkers::OutputRecord> lost);
+Story story_of_duplicate(const Observation& seen, const checkers::OutputRecord& record);
+/// For a wrong last value, or a record that should not exist: the first input that was processed twice.
+Story story_of_repetition(const Observation& seen);
+Story story_of_disorder(const Observation& seen, const checkers::OutputRecord& record);
+Story story_of_stall(const Observation& seen, Time healed_at);
+
+/// What the program did in an exchange: "committed offset 20 of in-0".
+std::string deed_in(const Exchange& exchange);
+
+}  // namespace faultline::harness

@@ -1,0 +1,45 @@
+// Program: the table [[program]] of a scenario. It is an unmodified Kafka application, with what it reads, writes and promises.
+// docs/applications/reference.md is the reference.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "checkers/output_guarantee.h"
+#include "harness/scenario/fields.h"
+
+namespace faultline::harness {
+
+/// In `writes`: the lines that the program prints.
+inline constexpr std::string_view standard_output = "-";
+
+struct Program {
+  std::string name = "app";
+  std::int64_t count = 1;  // of instances
+  std::vector<std::string> command;
+  std::string directory;  // empty: the working directory
+  Named<ConfigText> environment;
+  std::vector<std::string> reads;
+  std::vector<std::string> writes;
+  checkers::Guarantee guarantee = checkers::Guarantee::at_least_once;
+  bool ordered = false;
+  std::string id;             // what identifies a record (programs/identity.h); empty: its key and its value
+  std::string confirms;       // a pattern of printed lines; only the records that they name are owed
+  std::string input;          // a file; empty: generated records
+  std::int64_t records = 40;  // generated for each topic
+  Duration input_time = 2s;   // over which the input arrives; 0s: it is there before the program starts
+  bool real_time = false;
+
+  bool operator==(const Program&) const = default;
+};
+
+void describe(Fields& fields, Program& program);
+
+}  // namespace faultline::harness
+
+namespace faultline::checkers {
+/// For the reader of scenarios, which looks for it in the namespace of the type.
+harness::EnumNames<Guarantee> names_of(Guarantee);
+}  // namespace faultline::checkers

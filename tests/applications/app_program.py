@@ -1,0 +1,143 @@
+"""`faultline app` from the outside, with programs in Python and C. usage: app_program.py FAULTLINE"""
+
+import os
+import pathlib
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+
+import runtimes
+from mistakes import COPIER, MISTAKES, app, test_copier
+
+PROGRAM = os.path.abspath(sys.argv[1])
+PYTHON = sys.executable
+EXAMPLE = runtimes.python(None)
+UNHURRIED = ("--budget", "10m")  # a busy machine must not end a search before its runs are made
+PRODUCER = """
+import os, confluent_kafka
+producer = confluent_kafka.Producer({"bootstrap.servers": "localhost:9092"})
+for number in range(20):
+    producer.produce("out", f"payment-{number}")
+    %s
+    print(f"confirmed payment-{number}")
+producer.flush()
+"""
+
+
+def processes_with(word):
+    return [entry for entry in os.listdir("/proc") if entry.isdigit() and word.encode() in command_line_of(entry)]
+
+
+def command_line_of(process):
+    try:
+        return pathlib.Path(f"/proc/{process}/cmdline").read_bytes()
+    except OSError:
+        return b""
+
+
+def await_true(condition):
+    deadline = time.monotonic() + 60
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.05)
+
+
+class App(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = pathlib.Path(folder.name)
+
+    def app(self, status, *arguments):
+        result = app(PROGRAM, self.folder, *UNHURRIED, *arguments)
+        self.assertEqual(result["status"], status, result["text"])
+        return result
+
+    def call(self, status, *arguments):
+        done = subprocess.run([PROGRAM, *map(str, arguments)], cwd=self.folder, capture_output=True, text=True, timeout=600)
+        self.assertEqual(done.returncode, status, done.stdout + done.stderr)
+        return done.stdout + done.stderr
+
+    def test_the_example_of_the_readme_loses_records_until_it_flushes(self):
+        found = self.app(1, *EXAMPLE.options, "--runs", 4, "--junit", "junit.xml", "--", *EXAMPLE.command)
+        self.assertRegex(found["failure"]["text"], r"it committed offset \d+ of orders-\d, and was killed before it had written")
+        self.assertIn("<failure", (self.folder / "junit.xml").read_text())
+        page = (self.folder / found["failure"]["page"]).read_text()
+        for part in ("printed: billed record-", '"OffsetCommit"', "flush()"):
+            self.assertIn(part, page)
+        self.assertIn("event for event", self.call(0, "run", found["failure"]["page"]))
+        (self.folder / "mended.py").write_text(EXAMPLE.command[1].read_text().replace("producer.poll(0)", "producer.flush()"))
+        self.assertTrue(self.app(0, *EXAMPLE.options, "--runs", 6, "--", PYTHON, "mended.py")["repeats"])
+
+    def test_each_known_mistake_is_found_and_named_and_its_twin_holds(self):
+        for mistake in MISTAKES:
+            with self.subTest(mistake.name):
+                options = (*UNHURRIED, "--faults", mistake.kind, "--runs")
+                found = test_copier(PROGRAM, self.folder, PYTHON, mistake, *options, 6)
+                self.assertEqual(found.get("failure", {}).get("mistake"), mistake.name, found["text"])
+                twin = test_copier(PROGRAM, self.folder, PYTHON, mistake, *options, 1, mended=True)
+                self.assertEqual(twin["status"], 0, twin["text"])
+
+    def test_seeds_repeat_in_python_and_c(self):
+        for example in (EXAMPLE, runtimes.c(None)):
+            app(PROGRAM, self.folder, *example.options, "--runs", 1, "--save", "app.toml", "--", *example.command)
+            self.assertEqual(runtimes.repeating_seeds(PROGRAM, self.folder / "app.toml", 4), 4)
+
+    def test_a_saved_scenario_is_hunted_shrunk_and_explained(self):
+        self.app(1, "--reads", "in", "--writes", "out", "--faults", "kill", "--runs", 3, "--save", "app.toml", "--",
+                 PYTHON, COPIER, "no-flush")
+        self.assertIn("output-lost", self.call(1, "hunt", "--focus", "app.toml", "--first", "--no-reports", "--budget", "2m"))
+        self.call(0, "shrink", "app-report", "--tries", 1, "--out", "small.toml")
+        self.assertEqual((self.folder / "small.toml").read_text().count("[[fault]]"), 1)
+        said = self.call(0, "why", "small.toml", "--no-shrink", "--branches", 1, "--budget", "5s")
+        self.assertRegex(said, r"(?s)was killed.*Remedy")
+
+    def test_a_producer_owes_what_it_confirms(self):
+        options = ("--writes", "out", "--confirms", "confirmed", "--runs", 2, "--faults", "outage", "--", PYTHON, "-c")
+        self.assertEqual(self.app(1, *options, PRODUCER % "producer.poll(0.1)")["failure"]["rule"], "output-lost")
+
+    def test_output_that_changes_with_each_run_needs_an_identity(self):
+        command = ("--", "sh", "-c", 'kcat -L -b localhost:9092 >/dev/null && echo "order 7 at $(date)"')
+        self.assertIn("--id", self.app(2, "--writes", "-", *command)["reason"])
+        self.app(0, "--writes", "-", "--id", r"order (\d+)", "--runs", 1, *command)
+
+    def test_input_comes_from_a_file(self):
+        (self.folder / "input.txt").write_text('plain\n{"key": "k", "value": {"a": 1}, "headers": {"h": "v"}}\n')
+        check = "kcat -C -q -e -b localhost:9092 -t in -f '%k|%s|%h\\n' | grep -cxF -e '|plain|' -e 'k|{\"a\":1}|h=v' | grep -x 2"
+        options = ("--reads", "in", "--writes", "-", "--input", "input.txt", "--input-time", "0s", "--runs", 1, "--", "sh", "-c")
+        self.assertEqual(self.app(0, *options, check)["without_faults"], {"input": 2, "output": 1})
+        (self.folder / "input.txt").write_text('plain\n{"value": 1, "partition": 9}\n')
+        self.assertIn("input.txt:2", self.app(2, *options, check)["reason"])
+
+    def test_what_cannot_be_tested_gets_its_remedy(self):
+        self.assertIn("PATH", self.app(2, "--writes", "out", "--", "no-such-program")["reason"])
+        self.assertIn("No module named", self.app(2, "--writes", "out", "--", PYTHON, "-c", "import nothing")["reason"])
+        self.assertEqual(self.app(1, "--writes", "-", "--", "echo", "no Kafka")["verdict"], "tested nothing")
+        self.assertIn("'invoices'", self.app(1, "--reads", "orders", "--writes", "bills", "--", *EXAMPLE.command)["reason"])
+        self.assertIn("did you mean 'kill'", self.app(2, "--writes", "out", "--faults", "kil", "--", "true")["reason"])
+
+    def test_no_process_outlives_faultline(self):
+        for mode in ((), ("--real-time",)):
+            word = f"outlives-{os.getpid()}"
+            spin = f"import os; os.fork(); exec('while True: pass')  # {word}"
+            with subprocess.Popen([PROGRAM, "app", *mode, "--writes", "-", "--", PYTHON, "-c", spin], cwd=self.folder,
+                                  stderr=subprocess.DEVNULL) as faultline:
+                await_true(lambda: sum(command_line_of(one).startswith(PYTHON.encode()) for one in processes_with(word)) == 2)
+                faultline.send_signal(signal.SIGKILL)
+            await_true(lambda: not processes_with(word))
+
+    def test_real_time_finds_a_loss_and_spares_a_real_server(self):
+        arguments = ("--real-time", "--reads", "in", "--writes", "out", "--faults", "kill", "--",
+                     PYTHON, COPIER, "no-flush")
+        with socket.create_server(("127.0.0.1", 9092)):
+            self.assertIn("9092", self.app(2, *arguments)["reason"])
+        found = self.app(1, *arguments)
+        self.assertEqual(found["failure"]["rule"], "output-lost")
+        self.assertIn("your own network and files", found["text"])
+
+
+unittest.main(argv=[sys.argv[0], *sys.argv[2:]])

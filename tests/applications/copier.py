@@ -1,0 +1,159 @@
+"""Copies topic `in` to topic `out`, or to its standard output. usage: copier.py MISTAKE [mended]
+
+Each function has one of the known mistakes of Kafka applications (docs/applications/mistakes.md). With `mended` it is its correct
+twin. Any error that is not handled ends the process, which is then started again.
+"""
+
+import os
+import signal
+import sys
+import threading
+import time
+
+from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
+
+MENDED = sys.argv[2:] == ["mended"]
+CLUSTER = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"]}
+TRANSACTIONAL = {"transactional.id": os.environ["INSTANCE"], "message.timeout.ms": 3000}
+
+
+def subscribed(settings=None):
+    usual = {"group.id": "copier", "auto.offset.reset": "earliest", "enable.auto.commit": False, "session.timeout.ms": 6000}
+    consumer = Consumer(CLUSTER | usual | (settings or {}))
+    consumer.subscribe(["in"])
+    return consumer
+
+
+def batches(consumer, size=5):
+    while True:
+        if batch := [record for record in consumer.consume(size, 0.25) if not record.error()]:
+            yield batch
+
+
+def ends_of(batch):
+    return [TopicPartition("in", *end) for end in {record.partition(): record.offset() + 1 for record in batch}.items()]
+
+
+def commit(consumer, batch):
+    consumer.commit(offsets=ends_of(batch), asynchronous=False)
+
+
+def die_of(error, _):
+    if error:
+        os._exit(1)
+
+
+def send(producer, batch, on_delivery=die_of):
+    for record in batch:
+        producer.produce("out", record.value(), record.key(), on_delivery=on_delivery)
+
+
+def process(record, seconds=0.05):
+    time.sleep(seconds)
+    os.write(1, b"processed %s\n" % record.value())  # print() would mix the lines of threads
+
+
+def copy(consumer, settings, flushes=True, on_delivery=die_of):
+    producer = Producer(CLUSTER | settings)
+    for batch in batches(consumer):
+        send(producer, batch, on_delivery)
+        producer.flush() if flushes else producer.poll(0)
+        try:
+            commit(consumer, batch)
+        except KafkaException:
+            pass  # the next commit covers it, or the next owner reads the batch again
+
+
+def copy_in_transactions(holds_offsets=True, rewinds=True):
+    consumer, producer = subscribed(), Producer(CLUSTER | TRANSACTIONAL)
+    producer.init_transactions()
+    for batch in batches(consumer):
+        try:
+            producer.begin_transaction()
+            send(producer, batch, lambda *_: None)
+            if holds_offsets:
+                producer.send_offsets_to_transaction(ends_of(batch), consumer.consumer_group_metadata())
+            producer.commit_transaction()
+        except KafkaException as failure:
+            if rewinds or not failure.args[0].txn_requires_abort():
+                os._exit(1)
+            producer.abort_transaction()
+        if not holds_offsets:
+            commit(consumer, batch)
+
+
+def commit_before_processing():
+    consumer = subscribed({"enable.auto.commit": not MENDED, "auto.commit.interval.ms": 100})
+    for batch in batches(consumer):
+        for record in batch:
+            process(record)
+        if MENDED:
+            commit(consumer, batch)
+
+
+def no_flush():
+    copy(subscribed(), {"linger.ms": 50}, flushes=MENDED)
+
+
+def delivery_error_ignored():
+    copy(subscribed(), {"message.timeout.ms": 3000}, on_delivery=die_of if MENDED else lambda *_: None)
+
+
+def acks_not_all():
+    copy(subscribed(), {"acks": "all" if MENDED else 1})
+
+
+def retry_without_idempotence():
+    copy(subscribed(), {"enable.idempotence": MENDED})
+
+
+def offsets_outside_transaction():
+    copy_in_transactions(holds_offsets=MENDED)
+
+
+def commit_past_unfinished_work():
+    consumer = subscribed()
+    for batch in batches(consumer):
+        # The first record of each batch is the slow one.
+        workers = [threading.Thread(target=process, args=(record, 0.2 if record is batch[0] else 0.01)) for record in batch]
+        for worker in workers:
+            worker.start()
+        for worker in workers if MENDED else workers[1:]:
+            worker.join()
+        commit(consumer, batch)
+
+
+def work_after_revoke():
+    copy_in_transactions() if MENDED else copy(subscribed(), {"enable.idempotence": True})
+
+
+def reset_to_latest():
+    copy(subscribed({"auto.offset.reset": "earliest" if MENDED else "latest"}), {})
+
+
+def commit_on_close():
+    consumer = subscribed({"enable.auto.commit": not MENDED, "auto.commit.interval.ms": 600000})
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
+    try:
+        for batch in batches(consumer):
+            for record in batch:
+                process(record)
+            commit(consumer, batch)
+    finally:
+        consumer.close()
+
+
+def abort_without_rewind():
+    copy_in_transactions(rewinds=MENDED)
+
+
+def poll_interval_exceeded():
+    consumer = subscribed({"max.poll.interval.ms": 6000})
+    # With a backlog, one batch is more work than fits between two polls.
+    for batch in batches(consumer, 5 if MENDED else 100):
+        for record in batch:
+            process(record, 0.4)
+        commit(consumer, batch)
+
+
+globals()[sys.argv[1].replace("-", "_")]()

@@ -1,0 +1,46 @@
+"""The twelve mistakes of copier.py: how `faultline app` is asked, and what it must say."""
+
+import dataclasses
+import json
+import pathlib
+import subprocess
+
+COPIER = pathlib.Path(__file__).resolve().with_name("copier.py")
+TO_TOPIC, TO_LINES, EXACTLY_ONCE = ("--writes", "out"), ("--writes", "-"), ("--writes", "out", "--guarantee", "exactly-once")
+
+
+@dataclasses.dataclass
+class Mistake:
+    name: str
+    options: tuple
+    kind: str  # of fault that shows it. A test names it to be quick; the benchmark does not
+
+
+MISTAKES = [
+    Mistake("commit-before-processing", TO_LINES, "kill"),
+    Mistake("no-flush", TO_TOPIC, "kill"),
+    Mistake("delivery-error-ignored", TO_TOPIC, "outage"),
+    Mistake("acks-not-all", TO_TOPIC, "cut-off"),
+    # A kill duplicates records of both twins, which have no transaction.
+    Mistake("retry-without-idempotence", (*EXACTLY_ONCE, "--faults", "lost-response"), "lost-response"),
+    Mistake("offsets-outside-transaction", EXACTLY_ONCE, "kill"),
+    Mistake("commit-past-unfinished-work", TO_LINES, "kill"),
+    Mistake("work-after-revoke", (*EXACTLY_ONCE, "--instances", "2", "--faults", "pause"), "pause"),
+    Mistake("reset-to-latest", TO_TOPIC, "kill"),
+    Mistake("commit-on-close", TO_LINES, "sigterm"),
+    Mistake("abort-without-rewind", (*EXACTLY_ONCE, "--partitions", "1"), "outage"),
+    Mistake("poll-interval-exceeded", (*TO_LINES, "--input-time", "20s", "--partitions", "1"), "outage"),
+]
+
+
+def app(program, folder, *arguments):
+    """Returns the JSON of `faultline app`."""
+    command = [program, "app", "--json", *map(str, arguments)]
+    done = subprocess.run(command, cwd=folder, capture_output=True, text=True, timeout=900)
+    assert done.stdout, done.stderr
+    return json.loads(done.stdout) | {"status": done.returncode, "text": done.stderr}
+
+
+def test_copier(program, folder, python, mistake, *options, mended=False):
+    twin = ["mended"] if mended else []
+    return app(program, folder, "--reads", "in", *mistake.options, *options, "--", python, COPIER, mistake.name, *twin)
