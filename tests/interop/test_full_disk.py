@@ -37,9 +37,14 @@ def topic(server, *arguments):
 
 
 def fill(server, name, megabytes):
-    """Sends without retries, so that the client reports the broker's error. Returns: the codes of all outcomes."""
+    """Sends without retries, so that the client reports the broker's error. Returns: the codes of all outcomes.
+
+    Each record is a batch of its own. Followers may use 2 MB more of this small disk than the leader, and all replicas share
+    it. Three copies of a batch of 1 MB would not fit into that, and the last accepted batch would wait for its followers.
+    """
     codes = set()
-    producer = confluent_kafka.Producer({"bootstrap.servers": server.address, "retries": 0, "max.in.flight": 1})
+    settings = {"retries": 0, "max.in.flight": 1, "batch.num.messages": 1}
+    producer = confluent_kafka.Producer({"bootstrap.servers": server.address, **settings})
     for _ in range(megabytes):
         for _ in range(10):
             producer.produce(name, bytes(100_000), on_delivery=lambda error, _: codes.add(error and error.code()))
