@@ -36,6 +36,7 @@ foreach(folder
     lib/codec
     lib/runtime
     lib/runtime/asio
+    lib/reserve
     sim
     lib/quorum/catalog
     lib/quorum/raft

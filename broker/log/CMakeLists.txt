@@ -1,5 +1,5 @@
 faultline_component(log broker/log SUBFOLDERS . segment checkpoint recovery compaction
-  DEPS runtime codec protocol replication compaction base LIBS fmt::fmt)
+  DEPS reserve runtime codec protocol replication compaction base LIBS fmt::fmt)
 faultline_fuzzer(log_recovery ${PROJECT_SOURCE_DIR}/tests/fuzz/log_recovery.cc DEPS log)
 if(TARGET fuzz_log_recovery)
   target_include_directories(fuzz_log_recovery PRIVATE ${PROJECT_SOURCE_DIR}/tests/unit/broker/log)  # the scripted disk

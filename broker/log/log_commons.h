@@ -7,7 +7,7 @@
 #include <list>
 #include <utility>
 
-#include "broker/log/disk_budget.h"
+#include "reserve/disk_budget.h"
 
 namespace faultline {
 

@@ -24,6 +24,7 @@ MUST_NOT_SEE = {
     "codec": ["runtime", "sim", "quorum", "broker", *ABOVE],
     "runtime": ["runtime/asio", "sim", "codec", "quorum", "broker", *ABOVE],
     "runtime/asio": ["sim", "codec", "quorum", "broker", *ABOVE],
+    "reserve": ["runtime/asio", "sim", "codec", "quorum", "broker", *ABOVE],
     "sim": ["runtime/asio", "codec", "quorum", "broker", *ABOVE],
     "quorum": ["runtime/asio", "sim", "broker", *ABOVE],
     "broker": ["runtime/asio", "sim", *ABOVE],

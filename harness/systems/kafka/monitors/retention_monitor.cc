@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <memory>
 
-#include "broker/node/disk_reserve.h"
+#include "reserve/disk_reserve.h"
 #include "checkers/invariants/retention_invariants.h"
 #include "harness/systems/kafka/explain/server_log.h"
 

@@ -1,14 +1,14 @@
-#include "broker/node/reserving_disk.h"
+#include "reserve/reserving_disk.h"
 
 #include <utility>
-
-#include "quorum/store/store.h"
 
 namespace faultline {
 namespace {
 
+constexpr std::string_view quorum_directory = "quorum";  // the default of quorum::NodeConfig
+
 DiskClaim claim_of_name(std::string_view path) {
-  return path.substr(0, path.find('/')) == quorum::StoreOptions().directory ? DiskClaim::quorum : DiskClaim::notes;
+  return path.substr(0, path.find('/')) == quorum_directory ? DiskClaim::quorum : DiskClaim::notes;
 }
 
 DiskClaim claim_of_content(std::string_view path) {

@@ -1,4 +1,4 @@
-#include "broker/node/disk_reserve.h"
+#include "reserve/disk_reserve.h"
 
 #include <string_view>
 #include <utility>
@@ -125,15 +125,15 @@ void DiskReserve::judge() {
   if (std::exchange(budget_->full, full) == full) return;
   if (!full) {
     full_.reset();
-    env_.trace.emit(trace_disk_has_space, {{"free_bytes", free_bytes_}, {"effect", "Produce is accepted again"}});
+    env_.trace.emit(trace_disk_has_space, {{"free_bytes", free_bytes_}, {"effect", "writes of clients are accepted again"}});
     return;
   }
   full_.set();
   env_.trace.emit(trace_disk_full,
                   {{"free_bytes", free_bytes_},
                    {"missing_bytes", resumes_at - budget_->spare_bytes},
-                   {"effect", "Produce is refused, because the space that is left is kept by disk.reserve.bytes"},
-                   {"remedy", "delete topics, records or other files; writes resume by themselves"}});
+                   {"effect", "writes of clients are refused, because the space that is left is kept by disk.reserve.bytes"},
+                   {"remedy", "delete data or other files; writes resume by themselves"}});
 }
 
 // --- the file ---

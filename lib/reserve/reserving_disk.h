@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/node/disk_reserve.h"
+#include "reserve/disk_reserve.h"
 #include "runtime/disk.h"
 
 namespace faultline {

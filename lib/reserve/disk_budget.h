@@ -1,5 +1,5 @@
-// DiskBudget: how much free space the disk of a broker's logs has, and which kinds of writes may still use it. The node's
-// DiskReserve (broker/node/disk_reserve.h) keeps the numbers up to date, so that a write only compares them. Without one all
+// DiskBudget: how much free space a node's disk has, and which kinds of writes may still use it. The node's
+// DiskReserve (disk_reserve.h) keeps the numbers up to date, so that a write only compares them. Without one all
 // fits.
 //
 //   spare bytes    reserve + headroom      below it, clients' records are refused: the disk counts as full

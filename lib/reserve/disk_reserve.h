@@ -1,7 +1,7 @@
 // DiskReserve: keeps space on a node's disk for what has to go on when the disk is full
 // (docs/internals/decisions/0024-full-disks.md).
 //
-// It does so in two ways. It measures the volume, and tells the logs when to refuse clients' records (broker/log/disk_budget.h):
+// It does so in two ways. It measures the volume, and tells the logs when to refuse clients' records (disk_budget.h):
 // that leaves headroom on a disk that records fill. And it holds a file, which it shortens when an operation finds no space:
 // that leaves space on a disk that another program fills. The file grows again when there is space.
 //
@@ -12,7 +12,7 @@
 #include <cstdint>
 #include <memory>
 
-#include "broker/log/disk_budget.h"
+#include "reserve/disk_budget.h"
 #include "runtime/env.h"
 #include "runtime/sync.h"
 

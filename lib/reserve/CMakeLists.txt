@@ -1,0 +1,1 @@
+faultline_component(reserve reserve DEPS runtime base)
