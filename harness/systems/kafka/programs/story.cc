@@ -312,6 +312,14 @@ Story story_of_stall(const Observation& seen, Time healed_at) {
   const ProgramStart& last = seen.starts.back();
   const std::string words = last.last_lines.empty() ? "" : "; its last line is " + quoted_bytes(last.last_lines.back());
   const auto restarts = std::ranges::count_if(seen.starts, [&](const ProgramStart& start) { return start.began > healed_at; });
+  const Exchanges evicted = exchanges_where(seen, [&](const Exchange& one) {
+    return one.api == ApiKey::offset_commit && one.error == ErrorCode::unknown_member_id && one.sent > healed_at;
+  });
+  if (evicted.size() > 2) {
+    return {fmt::format("{} times it was no member of its group any more when it came to commit", evicted.size()),
+            mistakes::slow_poll.id,
+            {evicted[0], evicted[1]}};
+  }
   if (restarts > 2) return {.text = fmt::format("it failed and was started again {} times{}", restarts, words)};
   Exchanges leaves =
       exchanges_where(seen, [&](const Exchange& one) { return one.api == ApiKey::leave_group && one.sent > healed_at; });
