@@ -19,17 +19,24 @@ class FrameReader {
  public:
   FrameReader(Stream& stream, std::size_t frame_bytes_max) : stream_(stream), frame_bytes_max_(frame_bytes_max) {}
 
-  /// The next frame, without its length. Suspends until all of it has arrived.
-  /// Errors: as Stream::read_some; closed at the end of the stream; truncated inside a frame; malformed or too_large length.
-  Result<Slice> next() {
+  void set_limit(std::size_t frame_bytes_max) { frame_bytes_max_ = frame_bytes_max; }
+
+  /// The next four bytes, which stay unread: the length of the next frame, not checked yet. Suspends. Errors: as next().
+  Result<std::int32_t> peek_length(Time deadline = no_deadline) {
     while (held() < length_bytes) {
-      const std::size_t count = TRY(fill());
+      const std::size_t count = TRY(fill(deadline));
       if (count == 0) {
         return held() == 0 ? Error(Errc::closed, "the peer closed the connection")
                            : Error(Errc::truncated, "the peer closed the connection inside a frame");
       }
     }
-    const auto length = load_be<std::int32_t>(buffer_.data() + begin_);
+    return load_be<std::int32_t>(buffer_.data() + begin_);
+  }
+
+  /// The next frame, without its length. Suspends until all of it has arrived. The reader cannot be used after an error.
+  /// Errors: as Stream::read_some; closed at the end of the stream; truncated inside a frame; malformed or too_large length.
+  Result<Slice> next(Time deadline = no_deadline) {
+    const std::int32_t length = TRY(peek_length(deadline));
     if (length < 0) return Error(Errc::malformed, "a frame of negative length");
     const auto size = static_cast<std::size_t>(length);
     if (size > frame_bytes_max_) return Error(Errc::too_large, "a frame of " + std::to_string(size) + " bytes");
@@ -39,20 +46,20 @@ class FrameReader {
     const std::size_t copied = std::min(size, held());
     if (copied > 0) std::memcpy(frame.data(), buffer_.data() + begin_, copied);
     begin_ += copied;
-    if (copied < size) TRY(read_exactly(stream_, frame.bytes().subspan(copied), no_deadline));
+    if (copied < size) TRY(read_exactly(stream_, frame.bytes().subspan(copied), deadline));
     return std::move(frame).freeze();
   }
 
  private:
   std::size_t held() const { return end_ - begin_; }
 
-  Result<std::size_t> fill() {
+  Result<std::size_t> fill(Time deadline) {
     if (begin_ > 0) {
       std::memmove(buffer_.data(), buffer_.data() + begin_, held());
       end_ -= begin_;
       begin_ = 0;
     }
-    const std::size_t count = TRY(stream_.read_some(MutableBytes(buffer_).subspan(end_), no_deadline));
+    const std::size_t count = TRY(stream_.read_some(MutableBytes(buffer_).subspan(end_), deadline));
     end_ += count;
     return count;
   }
@@ -60,7 +67,7 @@ class FrameReader {
   static constexpr std::size_t length_bytes = sizeof(std::int32_t);
 
   Stream& stream_;
-  const std::size_t frame_bytes_max_;
+  std::size_t frame_bytes_max_;
   std::array<std::uint8_t, 2048> buffer_;
   std::size_t begin_ = 0;  // of what was read and not handed out
   std::size_t end_ = 0;

@@ -42,7 +42,7 @@ Result<> MetadataLog::apply(const raft::Entry& entry) {
   return outcome;
 }
 
-Slice MetadataLog::snapshot() const { return metadata::encode(image_.snapshot()); }
+quorum::SnapshotPieces MetadataLog::snapshot() { return quorum::in_one_piece(metadata::encode(image_.snapshot())); }
 
 void MetadataLog::stepped() {
   for (const std::function<void()>& listener : listeners_) listener();

@@ -34,7 +34,7 @@ class MetadataLog final : public quorum::StateMachine {
   Result<> check_snapshot(const Slice& snapshot) const override;
   Result<> reset(const raft::Position& last, const Slice& snapshot) override;
   Result<> apply(const raft::Entry& entry) override;
-  Slice snapshot() const override;
+  quorum::SnapshotPieces snapshot() override;
   void stepped() override;
 
  private:

@@ -1,8 +1,8 @@
 // Committed entries are applied to the state machine, and its state is written into snapshots.
 //
-// One fiber applies entries. It takes a snapshot of the state between two of them, without waiting. Fibers of their own write the
-// snapshot, and read its chunks for other nodes. The log keeps the entries behind the snapshot before the last one, for nodes
-// that are a little slow.
+// One fiber applies entries. It begins a snapshot of the state between two of them, without waiting. Fibers of their own write
+// the snapshot piece by piece, and read its chunks for other nodes. The log keeps the entries behind the snapshot before the last
+// one, for nodes that are a little slow.
 #include <algorithm>
 #include <utility>
 
@@ -115,7 +115,8 @@ Result<> Node::known_outcome(const raft::Position& position) const {
 }
 
 void Node::consider_snapshot() {
-  const bool due = applied_bytes_ >= config_.snapshot_after_bytes;
+  // Without the second bound, a large state would be written again for every few changes.
+  const bool due = applied_bytes_ >= std::max(config_.snapshot_after_bytes, core_.snapshot().size_bytes / 4);
   if (due || (applied_bytes_ > 0 && env_.buggify.fires("quorum.snapshot_now"))) begin_snapshot();
 }
 
@@ -124,27 +125,32 @@ void Node::begin_snapshot() {
   if (taking_snapshot_) return;
   taking_snapshot_ = true;
   applied_bytes_ = 0;
-  tasks_.spawn("quorum snapshot", [this, last = applied_, data = machine_.snapshot()] {
-    const Result<> taken = take_snapshot(last, data);
+  tasks_.spawn("quorum snapshot", [this, last = applied_, pieces = machine_.snapshot()] {
+    const Result<> taken = take_snapshot(last, pieces);
     taking_snapshot_ = false;
     if (!taken) fail(taken.error());
   });
 }
 
-Result<> Node::take_snapshot(raft::Position last, const Slice& data) {
+Result<> Node::take_snapshot(raft::Position last, const SnapshotPieces& next_piece) {
   // Committed entries may not be durable here yet, if the other nodes' disks are faster. Meanwhile a newer snapshot may have come
   // from the leader.
-  const auto overtaken = [&] {
-    const raft::SnapshotMeta& newest = core_.snapshot();
-    return ended_ || newest.last.index > last.index || (newest.last == last && newest.size_bytes != data.size());
-  };
+  const auto overtaken = [&] { return ended_ || core_.snapshot().last.index > last.index; };
   TRY(durable_.wait_until([&] { return overtaken() || core_.durable_index() >= last.index; }));
   if (overtaken()) return {};
-  const raft::SnapshotMeta snapshot = core_.describe_snapshot(last.index, data.size());
+  Store::SnapshotDraft draft = TRY(store_->begin_snapshot());
+  while (!overtaken()) {
+    const Slice piece = next_piece(config_.piece_bytes);
+    if (piece.empty()) break;
+    TRY(store_->append_to(draft, piece));
+  }
+  if (overtaken() || (core_.snapshot().last == last && core_.snapshot().size_bytes != draft.bytes)) return {};
+  const raft::SnapshotMeta snapshot = core_.describe_snapshot(last.index, draft.bytes);
   ENSURE(snapshot.last == last);
-  TRY(store_->write_snapshot(snapshot, data));
+  TRY(store_->finish_snapshot(std::move(draft), snapshot));
+  TRY(store_->prepare_discard(core_.snapshot().last.index));
   if (overtaken()) return {};
-  env_.trace.emit(snapshot_taken, {{"index", last.index.value()}, {"bytes", data.size()}});
+  env_.trace.emit(snapshot_taken, {{"index", last.index.value()}, {"bytes", snapshot.size_bytes}});
   step(raft::SnapshotTaken{.snapshot = snapshot, .discard_to = core_.snapshot().last.index});
   std::vector<raft::Position> keep = core_.snapshots_in_transfer();
   keep.push_back(last);  // the name of a newer one that is arriving may not be durable yet

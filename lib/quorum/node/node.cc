@@ -19,6 +19,7 @@ StoreOptions store_options(const NodeConfig& config) {
   options.directory = config.directory;
   options.self = config.self;
   options.io_timeout = config.io_timeout;
+  options.piece_bytes = config.piece_bytes;
   options.has_peers = std::ranges::any_of(config.bootstrap, [&](const auto& node) { return node.first != config.self.node; });
   return options;
 }
@@ -45,8 +46,13 @@ bool anything(const raft::Writes& writes) { return writes.sequence != 0 || write
 
 }  // namespace
 
-Result<> Node::format(Env& env, const NodeConfig& config, const raft::VoterSet& voters) {
-  return Store::format(env, store_options(config), voters.empty() ? raft::Recovered{} : raft::Recovered::bootstrap(voters));
+Result<> Node::format(Env& env, const NodeConfig& config, const raft::VoterSet& voters, const Slice& snapshot) {
+  raft::Recovered first = voters.empty() ? raft::Recovered{} : raft::Recovered::bootstrap(voters);
+  if (!snapshot.empty()) {
+    first.snapshot = {.last = first.entries.at(0).at, .voters = voters, .size_bytes = snapshot.size()};
+    first.entries.clear();
+  }
+  return Store::format(env, store_options(config), first, snapshot);
 }
 
 Result<std::unique_ptr<Node>> Node::open(Env& env, NodeConfig config, StateMachine& machine) {
@@ -112,6 +118,8 @@ void Node::serve(Stream& stream, const Slice& first_frame, const NextFrame& next
 }
 
 void Node::received(ClusterMessage received) {
+  if (const auto* forward = std::get_if<raft::Forward>(&received.message.body))
+    return take_forward(received.message.from, *forward);
   if (const Result<> screened = screen(received.message); !screened) return refuse(screened.error());
   if (const std::optional<raft::ReplicaKey> leader = leader_named_in(received.message)) {
     if (const Result<Endpoint> endpoint = parse_endpoint(received.leader_endpoint)) hint_ = Hint{*leader, *endpoint};

@@ -6,7 +6,8 @@
 // own applies committed entries in order, since it may first have to read a snapshot from the disk.
 //
 // Files: node.cc (life, steps, callers' requests), apply.cc (committed entries, snapshots), screening.cc (messages that are
-// refused), departure.cc (processes that have ended), transport.h. The core's side of the contract: quorum/raft/core.h.
+// refused), departure.cc (processes that have ended), forwarding.cc, transport.h. The core's side of the contract:
+// quorum/raft/core.h.
 #pragma once
 
 #include <cstdint>
@@ -40,15 +41,20 @@ struct NodeConfig {
   /// The nodes to ask while the voters are not known.
   std::map<raft::NodeId, Endpoint> bootstrap;
   Duration io_timeout{10s};
-  /// A new snapshot is taken when so many bytes were applied since the last one.
+  /// A new snapshot is taken when so many bytes were applied since the last one, and a quarter of that one's size.
   std::uint64_t snapshot_after_bytes = std::uint64_t{4} << 20;
+  /// Snapshots and copies of the log are written in pieces of this size. Other work goes on between two pieces.
+  std::size_t piece_bytes = std::size_t{256} << 10;
+  /// Whether a leader proposes the commands that other nodes forward to it.
+  bool accepts_forwards = false;
 };
 
 class Node {
  public:
   /// Prepares the directory, once, before the first open(). `voters`: of a new cluster, the same on each of its voters; empty for
-  /// one that joins a cluster, as an observer. Suspends. Errors: as the disk.
-  static Result<> format(Env& env, const NodeConfig& config, const raft::VoterSet& voters);
+  /// one that joins a cluster, as an observer. `snapshot`: the state with which a new cluster begins, if it is not empty.
+  /// Suspends. Errors: as the disk.
+  static Result<> format(Env& env, const NodeConfig& config, const raft::VoterSet& voters, const Slice& snapshot = {});
 
   /// Suspends. Errors: invalid_argument; not_found (not formatted); corrupt (durable data are missing: this directory id must
   /// never be used again; empty the directory and format it with a new id); as the disk.
@@ -76,6 +82,18 @@ class Node {
   /// Hands leadership to `target`, or to the voter that has most of the log and is not `leaving`. It is done when core().leader()
   /// changes.
   raft::ProposalOutcome transfer_leadership(std::optional<raft::ReplicaKey> target, std::set<raft::NodeId> leaving = {});
+
+  // --- forwarding: nothing suspends, and any message may be lost ---
+
+  /// Has the leader propose a command, whichever node that is. proposer.h repeats it until it is applied.
+  /// Returns: whether the command is in this node's own log now, and so need not be sent again in this term.
+  bool forward(const Slice& command);
+  /// Sends bytes that are not logged to the listener of another node. Requires: `to` is not this node.
+  void send_note(const raft::ReplicaKey& to, const Slice& note);
+  /// From now on `listener` gets the notes of other nodes. It must not suspend.
+  void on_note(std::function<void(const raft::ReplicaKey& from, const Slice& note)> listener) {
+    note_listener_ = std::move(listener);
+  }
 
   // --- waiting ---
 
@@ -148,6 +166,9 @@ class Node {
   void fail(const Error& error);
   View view() const { return {core_.leader(), core_.term()}; }
 
+  // forwarding.cc
+  void take_forward(const raft::ReplicaKey& from, const raft::Forward& forward);
+
   // screening.cc
   Result<> screen(const raft::Message& message) const;
   Result<> screen_chunk(const raft::SnapshotChunk& chunk) const;
@@ -166,7 +187,7 @@ class Node {
   Result<> known_outcome(const raft::Position& position) const;
   void consider_snapshot();
   void begin_snapshot();
-  Result<> take_snapshot(raft::Position last, const Slice& data);
+  Result<> take_snapshot(raft::Position last, const SnapshotPieces& next_piece);
   void send_chunks();
   Result<> send_chunk(raft::ChunkToSend chunk);
   void forget_sent_snapshots();
@@ -208,6 +229,7 @@ class Node {
   std::function<void(const raft::Core&, const raft::Effects&)> step_listener_;
   std::function<void(const Error&)> rejection_listener_;
   std::function<void(raft::NodeId)> link_listener_;
+  std::function<void(const raft::ReplicaKey&, const Slice&)> note_listener_;
 
   Authenticator authenticator_;
   Transport transport_;

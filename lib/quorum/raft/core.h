@@ -128,6 +128,7 @@ class Core {
   void on(Tick);
   void on(Received& received);
   void on(const Persisted& persisted);
+  void on(const ReplicaKey& /*from*/, const Forward& /*for_the_driver*/) {}
   void respond_to_outdated(const Message& message);
   void send(const ReplicaKey& to, MessageBody body);
   std::uint64_t write_sequence();

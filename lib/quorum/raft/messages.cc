@@ -39,6 +39,9 @@ struct Words {
   std::string operator()(const TimeoutNow&) const { return "timeout now"; }
   std::string operator()(const Observe& m) const { return fmt::format("serve me after {}", to_string(m.last)); }
   std::string operator()(const LeaderHint& m) const { return fmt::format("ask {}", name_of(m.leader)); }
+  std::string operator()(const Forward& m) const {
+    return fmt::format("{} of {} bytes", m.is_command ? "command" : "note", m.data.size());
+  }
 };
 
 }  // namespace

@@ -80,8 +80,14 @@ struct LeaderHint {
   std::optional<ReplicaKey> leader;
 };
 
+/// Bytes of the state machine. The driver handles them, and the core never sees this message.
+struct Forward {
+  bool is_command = false;  // for the leader to propose; else a note, which is not logged
+  Slice data;
+};
+
 using MessageBody = std::variant<VoteRequest, VoteReply, AppendRequest, AppendAccepted, AppendRejected, SnapshotChunk,
-                                 SnapshotProgress, TimeoutNow, Observe, LeaderHint>;
+                                 SnapshotProgress, TimeoutNow, Observe, LeaderHint, Forward>;
 
 struct Message {
   ReplicaKey from;

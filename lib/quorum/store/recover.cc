@@ -35,13 +35,19 @@ std::optional<raft::Position> position_in(std::string_view name) {
 
 }  // namespace
 
-Result<> Store::format(Env& env, const StoreOptions& options, const raft::Recovered& first) {
+Result<> Store::format(Env& env, const StoreOptions& options, const raft::Recovered& first, const Slice& snapshot) {
   const Time deadline = after(env.clock.now(), options.io_timeout);
   TRY(create_directories(env.disk, options.directory, deadline));
   if (env.disk.open(options.directory + "/promises", OpenMode::read, deadline))
     return Error(Errc::corrupt, "a node has run on this directory, but its identity is gone; restore it, or empty the directory");
   const raft::Term term = first.entries.empty() ? raft::Term() : first.entries.back().at.term;
-  const Slice log = encode_record(options.self, term, {{}, first.entries, {}});
+  const Slice log = encode_record(options.self, term, {first.snapshot.last, first.entries, {}});
+  if (!snapshot.empty()) {
+    Store store(env, options);
+    SnapshotDraft draft = TRY(store.begin_snapshot());
+    TRY(store.append_to(draft, snapshot));
+    TRY(store.finish_snapshot(std::move(draft), first.snapshot));
+  }
   // The vote first: if a directory has a vote of term 0 and no log, a crash has interrupted this, and it can be formatted again.
   TRY(replace_file(env.disk, options.directory + "/vote", encode_vote(first.hard_state), deadline));
   return replace_file(env.disk, options.directory + "/log", log, deadline);

@@ -8,6 +8,23 @@
 #include "base/crc32c.h"
 
 namespace faultline::quorum {
+namespace {
+
+// A large file is synced after so many pieces. A sync of the log may have to wait for all dirty pages of the file system.
+constexpr std::size_t pieces_between_syncs = 8;
+
+/// Gives back the blocks of a file that durably has no name any more. If a large file lost them all at once, a sync of the log
+/// would wait for that. After an error the rest goes when the file is closed.
+Result<> free_in_steps(File& file) {
+  constexpr std::uint64_t step = 2 << 20;
+  for (std::uint64_t size = TRY(file.size()); size > step; size -= step) {
+    TRY(file.truncate(size - step, no_deadline));
+    TRY(file.sync(no_deadline));
+  }
+  return {};
+}
+
+}  // namespace
 
 std::string Store::snapshot_path(const raft::Position& last) const {
   return path(fmt::format("snapshot-{:020}-{:010}", last.index.value(), last.term.value()));
@@ -60,7 +77,7 @@ Result<> Store::make(const raft::Writes& writes) {
     term_ = hard_state_.term;
   }
   if (writes.chunk) TRY(write_chunk(*writes.chunk));
-  if (writes.install) TRY(install(*writes.install));
+  if (writes.install) TRY(finish_snapshot(std::move(incoming_), *writes.install));
   if (writes.reset_log) {
     TRY(promise_no_more_than(*writes.reset_log));
     TRY(empty_log(*writes.reset_log));
@@ -123,14 +140,41 @@ Result<> Store::truncate_to(raft::Index index) {
   return replace_log(concatenate(pieces));
 }
 
+Result<> Store::prepare_discard(raft::Index index) {
+  const std::size_t step = options_.piece_bytes * pieces_between_syncs;
+  const auto first = std::ranges::find_if(records_, [&](const auto& record) { return record.second > index; });
+  if (copy_ || first == records_.end() || first->first == 0 || log_bytes_ < first->first + step) return {};
+  LogCopy copy{path(fmt::format("log-after-{}.tmp", index.value())), nullptr, generation_, first->first, first->first};
+  // The copy ends there at the latest, also if the log grows as fast as it is copied.
+  const std::size_t limit = 2 * log_bytes_;
+  const std::unique_ptr<File> log = TRY(env_.disk.open(path("log"), OpenMode::read, deadline()));
+  copy.file = TRY(env_.disk.open(copy.path, OpenMode::create, deadline()));
+  TRY(copy.file->truncate(0, deadline()));
+  while (copy.generation == generation_ && copy.until + step <= std::min(log_bytes_, limit)) {
+    const Slice bytes = TRY(log->read_at(copy.until, step, deadline()));
+    if (bytes.size() != step) break;
+    TRY(copy.file->write_at(copy.until - copy.from, std::span(&bytes, 1), deadline()));
+    TRY(copy.file->sync(deadline()));
+    copy.until += step;
+  }
+  copy_ = std::move(copy);
+  return {};
+}
+
 Result<> Store::discard_to(raft::Index index) {
   const auto first = std::ranges::find_if(records_, [&](const auto& record) { return record.second > index; });
+  const std::size_t gone = first == records_.end() ? log_bytes_ : first->first;
+  std::optional<LogCopy> copy = std::exchange(copy_, std::nullopt);
+  if (copy && (copy->generation != generation_ || copy->from != gone)) {
+    TRY(env_.disk.remove(copy->path, deadline()));
+    copy.reset();
+  }
   if (first == records_.end()) return empty_log(log_end_);
-  const std::size_t gone = first->first;
   if (gone == 0) return {};
-  const Slice rest = TRY(log_->read_at(gone, log_bytes_ - gone, deadline()));
-  if (rest.size() != log_bytes_ - gone) return Error(Errc::io_error, "the quorum's log is shorter than what was written");
-  TRY(replace_log(rest));
+  const std::size_t from = copy ? copy->until : gone;
+  const Slice rest = TRY(log_->read_at(from, log_bytes_ - from, deadline()));
+  if (rest.size() != log_bytes_ - from) return Error(Errc::io_error, "the quorum's log is shorter than what was written");
+  TRY(copy ? replace_log(std::move(*copy), rest) : replace_log(rest));
   records_.erase(records_.begin(), first);
   for (auto& record : records_) record.first -= gone;
   return {};
@@ -147,39 +191,58 @@ Result<> Store::empty_log(raft::Position end) {
 Result<> Store::replace_log(const Slice& content) {
   log_.reset();
   TRY(replace_file(env_.disk, path("log"), content, deadline()));
+  return reopen_log(content.size());
+}
+
+Result<> Store::replace_log(LogCopy copy, const Slice& rest) {
+  const std::size_t copied = copy.until - copy.from;
+  if (!rest.empty()) TRY(copy.file->write_at(copied, std::span(&rest, 1), deadline()));
+  TRY(copy.file->sync(deadline()));
+  // The old file is still open, so that the rename does not have to free its blocks.
+  TRY(env_.disk.rename(copy.path, path("log"), deadline()));
+  TRY(env_.disk.sync_dir(options_.directory, deadline()));
+  tasks_.spawn("quorum old log", [old = std::move(log_)] { static_cast<void>(free_in_steps(*old)); });
+  return reopen_log(copied + rest.size());
+}
+
+Result<> Store::reopen_log(std::size_t bytes) {
   log_ = TRY(env_.disk.open(path("log"), OpenMode::write, deadline()));
-  log_bytes_ = content.size();
+  log_bytes_ = bytes;
+  ++generation_;
   return {};
 }
 
 Result<> Store::write_chunk(const raft::ChunkWrite& chunk) {
-  if (chunk.offset == 0) {
-    incoming_ = TRY(env_.disk.open(path("incoming"), OpenMode::create, deadline()));
-    TRY(incoming_->truncate(0, deadline()));
-    incoming_crc_ = 0;
-  }
-  ENSURE(incoming_ != nullptr);
-  if (chunk.data.empty()) return {};
-  const std::vector<Slice> pieces{chunk.data};
-  TRY(incoming_->write_at(chunk.offset, pieces, deadline()));
-  incoming_crc_ = crc32c(chunk.data.bytes(), incoming_crc_);
-  return {};
+  if (chunk.offset == 0) incoming_ = TRY(begin_draft("incoming"));
+  ENSURE(chunk.offset == incoming_.bytes);
+  return chunk.data.empty() ? Result<>() : append_to(incoming_, chunk.data);
 }
 
-Result<> Store::install(const raft::SnapshotMeta& snapshot) {
-  ENSURE(incoming_ != nullptr);
-  const std::vector<Slice> pieces{encode_snapshot_end(options_.self, snapshot, incoming_crc_)};
-  TRY(incoming_->write_at(snapshot.size_bytes, pieces, deadline()));
-  TRY(incoming_->sync(deadline()));
-  incoming_.reset();
-  TRY(env_.disk.rename(path("incoming"), snapshot_path(snapshot.last), deadline()));
+Result<Store::SnapshotDraft> Store::begin_draft(std::string_view name) {
+  SnapshotDraft draft{.path = path(name), .file = nullptr};
+  draft.file = TRY(env_.disk.open(draft.path, OpenMode::create, deadline()));
+  TRY(draft.file->truncate(0, deadline()));
+  return draft;
+}
+
+Result<> Store::append_to(SnapshotDraft& draft, const Slice& piece) {
+  TRY(draft.file->write_at(draft.bytes, std::span(&piece, 1), deadline()));
+  draft.bytes += piece.size();
+  draft.crc = crc32c(piece.bytes(), draft.crc);
+  if (draft.bytes < draft.synced_bytes + options_.piece_bytes * pieces_between_syncs) return {};
+  draft.synced_bytes = draft.bytes;
+  return draft.file->sync(deadline());
+}
+
+Result<> Store::finish_snapshot(SnapshotDraft draft, const raft::SnapshotMeta& snapshot) {
+  ENSURE(draft.file != nullptr);
+  ENSURE(draft.bytes == snapshot.size_bytes);
+  const Slice end = encode_snapshot_end(options_.self, snapshot, draft.crc);
+  TRY(draft.file->write_at(draft.bytes, std::span(&end, 1), deadline()));
+  TRY(draft.file->sync(deadline()));
+  draft.file.reset();
+  TRY(env_.disk.rename(draft.path, snapshot_path(snapshot.last), deadline()));
   return env_.disk.sync_dir(options_.directory, deadline());
-}
-
-Result<> Store::write_snapshot(const raft::SnapshotMeta& snapshot, const Slice& data) {
-  ENSURE(data.size() == snapshot.size_bytes);
-  const std::vector<Slice> pieces{data, encode_snapshot_end(options_.self, snapshot, crc32c(data.bytes()))};
-  return replace_file(env_.disk, snapshot_path(snapshot.last), concatenate(pieces), deadline());
 }
 
 Result<Slice> Store::read_snapshot(const raft::SnapshotMeta& snapshot) {
@@ -192,7 +255,11 @@ Result<> Store::remove_snapshots_but(std::span<const raft::Position> keep) {
   const std::vector<raft::Position> snapshots = TRY(list_snapshots());
   for (const raft::Position& last : snapshots) {
     const bool kept = last == snapshots.back() || std::ranges::find(keep, last) != keep.end();
-    if (!kept) TRY(env_.disk.remove(snapshot_path(last), deadline()));
+    if (kept) continue;
+    const std::unique_ptr<File> file = TRY(env_.disk.open(snapshot_path(last), OpenMode::write, deadline()));
+    TRY(env_.disk.remove(snapshot_path(last), deadline()));
+    TRY(env_.disk.sync_dir(options_.directory, deadline()));
+    static_cast<void>(free_in_steps(*file));
   }
   return {};
 }

@@ -5,6 +5,7 @@
 //   promises                       term, vote and log end as they were last reported durable; overwritten in place
 //   snapshot-INDEX-TERM            data, then its description and checksum
 //   incoming                       a snapshot that is being received
+//   *.tmp                          unfinished: a snapshot that is being written, or a copy of the end of the log
 //
 // begin() takes over the writes of a step and does not wait. One fiber carries out, in order, all writes that have gathered while
 // it was busy. Then it syncs the log once and reports the last sequence number: a sync covers only writes that were complete
@@ -39,13 +40,15 @@ struct StoreOptions {
   std::string directory = "quorum";
   raft::ReplicaKey self;
   Duration io_timeout{10s};
-  bool has_peers = false;  // other nodes may have the entries that this disk loses
+  std::size_t piece_bytes = std::size_t{256} << 10;  // see NodeConfig
+  bool has_peers = false;                            // other nodes may have the entries that this disk loses
 };
 
 class Store {
  public:
-  /// Prepares a directory for a node that begins with `first`: Recovered::bootstrap or nothing. Suspends. Errors: as the disk.
-  static Result<> format(Env& env, const StoreOptions& options, const raft::Recovered& first);
+  /// Prepares a directory for a node that begins with `first`: Recovered::bootstrap, nothing, or a snapshot with the data
+  /// `snapshot`. Suspends. Errors: as the disk.
+  static Result<> format(Env& env, const StoreOptions& options, const raft::Recovered& first, const Slice& snapshot = {});
 
   struct Opened;
   /// Suspends. Errors: not_found (never formatted); corrupt (durable data are missing or damaged, and cannot be got back: the
@@ -64,8 +67,23 @@ class Store {
   void on_failed(std::function<void(const Error&)> listener) { on_failed_ = std::move(listener); }
   bool failed() const { return failed_; }
 
-  /// Writes a snapshot of the state machine; durable when it returns. Suspends. Requires: data.size() == snapshot.size_bytes.
-  Result<> write_snapshot(const raft::SnapshotMeta& snapshot, const Slice& data);
+  /// A snapshot's file before it has its name.
+  struct SnapshotDraft {
+    std::string path;
+    std::unique_ptr<File> file;
+    std::uint64_t bytes = 0;
+    std::uint64_t synced_bytes = 0;
+    std::uint32_t crc = 0;
+  };
+  /// These three write a snapshot of the state machine, one at a time. They suspend. Errors: as the disk.
+  Result<SnapshotDraft> begin_snapshot() { return begin_draft("snapshot.tmp"); }
+  Result<> append_to(SnapshotDraft& draft, const Slice& piece);
+  /// The snapshot is durable when this returns. Requires: draft.bytes == snapshot.size_bytes.
+  Result<> finish_snapshot(SnapshotDraft draft, const raft::SnapshotMeta& snapshot);
+
+  /// Copies the records after `index` while appends go on. Otherwise they would wait for the whole copy when the entries up to
+  /// `index` are discarded. Suspends. Errors: as the disk.
+  Result<> prepare_discard(raft::Index index);
   /// A snapshot's data, with its checksum verified: damaged data must not reach the state machine or another node. Suspends.
   /// Errors: not_found, corrupt; as the disk.
   Result<Slice> read_snapshot(const raft::SnapshotMeta& snapshot);
@@ -73,6 +91,15 @@ class Store {
   Result<> remove_snapshots_but(std::span<const raft::Position> keep);
 
  private:
+  /// The bytes [from, until) of the log, as it was in `generation`.
+  struct LogCopy {
+    std::string path;
+    std::unique_ptr<File> file;
+    std::uint64_t generation = 0;
+    std::size_t from = 0;
+    std::size_t until = 0;
+  };
+
   Store(Env& env, StoreOptions options) : env_(env), options_(std::move(options)), tasks_(env.tasks) {}
 
   Time deadline() const { return after(env_.clock.now(), options_.io_timeout); }
@@ -92,12 +119,14 @@ class Store {
   void write_queued();
   Result<> make(const raft::Writes& writes);
   Result<> write_chunk(const raft::ChunkWrite& chunk);
-  Result<> install(const raft::SnapshotMeta& snapshot);
+  Result<SnapshotDraft> begin_draft(std::string_view name);
   Result<> append(const raft::Writes& writes);
   Result<> truncate_to(raft::Index index);
   Result<> discard_to(raft::Index index);
   Result<> empty_log(raft::Position end);
   Result<> replace_log(const Slice& content);
+  Result<> replace_log(LogCopy copy, const Slice& rest);
+  Result<> reopen_log(std::size_t bytes);
 
   // Constant after construction.
   Env& env_;
@@ -116,8 +145,9 @@ class Store {
 
   // Volatile.
   raft::Index durable_;
-  std::unique_ptr<File> incoming_;
-  std::uint32_t incoming_crc_ = 0;
+  SnapshotDraft incoming_;
+  std::uint64_t generation_ = 0;  // how often the log's file was replaced; in between it only grows
+  std::optional<LogCopy> copy_;   // for the next discard
   std::deque<raft::Writes> queue_;
   bool writer_runs_ = false;
   bool failed_ = false;

@@ -199,6 +199,8 @@ Observe to_wire(const raft::Observe& body) { return {.envelope = {}, .last = to_
 
 LeaderHint to_wire(const raft::LeaderHint& body) { return {.envelope = {}, .leader = to_wire(body.leader)}; }
 
+Forward to_wire(const raft::Forward& body) { return {.envelope = {}, .is_command = body.is_command, .data = Records(body.data)}; }
+
 Result<raft::Message> from_wire(const Envelope& envelope) {
   const raft::Term term = TRY(term_from_wire(envelope.term));
   const raft::ReplicaKey from = TRY(from_wire(envelope.from));
@@ -267,5 +269,7 @@ Result<raft::LeaderHint> from_wire(const LeaderHint& message) {
   const std::optional<raft::ReplicaKey> leader = TRY(from_wire(message.leader));
   return raft::LeaderHint{leader};
 }
+
+Result<raft::Forward> from_wire(const Forward& message) { return raft::Forward{message.is_command, message.data.joined()}; }
 
 }  // namespace faultline::quorum::wire

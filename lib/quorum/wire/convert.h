@@ -25,6 +25,7 @@ SnapshotProgress to_wire(const raft::SnapshotProgress& body);
 TimeoutNow to_wire(const raft::TimeoutNow& body);
 Observe to_wire(const raft::Observe& body);
 LeaderHint to_wire(const raft::LeaderHint& body);
+Forward to_wire(const raft::Forward& body);
 
 /// Checks sender, receiver and term. Returns: the message without its body. Errors: malformed.
 Result<raft::Message> from_wire(const Envelope& envelope);
@@ -40,5 +41,6 @@ Result<raft::SnapshotProgress> from_wire(const SnapshotProgress& message);
 Result<raft::TimeoutNow> from_wire(const TimeoutNow& message);
 Result<raft::Observe> from_wire(const Observe& message);
 Result<raft::LeaderHint> from_wire(const LeaderHint& message);
+Result<raft::Forward> from_wire(const Forward& message);
 
 }  // namespace faultline::quorum::wire

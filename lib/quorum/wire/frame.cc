@@ -25,8 +25,9 @@ struct List {
   }
 };
 
-using AllMessages = List<wire::VoteRequest, wire::VoteReply, wire::AppendRequest, wire::AppendAccepted, wire::AppendRejected,
-                         wire::SnapshotChunk, wire::SnapshotProgress, wire::TimeoutNow, wire::Observe, wire::LeaderHint>;
+using AllMessages =
+    List<wire::VoteRequest, wire::VoteReply, wire::AppendRequest, wire::AppendAccepted, wire::AppendRejected, wire::SnapshotChunk,
+         wire::SnapshotProgress, wire::TimeoutNow, wire::Observe, wire::LeaderHint, wire::Forward>;
 
 template <class M>
 Result<ClusterMessage> decode_as(const Slice& body, Version version) {

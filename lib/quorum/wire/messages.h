@@ -275,4 +275,20 @@ struct LeaderHint {
   }
 };
 
+struct Forward {
+  static constexpr std::int16_t key = 10;
+  static constexpr Version latest_version = 0;
+
+  Envelope envelope;
+  bool is_command = false;
+  Records data;
+
+  bool operator==(const Forward&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    return field_list(field("envelope", &Self::envelope), field("is_command", &Self::is_command), field("data", &Self::data));
+  }
+};
+
 }  // namespace faultline::quorum::wire

@@ -13,8 +13,9 @@ namespace faultline::harness {
 namespace {
 
 // By key.
-constexpr std::array quorum_kinds{"Vote",     "VoteReply",        "Append",     "AppendAccepted", "AppendRejected",
-                                  "Snapshot", "SnapshotProgress", "TimeoutNow", "Observe",        "LeaderHint"};
+constexpr std::array quorum_kinds{"Vote",           "VoteReply",  "Append",           "AppendAccepted",
+                                  "AppendRejected", "Snapshot",   "SnapshotProgress", "TimeoutNow",
+                                  "Observe",        "LeaderHint", "Forward"};
 
 template <class M>
 reports::Content content_of(const M& message, std::int64_t term) {
@@ -27,6 +28,10 @@ reports::Content content_of(const M& message, std::int64_t term) {
   content.text = fields.insert(1, fmt::format("term={}", term));
   content.routine = M::key == quorum::wire::AppendAccepted::key || M::key == quorum::wire::Observe::key;
   if constexpr (requires { message.entries; }) content.routine = message.entries.empty();
+  if constexpr (requires { message.is_command; }) {
+    content.routine = !message.is_command;
+    content.gist = message.is_command ? "commands" : "signs of life";
+  }
   if constexpr (requires { message.granted; }) content.gist += message.granted ? ", yes" : ", no";
   if constexpr (requires { message.kind; }) content.gist += message.kind == 0 ? " (pre-vote)" : "";
   return content;

@@ -117,14 +117,14 @@ class Ledger final : public StateMachine {
     return {};
   }
 
-  Slice snapshot() const override {
+  SnapshotPieces snapshot() override {
     Buffer buffer(ids_.size() * sizeof(Id));
     std::size_t at = 0;
     for (const Id id : ids_) {
       store_be<Id>(buffer.data() + at, id);
       at += sizeof(Id);
     }
-    return std::move(buffer).freeze();
+    return in_one_piece(std::move(buffer).freeze());
   }
 
   void stepped() override { ++steps_; }

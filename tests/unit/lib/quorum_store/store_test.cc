@@ -19,7 +19,14 @@ namespace {
 StoreOptions options_of_store() {
   StoreOptions options;
   options.self = self;
+  options.piece_bytes = 8;
   return options;
+}
+
+Result<> write_snapshot(Store& store, const raft::SnapshotMeta& snapshot) {
+  Store::SnapshotDraft draft = TRY(store.begin_snapshot());
+  for (const char* piece : {"sta", "te"}) TRY(store.append_to(draft, Slice::copy_of(piece)));
+  return store.finish_snapshot(std::move(draft), snapshot);
 }
 
 /// What the disk may hold after a step, or in the middle of one.
@@ -172,7 +179,7 @@ class Life {
     landed.snapshot = end;
     const raft::SnapshotMeta meta{.last = end, .voters = {}, .size_bytes = 5};
     model_.states.push_back(landed);
-    over_ = !store_->write_snapshot(meta, Slice::copy_of("state"));
+    over_ = !write_snapshot(*store_, meta);
     if (over_) return;  // after any failure a node starts again
     for (State& any : model_.states) any.snapshot = std::max(any.snapshot, end);
     const std::vector<Position> keep;
@@ -181,6 +188,7 @@ class Life {
     if (data) CHECK(as_text(*data) == "state");
     raft::Writes writes;
     writes.discard_to = Index(random_.between(std::max(Index(1), before(end.index)).value(), end.index.value()));
+    if (random_.chance({1, 2}) && !store_->prepare_discard(*writes.discard_to)) return;
     model_.discarded = std::max(model_.discarded, *writes.discard_to);
     store_->begin(std::move(writes));
   }
@@ -267,7 +275,7 @@ constexpr std::string_view snapshot_file = "quorum/snapshot-00000000000000000005
 /// Takes a snapshot of all of them, and lets the log begin behind `discarded`.
 void take_snapshot(Env& env, int discarded) {
   const Store::Opened opened = Store::open(env, options_of_store()).value();
-  REQUIRE(opened.store->write_snapshot(snapshot_of_five, Slice::copy_of("state")).has_value());
+  REQUIRE(write_snapshot(*opened.store, snapshot_of_five).has_value());
   raft::Writes writes;
   writes.discard_to = Index(discarded);
   write_durably(*opened.store, std::move(writes));
@@ -363,7 +371,7 @@ TEST_CASE("quorum store: a snapshot that is gone is missed, also when the log be
 TEST_CASE("quorum store: a snapshot that has rotted while the node runs is not handed out") {
   run_lives({write_some, [](Env& env) {
                const Store::Opened opened = Store::open(env, options_of_store()).value();
-               REQUIRE(opened.store->write_snapshot(snapshot_of_five, Slice::copy_of("state")).has_value());
+               REQUIRE(write_snapshot(*opened.store, snapshot_of_five).has_value());
                CHECK(as_text(opened.store->read_snapshot(snapshot_of_five).value()) == "state");
                damage(env, snapshot_file, 2);
                CHECK(opened.store->read_snapshot(snapshot_of_five).error() == Errc::corrupt);

@@ -106,7 +106,8 @@ class Arbitrary {
       case 6: return raft::SnapshotProgress{position(), random_.next(), round};
       case 7: return raft::TimeoutNow{};
       case 8: return raft::Observe{position()};
-      default: return raft::LeaderHint{maybe_key()};
+      case 9: return raft::LeaderHint{maybe_key()};
+      default: return raft::Forward{flip(), Slice::copy_of(text())};
     }
   }
 
@@ -162,6 +163,10 @@ inline auto parts(const raft::TimeoutNow&) { return std::tuple(); }
 inline auto parts(const raft::Observe& m) {
   const auto& [last] = m;
   return last;
+}
+inline auto parts(const raft::Forward& m) {
+  const auto& [is_command, data] = m;
+  return std::pair(is_command, std::string(as_text(data)));
 }
 inline auto parts(const raft::LeaderHint& m) {
   const auto& [leader] = m;

@@ -1,0 +1,77 @@
+// Proposer: brings the commands of any node into the log, in batches and in the order in which they were submitted.
+//
+//   batch = origin:uint64 number:int64 (length:int32 command)*
+//
+// Two batches are under way at a time, and commands gather meanwhile. So a single command leaves at once, and many commands share
+// an entry, its messages and its syncs. A batch is forwarded to the leader again and again until it is applied here.
+//
+// The log may therefore hold a batch twice, or before the one that was submitted before it. But it always goes on to hold them in
+// the right order. The state machine has to recognise commands that come twice or too early, by sequence numbers (Ongaro's
+// thesis, section 6.3). In return, a command has its effect exactly once, through any number of elections.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <vector>
+
+#include "codec/encoder.h"
+#include "quorum/node/node.h"
+
+namespace faultline::quorum {
+
+struct Batch {
+  std::uint64_t origin = 0;  // the process that has made it; 0: it is not waited for
+  std::int64_t number = 0;
+  std::vector<Slice> commands;
+};
+
+/// The commands share the bytes of `entry`. Errors: truncated, malformed.
+Result<Batch> decode_batch(const Slice& entry);
+
+/// A batch that is proposed once, by a leader, and is lost with its term.
+Slice batch_of(std::span<const Slice> commands);
+
+class Proposer {
+ public:
+  /// `node` outlives this.
+  Proposer(Env& env, Node& node);
+
+  /// Does not suspend.
+  void submit(const Slice& command);
+  /// Sends batches until it is cancelled. Errors: cancelled.
+  Result<> run();
+
+  // --- for the state machine to call ---
+
+  void applied(const Batch& batch);
+  /// From StateMachine::stepped(): the leader may be another one.
+  void stepped();
+  /// From StateMachine::reset(): the snapshot may hold the effects of any command. None is sent any more.
+  void forget_all();
+
+ private:
+  struct Sent {
+    std::int64_t number = 0;
+    Slice batch;
+    bool is_in_own_log = false;
+  };
+
+  void send_again();
+  void send_new();
+
+  // Constant after construction.
+  Clock& clock_;
+  Node& node_;
+  const std::uint64_t origin_;
+
+  // Volatile.
+  std::deque<Slice> waiting_;
+  std::deque<Sent> under_way_;
+  std::int64_t last_number_ = 0;
+  std::optional<raft::Term> sent_in_;  // the term of the leader that got all of `under_way_`
+  Time send_again_at_ = no_deadline;
+  int attempts_ = 0;  // without any batch being applied
+  Condition changed_;
+};
+
+}  // namespace faultline::quorum
