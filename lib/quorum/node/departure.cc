@@ -41,7 +41,10 @@ void Node::link_lost(raft::NodeId node) {
   step(raft::LeaderLinkLost{});
   if (!listener) return;
   tasks_.spawn("quorum probe", [this, node, listener = *listener, suspected = view()] {
-    if (has_departed(node, listener) && view() == suspected) step(raft::LeaderDeparted{});
+    const bool is_gone = has_departed(node, listener);
+    if (view() != suspected) return;
+    // The process that listens may be a new one, which has not got the first request. It will say that it does not lead.
+    is_gone ? step(raft::LeaderDeparted{}) : step(raft::LeaderLinkLost{});
   });
 }
 

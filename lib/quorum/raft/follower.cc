@@ -117,7 +117,8 @@ void Core::ask_to_be_served(const ReplicaKey& node) {
 }
 
 void Core::on(const ReplicaKey& from, const LeaderHint& hint) {
-  if (leader() == from && !may_lead()) become_follower(std::nullopt);
+  // The leader itself says that it does not lead: it has resigned, or it has been restarted.
+  if (leader() == from) may_lead() ? on(LeaderDeparted{}) : become_follower(std::nullopt);
   if (!hint.leader || *hint.leader == self_ || *hint.leader == from || leader_heard()) return;
   ask_to_be_served(*hint.leader);
 }

@@ -136,6 +136,16 @@ TEST_CASE("observers: a leader that resigns says so to its observers, and they l
   CHECK(observer.said<Observe>().last == at(3, 2));
 }
 
+TEST_CASE("voters: if the leader itself says that it does not lead, they stand without waiting for the timeout") {
+  Talk talk(3, {});
+  talk.hear(3, 3, append(at(0, 1), {}, 1));
+  talk.ignore();
+  talk.hear(3, 3, LeaderHint{});
+  CHECK_FALSE(talk.core().leader().has_value());
+  talk.pass(talk.core().config().election_timeout / 2);
+  CHECK(talk.said<VoteRequest>().kind == VoteKind::pre);
+}
+
 TEST_CASE("voters: one that could not do a leader's work votes, and looks for a leader instead of standing for election") {
   Config config;
   config.votes_only = true;
