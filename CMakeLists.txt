@@ -63,10 +63,16 @@ foreach(folder
     broker/server/handlers
     broker/server/handlers/groups
     broker/server
+    zookeeper/catalog
+    zookeeper/protocol
+    zookeeper/tree
+    zookeeper/server
+    zookeeper/client
     checkers
     checkers/invariants
     checkers/linearizability
     checkers/isolation
+    checkers/coordination
     checkers/log
     checkers/formats
     reports

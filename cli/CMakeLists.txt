@@ -12,11 +12,13 @@ file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cc)
 list(FILTER sources EXCLUDE REGEX "/cli/(common|testing)/[^/]*$")
 
 add_executable(faultline ${sources})
+# Its names of ZooKeeper's wire would meet those of Kafka's.
+set_source_files_properties(zookeeper/znode.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_include_directories(faultline PRIVATE ${root})
 target_compile_definitions(faultline PRIVATE FAULTLINE_VERSION="${PROJECT_VERSION}")
 target_link_libraries(faultline PRIVATE faultline_warnings CLI11::CLI11 nlohmann_json::nlohmann_json fmt::fmt
   faultline::commands faultline::kafka faultline::formats faultline::log_checker faultline::linearizability faultline::isolation
-  faultline::server faultline::client faultline::asio)
+  faultline::server faultline::client faultline::asio faultline::zookeeper_system)
 faultline_compile(faultline cold)
 if(NOT FAULTLINE_SANITIZE AND NOT FAULTLINE_TSAN)  # they bring their own malloc
   target_link_libraries(faultline PRIVATE PkgConfig::jemalloc)

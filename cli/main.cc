@@ -8,21 +8,24 @@
 #include "cli/histories/options.h"
 #include "cli/node/options.h"
 #include "cli/testing/options.h"
+#include "cli/zookeeper/options.h"
 #include "harness/systems/kafka/system.h"
+#include "harness/systems/zookeeper/system.h"
 
 namespace faultline::cli {
 namespace {
 
 void add_all_commands(CLI::App& app, CommandLine& line) {
-  app.description("Faultline: a Kafka-compatible broker, born inside a deterministic simulator");
+  app.description("Faultline: a deterministic simulator, with a Kafka-compatible broker and a ZooKeeper-compatible service");
   app.set_version_flag("--version", "faultline " FAULTLINE_VERSION);
   add_app_command(app, line);
-  add_testing_commands(app, line, harness::kafka_system());
+  add_testing_commands(app, line, {&harness::kafka_system(), &harness::zookeeper_system()});
   add_history_commands(app, line);
   add_node_commands(app, line);
   add_admin_commands(app, line);
   add_cluster_commands(app, line);
   add_client_commands(app, line);
+  add_zookeeper_commands(app, line);
   add_removed_command(app, line, "bench", "the benchmarks are a program of their own; in the sources, run ./dev bench NAME");
 }
 

@@ -76,9 +76,11 @@ struct ScenarioFile {
 
 /// What a system has names for.
 struct Catalog {
+  std::string_view name{};  // by which a scenario chooses it among the systems of a program: system = "zookeeper"
   std::vector<const Bug*> bugs{};
   std::vector<const Probe*> probes{};
   std::vector<checkers::Rule> rules{};  // besides the built-in ones; causes before their consequences
+  std::string_view scenario_folder{};   // in front of the names of its scenarios, in a program with several systems
   std::vector<ScenarioFile> scenarios{};
   /// What people call a setting, by its "key=value".
   std::vector<std::pair<std::string_view, std::string_view>> setting_names{};

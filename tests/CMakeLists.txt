@@ -21,6 +21,8 @@ foreach(folder
     unit/broker/controller_service
     unit/broker/replica
     unit/broker/server
+    unit/zookeeper
+    unit/checkers/coordination
     unit/checkers/invariants
     unit/checkers/linearizability
     unit/checkers/isolation
@@ -32,6 +34,7 @@ foreach(folder
     unit/harness/property
     cli
     unit/examples
-    interop)
+    interop
+    zookeeper)
   add_subdirectory(${folder})
 endforeach()

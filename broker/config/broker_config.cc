@@ -4,9 +4,9 @@
 #include <array>
 #include <optional>
 
+#include "base/properties.h"
 #include "broker/config/kafka_keys.h"
 #include "broker/config/listeners.h"
-#include "broker/config/properties.h"
 #include "broker/config/value_text.h"
 
 namespace faultline {

@@ -6,13 +6,6 @@
 
 namespace faultline {
 
-std::string_view without_blanks(std::string_view text) {
-  constexpr std::string_view blanks = " \t\r\f";
-  const std::size_t first = text.find_first_not_of(blanks);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(blanks) - first + 1);
-}
-
 std::string plain_value(std::string_view text) {
   text = without_blanks(text);
   const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; };
@@ -21,16 +14,6 @@ std::string plain_value(std::string_view text) {
   }
   if (text.starts_with('+') && !text.starts_with("+-") && decimal_value(text.substr(1))) text.remove_prefix(1);
   return std::string(text);
-}
-
-std::vector<std::string_view> list_items(std::string_view list) {
-  std::vector<std::string_view> items;
-  for (list = without_blanks(list); !list.empty();) {
-    const std::size_t comma = std::min(list.find(','), list.size());
-    items.push_back(without_blanks(list.substr(0, comma)));
-    list.remove_prefix(std::min(comma + 1, list.size()));
-  }
-  return items;
 }
 
 std::string list_with(std::string_view list, std::string_view more) {

@@ -5,22 +5,17 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
+
+#include "base/text.h"
 
 namespace faultline {
 
 /// The longest list that a client may set, as in Kafka.
 inline constexpr std::size_t list_bytes_max = 32'767;
 
-/// Without blanks at both ends.
-std::string_view without_blanks(std::string_view text);
-
 /// A value that a client has sent, as it is stored. Kafka allows blanks around a value, a plus before a number, and capitals in
 /// "true" and "false"; this removes them, so that no reader of a stored value has to expect them.
 std::string plain_value(std::string_view text);
-
-/// The items between commas, without blanks around them. An empty text has none.
-std::vector<std::string_view> list_items(std::string_view list);
 
 /// `list`, followed by the items of `more` that it lacks.
 std::string list_with(std::string_view list, std::string_view more);

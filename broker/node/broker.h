@@ -23,14 +23,14 @@
 #include "broker/controller/service/controller_service.h"
 #include "broker/controller/service/metadata_log.h"
 #include "broker/node/data_directory.h"
-#include "reserve/disk_reserve.h"
 #include "broker/node/lifecycle.h"
 #include "broker/node/loggers.h"
 #include "broker/node/peer_connections.h"
 #include "broker/node/producer_ids.h"
-#include "reserve/reserving_disk.h"
 #include "broker/replica/replicas.h"
 #include "quorum/node/node.h"
+#include "reserve/disk_reserve.h"
+#include "reserve/reserving_disk.h"
 #include "runtime/env.h"
 
 namespace faultline {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "broker/config/properties.h"
+#include "base/properties.h"
 #include "broker/node/format.h"
 #include "codec/text_checkpoint.h"
 #include "runtime/small_files.h"

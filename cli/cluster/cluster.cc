@@ -8,6 +8,7 @@
 
 #include "broker/protocol/error_code.h"
 #include "cli/admin/admin_command.h"
+#include "cli/cluster/ensemble_view.h"
 #include "cli/cluster/local_cluster.h"
 #include "cli/common/table.h"
 #include "reports/json_text.h"
@@ -51,10 +52,13 @@ Result<bool> stop(LocalCluster& cluster, const std::vector<std::int32_t>& ids, s
 Result<std::unique_ptr<LocalCluster>> create_or_open(const ClusterOptions& options) {
   Result<std::unique_ptr<LocalCluster>> present = LocalCluster::open(options.directory);
   if (!present && present.error() == Errc::not_found) {
-    const std::int32_t brokers = options.brokers == 0 ? ClusterPlan{}.brokers : options.brokers;
-    return LocalCluster::create(options.directory, {brokers, options.controllers, options.port, options.settings});
+    const std::int32_t brokers =
+        options.brokers == 0 && (options.zookeeper == 0 || options.controllers > 0) ? ClusterPlan{}.brokers : options.brokers;
+    return LocalCluster::create(options.directory,
+                                {brokers, options.controllers, options.zookeeper, options.port, options.settings});
   }
-  const bool asks_for_more = options.brokers > 0 || options.controllers > 0 || options.port > 0 || !options.settings.empty();
+  const bool asks_for_more =
+      options.brokers > 0 || options.controllers > 0 || options.zookeeper > 0 || options.port > 0 || !options.settings.empty();
   if (present && asks_for_more)
     return Error(Errc::already_exists,
                  "there is a cluster in " + options.directory +
@@ -86,7 +90,9 @@ Result<> up(const ClusterOptions& options) {
     if (is_new) static_cast<void>(stop(*cluster, started, options.timeout_ms));
     return ready.error();
   }
-  print_now(bootstrap_of(cluster->addresses()));
+  for (const std::vector<Endpoint>& addresses : {cluster->addresses(), cluster->zookeeper_addresses()}) {
+    if (!addresses.empty()) print_now(bootstrap_of(addresses));
+  }
   for (const std::int32_t id : started) TRY(cluster->wait_in_sync(id, options.timeout_ms));
   return {};
 }
@@ -103,11 +109,20 @@ std::string_view word_for(const ClusterNode& node) {
 }
 
 std::string_view roles_of(const ClusterNode& node) {
+  if (node.is_zookeeper) return "zookeeper";
   return !node.is_broker ? "controller" : node.is_controller ? "broker,controller" : "broker";
 }
 
+/// Empty unless it is a ZooKeeper server that serves.
+std::string mode_of(const ClusterNode& node) {
+  return node.is_zookeeper && state_of(node.process) == ProcessState::running ? zookeeper_mode(node.listener) : "";
+}
+
+bool has_clients(const ClusterNode& node) { return node.is_broker || node.is_zookeeper; }
+
 ordered_json status_json(const LocalCluster& cluster, const ClusterView& view) {
   ordered_json json{{"bootstrap", bootstrap_of(cluster.addresses())},
+                    {"zookeeper", bootstrap_of(cluster.zookeeper_addresses())},
                     {"quorum_leader", view.quorum_leader ? ordered_json(*view.quorum_leader) : ordered_json()},
                     {"leaderless", view.leaderless},
                     {"trouble", view.trouble.empty() ? ordered_json() : ordered_json(view.trouble)},
@@ -116,12 +131,14 @@ ordered_json status_json(const LocalCluster& cluster, const ClusterView& view) {
     const auto share = view.brokers.find(id);
     const bool runs = state_of(node.process) != ProcessState::gone;
     const bool known = share != view.brokers.end();
+    const std::string mode = mode_of(node);
     json["nodes"].push_back({{"node", id},
                              {"roles", roles_of(node)},
                              {"pid", runs ? ordered_json(node.process.pid) : ordered_json()},
                              {"state", word_for(node)},
-                             {"address", node.is_broker ? ordered_json(to_string(node.listener)) : ordered_json()},
-                             {"serves", view.serves(id)},
+                             {"address", has_clients(node) ? ordered_json(to_string(node.listener)) : ordered_json()},
+                             {"serves", view.serves(id) || !mode.empty()},
+                             {"mode", mode.empty() ? ordered_json() : ordered_json(mode)},
                              {"leads", known ? ordered_json(share->second.leads) : ordered_json()},
                              {"replicas", known ? ordered_json(share->second.replicas) : ordered_json()}});
   }
@@ -135,10 +152,11 @@ void print_status(const LocalCluster& cluster, const ClusterView& view) {
     const bool runs = state_of(node.process) != ProcessState::gone;
     const bool known = share != view.brokers.end();
     const bool fenced = known && share->second.is_fenced;
+    const std::string mode = view.quorum_leader == id ? "leader" : mode_of(node);
     table.add({std::to_string(id), std::string(roles_of(node)), runs ? std::to_string(node.process.pid) : "-",
-               fmt::format("{}{}", word_for(node), fenced ? ", fenced" : ""), node.is_broker ? to_string(node.listener) : "-",
+               fmt::format("{}{}", word_for(node), fenced ? ", fenced" : ""), has_clients(node) ? to_string(node.listener) : "-",
                known ? std::to_string(share->second.leads) : "-", known ? std::to_string(share->second.replicas) : "-",
-               view.quorum_leader == id ? "leader" : "-"});
+               mode.empty() ? "-" : mode});
   }
   table.print();
   if (view.leaderless > 0) fmt::print("{} partitions have no leader\n", view.leaderless);
@@ -147,7 +165,8 @@ void print_status(const LocalCluster& cluster, const ClusterView& view) {
 
 Result<> status(const ClusterOptions& options) {
   const std::unique_ptr<const LocalCluster> cluster = TRY(LocalCluster::peek(options.directory));
-  const ClusterView view = look_at_cluster(cluster->addresses(), status_timeout_ms);
+  const bool has_brokers = cluster->zookeeper_addresses().size() < cluster->state().nodes.size();
+  const ClusterView view = has_brokers ? look_at_cluster(cluster->addresses(), status_timeout_ms) : ClusterView();
   if (options.json) {
     fmt::print("{}\n", reports::json_text(status_json(*cluster, view), 2));
   } else {
@@ -252,6 +271,8 @@ ExitCode remove(const ClusterOptions& options) {
     const std::unique_ptr<LocalCluster> cluster = TRY(LocalCluster::open(options.directory));
     const ClusterNode* node = TRY(cluster->node(options.node));
     const bool is_broker = node->is_broker;
+    if (node->is_zookeeper)
+      return Error(Errc::invalid_argument, "the servers of a ZooKeeper ensemble change by its operation reconfig");
     if (cluster->state().nodes.size() == 1) return Error(Errc::invalid_argument, "it is the only node; `down` stops the cluster");
     if (cluster->addresses().empty()) return Error(Errc::closed, "no broker runs that could be told");
     const ExitCode left =

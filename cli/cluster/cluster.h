@@ -1,4 +1,4 @@
-// `faultline cluster up | status | kill | pause | resume | restart | add | remove | down`: brokers on loopback, a process each.
+// `faultline cluster up | status | kill | pause | resume | restart | add | remove | down`: servers on loopback, a process each.
 #pragma once
 
 #include <cstdint>
@@ -15,9 +15,10 @@ struct ClusterOptions {
   Action action = Action::status;
   std::string directory;
   std::int32_t node = 0;              // kill, pause, resume, restart, remove
-  std::int32_t brokers = 0;           // up; 0: as the cluster is, or 3
+  std::int32_t brokers = 0;           // up; 0: as the cluster is, or 3 unless there is `zookeeper`
   std::int32_t controllers = 0;       // up; 0: brokers are controllers too
-  std::uint16_t port = 0;             // up: of the first broker; 0: any that are free
+  std::int32_t zookeeper = 0;         // up: servers of a ZooKeeper ensemble
+  std::uint16_t port = 0;             // up: of the first node; 0: any that are free
   std::vector<std::string> settings;  // up: KEY=VALUE for every node
   bool votes = false;                 // add: it becomes a controller and a voter
   bool force = false;                 // remove: although it holds replicas

@@ -25,6 +25,7 @@ ordered_json to_json(const ClusterNode& node) {
   return {{"id", node.id},
           {"broker", node.is_broker},
           {"controller", node.is_controller},
+          {"zookeeper", node.is_zookeeper},
           {"votes_first", node.votes_first},
           {"directory_id", node.directory_id},
           {"host", node.listener.host},
@@ -41,6 +42,7 @@ ClusterNode node_from(const ordered_json& json) {
   json.at("id").get_to(node.id);
   json.at("broker").get_to(node.is_broker);
   json.at("controller").get_to(node.is_controller);
+  node.is_zookeeper = json.value("zookeeper", false);
   json.at("votes_first").get_to(node.votes_first);
   json.at("directory_id").get_to(node.directory_id);
   json.at("host").get_to(node.listener.host);

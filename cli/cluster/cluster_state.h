@@ -2,7 +2,7 @@
 //
 //   DIR/cluster.json                this
 //   DIR/lock                        held by the command that works on the cluster
-//   DIR/node-N/server.properties    what node N is started with, written anew before each start
+//   DIR/node-N/server.properties    what node N is started with (or zoo.cfg), written anew before each start
 //   DIR/node-N/data/                its data directory
 //   DIR/node-N/log                  what it printed
 #pragma once
@@ -23,10 +23,11 @@ struct ClusterNode {
   std::int32_t id = 0;
   bool is_broker = true;
   bool is_controller = true;
-  bool votes_first = true;  // one of the voters that the quorum begins with
+  bool is_zookeeper = false;  // and neither of the above
+  bool votes_first = true;    // one of the voters that the quorum begins with
   std::string directory_id;
   Endpoint listener;             // of clients
-  Endpoint controller_listener;  // port 0 unless it is a controller
+  Endpoint controller_listener;  // of the quorum; port 0 for a node that is only a broker
   Process process;               // the last one that was started
   bool is_formatted = false;     // once: a voter whose files are lost must not come back as the one that it was
   bool is_meant_to_run = false;

@@ -10,12 +10,15 @@
 #include <fstream>
 #include <thread>
 
+#include "base/properties.h"
 #include "base/uuid.h"
 #include "broker/config/broker_config.h"
 #include "cli/cluster/cluster_files.h"
+#include "cli/cluster/ensemble_view.h"
 #include "cli/cluster/free_port.h"
 #include "cli/node/format.h"
 #include "cli/node/key_file.h"
+#include "zookeeper/server/config.h"
 
 namespace faultline::cli {
 namespace {
@@ -67,6 +70,14 @@ Result<> make_directory(const std::string& path) {
 /// As many brokers vote as make a majority that can lose one, and never an even number: that would cost and not help.
 std::int32_t voting_brokers(std::int32_t brokers) { return brokers >= voters_max ? voters_max : 1; }
 
+bool is_for_zookeeper(const ClusterState& state, const std::string& setting) {
+  const auto any = [&](bool ClusterNode::* role) {
+    return std::ranges::any_of(state.nodes, [&](const auto& entry) { return entry.second.*role; });
+  };
+  const bool is_its_key = zookeeper::ServerConfig::has_key(setting.substr(0, setting.find('=')));
+  return any(&ClusterNode::is_zookeeper) && (is_its_key || !any(&ClusterNode::is_broker));
+}
+
 }  // namespace
 
 bool LocalCluster::exists(const std::string& directory) { return std::filesystem::exists(directory + "/cluster.json"); }
@@ -80,7 +91,6 @@ Result<std::unique_ptr<LocalCluster>> LocalCluster::create(const std::string& di
   state.cluster_id = to_string(draw_uuid());
   state.first_port = plan.first_port;
   state.settings = plan.settings;
-  TRY(cluster->check_settings());
   const std::int32_t voters = plan.controllers > 0 ? plan.controllers : voting_brokers(plan.brokers);
   for (std::int32_t i = 0; i < plan.brokers + plan.controllers; ++i) {
     const bool is_broker = i < plan.brokers;
@@ -89,8 +99,15 @@ Result<std::unique_ptr<LocalCluster>> LocalCluster::create(const std::string& di
     state.nodes.at(id).is_broker = is_broker;
     state.nodes.at(id).votes_first = votes;
   }
+  for (std::int32_t i = 0; i < plan.zookeeper; ++i) {
+    ClusterNode& node = state.nodes.at(TRY(cluster->make_node(true)));
+    node.is_broker = node.is_controller = false;
+    node.is_zookeeper = true;
+  }
+  TRY(cluster->check_settings());
   // Each setting was looked at by itself. Nothing is written down that could never start.
-  for (const auto& [id, node] : state.nodes) TRY(cluster->checked_properties_of(node));
+  for (const auto& [id, node] : state.nodes)
+    TRY(node.is_zookeeper ? cluster->zoo_cfg_of(node) : cluster->checked_properties_of(node));
   TRY(write_key_file(key_file_in(directory), draw_key()));
   TRY(cluster->save());
   return cluster;
@@ -119,6 +136,14 @@ std::vector<Endpoint> LocalCluster::addresses() const {
   std::vector<Endpoint> addresses;
   for (const auto& [id, node] : state_.nodes) {
     if (node.is_broker && state_of(node.process) == ProcessState::running) addresses.push_back(node.listener);
+  }
+  return addresses;
+}
+
+std::vector<Endpoint> LocalCluster::zookeeper_addresses() const {
+  std::vector<Endpoint> addresses;
+  for (const auto& [id, node] : state_.nodes) {
+    if (node.is_zookeeper) addresses.push_back(node.listener);
   }
   return addresses;
 }
@@ -172,8 +197,26 @@ std::string LocalCluster::properties_of(const ClusterNode& node) const {
   for (const char* key :
        {"default.replication.factor", "offsets.topic.replication.factor", "transaction.state.log.replication.factor"})
     set(key, std::to_string(std::clamp(brokers, 1, default_replication_max)));
-  for (const std::string& setting : state_.settings) text += setting + "\n";
+  for (const std::string& setting : state_.settings) text += is_for_zookeeper(state_, setting) ? "" : setting + "\n";
   return text;
+}
+
+Result<std::string> LocalCluster::zoo_cfg_of(const ClusterNode& node) const {
+  std::string text =
+      "# Written by `faultline cluster` before each start of this node.\n4lw.commands.whitelist=*\nmaxClientCnxns=0\n";
+  for (const auto& [id, other] : state_.nodes) {
+    const Endpoint& address = other.controller_listener;
+    if (other.is_zookeeper)
+      text += fmt::format("server.{}={}:{};{}\n", id, to_string(address), address.port, to_string(other.listener));
+  }
+  for (const std::string& setting : state_.settings) text += is_for_zookeeper(state_, setting) ? setting + "\n" : "";
+  zookeeper::ServerConfig config;
+  config.id = node.id;
+  TRY(parse_properties("zoo.cfg", text, [&](std::string_view key, std::string_view value) { return config.set(key, value); }));
+  TRY(config.complete());
+  if (config.keys_without_effect.empty()) return text;
+  return Error(Errc::invalid_argument,
+               "--config: " + config.keys_without_effect.front() + " has no effect on a ZooKeeper server");
 }
 
 Result<std::string> LocalCluster::checked_properties_of(const ClusterNode& node) const {
@@ -190,9 +233,9 @@ Result<> LocalCluster::check_settings() const {
     const std::size_t equals = setting.find('=');
     if (equals == std::string::npos) return Error(Errc::invalid_argument, "--config: expected KEY=VALUE, got '" + setting + "'");
     const std::string key = setting.substr(0, equals);
-    if (std::ranges::find(own_keys, key) != own_keys.end())
+    if (std::ranges::find(own_keys, key) != own_keys.end() || key.starts_with("clientPort") || key.starts_with("server."))
       return Error(Errc::invalid_argument, "--config: " + key + " is what the cluster chooses for each node");
-    TRY(set_broker_config(config, key, setting.substr(equals + 1)));
+    if (!is_for_zookeeper(state_, setting)) TRY(set_broker_config(config, key, setting.substr(equals + 1)));
   }
   return {};
 }
@@ -207,20 +250,33 @@ Result<> LocalCluster::start(const std::vector<std::int32_t>& ids) {
   return outcome;
 }
 
+/// Returns: the program's arguments, as does the next function.
+Result<std::vector<std::string>> LocalCluster::prepare_broker(ClusterNode& node) {
+  const std::string path = path_of(node.id);
+  TRY(format_once(node));
+  TRY(write_small_file(path + "/server.properties", TRY(checked_properties_of(node))));
+  return std::vector<std::string>{"broker", "--config", path + "/server.properties", "--data", path + "/data"};
+}
+
+Result<std::vector<std::string>> LocalCluster::prepare_zookeeper(const ClusterNode& node) const {
+  const std::string path = path_of(node.id);
+  TRY(write_small_file(path + "/data/myid", std::to_string(node.id) + "\n"));
+  TRY(write_small_file(path + "/zoo.cfg", TRY(zoo_cfg_of(node))));
+  return std::vector<std::string>{"zookeeper", "--config", path + "/zoo.cfg", "--data", path + "/data"};
+}
+
 Result<> LocalCluster::start_one(ClusterNode& node) {
   if (state_of(node.process) != ProcessState::gone) return {};
   const std::string path = path_of(node.id);
   TRY(make_directory(path + "/data"));
   TRY(give_key_if_new(path + "/data"));
-  TRY(format_once(node));
-  const std::string properties = TRY(checked_properties_of(node));
-  TRY(write_small_file(path + "/server.properties", properties));
+  std::vector<std::string> command = TRY(node.is_zookeeper ? prepare_zookeeper(node) : prepare_broker(node));
+  command.insert(command.begin(), TRY(own_program()));
   keep_room_in_log(log_of(node.id));
   std::error_code no_log_yet;
   const std::uintmax_t log_bytes = std::filesystem::file_size(log_of(node.id), no_log_yet);
   log_begins_[node.id] = no_log_yet ? 0 : log_bytes;
-  node.process = TRY(start_process(
-      {TRY(own_program()), "broker", "--config", path + "/server.properties", "--data", path + "/data"}, path + "/log"));
+  node.process = TRY(start_process(command, path + "/log"));
   node.is_meant_to_run = true;
   return save();
 }
@@ -240,7 +296,7 @@ bool LocalCluster::has_said_ready(std::int32_t id) const {
 // A directory is also new if it was emptied since the node last ran.
 Result<> LocalCluster::give_key_if_new(const std::string& data) const {
   const auto has = [&](std::string_view file) { return std::filesystem::exists(std::filesystem::path(data) / file); };
-  if (has(meta_file) || has(meta_copy_file)) return {};
+  if (has(meta_file) || has(meta_copy_file) || has("identity")) return {};
   const Result<ClusterKey> key = read_key_file(key_file_in(directory_));
   if (!key)
     return Error(key.error().code, key.error().detail + "; a new node needs the cluster's key: see `faultline key --help`");
@@ -275,7 +331,9 @@ Result<> LocalCluster::wait_until(const std::vector<std::int32_t>& ids, const st
                                   std::int64_t timeout_ms, const std::function<std::string(const ClusterView&)>& missing) const {
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(timeout_ms);
   for (;;) {
-    const ClusterView view = look_at_cluster(addresses, look_timeout_ms);
+    const bool needs_brokers =
+        ids.empty() || std::ranges::any_of(ids, [&](std::int32_t id) { return !state_.nodes.at(id).is_zookeeper; });
+    const ClusterView view = needs_brokers ? look_at_cluster(addresses, look_timeout_ms) : ClusterView();
     for (const std::int32_t id : ids) {
       if (state_of(state_.nodes.at(id).process) == ProcessState::gone)
         return Error(Errc::closed, fmt::format("node {} has ended; {} says:{}", id, log_of(id), last_lines(log_of(id))));
@@ -295,7 +353,9 @@ Result<> LocalCluster::wait_ready(const std::vector<std::int32_t>& ids, std::int
   return wait_until(ids, addresses(), timeout_ms, [&](const ClusterView& view) {
     std::string waited;
     for (const std::int32_t id : ids) {
-      const bool serves = has_said_ready(id) && (!state_.nodes.at(id).is_broker || view.serves(id));
+      const ClusterNode& node = state_.nodes.at(id);
+      const bool serves = has_said_ready(id) && (!node.is_broker || view.serves(id)) &&
+                          (!node.is_zookeeper || !zookeeper_mode(node.listener).empty());
       if (!serves) waited += fmt::format(" {}", id);
     }
     return waited.empty() ? waited : "serving: node" + waited;

@@ -21,6 +21,7 @@ namespace faultline::cli {
 struct ClusterPlan {
   std::int32_t brokers = 3;
   std::int32_t controllers = 0;  // processes that are nothing else; 0: brokers take the role
+  std::int32_t zookeeper = 0;    // servers of an ensemble; they get the ids after the others
   std::uint16_t first_port = 0;
   std::vector<std::string> settings;
 };
@@ -41,6 +42,8 @@ class LocalCluster {
   Result<const ClusterNode*> node(std::int32_t id) const;
   /// Listeners of the brokers that run and are not paused.
   std::vector<Endpoint> addresses() const;
+  /// Listeners of all ZooKeeper servers.
+  std::vector<Endpoint> zookeeper_addresses() const;
   std::string log_of(std::int32_t id) const { return path_of(id) + "/log"; }
 
   /// A further node, not started yet. Errors: io_error.
@@ -77,6 +80,10 @@ class LocalCluster {
   std::string properties_of(const ClusterNode& node) const;
   /// Errors: invalid_argument: they do not go together.
   Result<std::string> checked_properties_of(const ClusterNode& node) const;
+  /// Errors: invalid_argument.
+  Result<std::string> zoo_cfg_of(const ClusterNode& node) const;
+  Result<std::vector<std::string>> prepare_broker(ClusterNode& node);
+  Result<std::vector<std::string>> prepare_zookeeper(const ClusterNode& node) const;
   Result<> check_settings() const;
   Result<> start_one(ClusterNode& node);
   bool has_said_ready(std::int32_t id) const;

@@ -10,7 +10,8 @@ void add_cluster_commands(CLI::App& app, CommandLine& line) {
   auto& options = line.keep<ClusterOptions>();
   Command& command = line.command;
   using Action = ClusterOptions::Action;
-  CLI::App* sub = app.add_subcommand("cluster", "Run brokers on this machine, a process each, and do things to them");
+  CLI::App* sub =
+      app.add_subcommand("cluster", "Run brokers or ZooKeeper servers on this machine, a process each, and do things to them");
   sub->require_subcommand(1);
   sub->footer("Exit status: 0 done, 1 something went wrong (`down`: a node had to be killed), 2 bad usage, 5 internal error.");
   const auto add = [&](const char* name, const char* what, Action action) {
@@ -36,9 +37,14 @@ void add_cluster_commands(CLI::App& app, CommandLine& line) {
   up->add_option("--controllers", options.controllers, "Processes that only vote in the quorum; without it brokers vote")
       ->check(CLI::PositiveNumber)
       ->type_name("N");
-  up->add_option("--port", options.port, "Of the first broker, the next one has the next; default: any that are free")
+  up->add_option("--zookeeper", options.zookeeper, "Servers of a ZooKeeper ensemble; without --brokers there is nothing else")
+      ->check(CLI::Range(1, 255))
+      ->type_name("N");
+  up->add_option("--port", options.port, "Of the first node, the next one has the next; default: any that are free")
       ->type_name("P");
-  up->add_option("--config", options.settings, "Set one key on every node")->type_name("KEY=VALUE")->allow_extra_args(false);
+  up->add_option("--config", options.settings, "Set one key on every node that has it")
+      ->type_name("KEY=VALUE")
+      ->allow_extra_args(false);
   CLI::App* status = add("status", "Print what runs, who leads, and who leads the quorum", Action::status);
   status->add_flag("--json", options.json, "JSON on stdout");
   add_for_node("kill", "End a node at once, as a crash would (SIGKILL)", Action::kill);

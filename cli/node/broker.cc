@@ -2,23 +2,19 @@
 
 #include <fmt/format.h>
 #include <sys/random.h>
-#include <sys/resource.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <climits>
-#include <csignal>
 #include <cstdio>
 #include <filesystem>
-#include <fstream>
-#include <sstream>
 
 #include "broker/config/budgets.h"
 #include "broker/config/value_text.h"
 #include "broker/server/run_broker.h"
 #include "cli/node/key_file.h"
-#include "runtime/asio/real_world.h"
+#include "cli/node/server_process.h"
 
 namespace faultline::cli {
 namespace {
@@ -26,14 +22,6 @@ namespace {
 ExitCode usage_error(const std::string& message) {
   fmt::print(stderr, "faultline broker: {}\n", message);
   return ExitCode::usage;
-}
-
-Result<std::string> read_file(const std::string& path) {
-  std::ifstream file(path);
-  if (!file) return Error(Errc::not_found, "cannot read " + path);
-  std::ostringstream text;
-  text << file.rdbuf();
-  return text.str();
 }
 
 std::string machine_name() {
@@ -70,42 +58,13 @@ Result<BrokerConfig> configure(const BrokerOptions& options) {
   return config;
 }
 
-Result<TraceLevel> parse_level(const std::string& text) {
-  if (text == "debug") return TraceLevel::debug;
-  if (text == "info") return TraceLevel::info;
-  if (text == "warning") return TraceLevel::warning;
-  if (text == "error") return TraceLevel::error;
-  return Error(Errc::invalid_argument, "--log-level: expected debug, info, warning or error, got '" + text + "'");
-}
-
-Result<IoBackend> parse_backend(const std::string& text) {
-  if (text == "auto") return IoBackend::automatic;
-  if (text == "uring") return IoBackend::uring;
-  if (text == "epoll") return IoBackend::epoll;
-  return Error(Errc::invalid_argument, "--io: expected auto, uring or epoll, got '" + text + "'");
-}
-
-// A partition takes a file, a client a socket, and most shells allow 1,024 of both. The JVM does the same for Kafka.
-// Returns: how many the process may have.
-std::int64_t allow_open_files() {
-  rlimit limit{};
-  ENSURE(::getrlimit(RLIMIT_NOFILE, &limit) == 0);
-  if (const rlimit raised{limit.rlim_max, limit.rlim_max}; ::setrlimit(RLIMIT_NOFILE, &raised) == 0) limit = raised;
-  return static_cast<std::int64_t>(std::min<rlim_t>(limit.rlim_cur, INT32_MAX));
-}
-
 void print_limits(const BrokerConfig& config) {
   const MemoryBudget memory = memory_budget(config);
   fmt::print("limits: {} connections, {} partitions, {} MiB of memory ({} MiB of it for traffic)\n", config.max_connections,
              config.max_partitions_per_broker, (memory.traffic + memory.state) >> 20, memory.traffic >> 20);
 }
 
-Result<> serve(RealWorld& world, Env& env, const BrokerConfig& config) {
-  Event stop;
-  TaskGroup signals(env.tasks);
-  signals.spawn("signals", [&] {
-    if (world.wait_signal()) stop.set();
-  });
+Result<> serve(RealWorld& world, Env& env, const BrokerConfig& config, Event& stop) {
   BrokerWatch watch;
   watch.on_ready = [&](Broker& broker, const BrokerServer& server) {
     const bool serves = config.has_broker_role();
@@ -134,19 +93,14 @@ ExitCode broker(const BrokerOptions& options) {
   }
   ENSURE(::getentropy(config->producer_id_secret.bytes.data(), config->producer_id_secret.bytes.size()) == 0);
   fit_to_descriptors(*config, allow_open_files());
-  std::signal(SIGPIPE, SIG_IGN);  // the process that reads the log may end; the broker goes on
-  Result<std::unique_ptr<RealWorld>> world = RealWorld::open({.backend = *backend,
-                                                              .data_directory = config->log_dirs,
-                                                              .trace_level = *level,
-                                                              .trace_file = {},
-                                                              .sync_delay = Duration(options.sync_delay_ns),
-                                                              .trace_lines_per_second = config->max_log_lines_per_second});
-  if (!world) {
-    fmt::print(stderr, "faultline broker: {}\n", to_string(world.error()));
-    return ExitCode::internal;
-  }
-  Result<> ended;
-  (*world)->run([&](Env& env) { ended = serve(**world, env, *config); });
+  const RealOptions real{.backend = *backend,
+                         .data_directory = config->log_dirs,
+                         .trace_level = *level,
+                         .trace_file = {},
+                         .sync_delay = Duration(options.sync_delay_ns),
+                         .trace_lines_per_second = config->max_log_lines_per_second};
+  const Result<> ended =
+      run_until_signal(real, [&](RealWorld& world, Env& env, Event& stop) { return serve(world, env, *config, stop); });
   if (ended) return ExitCode::ok;
   if (ended.error() == Errc::locked) return usage_error("another process uses the data directory " + config->log_dirs);
   fmt::print(stderr, "faultline broker: {}\n", to_string(ended.error()));

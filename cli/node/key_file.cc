@@ -75,7 +75,7 @@ Result<ClusterKey> read_node_key(const std::string& directory) {
   if (key && (!copy || copy->secret != key->secret || copy->required != key->required))
     static_cast<void>(write_key_file(path + ".copy", *key));
   if (key || !copy || key.error() == Errc::not_found) return key;
-  fmt::print(stderr, "faultline broker: {} is damaged, and is restored from its copy\n", path);
+  fmt::print(stderr, "faultline: {} is damaged, and is restored from its copy\n", path);
   static_cast<void>(write_key_file(path, *copy));
   return copy;
 }

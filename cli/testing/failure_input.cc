@@ -19,7 +19,7 @@ Result<harness::Failure> failure_in_page(const FailureArgument& argument, const 
   if (summary->scenario.empty() || !summary->seed)
     return Error(Errc::invalid_argument, file + ": the page carries no scenario: it is about a history or a property");
   harness::Failure failure{.seed = *summary->seed};
-  failure.scenario = TRY(parse_scenario(*argument.program.system, summary->scenario, file, argument.settings));
+  failure.scenario = TRY(parse_scenario(argument.program, summary->scenario, file, argument.settings));
   if (!keeps_run(argument, *summary)) return failure;
   failure.rule = summary->anomaly;
   failure.origin = summary->origin;
@@ -44,12 +44,12 @@ std::string failure_file(const std::string& path) {
 
 Result<harness::Failure> load_failure(const FailureArgument& argument) {
   const std::string file = failure_file(argument.path);
-  const InputFile input = TRY(read_input(*argument.program.system, file));
+  const InputFile input = TRY(read_input(argument.program, file));
   harness::Failure failure;
   if (reports::is_html(input.text) || file.ends_with(".html")) {
     failure = TRY(failure_in_page(argument, file, input.text));
   } else {
-    failure.scenario = TRY(parse_scenario(*argument.program.system, input.text, input.path, argument.settings));
+    failure.scenario = TRY(parse_scenario(argument.program, input.text, input.path, argument.settings));
   }
   TRY(add_bugs(failure.scenario, argument.bugs));
   failure.seed = argument.seed.value_or(failure.seed);

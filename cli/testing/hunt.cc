@@ -42,8 +42,20 @@ Result<harness::Scenario> profile_with(const harness::Scenario& profile, std::sp
   return Error(Errc::invalid_argument, to_string(read.problems.front(), profile.name));
 }
 
+Result<const harness::System*> hunted_system(const HuntOptions& options) {
+  const std::vector<const harness::System*>& systems = options.program.systems;
+  if (!options.system.empty()) return harness::system_named(systems, options.system);
+  std::error_code ignored;
+  if (!options.focus.empty() && std::filesystem::exists(options.focus.front(), ignored))
+    return TRY(load_scenario(options.program, options.focus.front(), options.settings)).system;
+  const auto with_bug = std::ranges::find_if(systems, [&](const harness::System* system) {
+    return !options.bugs.empty() && system->catalog().find_bug(options.bugs.front()) != nullptr;
+  });
+  return with_bug != systems.end() ? *with_bug : systems.front();
+}
+
 Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
-  const harness::System& system = *options.program.system;
+  const harness::System& system = *TRY(hunted_system(options));
   const std::vector<std::string>& settings = options.settings;
   std::vector<std::string> files = options.focus;
   std::vector<harness::Scenario> profiles;
@@ -55,7 +67,8 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
     if (!std::filesystem::exists(file, ignored))
       return Error(Errc::invalid_argument, fmt::format("--focus {}: expected a scenario file, or one of `{} hunt list profiles`",
                                                        file, options.program.name));
-    const harness::Scenario stated = TRY(load_scenario(system, file, settings));
+    const harness::Scenario stated = TRY(load_scenario(options.program, file, settings));
+    if (stated.system != &system) return Error(Errc::invalid_argument, "--focus " + file + ": one hunt tests one system");
     profiles.push_back(stated);
     if (harness::has_faults(stated)) continue;
     system.add_usual_faults(profiles.back());
@@ -115,15 +128,17 @@ std::string probes_text(const harness::Tally& tally) {
   return fmt::format(", {} of {} probes", tally.probes.size() - tally.never_reached().size(), tally.probes.size());
 }
 
-void print_hunt(const harness::System& system, const harness::Tally& tally, const std::string& folder, bool cut_short) {
+void print_hunt(const TestProgram& program, const harness::Tally& tally, const std::string& folder, bool cut_short) {
   if (tally.harm.any()) fmt::print("{}\n", tally.headline());
   fmt::print("{} runs in {:.0f} s ({} forked, {} tested nothing), {:.0f} s simulated; {} states{}\n", tally.runs, tally.seconds,
              tally.forked, tally.vacuous, tally.simulated_seconds, tally.states.size(), probes_text(tally));
   // A hunt that its first finding has cut short has not looked for the other probes.
-  const std::vector<std::string> missed = cut_short ? std::vector<std::string>() : tally.never_reached();
+  std::vector<std::string> missed = cut_short ? std::vector<std::string>() : tally.never_reached();
   if (!missed.empty()) fmt::print("\nnever reached:\n");
-  for (const Probe* probe : system.catalog().probes) {
-    if (std::ranges::count(missed, probe->name) > 0) fmt::print("  {:<28}{}\n", probe->name, probe->meaning);
+  for (const harness::System* system : program.systems) {
+    for (const Probe* probe : system->catalog().probes) {
+      if (std::erase(missed, probe->name) > 0) fmt::print("  {:<28}{}\n", probe->name, probe->meaning);
+    }
   }
   for (const harness::Cause& cause : tally.causes) print_hunted_cause(cause, folder);
   const std::size_t count = tally.causes.size();
@@ -156,7 +171,7 @@ ExitCode conclude_hunt(const HuntOptions& options, const Result<harness::Tally>&
   if (options.json) {
     fmt::print("{}", harness::tally_json(*tally));
   } else {
-    print_hunt(*options.program.system, *tally, hunt_folder_of(options), options.first && !tally->causes.empty());
+    print_hunt(options.program, *tally, hunt_folder_of(options), options.first && !tally->causes.empty());
   }
   const ExitCode verdict = tally->causes.empty() && tally->runs > tally->vacuous ? ExitCode::ok : ExitCode::failed;
   return tell_ci(options.ci, "hunt", hunt_cases(*tally, hunt_folder_of(options)), tally->seconds, verdict);
@@ -214,12 +229,14 @@ ExitCode merge_hunts(const HuntOptions& options) {
 }
 
 ExitCode list_for_hunt(const HuntOptions& options) {
+  const Result<const harness::System*> system = hunted_system(options);
+  if (!system) return conclude_hunt(options, system.error(), ExitCode::usage);
   Table table({"NAME", "WHAT"});
   const auto add = [&](std::string_view list, std::string_view name, std::string_view what) {
     if (list == options.listed) table.add({std::string(name), std::string(what)});
   };
-  for (const Probe* probe : options.program.system->catalog().probes) add("probes", probe->name, probe->meaning);
-  for (const harness::Scenario& profile : harness::built_in_profiles(*options.program.system)) {
+  for (const Probe* probe : (*system)->catalog().probes) add("probes", probe->name, probe->meaning);
+  for (const harness::Scenario& profile : harness::built_in_profiles(**system)) {
     add("profiles", profile.name,
         fmt::format("{} with {} families of faults and {} stated faults", harness::format_duration(profile.duration),
                     profile.chaos.families.size(), profile.faults.size()));

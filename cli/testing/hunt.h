@@ -13,6 +13,7 @@ namespace faultline::cli {
 
 struct HuntOptions {
   TestProgram program;
+  std::string system;  // empty: that of the first of `focus` or `bugs`, or else the first of the program
   std::string budget = "10m";
   std::uint64_t runs = UINT64_MAX;
   bool first = false;

@@ -14,6 +14,7 @@
 #include "harness/campaign/seed_report.h"
 #include "harness/campaign/worker_pool.h"
 #include "harness/run/run.h"
+#include "harness/scenario/scenario_file.h"
 #include "reports/json_text.h"
 
 namespace faultline::cli {
@@ -36,14 +37,18 @@ struct BugVerdict {
 
 /// The scenarios of the folder, by name of the file. Each has one bug. Errors: of reading; invalid_argument for any other
 /// scenario.
-Result<std::vector<harness::Scenario>> bug_scenarios(const harness::System& system, const std::string& folder) {
-  const std::vector<std::string> files = folder.empty() ? built_in_names(system, "known-bugs/") : scenarios_in(system, folder);
+Result<std::vector<harness::Scenario>> bug_scenarios(const TestProgram& program, const std::string& folder) {
+  std::vector<std::string> files = folder.empty() ? std::vector<std::string>() : scenarios_in(program, folder);
+  for (const harness::System* system : program.systems) {
+    const std::string prefix = std::string(system->catalog().scenario_folder) + "known-bugs/";
+    if (folder.empty()) std::ranges::copy(built_in_names(program, prefix), std::back_inserter(files));
+  }
   if (files.empty() && folder.empty())
     return Error(Errc::not_found, "this program has no scenarios of known bugs built in; name their folder with --folder");
   if (files.empty()) return Error(Errc::not_found, "--folder " + folder + ": expected a folder with scenarios");
   std::vector<harness::Scenario> scenarios;
   for (const std::string& file : files) {
-    harness::Scenario scenario = TRY(load_scenario(system, file, {}));
+    harness::Scenario scenario = TRY(load_scenario(program, file, {}));
     if (scenario.bugs.size() != 1 || scenario.expect.finding.empty()) {
       return Error(Errc::invalid_argument, file + ": expected one 'bug', and 'expect.finding'");
     }
@@ -160,9 +165,11 @@ nlohmann::ordered_json json_of(const BugVerdict& verdict) {
   return json;
 }
 
-void list_bugs(const KnownBugsOptions& options) {
+void list_bugs(const KnownBugsOptions& options, const TestProgram& program) {
+  std::vector<const Bug*> bugs;
+  for (const harness::System* system : program.systems) std::ranges::copy(system->catalog().bugs, std::back_inserter(bugs));
   nlohmann::ordered_json json = nlohmann::ordered_json::array();
-  for (const Bug* known : options.program.system->catalog().bugs) {
+  for (const Bug* known : bugs) {
     if (!options.only.empty() && std::ranges::count(options.only, known->name) == 0) continue;
     json.push_back({{"bug", known->name}, {"mistake", known->mistake}, {"rule", known->rule}});
     if (!options.json) fmt::print("{}\n  mistake: {}\n  rule:    {}\n", known->name, known->mistake, known->rule);
@@ -173,11 +180,20 @@ void list_bugs(const KnownBugsOptions& options) {
 }  // namespace
 
 ExitCode known_bugs(const KnownBugsOptions& options) {
+  TestProgram program = options.program;
+  if (!options.system.empty()) {
+    const Result<const harness::System*> named = harness::system_named(program.systems, options.system);
+    if (!named) {
+      fmt::print(stderr, "--system: {}\n", named.error().detail);
+      return ExitCode::usage;
+    }
+    program.systems = {*named};
+  }
   if (options.list) {
-    list_bugs(options);
+    list_bugs(options, program);
     return ExitCode::ok;
   }
-  Result<std::vector<harness::Scenario>> scenarios = bug_scenarios(*options.program.system, options.folder);
+  Result<std::vector<harness::Scenario>> scenarios = bug_scenarios(program, options.folder);
   if (scenarios) {
     if (Result<> chosen = choose(*scenarios, options.only); !chosen) scenarios = std::move(chosen).error();
   }

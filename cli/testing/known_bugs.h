@@ -12,6 +12,7 @@ namespace faultline::cli {
 
 struct KnownBugsOptions {
   TestProgram program;
+  std::string system;             // empty: all of the program
   std::string folder;             // with a scenario for each; empty: the built-in ones
   std::uint64_t seeds = 1000;     // to hunt through at most
   std::uint64_t clean = 20;       // to run without the bug

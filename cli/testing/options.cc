@@ -130,6 +130,7 @@ void add_known_bugs(CLI::App& app, KnownBugsOptions& options, Command& command) 
   sub->add_option("--seeds", options.seeds, "Seeds to hunt through for each bug, at most")->capture_default_str();
   sub->add_option("--clean", options.clean, "Seeds to run without the bug, which must all be valid")->capture_default_str();
   sub->add_option("--only", options.only, "One bug; may be repeated")->type_name("NAME")->allow_extra_args(false);
+  sub->add_option("--system", options.system, "Only the bugs of this system, if the program tests several")->type_name("NAME");
   sub->add_option("--folder", options.folder, "A scenario for each; default: the built-in ones")->type_name("DIR");
   sub->add_option("--jobs,-j", options.jobs, "Processes that share the seeds; 0 is one per core")->capture_default_str();
   sub->add_flag("--json", options.json, "Report as JSON");
@@ -162,6 +163,10 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
         "Exit status: 0 nothing was found, 1 a finding or no run proved anything, 2 bad usage or file, 5 internal error.");
   }
   CLI::App* list = sub->add_subcommand("list", "Print the built-in profiles, or the coverage probes");
+  for (CLI::App* each : {sub, list}) {
+    each->add_option("--system", options.system, "Which system, if the program tests several; default: that of --focus or --bug")
+        ->type_name("NAME");
+  }
   list->add_option("WHAT", options.listed)->required()->check(CLI::IsMember({"profiles", "probes"}));
   sub->require_subcommand(0, 1);
   sub->callback([&, merge, list] {
@@ -172,14 +177,14 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
 
 }  // namespace
 
-void add_testing_commands(CLI::App& app, CommandLine& line, const harness::System& system) {
+void add_testing_commands(CLI::App& app, CommandLine& line, const std::vector<const harness::System*>& systems) {
   auto& run_options = line.keep<RunOptions>();
   auto& shrink_options = line.keep<ShrinkOptions>();
   auto& why_options = line.keep<WhyOptions>();
   auto& report_options = line.keep<ReportOptions>();
   auto& hunt_options = line.keep<HuntOptions>();
   auto& known_bugs_options = line.keep<KnownBugsOptions>();
-  const TestProgram program{line.program, &system};
+  const TestProgram program{line.program, systems};
   run_options.program = hunt_options.program = known_bugs_options.program = program;
   shrink_options.failure.program = why_options.failure.program = report_options.failure.program = program;
   add_run(app, run_options, line.command);
@@ -195,6 +200,6 @@ void add_testing_commands(CLI::App& app, CommandLine& line, const harness::Syste
 int faultline::harness::main(int argc, char** argv, const System& system) {
   return cli::run_program(argc, argv, [&](CLI::App& app, cli::CommandLine& line) {
     app.description("Tests one system in Faultline's deterministic simulator");
-    cli::add_testing_commands(app, line, system);
+    cli::add_testing_commands(app, line, {&system});
   });
 }

@@ -6,6 +6,6 @@
 
 namespace faultline::cli {
 
-void add_testing_commands(CLI::App& app, CommandLine& line, const harness::System& system);
+void add_testing_commands(CLI::App& app, CommandLine& line, const std::vector<const harness::System*>& systems);
 
 }  // namespace faultline::cli

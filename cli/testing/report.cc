@@ -29,7 +29,7 @@ bool names_a_run(const FailureArgument& argument) {
 }
 
 Result<std::string> page_of(const FailureArgument& argument) {
-  InputFile input = TRY(read_input(*argument.program.system, failure_file(argument.path)));
+  InputFile input = TRY(read_input(argument.program, failure_file(argument.path)));
   if (reports::is_html(input.text) && !names_a_run(argument)) return std::move(input.text);
   const harness::Failure failure = TRY(load_failure(argument));
   std::string folder = (std::filesystem::temp_directory_path() / "faultline-XXXXXX").string();

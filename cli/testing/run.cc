@@ -354,15 +354,14 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
 
 ExitCode run(const RunOptions& options) {
   if (options.list) {
-    list_built_in_scenarios(*options.program.system);
+    list_built_in_scenarios(options.program);
     return ExitCode::ok;
   }
   std::vector<std::string> files;
   for (const std::string& name : options.scenarios) {
     std::error_code ignored;
     const bool is_artifact = failure_file(name) != name && std::filesystem::exists(failure_file(name), ignored);
-    const std::vector<std::string> inside =
-        is_artifact ? std::vector<std::string>() : scenarios_in(*options.program.system, name);
+    const std::vector<std::string> inside = is_artifact ? std::vector<std::string>() : scenarios_in(options.program, name);
     files.insert(files.end(), inside.begin(), inside.end());
     if (inside.empty()) files.push_back(name);
   }

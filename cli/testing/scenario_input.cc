@@ -8,6 +8,7 @@
 #include <cstring>
 #include <filesystem>
 #include <memory>
+#include <optional>
 
 #include "base/suggest.h"
 #include "cli/common/table.h"
@@ -39,22 +40,33 @@ Result<std::string> read_text_file(const std::string& file) {
 std::string_view without_ending(std::string_view path) { return path.substr(0, path.size() - (path.ends_with(".toml") ? 5 : 0)); }
 std::string_view without_folder(std::string_view path) { return path.substr(path.rfind('/') + 1); }
 
-const harness::ScenarioFile* built_in_named(const harness::System& system, std::string_view name) {
-  for (const harness::ScenarioFile& file : system.catalog().scenarios) {
-    if (name == without_ending(file.path) || name == without_ending(without_folder(file.path))) return &file;
+/// Their paths are those below scenarios/.
+std::vector<InputFile> built_in_files(const TestProgram& program) {
+  std::vector<InputFile> files;
+  for (const harness::System* system : program.systems) {
+    for (const harness::ScenarioFile& file : system->catalog().scenarios)
+      files.push_back({std::string(system->catalog().scenario_folder).append(file.path), std::string(file.text)});
   }
-  return nullptr;
+  return files;
+}
+
+std::optional<InputFile> built_in_named(const TestProgram& program, std::string_view name) {
+  for (InputFile& file : built_in_files(program)) {
+    if (name == without_ending(file.path) || name == without_ending(without_folder(file.path))) return std::move(file);
+  }
+  return std::nullopt;
 }
 
 // A path is never taken for a built-in scenario, because the user may mean a changed copy.
-std::string hint_for_missing(const harness::System& system, const std::string& name) {
+std::string hint_for_missing(const TestProgram& program, const std::string& name) {
+  const std::vector<InputFile> files = built_in_files(program);
   std::vector<std::string_view> known;
-  for (const harness::ScenarioFile& file : system.catalog().scenarios) known.push_back(without_ending(without_folder(file.path)));
+  for (const InputFile& file : files) known.push_back(without_ending(without_folder(file.path)));
   const std::string_view wanted = without_ending(without_folder(name));
   const std::string_view closest = closest_word(wanted, known);
   if (closest.empty()) return wanted == name && !known.empty() ? "; `run --list` names the built-in scenarios" : "";
   std::string names;
-  for (const harness::ScenarioFile& file : system.catalog().scenarios) {
+  for (const InputFile& file : files) {
     if (without_ending(without_folder(file.path)) != closest) continue;
     const std::string_view shortest = names.empty() ? closest : without_ending(file.path);
     names += fmt::format("{}'{}' (scenarios/{})", names.empty() ? "" : " or ", shortest, file.path);
@@ -64,28 +76,28 @@ std::string hint_for_missing(const harness::System& system, const std::string& n
 
 }  // namespace
 
-Result<InputFile> read_input(const harness::System& system, const std::string& name) {
+Result<InputFile> read_input(const TestProgram& program, const std::string& name) {
   Result<std::string> text = read_text_file(name);
   if (text) return InputFile{name, *std::move(text)};
   if (text.error() != Errc::not_found) return text.error();
-  if (const harness::ScenarioFile* file = built_in_named(system, name))
-    return InputFile{"scenarios/" + std::string(file->path), std::string(file->text)};
-  return Error(Errc::not_found, text.error().detail + hint_for_missing(system, name));
+  if (const std::optional<InputFile> file = built_in_named(program, name))
+    return InputFile{"scenarios/" + file->path, file->text};
+  return Error(Errc::not_found, text.error().detail + hint_for_missing(program, name));
 }
 
-std::vector<std::string> built_in_names(const harness::System& system, std::string_view prefix) {
+std::vector<std::string> built_in_names(const TestProgram& program, std::string_view prefix) {
   std::vector<std::string> names;
-  for (const harness::ScenarioFile& file : system.catalog().scenarios) {
+  for (const InputFile& file : built_in_files(program)) {
     if (file.path.starts_with(prefix)) names.emplace_back(without_ending(file.path));
   }
   return names;
 }
 
-std::vector<std::string> scenarios_in(const harness::System& system, const std::string& name) {
+std::vector<std::string> scenarios_in(const TestProgram& program, const std::string& name) {
   std::error_code failure;
   if (!std::filesystem::exists(name, failure)) {
-    if (built_in_named(system, name) != nullptr) return {};
-    return built_in_names(system, name.ends_with('/') ? name : name + "/");
+    if (built_in_named(program, name)) return {};
+    return built_in_names(program, name.ends_with('/') ? name : name + "/");
   }
   std::vector<std::string> files;
   using Walk = std::filesystem::recursive_directory_iterator;
@@ -97,10 +109,10 @@ std::vector<std::string> scenarios_in(const harness::System& system, const std::
   return files;
 }
 
-void list_built_in_scenarios(const harness::System& system) {
+void list_built_in_scenarios(const TestProgram& program) {
   constexpr std::size_t columns = 76;
   Table table({"NAME", "WHAT"});
-  for (const harness::ScenarioFile& file : system.catalog().scenarios) {
+  for (const InputFile& file : built_in_files(program)) {
     std::string what(file.text.starts_with("# ") ? file.text.substr(2, file.text.find('\n') - 2) : "");
     if (const std::size_t end = what.find(". "); end != std::string::npos) what.resize(end + 1);
     if (what.size() > columns) what = what.substr(0, what.rfind(' ', columns - 4)) + " ...";
@@ -109,15 +121,17 @@ void list_built_in_scenarios(const harness::System& system) {
   table.print();
 }
 
-Result<harness::Scenario> load_scenario(const harness::System& system, const std::string& file,
+Result<harness::Scenario> load_scenario(const TestProgram& program, const std::string& file,
                                         std::span<const std::string> settings) {
-  const InputFile input = TRY(read_input(system, file));
-  return parse_scenario(system, input.text, input.path, settings);
+  const InputFile input = TRY(read_input(program, file));
+  return parse_scenario(program, input.text, input.path, settings);
 }
 
-Result<harness::Scenario> parse_scenario(const harness::System& system, const std::string& text, const std::string& file,
+Result<harness::Scenario> parse_scenario(const TestProgram& program, const std::string& text, const std::string& file,
                                          std::span<const std::string> settings) {
-  harness::ReadScenario read = harness::read_scenario(system, text, std::filesystem::path(file).stem().string(), settings);
+  const Result<const harness::System*> system = harness::system_of(program.systems, text);
+  if (!system) return Error(Errc::invalid_argument, file + ": system: " + system.error().detail);
+  harness::ReadScenario read = harness::read_scenario(**system, text, std::filesystem::path(file).stem().string(), settings);
   if (read.problems.empty()) return std::move(read.scenario);
   std::string all;
   for (const harness::Problem& problem : read.problems) all += (all.empty() ? "" : "\n") + to_string(problem, file);

@@ -9,15 +9,16 @@
 #include <vector>
 
 #include "base/result.h"
+#include "cli/testing/test_program.h"
 #include "harness/system.h"
 
 namespace faultline::cli {
 
 /// Errors: not_found, io_error, too_large; invalid_argument with all problems, one a line, as FILE:LINE:COLUMN: what is wrong.
-Result<harness::Scenario> load_scenario(const harness::System& system, const std::string& file,
+Result<harness::Scenario> load_scenario(const TestProgram& program, const std::string& file,
                                         std::span<const std::string> settings);
 /// The same for the `text` of a file.
-Result<harness::Scenario> parse_scenario(const harness::System& system, const std::string& text, const std::string& file,
+Result<harness::Scenario> parse_scenario(const TestProgram& program, const std::string& text, const std::string& file,
                                          std::span<const std::string> settings);
 
 /// Adds the known bugs of these names to those of the scenario. Errors: invalid_argument, with a suggestion for an unknown name.
@@ -32,15 +33,15 @@ struct InputFile {
 };
 
 /// A whole file, or a built-in scenario. Errors: not_found, with a suggestion; io_error, too_large.
-Result<InputFile> read_input(const harness::System& system, const std::string& name);
+Result<InputFile> read_input(const TestProgram& program, const std::string& name);
 
 /// The scenarios in and below a folder, sorted; if there is no such folder, those of the built-in folder of that name.
 /// Returns: none if `name` is no folder, or also the name of a built-in scenario.
-std::vector<std::string> scenarios_in(const harness::System& system, const std::string& name);
+std::vector<std::string> scenarios_in(const TestProgram& program, const std::string& name);
 /// The names of the built-in scenarios that begin with `prefix`, such as "known-bugs/".
-std::vector<std::string> built_in_names(const harness::System& system, std::string_view prefix);
+std::vector<std::string> built_in_names(const TestProgram& program, std::string_view prefix);
 
 /// Prints the name of each built-in scenario, and the beginning of its first comment.
-void list_built_in_scenarios(const harness::System& system);
+void list_built_in_scenarios(const TestProgram& program);
 
 }  // namespace faultline::cli

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 namespace faultline::harness {
 class System;
@@ -10,8 +11,8 @@ class System;
 namespace faultline::cli {
 
 struct TestProgram {
-  std::string name{};                       // as it was called. Each command that is printed for the user begins with it
-  const harness::System* system = nullptr;  // what it tests
+  std::string name{};                             // as it was called. Each command that is printed for the user begins with it
+  std::vector<const harness::System*> systems{};  // that it tests; a scenario that names none is of the first
 };
 
 }  // namespace faultline::cli

@@ -7,7 +7,9 @@
 // times out, or is killed, has nothing to record. The models are in checkers/linearizability/models.h.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -24,18 +26,19 @@ class LinearizableHistory {
   using Input = typename Model::Input;
   using Output = typename Model::Output;
 
-  explicit LinearizableHistory(Run& run, Model model = {}) : run_(run), model_(std::move(model)) {}
+  explicit LinearizableHistory(Run& run, Model model = {}) : run_(run), model_(std::move(model)), shown_(run.result.operations) {}
 
-  /// The client whose code is running begins an operation. Returns: its number.
+  /// The client whose code is running begins an operation. Returns: its index among the operations of the run.
   std::size_t invoke(Input input) {
     const sim::NodeId client = run_.world.current_node();
     const Time now = run_.since_begin(run_.world.now());
-    operations_.push_back({.process = static_cast<std::int32_t>(client.value()),
-                           .invoke_index = events_++,
-                           .input = std::move(input),
-                           .source = static_cast<std::uint32_t>(operations_.size())});
+    const auto index = static_cast<std::uint32_t>(shown_.size());
+    operations_[index] = {.process = static_cast<std::int32_t>(client.value()),
+                          .invoke_index = events_++,
+                          .input = std::move(input),
+                          .source = index};
     shown_.push_back({.lane = run_.world.name_of(client), .begin = now, .end = now, .outcome = checkers::Outcome::indefinite});
-    return operations_.size() - 1;
+    return index;
   }
 
   void ok(std::size_t operation, Output output) {
@@ -52,8 +55,8 @@ class LinearizableHistory {
   void check() {
     std::vector<Operation> possible;
     std::uint64_t succeeded = 0;
-    for (const Operation& operation : operations_) {
-      reports::Operation& shown = shown_[operation.source];
+    for (const auto& [index, operation] : operations_) {
+      reports::Operation& shown = shown_[index];
       const Output* output = operation.ok() ? &operation.output : nullptr;
       shown.text = to_text(model_.describe(operation.input, output), checkers::Names());
       shown.writes = !model_.observes(operation.input, output);
@@ -66,9 +69,8 @@ class LinearizableHistory {
     if (const std::optional<std::string> sentence = sentence_of(judged)) verdict.findings.at(0).sentence = *sentence;
     run_.report(verdict);
     if (succeeded == 0) run_.report({.anomaly = std::string(checkers::anomaly::vacuous), .sentence = "no operation succeeded"});
-    run_.result.figures.push_back({"operations", "operations", operations_.size()});
-    run_.result.figures.push_back({"operations_ok", "of them ok", succeeded});
-    run_.result.operations = std::move(shown_);
+    add_figure({"operations", "operations", operations_.size()});
+    add_figure({"operations_ok", "of them ok", succeeded});
   }
 
  private:
@@ -88,6 +90,13 @@ class LinearizableHistory {
     return stuck + " is impossible in every order with " + others;
   }
 
+  // A run may have several histories.
+  void add_figure(const Figure& figure) {
+    const auto known = std::ranges::find(run_.result.figures, figure.id, &Figure::id);
+    if (known == run_.result.figures.end()) return run_.result.figures.push_back(figure);
+    known->count += figure.count;
+  }
+
   void end(std::size_t operation, checkers::Outcome outcome) {
     shown_[operation].outcome = outcome;
     shown_[operation].end = run_.since_begin(run_.world.now());
@@ -95,8 +104,8 @@ class LinearizableHistory {
 
   Run& run_;
   const Model model_;
-  std::vector<Operation> operations_;
-  std::vector<reports::Operation> shown_;  // the same, as a page has them
+  std::map<std::size_t, Operation> operations_;  // by their indices in `shown_`
+  std::vector<reports::Operation>& shown_;       // all of the run, as a page has them
   std::uint32_t events_ = 0;
 };
 

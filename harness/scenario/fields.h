@@ -19,17 +19,6 @@
 
 namespace faultline::harness {
 
-class Fields;
-
-/// A struct that is a table of the file.
-template <class T>
-concept Described = requires(Fields& fields, T& value) { describe(fields, value); };
-
-template <Described T>
-void read_value(const Source& source, T& value);
-template <Described T>
-Node node_of(const T& value);
-
 class Fields {
  public:
   /// `value` must outlive this. Its type is one of values.h, or is Described.

@@ -48,6 +48,7 @@ static void describe(Fields& fields, Branch& branch) {
 }
 
 void describe(Fields& fields, Scenario& scenario) {
+  fields.add("system", scenario.system_name, fixed);
   fields.add("name", scenario.name, fixed);
   fields.add("duration", scenario.duration, a_millisecond);
   fields.add("bug", scenario.bugs);

@@ -116,6 +116,7 @@ struct Scenario {
   Scenario() = default;
 
   const System* system = nullptr;
+  std::string system_name;        // as the file states it; empty: the first system of the program
   Spec spec;                      // the system's own tables
   std::string name;               // that of the file unless it is stated
   Duration duration = 30s;        // of the workload; healing and final reads come after it

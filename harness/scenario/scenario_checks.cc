@@ -25,6 +25,8 @@ class ScenarioChecker {
       : scenario_(scenario), catalog_(scenario.system->catalog()), topology_(topology_of(scenario)), problems_(problems) {}
 
   void run() {
+    if (!scenario_.system_name.empty() && scenario_.system_name != catalog_.name)
+      problems_.add("system", "this scenario is read as one of another system");
     if (scenario_.name.empty()) problems_.add("name", "expected a name");
     if (scenario_.name.find('/') != std::string::npos)
       problems_.add("name", "expected a name without '/': files are called after it");

@@ -4,6 +4,7 @@
 
 #include "harness/scenario/setting.h"
 #include "harness/scenario/toml_parser.h"
+#include "harness/system.h"
 
 namespace faultline::harness {
 
@@ -26,6 +27,21 @@ ReadScenario read_scenario(const System& system, std::string_view text, std::str
     if (problem.at.line == 0 && problem.at.column != 0) problem.setting = settings[problem.at.column - 1];
   }
   return read;
+}
+
+Result<const System*> system_of(std::span<const System* const> systems, std::string_view text) {
+  const ParsedToml parsed = parse_toml(text);
+  const Node* const name = parsed.root.find("system");
+  return name == nullptr || name->kind != Node::Kind::text ? systems.front() : system_named(systems, name->text);
+}
+
+Result<const System*> system_named(std::span<const System* const> systems, std::string_view name) {
+  std::vector<std::string_view> known;
+  for (const System* system : systems) {
+    if (system->catalog().name == name) return system;
+    known.push_back(system->catalog().name);
+  }
+  return Error(Errc::invalid_argument, unknown_word("system", name, known));
 }
 
 std::vector<Problem> problems_of(const Scenario& scenario) {

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/result.h"
 #include "harness/scenario/document.h"
 #include "harness/scenario/scenario.h"
 
@@ -20,6 +21,11 @@ struct ReadScenario {
 /// Reads `text`. `name`: that of the scenario if the file states none. `settings`: KEY=VALUE, in force over the file.
 ReadScenario read_scenario(const System& system, std::string_view text, std::string_view name,
                            std::span<const std::string> settings = {});
+
+/// The one of `systems` that `text` names, or the first one if it names none. Errors: invalid_argument.
+Result<const System*> system_of(std::span<const System* const> systems, std::string_view text);
+/// Errors: invalid_argument, with a suggestion.
+Result<const System*> system_named(std::span<const System* const> systems, std::string_view name);
 
 /// Reports what no value shows by itself: names that do not exist, faults that strike nothing, and what the system refuses.
 void check_scenario(const Scenario& scenario, Problems& problems);

@@ -98,6 +98,18 @@ Node node_of(Duration value);
 Node node_of(Ratio value);
 Node node_of(const ConfigText& value);
 
+class Fields;
+
+/// A struct that is a table of the file (fields.h). These come before the containers, which may hold such structs of any
+/// namespace.
+template <class T>
+concept Described = requires(Fields& fields, T& value) { describe(fields, value); };
+
+template <Described T>
+void read_value(const Source& source, T& value);
+template <Described T>
+Node node_of(const T& value);
+
 template <class Enum>
   requires std::is_enum_v<Enum>
 void read_value(const Source& source, Enum& value) {

@@ -7,5 +7,5 @@ faultline_embed(faultline_page reports/page/assets.h faultline::reports::assets
   report_html=web/report.html
   index_html=web/index.html
   styles=web/page.css,web/charts.css
-  script=web/common.js,web/time_scale.js,web/drawing.js,web/diagram.js,web/replicas.js,web/plots.js,web/main.js
+  script=web/common.js,web/time_scale.js,web/drawing.js,web/diagram.js,web/replicas.js,web/lifetimes.js,web/plots.js,web/main.js
   dygraphs=${FAULTLINE_DYGRAPHS})

@@ -118,6 +118,16 @@ struct Plot {
   std::vector<Row> rows{};
 };
 
+/// The time during which something existed: a session, a znode.
+struct Lifetime {
+  std::string group;  // "Sessions"
+  std::string name;
+  Time begin{};
+  Time end{};
+  std::string text{};      // its story, shown on hover
+  bool offending = false;  // the finding is about it
+};
+
 struct Diagram {
   Time begin{};
   Time end{};
@@ -130,6 +140,7 @@ struct Diagram {
   std::vector<Mark> marks{};
   std::vector<checkers::FaultInterval> faults{};
   LogStory log{};
+  std::vector<Lifetime> lifetimes{};
   std::vector<Plot> plots{};
 };
 

@@ -69,6 +69,7 @@ class DiagramWriter {
     json["operations"] = list(diagram_.operations, operation_budget);
     json["marks"] = list(diagram_.marks, list_budget);
     json["faults"] = list(diagram_.faults, list_budget);
+    json["lifetimes"] = list(diagram_.lifetimes, list_budget);
     json["lanes"] = lanes(json["operations"]["items"]);
     const LogStory& log = diagram_.log;
     json["log"] = {{"name", log.name},
@@ -105,6 +106,7 @@ class DiagramWriter {
   Duration distance(const Operation& it) const { return it.offending ? -1ns : distance_to(instants_, it.begin, it.end); }
   Duration distance(const checkers::FaultInterval& it) const { return distance_to(instants_, it.begin, it.end); }
   Duration distance(const Leadership& it) const { return distance_to(instants_, it.at, it.at); }
+  Duration distance(const Lifetime& it) const { return it.offending ? -1ns : distance_to(instants_, it.begin, it.end); }
   Duration distance(const Snapshot& it) const { return distance_to(instants_, it.at, it.at); }
   Duration distance(const Mark& it) const {
     const bool milestone = it.kind == Mark::Kind::phase || (it.kind != Mark::Kind::event && it.subject == diagram_.log.name);
@@ -144,6 +146,14 @@ class DiagramWriter {
             {"begin", in_seconds(it.begin)},
             {"end", in_seconds(std::min(it.end, diagram_.end))},
             {"lanes", struck_lanes(diagram_, it)}};
+  }
+  static Json of(const Lifetime& it) {
+    return {{"group", it.group},
+            {"name", it.name},
+            {"begin", in_seconds(it.begin)},
+            {"end", in_seconds(it.end)},
+            {"text", shortened(it.text, max_text_bytes)},
+            {"offending", it.offending}};
   }
   static Json of(const Leadership& it) {
     return {{"at", in_seconds(it.at)}, {"leader", it.leader}, {"epoch", it.epoch}, {"replicas", it.replicas}, {"isr", it.isr}};

@@ -89,7 +89,7 @@ with tempfile.TemporaryDirectory() as name:
         assert f"is now called {new}" in old.stderr, old.stderr
     listed = subprocess.run([program, "known-bugs", "--list", "--json"], capture_output=True, text=True)
     expect("the list of known bugs", listed, 0)
-    assert {one["bug"] for one in json.loads(listed.stdout)} == {one.stem for one in (folder / "known-bugs").glob("*.toml")}
+    assert {one["bug"] for one in json.loads(listed.stdout)} == {one.stem for one in folder.glob("**/known-bugs/*.toml")}
     without_finding = scratch / "known-bugs"
     without_finding.mkdir()
     (without_finding / "calm.toml").write_text('bug = ["kip-101"]\n' + CALM)

@@ -19,22 +19,29 @@ import tempfile
 # What a folder must not see, by the start of the other folder's path. The longest start that fits a folder counts for it,
 # together with what PURE adds.
 ABOVE = ["checkers", "harness", "reports", "cli", "tests"]
+SERVICES = ["broker", "zookeeper"]
 MUST_NOT_SEE = {
-    "base": ["codec", "runtime", "sim", "quorum", "broker", *ABOVE],
-    "codec": ["runtime", "sim", "quorum", "broker", *ABOVE],
-    "runtime": ["runtime/asio", "sim", "codec", "quorum", "broker", *ABOVE],
-    "runtime/asio": ["sim", "codec", "quorum", "broker", *ABOVE],
-    "reserve": ["runtime/asio", "sim", "codec", "quorum", "broker", *ABOVE],
-    "sim": ["runtime/asio", "codec", "quorum", "broker", *ABOVE],
-    "quorum": ["runtime/asio", "sim", "broker", *ABOVE],
-    "broker": ["runtime/asio", "sim", *ABOVE],
-    "checkers": ["runtime/asio", "sim", "codec", "quorum", "broker", "harness", "reports", "cli", "tests"],
-    "reports": ["runtime/asio", "sim", "quorum", "broker", "harness", "cli", "tests"],
-    "reports/capture": ["runtime/asio", "quorum", "broker", "harness", "cli", "tests"],
-    "harness": ["runtime/asio", "quorum", "broker", "harness/systems", "cli", "tests"],
+    "base": ["codec", "runtime", "sim", "quorum", *SERVICES, *ABOVE],
+    "codec": ["runtime", "sim", "quorum", *SERVICES, *ABOVE],
+    "runtime": ["runtime/asio", "sim", "codec", "quorum", *SERVICES, *ABOVE],
+    "runtime/asio": ["sim", "codec", "quorum", *SERVICES, *ABOVE],
+    "reserve": ["runtime/asio", "sim", "codec", "quorum", *SERVICES, *ABOVE],
+    "sim": ["runtime/asio", "codec", "quorum", *SERVICES, *ABOVE],
+    "quorum": ["runtime/asio", "sim", *SERVICES, *ABOVE],
+    "broker": ["runtime/asio", "sim", "zookeeper", *ABOVE],
+    "zookeeper": ["runtime/asio", "sim", "quorum", "broker", *ABOVE],
+    "zookeeper/client": ["runtime/asio", "sim", "quorum", "broker", "zookeeper/tree", "zookeeper/server", *ABOVE],
+    "zookeeper/server": ["runtime/asio", "sim", "broker", "zookeeper/client", *ABOVE],
+    "checkers": ["runtime/asio", "sim", "codec", "quorum", *SERVICES, "harness", "reports", "cli", "tests"],
+    "reports": ["runtime/asio", "sim", "quorum", *SERVICES, "harness", "cli", "tests"],
+    "reports/capture": ["runtime/asio", "quorum", *SERVICES, "harness", "cli", "tests"],
+    "harness": ["runtime/asio", "quorum", *SERVICES, "harness/systems", "cli", "tests"],
     "harness/systems": ["runtime/asio", "cli", "tests"],
-    "cli/common": ["runtime/asio", "quorum", "broker", "harness/systems", "tests"],
-    "cli/testing": ["runtime/asio", "quorum", "broker", "harness/systems", "tests"],
+    "harness/systems/kafka": ["runtime/asio", "zookeeper", "harness/systems/zookeeper", "cli", "tests"],
+    "harness/systems/quorum": ["runtime/asio", *SERVICES, "harness/systems/kafka", "harness/systems/zookeeper", "cli", "tests"],
+    "harness/systems/zookeeper": ["runtime/asio", "broker", "harness/systems/kafka", "cli", "tests"],
+    "cli/common": ["runtime/asio", "quorum", *SERVICES, "harness/systems", "tests"],
+    "cli/testing": ["runtime/asio", "quorum", *SERVICES, "harness/systems", "tests"],
 }
 
 # Functions of their arguments: they see neither the seam nor anything that is built on it.
@@ -42,9 +49,11 @@ PURE = ["base", "codec", "quorum/catalog", "quorum/raft", "quorum/wire",
         "broker/catalog", "broker/protocol", "broker/metadata", "broker/controller",
         "broker/replica/replication", "broker/compaction", "broker/coordinator/common", "broker/coordinator/group",
         "broker/coordinator/transaction", "broker/config", "checkers", "checkers/invariants", "checkers/linearizability",
-        "checkers/isolation", "checkers/log", "checkers/formats", "reports", "reports/page"]
-DRIVERS = ["runtime", "sim", "quorum/auth", "quorum/store", "quorum/node",
-           "broker/log", "broker/replica", "broker/client", "broker/node", "broker/server"]
+        "checkers/isolation", "checkers/log", "checkers/formats", "checkers/coordination", "reports", "reports/page",
+        "zookeeper/catalog", "zookeeper/protocol", "zookeeper/tree"]
+DRIVERS = ["runtime", "reserve", "sim", "quorum/auth", "quorum/store", "quorum/node",
+           "broker/log", "broker/replica", "broker/client", "broker/node", "broker/server",
+           "zookeeper/client", "zookeeper/server"]
 
 
 def name_of(folder):

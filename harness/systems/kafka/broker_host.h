@@ -9,8 +9,8 @@
 #include "broker/node/broker.h"
 #include "harness/systems/kafka/cluster_plan.h"
 #include "harness/systems/kafka/monitors/log_monitor.h"
-#include "harness/systems/kafka/monitors/vote_monitor.h"
 #include "harness/systems/kafka/run_state.h"
+#include "harness/systems/quorum/vote_monitor.h"
 #include "runtime/env.h"
 #include "runtime/sync.h"
 

@@ -24,7 +24,8 @@ std::vector<const Probe*> kafka_probes() {
 }  // namespace
 
 KafkaSystem::KafkaSystem()
-    : System({.bugs = {broker_bugs().begin(), broker_bugs().end()},
+    : System({.name = "kafka",
+              .bugs = {broker_bugs().begin(), broker_bugs().end()},
               .probes = kafka_probes(),
               .rules = {program_rules::all().begin(), program_rules::all().end()},
               .scenarios = {built_in_scenarios().begin(), built_in_scenarios().end()},

@@ -38,6 +38,7 @@ function main() {
   for (const part of document.querySelectorAll(".scripted")) part.hidden = false;
   const spaceTime = new SpaceTime();
   drawReplicas();
+  drawLifetimes();
   const plots = new Plots();
   const redraw = () => {
     spaceTime.draw();

@@ -63,7 +63,7 @@ def compare(options):
         # Each fault costs Kafka ten seconds or more.
         theirs = Plan(f"Apache Kafka {jars.version}", min(options.kills, 2), freezes=min(options.kills, 2), warm_up_seconds=15)
         for figure, other in zip(figures, measure(lambda directory: Kafka(options.program, directory, jars), theirs, jars)):
-            figure.kafka = other.value
+            figure.peer = other.value
         notes += [theirs.note(), "Faultline syncs to the disk before it acknowledges; Apache Kafka does not."]
     return figures, notes
 

@@ -42,7 +42,7 @@ def compare(options):
         kafka.start()
         kafka.wait_until_all_answer()
         for each in measure(options.bench, "--bootstrap", kafka.addresses[1])["figures"]:
-            figures[each["name"]].kafka = each["value"]
+            figures[each["name"]].peer = each["value"]
     return figures.values(), ours["notes"] + [
         f"Apache Kafka {jars.version}: three brokers with all logs in memory, one replica of the offsets, "
              "10 s of warm-up a load."]

@@ -1,4 +1,4 @@
-"""Figures with their goals and with Apache Kafka's beside them, in the two forms that bench/result.h has."""
+"""Figures with their goals and with those of Apache Kafka or ZooKeeper beside them, in the two forms that bench/result.h has."""
 
 from dataclasses import asdict, dataclass
 
@@ -9,7 +9,7 @@ class Figure:
     value: float
     unit: str
     at_most: float | None = None
-    kafka: float | None = None
+    peer: float | None = None
     at_least: float | None = None
 
     def holds(self):
@@ -23,11 +23,11 @@ def number(value):
     return "" if value is None else f"{value:.0f}" if value >= 100 else f"{value:.3g}"
 
 
-def table(figures):
-    rows = [("figure", "measured", "unit", "goal", "Apache Kafka", "")]
+def table(figures, peer="Apache Kafka"):
+    rows = [("figure", "measured", "unit", "goal", peer, "")]
     for figure in figures:
         goal = ", ".join(f"at {end} {number(bound)}" for end, bound in (("least", figure.at_least), ("most", figure.at_most))
                          if bound)
         verdict = "" if figure.holds() else "MISSED"
-        rows.append((figure.name, number(figure.value), figure.unit, goal, number(figure.kafka), verdict))
+        rows.append((figure.name, number(figure.value), figure.unit, goal, number(figure.peer), verdict))
     return "\n".join("{:<52} {:>10} {:<12} {:<20} {:>12} {}".format(*row).rstrip() for row in rows)

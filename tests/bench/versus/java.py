@@ -46,4 +46,5 @@ def fetch_jars(artifacts=KAFKA):
             if subprocess.run(command, cwd=folder, stdout=log, stderr=log).returncode != 0:
                 raise NoJava(f"Maven could not fetch the jars, see {log.name}")
         (folder / "complete").touch()
-    return Jars(f"{folder}/*", next(folder.glob("kafka-clients-*.jar")).stem.split("-")[2])
+    clients = next(folder.glob("kafka-clients-*.jar"), None)
+    return Jars(f"{folder}/*", clients.stem.split("-")[2] if clients else "")

@@ -7,7 +7,7 @@
 
 #include "broker/protocol/any_message.h"
 #include "broker/protocol/frame.h"
-#include "harness/systems/kafka/explain/quorum_content.h"
+#include "harness/systems/quorum/quorum_content.h"
 #include "quorum/auth/authenticator.h"
 #include "quorum/wire/frame.h"
 

@@ -21,10 +21,10 @@
 #include "harness/systems/kafka/monitors/decision_monitor.h"
 #include "harness/systems/kafka/monitors/log_monitor.h"
 #include "harness/systems/kafka/monitors/metadata_monitor.h"
-#include "harness/systems/kafka/monitors/vote_monitor.h"
 #include "harness/systems/kafka/run_state.h"
 #include "harness/systems/kafka/shortfall.h"
 #include "harness/systems/kafka/spec/targets.h"
+#include "harness/systems/quorum/vote_monitor.h"
 
 namespace faultline::harness {
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <memory>
 
-#include "reserve/disk_reserve.h"
 #include "checkers/invariants/retention_invariants.h"
 #include "harness/systems/kafka/explain/server_log.h"
+#include "reserve/disk_reserve.h"
 
 namespace faultline::harness {
 namespace {

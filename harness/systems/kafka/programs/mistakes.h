@@ -70,15 +70,19 @@ inline constexpr Mistake slow_poll{
     "poll-interval-exceeded",
     "The program leaves its group again and again, because its work between two polls outlasts max.poll.interval.ms. Raise that, "
     "or lower max.poll.records."};
+inline constexpr Mistake lost_offset_fetch{
+    "offset-fetch-not-retried",
+    "The mistake is in the client library: librdkafka does not ask for its offsets again after NOT_COORDINATOR (its issue 5586). "
+    "No record is lost, and a restart ends the stall, so watch the group's lag. --faults without cut-off tests the rest."};
 inline constexpr Mistake no_recovery{
     "no-recovery",
     "After an error that the client cannot retry, create a new client, or end the program so that it is started again."};
 
 /// Empty for any other id.
 inline std::string_view remedy_of(std::string_view id) {
-  for (const Mistake& known :
-       {early_commit, no_flush, ignored_error, weak_acks, parallel_commit, reset_to_latest, commit_on_close, no_rewind,
-        reused_sequence, no_idempotence, own_retry, offsets_outside, work_after_revoke, no_transaction, slow_poll, no_recovery}) {
+  for (const Mistake& known : {early_commit, no_flush, ignored_error, weak_acks, parallel_commit, reset_to_latest,
+                               commit_on_close, no_rewind, reused_sequence, no_idempotence, own_retry, offsets_outside,
+                               work_after_revoke, no_transaction, slow_poll, lost_offset_fetch, no_recovery}) {
     if (known.id == id) return known.remedy;
   }
   return {};

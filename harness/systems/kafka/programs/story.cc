@@ -321,6 +321,9 @@ Story story_of_stall(const Observation& seen, Time healed_at) {
             {evicted[0], evicted[1]}};
   }
   if (restarts > 2) return {.text = fmt::format("it failed and was started again {} times{}", restarts, words)};
+  const Exchanges lookups = exchanges_where(seen, [](const Exchange& one) { return one.api == ApiKey::offset_fetch; });
+  if (!lookups.empty() && lookups.back()->error == ErrorCode::not_coordinator)
+    return {"it runs, and never asked for its offsets again", mistakes::lost_offset_fetch.id, {lookups.back()}};
   Exchanges leaves =
       exchanges_where(seen, [&](const Exchange& one) { return one.api == ApiKey::leave_group && one.sent > healed_at; });
   if (leaves.size() < 2) return {"it runs, and has stopped working" + words, mistakes::no_recovery.id};
@@ -351,6 +354,7 @@ std::string deed_in(const Exchange& exchange) {
       deed =
           fmt::format("asked where its input {}: {}", exchange.asks_for_end ? "ends" : "begins", offsets_text(exchange.offsets));
       break;
+    case ApiKey::offset_fetch: deed = "asked for its committed offsets"; break;
     case ApiKey::join_group: deed = "asked to join its group"; break;
     default: deed = "left its group"; break;
   }

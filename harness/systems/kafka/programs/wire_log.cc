@@ -182,7 +182,11 @@ void WireLog::read_response(Exchange& exchange, const Message& response) {
       return;
     case ApiKey::offset_fetch:
       note_stored(message_as<OffsetFetchResponse>(response).topics);
-      for (const auto& group : message_as<OffsetFetchResponse>(response).groups) note_stored(group.topics);
+      exchange.error = message_as<OffsetFetchResponse>(response).error_code;
+      for (const auto& group : message_as<OffsetFetchResponse>(response).groups) {
+        note_stored(group.topics);
+        exchange.error = group.error_code;
+      }
       return;
     case ApiKey::offset_commit:
       if (exchange.was_carried_out) note_committed(exchange.offsets);

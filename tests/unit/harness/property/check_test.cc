@@ -112,7 +112,7 @@ TEST_CASE("property: a test that cannot test anything does not pass") {
   CHECK_THAT(refused(check_property("system.servers = ['a', 'a']", {1, 3}, runs)), Contains("is taken"));
   CHECK_THAT(refused(check_property("duraton = '1s'", {1, 3}, runs)), Contains("did you mean 'duration'"));
   CHECK_THAT(refused(check_property(lone_broker, {1, 3}, runs)), Contains("system.servers"));
-  CHECK_THAT(refused(check_property(two_nodes, {1, 3}, keeps_all_rules)), Contains("unknown key 'system'"));
+  CHECK_THAT(refused(check_property(two_nodes, {1, 3}, keeps_all_rules)), Contains("system: expected a text"));
   const auto with = [&](const std::string& line) {
     return refused(check_property("system.servers = ['a']\n" + line, {1, 3}, runs));
   };

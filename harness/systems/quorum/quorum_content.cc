@@ -1,4 +1,4 @@
-#include "harness/systems/kafka/explain/quorum_content.h"
+#include "harness/systems/quorum/quorum_content.h"
 
 #include <fmt/format.h>
 

@@ -1,8 +1,8 @@
-#include "broker/config/properties.h"
+#include "base/properties.h"
 
 #include <string>
 
-#include "broker/config/value_text.h"
+#include "base/text.h"
 
 namespace faultline {
 

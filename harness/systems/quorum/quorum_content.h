@@ -1,4 +1,4 @@
-// What a message of the metadata quorum says, for a report. Format: docs/internals/formats/quorum.md.
+// What a message of the quorum says, for a report. Format: docs/internals/formats/quorum.md.
 #pragma once
 
 #include "base/result.h"

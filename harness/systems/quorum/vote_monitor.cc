@@ -1,4 +1,4 @@
-#include "harness/systems/kafka/monitors/vote_monitor.h"
+#include "harness/systems/quorum/vote_monitor.h"
 
 #include <optional>
 #include <utility>

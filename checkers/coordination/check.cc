@@ -1,0 +1,172 @@
+#include "checkers/coordination/check.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "checkers/coordination/rules.h"
+#include "checkers/coordination/watches.h"
+
+namespace faultline::coordination {
+namespace {
+
+using MaybeFinding = std::optional<checkers::Finding>;
+
+constexpr std::size_t sequence_digits = 10;
+
+MaybeFinding check_order(const SessionHistory& session) {
+  const Step* newest = nullptr;
+  for (const Step& step : session.steps) {
+    if (step.kind == Step::Kind::connected && step.session != session.id) {
+      return finding_of(anomaly::session_replaced, session, "", {&step},
+                        fmt::format("{} asked for its session {}, and was given the new session {} without being told",
+                                    session.client, hex(session.id), hex(step.session)));
+    }
+    // A client does not keep the zxid of an event.
+    if (step.kind == Step::Kind::connected || step.kind == Step::Kind::event) continue;
+    if (newest != nullptr && step.zxid < newest->zxid) {
+      return finding_of(
+          anomaly::session_went_back, session, step.path, {newest, &step},
+          fmt::format("{} saw zxid {} after it had seen zxid {}", session.client, hex(step.zxid), hex(newest->zxid)));
+    }
+    newest = &step;
+  }
+  return std::nullopt;
+}
+
+std::string version_text(std::optional<Zxid> mzxid) { return mzxid ? "as it was set at zxid " + hex(*mzxid) : "as missing"; }
+
+MaybeFinding check_response(const SessionHistory& session, const Step& step, const Timeline& timeline) {
+  const auto wrong_read = [&](const std::string& saw, const std::string& truth) {
+    return finding_of(anomaly::wrong_read, session, step.path, {&step},
+                      fmt::format("at zxid {} {} saw {} {}, and should have seen it {}", hex(step.zxid), session.client,
+                                  step.path, saw, truth));
+  };
+  if (step.kind == Step::Kind::read || step.kind == Step::Kind::listed) {
+    const std::optional<Zxid> mzxid = timeline.mzxid_at(step.path, step.zxid);
+    if (step.mzxid != mzxid) return wrong_read(version_text(step.mzxid), version_text(mzxid));
+  }
+  if (step.kind == Step::Kind::listed) {
+    const std::vector<std::string> children = timeline.children_at(step.path, step.zxid);
+    const auto text = [](const std::vector<std::string>& names) { return fmt::format("with [{}]", fmt::join(names, ", ")); };
+    if (step.children != children) return wrong_read(text(step.children), text(children));
+  }
+  if (step.kind != Step::Kind::numbered) return std::nullopt;
+  const std::vector<Timeline::Event>& events = timeline.of(step.path);
+  const auto creation = std::ranges::find(events, step.zxid, &Timeline::Event::zxid);
+  if (creation == events.end()) return wrong_read("as created", "as missing");
+  if (step.path.ends_with(fmt::format("{:0{}}", creation->older_siblings, sequence_digits))) return std::nullopt;
+  checkers::Finding finding = finding_of(anomaly::wrong_sequence, session, step.path, {&step},
+                                         fmt::format("{} got the name {}, although the parent had had {} children",
+                                                     session.client, step.path, creation->older_siblings));
+  finding.also_about.push_back(znode_subject(step.path.substr(0, step.path.rfind('/'))));
+  return finding;
+}
+
+MaybeFinding check_responses(const SessionHistory& session, const Timeline& timeline) {
+  for (const Step& step : session.steps) {
+    if (MaybeFinding finding = check_response(session, step, timeline)) return finding;
+  }
+  return std::nullopt;
+}
+
+// A client cannot see which of its requests the leader has heard of. But a server answers only while the leader has confirmed
+// what the server heard until a third of the timeout ago. So a request has reached the quorum if one that was sent that much
+// later is answered on the same connection. It keeps the session alive unless that had been silent for its timeout before.
+MaybeFinding check_expiry(const SessionHistory& session, const Transaction& expiry) {
+  const Step* last_heard = nullptr;
+  std::size_t unconfirmed = 0;  // the first response of this connection that is not known to have reached the quorum
+  for (std::size_t place = 0; place < session.steps.size(); ++place) {
+    const Step& step = session.steps[place];
+    if (step.kind == Step::Kind::connected) {
+      last_heard = &step;
+      unconfirmed = place + 1;
+    }
+    if (step.kind == Step::Kind::connected || step.kind == Step::Kind::event) continue;
+    const bool is_in_time = last_heard != nullptr && step.at < last_heard->sent + session.timeout;
+    for (; is_in_time && session.steps[unconfirmed].at + session.timeout / 3 < step.sent; ++unconfirmed) {
+      if (session.steps[unconfirmed].kind != Step::Kind::event) last_heard = &session.steps[unconfirmed];
+    }
+  }
+  if (last_heard == nullptr || expiry.at >= last_heard->sent + session.timeout) return std::nullopt;
+  using std::chrono::milliseconds;
+  checkers::Finding finding = finding_of(
+      anomaly::session_expired_early, session, "", {last_heard},
+      fmt::format("session {} of {} expired {} ms after a request that had reached the quorum, with a timeout of {} ms",
+                  hex(session.id), session.client, (expiry.at - last_heard->sent) / milliseconds(1),
+                  session.timeout / milliseconds(1)));
+  finding.seen = checkers::Sighting{last_heard->sent, expiry.at};
+  return finding;
+}
+
+MaybeFinding check_ephemerals(const std::vector<Transaction>& transactions) {
+  std::map<std::string, SessionId> owners;
+  std::set<SessionId> ended;
+  for (const Transaction& transaction : transactions) {
+    for (const Change& change : transaction.changes) {
+      if (change.owner != 0) owners[change.path] = change.owner;
+      if (change.type == EventType::deleted) owners.erase(change.path);
+    }
+    ended.insert(transaction.ended);
+    for (const auto& [path, owner] : owners) {
+      if (!ended.contains(owner)) continue;
+      return checkers::Finding{
+          .anomaly = std::string(anomaly::ephemeral_outlives_session),
+          .subject = znode_subject(path),
+          .sentence = fmt::format("the ephemeral znode {} exists at zxid {}, although its session {} has ended", path,
+                                  hex(transaction.zxid), hex(owner)),
+          .seen = checkers::Sighting{transaction.at, transaction.at},
+          .also_about = {session_subject(owner)}};
+    }
+  }
+  return std::nullopt;
+}
+
+MaybeFinding check_lock(const std::vector<GuardedWrite>& writes, const Timeline& timeline) {
+  for (std::size_t i = 1; i < writes.size(); ++i) {
+    const GuardedWrite& before = writes[i - 1];
+    const GuardedWrite& write = writes[i];
+    if (write.lock == before.lock) continue;
+    const bool is_former = write.acquired < before.acquired;
+    const GuardedWrite& first = is_former ? write : before;
+    const bool overlap = timeline.mzxid_at(first.lock, std::max(write.acquired, before.acquired)).has_value();
+    if (!overlap && !is_former) continue;
+    return checkers::Finding{
+        .anomaly = std::string(overlap ? anomaly::two_lock_holders : anomaly::former_holder_accepted),
+        .subject = znode_subject(first.lock),
+        .witness = {before.operation, write.operation},
+        .sentence = overlap ? fmt::format("{} and {} held the lock at the same time", before.client, write.client)
+                            : fmt::format("the resource accepted a write of {}, which had lost the lock, after one of {}",
+                                          write.client, before.client),
+        .also_about = {znode_subject(is_former ? before.lock : write.lock)}};
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::vector<checkers::Finding> check(const History& history) {
+  const Timeline timeline(history.transactions);
+  std::map<SessionId, const Transaction*> expiries;
+  for (const Transaction& transaction : history.transactions) {
+    if (transaction.is_expiry && history.has_true_clocks) expiries[transaction.ended] = &transaction;
+  }
+  std::multimap<Time, checkers::Finding> findings;
+  const auto add = [&](MaybeFinding finding) {
+    if (finding) findings.insert({finding->seen ? finding->seen->at : Time::max(), *finding});
+  };
+  add(check_ephemerals(history.transactions));
+  for (const SessionHistory& session : history.sessions) {
+    add(check_order(session));
+    add(check_responses(session, timeline));
+    add(check_watches(session, timeline));
+    if (expiries.contains(session.id)) add(check_expiry(session, *expiries.at(session.id)));
+  }
+  add(check_lock(history.guarded_writes, timeline));
+  std::vector<checkers::Finding> in_order;
+  for (auto& [at, finding] : findings) in_order.push_back(std::move(finding));
+  return in_order;
+}
+
+}  // namespace faultline::coordination

@@ -1,0 +1,53 @@
+// Timeline: the tree at any zxid, from the transactions of a History.
+#pragma once
+
+#include <map>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "checkers/coordination/history.h"
+#include "checkers/verdict.h"
+
+namespace faultline::coordination {
+
+class Timeline {
+ public:
+  struct Event {
+    Zxid zxid = 0;
+    EventType type = EventType::created;
+    std::string path{};
+    bool is_public = true;
+    std::int64_t older_siblings = 0;  // of a znode that is created: how many children its parent has had before
+  };
+
+  explicit Timeline(const std::vector<Transaction>& transactions);
+
+  /// All that can fire a watch after `after` and up to `until`, in order.
+  std::span<const Event> between(Zxid after, Zxid until) const;
+  /// Those of one path.
+  const std::vector<Event>& of(const std::string& path) const;
+  /// Nothing if the znode did not exist then.
+  std::optional<Zxid> mzxid_at(const std::string& path, Zxid zxid) const;
+  /// Sorted.
+  std::vector<std::string> children_at(const std::string& path, Zxid zxid) const;
+
+ private:
+  std::vector<Event> events_;
+  std::map<std::string, std::vector<Event>> by_path_;
+  std::map<std::string, std::vector<Event>> by_parent_;  // creations and deletions
+};
+
+// --- the words of findings ---
+
+/// "0x2a".
+std::string hex(std::int64_t number);
+/// "NodeDeleted /a".
+std::string event_text(EventType type, const std::string& path);
+checkers::Subject znode_subject(std::string path);
+checkers::Subject session_subject(SessionId session);
+/// About the session, and about the znode at `path` unless that is empty. Its witness is the operations of `steps`.
+checkers::Finding finding_of(std::string_view anomaly, const SessionHistory& session, const std::string& path,
+                             std::initializer_list<const Step*> steps, const std::string& sentence);
+
+}  // namespace faultline::coordination

@@ -1,0 +1,155 @@
+#include "checkers/coordination/watches.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <deque>
+
+#include "checkers/coordination/rules.h"
+
+namespace faultline::coordination {
+namespace {
+
+using Event = Timeline::Event;
+using Finding = std::optional<checkers::Finding>;
+
+bool fires_once(Watch watch) { return watch != Watch::persistent && watch != Watch::recursive; }
+
+/// `set`: the response that has set a watch.
+bool fires(const Step& set, EventType type, const std::string& path) {
+  if (set.watch == Watch::recursive)
+    return type != EventType::children_changed && (path == set.path || path.starts_with(set.path == "/" ? "/" : set.path + "/"));
+  if (path != set.path) return false;
+  if (set.watch == Watch::children) return type == EventType::children_changed || type == EventType::deleted;
+  return set.watch == Watch::persistent || type != EventType::children_changed;
+}
+
+class WatchChecker {
+ public:
+  WatchChecker(const SessionHistory& session, const Timeline& timeline) : session_(session), timeline_(timeline) {}
+
+  Finding take(const Step& step) {
+    if (step.kind == Step::Kind::connected) {
+      owed_.clear();
+      armed_.clear();
+      connection_ = &step;
+      return std::nullopt;
+    }
+    if (step.kind == Step::Kind::event && step.zxid < 0) return take_missed_event(step);
+    if (step.kind == Step::Kind::restored) return take_restoration(step);
+    advance_to(step.zxid);
+    if (step.kind == Step::Kind::event) return take_event(step);
+    if (!owed_.empty()) return lost(owed_.front(), step);
+    const auto is_same = [&](const Step* set) { return set->watch == step.watch && set->path == step.path; };
+    if (step.watch != Watch::none && std::ranges::none_of(held_, is_same)) {
+      held_.push_back(&step);
+      armed_.push_back(&step);
+    }
+    return std::nullopt;
+  }
+
+ private:
+  struct Owed {
+    const Step* watch;
+    const Event* event;
+  };
+
+  static void remove_fired(std::vector<const Step*>& watches, EventType type, const std::string& path) {
+    std::erase_if(watches, [&](const Step* set) { return fires_once(set->watch) && fires(*set, type, path); });
+  }
+
+  void advance_to(Zxid zxid) {
+    for (const Event& event : timeline_.between(armed_.empty() ? zxid : reached_, zxid)) {
+      const auto watch = std::ranges::find_if(armed_, [&](const Step* set) { return fires(*set, event.type, event.path); });
+      if (watch == armed_.end()) continue;
+      if (event.is_public) owed_.push_back({*watch, &event});
+      remove_fired(armed_, event.type, event.path);
+    }
+    reached_ = std::max(reached_, zxid);
+  }
+
+  Finding take_event(const Step& step) {
+    const auto is_it = [&](const Event& event) {
+      return event.zxid == step.zxid && event.type == step.event && event.path == step.path;
+    };
+    if (std::ranges::none_of(owed_, [&](const Owed& owed) { return is_it(*owed.event); })) {
+      const std::vector<Event>& events = timeline_.of(step.path);
+      const auto cause = std::ranges::find_if(events, is_it);
+      if (cause == events.end()) return unwanted(anomaly::event_invented, step, "although no such change has happened");
+      if (!cause->is_public) return unwanted(anomaly::event_without_right, step, "although it may not read that znode");
+      return unwanted(anomaly::event_invented, step, "although it had no watch for it");
+    }
+    if (!is_it(*owed_.front().event)) return lost(owed_.front(), step);
+    owed_.pop_front();
+    remove_fired(held_, step.event, step.path);
+    return std::nullopt;
+  }
+
+  /// The first change after the watch was set that fires it.
+  const Event* first_trigger(const Step& set) const {
+    const std::vector<Event>& events = timeline_.of(set.path);
+    const auto found = std::find_if(std::ranges::upper_bound(events, set.zxid, {}, &Event::zxid), events.end(),
+                                    [&](const Event& event) { return fires(set, event.type, event.path); });
+    return found == events.end() ? nullptr : &*found;
+  }
+
+  // A deletion is told once for the data watch and once for the child watch.
+  Finding take_missed_event(const Step& step) {
+    const auto has_cause = [&](const Step* set) {
+      return fires_once(set->watch) && fires(*set, step.event, step.path) && first_trigger(*set) != nullptr;
+    };
+    if (caught_up_on_ != connection_) to_catch_up_ = held_;
+    caught_up_on_ = connection_;
+    const auto watch = std::ranges::find_if(to_catch_up_, has_cause);
+    if (watch == to_catch_up_.end()) return unwanted(anomaly::event_invented, step, "although its watches had missed nothing");
+    to_catch_up_.erase(watch);
+    remove_fired(held_, step.event, step.path);
+    return std::nullopt;
+  }
+
+  Finding take_restoration(const Step& step) {
+    for (const Step* set : held_) {
+      const Event* const trigger = fires_once(set->watch) ? first_trigger(*set) : nullptr;
+      const bool is_gone_again = set->watch == Watch::exists && !timeline_.mzxid_at(set->path, step.zxid);
+      if (trigger != nullptr && trigger->zxid <= step.zxid && !is_gone_again) return lost({set, trigger}, step);
+    }
+    armed_ = held_;
+    reached_ = step.zxid;
+    return std::nullopt;
+  }
+
+  Finding lost(const Owed& owed, const Step& later) const {
+    return finding_of(
+        anomaly::event_lost, session_, owed.event->path, {owed.watch, &later},
+        fmt::format("{} has seen zxid {} without the event {} of zxid {}, for which it had set a watch", session_.client,
+                    hex(later.zxid), event_text(owed.event->type, owed.event->path), hex(owed.event->zxid)));
+  }
+
+  Finding unwanted(std::string_view anomaly, const Step& event, std::string_view why) const {
+    return finding_of(anomaly, session_, event.path, {&event},
+                      fmt::format("{} got the event {}, {}", session_.client, event_text(event.event, event.path), why));
+  }
+
+  const SessionHistory& session_;
+  const Timeline& timeline_;
+  // A watch is known by the response that has set it.
+  std::vector<const Step*> held_;         // by the client: it has not got their events
+  std::vector<const Step*> armed_;        // on the server, at `reached_`
+  std::vector<const Step*> to_catch_up_;  // that the client has sent in setWatches, and that have not fired
+  const Step* connection_ = nullptr;
+  const Step* caught_up_on_ = nullptr;  // the connection that `to_catch_up_` is of
+  Zxid reached_ = 0;
+  std::deque<Owed> owed_;
+};
+
+}  // namespace
+
+std::optional<checkers::Finding> check_watches(const SessionHistory& session, const Timeline& timeline) {
+  WatchChecker checker(session, timeline);
+  for (const Step& step : session.steps) {
+    if (Finding finding = checker.take(step)) return finding;
+  }
+  return std::nullopt;
+}
+
+}  // namespace faultline::coordination

@@ -1,0 +1,58 @@
+#include "cli/node/server_process.h"
+
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <csignal>
+#include <fstream>
+#include <sstream>
+
+namespace faultline::cli {
+
+Result<std::string> read_file(const std::string& path) {
+  std::ifstream file(path);
+  if (!file) return Error(Errc::not_found, "cannot read " + path);
+  std::ostringstream text;
+  text << file.rdbuf();
+  return text.str();
+}
+
+Result<TraceLevel> parse_level(const std::string& text) {
+  if (text == "debug") return TraceLevel::debug;
+  if (text == "info") return TraceLevel::info;
+  if (text == "warning") return TraceLevel::warning;
+  if (text == "error") return TraceLevel::error;
+  return Error(Errc::invalid_argument, "--log-level: expected debug, info, warning or error, got '" + text + "'");
+}
+
+Result<IoBackend> parse_backend(const std::string& text) {
+  if (text == "auto") return IoBackend::automatic;
+  if (text == "uring") return IoBackend::uring;
+  if (text == "epoll") return IoBackend::epoll;
+  return Error(Errc::invalid_argument, "--io: expected auto, uring or epoll, got '" + text + "'");
+}
+
+// A partition takes a file, a client a socket, and most shells allow 1,024 of both. The JVM does the same for Kafka.
+std::int64_t allow_open_files() {
+  rlimit limit{};
+  ENSURE(::getrlimit(RLIMIT_NOFILE, &limit) == 0);
+  if (const rlimit raised{limit.rlim_max, limit.rlim_max}; ::setrlimit(RLIMIT_NOFILE, &raised) == 0) limit = raised;
+  return static_cast<std::int64_t>(std::min<rlim_t>(limit.rlim_cur, INT32_MAX));
+}
+
+Result<> run_until_signal(const RealOptions& options, const std::function<Result<>(RealWorld&, Env&, Event& stop)>& serve) {
+  std::signal(SIGPIPE, SIG_IGN);  // the process that reads the log may end; the server goes on
+  const std::unique_ptr<RealWorld> world = TRY(RealWorld::open(options));
+  Result<> ended;
+  world->run([&](Env& env) {
+    Event stop;
+    TaskGroup signals(env.tasks);
+    signals.spawn("signals", [&] {
+      if (world->wait_signal()) stop.set();
+    });
+    ended = serve(*world, env, stop);
+  });
+  return ended;
+}
+
+}  // namespace faultline::cli

@@ -1,0 +1,26 @@
+// What the processes of a broker and of a ZooKeeper server have in common.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include "runtime/asio/real_world.h"
+#include "runtime/sync.h"
+
+namespace faultline::cli {
+
+/// Errors: not_found.
+Result<std::string> read_file(const std::string& path);
+
+/// Of --log-level and --io. Errors: invalid_argument.
+Result<TraceLevel> parse_level(const std::string& text);
+Result<IoBackend> parse_backend(const std::string& text);
+
+/// Raises the limit of descriptors as far as it goes. Returns: how many the process may have.
+std::int64_t allow_open_files();
+
+/// Runs `serve` in a real world. SIGINT and SIGTERM set its event. Errors: as RealWorld::open(), and those of `serve`.
+Result<> run_until_signal(const RealOptions& options, const std::function<Result<>(RealWorld&, Env&, Event& stop)>& serve);
+
+}  // namespace faultline::cli

@@ -1,0 +1,105 @@
+#include "cli/zookeeper/options.h"
+
+#include <CLI/CLI.hpp>
+
+#include "cli/zookeeper/import.h"
+#include "cli/zookeeper/server.h"
+#include "cli/zookeeper/znode.h"
+
+namespace faultline::cli {
+namespace {
+
+void add_zookeeper(CLI::App& app, CommandLine& line) {
+  auto& options = line.keep<ZooKeeperOptions>();
+  auto& import_options = line.keep<ImportOptions>();
+  CLI::App* sub = app.add_subcommand("zookeeper", "Run a server that ZooKeeper's clients can use, until SIGTERM or SIGINT");
+  sub->add_option("--data", options.data, "Its data directory, instead of dataDir; made if it does not exist")->type_name("DIR");
+  sub->add_option("--listen", options.listen,
+                  "For clients; default: as the file says, or 127.0.0.1:2181. Port 0: any that is free")
+      ->type_name("HOST:PORT");
+  sub->add_option("--config", options.config, "ZooKeeper's zoo.cfg. With server.N lines, the data directory has a file myid")
+      ->type_name("FILE");
+  sub->add_option("--set", options.settings, "Set one key, on top of the file")->type_name("KEY=VALUE")->allow_extra_args(false);
+  sub->add_option("--io", options.io, "auto, uring or epoll")->capture_default_str();
+  sub->add_option("--log-level", options.log_level, "What goes to stderr: debug, info, warning or error")->capture_default_str();
+  sub->footer(
+      "Says on stdout when it is ready. Guide: docs/zookeeper/tutorial.md\n"
+      "Exit status: 0 asked to stop, 2 bad usage, or its port or data directory is in use, 5 its disk failed or internal error.");
+
+  CLI::App* import = sub->add_subcommand("import", "Take over the znodes of a stopped Apache ZooKeeper, for the first start");
+  import->add_option("FROM,--from", import_options.from, "Its dataDir, which is only read")->required()->type_name("DIR");
+  import->add_option("--logs", import_options.logs, "Its dataLogDir, if that is another one")->type_name("DIR");
+  import->add_option("--data", import_options.data, "The new data directory; it may be the same")->required()->type_name("DIR");
+  import->add_flag("--json", import_options.json, "Report as JSON on stdout");
+  import->footer("Exit status: 0 done, 1 the files are damaged or incomplete, or the disk failed, 2 bad usage.");
+  sub->require_subcommand(0, 1);
+  sub->callback([&, import] {
+    line.command = [&, imports = import->parsed()] {
+      return imports ? import_zookeeper(import_options) : run_zookeeper(options);
+    };
+  });
+}
+
+void add_znode(CLI::App& app, CommandLine& line) {
+  using Action = ZnodeOptions::Action;
+  auto& options = line.keep<ZnodeOptions>();
+  CLI::App* sub = app.add_subcommand("znode", "Read, change and watch the znodes of any ZooKeeper service");
+  sub->require_subcommand(1);
+  sub->footer("Exit status: 0 done, 1 the service has refused it or did not answer, 2 bad usage.");
+  const auto add = [&](const char* name, const char* what, Action action) {
+    CLI::App* verb = sub->add_subcommand(name, what);
+    verb->add_option("PATH", options.path, "Of the znode")->required(action != Action::list);
+    verb->add_option("--server,-s", options.servers, "Servers, with commas, and perhaps a /chroot after the last")
+        ->type_name("HOST:PORT,...")
+        ->capture_default_str();
+    verb->add_option("--auth", options.auth, "Credentials of the scheme digest")
+        ->type_name("USER:PASSWORD")
+        ->envname("FAULTLINE_ZNODE_AUTH");
+    verb->add_option("--timeout", options.timeout_ms, "Milliseconds for each request, and of the session")
+        ->check(CLI::Range(1, INT32_MAX))
+        ->capture_default_str();
+    verb->add_flag("--json", options.json, "JSON on stdout");
+    verb->callback([&, action] {
+      options.action = action;
+      line.command = [&] { return znode(options); };
+    });
+    return verb;
+  };
+  const auto add_version = [&](CLI::App* verb) {
+    return verb->add_option("--version", options.version, "Only if it has this version");
+  };
+  add("ls", "List the children of a znode; default: of /", Action::list)
+      ->add_flag("--recursive,-r", options.recursive, "All below it");
+  add("get", "Print the data of a znode", Action::get)
+      ->add_flag("--stat", options.stat, "Its versions, times, owner and ACL instead");
+  CLI::App* set = add("set", "Replace the data of a znode", Action::set);
+  set->add_option("DATA", options.data, "- reads standard input")->required();
+  add_version(set);
+  CLI::App* create = add("create", "Create a znode, and print its path", Action::create);
+  create->add_option("DATA", options.data, "- reads standard input");
+  create->add_flag("--parents,-p", options.recursive, "Also the parents that are missing");
+  CLI::Option* sequential = create->add_flag("--sequential", options.sequential, "Append a number to the name");
+  CLI::Option* ephemeral = create->add_flag("--ephemeral", options.ephemeral, "It lives until this command is interrupted");
+  CLI::Option* ttl =
+      create->add_option("--ttl", options.ttl_ns, "It is deleted when it has no children and was not set for so long")
+          ->transform(as_nanoseconds())
+          ->type_name("TIME")
+          ->excludes(ephemeral);
+  create->add_flag("--container", options.container, "It is deleted after its last child")->excludes(sequential, ephemeral, ttl);
+  create->add_flag("--private", options.is_private, "Only the user of --auth has access")->needs("--auth");
+  CLI::App* remove = add("delete", "Delete a znode", Action::remove);
+  remove->add_flag("--recursive,-r", options.recursive, "With all below it")->excludes(add_version(remove));
+  CLI::App* watch =
+      add("watch", "Print the events of a znode, which need not exist, until the command is interrupted", Action::watch);
+  watch->add_flag("--recursive,-r", options.recursive, "Of all below it too");
+  watch->add_option("--count,-n", options.count, "End after so many events")->check(CLI::PositiveNumber)->type_name("N");
+}
+
+}  // namespace
+
+void add_zookeeper_commands(CLI::App& app, CommandLine& line) {
+  add_zookeeper(app, line);
+  add_znode(app, line);
+}
+
+}  // namespace faultline::cli

@@ -1,0 +1,35 @@
+// `faultline znode ls | get | set | create | delete | watch`: a client of any ZooKeeper service.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "reports/exit_code.h"
+
+namespace faultline::cli {
+
+struct ZnodeOptions {
+  enum class Action : std::uint8_t { list, get, set, create, remove, watch };
+
+  Action action = Action::list;
+  std::string path = "/";
+  std::string servers = "127.0.0.1:2181";
+  std::string auth;
+  std::int64_t timeout_ms = 10'000;
+  bool json = false;
+  std::string data;                // set, create
+  std::int32_t version = -1;       // set, remove
+  bool recursive = false;          // list, remove, watch; of create: with its parents
+  bool stat = false;               // get
+  std::int64_t count = INT64_MAX;  // watch
+  // create
+  bool sequential = false;
+  bool ephemeral = false;
+  bool container = false;
+  bool is_private = false;
+  std::int64_t ttl_ns = 0;
+};
+
+ExitCode znode(const ZnodeOptions& options);
+
+}  // namespace faultline::cli

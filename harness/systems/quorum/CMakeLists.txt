@@ -1,0 +1,3 @@
+# What the systems on the quorum have in common.
+faultline_component(quorum_monitors harness/systems/quorum COLD quorum_content.cc DEPS invariants page quorum_wire raft codec
+  PRIVATE_LIBS fmt::fmt)

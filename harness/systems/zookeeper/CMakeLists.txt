@@ -1,0 +1,4 @@
+faultline_component(zookeeper_system harness/systems/zookeeper COLD system.cc spec.cc explainer.cc decoder.cc
+  DEPS harness campaign coordination linearizability quorum_monitors zookeeper_server zookeeper_client
+  PRIVATE_LIBS fmt::fmt)
+faultline_built_in_scenarios(system.cc zookeeper/)

@@ -1,0 +1,238 @@
+#include "harness/systems/zookeeper/deployment.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "checkers/coordination/check.h"
+#include "checkers/coordination/rules.h"
+#include "harness/systems/zookeeper/server_host.h"
+#include "harness/systems/zookeeper/workloads.h"
+#include "zookeeper/server/membership.h"
+
+namespace faultline::harness::zk {
+namespace {
+
+class EnsembleDeployment final : public Deployment {
+ public:
+  explicit EnsembleDeployment(Run& run)
+      : state_(run), replicas_(state_), votes_([&run](std::vector<checkers::Finding> findings) {
+          for (checkers::Finding& finding : findings) run.report(std::move(finding));
+        }) {
+    for (std::size_t i = 0; i < run.topology.servers.size(); ++i)
+      hosts_.emplace_back(state_, static_cast<std::int32_t>(i + 1), replicas_, votes_);
+    for (const ClientSpec& client : state_.spec.clients)
+      run.add_node(client.name, [this, &client](Env& env) {
+        if (!are_clients_dead_) run_workload(env, state_, client);
+      });
+    run.world.set_damage_filter(
+        [this](sim::NodeId node, std::string_view path, sim::FaultKind kind) { return may_damage(node, path, kind); });
+  }
+
+  bool set_up() override {
+    return await([this] { return unsettled_server(); });
+  }
+
+  // The transactions of the set-up come before the time from which results count.
+  void start_workload() override {
+    for (coordination::Transaction& transaction : state_.history.transactions) transaction.at = Time{};
+  }
+
+  void settle() override {
+    const Time healed = state_.now();
+    if (!await([&] { return stuck_client(healed); }) || !await([this] { return false_belief(); })) return;
+    are_clients_dead_ = true;
+    for (const ClientSpec& client : state_.spec.clients) world().kill(world().node_named(client.name));
+    Duration longest{};
+    for (const coordination::SessionHistory& session : state_.sessions) longest = std::max(longest, session.timeout);
+    is_settled_ = await([this] { return living_session(); }, longest) && await([this] { return unsettled_server(); });
+    if (is_settled_) compare_all();
+  }
+
+  void audit() override {
+    if (!is_settled_) return;
+    state_.run.events.add_phase(audit_phase, "all servers lose power, and start again");
+    for (const ServerHost& host : hosts_) {
+      world().crash(host.node());
+      world().restart(host.node(), 10ms);
+    }
+    if (await([this] { return unsettled_server(); })) compare_all();
+  }
+
+  void check() override {
+    Run& run = state_.run;
+    coordination::History& history = state_.history;
+    history.sessions.assign(state_.sessions.begin(), state_.sessions.end());
+    history.has_true_clocks = std::ranges::none_of(run.scenario.faults, [&](const FaultSpec& fault) {
+      return (fault.kind == FaultKind::clock_drift || fault.kind == FaultKind::clock_freeze) &&
+             std::ranges::count(run.topology.clients, fault.node) == 0;
+    });
+    if (!history.has_true_clocks)
+      run.result.exemptions.push_back(
+          {std::string(coordination::anomaly::session_expired_early), "a server's clock ran at a wrong rate"});
+    for (checkers::Finding& finding : coordination::check(history)) run.report(std::move(finding));
+    if (has(Workload::registers)) state_.registers.check();
+    if (has(Workload::multi)) state_.multis.check();
+    add_figures();
+  }
+
+  NodeNames resolve(std::string_view word) const override {
+    if (word == role::lock_holder) return {state_.lock_holders.begin(), state_.lock_holders.end()};
+    const ServerHost* const leading = leader();
+    const ServerHost* found = word == role::leader ? leading : nullptr;
+    for (const ServerHost& host : hosts_) {
+      if (word == role::follower && found == nullptr && &host != leading && host.is_ready()) found = &host;
+      if (word == role::replaceable && host.id() == state_.spec.ensemble.servers.low && is_replaceable(host)) found = &host;
+    }
+    return found != nullptr ? NodeNames{found->name()} : NodeNames();
+  }
+
+  std::string server_with_id(std::int32_t id) const override {
+    return id >= 1 && id <= std::ssize(hosts_) ? server_name(id) : "";
+  }
+
+  void on_fault(const FaultSpec& fault, const std::string& node) override {
+    ServerHost& host = *std::ranges::find(hosts_, node, &ServerHost::name);
+    if (fault.kind == FaultKind::stop) host.stop(fault.restart_after->low);
+    if (fault.kind == FaultKind::wipe) was_wiped_ = true;
+  }
+
+  std::vector<reports::Row> status() const override {
+    std::vector<reports::Row> rows;
+    for (const ServerHost& host : hosts_) rows.push_back({host.name(), role_of(host)});
+    if (has(Workload::lock)) rows.push_back({"lock", fmt::format("{} believe to hold it", state_.lock_holders.size())});
+    if (has(Workload::election)) rows.push_back({"election", fmt::format("{} believe to lead", state_.elected.size())});
+    return rows;
+  }
+
+ private:
+  sim::World& world() const { return state_.run.world; }
+  bool has(Workload workload) const { return std::ranges::count(state_.spec.clients, workload, &ClientSpec::workload) > 0; }
+
+  static std::string role_of(const ServerHost& host) {
+    if (host.service() == nullptr) return "is down";
+    const raft::Core& core = host.service()->replica.core();
+    return core.leads() ? "leads" : !core.leader() ? "has no leader" : core.is_voter() ? "follows" : "observes";
+  }
+
+  /// Of several, the one with the newest term.
+  const ServerHost* leader() const {
+    const ServerHost* found = nullptr;
+    for (const ServerHost& host : hosts_) {
+      if (host.service() == nullptr || !host.service()->replica.core().leads()) continue;
+      if (found == nullptr || host.service()->replica.core().term() > found->service()->replica.core().term()) found = &host;
+    }
+    return found;
+  }
+
+  // --- damage ---
+
+  bool is_replaceable(const ServerHost& host) const {
+    const std::int64_t voters = state_.spec.ensemble.servers.low;
+    return !has(Workload::reconfig) && (host.id() > voters || (host.id() == voters && voters >= 3));
+  }
+
+  /// Of two files that stand in for each other only one is ever struck. A new disk may not have both yet.
+  bool may_damage(sim::NodeId node, std::string_view path, sim::FaultKind kind) {
+    const auto host = std::ranges::find(hosts_, node, &ServerHost::node);
+    if (!state_.spec.spare_last_copy || kind == sim::FaultKind::lying_sync || host == hosts_.end()) return true;
+    const bool may_tear_promises = std::ranges::count(state_.run.scenario.faults, FaultKind::write_error, &FaultSpec::kind) > 0;
+    if (!is_replaceable(*host) || (was_wiped_ && host->service() == nullptr)) return false;
+    if (path.starts_with("identity")) return path.starts_with("identity.copy") == (host->id() % 2 == 0);
+    return path.starts_with("quorum/promises") == (may_tear_promises || state_.run.seed % 4 == 0);
+  }
+
+  // --- liveness: each of these says what is not true yet, or nothing ---
+
+  /// Returns: whether `missing` came to say nothing in time.
+  bool await(const std::function<std::string()>& missing, Duration extra = {}) {
+    Run& run = state_.run;
+    if (run.wait_until([&] { return missing().empty(); }, after(world().now(), run.scenario.liveness_bound + extra))) return true;
+    run.report({.anomaly = std::string(checkers::anomaly::no_progress),
+                .sentence = fmt::format("after {} s without faults, {}", (run.scenario.liveness_bound + extra) / 1s, missing())});
+    return false;
+  }
+
+  std::string unsettled_server() const {
+    for (const ServerHost& host : hosts_) {
+      if (!host.is_ready()) return host.name() + " does not serve";
+      const zookeeper::Replica& replica = host.service()->replica;
+      const zookeeper::Members members = replica.state().configuration().members;
+      if (hosts_.size() > 1 && !has_voters_of(replica.core(), members))
+        return host.name() + " has other voters than the configuration says";
+      if (replica.state().zxid < std::ssize(state_.history.transactions)) return host.name() + " lacks committed transactions";
+      if (replica.core().durable_index() < replica.core().commit_index()) return host.name() + " has not written its log";
+    }
+    return {};
+  }
+
+  std::string stuck_client(Time since) const {
+    for (const ClientSpec& client : state_.spec.clients) {
+      const bool only_waits = client.workload == Workload::election || client.workload == Workload::discovery;
+      const auto done_at = state_.step_done_at.find(client.name);
+      if (!only_waits && (done_at == state_.step_done_at.end() || done_at->second <= since))
+        return client.name + " has not made a step";
+    }
+    return {};
+  }
+
+  std::string false_belief() const {
+    if (has(Workload::election) && state_.elected.size() != 1)
+      return fmt::format("{} clients believe that they lead", state_.elected.size());
+    std::vector<std::string> services;
+    for (const auto& [client, name] : state_.registered_as) services.push_back(name);
+    for (const ClientSpec& client : state_.spec.clients) {
+      if (client.workload != Workload::discovery) continue;
+      const auto list = state_.discovered.find(client.name);
+      if (list == state_.discovered.end() || !std::ranges::is_permutation(list->second, services))
+        return client.name + " has a wrong list of services";
+    }
+    return {};
+  }
+
+  std::string living_session() const {
+    const ServerHost* const leading = leader();
+    if (leading == nullptr || !leading->service()->replica.is_active_leader()) return "there is no leader";
+    const auto& sessions = leading->service()->replica.state().sessions;
+    return sessions.empty() ? ""
+                            : fmt::format("session {} of a dead client has not expired", zookeeper::hex(sessions.begin()->first));
+  }
+
+  // --- results ---
+
+  void compare_all() {
+    for (const ServerHost& host : hosts_) replicas_.compare(host.name(), host.service()->replica.state());
+  }
+
+  void add_figures() {
+    const coordination::History& history = state_.history;
+    std::array<std::uint64_t, 3> steps{};  // connections, events, responses
+    for (const coordination::SessionHistory& session : history.sessions) {
+      for (const coordination::Step& step : session.steps) ++steps[std::min<std::size_t>(static_cast<std::size_t>(step.kind), 2)];
+    }
+    RunResult& result = state_.run.result;
+    const auto expiries =
+        static_cast<std::uint64_t>(std::ranges::count(history.transactions, true, &coordination::Transaction::is_expiry));
+    result.figures.insert(result.figures.begin(), {{"transactions", "transactions", history.transactions.size()},
+                                                   {"responses", "responses", steps[2]},
+                                                   {"watch_events", "watch events", steps[1]},
+                                                   {"connections", "connections", steps[0]},
+                                                   {"expiries", "sessions expired", expiries}});
+    if (has(Workload::lock))
+      result.figures.push_back({"fenced_writes", "writes of former lock holders refused", state_.fenced_writes});
+  }
+
+  RunState state_;
+  ReplicaMonitor replicas_;
+  VoteMonitor votes_;
+  std::deque<ServerHost> hosts_;
+  bool was_wiped_ = false;
+  bool are_clients_dead_ = false;  // for good, although a fault may still have a restart to come
+  bool is_settled_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<Deployment> deploy_ensemble(Run& run) { return std::make_unique<EnsembleDeployment>(run); }
+
+}  // namespace faultline::harness::zk

@@ -1,0 +1,14 @@
+// What the page of a failure shows of an ensemble: when each session and each znode lived, and how many there were.
+#pragma once
+
+#include "harness/why/explainer.h"
+
+namespace faultline::harness::zk {
+
+class ZooKeeperExplainer final : public Explainer {
+ public:
+  DiagramSources add_diagram_sources(RunOptions& options, const Scenario& scenario, const RunRecord& record,
+                                     const reports::Explanation& explanation) const override;
+};
+
+}  // namespace faultline::harness::zk

@@ -1,0 +1,95 @@
+// The workloads that rest on ephemeral znodes and watches: lock, election and discovery.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "harness/systems/zookeeper/worker.h"
+
+namespace faultline::harness::zk {
+namespace {
+
+// A leader or a service ends its session after so many of its pauses, on average.
+constexpr std::uint32_t steps_of_a_stay = 30;
+
+std::string_view number_in(std::string_view name) { return name.substr(name.rfind('-') + 1); }
+
+}  // namespace
+
+/// The client whose sequential znode has the lowest number holds the lock, and each other one watches the znode before its own.
+/// The name begins with the session, so that a client finds its znode again if it has lost the response.
+Result<Worker::Hold> Worker::acquire(const std::string& parent) {
+  const std::string prefix = fmt::format("{}-{:x}-", spec_.name, session_.client().session() & 0xffffff);
+  for (;;) {
+    Response listed = TRY(retry({.code = OpCode::get_children2, .path = parent}));
+    std::ranges::sort(listed.names, {}, number_in);
+    const auto own = std::ranges::find_if(listed.names, [&](const std::string& name) { return name.starts_with(prefix); });
+    if (own == listed.names.end()) {
+      if (TRY(call(creation(parent + "/" + prefix, CreateMode::ephemeral_sequential))).error != ErrorCode::ok) TRY(pause());
+      continue;
+    }
+    const bool is_first = own == listed.names.begin();
+    const std::string path = parent + "/" + *(is_first ? own : own - 1);
+    const std::int64_t events = session_.event_count();
+    const Response read = TRY(retry({.code = OpCode::get_data, .path = path, .watch = !is_first}));
+    if (read.error != ErrorCode::ok) continue;
+    if (is_first) return Hold{path, read.stat.czxid, listed.zxid};
+    TRY(await_event(events));
+  }
+}
+
+/// The resource is outside the service. The client cannot know that it still holds the lock when its write arrives there.
+Result<> Worker::use_lock() {
+  const Hold hold = TRY(acquire("/lock"));
+  state_.lock_holders.insert(spec_.name);
+  for (int writes = 0; writes < 3 && session_.client().is_connected(); ++writes) {
+    TRY(pause());
+    const bool is_accepted = !spec_.fencing || hold.token >= state_.highest_token;
+    const std::string text =
+        spec_.fencing ? "a write to the resource with token " + zookeeper::hex(hold.token) : "a write to the resource";
+    const std::uint32_t operation =
+        session_.add_operation(text, hold.path, is_accepted ? checkers::Outcome::ok : checkers::Outcome::fail);
+    if (!is_accepted) {
+      ++state_.fenced_writes;
+      break;
+    }
+    state_.highest_token = std::max(state_.highest_token, hold.token);
+    state_.history.guarded_writes.push_back({spec_.name, hold.path, hold.acquired, operation});
+    done();
+  }
+  state_.lock_holders.erase(spec_.name);
+  TRY(retry({.code = OpCode::remove, .path = hold.path}));
+  return {};
+}
+
+/// A leader acts by multis that check its own znode, so that they fail as soon as it leads no more.
+Result<> Worker::lead() {
+  const Hold hold = TRY(acquire("/election"));
+  state_.elected.insert(spec_.name);
+  while (state_.run.is_over() || !random_.chance({1, steps_of_a_stay})) {
+    TRY(call({.operation = {.code = OpCode::multi},
+              .multi = {{.code = OpCode::check, .path = hold.path}, next_value_for("/elected")}}));
+    TRY(pause());
+  }
+  state_.elected.erase(spec_.name);
+  TRY(retry({.code = OpCode::close}));
+  return Error(Errc::closed);
+}
+
+/// Each client is a service, and keeps a list of all services. It reads that list again only when its watch fires.
+Result<> Worker::discover() {
+  const std::string name = fmt::format("{}-{:x}", spec_.name, session_.client().session() & 0xffffff);
+  TRY(retry(creation("/services/" + name, CreateMode::ephemeral)));
+  state_.registered_as[spec_.name] = name;
+  const Time leave_at = after(env_.clock.now(), random_.exponential(steps_of_a_stay * (spec_.every.low + spec_.every.high) / 2));
+  for (Result<> woken; woken;) {
+    const std::int64_t events = session_.event_count();
+    state_.discovered[spec_.name] = TRY(retry({.code = OpCode::get_children2, .path = "/services", .watch = true})).names;
+    woken = await_event(events, leave_at);
+    if (!woken && woken.error() == Errc::timed_out && state_.run.is_over()) woken = await_event(events);
+    if (!woken && woken.error() != Errc::timed_out) return woken;
+  }
+  TRY(retry({.code = OpCode::close}));
+  return Error(Errc::closed);
+}
+
+}  // namespace faultline::harness::zk

@@ -1,0 +1,38 @@
+// ReplicaMonitor: sits beside each server and sees what it applies. The first server to apply a zxid gives the history its
+// transaction. Every other one, and every restart, has to come to the same changes and the same tree.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "harness/systems/zookeeper/run_state.h"
+#include "zookeeper/tree/state.h"
+
+namespace faultline::harness::zk {
+
+class ReplicaMonitor {
+ public:
+  explicit ReplicaMonitor(RunState& state) : state_(state) {}
+
+  /// Does not suspend.
+  void applied(const std::string& server, const zookeeper::State& replica, const zookeeper::Command& command,
+               const zookeeper::Outcome& outcome);
+  /// Compares the znodes of a server with those that others had at its zxid.
+  void compare(const std::string& server, const zookeeper::State& replica);
+
+ private:
+  struct Digest {
+    std::string server;
+    std::uint64_t hash = 0;
+  };
+
+  void tell(const coordination::Transaction& transaction, const zookeeper::Outcome& outcome, bool opens) const;
+  void report(const std::string& server, zookeeper::Zxid zxid, const std::string& what);
+
+  RunState& state_;
+  std::map<zookeeper::Zxid, Digest> digests_;
+  std::map<zookeeper::SessionId, std::int64_t> epochs_;  // the newest of each session
+  bool has_reported_ = false;
+};
+
+}  // namespace faultline::harness::zk

@@ -1,0 +1,55 @@
+// What the servers, the clients and the deployment of one run share. It lives outside the simulated processes, and outlasts them.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <set>
+#include <string>
+
+#include "checkers/coordination/history.h"
+#include "harness/run/linearizable_history.h"
+#include "harness/systems/zookeeper/spec.h"
+
+namespace faultline::harness::zk {
+
+inline constexpr std::string_view super_credentials = "super:simulated";
+
+/// The kinds of events from which the page draws lifetimes. The first subject is the session or the znode.
+namespace event {
+inline constexpr std::string_view session_opened = "session.opened";
+inline constexpr std::string_view session_connected = "session.connected";
+inline constexpr std::string_view session_closed = "session.closed";
+inline constexpr std::string_view session_expired = "session.expired";
+inline constexpr std::string_view znode_created = "znode.created";
+inline constexpr std::string_view znode_deleted = "znode.deleted";
+inline constexpr std::string_view leader_elected = "quorum.elected";
+}  // namespace event
+
+struct RunState {
+  explicit RunState(Run& its_run) : run(its_run), spec(spec_of(run.scenario)), registers(run), multis(run) {}
+
+  Run& run;
+  const ZooKeeperSpec& spec;
+
+  // What the checkers judge.
+  coordination::History history;
+  std::deque<coordination::SessionHistory> sessions;  // go into `history` at the end; clients point into them until then
+  LinearizableHistory<linearizability::Znodes> registers;
+  LinearizableHistory<linearizability::MultiRegister> multis;
+  std::int64_t last_value = 0;                       // each write has another one
+  std::map<coordination::SessionId, Time> bound_at;  // when the quorum last opened or resumed each session
+  coordination::Zxid highest_token = 0;              // that the resource behind the lock has seen
+  std::uint64_t fenced_writes = 0;                   // that it has refused
+
+  // What the clients that run believe, by their names.
+  std::map<std::string, Time> step_done_at;  // when each last finished a step of its workload
+  std::set<std::string> lock_holders;
+  std::set<std::string> elected;
+  std::map<std::string, std::string> registered_as;
+  std::map<std::string, std::vector<std::string>> discovered;
+
+  /// As results have it.
+  Time now() const { return run.since_begin(run.world.now()); }
+};
+
+}  // namespace faultline::harness::zk

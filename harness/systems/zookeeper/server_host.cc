@@ -1,0 +1,113 @@
+#include "harness/systems/zookeeper/server_host.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace faultline::harness::zk {
+namespace {
+
+// How long an operator takes to start a server again that gave up.
+constexpr Duration operator_delay = 500ms;
+
+zookeeper::ServerConfig config_of(const ZooKeeperSpec& spec, std::int32_t id) {
+  const Ensemble& ensemble = spec.ensemble;
+  zookeeper::ServerConfig config;
+  config.id = id;
+  for (std::int32_t member = 1; member <= ensemble.servers.low + ensemble.observers.low; ++member) {
+    config.members[member] = {.address = {server_name(member), peer_port},
+                              .election_port = 3888,
+                              .is_observer = member > ensemble.servers.low,
+                              .client_address = Endpoint{server_name(member), client_port}};
+  }
+  config.tick_ms = ensemble.tick / 1ms;
+  config.container_check_interval_ms = config.tick_ms;
+  config.snapshot_after_bytes = ensemble.snapshot_after_bytes.low;
+  config.snapshot_piece_bytes = ensemble.snapshot_piece_bytes.low;
+  config.is_reconfig_enabled = true;
+  config.super_digest = zookeeper::digest_identity(super_credentials).id;
+  config.cluster_key = ClusterKey();
+  config.complete().value();
+  return config;
+}
+
+}  // namespace
+
+ServerHost::ServerHost(RunState& state, std::int32_t id, ReplicaMonitor& replicas, VoteMonitor& votes)
+    : state_(state),
+      replicas_(replicas),
+      votes_(votes),
+      name_(server_name(id)),
+      config_(config_of(state.spec, id)),
+      node_(state.run.add_node(name_, [this](Env& env) { run(env); })) {}
+
+void ServerHost::run(Env& env) {
+  Event stop;
+  struct Leave {
+    ServerHost& host;
+    ~Leave() { host.stop_ = nullptr; }
+  };
+  const Leave leave{*this};
+  stop_ = &stop;
+  is_ready_ = false;
+  restart_after_ = operator_delay;
+  const Result<> ended = zookeeper::run_server(env, config_, stop,
+                                               {.on_opened = [this](zookeeper::Service& service) { opened(service); },
+                                                .on_ready = [this](const Endpoint&) { is_ready_ = true; },
+                                                .on_closing = [this] { service_ = nullptr; }});
+  if (!ended) {
+    const Error error = ended.error();
+    if (error == Errc::cancelled) return;
+    state_.run.events.add("server.gave_up", "ended: " + to_string(error));
+    const Scenario& scenario = state_.run.scenario;
+    const bool may_be_damaged = !scenario.bugs.empty() || std::ranges::any_of(scenario.faults, [](const FaultSpec& fault) {
+      return destroys_data(fault.kind);
+    });
+    if (!error.injected && !(error == Errc::corrupt && may_be_damaged)) {
+      state_.run.report({.anomaly = std::string(checkers::anomaly::surprise),
+                         .sentence = name_ + " ended: " + to_string(error),
+                         .variant = std::string(to_string(error.code))});
+    }
+  }
+  state_.run.world.restart(node_, restart_after_);
+}
+
+void ServerHost::opened(zookeeper::Service& service) {
+  service_ = &service;
+  zookeeper::Replica& replica = service.replica;
+  snapshot_index_ = replica.core().snapshot().last.index;
+  replica.on_applied([this, &replica](const zookeeper::Command& command, const zookeeper::Outcome& outcome) {
+    replicas_.applied(name_, replica.state(), command, outcome);
+  });
+  replica.on_replaced([this, &replica] {
+    state_.run.events.add("snapshot.loaded", "loaded a snapshot of zxid " + zookeeper::hex(replica.state().zxid),
+                          {{"replica", name_}});
+    replicas_.compare(name_, replica.state());
+  });
+  replica.node().on_step([this](const raft::Core& core, const raft::Effects& effects) {
+    votes_.stepped(core, effects);
+    stepped(core);
+  });
+  replica.node().on_rejection([this](const Error& why) {
+    state_.run.report({.anomaly = std::string(checkers::anomaly::surprise),
+                       .sentence = name_ + " refused what another server sent: " + to_string(why),
+                       .variant = "faulty-server"});
+  });
+}
+
+void ServerHost::stepped(const raft::Core& core) {
+  const EventLog& events = state_.run.events;
+  if (!events.has_listener()) return;
+  if (core.leads() && std::exchange(led_term_, core.term()) != core.term())
+    events.add(std::string(event::leader_elected), fmt::format("was elected leader in term {}", core.term().value()));
+  if (std::exchange(snapshot_index_, core.snapshot().last.index) != snapshot_index_)
+    events.add("snapshot.written", "wrote a snapshot", {{"replica", name_}}, Weight::routine);
+}
+
+void ServerHost::stop(Duration restart_after) {
+  if (stop_ == nullptr) return;
+  restart_after_ = restart_after;
+  stop_->set();
+}
+
+}  // namespace faultline::harness::zk

@@ -1,0 +1,48 @@
+// ServerHost: one simulated machine that runs a server, and starts it again after it has given up, as an operator would.
+#pragma once
+
+#include "harness/systems/quorum/vote_monitor.h"
+#include "harness/systems/zookeeper/replica_monitor.h"
+#include "zookeeper/server/run_server.h"
+
+namespace faultline::harness::zk {
+
+class ServerHost {
+ public:
+  /// Adds the node to the run. All arguments outlive this.
+  ServerHost(RunState& state, std::int32_t id, ReplicaMonitor& replicas, VoteMonitor& votes);
+  ServerHost(const ServerHost&) = delete;
+  ServerHost& operator=(const ServerHost&) = delete;
+
+  const std::string& name() const { return name_; }
+  std::int32_t id() const { return config_.id; }
+  sim::NodeId node() const { return node_; }
+  /// nullptr while the server is not open.
+  const zookeeper::Service* service() const { return service_; }
+  bool is_ready() const { return service_ != nullptr && is_ready_; }
+  /// Asks the server to end, and starts it again so much later.
+  void stop(Duration restart_after);
+
+ private:
+  void run(Env& env);
+  void opened(zookeeper::Service& service);
+  void stepped(const raft::Core& core);
+
+  // Constant after construction.
+  RunState& state_;
+  ReplicaMonitor& replicas_;
+  VoteMonitor& votes_;
+  const std::string name_;
+  const zookeeper::ServerConfig config_;
+  const sim::NodeId node_;
+
+  // Of the process that runs.
+  zookeeper::Service* service_ = nullptr;
+  Event* stop_ = nullptr;
+  bool is_ready_ = false;
+  Duration restart_after_{};
+  raft::Term led_term_;
+  raft::Index snapshot_index_;
+};
+
+}  // namespace faultline::harness::zk

@@ -1,0 +1,141 @@
+#include "harness/systems/zookeeper/system.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "checkers/coordination/rules.h"
+#include "harness/scenario/draw.h"
+#include "harness/systems/zookeeper/decoder.h"
+#include "harness/systems/zookeeper/deployment.h"
+#include "harness/systems/zookeeper/explainer.h"
+#include "harness/systems/zookeeper/spec.h"
+#include "quorum/catalog/probes.h"
+#include "zookeeper/catalog/bugs.h"
+#include "zookeeper/catalog/probes.h"
+
+namespace faultline::harness {
+namespace zk {
+namespace {
+
+Catalog zookeeper_catalog() {
+  Catalog catalog{.name = "zookeeper",
+                  .bugs = {bugs::of_zookeeper.begin(), bugs::of_zookeeper.end()},
+                  .probes = {probes::of_zookeeper_service.begin(), probes::of_zookeeper_service.end()},
+                  .rules = {coordination::rules.begin(), coordination::rules.end()},
+                  .scenario_folder = "zookeeper/",
+                  .scenarios = {
+#include "scenarios.inc"
+                  }};
+  catalog.probes.insert(catalog.probes.end(), probes::of_quorum.begin(), probes::of_quorum.end());
+  return catalog;
+}
+
+ZooKeeperSpec& changed_spec_of(Scenario& scenario) { return scenario.spec.as<ZooKeeperSpec>(); }
+
+class ZooKeeperSystem final : public System {
+ public:
+  ZooKeeperSystem() : System(zookeeper_catalog()) {}
+
+  Spec default_spec() const override { return Spec(ZooKeeperSpec()); }
+  std::unique_ptr<Deployment> deploy(Run& run) const override { return deploy_ensemble(run); }
+  reports::Decoder decoder() const override { return wire_decoder(); }
+  const Explainer* explainer() const override { return &explainer_; }
+
+  Topology topology(const Scenario& scenario) const override {
+    const Ensemble& ensemble = spec_of(scenario).ensemble;
+    Topology topology{.servers = {}, .own_faults = {FaultKind::stop, FaultKind::wipe}};
+    for (std::int64_t id = 1; id <= ensemble.servers.high + ensemble.observers.high; ++id)
+      topology.servers.push_back(server_name(id));
+    NodeNames lockers;
+    for (const ClientSpec& client : single_clients(spec_of(scenario))) {
+      topology.clients.push_back(client.name);
+      if (client.workload == Workload::lock) lockers.push_back(client.name);
+    }
+    topology.roles = {{std::string(role::leader)}, {std::string(role::follower)}, {std::string(role::replaceable)}};
+    topology.roles.push_back({std::string(role::lock_holder), lockers, true, [has_none = lockers.empty()](std::string_view) {
+                                return std::string(has_none ? "no client has workload = \"lock\"" : "");
+                              }});
+    topology.files = {"identity", "identity.copy", "quorum/log", "quorum/vote", "quorum/promises", "quorum/snapshot-0-0"};
+    return topology;
+  }
+
+  void check(const Scenario& scenario, Problems& problems) const override {
+    const ZooKeeperSpec& spec = spec_of(scenario);
+    problems.nodes_are_unknown = !problems.was_read("ensemble") || !problems.was_read("client");
+    if (problems.nodes_are_unknown) return;
+    if (spec.clients.empty()) problems.add("client", "expected at least one [[client]]");
+    for (std::size_t i = 0; i < spec.clients.size(); ++i) {
+      if (!spec.clients[i].fencing && spec.clients[i].workload != Workload::lock)
+        problems.add(item_path("client", i) + ".fencing", "only the workload 'lock' takes it");
+    }
+    std::set<std::string> names;
+    for (const ClientSpec& client : single_clients(spec)) {
+      const bool is_plain = !client.name.starts_with("server") && client.name.find_first_of("/ ") == std::string::npos;
+      if (!is_plain || !names.insert(client.name).second)
+        problems.add("client", "the name '" + client.name + "' is taken, or has a space or a slash; set another with name = ...");
+    }
+  }
+
+  void draw(DrawnScenario& drawn) const override {
+    ZooKeeperSpec& spec = changed_spec_of(drawn.scenario);
+    drawn.fix("servers", spec.ensemble.servers);
+    drawn.fix("observers", spec.ensemble.observers);
+    drawn.fix("snapshot_after_bytes", spec.ensemble.snapshot_after_bytes);
+    drawn.fix("snapshot_piece_bytes", spec.ensemble.snapshot_piece_bytes);
+    // The first one stays, so that each run tests something.
+    std::vector<bool> is_off{false};
+    for (std::size_t i = 1; i < spec.clients.size(); ++i) {
+      const ClientSpec& client = spec.clients[i];
+      is_off.push_back(!drawn.stays(SwarmGroup::clients,
+                                    "client " + (client.name.empty() ? std::string(name_of(client.workload)) : client.name)));
+    }
+    erase_marked(spec.clients, is_off);
+    spec.clients = single_clients(spec);
+  }
+
+  std::vector<Division> divisions() const override {
+    const Division clients{"clients", [](const Scenario& scenario) { return spec_of(scenario).clients.size(); },
+                           [](Scenario scenario, const std::vector<bool>& out) {
+                             erase_marked(changed_spec_of(scenario).clients, out);
+                             return scenario;
+                           }};
+    const Division servers{
+        "servers", [](const Scenario& scenario) { return static_cast<std::size_t>(spec_of(scenario).ensemble.servers.low - 1); },
+        [](Scenario scenario, const std::vector<bool>& out) {
+          Range<std::int64_t>& count = changed_spec_of(scenario).ensemble.servers;
+          count.high = count.low -= std::ranges::count(out, true);
+          return scenario;
+        }};
+    return {clients, servers};
+  }
+
+  std::vector<std::string> needs(const Scenario& drawn) const override {
+    const ZooKeeperSpec& spec = spec_of(drawn);
+    std::vector<std::string> parts{
+        fmt::format("{} server{}", spec.ensemble.servers.low, spec.ensemble.servers.low == 1 ? "" : "s")};
+    for (const ClientSpec& client : spec.clients) parts.push_back("the client " + client.name);
+    return parts;
+  }
+
+  std::vector<std::string> settings_in_words(const Scenario& drawn) const override {
+    std::vector<std::string> words = System::settings_in_words(drawn);
+    std::erase_if(words, [](const std::string& word) { return word.starts_with("servers="); });
+    words.insert(words.begin(), fmt::format("ZooKeeper with servers={}", spec_of(drawn).ensemble.servers.low));
+    return words;
+  }
+
+ private:
+  const ZooKeeperExplainer explainer_{};
+};
+
+}  // namespace
+}  // namespace zk
+
+const System& zookeeper_system() {
+  static const zk::ZooKeeperSystem system;
+  return system;
+}
+
+}  // namespace faultline::harness

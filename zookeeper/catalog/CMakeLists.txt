@@ -1,0 +1,1 @@
+faultline_component(zookeeper_catalog zookeeper/catalog DEPS base)

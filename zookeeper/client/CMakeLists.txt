@@ -1,0 +1,1 @@
+faultline_component(zookeeper_client zookeeper/client DEPS zookeeper_protocol runtime codec base)

@@ -1,0 +1,112 @@
+// Client: one session with any ZooKeeper service. The commands, the benchmark and the simulated workloads use it.
+//
+// It behaves as the Java client does. It pings after a third of the timeout, leaves a silent server after two thirds, resumes the
+// session on the next one, and restores its credentials and watches there. A request that was sent when the connection ended gets
+// ConnectionLoss, and its outcome is unknown. A request that was not sent yet waits for the next connection.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "runtime/env.h"
+#include "runtime/frame_reader.h"
+#include "runtime/sync.h"
+#include "zookeeper/protocol/messages.h"
+
+namespace faultline::zookeeper {
+
+struct Response : Reply {
+  Zxid zxid = 0;  // of the header
+};
+
+struct ClientConfig {
+  std::vector<Endpoint> servers;
+  Duration session_timeout = 10s;
+  std::vector<Id> credentials{};  // {"digest", "USER:PASSWORD"}
+  Duration backoff = 20ms;        // between two attempts to connect
+
+  // The listeners are called in the order of the wire, and must not suspend.
+  std::function<void(const Endpoint& server)> on_connected = [](const Endpoint&) {};
+  std::function<void(const WatchEvent& event, Zxid zxid)> on_event = [](const WatchEvent&, Zxid) {};
+  /// Of every request that was sent, also of the client's own pings and setWatches.
+  std::function<void(const Request& request, const Response& response)> on_response = [](const Request&, const Response&) {};
+  std::function<void(const Request& request)> on_sent = [](const Request&) {};
+};
+
+class Client {
+ public:
+  using Callback = std::function<void(const Response&)>;
+
+  /// Begins to connect. `random` picks the first server. Requires: there is a server.
+  Client(Env& env, ClientConfig config, RandomStream random);
+
+  /// Sends the request after those before it. `done` is called once, and must not suspend. Does not suspend.
+  void submit(Request request, Callback done);
+  /// Suspends until the response has come. Its error is ConnectionLoss if the fiber is cancelled or `deadline` has passed, and
+  /// SessionExpired if the session has ended before the request was sent.
+  Response call(Request request, Time deadline = no_deadline);
+  Response call(Operation operation, Time deadline = no_deadline) {
+    return call(Request{.operation = std::move(operation)}, deadline);
+  }
+
+  /// Suspends until `condition()` holds, which is asked after each event and each change of the connection.
+  /// Errors: closed (the session has ended), timed_out, cancelled.
+  Result<> wait_until(const std::function<bool()>& condition, Time deadline = no_deadline);
+
+  bool is_connected() const { return is_connected_; }
+  /// It has expired, was closed, or its credentials were refused.
+  bool has_ended() const { return has_ended_; }
+  SessionId session() const { return session_; }
+  /// As the server has granted it.
+  Duration timeout() const { return timeout_; }
+  /// Why the last connection, or attempt to connect, has ended.
+  const Error& last_error() const { return last_error_; }
+
+ private:
+  struct Call {
+    Request request;
+    Callback done{};
+  };
+
+  void run();
+  Result<> converse(const Endpoint& server);
+  Result<> shake_hands(Stream& stream, FrameReader& frames, Time deadline);
+  void restore();
+  Result<> write_requests(Stream& stream);
+  Result<> take_frame(const Slice& frame);
+  void track_watch(const Operation& operation, ErrorCode error);
+  void take_event(const WatchEvent& event, Zxid zxid);
+  void finish(const Call& call, const Response& response);
+
+  // Constant after construction.
+  Env& env_;
+  const ClientConfig config_;
+
+  // Of the session.
+  SessionId session_ = 0;
+  std::string password_ = std::string(password_bytes, '\0');
+  Duration timeout_;
+  Zxid last_zxid_ = 0;
+  std::int32_t last_xid_ = 0;
+  std::set<std::string> data_watches_;
+  std::set<std::string> exist_watches_;
+  std::set<std::string> child_watches_;
+  std::set<std::string> persistent_watches_;
+  std::set<std::string> recursive_watches_;
+  bool has_ended_ = false;
+
+  // Volatile.
+  std::size_t next_server_;
+  bool is_connected_ = false;
+  Error last_error_;
+  std::deque<Call> unsent_;
+  std::deque<Call> sent_;
+  Condition has_unsent_;
+  Condition changed_;
+  TaskGroup tasks_;  // last: its fibers use all of the above
+};
+
+}  // namespace faultline::zookeeper

@@ -1,0 +1,1 @@
+faultline_component(zookeeper_protocol zookeeper/protocol DEPS codec base PRIVATE_LIBS fmt::fmt)

@@ -1,0 +1,130 @@
+// The numbers of ZooKeeper's wire, as of version 3.9. docs/zookeeper/reference.md lists what each operation does.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace faultline::zookeeper {
+
+/// The number of a transaction. Each write gets the next one, also if it fails, and so do the beginning and the end of a session.
+using Zxid = std::int64_t;
+using SessionId = std::int64_t;
+
+enum class OpCode : std::int32_t {
+  create_session = -10,  // only in the transaction logs of Apache ZooKeeper, as is delete_container
+  close = -11,
+  error = -1,  // the result of an operation of a multi that has failed
+  create = 1,
+  remove = 2,
+  exists = 3,
+  get_data = 4,
+  set_data = 5,
+  get_acl = 6,
+  set_acl = 7,
+  get_children = 8,
+  sync = 9,
+  ping = 11,
+  get_children2 = 12,
+  check = 13,
+  multi = 14,
+  create2 = 15,
+  reconfig = 16,
+  check_watches = 17,
+  remove_watches = 18,
+  create_container = 19,
+  delete_container = 20,
+  create_ttl = 21,
+  multi_read = 22,
+  auth = 100,
+  set_watches = 101,
+  sasl = 102,
+  get_ephemerals = 103,
+  get_all_children_number = 104,
+  set_watches2 = 105,
+  add_watch = 106,
+  who_am_i = 107,
+};
+
+enum class ErrorCode : std::int32_t {
+  ok = 0,
+  runtime_inconsistency = -2,  // an operation of a multi, after the one that has failed
+  connection_loss = -4,        // made by the client: the outcome is unknown
+  marshalling_error = -5,
+  unimplemented = -6,
+  bad_arguments = -8,
+  new_config_no_quorum = -13,
+  reconfig_in_progress = -14,
+  no_node = -101,
+  no_auth = -102,
+  bad_version = -103,
+  no_children_for_ephemerals = -108,
+  node_exists = -110,
+  not_empty = -111,
+  session_expired = -112,
+  invalid_acl = -114,
+  auth_failed = -115,
+  no_watcher = -121,
+  reconfig_disabled = -123,
+  quota_exceeded = -125,
+};
+
+enum class CreateMode : std::int32_t {
+  persistent,
+  ephemeral,
+  persistent_sequential,
+  ephemeral_sequential,
+  container,
+  ttl,
+  ttl_sequential,
+};
+
+enum class EventType : std::int32_t { created = 1, deleted, data_changed, children_changed };
+
+/// Of checkWatches and removeWatches.
+enum class WatcherType : std::int32_t { children = 1, data, any, persistent, recursive };
+
+/// The bits of an ACL entry.
+namespace permission {
+inline constexpr std::int32_t read = 1;
+inline constexpr std::int32_t write = 2;
+inline constexpr std::int32_t create = 4;
+inline constexpr std::int32_t remove = 8;
+inline constexpr std::int32_t admin = 16;
+inline constexpr std::int32_t all = 31;
+}  // namespace permission
+
+/// What clients and servers use in place of the number of a request.
+namespace xid {
+inline constexpr std::int32_t event = -1;
+inline constexpr std::int32_t ping = -2;
+inline constexpr std::int32_t auth = -4;
+inline constexpr std::int32_t set_watches = -8;
+}  // namespace xid
+
+inline constexpr std::int32_t any_version = -1;
+
+constexpr bool is_create(OpCode code) {
+  return code == OpCode::create || code == OpCode::create2 || code == OpCode::create_container || code == OpCode::create_ttl;
+}
+/// Whether it goes through the log.
+constexpr bool is_logged(OpCode code) {
+  return is_create(code) || code == OpCode::remove || code == OpCode::set_data || code == OpCode::set_acl ||
+         code == OpCode::multi || code == OpCode::reconfig || code == OpCode::sync || code == OpCode::close;
+}
+constexpr bool is_sequential(CreateMode mode) {
+  return mode == CreateMode::persistent_sequential || mode == CreateMode::ephemeral_sequential ||
+         mode == CreateMode::ttl_sequential;
+}
+constexpr bool is_ephemeral(CreateMode mode) { return mode == CreateMode::ephemeral || mode == CreateMode::ephemeral_sequential; }
+constexpr bool has_ttl(CreateMode mode) { return mode == CreateMode::ttl || mode == CreateMode::ttl_sequential; }
+
+/// ZooKeeper's own names: "getData", "NoNode", "NodeDeleted". The name is empty if a client cannot send that operation.
+std::string_view name_of(OpCode code);
+std::string to_string(ErrorCode error);
+std::string_view name_of(EventType type);
+
+/// "0x100000000000002a", as ZooKeeper prints sessions and zxids.
+std::string hex(std::int64_t id);
+
+}  // namespace faultline::zookeeper

@@ -1,0 +1,140 @@
+// Jute: ZooKeeper's encoding of records. Integers are big-endian. A string, a buffer or a vector has a length of 32 bits in
+// front, and -1 says null. There are no tags and no versions.
+//
+// A record names its fields once, for both directions:
+//
+//   static bool fields(auto& io, auto& self) { return io(self.scheme, self.id); }
+//
+// The tables of codec/schema.h cannot say this, because in Jute an earlier field often decides which fields follow.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <type_traits>
+#include <vector>
+
+#include "codec/encoder.h"
+#include "codec/reader.h"
+
+namespace faultline::zookeeper {
+
+/// The content of a znode. Null is not the same as empty.
+using Data = std::optional<Slice>;
+
+/// Null is read as empty, except into Data. A value that is read shares the bytes only if it is a Slice or Data.
+class JuteReader {
+ public:
+  static constexpr bool reads = true;
+
+  explicit JuteReader(Slice bytes) : reader_(std::move(bytes)) {}
+
+  /// Returns: false if the bytes do not parse; then error() says why.
+  template <class... Values>
+  bool operator()(Values&... values) {
+    return (read(values) && ...);
+  }
+  bool fail(std::string_view what) { return reader_.fail(Errc::malformed, what); }
+  std::size_t remaining() const { return reader_.remaining(); }
+  Error error() const { return reader_.error(); }
+
+ private:
+  template <class T>
+  bool read(T& value) {
+    if constexpr (std::is_integral_v<T>) {
+      return reader_.integer(value);
+    } else if constexpr (std::is_enum_v<T>) {
+      std::underlying_type_t<T> number = 0;
+      const bool is_read = reader_.integer(number);
+      value = static_cast<T>(number);
+      return is_read;
+    } else {
+      return T::fields(*this, value);
+    }
+  }
+  // The vector grows with what is really there, so a false count costs nothing.
+  template <class T>
+  bool read(std::vector<T>& values) {
+    std::optional<std::size_t> count;
+    if (!read_length(count)) return false;
+    for (values.clear(); values.size() < count.value_or(0);) {
+      if (!read(values.emplace_back())) return false;
+    }
+    return true;
+  }
+  bool read(bool& value);
+  bool read(std::string& value);
+  bool read(Slice& value);
+  bool read(Data& value);
+  bool read_length(std::optional<std::size_t>& length);
+
+  codec::Reader reader_;
+};
+
+class JuteWriter {
+ public:
+  static constexpr bool reads = false;
+
+  explicit JuteWriter(codec::Encoder& encoder) : encoder_(encoder) {}
+
+  template <class... Values>
+  bool operator()(const Values&... values) {
+    (write(values), ...);
+    return true;
+  }
+
+ private:
+  template <class T>
+  void write(const T& value) {
+    if constexpr (std::is_integral_v<T>) {
+      encoder_.integer(value);
+    } else if constexpr (std::is_enum_v<T>) {
+      encoder_.integer(static_cast<std::underlying_type_t<T>>(value));
+    } else {
+      T::fields(*this, value);
+    }
+  }
+  template <class T>
+  void write(const std::vector<T>& values) {
+    encoder_.integer(static_cast<std::int32_t>(values.size()));
+    for (const T& value : values) write(value);
+  }
+  void write(const bool& value) { encoder_.integer(static_cast<std::uint8_t>(value)); }
+  void write(const std::string& value);
+  void write(const Slice& value);
+  void write(const Data& value);
+
+  codec::Encoder& encoder_;
+};
+
+/// What `encoder` holds, as one Slice.
+Slice joined(codec::Encoder encoder);
+
+template <class Record>
+Slice to_jute(const Record& record) {
+  codec::Encoder encoder;
+  JuteWriter{encoder}(record);
+  return joined(std::move(encoder));
+}
+
+/// Bytes after the record are ignored, as ZooKeeper ignores them. Errors: truncated, malformed.
+template <class Record>
+Result<Record> from_jute(const Slice& bytes) {
+  JuteReader reader(bytes);
+  Result<Record> record;
+  if (!reader(*record)) return reader.error();
+  return record;
+}
+
+/// Appends a frame: a length, and the records.
+template <class... Records>
+void write_frame(codec::Encoder& encoder, const Records&... records) {
+  const std::size_t length_at = encoder.mark();
+  encoder.integer(std::int32_t{0});
+  const std::size_t begin = encoder.size();
+  JuteWriter{encoder}(records...);
+  encoder.patch(length_at, static_cast<std::int32_t>(encoder.size() - begin));
+}
+
+}  // namespace faultline::zookeeper

@@ -1,0 +1,134 @@
+#include "zookeeper/server/config.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <variant>
+
+#include "base/text.h"
+
+namespace faultline::zookeeper {
+namespace {
+
+constexpr std::uint16_t default_client_port = 2181;
+constexpr std::int64_t an_hour_ms = 3'600'000;
+
+struct ConfigKey {
+  std::string_view name;
+  std::variant<std::int64_t ServerConfig::*, bool ServerConfig::*, std::string ServerConfig::*> member;
+  std::int64_t min = 0;
+  std::int64_t max = INT64_MAX / 4;
+};
+
+constexpr auto config_keys = std::to_array<ConfigKey>({
+    {"tickTime", &ServerConfig::tick_ms, 10, an_hour_ms},
+    {"minSessionTimeout", &ServerConfig::session_timeout_ms_min, -1, INT32_MAX},
+    {"maxSessionTimeout", &ServerConfig::session_timeout_ms_max, -1, INT32_MAX},
+    {"clientPort", &ServerConfig::client_port, 0, UINT16_MAX},
+    {"clientPortAddress", &ServerConfig::client_host},
+    {"maxClientCnxns", &ServerConfig::connections_per_address_max},
+    {"maxCnxns", &ServerConfig::connections_max},
+    {"jute.maxbuffer", &ServerConfig::frame_bytes_max, 1024, 64 << 20},
+    {"znode.container.checkIntervalMs", &ServerConfig::container_check_interval_ms, 1, 24 * an_hour_ms},
+    {"4lw.commands.whitelist", &ServerConfig::four_letter_words},
+    {"DigestAuthenticationProvider.superDigest", &ServerConfig::super_digest},
+    {"superDigest", &ServerConfig::super_digest},
+    {"dataDir", &ServerConfig::data_directory},
+    {"dynamicConfigFile", &ServerConfig::dynamic_config_file},
+    {"reconfigEnabled", &ServerConfig::is_reconfig_enabled},
+    {"standaloneEnabled", &ServerConfig::is_standalone_enabled},
+    {"extendedTypesEnabled", &ServerConfig::has_ttl_znodes},
+    {"skipACL", &ServerConfig::skips_acl},
+    {"quorumListenOnAllIPs", &ServerConfig::listens_on_all_addresses},
+    {"maxTreeBytes", &ServerConfig::tree_bytes_max, 4096},
+    {"maxWatchBytes", &ServerConfig::watch_bytes_max, 4096},
+    {"maxTrafficBytes", &ServerConfig::traffic_bytes_max, 1 << 20},
+    {"maxSessions", &ServerConfig::sessions_max, 1},
+    {"snapshotAfterBytes", &ServerConfig::snapshot_after_bytes, 1},
+    {"disk.reserve.bytes", &ServerConfig::disk_reserve_bytes, -1},
+});
+
+/// Keys that promise a protection or a rule. A server that ignored them would be open, or unbounded, without saying so.
+constexpr auto refused_keys = std::to_array<std::pair<std::string_view, std::string_view>>({
+    {"authProvider.", "SASL and other providers of authentication"},
+    {"requireClientAuthScheme", "SASL"},
+    {"sessionRequireClientSASLAuth", "SASL"},
+    {"enforce.auth.enabled", "SASL and other enforced authentication"},
+    {"quorum.auth.enableSasl", "SASL"},
+    {"enforceQuota", "quotas"},
+    {"secureClientPort", "TLS"},
+    {"sslQuorum", "TLS"},
+    {"group.", "hierarchical quorums"},
+    {"weight.", "hierarchical quorums"},
+});
+
+/// Java's system properties have this in front, and zoo.cfg may have it too.
+std::string_view without_prefix(std::string_view key) {
+  constexpr std::string_view prefix = "zookeeper.";
+  return key.starts_with(prefix) ? key.substr(prefix.size()) : key;
+}
+
+Result<> set_value(ServerConfig& config, const ConfigKey& key, std::string_view value) {
+  const auto expected = [&](const std::string& what) {
+    return Error(Errc::invalid_argument, fmt::format("{}: expected {}, got '{}'", key.name, what, value));
+  };
+  if (const auto* text = std::get_if<std::string ServerConfig::*>(&key.member)) {
+    config.** text = value;
+  } else if (const auto* flag = std::get_if<bool ServerConfig::*>(&key.member)) {
+    config.** flag = value == "true" || value == "yes";
+    if (!(config.**flag) && value != "false" && value != "no") return expected("true or false");
+  } else {
+    const auto number =
+        value.starts_with("0x") ? integer_value<std::int64_t>(value.substr(2), 16) : integer_value<std::int64_t>(value);
+    if (!number || *number < key.min || *number > key.max)
+      return expected(fmt::format("a number from {} to {}", key.min, key.max));
+    config.*std::get<std::int64_t ServerConfig::*>(key.member) = *number;
+  }
+  return {};
+}
+
+}  // namespace
+
+bool ServerConfig::has_key(std::string_view key) {
+  return std::ranges::count(config_keys, without_prefix(key), &ConfigKey::name) > 0;
+}
+
+Result<> ServerConfig::set(std::string_view key, std::string_view value) {
+  key = without_prefix(key);
+  if (has_key(key)) return set_value(*this, *std::ranges::find(config_keys, key, &ConfigKey::name), value);
+  if (key.starts_with("server.")) {
+    const auto [server, member] = TRY(parse_member(key, value));
+    members[server] = member;
+    return {};
+  }
+  for (const auto& [start, feature] : refused_keys) {
+    if (key.starts_with(start) && value != "false")
+      return Error(Errc::invalid_argument, fmt::format("{}: this server does not support {}; remove the key", key, feature));
+  }
+  // The line of this server says whether it is an observer. A dynamic file ends with its version.
+  if (key != "peerType" && key != "version") keys_without_effect.emplace_back(key);
+  return {};
+}
+
+Result<> ServerConfig::complete() {
+  const auto wrong = [](const std::string& what) { return Error(Errc::invalid_argument, what); };
+  if (session_timeout_ms_min <= 0) session_timeout_ms_min = 2 * tick_ms;
+  if (session_timeout_ms_max <= 0) session_timeout_ms_max = 20 * tick_ms;
+  if (session_timeout_ms_min > session_timeout_ms_max) return wrong("minSessionTimeout is above maxSessionTimeout");
+  std::optional<Endpoint> own_client_address;
+  if (!members.empty()) {
+    if (!members.contains(id)) return wrong(fmt::format("myid says {0}, and there is no line server.{0}", id));
+    if (const Result<Members> checked = reconfigured(members, {}); !checked) return wrong("server.*: " + checked.error().detail);
+    own_client_address = members.at(id).client_address;
+  }
+  if (client_port < 0) client_port = own_client_address ? own_client_address->port : default_client_port;
+  if (client_host.empty()) client_host = own_client_address ? own_client_address->host : "0.0.0.0";
+  if (members.size() == 1 && is_standalone_enabled) members.clear();
+  return {};
+}
+
+Duration ServerConfig::round_interval() const {
+  return std::max<Duration>(1ms, std::min(tick() / 10, Duration(std::chrono::milliseconds(session_timeout_ms_min)) / 20));
+}
+
+}  // namespace faultline::zookeeper

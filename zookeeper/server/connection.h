@@ -1,0 +1,138 @@
+// Connection: one client. A fiber reads its requests, and another writes what they and its watches have produced.
+//
+// Requests take effect and are answered in the order in which they came. A write goes into the log at once, and waits in a queue
+// until it is applied here. A read behind it waits in the same queue, and is answered in the step that applies that write. A read
+// with a large answer is not queued: the reader stops until the queue is empty, and first takes the memory for the answer.
+//
+// Files: connection.cc (life, the queue, output), handshake.cc (sessions), local_requests.cc (all that needs no log).
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <optional>
+
+#include "runtime/frame_reader.h"
+#include "runtime/memory_pool.h"
+#include "runtime/sync.h"
+#include "runtime/tasks.h"
+#include "zookeeper/tree/state.h"
+#include "zookeeper/tree/watches.h"
+
+namespace faultline::zookeeper {
+
+class Service;
+
+/// Of one connection, or of all together.
+struct Traffic {
+  std::int64_t received = 0;  // frames
+  std::int64_t sent = 0;
+  std::int64_t answered = 0;
+  Duration latency_min = Duration::max();
+  Duration latency_max{};
+  Duration latency_sum{};
+};
+
+class Connection {
+ public:
+  /// `service` outlives this.
+  Connection(Service& service, std::uint64_t id, std::unique_ptr<Stream> stream);
+  ~Connection();
+  Connection(const Connection&) = delete;
+  Connection& operator=(const Connection&) = delete;
+
+  /// Suspends until the connection has ended.
+  void run();
+
+  // --- none of these suspends ---
+
+  /// Ends it at once. The outcome of its writes is unknown to the client.
+  void close(std::string_view why);
+  /// Closes it if its handshake or its farewell takes too long, if its client is slow with memory that others wait for, or if
+  /// the server's lease is too old for its session.
+  void check_time(Time now);
+  /// The command with this connection's ticket was applied.
+  void take_ticket_outcome(const Outcome& outcome);
+  /// The next write of this connection has taken effect.
+  void take_write_outcome(const Outcome& outcome);
+  void send_event(const Change& change, Zxid zxid);
+
+  const Endpoint& peer() const { return stream_->peer(); }
+  SessionId session() const { return session_; }  // 0 before the handshake has ended
+  std::int64_t epoch() const { return epoch_; }
+  Duration timeout() const { return timeout_; }
+  std::size_t outstanding() const { return queue_.size(); }
+  const Traffic& traffic() const { return traffic_; }
+
+ private:
+  struct Queued {
+    Request request;  // of one that is logged, only its xid and its code
+    bool is_logged = false;
+    ErrorCode error = ErrorCode::ok;  // with which it is answered without being carried out
+    Time arrived{};
+    MemoryCharge memory{};
+  };
+
+  // connection.cc
+  Result<> serve();
+  Result<> take_request();
+  Result<> wait_for_queue();
+  void submit(Queued queued, const Slice& frame);
+  Result<> finish_reconfig();
+  void answer_locally(const Queued& queued);
+  void respond(const Queued& queued, const Reply& reply);
+  void output_grew();
+  Result<> write_output();
+  bool has_lease(Time now) const;
+
+  // handshake.cc
+  Result<bool> shake_hands();
+  Result<> open_session(std::int32_t timeout_ms);
+  Result<> resume_session(const ConnectRequest& request, std::int32_t timeout_ms);
+  Result<bool> pass_through_log(Command command);
+
+  // local_requests.cc
+  ErrorCode refusal_of(const Request& request) const;
+  ErrorCode refusal_of(const Reconfig& change) const;
+  Reply carry_out(const Request& request);
+  Reply read_and_watch(const Request& request);
+  ErrorCode authenticate(const Id& credentials);
+  ErrorCode restore_watches(const WatchSet& watches);
+
+  // Constant after construction.
+  Service& service_;
+  const std::uint64_t id_;
+  const std::unique_ptr<Stream> stream_;
+
+  // Of the session.
+  SessionId session_ = 0;
+  std::int64_t epoch_ = 0;
+  std::int64_t sequence_ = 0;  // of the last write that was submitted
+  Duration timeout_{};
+  Time own_lease_{};                // its handshake went through the log after this time
+  Time noted_after_ = no_deadline;  // the report after which the session was last noted as active
+  Identities identities_;
+  Zxid last_zxid_sent_ = 0;
+
+  // Volatile.
+  FrameReader frames_;
+  MemoryAccount account_;
+  std::uint64_t ticket_ = 0;
+  std::optional<bool> ticket_took_effect_;
+  std::deque<Queued> queue_;  // the first one is logged
+  codec::Encoder output_;
+  std::size_t writing_bytes_ = 0;
+  MemoryCharge output_memory_;
+  Time reading_since_ = no_deadline;  // the rest of a frame
+  Time writing_since_ = no_deadline;
+  Time deadline_;           // of the handshake, or of the farewell
+  bool is_ending_ = false;  // the request at hand is the last one
+  bool has_stopped_reading_ = false;
+  bool holds_output_ = false;
+  Traffic traffic_;
+  Condition reader_news_;
+  Condition writer_news_;
+  TaskGroup tasks_;  // last: its fibers use all of the above
+};
+
+}  // namespace faultline::zookeeper

@@ -1,0 +1,50 @@
+// The data directory of a server.
+//
+//   identity, identity.copy   the server's id, the directory's id, and the import with which its ensemble began
+//   quorum/                   vote, log and snapshots (quorum/store/store.h)
+//   imported                  the result of `faultline zookeeper import`, until the first start
+//   reserve                   space for a full disk (reserve/disk_reserve.h)
+#pragma once
+
+#include <optional>
+
+#include "quorum/node/node.h"
+#include "zookeeper/server/config.h"
+#include "zookeeper/server/founding.h"
+#include "zookeeper/tree/state.h"
+
+namespace faultline::zookeeper {
+
+/// Of one operation on the disk.
+inline constexpr Duration disk_timeout = 30s;
+
+struct Identity {
+  raft::ReplicaKey key;
+  Zxid imported = -1;  // as in Standing
+
+  /// Whether it is one of the first voters of an ensemble that began empty.
+  bool is_founder() const;
+  /// Whether its ensemble began with this server alone: standalone, or with an import.
+  bool has_founded_alone() const;
+};
+
+/// Restores a copy that is damaged. Suspends. Returns: nothing if the directory is new. Errors: corrupt; as the disk.
+Result<std::optional<Identity>> read_identity(Env& env);
+
+struct Import {
+  Zxid zxid = -1;  // -1: there is none
+  Slice snapshot{};
+};
+
+/// Suspends. Errors: already_exists (a server has run on the directory); as the disk.
+Result<> write_import(Env& env, State& state);
+/// Suspends. Errors: corrupt; invalid_argument: there is no import, but Apache ZooKeeper's files, which would be ignored.
+Result<Import> read_import(Env& env);
+
+/// Makes a new directory that of a server. Suspends. Requires: `how` is found, found_alone or join.
+/// Errors: corrupt (a server has run on it, and its identity is gone); as the disk.
+Result<Identity> format_directory(Env& env, const ServerConfig& config, Founding how, const Import& import);
+
+quorum::NodeConfig node_config(const ServerConfig& config, const raft::ReplicaKey& self);
+
+}  // namespace faultline::zookeeper

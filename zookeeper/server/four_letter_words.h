@@ -1,0 +1,16 @@
+// The four-letter words: a client sends one in place of the first length, gets text, and the connection ends. Monitoring tools
+// parse these texts, so their lines and keys are ZooKeeper's.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+namespace faultline::zookeeper {
+
+class Service;
+
+/// `first`: the first four bytes of a connection. Returns: nothing if they are none of ZooKeeper's words.
+std::optional<std::string> answer_four_letter_word(std::int32_t first, const Service& service);
+
+}  // namespace faultline::zookeeper

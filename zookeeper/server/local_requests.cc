@@ -1,0 +1,114 @@
+// What a server answers by itself: reads, watches, authentication, and the writes that it refuses before they reach the log.
+#include <algorithm>
+
+#include "zookeeper/catalog/probes.h"
+#include "zookeeper/protocol/path.h"
+#include "zookeeper/server/connection.h"
+#include "zookeeper/server/service.h"
+#include "zookeeper/tree/reads.h"
+
+namespace faultline::zookeeper {
+namespace {
+
+// Each write carries them through the log.
+constexpr std::size_t identities_bytes_max = 2048;
+
+bool may_grow_tree(const Operation& operation) {
+  return is_create(operation.code) || operation.code == OpCode::set_data || operation.code == OpCode::set_acl;
+}
+
+bool asks_for_ttl(const Operation& operation) { return is_create(operation.code) && has_ttl(operation.mode); }
+
+bool any_operation(const Request& request, bool (*holds)(const Operation&)) {
+  return holds(request.operation) || std::ranges::any_of(request.multi, holds);
+}
+
+}  // namespace
+
+/// The limits are this server's own. Writes that are under way may exceed them a little.
+ErrorCode Connection::refusal_of(const Request& request) const {
+  if (request.code() == OpCode::sasl) return ErrorCode::auth_failed;
+  if (request.code() == OpCode::reconfig) return refusal_of(request.reconfig);
+  if (!service_.config.has_ttl_znodes && any_operation(request, asks_for_ttl)) return ErrorCode::unimplemented;
+  if (any_operation(request, may_grow_tree) && !service_.admits_growth()) return ErrorCode::quota_exceeded;
+  return ErrorCode::ok;
+}
+
+/// The tree decides all that does not depend on which servers run.
+ErrorCode Connection::refusal_of(const Reconfig& change) const {
+  if (!service_.config.is_reconfig_enabled) return ErrorCode::reconfig_disabled;
+  if (service_.config.members.empty()) return ErrorCode::unimplemented;
+  const Result<Members> members = reconfigured(service_.replica.state().configuration().members, change);
+  const Acl& acl = *service_.replica.state().tree.find(config_path)->acl;
+  if (!members || !permits(acl, identities_, permission::write)) return ErrorCode::ok;
+  const auto live = std::ranges::count_if(service_.sessions.live_servers(),
+                                          [&](std::int32_t id) { return members->contains(id) && !members->at(id).is_observer; });
+  return static_cast<std::size_t>(live) > count_participants(*members) / 2 ? ErrorCode::ok : ErrorCode::new_config_no_quorum;
+}
+
+Reply Connection::carry_out(const Request& request) {
+  const Operation& operation = request.operation;
+  const auto outcome = [&](ErrorCode error) { return Reply{.code = operation.code, .error = error}; };
+  const auto unless = [&](bool succeeded, ErrorCode error) { return outcome(succeeded ? ErrorCode::ok : error); };
+  WatchTable& watches = service_.watches;
+  switch (operation.code) {
+    case OpCode::ping:
+    case OpCode::sync: return {.code = operation.code, .path = operation.path};
+    case OpCode::auth: return outcome(authenticate(request.credentials));
+    case OpCode::who_am_i: return {.code = operation.code, .ids = user_names(identities_)};
+    case OpCode::set_watches:
+    case OpCode::set_watches2: return outcome(restore_watches(request.watches));
+    case OpCode::add_watch:
+      return unless(watches.add(id_, operation.path, operation.recursive ? watch::recursive : watch::persistent),
+                    ErrorCode::quota_exceeded);
+    case OpCode::check_watches:
+      return unless(watches.has(id_, operation.path, kinds_of(operation.watcher_type)), ErrorCode::no_watcher);
+    case OpCode::remove_watches:
+      return unless(watches.remove(id_, operation.path, kinds_of(operation.watcher_type)), ErrorCode::no_watcher);
+    default: return read_and_watch(request);
+  }
+}
+
+Reply Connection::read_and_watch(const Request& request) {
+  Reply reply = read(service_.replica.state().tree, request, session_, identities_);
+  const WatchKinds kind = watch_of(request.operation, reply.error);
+  if (kind != 0 && !service_.watches.add(id_, request.operation.path, kind)) reply.error = ErrorCode::quota_exceeded;
+  return reply;
+}
+
+ErrorCode Connection::authenticate(const Id& credentials) {
+  if (credentials.scheme == "ip") return ErrorCode::ok;
+  if (credentials.scheme != "digest") return ErrorCode::auth_failed;
+  const Id identity = digest_identity(credentials.id);
+  if (std::ranges::count(identities_, identity) > 0) return ErrorCode::ok;
+  std::size_t bytes = identity.id.size();
+  for (const Id& known : identities_) bytes += known.scheme.size() + known.id.size();
+  if (bytes > identities_bytes_max) return ErrorCode::auth_failed;
+  identities_.push_back(identity);
+  if (identity.id == service_.config.super_digest) identities_.push_back(super_user());
+  return ErrorCode::ok;
+}
+
+ErrorCode Connection::restore_watches(const WatchSet& watches) {
+  bool all_fit = true;
+  const auto add = [&](const std::string& path, WatchKinds kind) { all_fit = all_fit && service_.watches.add(id_, path, kind); };
+  for (const auto& [list, paths] : {std::pair(Restored::data, &watches.data), std::pair(Restored::exist, &watches.exist),
+                                    std::pair(Restored::children, &watches.children)}) {
+    for (const std::string& path : *paths) {
+      const Znode* const node = service_.replica.state().tree.find(path);
+      if (const std::optional<EventType> missed = missed_event(list, node, watches.last_zxid_seen)) {
+        reachable(probes::watch_caught_up);
+        send_event({*missed, path, node != nullptr ? node->acl : nullptr}, -1);
+      } else {
+        add(path, list == Restored::children ? watch::children : watch::data);
+      }
+    }
+  }
+  for (const std::string& path : watches.persistent) add(path, watch::persistent);
+  for (const std::string& path : watches.recursive) add(path, watch::recursive);
+  // Clients do not look at the response to setWatches, and would wait for the events for ever.
+  if (!all_fit) close("its watches exceed maxWatchBytes");
+  return ErrorCode::ok;
+}
+
+}  // namespace faultline::zookeeper

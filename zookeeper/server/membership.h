@@ -1,0 +1,17 @@
+// The leader keeps the quorum's voters equal to the participants in /zookeeper/config. It changes one voter at a time, which is
+// what makes a change safe in Raft. So a reconfig, a rolling restart with another zoo.cfg, and a server that comes back with an
+// empty disk are all the same to it.
+#pragma once
+
+#include "zookeeper/server/config.h"
+#include "zookeeper/server/replica.h"
+
+namespace faultline::zookeeper {
+
+/// Makes the next change, if one is due. Does not suspend. Requires: replica.is_active_leader().
+void reconcile_members(Replica& replica, const ServerConfig& config, const Clock& clock);
+
+/// Whether the committed voters are the participants of `members`.
+bool has_voters_of(const raft::Core& core, const Members& members);
+
+}  // namespace faultline::zookeeper

@@ -1,0 +1,172 @@
+#include "zookeeper/server/peer_port.h"
+
+#include <fmt/format.h>
+
+#include "runtime/frame_reader.h"
+#include "zookeeper/server/accept_loop.h"
+
+namespace faultline::zookeeper {
+namespace {
+
+constexpr TracePoint waits_for_servers{"zookeeper.waits_for_servers", TraceLevel::warning};
+constexpr TracePoint directory_formatted{"zookeeper.formatted", TraceLevel::info};
+
+// Key 9998 in version 0, beside the key of the handshake.
+constexpr std::int32_t inquiry_mark = 9998 << 16;
+constexpr std::size_t unproven_max = 256;
+constexpr std::size_t unproven_frame_bytes_max = 1024;
+constexpr std::size_t peer_frame_bytes_max = std::size_t{128} << 20;
+
+template <class Record>
+Result<> send_frame(Stream& stream, const Record& record, Time deadline) {
+  codec::Encoder encoder;
+  write_frame(encoder, record);
+  return write_all(stream, std::move(encoder).finish(), deadline);
+}
+
+/// Counts something for as long as it lives.
+class Counted {
+ public:
+  explicit Counted(std::size_t& count) : count_(count) { ++count_; }
+  ~Counted() { --count_; }
+  Counted(const Counted&) = delete;
+  Counted& operator=(const Counted&) = delete;
+
+ private:
+  std::size_t& count_;
+};
+
+}  // namespace
+
+PeerPort::PeerPort(Env& env, const ServerConfig& config)
+    : env_(env),
+      config_(config),
+      handshake_env_{env.clock, env.network, env.disk, env.random.child("peer port"), env.tasks, env.trace, env.buggify},
+      authenticator_(handshake_env_, config.id, config.cluster_key),
+      tasks_(env.tasks) {}
+
+Result<> PeerPort::listen() {
+  if (config_.members.empty()) return {};
+  Endpoint address = config_.members.at(config_.id).address;
+  if (config_.listens_on_all_addresses) address.host = "0.0.0.0";
+  listener_ = TRY(env_.network.listen(address));
+  tasks_.spawn("peer port", [this] { accept_all(); });
+  return {};
+}
+
+void PeerPort::attach(quorum::Node& node, const Identity& identity) {
+  node_ = &node;
+  identity_ = identity;
+}
+
+void PeerPort::close() {
+  tasks_.cancel();
+  tasks_.join();
+  listener_.reset();
+  node_ = nullptr;
+}
+
+void PeerPort::accept_all() {
+  accept_until_cancelled(*listener_, env_.clock, [this](std::unique_ptr<Stream> stream) {
+    if (unproven_ < unproven_max) tasks_.spawn("peer", [this, stream = std::move(stream)] { static_cast<void>(serve(*stream)); });
+  });
+}
+
+Result<> PeerPort::serve(Stream& stream) {
+  FrameReader frames(stream, unproven_frame_bytes_max);
+  const Time deadline = after(env_.clock.now(), config_.tick());
+  std::optional<Counted> unproven(std::in_place, unproven_);
+  const bool trusts_all = !config_.cluster_key || !config_.cluster_key->required;
+  if (trusts_all) frames.set_limit(peer_frame_bytes_max);
+  Slice first = TRY(frames.next(deadline));
+  if (quorum::is_hello(first)) {
+    TRY(authenticator_.accept(stream, first, [&] { return frames.next(deadline); }, deadline));
+    frames.set_limit(peer_frame_bytes_max);
+    first = TRY(frames.next(after(env_.clock.now(), config_.tick())));
+  } else if (!trusts_all) {
+    return {};
+  }
+  unproven.reset();
+  if (first.size() == sizeof inquiry_mark && load_be<std::int32_t>(first.data()) == inquiry_mark)
+    return send_frame(stream, standing(), deadline);
+  if (node_ != nullptr && quorum::is_message_frame(first)) node_->serve(stream, first, [&] { return frames.next(); });
+  return {};
+}
+
+Standing PeerPort::standing() const {
+  if (node_ == nullptr) return before_attach_;
+  const bool has_only_founded = identity_.is_founder() && node_->core().term() == raft::Term();
+  return Standing{has_only_founded ? Standing::Phase::founded : Standing::Phase::running, identity_.imported,
+                  identity_.is_founder()};
+}
+
+Result<Standing> PeerPort::ask(std::int32_t id, const Endpoint& address) {
+  const Time deadline = after(env_.clock.now(), config_.tick());
+  const std::unique_ptr<Stream> stream = TRY(authenticator_.connect(id, address, deadline));
+  TRY(send_frame(*stream, inquiry_mark, deadline));
+  return from_jute<Standing>(TRY(FrameReader(*stream, unproven_frame_bytes_max).next(deadline)));
+}
+
+std::map<std::int32_t, Standing> PeerPort::ask_participants() {
+  std::map<std::int32_t, Standing> answers;
+  TaskGroup asking(env_.tasks);
+  for (const auto& entry : config_.members) {
+    if (entry.first == config_.id || entry.second.is_observer) continue;
+    asking.spawn("inquiry", [&] {
+      const Result<Standing> answer = ask(entry.first, entry.second.address);
+      if (answer) answers[entry.first] = *answer;
+      if (answer && answer->phase == Standing::Phase::running) asking.cancel();
+    });
+  }
+  asking.join();
+  return answers;
+}
+
+Result<> PeerPort::check_for_other_ensemble() {
+  for (const auto& [id, answer] : ask_participants()) {
+    if (!answer.is_founder) continue;
+    return Error(Errc::invalid_argument,
+                 fmt::format("server {} has founded another ensemble, without the data of this server. Stop the other servers, "
+                             "empty their data directories, and start this one first",
+                             id));
+  }
+  return {};
+}
+
+Result<Identity> PeerPort::found_or_join() {
+  Import import = TRY(read_import(env_));
+  before_attach_ = {.imported = import.zxid};
+  Time warn_at = after(env_.clock.now(), 2 * config_.tick());
+  Time found_at = no_deadline;  // without the silent ones
+  bool has_heard_of_import = false;
+  for (;;) {
+    const std::map<std::int32_t, Standing> answers = ask_participants();
+    Founding how = decide_founding(config_.members, config_.id, import.zxid, answers);
+    for (const auto& [id, answer] : answers) has_heard_of_import = has_heard_of_import || answer.imported >= 0;
+    const bool may_go_without = how == Founding::found_soon && !has_heard_of_import;
+    found_at = may_go_without ? std::min(found_at, after(env_.clock.now(), config_.tick())) : no_deadline;
+    if (how == Founding::found_soon) how = env_.clock.now() >= found_at ? Founding::found : Founding::wait;
+    if (how == Founding::refuse_import) {
+      return Error(Errc::invalid_argument,
+                   "the ensemble has begun without the data that were imported here. Stop all servers, empty the data "
+                   "directories of the others, and start this one first");
+    }
+    if (how != Founding::wait) {
+      before_attach_.phase = Standing::Phase::starting;
+      for (const auto& [id, answer] : answers) {
+        if (answer.phase == Standing::Phase::running) import.zxid = answer.imported;
+      }
+      env_.trace.emit(directory_formatted, {{"as", how == Founding::join ? "a server that joins" : "a first voter"}});
+      return format_directory(env_, config_, how, import);
+    }
+    if (env_.clock.now() >= warn_at) {
+      warn_at = after(env_.clock.now(), 30 * config_.tick());
+      env_.trace.emit(waits_for_servers, {{"answered", answers.size()},
+                                          {"participants", count_participants(config_.members)},
+                                          {"effect", "a new ensemble needs a majority of its servers, and all after an import"}});
+    }
+    TRY(sleep_until(after(env_.clock.now(), config_.round_interval() / 2)));
+  }
+}
+
+}  // namespace faultline::zookeeper

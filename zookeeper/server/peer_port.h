@@ -1,0 +1,56 @@
+// PeerPort: where the other servers connect. After they have proven the cluster's key, a connection carries either the quorum's
+// messages or one inquiry: a new server asks for the Standing of this one (founding.h).
+#pragma once
+
+#include <memory>
+
+#include "quorum/node/node.h"
+#include "zookeeper/server/config.h"
+#include "zookeeper/server/directory.h"
+
+namespace faultline::zookeeper {
+
+class PeerPort {
+ public:
+  /// Both outlive this.
+  PeerPort(Env& env, const ServerConfig& config);
+
+  /// A standalone server has no such port. Errors: as Network::listen.
+  Result<> listen();
+
+  /// Asks the other participants until it is clear what to do, and formats the directory. Suspends.
+  /// Errors: invalid_argument: the ensemble has begun without this server's import; as read_import() and format_directory().
+  Result<Identity> found_or_join();
+
+  /// A server that has been an ensemble by itself must not serve beside one that the other participants have founded without it.
+  /// Suspends. Errors: invalid_argument.
+  Result<> check_for_other_ensemble();
+
+  /// From now on the quorum's messages go to `node`. Requires: close() is called before `node` is destroyed.
+  void attach(quorum::Node& node, const Identity& identity);
+  /// Ends all connections. Suspends.
+  void close();
+
+ private:
+  void accept_all();
+  Result<> serve(Stream& stream);
+  Standing standing() const;
+  std::map<std::int32_t, Standing> ask_participants();
+  Result<Standing> ask(std::int32_t id, const Endpoint& address);
+
+  // Constant after construction.
+  Env& env_;
+  const ServerConfig& config_;
+  Env handshake_env_;  // with other random streams than the quorum's own authenticator has
+  quorum::Authenticator authenticator_;
+
+  // Volatile.
+  std::unique_ptr<Listener> listener_;
+  Standing before_attach_{.phase = Standing::Phase::starting};
+  quorum::Node* node_ = nullptr;
+  Identity identity_;
+  std::size_t unproven_ = 0;  // connections before their first message
+  TaskGroup tasks_;           // last: its fibers use all of the above
+};
+
+}  // namespace faultline::zookeeper

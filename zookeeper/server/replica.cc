@@ -1,0 +1,75 @@
+#include "zookeeper/server/replica.h"
+
+#include "zookeeper/tree/snapshot.h"
+
+namespace faultline::zookeeper {
+namespace {
+
+// The other servers can commit without this one's disk. What that disk has not taken stays in memory.
+constexpr std::uint64_t undurable_bytes_max = std::uint64_t{256} << 20;
+
+}  // namespace
+
+Result<> Replica::open(Env& env, quorum::NodeConfig config) {
+  node_ = TRY(quorum::Node::open(env, std::move(config), *this));
+  proposer_.emplace(env, *node_);
+  return {};
+}
+
+void Replica::propose_once(const std::vector<Command>& commands) {
+  std::vector<Slice> encoded;
+  for (const Command& command : commands) encoded.push_back(to_jute(command));
+  if (!encoded.empty()) node_->propose({quorum::batch_of(encoded)});
+}
+
+// A command that does not parse is left out by every replica alike, so only the frame of the batch is checked in advance.
+Result<> Replica::check_command(const Slice& command) const {
+  TRY(quorum::decode_batch(command));
+  return {};
+}
+
+Result<> Replica::check_snapshot(const Slice& snapshot) const {
+  TRY(decode_snapshot(snapshot));
+  return {};
+}
+
+Result<> Replica::reset(const raft::Position& last, const Slice& snapshot) {
+  state_ = State::initial();  // first, so that the old tree and the new one are not in memory together
+  state_ = TRY(decode_snapshot(snapshot));
+  applied_term_ = last.term;
+  proposer_->forget_all();
+  for (const std::function<void()>& listener : replacement_listeners_) listener();
+  return {};
+}
+
+Result<> Replica::apply(const raft::Entry& entry) {
+  applied_term_ = entry.at.term;
+  const auto* const command = std::get_if<raft::Command>(&entry.body);
+  if (command == nullptr) return {};
+  const bool disk_has_moved_on = std::exchange(durable_, core().durable_index()) != core().durable_index();
+  undurable_bytes_ = disk_has_moved_on || durable_ >= entry.at.index ? 0 : undurable_bytes_ + entry.size_bytes();
+  if (undurable_bytes_ > undurable_bytes_max)
+    return Error(Errc::no_space, "the disk has taken none of the last 256 MiB of the log");
+
+  const Result<quorum::Batch> batch = quorum::decode_batch(command->data);
+  if (!batch) return Error(Errc::invalid_argument, to_string(batch.error()));
+  Result<> outcome;
+  for (const Slice& bytes : batch->commands) {
+    if (Result<> applied = apply_command(bytes); !applied) outcome = Error(Errc::invalid_argument, to_string(applied.error()));
+  }
+  proposer_->applied(*batch);
+  return outcome;
+}
+
+Result<> Replica::apply_command(const Slice& bytes) {
+  const Command command = TRY(from_jute<Command>(bytes));
+  const Outcome outcome = TRY(state_.apply(command));
+  for (const Listener& listener : listeners_) listener(command, outcome);
+  return {};
+}
+
+quorum::SnapshotPieces Replica::snapshot() {
+  return [writer = SnapshotWriter(state_)](std::size_t bytes) mutable { return writer.next(bytes); };
+}
+
+}  // namespace faultline::zookeeper

@@ -1,0 +1,59 @@
+// Replica: this server's copy of the State, as the state machine of a node of the quorum. Commands go in by submit(), and come
+// out at the listeners when they are committed.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "quorum/node/proposer.h"
+#include "zookeeper/tree/state.h"
+
+namespace faultline::zookeeper {
+
+class Replica final : public quorum::StateMachine {
+ public:
+  using Listener = std::function<void(const Command& command, const Outcome& outcome)>;
+
+  /// Suspends. Errors: as quorum::Node::open().
+  Result<> open(Env& env, quorum::NodeConfig config);
+
+  const State& state() const { return state_; }
+  quorum::Node& node() { return *node_; }
+  const raft::Core& core() const { return node_->core(); }
+  quorum::Proposer& proposer() { return *proposer_; }
+  /// Whether this server leads, and has applied all that earlier leaders have committed.
+  bool is_active_leader() const { return core().leads() && applied_term_ == core().term(); }
+
+  /// The command will be applied, perhaps more than once, unless the process ends or the state is replaced.
+  void submit(const Command& command) { proposer_->submit(to_jute(command)); }
+  /// For a leader's own decisions, which must not outlive its term. Nothing happens if this server does not lead.
+  void propose_once(const std::vector<Command>& commands);
+
+  /// From now on `listener` is called after each command. It must not suspend.
+  void on_applied(Listener listener) { listeners_.push_back(std::move(listener)); }
+  /// From now on `listener` is called when a snapshot has replaced the state. It must not suspend.
+  void on_replaced(std::function<void()> listener) { replacement_listeners_.push_back(std::move(listener)); }
+
+ private:
+  Result<> check_command(const Slice& command) const override;
+  Result<> check_snapshot(const Slice& snapshot) const override;
+  Result<> reset(const raft::Position& last, const Slice& snapshot) override;
+  Result<> apply(const raft::Entry& entry) override;
+  quorum::SnapshotPieces snapshot() override;
+  void stepped() override { proposer_->stepped(); }
+
+  Result<> apply_command(const Slice& bytes);
+
+  State state_ = State::initial();
+  raft::Term applied_term_;
+  std::uint64_t undurable_bytes_ = 0;  // that were applied since this server's disk last moved on
+  raft::Index durable_;
+  std::vector<Listener> listeners_;
+  std::vector<std::function<void()>> replacement_listeners_;
+  std::unique_ptr<quorum::Node> node_;
+  std::optional<quorum::Proposer> proposer_;
+};
+
+}  // namespace faultline::zookeeper

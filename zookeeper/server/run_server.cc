@@ -1,0 +1,142 @@
+#include "zookeeper/server/run_server.h"
+
+#include <fmt/format.h>
+
+#include "reserve/reserving_disk.h"
+#include "zookeeper/server/directory.h"
+#include "zookeeper/server/membership.h"
+#include "zookeeper/server/peer_port.h"
+
+namespace faultline::zookeeper {
+namespace {
+
+// Znodes that the leader looks at, and may delete, between two pauses.
+constexpr std::size_t reaped_at_once = 500;
+
+/// Fibers of which each runs for as long as the server does. The first that ends gives the reason.
+class Parts {
+ public:
+  explicit Parts(Tasks& tasks) : group_(tasks) {}
+
+  void start(std::string_view name, std::function<Result<>()> part) {
+    group_.spawn(name, [this, part = std::move(part)] {
+      Result<> ended = part();
+      if (!first_end_) first_end_ = std::move(ended);
+      group_.cancel();
+    });
+  }
+  Result<> join() {
+    group_.join();
+    return first_end_.value_or(Result<>());
+  }
+
+ private:
+  std::optional<Result<>> first_end_;
+  TaskGroup group_;
+};
+
+Result<> run_rounds(Service& service) {
+  for (;;) {
+    service.check_connections();
+    if (service.replica.is_active_leader()) reconcile_members(service.replica, service.config, service.env.clock);
+    TRY(sleep_until(after(service.now(), service.config.round_interval())));
+  }
+}
+
+/// The leader proposes to delete the containers and TTL znodes that are due. The tree checks each of them again.
+Result<> run_reaper(Service& service) {
+  const State& state = service.replica.state();
+  for (std::string last_seen;;) {
+    const bool begins_pass = last_seen.empty();
+    const Duration pause = std::chrono::milliseconds(begins_pass ? service.config.container_check_interval_ms : 1);
+    TRY(sleep_until(after(service.now(), pause)));
+    const std::int64_t now_ms = to_unix_ms(service.env.clock.wall_now());
+    const DataTree::Paths& paths = state.tree.containers_and_ttl_znodes();
+    std::vector<Command> commands;
+    auto next = service.replica.is_active_leader() ? paths.upper_bound(last_seen) : paths.end();
+    for (std::size_t seen = 0; next != paths.end() && seen < reaped_at_once; ++next, ++seen) {
+      last_seen = *next;
+      if (state.tree.find(last_seen)->is_due(now_ms))
+        commands.push_back({.kind = Command::Kind::reap, .time_ms = now_ms, .text = last_seen});
+    }
+    if (next == paths.end()) last_seen.clear();
+    service.replica.propose_once(commands);
+  }
+}
+
+Result<> announce_when_ready(Service& service, const Endpoint& address, const ServerObserver& observer) {
+  while (!service.sessions.lease() || service.replica.node().applied() < service.replica.core().commit_index())
+    TRY(sleep_until(after(service.now(), service.config.round_interval() / 20)));
+  observer.on_ready(address);
+  return sleep_until(no_deadline);
+}
+
+/// What the settings say must be what the directory was made for.
+Result<> check_fit(const ServerConfig& config, const raft::Core& core) {
+  if (core.self().node.value() != config.id) {
+    return Error(Errc::invalid_argument, fmt::format("the data directory is that of server {}, and this is server {}",
+                                                     core.self().node.value(), config.id));
+  }
+  if (config.members.empty() && (core.voters().size() != 1 || !core.is_voter()))
+    return Error(Errc::invalid_argument, "the data directory is that of a member of an ensemble; start it with its zoo.cfg");
+  return {};
+}
+
+Result<> serve(Env& env, const ServerConfig& config, DiskReserve& reserve, const DiskBudget& disk,
+               const ServerObserver& observer) {
+  // The peers' connections use the replica, so they end before it.
+  Replica replica;
+  PeerPort peers(env, config);
+  TRY(peers.listen());
+  // A port that is taken is reported before the server waits for others.
+  TRY(env.network.listen(config.client_address()));
+  const std::optional<Identity> known = TRY(read_identity(env));
+  const Identity identity = known ? *known : TRY(peers.found_or_join());
+  TRY(replica.open(env, node_config(config, identity.key)));
+  TRY(check_fit(config, replica.core()));
+  if (identity.has_founded_alone() && replica.core().voters().size() == 1) TRY(peers.check_for_other_ensemble());
+  reserve.node_started();
+  const std::unique_ptr<Listener> clients = TRY(env.network.listen(config.client_address()));
+
+  Service service(env, config, replica, disk);
+  struct Observed {
+    const ServerObserver& observer;
+    ~Observed() { observer.on_closing(); }
+  };
+  const Observed observed{observer};
+  observer.on_opened(service);
+  peers.attach(replica.node(), identity);
+  Parts parts(env.tasks);
+  parts.start("quorum", [&] { return replica.node().run(); });
+  parts.start("proposer", [&] { return replica.proposer().run(); });
+  parts.start("session reports", [&] { return service.sessions.run_reports(); });
+  parts.start("session expiry", [&] { return service.sessions.run_expiry(); });
+  parts.start("rounds", [&] { return run_rounds(service); });
+  parts.start("reaper", [&] { return run_reaper(service); });
+  parts.start("ready", [&] { return announce_when_ready(service, clients->local(), observer); });
+  if (reserve.is_kept()) parts.start("disk reserve", [&] { return reserve.run(); });
+  parts.start("client port", [&]() -> Result<> {
+    service.serve(*clients);
+    return Error(Errc::cancelled);
+  });
+  Result<> ended = parts.join();
+  peers.close();
+  return ended;
+}
+
+}  // namespace
+
+Result<> run_server(Env& env, const ServerConfig& config, Event& stop, const ServerObserver& observer) {
+  const std::unique_ptr<DirectoryLock> lock = TRY(env.disk.lock());
+  DiskBudget budget;
+  DiskReserve reserve(env, config.disk_reserve_bytes, disk_timeout);
+  ReservingDisk disk(env.disk, reserve);
+  Env reserving{env.clock, env.network, disk, env.random, env.tasks, env.trace, env.buggify};
+  TRY(reserve.open(budget, stop));
+  Parts parts(env.tasks);
+  parts.start("stop", [&] { return stop.wait(); });
+  parts.start("server", [&] { return serve(reserving, config, reserve, budget, observer); });
+  return parts.join();
+}
+
+}  // namespace faultline::zookeeper

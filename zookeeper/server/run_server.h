@@ -1,0 +1,26 @@
+// One server of the ZooKeeper service, from its start to its end. The program and the simulator both call this.
+#pragma once
+
+#include <functional>
+
+#include "runtime/sync.h"
+#include "zookeeper/server/config.h"
+#include "zookeeper/server/service.h"
+
+namespace faultline::zookeeper {
+
+/// None of these may suspend.
+struct ServerObserver {
+  /// No command has been applied yet. The service lives until `on_closing`.
+  std::function<void(Service& service)> on_opened = [](Service&) {};
+  /// For the first time, a client that connects to this address gets a session.
+  std::function<void(const Endpoint& address)> on_ready = [](const Endpoint&) {};
+  std::function<void()> on_closing = [] {};
+};
+
+/// Suspends until `stop` is set, or the server cannot go on. Requires: config.complete() has succeeded.
+/// Errors: locked (the data directory); address_in_use; invalid_argument (the directory does not fit the settings); corrupt; as
+/// the disk; cancelled.
+Result<> run_server(Env& env, const ServerConfig& config, Event& stop, const ServerObserver& observer = {});
+
+}  // namespace faultline::zookeeper

@@ -1,0 +1,131 @@
+#include "zookeeper/server/service.h"
+
+#include <nettle/hmac.h>
+
+#include "zookeeper/server/accept_loop.h"
+
+namespace faultline::zookeeper {
+namespace {
+
+constexpr TracePoint too_many_connections{"zookeeper.too_many_connections", TraceLevel::warning};
+constexpr TracePoint tree_full{"zookeeper.tree_full", TraceLevel::warning};
+
+}  // namespace
+
+Service::Service(Env& environment, const ServerConfig& settings, Replica& own_replica, const DiskBudget& disk)
+    : env(environment),
+      config(settings),
+      replica(own_replica),
+      sessions(env, config, replica),
+      watches(config.watch_bytes_max),
+      memory(config.traffic_bytes_max),
+      disk_(disk),
+      last_ticket_(env.random.stream("tickets").next()) {
+  replica.on_applied([this](const Command& command, const Outcome& outcome) { applied(command, outcome); });
+  replica.on_replaced([this] {
+    for (const auto& [id, connection] : connections_)
+      connection->close("a snapshot has replaced the tree, and watches have missed it");
+  });
+}
+
+bool Service::is_serving() const {
+  const std::optional<Time> lease = sessions.lease();
+  return replica.core().leader() || (lease && now() < after(*lease, config.tick()));
+}
+
+bool Service::admits_growth() {
+  const bool is_full = replica.state().tree.bytes() >= config.tree_bytes_max;
+  if (is_full && !tree_is_full_) {
+    env.trace.emit(tree_full, {{"maxTreeBytes", config.tree_bytes_max},
+                               {"effect", "create, setData and setACL fail with QuotaExceeded until znodes are deleted"}});
+  }
+  tree_is_full_ = is_full;
+  return !is_full && disk_.suffices_for(DiskUse::produced, 0);
+}
+
+// --- connections ---
+
+void Service::serve(Listener& listener) {
+  TaskGroup tasks(env.tasks);
+  accept_until_cancelled(listener, env.clock, [&](std::unique_ptr<Stream> stream) { accept(std::move(stream), tasks); });
+}
+
+void Service::accept(std::unique_ptr<Stream> stream, TaskGroup& tasks) {
+  const auto is_reached = [](std::int64_t count, std::int64_t limit) { return limit > 0 && count >= limit; };
+  const auto of_address = count_by_address_.find(stream->peer().host);
+  const bool address_is_full =
+      of_address != count_by_address_.end() && is_reached(of_address->second, config.connections_per_address_max);
+  if (address_is_full || is_reached(std::ssize(connections_), config.connections_max))
+    return env.trace.emit(too_many_connections,
+                          {{"peer", stream->peer().host}, {"limit", address_is_full ? "maxClientCnxns" : "maxCnxns"}});
+  tasks.spawn("zookeeper client",
+              [this, stream = std::move(stream)]() mutable { Connection(*this, ++last_id_, std::move(stream)).run(); });
+}
+
+void Service::check_connections() {
+  const Time at = now();
+  for (const auto& [id, connection] : connections_) connection->check_time(at);
+}
+
+void Service::add(std::uint64_t id, Connection& connection) {
+  connections_[id] = &connection;
+  ++count_by_address_[connection.peer().host];
+}
+
+void Service::remove(std::uint64_t id, std::uint64_t ticket) {
+  const Connection& connection = *connections_.at(id);
+  if (connection_of(connection.session()) == &connection) owners_.erase(connection.session());
+  if (--count_by_address_.at(connection.peer().host) == 0) count_by_address_.erase(connection.peer().host);
+  tickets_.erase(ticket);
+  watches.remove_all(id);
+  connections_.erase(id);
+}
+
+std::uint64_t Service::issue_ticket(std::uint64_t id) {
+  tickets_[++last_ticket_] = id;
+  return last_ticket_;
+}
+
+void Service::bind(SessionId session, std::uint64_t id) {
+  if (Connection* const earlier = connection_of(session)) earlier->close("the session has moved to another connection");
+  owners_[session] = id;
+}
+
+Connection* Service::connection_of(SessionId session) const {
+  const auto owner = owners_.find(session);
+  return owner == owners_.end() ? nullptr : connections_.at(owner->second);
+}
+
+// The node's random streams are made for replay, and their output would give their seed away.
+std::string Service::draw_password() {
+  hmac_sha256_ctx context{};
+  hmac_sha256_set_key(&context, config.password_secret.size(), config.password_secret.data());
+  std::array<std::uint8_t, sizeof last_ticket_> number{};
+  store_be(number.data(), ++last_ticket_);
+  hmac_sha256_update(&context, number.size(), number.data());
+  std::array<std::uint8_t, password_bytes> password{};
+  hmac_sha256_digest(&context, password.size(), password.data());
+  return std::string(as_text(password));
+}
+
+// --- outcomes ---
+
+void Service::applied(const Command& command, const Outcome& outcome) {
+  if (const auto ticket = tickets_.extract(command.ticket)) return connections_.at(ticket.mapped())->take_ticket_outcome(outcome);
+  // Events come before any response that shows their change, also before that of the writer.
+  for (const Change& change : outcome.changes) {
+    for (const WatchTable::Watcher watcher : watches.fire(change))
+      connections_.at(watcher)->send_event(change, replica.state().zxid);
+  }
+  Connection* const owner = connection_of(outcome.session);
+  if (owner == nullptr) return;
+  if (command.kind == Command::Kind::request) {
+    if (owner->epoch() == command.epoch) owner->take_write_outcome(outcome);
+  } else if (outcome.ends_session) {
+    owner->close("the session has expired");
+  } else if (owner->epoch() <= command.epoch) {
+    owner->close("the session has moved to another server");
+  }
+}
+
+}  // namespace faultline::zookeeper

@@ -1,0 +1,67 @@
+// Service: what the client connections of one server share. It accepts them, and hands each of them what the log has decided.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "reserve/disk_budget.h"
+#include "zookeeper/server/config.h"
+#include "zookeeper/server/connection.h"
+#include "zookeeper/server/replica.h"
+#include "zookeeper/server/session_tracker.h"
+
+namespace faultline::zookeeper {
+
+class Service {
+ public:
+  /// All arguments outlive this.
+  Service(Env& environment, const ServerConfig& settings, Replica& own_replica, const DiskBudget& disk);
+
+  Env& env;
+  const ServerConfig& config;
+  Replica& replica;
+  SessionTracker sessions;
+  WatchTable watches;
+  MemoryPool memory;  // of requests and responses
+  Traffic traffic;
+
+  /// Serves clients until it is cancelled, and then ends their connections.
+  void serve(Listener& listener);
+  /// Call it in each round.
+  void check_connections();
+
+  Time now() const { return env.clock.now(); }
+  /// Whether there is a leader, or was one a moment ago.
+  bool is_serving() const;
+  /// Whether the tree and the disk have space for more.
+  bool admits_growth();
+  const std::map<std::uint64_t, Connection*>& connections() const { return connections_; }
+
+  // --- for connections ---
+
+  void add(std::uint64_t id, Connection& connection);
+  void remove(std::uint64_t id, std::uint64_t ticket);
+  /// Returns: a number that no other command of any server has. The connection is told the first outcome of that command.
+  std::uint64_t issue_ticket(std::uint64_t id);
+  /// From now on this connection gets the outcomes of the session's writes.
+  void bind(SessionId session, std::uint64_t id);
+  std::string draw_password();
+
+ private:
+  void accept(std::unique_ptr<Stream> stream, TaskGroup& tasks);
+  void applied(const Command& command, const Outcome& outcome);
+  Connection* connection_of(SessionId session) const;
+
+  const DiskBudget& disk_;
+  std::map<std::uint64_t, Connection*> connections_;
+  std::map<std::string, std::int64_t> count_by_address_;
+  std::map<SessionId, std::uint64_t> owners_;
+  std::map<std::uint64_t, std::uint64_t> tickets_;  // and their connections
+  std::uint64_t last_id_ = 0;
+  std::uint64_t last_ticket_;
+  bool tree_is_full_ = false;
+};
+
+}  // namespace faultline::zookeeper

@@ -1,0 +1,49 @@
+// SessionTimers: for how long the leader has heard nothing of each session. Pure.
+//
+// The timers are not replicated. A new leader starts them at zero, and so grants each session its whole timeout. They count only
+// the time in which the leader runs: after a pause of its process, the signs of life may still be waiting in its sockets.
+#pragma once
+
+#include <map>
+#include <vector>
+
+#include "base/time.h"
+#include "zookeeper/tree/state.h"
+
+namespace faultline::zookeeper {
+
+class SessionTimers {
+ public:
+  /// Of the time between two calls of take_expired(), at most `gap_max` counts.
+  SessionTimers(Time now, Duration gap_max) : gap_max_(gap_max), last_check_(now) {}
+
+  /// Requires: the session exists.
+  void heard(SessionId session, Time now) { heard_at_[session] = running_time(now); }
+  void forget(SessionId session) { heard_at_.erase(session); }
+
+  /// The sessions that were silent for their timeouts. Their timers start again, in case the decision is not committed.
+  std::vector<SessionId> take_expired(const std::map<SessionId, Session>& sessions, Time now) {
+    running_time_ = running_time(now);
+    last_check_ = now;
+    std::vector<SessionId> expired;
+    auto next = heard_at_.begin();
+    for (const auto& [id, session] : sessions) {
+      const auto timer = heard_at_.try_emplace(next, id, running_time_);
+      next = std::next(timer);
+      if (running_time_ - timer->second < std::chrono::milliseconds(session.timeout_ms)) continue;
+      timer->second = running_time_;
+      expired.push_back(id);
+    }
+    return expired;
+  }
+
+ private:
+  Duration running_time(Time now) const { return running_time_ + std::min(now - last_check_, gap_max_); }
+
+  Duration gap_max_;
+  Time last_check_;
+  Duration running_time_{};  // at the last check
+  std::map<SessionId, Duration> heard_at_;
+};
+
+}  // namespace faultline::zookeeper

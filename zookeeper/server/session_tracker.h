@@ -1,0 +1,76 @@
+// SessionTracker: keeps sessions alive, and ends the silent ones.
+//
+// In each round every server reports to the leader which of its sessions were active. The leader checks with a majority that it
+// still leads. Then it confirms the reports, and proposes the end of the sessions that were silent for their timeouts.
+//
+// A confirmation is the server's lease: the quorum knows all that its clients did before that report. A server whose lease is
+// older than a third of a session's timeout closes that connection, while the client still has time to find another server. A
+// shorter gap, such as an election, goes unnoticed. Decision: docs/internals/decisions/0028-zookeeper.md.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "zookeeper/server/config.h"
+#include "zookeeper/server/replica.h"
+#include "zookeeper/server/session_timers.h"
+
+namespace faultline::zookeeper {
+
+class SessionTracker {
+ public:
+  /// All three outlive this.
+  SessionTracker(Env& env, const ServerConfig& config, Replica& replica);
+
+  /// Both run until they are cancelled. Errors: cancelled.
+  Result<> run_reports();
+  Result<> run_expiry();
+
+  /// A client of this server has sent a request. Once between two reports is enough.
+  void note_activity(SessionId session) { active_[session] = last_report_at_; }
+  Time last_report_at() const { return last_report_at_; }
+  /// When the newest report was made that the leader has confirmed; nothing before the first.
+  std::optional<Time> lease() const;
+  /// The servers that the leader has lately heard, itself included.
+  const std::vector<std::int32_t>& live_servers() const { return live_servers_; }
+
+ private:
+  struct Note {
+    bool is_confirmation = false;
+    std::int64_t made_at_ns = 0;  // the report, by the clock of its server
+    std::vector<SessionId> sessions{};
+    std::vector<std::int32_t> live_servers{};
+
+    static bool fields(auto& io, auto& self) {
+      return io(self.is_confirmation, self.made_at_ns, self.sessions, self.live_servers);
+    }
+  };
+
+  void send(const raft::ReplicaKey& to, const Note& note);
+  void take(const raft::ReplicaKey& from, const Note& note);
+  void take_confirmation(const Note& confirmation);
+  SessionTimers* timers();
+  void confirm_and_expire();
+
+  // Constant after construction.
+  Env& env_;
+  const ServerConfig& config_;
+  Replica& replica_;
+  const Time started_at_;
+
+  // Of every server.
+  std::map<SessionId, Time> active_;  // each after the report that was made at that time
+  Time last_report_at_;
+  std::optional<Time> lease_;
+  std::vector<std::int32_t> live_servers_;
+
+  // Of the leader.
+  std::optional<SessionTimers> timers_;
+  raft::Term timers_term_;
+  std::map<raft::ReplicaKey, std::int64_t> unconfirmed_;  // when each server made its last report
+  std::map<std::int32_t, Time> reported_at_;
+};
+
+}  // namespace faultline::zookeeper

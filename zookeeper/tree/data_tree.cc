@@ -1,0 +1,166 @@
+#include "zookeeper/tree/data_tree.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "zookeeper/catalog/probes.h"
+#include "zookeeper/protocol/path.h"
+
+namespace faultline::zookeeper {
+namespace {
+
+// The map's entry, and what the allocator adds to a path and to data.
+constexpr std::size_t znode_overhead_bytes = 256;
+
+std::int64_t bytes_of(std::string_view path, const Znode& node) {
+  std::size_t bytes = znode_overhead_bytes + path.size() + (node.data ? node.data->size() : 0);
+  for (const AclEntry& entry : *node.acl) bytes += entry.id.scheme == "world" ? 0 : sizeof entry + entry.id.id.size();
+  // A list that differs from the usual ones by its permissions alone takes memory too.
+  return static_cast<std::int64_t>(bytes + (node.acl->size() > 1 ? node.acl->size() * sizeof(AclEntry) : 0));
+}
+
+}  // namespace
+
+Stat Znode::stat() const {
+  const auto changes_of_children = 2 * static_cast<std::int64_t>(children_created) - child_count;
+  return {.czxid = czxid,
+          .mzxid = mzxid,
+          .ctime = ctime,
+          .mtime = mtime,
+          .version = version,
+          .cversion = static_cast<std::int32_t>(changes_of_children),
+          .aversion = aversion,
+          .ephemeral_owner = owner,
+          .data_length = data ? static_cast<std::int32_t>(data->size()) : 0,
+          .num_children = child_count,
+          .pzxid = pzxid};
+}
+
+bool Znode::is_due(std::int64_t now_ms) const {
+  if (child_count > 0) return false;
+  if (is_container) return children_created != 0;
+  return ttl_ms > 0 &&
+         mtime<now_ms&& static_cast<std::uint64_t>(now_ms) - static_cast<std::uint64_t>(mtime)> static_cast<std::uint64_t>(
+             ttl_ms);
+}
+
+DataTree::KeyView DataTree::key_of(std::string_view path) {
+  return {path == root_path ? 0 : static_cast<std::size_t>(std::ranges::count(path, '/')), path};
+}
+
+const Znode* DataTree::find(std::string_view path) const {
+  const auto found = nodes_.find(key_of(path));
+  return found == nodes_.end() ? nullptr : &found->second;
+}
+
+template <class Visit>
+void DataTree::for_each_below(std::string_view path, std::size_t depth, const Visit& visit) const {
+  const std::string prefix = child_path(path, "");
+  for (auto it = nodes_.lower_bound(KeyView{depth, prefix}); it != nodes_.end(); ++it) {
+    if (it->first.depth != depth || !it->first.path.starts_with(prefix)) return;
+    visit(*it);
+  }
+}
+
+std::vector<std::string> DataTree::children_of(std::string_view path) const {
+  std::vector<std::string> names;
+  for_each_below(path, key_of(path).depth + 1, [&](const auto& child) { names.emplace_back(last_name_in(child.first.path)); });
+  return names;
+}
+
+std::size_t DataTree::bytes_of_children(std::string_view path) const {
+  std::size_t bytes = 0;
+  for_each_below(path, key_of(path).depth + 1, [&](const auto& child) { bytes += last_name_in(child.first.path).size(); });
+  return bytes;
+}
+
+std::size_t DataTree::count_descendants(std::string_view path) const {
+  if (path == root_path) return size() - 1;
+  std::size_t count = 0;
+  for (std::size_t depth = key_of(path).depth + 1;; ++depth) {
+    const std::size_t before = count;
+    for_each_below(path, depth, [&](const auto&) { ++count; });
+    if (count == before) return count;
+  }
+}
+
+void DataTree::for_each(const Visitor& visit) const {
+  for (const auto& [key, node] : nodes_) visit(key.path, node);
+}
+
+const DataTree::Paths& DataTree::ephemerals_of(SessionId session) const {
+  static const Paths none;
+  const auto found = ephemerals_.find(session);
+  return found == ephemerals_.end() ? none : found->second;
+}
+
+std::optional<Znode> DataTree::exchange(std::string_view path, std::optional<Znode> node) {
+  const KeyView key = key_of(path);
+  // A snapshot is loaded in the order of the map.
+  const bool is_last = nodes_.empty() || Order()(nodes_.rbegin()->first, key);
+  auto place = is_last ? nodes_.end() : nodes_.lower_bound(key);
+  const bool exists = place != nodes_.end() && place->first.path == path;
+  if (walk_) keep_old_value(key, exists ? &place->second : nullptr);
+  if (!exists) {
+    if (node) index(*nodes_.emplace_hint(place, Key{key.depth, std::string(path)}, *std::move(node)));
+    return std::nullopt;
+  }
+  unindex(*place);
+  if (!node) return std::move(nodes_.extract(place).mapped());
+  std::swap(place->second, *node);
+  index(*place);
+  return node;
+}
+
+void DataTree::index(const Nodes::value_type& entry) {
+  const auto& [key, node] = entry;
+  bytes_ += bytes_of(key.path, node);
+  if (node.owner != 0) ephemerals_[node.owner].insert(key.path);
+  if (node.is_container || node.ttl_ms > 0) transient_.insert(key.path);
+}
+
+void DataTree::unindex(const Nodes::value_type& entry) {
+  const auto& [key, node] = entry;
+  bytes_ -= bytes_of(key.path, node);
+  if (node.is_container || node.ttl_ms > 0) transient_.erase(key.path);
+  if (node.owner == 0) return;
+  const auto owned = ephemerals_.find(node.owner);
+  owned->second.erase(key.path);
+  if (owned->second.empty()) ephemerals_.erase(owned);
+}
+
+// --- walks ---
+
+void DataTree::begin_walk() { walk_ = Walk{}; }
+
+void DataTree::keep_old_value(KeyView key, const Znode* node) {
+  if (!Order()(walk_->visited, key) || walk_->old_values.contains(key)) return;
+  reachable(probes::changed_during_snapshot);
+  walk_->old_values.emplace(Key{key.depth, std::string(key.path)}, node != nullptr ? std::optional(*node) : std::nullopt);
+}
+
+void DataTree::forget_old_value(std::string_view path) {
+  if (walk_) std::erase_if(walk_->old_values, [&](const auto& old) { return old.first.path == path; });
+}
+
+bool DataTree::walk_on(const Visitor& visit) {
+  while (walk_) {
+    const auto next = nodes_.upper_bound(walk_->visited);
+    const auto old = walk_->old_values.begin();
+    if (old != walk_->old_values.end() && (next == nodes_.end() || !Order()(next->first, old->first))) {
+      const auto taken = walk_->old_values.extract(old);
+      walk_->visited = taken.key();
+      if (!taken.mapped()) continue;
+      visit(taken.key().path, *taken.mapped());
+      return true;
+    }
+    if (next == nodes_.end()) break;
+    walk_->visited = next->first;
+    visit(next->first.path, next->second);
+    return true;
+  }
+  walk_.reset();
+  return false;
+}
+
+}  // namespace faultline::zookeeper

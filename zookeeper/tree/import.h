@@ -1,0 +1,53 @@
+// Reads the files of Apache ZooKeeper 3.4 to 3.9 into a State: one snapshot, and then the transaction logs in their order.
+//
+// Such a snapshot is fuzzy: it holds everything up to the zxid in its name, and some of what came while it was written. The logs
+// are replayed from that zxid on, and each transaction sets values instead of changing them, so it may be applied twice.
+// Format: docs/internals/formats/zookeeper.md.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "zookeeper/tree/state.h"
+
+namespace faultline::zookeeper {
+
+class Importer {
+ public:
+  /// Without a snapshot, the logs have to begin with the first transaction.
+  Importer();
+
+  /// `zxid`: from the file's name. Errors: corrupt, and nothing has changed.
+  Result<> load_snapshot(const Slice& file, Zxid zxid);
+
+  /// Applies the transactions after zxid(). A record that is cut off at the end is left out, as ZooKeeper leaves it out.
+  /// Errors: corrupt: a record is damaged, or transactions are missing.
+  Result<> replay_log(const Slice& file);
+
+  Zxid zxid() const { return zxid_; }
+  std::int64_t transactions_replayed() const { return replayed_; }
+
+  /// The sessions get `password`, which no client knows, so they expire. The ensemble's configuration is left out.
+  /// Errors: corrupt: the files do not make a tree.
+  Result<State> finish(const std::string& password) &&;
+
+ private:
+  struct Header;
+  using Znodes = std::map<std::string, Znode, std::less<>>;
+
+  Result<> replay_record(const Slice& record);
+  bool replay(JuteReader& reader, const Header& header);
+  bool replay_multi(JuteReader& reader, const Header& header);
+  bool replay_create(JuteReader& reader, const Header& header);
+  void erase(const std::string& path, Zxid zxid);
+  Znode* find(std::string_view path);
+
+  Znodes nodes_;                                      // `child_count` is set at the end
+  std::multimap<SessionId, std::string> ephemerals_;  // that a session has had
+  std::map<SessionId, std::int32_t> timeouts_ms_;
+  Zxid zxid_ = 0;
+  std::int64_t replayed_ = 0;
+};
+
+}  // namespace faultline::zookeeper

@@ -1,0 +1,51 @@
+// The servers of an ensemble, in the words of zoo.cfg, of /zookeeper/config and of reconfig:
+//
+//   server.ID=HOST:PORT:ELECTION_PORT[:participant|observer][;[CLIENT_HOST:]CLIENT_PORT]
+//
+// The quorum needs one port only. The election port is kept for the clients that parse this text.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/endpoint.h"
+#include "zookeeper/protocol/messages.h"
+
+namespace faultline::zookeeper {
+
+struct Member {
+  Endpoint address{};  // for other servers
+  std::uint16_t election_port = 0;
+  bool is_observer = false;
+  std::optional<Endpoint> client_address{};
+
+  bool operator==(const Member&) const = default;
+};
+
+/// By the servers' ids.
+using Members = std::map<std::int32_t, Member>;
+
+/// The content of /zookeeper/config. A standalone server has no members.
+struct Configuration {
+  Members members{};
+  Zxid version = 0;  // that has made it
+};
+
+/// `key`: "server.1". Errors: invalid_argument, with what was expected.
+Result<std::pair<std::int32_t, Member>> parse_member(std::string_view key, std::string_view value);
+/// Lines, or a list with commas. Errors: as parse_member().
+Result<Configuration> parse_configuration(std::string_view text);
+std::string to_string(const Configuration& configuration);
+
+std::size_t count_participants(const Members& members);
+/// Whether a listener on this host accepts connections to every address of its machine.
+bool is_wildcard(const Endpoint& address);
+
+/// The members after a reconfig. Errors: invalid_argument: a text does not parse, no participant is left, two servers have one
+/// address, or a server that stays gets another address.
+Result<Members> reconfigured(const Members& members, const Reconfig& change);
+
+}  // namespace faultline::zookeeper

@@ -1,0 +1,29 @@
+// Snapshots of the State. Two equal states give the same bytes. Format: docs/internals/formats/zookeeper.md.
+#pragma once
+
+#include "zookeeper/tree/state.h"
+
+namespace faultline::zookeeper {
+
+/// Writes the state as it is when this is made, piece by piece, while commands are applied to it.
+class SnapshotWriter {
+ public:
+  /// `state` outlives the last call of next(), and has one writer at a time.
+  explicit SnapshotWriter(State& state);
+
+  /// The next piece, of about this size. It is empty when all is written.
+  Slice next(std::size_t bytes);
+
+ private:
+  State* state_;
+  Slice end_;  // the zxid and the sessions, until they are written
+};
+
+/// The whole snapshot at once.
+Slice encode_snapshot(State& state);
+
+/// Checks everything that apply() relies on: each znode has its parent, which counts it, and the system's znodes are there.
+/// Errors: corrupt.
+Result<State> decode_snapshot(const Slice& snapshot);
+
+}  // namespace faultline::zookeeper

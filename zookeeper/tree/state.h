@@ -1,0 +1,55 @@
+// State: the tree and the sessions. It is a pure state machine, and apply() makes every decision. No server checks a write
+// against its own copy first, so two replicas that have applied the same commands are equal.
+//
+// The log may hold a request twice or too early (quorum/node/proposer.h), or after its client has moved to another server. Each
+// connection of a session therefore has an epoch, and numbers its requests. Only the next number of the present epoch takes
+// effect.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "zookeeper/tree/command.h"
+#include "zookeeper/tree/members.h"
+#include "zookeeper/tree/transaction.h"
+
+namespace faultline::zookeeper {
+
+struct Session {
+  std::string password{};
+  std::int32_t timeout_ms = 0;
+  std::int64_t epoch = 0;     // how often it was resumed
+  std::int64_t sequence = 0;  // of the last request of this epoch that took effect
+
+  bool operator==(const Session&) const = default;
+  static bool fields(auto& io, auto& self) { return io(self.password, self.timeout_ms, self.epoch, self.sequence); }
+};
+
+/// What came of a command.
+struct Outcome {
+  bool is_ignored = false;  // it has changed nothing, and gets no reply
+  SessionId session = 0;
+  bool ends_session = false;
+  Reply reply{};  // to a request
+  std::vector<Change> changes{};
+};
+
+struct State {
+  DataTree tree;
+  std::map<SessionId, Session> sessions{};
+  Zxid zxid = 0;  // of the last transaction
+
+  /// With the znodes that ZooKeeper begins with: /, /zookeeper, and its children config and quota.
+  static State initial();
+
+  /// Errors: invalid_argument: no server makes such a command. It has changed nothing.
+  Result<Outcome> apply(const Command& command);
+
+  /// nullptr if it has ended, or never was.
+  const Session* session(SessionId id) const;
+  Configuration configuration() const;
+};
+
+}  // namespace faultline::zookeeper

@@ -1,0 +1,68 @@
+// Transaction: the changes of the tree under one zxid, and the rules that decide them. The checks come in the order in which
+// Apache ZooKeeper 3.9 makes them, so that a request with two mistakes gets the same error.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "zookeeper/protocol/messages.h"
+#include "zookeeper/tree/acl.h"
+#include "zookeeper/tree/data_tree.h"
+
+namespace faultline::zookeeper {
+
+/// What fires watches. The change of a znode comes before that of its parent's children.
+struct Change {
+  EventType type = EventType::created;
+  std::string path;
+  std::shared_ptr<const Acl> acl;  // of that znode, which may be gone
+};
+
+class Transaction {
+ public:
+  /// `time_ms`: since 1970. `session` and `identities` are those of the client, if there is one. The tree and the identities
+  /// outlive this.
+  Transaction(DataTree& tree, Zxid zxid, std::int64_t time_ms, SessionId session, const Identities& identities)
+      : tree_(tree), zxid_(zxid), time_ms_(time_ms), session_(session), identities_(identities) {}
+
+  /// A create, delete, setData or setACL. It changes nothing if it fails.
+  Reply write(const Operation& operation);
+  /// All operations, or none.
+  Reply multi(const std::vector<Operation>& operations);
+
+  // --- without any check ---
+
+  /// Requires: the znode exists, and has no children.
+  void erase(std::string_view path);
+  void erase_ephemerals();
+  /// Requires: the znode exists.
+  void set(std::string_view path, const Data& data);
+
+  std::vector<Change> take_changes() { return std::move(changes_); }
+
+ private:
+  ErrorCode create(const Operation& operation, Reply& reply);
+  ErrorCode remove(const Operation& operation);
+  ErrorCode set_data(const Operation& operation, Reply& reply);
+  ErrorCode set_acl(const Operation& operation, Reply& reply);
+  ErrorCode check(const Operation& operation, std::int32_t permissions, std::int32_t Znode::* version);
+  bool is_permitted(const Znode& node, std::int32_t permissions);
+  std::optional<Acl> resolve(const Acl& asked);
+  void put(std::string_view path, std::optional<Znode> node);
+  void undo();
+
+  DataTree& tree_;
+  const Zxid zxid_;
+  const std::int64_t time_ms_;
+  const SessionId session_;
+  const Identities& identities_;
+
+  std::vector<Change> changes_;
+  bool is_multi_ = false;
+  std::size_t checked_acl_entries_ = 0;
+  std::size_t acl_expansion_bytes_ = 0;
+  std::vector<std::pair<std::string, std::optional<Znode>>> replaced_;  // by a multi, in order
+};
+
+}  // namespace faultline::zookeeper
