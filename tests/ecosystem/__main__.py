@@ -1,4 +1,7 @@
-"""Runs programs that others wrote against three processes of Faultline, and of Apache Kafka: docs/broker/tested-clients.md."""
+"""Runs programs that others wrote against three processes of Faultline, and of Apache Kafka or ZooKeeper.
+
+docs/broker/tested-clients.md and docs/zookeeper/tested-clients.md have the results.
+"""
 
 import argparse
 import contextlib
@@ -14,8 +17,9 @@ from bench.versus.java import KAFKA_VERSION, NoJava, fetch_jars
 from ecosystem.catalog import TESTS
 from ecosystem.fixture import HOME, Fixture, Unavailable
 from ecosystem.jvm import OPTIONS
+from zookeeper.ensemble import ZOOKEEPER_VERSION, Ensemble, apache_command, faultline_command
 
-SYSTEMS = {"faultline": "Faultline", "kafka": f"Apache Kafka {KAFKA_VERSION}"}
+SYSTEMS = {"faultline": "Faultline", "kafka": f"Apache Kafka {KAFKA_VERSION}, ZooKeeper {ZOOKEEPER_VERSION}"}
 PASSED, FAILED, NOT_RUN = "passed", "FAILED", "not run"
 
 
@@ -32,20 +36,28 @@ def run_test(test, system, program, folder):
     data = folder / "cluster"
     data.mkdir(parents=True)
     try:
-        if not test.nodes:
+        if not test.has_servers():
             return PASSED, test.run(program, folder)
-        with contextlib.closing(make_cluster(system, program, data, test)) as cluster:
-            cluster.start()
-            cluster.wait_until_all_answer()
-            with contextlib.closing(Fixture(cluster, folder)) as fixture:
-                evidence = test.run(fixture)
-                fixture.expect_all_brokers_alive()
+        with contextlib.ExitStack() as stack:
+            cluster = ensemble = None
+            if test.nodes:
+                cluster = stack.enter_context(contextlib.closing(make_cluster(system, program, data, test)))
+                cluster.start()
+                cluster.wait_until_all_answer()
+            if test.zookeeper:
+                command = faultline_command(program) if system == "faultline" else apache_command(*OPTIONS)
+                ensemble = stack.enter_context(Ensemble(command, data))
+            fixture = stack.enter_context(contextlib.closing(Fixture(program, cluster, ensemble, folder, data)))
+            evidence = test.run(fixture)
+            fixture.expect_all_brokers_alive()
+            fixture.expect_all_zookeeper_servers_alive()
     except (NoJava, Unavailable) as reason:
         return NOT_RUN, str(reason)
     except Failed as failure:
         return FAILED, " ".join(str(failure).split())
     shutil.rmtree(data)
-    return PASSED, evidence + (f"; {fixture.kills} brokers killed" if fixture.kills else "")
+    kills = ((fixture.kills, "brokers"), (fixture.zookeeper_kills, "ZooKeeper leaders"))
+    return PASSED, evidence + "".join(f"; {count} {what} killed" for count, what in kills if count)
 
 
 def verdict_file(name, system):
@@ -68,7 +80,7 @@ def renew_verdict(name, system, program):
 
 
 def is_due(name, system, options):
-    if options.table or options.only not in (None, system) or (system == "kafka" and not TESTS[name].nodes):
+    if options.table or options.only not in (None, system) or (system == "kafka" and not TESTS[name].has_servers()):
         return False
     outcome = verdict(name, system)["outcome"]
     if options.resume:

@@ -7,6 +7,7 @@ from functools import partial
 from applications import runtimes
 from bench.versus.clusters import NODES
 from ecosystem import admin_tools, applications, clients, frameworks, streams, suites, system_tests
+from ecosystem import zookeeper_users as zk
 from ecosystem.differential import compare
 
 
@@ -15,7 +16,12 @@ class EcosystemTest:
     run: Callable
     checks: str
     settings: tuple = ()  # of the brokers, the same for both systems
-    nodes: tuple = NODES  # none: the test gets the program and a folder, and does not run on Apache Kafka
+    nodes: tuple = NODES
+    zookeeper: bool = False  # three servers of it run too
+
+    def has_servers(self):
+        """If not, the test gets the program and a folder, and has no verdict of Apache's."""
+        return bool(self.nodes) or self.zookeeper
 
 
 TESTS = {
@@ -101,6 +107,35 @@ TESTS = {
     "spark": EcosystemTest(
         frameworks.spark,
         f"Spark {frameworks.SPARK} writes a topic and copies it, as a batch and as a stream"),
+    "kazoo": EcosystemTest(
+        zk.kazoo,
+        f"the tests of kazoo {zk.KAZOO}: operations, ACLs, multi, watches, sessions, and its recipes", nodes=(), zookeeper=True),
+    "curator": EcosystemTest(
+        partial(zk.curator, zk.CURATOR_CLASSES),
+        f"{len(zk.CURATOR_CLASSES)} test classes of Curator {zk.CURATOR}: caches, locks, leaders, queues, reconnects",
+        nodes=(), zookeeper=True),
+    "curator-kills": EcosystemTest(
+        partial(zk.curator, zk.CURATOR_CLASSES_FOR_KILLS, kills=True),
+        "its tests of counters, barriers and groups, while the leader is killed every few seconds",
+        nodes=(), zookeeper=True),
+    "zkcli": EcosystemTest(
+        zk.java_shell,
+        "`zkCli.sh`: every kind of znode, persistent watches, ACLs, the configuration", nodes=(), zookeeper=True),
+    "zookeeper-c": EcosystemTest(
+        zk.c_shell,
+        "`cli_mt` of the C client creates, lists and deletes", nodes=(), zookeeper=True),
+    "kafka-3.9": EcosystemTest(
+        zk.old_kafka,
+        f"two brokers of Apache Kafka {zk.OLD_KAFKA} in ZooKeeper mode, with a chroot", nodes=(), zookeeper=True),
+    "storm": EcosystemTest(
+        zk.storm,
+        f"Storm {zk.STORM} copies a topic from a spout to a bolt, on the broker and the ZooKeeper of one system", zookeeper=True),
+    "hadoop": EcosystemTest(
+        zk.hadoop,
+        f"Flume {zk.FLUME} lands a topic in HDFS {zk.HADOOP}, whose name node fails over by way of ZooKeeper", zookeeper=True),
+    "flink-ha": EcosystemTest(
+        zk.flink,
+        "Flink's high availability: a new process finds the job and its checkpoint in ZooKeeper", zookeeper=True),
     "app-go": EcosystemTest(
         partial(applications.find_mistake, runtimes.go),
         "`faultline app` finds the mistake in `examples/applications/go`, and its seeds repeat", nodes=()),

@@ -60,9 +60,11 @@ def until(what, condition, *needed):
 
 
 class Fixture:
-    def __init__(self, cluster, folder):
-        self.cluster, self.folder, self.bootstrap = cluster, folder, cluster.bootstrap()
-        self.kills = 0
+    def __init__(self, program, cluster, ensemble, folder, scratch):
+        """`cluster` and `ensemble` may be None. `scratch` is removed after a test that has passed."""
+        self.cluster, self.ensemble, self.folder, self.scratch = cluster, ensemble, folder, scratch
+        self.program, self.bootstrap = program, cluster and cluster.bootstrap()
+        self.kills = self.zookeeper_kills = 0
         self._processes = []
 
     def close(self):
@@ -98,8 +100,33 @@ class Fixture:
         return len(self.read(topic, isolation="read_uncommitted")) - len(self.read(topic))
 
     def expect_all_brokers_alive(self):
-        for address in self.cluster.addresses.values():
+        for address in self.cluster.addresses.values() if self.cluster else ():
             self.cluster.admin("topic", "list", through=address)
+
+    def expect_all_zookeeper_servers_alive(self):
+        for node, process in self.ensemble.processes.items() if self.ensemble else ():
+            expect(process.poll() is None, f"ZooKeeper server {node} has ended")
+
+    @contextlib.contextmanager
+    def killing_zookeeper_servers(self):
+        """Kills the leader again and again, at least three times, and starts it again."""
+
+        def kill_leaders():
+            while self.zookeeper_kills < len(NODES) or not enough.is_set():
+                time.sleep(SECONDS_BETWEEN_KILLS)
+                self.expect_all_zookeeper_servers_alive()
+                self.ensemble.kill(leader := self.ensemble.leader())
+                self.zookeeper_kills += 1
+                self.ensemble.start_again(leader)
+
+        enough = threading.Event()
+        with ThreadPoolExecutor() as pool:
+            killer = pool.submit(kill_leaders)
+            try:
+                yield
+            finally:
+                enough.set()
+                killer.result()
 
     @contextlib.contextmanager
     def killing_brokers(self):

@@ -16,7 +16,7 @@ class Java:
     """A class path: Maven's artifacts, and what is compiled from `source`."""
 
     def __init__(self, fixture, artifacts, source=None, options=()):
-        self.fixture, self.classes, temporary = fixture, fixture.folder / "classes", fixture.cluster.directory
+        self.fixture, self.classes, temporary = fixture, fixture.folder / "classes", fixture.scratch
         class_path = f"{self.classes}:{fetch_jars(artifacts).class_path}"
         self.command = ["java", *OPTIONS, *options, f"-Djava.io.tmpdir={temporary}", "-Dorg.slf4j.simpleLogger.showDateTime=true",
                         "-cp", class_path]

@@ -1,6 +1,7 @@
 // Copies the numbers of topic "in" to topic "out", exactly once, and fails twice on the way.
-// Arguments: BOOTSTRAP NAMING_STRATEGY.
+// Arguments: BOOTSTRAP NAMING_STRATEGY [ZOOKEEPER DIRECTORY]. With the last two the cluster is highly available.
 
+import java.io.File;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -12,6 +13,8 @@ import org.apache.flink.connector.kafka.sink.KafkaRecordSerializationSchema;
 import org.apache.flink.connector.kafka.sink.KafkaSink;
 import org.apache.flink.connector.kafka.sink.TransactionNamingStrategy;
 import org.apache.flink.connector.kafka.source.KafkaSource;
+import org.apache.flink.runtime.minicluster.MiniCluster;
+import org.apache.flink.runtime.minicluster.MiniClusterConfiguration;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
 public class FlinkCopy {
@@ -34,9 +37,27 @@ public class FlinkCopy {
         .setDeliveryGuarantee(DeliveryGuarantee.EXACTLY_ONCE).setTransactionalIdPrefix("flink")
         .setTransactionNamingStrategy(TransactionNamingStrategy.valueOf(arguments[1])).build();
 
-    var environment = StreamExecutionEnvironment.createLocalEnvironment(2, new Configuration());
+    var settings = new Configuration();
+    if (arguments.length > 2) {
+      settings.setString("high-availability.type", "zookeeper");
+      settings.setString("high-availability.zookeeper.quorum", arguments[2]);
+      settings.setString("high-availability.zookeeper.client.session-timeout", "10s");
+      settings.setString("high-availability.storageDir", "file://" + arguments[3]);
+      settings.setString("execution.checkpointing.dir", "file://" + arguments[3] + "/checkpoints");
+    }
+    var environment = StreamExecutionEnvironment.createLocalEnvironment(2, settings);
     environment.enableCheckpointing(1000);
     environment.fromSource(source, WatermarkStrategy.noWatermarks(), "in").map(FlinkCopy::pass).sinkTo(sink);
-    environment.execute();
+    if (arguments.length == 2) {
+      environment.execute();
+      return;
+    }
+    // A cluster that finds the job in ZooKeeper runs it from its last checkpoint, so only the first one is given it.
+    boolean isFirst = !new File(arguments[3]).exists();
+    var cluster = new MiniCluster(new MiniClusterConfiguration.Builder().setConfiguration(settings).withRandomPorts()
+        .setNumSlotsPerTaskManager(2).build());
+    cluster.start();
+    if (isFirst) cluster.submitJob(environment.getStreamGraph().getJobGraph()).get();
+    Thread.currentThread().join();
   }
 }
