@@ -15,7 +15,7 @@ namespace faultline::checkers {
 enum class Guarantee : std::uint8_t {
   at_least_once,
   exactly_once,
-  last_value,  // the last record of each key is the one that is owed last
+  last_value,  // for each key, the program's last record equals the last record that it owes
 };
 
 struct OutputRecord {

@@ -148,7 +148,7 @@ class System {
   }
   /// Removes what the scenario demands only so that a run tests enough.
   virtual void drop_requirements(Scenario& /*scenario*/) const {}
-  /// Makes every loss of data a failure, also one that breaks no promise. The runs stay the same, event for event.
+  /// The system makes every loss of data a failure, even if the loss breaks no promise. The events of a run do not change.
   virtual void forbid_loss(Scenario& /*scenario*/) const {}
 
   // --- hunting ---

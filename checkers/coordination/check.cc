@@ -71,9 +71,10 @@ MaybeFinding check_responses(const SessionHistory& session, const Timeline& time
   return std::nullopt;
 }
 
-// A client cannot see which of its requests the leader has heard of. But a server answers only while the leader has confirmed
-// what the server heard until a third of the timeout ago. So a request has reached the quorum if one that was sent that much
-// later is answered on the same connection. It keeps the session alive unless that had been silent for its timeout before.
+// A client cannot see which of its requests the leader has heard of. But a server answers only if the leader has confirmed all
+// requests that are older than a third of the timeout. So when the server answers a request, the checker knows that those older
+// requests of the connection have reached the quorum. Such a request keeps the session alive, unless the session had already been
+// silent for its whole timeout.
 MaybeFinding check_expiry(const SessionHistory& session, const Transaction& expiry) {
   const Step* last_heard = nullptr;
   std::size_t unconfirmed = 0;  // the first response of this connection that is not known to have reached the quorum

@@ -109,7 +109,7 @@ class ZnodeCommand {
     return Slice::copy_of(std::string(std::istreambuf_iterator<char>(std::cin), {}));
   }
 
-  /// Each znode before its children. One that is deleted meanwhile is left out.
+  /// The result lists each znode before its children. The walk does not descend into a znode that is deleted meanwhile.
   Result<std::vector<std::string>> paths_below(bool recursive) {
     std::vector<std::string> found;
     for (std::vector<std::string> left{path_}; !left.empty();) {

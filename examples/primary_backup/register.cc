@@ -133,7 +133,7 @@ class Replica {
   Store store_;  // the number, with the view and the sequence in which it was stored
   Mutex mutex_;
   bool leads_ = false;
-  Message view_;  // the last one that this replica has installed
+  Message view_;  // the last view that this replica has installed
   std::uint64_t sequence_ = 0;
 };
 

@@ -68,7 +68,7 @@ class Campaign {
   std::uint64_t seeds_left_ = 0;
 };
 
-/// Of two exit statuses the one that counts. From the worst on: internal error, not deterministic, safety, liveness, interrupted.
+/// Returns the worse exit status. The order, worst first, is: internal error, not deterministic, safety, liveness, interrupted.
 ExitCode worse_of(ExitCode a, ExitCode b);
 
 }  // namespace faultline::harness

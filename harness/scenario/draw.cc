@@ -91,7 +91,7 @@ class FaultDrawing {
     }
   }
 
-  // If `word` means one of several nodes, it becomes the name of one that is not at the other end of the link.
+  // If `word` stands for any node of a set, this function replaces it by the name of a node other than `other_end`.
   void pick_node(RandomStream random, std::string& word, bool is_usual_victim, const std::string& other_end) const {
     const NodeSet* set = find_set(topology_, word);
     if (!is_usual_victim && (set == nullptr || set->means_all)) return;

@@ -65,7 +65,7 @@ void Problems::unparsed(Problem problem) {
   all_was_parsed_ = false;
 }
 
-// The place of the value at `path`, or of the nearest one that holds it.
+// Returns the position of the value at `path`. If the file lacks that value, the position is that of the nearest enclosing value.
 Position Problems::position_of(std::string path) const {
   while (true) {
     if (const auto found = positions_.find(path); found != positions_.end()) return found->second;

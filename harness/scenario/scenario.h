@@ -74,7 +74,7 @@ struct FaultFamily : FaultParameters {
   bool operator==(const FaultFamily&) const = default;
 };
 
-/// The kind of a family: stated, or else the one that it is named after.
+/// Returns the kind of fault that the family states. If the family states no kind, its name is read as a kind.
 std::optional<FaultKind> family_kind(std::string_view name, const FaultFamily& family);
 
 struct Chaos {

@@ -1,7 +1,7 @@
 // Instance: one node that runs the program, and does for it what an orchestrator such as Kubernetes does.
 //
-// A process that fails or is killed is started again. One that exits with status 0 by itself has finished. After SIGTERM a
-// process has 30 s to end, and is then killed.
+// The instance restarts a process that fails or is killed. A process that exits with status 0 by itself has finished. After
+// SIGTERM the instance gives the process 30 s to end, and then kills it.
 #pragma once
 
 #include <memory>
