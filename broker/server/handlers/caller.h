@@ -29,6 +29,8 @@ struct Caller {
   std::string listener;
   /// The peer's address, without the port.
   std::string host;
+  /// Who the peer is, as ACLs and quotas name it. A login sets it, or the peer's certificate.
+  std::string principal = "User:ANONYMOUS";
 };
 
 }  // namespace faultline
