@@ -22,6 +22,16 @@ bool NodeBuggify::fires(std::string_view location) {
   return true;
 }
 
+void NodeSecrets::fill(MutableBytes bytes) {
+  for (std::uint8_t& byte : bytes) byte = static_cast<std::uint8_t>(random_.next());
+}
+
+Result<std::string> NodeSecrets::read_file(const std::string& path) {
+  const auto file = files_.find(path);
+  if (file == files_.end()) return Error(Errc::not_found, path);
+  return file->second;
+}
+
 Node::Node(Kernel& kernel, FiberStackPool& stacks, Ring<Node*>& ready, Internet& internet, Host& host,
            const DiskOptions& disk_options, const ClockOptions& clock_options, const DamageFilter& may_damage, Program program)
     : Tasks(stacks),
@@ -35,6 +45,7 @@ Node::Node(Kernel& kernel, FiberStackPool& stacks, Ring<Node*>& ready, Internet&
       disk_(kernel, host, disk_options, may_damage),
       trace_(kernel, host.id),
       buggify_(kernel, host.id, host.node_name),
+      secrets_(kernel.random.child("secrets").stream(host.node_name)),
       schedule_(kernel.random.child("schedule").stream(host.node_name)) {
   if (kernel.options.random_schedule) set_schedule(&schedule_);
 }
@@ -48,7 +59,7 @@ void Node::start() {
   ENSURE(!running());
   ++incarnation_;
   const RandomSource own = kernel_.random.child("node").child(host_.node_name).child("start " + std::to_string(incarnation_));
-  env_ = std::make_unique<Env>(Env{clock_, network_, disk_, own, *this, trace_, buggify_});
+  env_ = std::make_unique<Env>(Env{clock_, network_, disk_, own, *this, trace_, buggify_, secrets_});
   disk_.process_starts();
   state_ = State::running;
   host_.severed = false;

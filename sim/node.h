@@ -56,6 +56,20 @@ class NodeBuggify final : public Buggify {
   std::map<std::string, Site, std::less<>> sites_;
 };
 
+/// The files outlive the node's process and its disk, like those that an operator has put into /etc.
+class NodeSecrets final : public Secrets {
+ public:
+  explicit NodeSecrets(RandomStream random) : random_(random) {}
+  void fill(MutableBytes bytes) override;
+  Result<std::string> read_file(const std::string& path) override;
+
+  std::map<std::string, std::string>& files() { return files_; }
+
+ private:
+  RandomStream random_;
+  std::map<std::string, std::string> files_;
+};
+
 class Node final : public Tasks {
  public:
   enum class State : std::uint8_t { running, stopped, killed, crashed };
@@ -89,6 +103,7 @@ class Node final : public Tasks {
   Host& host() { return host_; }
   SimClock& clock() { return clock_; }
   SimDisk& disk() { return disk_; }
+  NodeSecrets& secrets() { return secrets_; }
 
  private:
   void on_ready() override;
@@ -109,6 +124,7 @@ class Node final : public Tasks {
   SimDisk disk_;
   NodeTrace trace_;
   NodeBuggify buggify_;
+  NodeSecrets secrets_;
   RandomStream schedule_;
   std::unique_ptr<Env> env_;
   State state_ = State::stopped;

@@ -135,6 +135,7 @@ NodeId World::node_named(std::string_view name) const {
 bool World::is_running(NodeId node) const { return state_->node(node).running(); }
 NodeId World::current_node() const { return state_->running == nullptr ? no_node : state_->running->id(); }
 Env& World::env(NodeId node) { return state_->node(node).env(); }
+std::map<std::string, std::string>& World::secret_files(NodeId node) { return state_->node(node).secrets().files(); }
 Time World::now() const { return state_->kernel.now; }
 const Options& World::options() const { return state_->kernel.options; }
 RandomSource World::random(std::string_view name) const { return state_->kernel.random.child("nemesis").child(name); }

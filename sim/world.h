@@ -12,6 +12,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -63,6 +64,8 @@ class World {
   NodeId current_node() const;
   /// The node's view of the world, for tests and probes. Requires: it has been started.
   Env& env(NodeId node);
+  /// What Secrets::read_file finds on the node, by path. The caller may change it at any time; it survives crashes and wipe().
+  std::map<std::string, std::string>& secret_files(NodeId node);
 
   // --- time ---
   Time now() const;

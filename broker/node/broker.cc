@@ -107,7 +107,7 @@ Outcome<> check_config(const BrokerConfig& own, metadata::ConfigScope scope, con
 Broker::Broker(Env& env, const BrokerConfig& config)
     : reserve_(env, config.disk_reserve_bytes, milliseconds(config.disk_timeout_ms)),
       disk_(env.disk, reserve_),
-      env_{env.clock, env.network, disk_, env.random, env.tasks, env.trace, env.buggify},
+      env_{env.clock, env.network, disk_, env.random, env.tasks, env.trace, env.buggify, env.secrets},
       config_(config),
       in_force_(config),
       loggers_(env.trace),

@@ -4,9 +4,13 @@
 // on.
 #pragma once
 
+#include <cstddef>
+#include <string>
 #include <string_view>
 
+#include "base/bytes.h"
 #include "base/random.h"
+#include "base/result.h"
 #include "runtime/clock.h"
 #include "runtime/disk.h"
 #include "runtime/network.h"
@@ -24,6 +28,19 @@ class Buggify {
   virtual bool fires(std::string_view location) = 0;
 };
 
+/// What security needs of the world. Neither function suspends.
+class Secrets {
+ public:
+  static constexpr std::size_t file_bytes_max = 4 << 20;
+
+  virtual ~Secrets() = default;
+  /// Fills `bytes` with random bytes that a peer cannot predict, for keys, salts and nonces. Env::random is not fit for those.
+  virtual void fill(MutableBytes bytes) = 0;
+  /// The content of a file that a setting names, such as a key store. `path` is a path of the machine, not of the node's Disk.
+  /// Errors: not_found, invalid_argument (not a regular file), too_large (over file_bytes_max), and those of a disk.
+  virtual Result<std::string> read_file(const std::string& path) = 0;
+};
+
 struct Env {
   Clock& clock;
   Network& network;
@@ -32,6 +49,7 @@ struct Env {
   Tasks& tasks;
   Trace& trace;
   Buggify& buggify;
+  Secrets& secrets;
 };
 
 }  // namespace faultline

@@ -41,7 +41,8 @@ class Counted {
 PeerPort::PeerPort(Env& env, const ServerConfig& config)
     : env_(env),
       config_(config),
-      handshake_env_{env.clock, env.network, env.disk, env.random.child("peer port"), env.tasks, env.trace, env.buggify},
+      handshake_env_{env.clock, env.network, env.disk,    env.random.child("peer port"),
+                     env.tasks, env.trace,   env.buggify, env.secrets},
       authenticator_(handshake_env_, config.id, config.cluster_key),
       tasks_(env.tasks) {}
 

@@ -131,7 +131,7 @@ Result<> run_server(Env& env, const ServerConfig& config, Event& stop, const Ser
   DiskBudget budget;
   DiskReserve reserve(env, config.disk_reserve_bytes, disk_timeout);
   ReservingDisk disk(env.disk, reserve);
-  Env reserving{env.clock, env.network, disk, env.random, env.tasks, env.trace, env.buggify};
+  Env reserving{env.clock, env.network, disk, env.random, env.tasks, env.trace, env.buggify, env.secrets};
   TRY(reserve.open(budget, stop));
   Parts parts(env.tasks);
   parts.start("stop", [&] { return stop.wait(); });

@@ -14,6 +14,7 @@
 #include "runtime/asio/real_clock.h"
 #include "runtime/asio/real_disk.h"
 #include "runtime/asio/real_network.h"
+#include "runtime/asio/real_secrets.h"
 #include "runtime/asio/real_trace.h"
 
 namespace faultline {
@@ -53,6 +54,7 @@ struct RealWorld::Parts {
   std::unique_ptr<RealNetwork> network;
   RealClock clock;
   NeverBuggify buggify;
+  RealSecrets secrets;
   std::unique_ptr<Env> env;
 };
 
@@ -74,7 +76,7 @@ Result<std::unique_ptr<RealWorld>> RealWorld::open(RealOptions options) {
   parts->disk = TRY(RealDisk::open(options.data_directory, *parts->lanes));
   parts->network = std::make_unique<RealNetwork>(*parts->reactor, *parts->completions);
   parts->env = std::make_unique<Env>(Env{parts->clock, *parts->network, *parts->disk, RandomSource(seed), parts->reactor->tasks(),
-                                         *parts->trace, parts->buggify});
+                                         *parts->trace, parts->buggify, parts->secrets});
   return std::unique_ptr<RealWorld>(new RealWorld(std::move(parts)));
 }
 

@@ -81,7 +81,7 @@ Result<sim::process::Exit> Instance::run_once(Env& env) {
   start_ = &seen_.starts.emplace_back(ProgramStart{name_, run_.world.now()});
   RequestProxy proxy(env, run_, seen_);
   proxy_ = &proxy;
-  Env behind_proxy{env.clock, proxy, env.disk, env.random, env.tasks, env.trace, env.buggify};
+  Env behind_proxy{env.clock, proxy, env.disk, env.random, env.tasks, env.trace, env.buggify, env.secrets};
   Result<sim::process::Exit> exit = machine_->run(behind_proxy, [&](auto output, auto line) { on_line(env, output, line); });
   proxy_ = nullptr;
   return exit;
