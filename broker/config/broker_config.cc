@@ -48,7 +48,13 @@ constexpr std::array broker_keys{
     BrokerKey{"inter.broker.listener.name", &BrokerConfig::inter_broker_listener_name,
               "The listener that other brokers fetch from; by default PLAINTEXT, or the first."},
     BrokerKey{"listener.security.protocol.map", &BrokerConfig::listener_security_protocol_map,
-              "NAME:PROTOCOL,... Only PLAINTEXT is served."},
+              "NAME:PROTOCOL,... with PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. A listener that is named after one has that."},
+    BrokerKey{"security.inter.broker.protocol", &BrokerConfig::security_inter_broker_protocol,
+              "The older form of inter.broker.listener.name."},
+    BrokerKey{
+        "max.login.cpu.percent", &BrokerConfig::max_login_cpu_percent,
+        "The share of the broker's thread that TLS handshakes and logins may take; further ones wait. (Kafka has no limit.)", 1,
+        100},
     BrokerKey{"log.dirs", &BrokerConfig::log_dirs, "The data directory."},
     BrokerKey{"broker.rack", &BrokerConfig::rack, "The rack or zone of this broker."},
     BrokerKey{"num.partitions", &BrokerConfig::num_partitions, "Partitions of a topic that is created without saying how many.",
@@ -131,10 +137,9 @@ constexpr std::array broker_keys{
     BrokerKey{"leader.replication.throttled.rate", &BrokerConfig::leader_replication_throttled_rate,
               "Bytes a second that this broker's throttled replicas send, at most, to followers that are not in sync.", 0}
         .dynamic(),
-    BrokerKey{
-        "metadata.version.max", &BrokerConfig::metadata_version_max,
-        "With 1, this node holds the cluster at the level of programs without coordinators, so that it can go back to them.", 1,
-        2},
+    BrokerKey{"metadata.version.max", &BrokerConfig::metadata_version_max,
+              "Holds the cluster at a level that older programs can read: 1 has no coordinators, 2 no users, ACLs or quotas.", 1,
+              3},
     BrokerKey{"offsets.topic.num.partitions", &BrokerConfig::offsets_topic_num_partitions,
               "Partitions of __consumer_offsets, when it is created.", 1},
     BrokerKey{"offsets.topic.replication.factor", &BrokerConfig::offsets_topic_replication_factor,
@@ -374,9 +379,10 @@ Result<> set_broker_config(BrokerConfig& config, std::string_view key, std::stri
 
 Result<> set_property(BrokerConfig& config, std::string_view key, std::string_view value) {
   TRY(refuse_protection(key, value));
+  if (find_security_key(key) != nullptr) return set_security_entry(config.security, key, value);
   const std::string_view name = usual_key(key);
   const std::optional<bool> effect = broker_key_has_effect(name);
-  const bool is_foreign = !effect.has_value() && std::ranges::count(other_kafka_keys(), name) > 0;
+  const bool is_foreign = !effect.has_value() && std::ranges::count(other_kafka_keys(), without_listener_prefix(name)) > 0;
   if (!is_foreign) TRY(set_broker_config(config, name, value));
   if (!effect.value_or(false)) config.keys_without_effect.emplace(key);
   return {};

@@ -16,6 +16,7 @@
 #include "base/time.h"
 #include "base/uuid.h"
 #include "broker/config/config_table.h"
+#include "broker/config/security_settings.h"
 #include "broker/config/topic_config.h"
 
 namespace faultline {
@@ -31,6 +32,9 @@ struct BrokerConfig {
   std::string controller_listener_names;
   std::string inter_broker_listener_name;
   std::string listener_security_protocol_map;
+  std::string security_inter_broker_protocol;
+  SecurityEntries security;  // of TLS and SASL; security_settings_of() gives a listener's
+  std::int32_t max_login_cpu_percent = 25;
   std::string log_dirs;  // the path of the Env's disk
   std::string rack;
   std::int32_t num_partitions = 1;
@@ -74,7 +78,7 @@ struct BrokerConfig {
   std::int32_t replica_fetch_response_max_bytes = 10 * 1024 * 1024;
   std::int64_t follower_replication_throttled_rate = INT64_MAX;
   std::int64_t leader_replication_throttled_rate = INT64_MAX;
-  std::int32_t metadata_version_max = 2;
+  std::int32_t metadata_version_max = 3;
   std::int32_t offsets_topic_num_partitions = 50;
   std::int32_t offsets_topic_replication_factor = 3;
   std::int32_t offsets_topic_segment_bytes = 104'857'600;

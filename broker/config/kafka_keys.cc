@@ -74,7 +74,7 @@ constexpr std::string_view kafka_key_list =
     "sasl.oauthbearer.jwks.endpoint.retry.backoff.ms, sasl.oauthbearer.jwks.endpoint.url, sasl.oauthbearer.jwt.retriever.class,"
     "sasl.oauthbearer.jwt.validator.class, sasl.oauthbearer.scope, sasl.oauthbearer.scope.claim.name,"
     "sasl.oauthbearer.sub.claim.name, sasl.oauthbearer.token.endpoint.url, sasl.server.callback.handler.class,"
-    "sasl.server.max.receive.size, security.inter.broker.protocol, security.providers, share.coordinator.append.linger.ms,"
+    "sasl.server.max.receive.size, security.providers, share.coordinator.append.linger.ms,"
     "share.coordinator.cached.buffer.max.bytes, share.coordinator.load.buffer.size,"
     "share.coordinator.snapshot.update.records.per.snapshot, share.coordinator.state.topic.compression.codec,"
     "share.coordinator.state.topic.min.isr, share.coordinator.state.topic.num.partitions,"
@@ -136,8 +136,7 @@ std::string_view usual_key(std::string_view key) {
 
 Result<> refuse_protection(std::string_view key, std::string_view value) {
   const bool guards = (key == "authorizer.class.name" || key.ends_with(".policy.class.name")) && !value.empty();
-  const bool encrypts = key == "security.inter.broker.protocol" && value != "PLAINTEXT";
-  if (!guards && !encrypts) return {};
+  if (!guards) return {};
   return Error(Errc::invalid_argument,
                std::string(key) + ": this broker has no such protection; remove the key to run without it");
 }

@@ -1,6 +1,7 @@
 #include "broker/config/listeners.h"
 
 #include <algorithm>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -16,12 +17,6 @@ using Listeners = std::vector<ListenerConfig>;
 
 Error bad_listener(std::string_view key, const std::string& what) {
   return Error(Errc::invalid_argument, std::string(key) + ": " + what);
-}
-
-std::string in_capitals(std::string_view text) {
-  std::string capitals(text);
-  for (char& c : capitals) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
-  return capitals;
 }
 
 Listeners::iterator find_listener(Listeners& listeners, std::string_view name) {
@@ -58,23 +53,9 @@ Result<Listeners> parse_listeners(std::string_view key, std::string_view list, c
   return listeners;
 }
 
-Result<> check_plaintext(const BrokerConfig& config, const std::string& name) {
-  std::string_view security = name == "SSL" || name.starts_with("SASL_") ? name : plaintext;
-  const std::string map = in_capitals(config.listener_security_protocol_map);
-  for (const std::string_view item : list_items(map)) {
-    const std::size_t colon = item.find(':');
-    if (colon == std::string_view::npos) {
-      return bad_listener("listener.security.protocol.map", "expected NAME:PROTOCOL, got '" + std::string(item) + "'");
-    }
-    if (without_blanks(item.substr(0, colon)) == name) security = without_blanks(item.substr(colon + 1));
-  }
-  if (security == plaintext) return {};
-  return bad_listener("listeners", name + " has the protocol " + std::string(security) + ", and only PLAINTEXT is served");
-}
-
 Result<Listeners> all_listeners(const BrokerConfig& config) {
   Listeners listeners = TRY(parse_listeners("listeners", config.listeners, config.host_name));
-  for (const ListenerConfig& listener : listeners) TRY(check_plaintext(config, listener.name));
+  for (ListenerConfig& listener : listeners) listener.security = TRY(security_protocol_of(config, listener.name));
   const Listeners advertised = TRY(parse_listeners("advertised.listeners", config.advertised_listeners, config.host_name));
   for (const ListenerConfig& told : advertised) {
     if (const auto listener = find_listener(listeners, told.name); listener != listeners.end()) {
@@ -98,11 +79,13 @@ Result<Listeners> client_listeners(const BrokerConfig& config) {
     return bad_listener("advertised.listeners", "clients cannot connect to " + host + "; advertise " + listener.name +
                                                     " with a host name that they can reach");
   }
-  const std::string named = in_capitals(config.inter_broker_listener_name);
+  const bool has_name = !config.inter_broker_listener_name.empty();
+  const std::string named = in_capitals(has_name ? config.inter_broker_listener_name : config.security_inter_broker_protocol);
   if (const auto first = find_listener(listeners, named.empty() ? plaintext : named); first != listeners.end()) {
     std::rotate(listeners.begin(), first, first + 1);
   } else if (!named.empty()) {
-    return bad_listener("inter.broker.listener.name", "none of the broker's listeners is called " + named);
+    return bad_listener(has_name ? "inter.broker.listener.name" : "security.inter.broker.protocol",
+                        "none of the broker's listeners is called " + named);
   }
   return listeners;
 }
@@ -113,6 +96,30 @@ Result<ListenerConfig> named_controller_listener(const BrokerConfig& config) {
   if (listeners.size() == 1) return listeners.front();
   return bad_listener("controller.listener.names",
                       "expected the name of one of the listeners, got '" + config.controller_listener_names + "'");
+}
+
+std::string controller_listener_name(const BrokerConfig& config) {
+  const std::vector<std::string_view> names = list_items(config.controller_listener_names);
+  return names.empty() ? "CONTROLLER" : in_capitals(names.front());
+}
+
+Result<protocol::SecurityProtocol> security_protocol_of(const BrokerConfig& config, const std::string& listener) {
+  std::optional<protocol::SecurityProtocol> security = protocol::security_protocol_named(listener);
+  const std::string map = in_capitals(config.listener_security_protocol_map);
+  for (const std::string_view item : list_items(map)) {
+    const std::vector<std::string_view> pair = list_items(item, ":");
+    const auto named = pair.size() == 2 ? protocol::security_protocol_named(pair[1]) : std::nullopt;
+    if (!named) {
+      return bad_listener(
+          "listener.security.protocol.map",
+          "expected NAME:PROTOCOL with PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL, got '" + std::string(item) + "'");
+    }
+    if (pair[0] == listener) security = named;
+  }
+  if (security) return *security;
+  // An operator who has set up TLS or SASL must not get an open listener because the map lacks a name.
+  if (config.security.empty() || listener == controller_listener_name(config)) return protocol::SecurityProtocol::plaintext;
+  return bad_listener("listener.security.protocol.map", "it does not say which protocol " + listener + " has");
 }
 
 bool is_its_own_quorum(const BrokerConfig& config) {

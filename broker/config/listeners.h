@@ -9,6 +9,7 @@
 #include "base/endpoint.h"
 #include "base/result.h"
 #include "broker/config/broker_config.h"
+#include "broker/protocol/security_protocol.h"
 
 namespace faultline {
 
@@ -16,6 +17,7 @@ struct ListenerConfig {
   std::string name;  // in capitals
   Endpoint bound;
   Endpoint advertised;
+  protocol::SecurityProtocol security = protocol::SecurityProtocol::plaintext;
 
   bool operator==(const ListenerConfig&) const = default;
 };
@@ -25,6 +27,12 @@ Result<std::vector<ListenerConfig>> client_listeners(const BrokerConfig& config)
 
 /// The listener that controller.listener.names names. Errors: invalid_argument.
 Result<ListenerConfig> named_controller_listener(const BrokerConfig& config);
+
+/// The name of the controllers' listener, which a node without that role knows too: CONTROLLER, unless the settings give another.
+std::string controller_listener_name(const BrokerConfig& config);
+
+/// What listener.security.protocol.map says of the listener with this name, in capitals. Errors: invalid_argument.
+Result<protocol::SecurityProtocol> security_protocol_of(const BrokerConfig& config, const std::string& listener);
 
 /// Whether the settings describe a single node in Kafka's way: it has both roles, and the quorum's only address is its own.
 bool is_its_own_quorum(const BrokerConfig& config);

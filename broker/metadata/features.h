@@ -9,16 +9,17 @@
 namespace faultline::metadata {
 
 /// What logs may hold. Level 1: the batches of plain and idempotent producers, without gaps. Level 2: also transactions, the
-/// records of coordinators, and the gaps that compaction leaves.
+/// records of coordinators, and the gaps that compaction leaves. Level 3: the metadata may have users, ACLs and quotas.
 inline constexpr std::string_view metadata_version = "metadata.version";
 inline constexpr std::int16_t metadata_version_of_coordinators = 2;
+inline constexpr std::int16_t metadata_version_of_security = 3;
 /// Level 1: groups of KIP-848.
 inline constexpr std::string_view group_version = "group.version";
 /// Level 2: clients raise the producer's epoch with each transaction, and partitions enter it by themselves (KIP-890).
 inline constexpr std::string_view transaction_version = "transaction.version";
 
 /// The features and levels of this program, if it keeps to that level of metadata.version.
-std::vector<FeatureRange> supported_features(std::int32_t metadata_version_max = metadata_version_of_coordinators);
+std::vector<FeatureRange> supported_features(std::int32_t metadata_version_max = metadata_version_of_security);
 
 class ClusterImage;
 /// The level that the cluster uses; 0 if the feature is off.

@@ -30,6 +30,7 @@ enum class ApiKey : std::int16_t {
   sync_group = 14,
   describe_groups = 15,
   list_groups = 16,
+  sasl_handshake = 17,
   api_versions = 18,
   create_topics = 19,
   delete_topics = 20,
@@ -45,6 +46,7 @@ enum class ApiKey : std::int16_t {
   alter_configs = 33,
   alter_replica_log_dirs = 34,
   describe_log_dirs = 35,
+  sasl_authenticate = 36,
   create_partitions = 37,
   delete_groups = 42,
   elect_leaders = 43,
@@ -52,6 +54,8 @@ enum class ApiKey : std::int16_t {
   alter_partition_reassignments = 45,
   list_partition_reassignments = 46,
   offset_delete = 47,
+  describe_user_scram_credentials = 50,
+  alter_user_scram_credentials = 51,
   describe_quorum = 55,
   alter_partition = 56,
   update_features = 57,
@@ -89,7 +93,7 @@ struct ApiInfo {
 };
 
 /// In order of key. Produce is advertised from 0, because librdkafka drops gzip, snappy and lz4 when it is not.
-inline constexpr std::array<ApiInfo, 52> apis{{
+inline constexpr std::array<ApiInfo, 56> apis{{
     {ApiKey::produce, "Produce", 3, 13, 9, 0},
     {ApiKey::fetch, "Fetch", 4, 18, 12, 4},
     {ApiKey::list_offsets, "ListOffsets", 1, 11, 6, 1},
@@ -103,6 +107,7 @@ inline constexpr std::array<ApiInfo, 52> apis{{
     {ApiKey::sync_group, "SyncGroup", 0, 5, 4, 0},
     {ApiKey::describe_groups, "DescribeGroups", 0, 6, 5, 0},
     {ApiKey::list_groups, "ListGroups", 0, 5, 3, 0},
+    {ApiKey::sasl_handshake, "SaslHandshake", 0, 1, never, 0},
     {ApiKey::api_versions, "ApiVersions", 0, 4, 3, 0},
     {ApiKey::create_topics, "CreateTopics", 2, 7, 5, 2},
     {ApiKey::delete_topics, "DeleteTopics", 1, 6, 4, 1},
@@ -118,6 +123,7 @@ inline constexpr std::array<ApiInfo, 52> apis{{
     {ApiKey::alter_configs, "AlterConfigs", 0, 2, 2, 0},
     {ApiKey::alter_replica_log_dirs, "AlterReplicaLogDirs", 1, 2, 2, 1},
     {ApiKey::describe_log_dirs, "DescribeLogDirs", 1, 4, 2, 1},
+    {ApiKey::sasl_authenticate, "SaslAuthenticate", 0, 2, 2, 0},
     {ApiKey::create_partitions, "CreatePartitions", 0, 3, 2, 0},
     {ApiKey::delete_groups, "DeleteGroups", 0, 2, 2, 0},
     {ApiKey::elect_leaders, "ElectLeaders", 0, 2, 2, 0},
@@ -125,6 +131,8 @@ inline constexpr std::array<ApiInfo, 52> apis{{
     {ApiKey::alter_partition_reassignments, "AlterPartitionReassignments", 0, 1, 0, 0},
     {ApiKey::list_partition_reassignments, "ListPartitionReassignments", 0, 0, 0, 0},
     {ApiKey::offset_delete, "OffsetDelete", 0, 0, never, 0},
+    {ApiKey::describe_user_scram_credentials, "DescribeUserScramCredentials", 0, 0, 0, 0},
+    {ApiKey::alter_user_scram_credentials, "AlterUserScramCredentials", 0, 0, 0, 0},
     {ApiKey::describe_quorum, "DescribeQuorum", 0, 2, 0, 0},
     {ApiKey::alter_partition, "AlterPartition", 2, 3, 0, 2},
     {ApiKey::update_features, "UpdateFeatures", 0, 2, 0, 0},

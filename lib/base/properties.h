@@ -1,5 +1,5 @@
 // Java's properties files, as far as Kafka's configuration uses them: "key=value" lines, blanks around both ignored, comments
-// from '#' or '!' to the end of the line.
+// from '#' or '!' to the end of the line. A backslash at the end of a line continues it; in a value it escapes the next letter.
 #pragma once
 
 #include <functional>

@@ -3,6 +3,7 @@
 
 #include <charconv>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -13,6 +14,10 @@ std::string_view without_blanks(std::string_view text);
 
 /// The items between `separators`, without blanks around them. An empty text has none.
 std::vector<std::string_view> list_items(std::string_view list, std::string_view separators = ",");
+
+/// With ASCII letters in upper or in lower case.
+std::string in_capitals(std::string_view text);
+std::string in_lower_case(std::string_view text);
 
 /// The number that all of `text` spells, if the type can hold it.
 template <class Integer>

@@ -45,6 +45,18 @@ class Describer {
       description.synonyms.push_back({value.key, value.text, static_cast<std::int8_t>(value.source)});
   }
 
+  /// For a setting of TLS or SASL that the broker was started with.
+  void add_security(const std::string& name, const std::string& value) {
+    if (!is_wanted(name)) return;
+    const ConfigKey<SecuritySettings>& key = *find_security_key(name);
+    add(key, name, {{name, value, ConfigSource::started_with}}, /*read_only=*/true);
+    if (!is_secret(key)) return;
+    Description& description = descriptions_.back();
+    description.is_sensitive = true;
+    description.value.reset();
+    for (auto& synonym : description.synonyms) synonym.value.reset();
+  }
+
   /// For a setting of brokers that is kept without being known.
   void add_unknown(const std::string& name, const std::string& value, ConfigSource source) {
     if (!is_wanted(name)) return;
@@ -127,6 +139,12 @@ Outcome<> describe_broker(Broker& broker, const std::string& name, Describer& de
     } else if (const auto value = sources.of_all_brokers(key)) {
       describer.add(key, key.name, {*value}, /*read_only=*/false);
     }
+  }
+  for (const auto& [key, value] : broker.config().security) {
+    const auto is_set_for = [&](const std::string& id) {
+      return broker.image().config(metadata::ConfigScope::broker, id).contains(key);
+    };
+    if (!all_brokers && !is_set_for(name) && !is_set_for("")) describer.add_security(key, value);
   }
   describe_unknown(broker.image(), name, describer);
   return {};

@@ -1,0 +1,69 @@
+// The settings of TLS and SASL, under Kafka's names. Each listener has its own: `listener.name.NAME.KEY` overrides KEY for the
+// listener of that name (KIP-103), and `listener.name.NAME.MECHANISM.KEY` for one SASL mechanism of it. Names are in lower case.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "broker/config/config_table.h"
+
+namespace faultline {
+
+struct SecuritySettings {
+  std::string ssl_keystore_type = "JKS";
+  std::string ssl_keystore_location;
+  std::string ssl_keystore_password;
+  std::string ssl_key_password;
+  std::string ssl_keystore_key;
+  std::string ssl_keystore_certificate_chain;
+  std::string ssl_truststore_type = "JKS";
+  std::string ssl_truststore_location;
+  std::string ssl_truststore_password;
+  std::string ssl_truststore_certificates;
+  std::string ssl_enabled_protocols = "TLSv1.2,TLSv1.3";
+  std::string ssl_cipher_suites;
+  std::string ssl_client_auth = "none";
+  std::string ssl_principal_mapping_rules = "DEFAULT";
+  std::string ssl_endpoint_identification_algorithm = "https";
+  bool ssl_allow_dn_changes = false;
+  bool ssl_allow_san_changes = false;
+
+  std::string sasl_enabled_mechanisms;
+  std::string sasl_jaas_config;
+  std::int32_t sasl_server_max_receive_size = 524'288;
+  std::int64_t connections_max_reauth_ms = 0;
+  std::int32_t connection_failed_authentication_delay_ms = 100;
+  std::string sasl_oauthbearer_jwks_endpoint_url;
+  std::int64_t sasl_oauthbearer_jwks_endpoint_refresh_ms = 3'600'000;
+  std::string sasl_oauthbearer_expected_issuer;
+  std::string sasl_oauthbearer_expected_audience;
+  bool sasl_oauthbearer_allow_unverified_issuer = false;
+  bool sasl_oauthbearer_allow_unverified_audience = false;
+  std::string sasl_oauthbearer_sub_claim_name = "sub";
+  std::int32_t sasl_oauthbearer_clock_skew_seconds = 30;
+};
+
+const ConfigTable<SecuritySettings>& security_settings_table();
+
+/// What was set, by the whole key as it was written: with a listener's name in front or without.
+using SecurityEntries = std::map<std::string, std::string, std::less<>>;
+
+/// `key` without "listener.name.NAME." and without the name of a mechanism after that.
+std::string_view without_listener_prefix(std::string_view key);
+
+/// The row of a key with or without such a prefix; nullptr if it is no setting of TLS or SASL.
+const ConfigKey<SecuritySettings>* find_security_key(std::string_view key);
+
+/// Requires: find_security_key(key). Errors: invalid_argument.
+Result<> set_security_entry(SecurityEntries& entries, std::string_view key, std::string_view value);
+
+/// The settings of a listener, or of one SASL mechanism on it. The names may be in any case.
+SecuritySettings security_settings_of(const SecurityEntries& entries, std::string_view listener, std::string_view mechanism = {});
+
+/// Whether the value is a password or a private key, which no client is shown.
+bool is_secret(const ConfigKey<SecuritySettings>& key);
+
+}  // namespace faultline

@@ -1,0 +1,42 @@
+// SaslHandshake: chooses the mechanism of a login (KIP-43). After version 0 the tokens follow as bare frames, after version 1 in
+// SaslAuthenticate (KIP-152).
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "broker/protocol/api.h"
+#include "broker/protocol/error_code.h"
+#include "codec/codec.h"
+#include "codec/schema.h"
+
+namespace faultline::protocol {
+
+struct SaslHandshakeRequest {
+  static constexpr ApiKey api_key = ApiKey::sasl_handshake;
+
+  std::string mechanism;
+
+  bool operator==(const SaslHandshakeRequest&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    return field_list(field("mechanism", &Self::mechanism));
+  }
+};
+
+struct SaslHandshakeResponse {
+  static constexpr ApiKey api_key = ApiKey::sasl_handshake;
+
+  ErrorCode error_code = ErrorCode::none;
+  std::vector<std::string> mechanisms;  // those that the listener has
+
+  bool operator==(const SaslHandshakeResponse&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    return field_list(field("error_code", &Self::error_code), field("mechanisms", &Self::mechanisms));
+  }
+};
+
+}  // namespace faultline::protocol
