@@ -46,6 +46,8 @@ foreach(folder
     lib/quorum/node
     broker/catalog
     broker/protocol
+    broker/security/sasl
+    broker/security/web
     broker/replica/replication
     broker/metadata
     broker/controller

@@ -170,7 +170,8 @@ ClientResult<std::int32_t> Cluster::any_broker(Time deadline, std::optional<std:
     if (opened) return id;
     last = std::move(opened).error();
     // Brokers that were not tried for lack of time have not failed, and need no pause before the next attempt.
-    if (last.is_cancelled() || clock_.now() >= deadline) break;
+    // A broker that refuses the login speaks for all.
+    if (last.is_cancelled() || (!last.is_transport() && !last.retriable()) || clock_.now() >= deadline) break;
   }
   return last;
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -13,11 +14,14 @@
 
 namespace faultline::client {
 
+struct ClientSecurity;
+
 struct ConnectionConfig {
   std::string client_id = "faultline";         // client.id
   Duration request_timeout{30s};               // request.timeout.ms
   Duration setup_timeout{10s};                 // socket.connection.setup.timeout.ms
   std::size_t response_bytes_max = 128 << 20;  // a response that claims more is garbage: brokers stop at 55 MiB and one batch
+  std::shared_ptr<const ClientSecurity> security = {};  // nullptr: plain text, and no login
 };
 
 struct ClusterConfig {

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "broker/client/connection_core.h"
+#include "broker/client/security.h"
 #include "broker/client/software.h"
 #include "broker/protocol/api_versions.h"
 
@@ -41,6 +42,7 @@ ClientResult<std::unique_ptr<Connection>> Connection::open(const Env& env, TaskG
   group.spawn("client.writer", [core] { core->write_loop(); });
   group.spawn("client.reader", [core] { core->read_loop(); });
   TRY(connection->agree_on_versions(give_up));
+  if (config.security != nullptr && uses_sasl(config.security->protocol)) TRY(connection->log_in(give_up));
   env.trace.emit(connected_point, {{"broker", to_string(broker)}});
   return connection;
 }
@@ -101,6 +103,9 @@ ClientResult<Version> Connection::version_of(ApiKey key, Version version_max) co
 
 ClientResult<Slice> Connection::exchange(const Sent& sent, std::vector<Slice> frame, const CallOptions& options) {
   Core& core = *core_;
+  const bool is_of_login = sent.key == ApiKey::sasl_handshake || sent.key == ApiKey::sasl_authenticate;
+  const bool is_renewal_due = core.renewal_due != no_deadline && core.clock.now() >= core.renewal_due;
+  if (!is_of_login && (is_renewal_due || core.calls_before_renewal > 0)) TRY(renew_login(options.deadline));
   const Time now = core.clock.now();
   // The expiry of an earlier request is only noticed at the next call, if its fiber had a shorter deadline and is gone.
   if (!core.in_flight.empty() && core.in_flight.front().expires <= now)

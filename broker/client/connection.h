@@ -6,8 +6,7 @@
 //
 //   deadline         of a call: the call fails, the connection stays, and a late response is dropped
 //   request_timeout  no response for so long: the connection is closed, as Kafka's own client does. A missing response also
-// delays
-//                    all later ones, and a half-open connection can only be found in this way
+//                    delays all later ones, and a half-open connection can only be found in this way
 //   broken           every call in flight fails; the error is definite for those of which no byte was written
 #pragma once
 
@@ -39,9 +38,10 @@ using OpenStream = std::function<Result<std::unique_ptr<Stream>>(const Endpoint&
 
 class Connection {
  public:
-  /// Connects and agrees on versions. `group` must be cancelled before `env` goes away.
+  /// Connects, agrees on versions and logs in. `group` must be cancelled before `env` goes away.
   ///
-  /// Suspends. Errors: as Network::connect; unsupported (the broker's ApiVersions makes no sense); timed_out; cancelled.
+  /// Suspends. Errors: as Network::connect; unsupported (the broker's ApiVersions makes no sense); timed_out; cancelled;
+  /// SASL_AUTHENTICATION_FAILED, UNSUPPORTED_SASL_MECHANISM, ILLEGAL_SASL_STATE.
   static ClientResult<std::unique_ptr<Connection>> open(const Env& env, TaskGroup& group, const Endpoint& broker,
                                                         const ConnectionConfig& config, Time deadline,
                                                         const OpenStream& open_stream = {});
@@ -96,6 +96,8 @@ class Connection {
   explicit Connection(std::shared_ptr<Core> core);
 
   ClientResult<> agree_on_versions(Time deadline);
+  ClientResult<> log_in(Time deadline);
+  ClientResult<> renew_login(Time deadline);
   ClientResult<protocol::Version> try_version(protocol::Version version, Time deadline);
   ClientResult<Slice> exchange(const Sent& sent, std::vector<Slice> frame, const CallOptions& options);
   ClientError not_understood(protocol::ApiKey key, const Error& error);

@@ -34,8 +34,8 @@ struct Connection::Core {
     Time expires;
   };
 
-  Core(const Env& env, std::unique_ptr<Stream> connected, const ConnectionConfig& connection_config)
-      : clock(env.clock), trace(env.trace), config(connection_config), stream(std::move(connected)) {}
+  Core(const Env& own_env, std::unique_ptr<Stream> connected, const ConnectionConfig& connection_config)
+      : env(own_env), clock(env.clock), trace(env.trace), config(connection_config), stream(std::move(connected)) {}
 
   /// Ends the connection: every call fails, both fibers end. The first reason counts.
   void fail(const Error& error);
@@ -47,6 +47,7 @@ struct Connection::Core {
   void read_loop();
 
   // Constant after construction.
+  const Env env;
   Clock& clock;
   Trace& trace;
   const ConnectionConfig config;
@@ -60,6 +61,9 @@ struct Connection::Core {
   std::vector<Call*> unanswered;  // being written, and done with that
   Condition queued_changed;
   std::int32_t last_correlation_id = 0;
+  Time renewal_due = no_deadline;  // of the login
+  Mutex renewing;
+  std::int32_t calls_before_renewal = 0;  // that wait for it, or make it
 };
 
 }  // namespace faultline::client

@@ -1,1 +1,1 @@
-faultline_component(controller broker/controller DEPS base protocol replication metadata LIBS fmt::fmt)
+faultline_component(controller broker/controller DEPS sasl base protocol replication metadata LIBS fmt::fmt)

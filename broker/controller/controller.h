@@ -30,6 +30,7 @@
 #include "broker/controller/footprint.h"
 #include "broker/controller/requests.h"
 #include "broker/controller/sessions.h"
+#include "broker/controller/users.h"
 #include "broker/metadata/features.h"
 #include "broker/metadata/image.h"
 #include "broker/protocol/outcome.h"
@@ -51,6 +52,8 @@ struct ControllerConfig {
   MetadataLimits limits;
   /// The features of this program. A new cluster begins with all of them at their highest levels.
   std::vector<metadata::FeatureRange> features = metadata::supported_features();
+  /// The users with whom a new cluster begins (KIP-900).
+  std::vector<metadata::ScramRecord> first_users;
   /// Whether these values are legal together: they are all that would be set for the resource. Errors: INVALID_CONFIG.
   std::function<Outcome<>(metadata::ConfigScope, const metadata::ConfigValues&)> check_config;
   /// Whether there is such a setting: for one that is reset to its default, whose name may be misspelt. Errors: INVALID_CONFIG.
@@ -126,6 +129,13 @@ class Controller {
   /// Moves the partition to `replicas`; nothing: takes back a move under way.
   /// Errors: UNKNOWN_TOPIC_OR_PARTITION, INVALID_REPLICA_ASSIGNMENT, NO_REASSIGNMENT_IN_PROGRESS.
   Outcome<> reassign(const TopicIdPartition& partition, const std::optional<std::vector<BrokerId>>& replicas);
+
+  // --- users (users.cc) ---
+
+  /// All changes of one user's credentials, or none.
+  /// Errors: UNSUPPORTED_VERSION (an older broker is registered), UNACCEPTABLE_CREDENTIAL, UNSUPPORTED_SASL_MECHANISM,
+  ///         DUPLICATE_RESOURCE (two changes of one credential), RESOURCE_NOT_FOUND (of a deletion), POLICY_VIOLATION.
+  Outcome<> alter_user(const std::vector<CredentialChange>& changes);
 
   // --- the rest (configs.cc, features.cc) ---
 

@@ -31,6 +31,8 @@ void Controller::begin_features() {
   for (const FeatureRange& feature : config_.features) {
     if (feature.max > 0) decide(metadata::FeatureRecord{feature.name, feature.max});
   }
+  if (level_of(image_, metadata::metadata_version) < metadata::metadata_version_of_security) return;
+  for (const metadata::ScramRecord& user : config_.first_users) decide(user);
 }
 
 // A cluster of an older program gets the features of this one as soon as its last registered broker knows them.

@@ -27,6 +27,10 @@ std::int64_t setting_weight(std::string_view resource, std::string_view key, std
   return text_record_bytes(resource, key) + weight_of_value_byte * std::ssize(value);
 }
 
+std::int64_t credential_bytes(const metadata::ScramRecord& record) {
+  return text_record_bytes(record.user) + std::ssize(record.salt) + std::ssize(record.stored_key) + std::ssize(record.server_key);
+}
+
 }  // namespace
 
 std::int64_t record_bytes_max(const metadata::Record& record) {
@@ -34,6 +38,7 @@ std::int64_t record_bytes_max(const metadata::Record& record) {
   if (const auto* topic = std::get_if<metadata::TopicRecord>(&record)) return text_record_bytes(topic->name);
   if (const auto* setting = std::get_if<metadata::ConfigRecord>(&record))
     return text_record_bytes(setting->name, setting->key, setting->value.value_or(""));
+  if (const auto* credential = std::get_if<metadata::ScramRecord>(&record)) return credential_bytes(*credential);
   return fixed_record_bytes;
 }
 
@@ -48,6 +53,7 @@ Footprint Footprint::of(const metadata::ClusterImage& image) {
   }
   add_broker("");
   for (const auto& [id, broker] : image.brokers()) add_broker(std::to_string(id));
+  for (const auto& [name, credential] : image.scram_credentials()) all.weight_ += credential_bytes(credential);
   return all;
 }
 
@@ -83,6 +89,10 @@ void Footprint::follow(const metadata::ClusterImage& image, const metadata::Reco
     if (const auto old = values.find(setting->key); old != values.end())
       weight_ -= setting_weight(setting->name, old->first, old->second);
     if (setting->value) weight_ += setting_weight(setting->name, setting->key, *setting->value);
+  } else if (const auto* credential = std::get_if<metadata::ScramRecord>(&record)) {
+    const auto old = image.scram_credentials().find({credential->user, credential->mechanism});
+    if (old != image.scram_credentials().end()) weight_ -= credential_bytes(old->second);
+    if (credential->iterations > 0) weight_ += credential_bytes(*credential);
   }
 }
 

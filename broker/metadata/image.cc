@@ -115,6 +115,15 @@ Result<> ClusterImage::take(const FeatureRecord& record) {
   return {};
 }
 
+Result<> ClusterImage::take(const ScramRecord& record) {
+  if (record.iterations > 0) {
+    scram_credentials_.insert_or_assign({record.user, record.mechanism}, record);
+  } else if (scram_credentials_.erase({record.user, record.mechanism}) == 0) {
+    return misfit(record, "there is no such credential");
+  }
+  return {};
+}
+
 const BrokerRecord* ClusterImage::broker(BrokerId id) const {
   const auto found = brokers_.find(id);
   return found == brokers_.end() ? nullptr : &found->second;
@@ -164,6 +173,7 @@ std::vector<Record> ClusterImage::snapshot() const {
   }
   records.emplace_back(producer_ids_);
   for (const auto& [name, level] : features_) records.emplace_back(FeatureRecord{name, level});
+  for (const auto& [name, credential] : scram_credentials_) records.emplace_back(credential);
   return records;
 }
 

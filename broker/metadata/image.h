@@ -69,6 +69,10 @@ class ClusterImage {
 
   const FeatureLevels& features() const { return features_; }
 
+  /// By user and mechanism.
+  using ScramCredentials = std::map<std::pair<std::string, std::int8_t>, ScramRecord>;
+  const ScramCredentials& scram_credentials() const { return scram_credentials_; }
+
   /// The records that make an empty image equal to this one.
   std::vector<Record> snapshot() const;
   /// Errors: corrupt.
@@ -91,6 +95,7 @@ class ClusterImage {
   Result<> take(const ConfigRecord& record);
   Result<> take(const ProducerIdsRecord& record);
   Result<> take(const FeatureRecord& record);
+  Result<> take(const ScramRecord& record);
 
   std::int64_t applied_ = 0;
   std::map<BrokerId, BrokerRecord> brokers_;
@@ -102,6 +107,7 @@ class ClusterImage {
   std::map<ConfigName, ConfigValues> configs_;
   ProducerIdsRecord producer_ids_;
   FeatureLevels features_;
+  ScramCredentials scram_credentials_;
 };
 
 }  // namespace faultline::metadata

@@ -15,7 +15,7 @@ constexpr std::uint8_t format_version = 0;
 constexpr codec::Format format{0, true};
 
 constexpr std::array<std::string_view, std::variant_size_v<Record>> type_names{
-    "Snapshot", "Broker", "RemoveBroker", "Topic", "RemoveTopic", "Partition", "Config", "ProducerIds", "Feature"};
+    "Snapshot", "Broker", "RemoveBroker", "Topic", "RemoveTopic", "Partition", "Config", "ProducerIds", "Feature", "Scram"};
 
 template <std::size_t Type = 0>
 bool read_record(codec::Reader& reader, std::size_t type, Record& record) {
@@ -63,6 +63,7 @@ Result<std::vector<Record>> decode(const Slice& bytes) {
 std::string to_string(const Record& record) {
   std::string text(type_names[record.index()]);
   text += ' ';
+  if (const auto* scram = std::get_if<ScramRecord>(&record)) return text + "of " + scram->user;  // its keys are secret
   std::visit([&](const auto& body) { codec::print_value(text, body, format.version); }, record);
   return text;
 }

@@ -215,9 +215,29 @@ struct FeatureRecord {
   }
 };
 
+/// What brokers know of a user's password for one mechanism of SCRAM (KIP-554).
+struct ScramRecord {
+  std::string user;
+  std::int8_t mechanism = 0;    // 1: SCRAM-SHA-256, 2: SCRAM-SHA-512
+  std::int32_t iterations = 0;  // 0: the credential is deleted
+  Blob salt = {};
+  Blob stored_key = {};
+  Blob server_key = {};
+
+  bool operator==(const ScramRecord&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    using codec::field;
+    return codec::field_list(field("user", &Self::user), field("mechanism", &Self::mechanism),
+                             field("iterations", &Self::iterations), field("salt", &Self::salt),
+                             field("stored_key", &Self::stored_key), field("server_key", &Self::server_key));
+  }
+};
+
 /// On the wire a record's type is its place in this list: new ones go to the end.
 using Record = std::variant<SnapshotRecord, BrokerRecord, RemoveBrokerRecord, TopicRecord, RemoveTopicRecord, PartitionRecord,
-                            ConfigRecord, ProducerIdsRecord, FeatureRecord>;
+                            ConfigRecord, ProducerIdsRecord, FeatureRecord, ScramRecord>;
 
 /// Records that take effect together, as one entry of the quorum's log.
 Slice encode(std::span<const Record> records);

@@ -12,6 +12,7 @@
 #include "broker/coordinator/transaction_coordinator.h"
 #include "broker/metadata/features.h"
 #include "broker/node/clean_shutdown.h"
+#include "broker/node/first_users.h"
 #include "broker/node/format.h"
 #include "broker/protocol/allocate_producer_ids.h"
 #include "broker/protocol/alter_partition.h"
@@ -193,8 +194,11 @@ Result<> Broker::join_quorum() {
                                     opened.error().detail + "; restore it, or start on an empty directory");
   }
   quorum_ = TRY(std::move(opened));
-  if (config_.has_controller_role())
-    service_ = std::make_unique<control::ControllerService>(env_, *quorum_, metadata_, controller_config());
+  if (config_.has_controller_role()) {
+    controller::ControllerConfig controller = controller_config();
+    controller.first_users = read_first_users(env_, milliseconds(config_.disk_timeout_ms));
+    service_ = std::make_unique<control::ControllerService>(env_, *quorum_, metadata_, std::move(controller));
+  }
   client::ConnectionConfig connections;
   connections.client_id = "broker-" + std::to_string(config_.node_id);
   connections.request_timeout = milliseconds(config_.broker_session_timeout_ms);

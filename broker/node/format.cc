@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "broker/config/config_table.h"
+#include "broker/node/first_users.h"
 #include "quorum/node/node.h"
 #include "quorum/wire/convert.h"
 
@@ -27,6 +28,7 @@ Result<> format_storage(Env& env, const StorageFormat& format, Duration disk_tim
   node.self = replica_key(format.node_id, format.directory_id);
   node.io_timeout = disk_timeout;
   TRY(quorum::Node::format(env, node, format.voters));
+  TRY(write_first_users(env.disk, format.first_users, deadline()));
   // This file comes last: without it the directory counts as new.
   const std::string text = "# Written once, when the directory was formatted.\nversion=1\ncluster.id=" + format.cluster_id +
                            "\nnode.id=" + std::to_string(format.node_id) + "\ndirectory.id=" + to_string(format.directory_id) +

@@ -5,10 +5,12 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/result.h"
 #include "base/time.h"
 #include "base/uuid.h"
+#include "broker/metadata/records.h"
 #include "quorum/raft/types.h"
 #include "runtime/env.h"
 
@@ -23,6 +25,7 @@ struct StorageFormat {
   std::string cluster_id;
   Uuid directory_id;
   raft::VoterSet voters;  // the first voters of a new cluster, the same on each of them; empty: an observer that joins a cluster
+  std::vector<metadata::ScramRecord> first_users = {};  // the same on each of the first voters
 };
 
 /// Durable when it returns. After a crash in between, the directory counts as never formatted. Suspends.

@@ -15,7 +15,11 @@ constexpr Duration probation_min = 50ms;
 }  // namespace
 
 Admission::Admission(Env& env, const BrokerConfig& config)
-    : env_(env), config_(config), client_pools_(client_pool_sizes(config)), node_pools_(node_pool_sizes) {}
+    : env_(env),
+      config_(config),
+      client_pools_(client_pool_sizes(config)),
+      node_pools_(node_pool_sizes),
+      login_budget_(env.clock, config.max_login_cpu_percent) {}
 
 Result<> Admission::wait_for_capacity() {
   while (std::ssize(on_probation_) >= config_.spare_descriptors) {

@@ -12,6 +12,7 @@
 
 #include "broker/config/broker_config.h"
 #include "broker/server/handlers/peer_memory.h"
+#include "broker/server/login_budget.h"
 #include "runtime/env.h"
 
 namespace faultline {
@@ -49,6 +50,9 @@ class Admission {
   /// Suspends until one more connection can be on probation. Errors: cancelled.
   Result<> wait_for_capacity();
   PeerPools& client_pools() { return client_pools_; }
+  /// For the requests of peers that have not logged in yet, so that these cannot take the memory of clients that have.
+  MemoryPool& login_pool() { return login_pool_; }
+  LoginBudget& login_budget() { return login_budget_; }
 
  private:
   // Constant after construction.
@@ -57,6 +61,8 @@ class Admission {
   // Volatile.
   PeerPools client_pools_;
   PeerPools node_pools_;
+  MemoryPool login_pool_{8 << 20};
+  LoginBudget login_budget_;
   std::int32_t clients_ = 0;
   std::map<std::string, std::int32_t> clients_by_host_;
   std::deque<Seat*> on_probation_;  // oldest first

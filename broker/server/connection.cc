@@ -32,10 +32,11 @@ const TracePoint* event_of_end(Errc code) {
 }  // namespace
 
 Connection::Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter& starter, Admission& admission,
-                       ConnectionLimits limits, std::string listener)
+                       ConnectionLimits limits, std::string listener, SaslListener* sasl)
     : env_(env),
       stream_(std::move(stream)),
       starter_(starter),
+      admission_(admission),
       limits_(limits),
       seat_(admission, *stream_),
       caller_(*stream_, admission.client_pools(), limits.request_elements_max),
@@ -44,6 +45,12 @@ Connection::Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter&
       readers_(env.tasks) {
   caller_.listener = std::move(listener);
   caller_.host = stream_->peer().host;
+  if (sasl == nullptr || seat_.on_probation()) return;
+  login_.emplace(env, *sasl, admission.login_budget(), starter, caller_);
+  caller_.memory.requests.move_to(admission.login_pool());
+  frames_.set_limits({.frame_bytes_max = sasl->settings().sasl_server_max_receive_size,
+                      .idle_timeout = std::min(limits.frame.idle_timeout, login_step_timeout),
+                      .receive_timeout = login_step_timeout});
 }
 
 void Connection::run() {
@@ -98,6 +105,7 @@ Result<std::optional<Frame>> Connection::first_frame() {
   };
   TRY(starter_.authenticator().accept(*stream_, first->bytes, next, after(env_.clock.now(), limits_.contended_timeout)));
   caller_.is_node = true;
+  login_.reset();
   caller_.elements_max = codec::max_array_elements;
   seat_.promote(caller_.memory);
   frames_.set_limits(limits_.frame);
@@ -118,15 +126,30 @@ bool Connection::taken_over(Frame& first) {
   return taken;
 }
 
+Result<FinishRequest> Connection::start(const Slice& frame) {
+  if (!login_) return starter_.start(frame, caller_);
+  const bool had_principal = login_->has_principal();
+  may_be_cancelled_ = true;
+  Result<std::optional<FinishRequest>> of_login = login_->screen(frame);
+  may_be_cancelled_ = false;
+  if (!of_login) return of_login.error();
+  if (!had_principal && login_->has_principal()) {
+    caller_.memory.requests.move_to(admission_.client_pools().requests);
+    frames_.set_limits(limits_.frame);
+  }
+  if (!*of_login) return starter_.start(frame, caller_);
+  return **std::move(of_login);
+}
+
 Result<> Connection::read_requests() {
-  for (bool is_first = true; !stopping_; is_first = false) {
+  for (bool is_first = true; !stopping_ && !(login_ && login_->has_failed()); is_first = false) {
     std::optional<Frame> frame = TRY(is_first ? first_frame() : next_frame());
     if (!frame || (is_first && caller_.is_node && taken_over(*frame))) {
       peer_ended_ = true;
       return {};
     }
     if (!caller_.is_node) maybe_yield();
-    FinishRequest finish = TRY(starter_.start(frame->bytes, caller_));
+    FinishRequest finish = TRY(start(frame->bytes));
     TRY(in_flight_.send(InFlight{std::move(finish), std::move(frame->memory)}));
   }
   return {};

@@ -11,8 +11,8 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -20,39 +20,13 @@
 #include "base/slice.h"
 #include "broker/server/admission.h"
 #include "broker/server/handlers/caller.h"
+#include "broker/server/login.h"
 #include "broker/server/request_reader.h"
-#include "quorum/auth/authenticator.h"
+#include "broker/server/request_starter.h"
 #include "runtime/channel.h"
 #include "runtime/env.h"
 
 namespace faultline {
-
-/// A finished request: the frame to send, none for acks=0; the charges are held until it is sent.
-struct Reply {
-  std::vector<Slice> frame;
-  MemoryCharge memory = {};
-  MemoryCharge records = {};
-};
-
-/// Does the second half of a request. Errors: anything; the connection is closed without a response.
-using FinishRequest = std::function<Result<Reply>()>;
-
-using quorum::NextFrame;
-
-class RequestStarter {
- public:
-  virtual ~RequestStarter() = default;
-  /// Distinguishes the nodes of the cluster from unauthenticated peers.
-  virtual quorum::Authenticator& authenticator() = 0;
-  /// Whether an unauthenticated peer counts as a node: BrokerConfig::trusts_all_peers().
-  virtual bool trusts_all_peers() const = 0;
-  /// Does the first half of a request. Waits in the second half end when the polls of `caller` do.
-  /// Errors: anything; the connection is closed after the responses before it.
-  virtual Result<FinishRequest> start(const Slice& frame, Caller& caller) = 0;
-  /// Whether a node's first frame is not of Kafka's protocol. In that case this serves the stream, and returns when it can be
-  /// closed. Suspends.
-  virtual bool take_over(Stream& /*stream*/, const Slice& /*first_frame*/, const NextFrame& /*next*/) { return false; }
-};
 
 struct ConnectionLimits {
   FrameLimits frame;
@@ -66,8 +40,9 @@ struct ConnectionLimits {
 
 class Connection {
  public:
+  /// `sasl`: nullptr if the listener has no login.
   Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter& starter, Admission& admission, ConnectionLimits limits,
-             std::string listener);
+             std::string listener, SaslListener* sasl);
 
   /// Serves until the peer goes, an error or stop_reading(). Suspends.
   void run();
@@ -84,6 +59,7 @@ class Connection {
   Result<std::optional<Frame>> next_frame();
   Result<std::optional<Frame>> first_frame();
   bool taken_over(Frame& first);
+  Result<FinishRequest> start(const Slice& frame);
   Result<> read_requests();
   Result<> send_responses();
   Result<> send(const Reply& reply);
@@ -94,10 +70,12 @@ class Connection {
   Env& env_;
   const std::unique_ptr<Stream> stream_;
   RequestStarter& starter_;
+  Admission& admission_;
   const ConnectionLimits limits_;
   // Volatile.
   Admission::Seat seat_;
   Caller caller_;
+  std::optional<Login> login_;  // of a client on a SASL listener
   RequestReader frames_;
   Channel<InFlight> in_flight_;
   bool may_be_cancelled_ = false;  // the reading fiber: it waits for a frame

@@ -1,5 +1,6 @@
 #include "broker/server/connection_server.h"
 
+#include "broker/config/listeners.h"
 #include "runtime/companions.h"
 
 namespace faultline {
@@ -27,10 +28,12 @@ ConnectionServer::ConnectionServer(Env& env, const BrokerConfig& config, Request
     : env_(env), config_(config), starter_(starter), admission_(admission), serving_(env.tasks) {}
 
 Result<Endpoint> ConnectionServer::listen(std::string name, const Endpoint& endpoint) {
+  std::unique_ptr<SaslListener> sasl;
+  if (uses_sasl(TRY(security_protocol_of(config_, name)))) sasl = TRY(SaslListener::open(env_, config_, name));
   std::unique_ptr<Listener> socket = TRY(env_.network.listen(endpoint));
   const std::string address = to_string(socket->local());
   env_.trace.emit(listening, {{"listener", name}, {"address", address}});
-  listeners_.push_back({std::move(name), std::move(socket)});
+  listeners_.push_back({std::move(name), std::move(socket), std::move(sasl)});
   return listeners_.back().socket->local();
 }
 
@@ -51,7 +54,7 @@ Result<> ConnectionServer::accept_from(const NamedListener& listener) {
   while (!stopping_) {
     Result<std::unique_ptr<Stream>> accepted = listener.socket->accept(no_deadline);
     if (accepted) {
-      serve(std::move(*accepted), listener.name);
+      serve(std::move(*accepted), listener);
     } else if (accepted.error() == Errc::cancelled || accepted.error() == Errc::closed) {
       if (!stopping_) return accepted.error();
     } else {
@@ -67,11 +70,11 @@ void ConnectionServer::stop() {
   for (const NamedListener& listener : listeners_) listener.socket->close();
 }
 
-void ConnectionServer::serve(std::unique_ptr<Stream> stream, const std::string& listener) {
+void ConnectionServer::serve(std::unique_ptr<Stream> stream, const NamedListener& listener) {
   if (!admission_.wait_for_capacity()) return;
   serving_.spawn("connection", [this, &listener, held = std::make_shared<std::unique_ptr<Stream>>(std::move(stream))] {
     if (stopping_) return;  // accepted while this stops: the connection would miss the call to stop
-    Connection connection(env_, std::move(*held), starter_, admission_, limits(), listener);
+    Connection connection(env_, std::move(*held), starter_, admission_, limits(), listener.name, listener.sasl.get());
     const std::uint64_t number = next_connection_++;
     connections_.emplace(number, &connection);
     connection.run();

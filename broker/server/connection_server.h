@@ -20,7 +20,7 @@ class ConnectionServer {
   ConnectionServer(Env& env, const BrokerConfig& config, RequestStarter& starter, Admission& admission);
 
   /// Binds one more listener, before run(). Returns: its address; for port 0 with the port that was chosen.
-  /// Errors: as Network::listen.
+  /// Errors: as Network::listen; invalid_argument (the listener's settings).
   Result<Endpoint> listen(std::string name, const Endpoint& endpoint);
   /// The address of the first listener. Requires: listen() succeeded.
   const Endpoint& local() const { return listeners_.front().socket->local(); }
@@ -35,10 +35,11 @@ class ConnectionServer {
   struct NamedListener {
     std::string name;
     std::unique_ptr<Listener> socket;
+    std::unique_ptr<SaslListener> sasl;  // nullptr: no login
   };
 
   Result<> accept_from(const NamedListener& listener);
-  void serve(std::unique_ptr<Stream> stream, const std::string& listener);
+  void serve(std::unique_ptr<Stream> stream, const NamedListener& listener);
   ConnectionLimits limits() const;
 
   // Constant after construction.

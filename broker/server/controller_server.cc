@@ -75,6 +75,8 @@ Result<FinishRequest> start_versions(ControllerCall call);
 
 constexpr std::array controller_rows{
     ServedApi<ControllerContext>{ApiKey::api_versions, start_versions},
+    ServedApi<ControllerContext>{ApiKey::sasl_handshake, start_outside_login<protocol::SaslHandshakeResponse>},
+    ServedApi<ControllerContext>{ApiKey::sasl_authenticate, start_outside_login<protocol::SaslAuthenticateResponse>},
     ServedApi<ControllerContext>{ApiKey::create_topics, start_decision<protocol::CreateTopicsRequest>},
     ServedApi<ControllerContext>{ApiKey::delete_topics, start_decision<protocol::DeleteTopicsRequest>},
     ServedApi<ControllerContext>{ApiKey::alter_configs, start_decision<protocol::AlterConfigsRequest>},
@@ -85,6 +87,8 @@ constexpr std::array controller_rows{
                                  start_decision<protocol::AlterPartitionReassignmentsRequest>},
     ServedApi<ControllerContext>{ApiKey::list_partition_reassignments,
                                  start_decision<protocol::ListPartitionReassignmentsRequest>},
+    ServedApi<ControllerContext>{ApiKey::alter_user_scram_credentials,
+                                 start_decision<protocol::AlterUserScramCredentialsRequest>},
     ServedApi<ControllerContext>{ApiKey::describe_quorum, start_decision<protocol::DescribeQuorumRequest>},
     ServedApi<ControllerContext>{ApiKey::alter_partition, start_decision<protocol::AlterPartitionRequest>},
     ServedApi<ControllerContext>{ApiKey::update_features, start_decision<protocol::UpdateFeaturesRequest>},
@@ -122,7 +126,7 @@ ControllerServer::ControllerServer(Env& env, Broker& broker, Admission& admissio
 
 Result<> ControllerServer::listen() {
   const Endpoint endpoint = TRY(broker_.config().controller_listen_endpoint());
-  TRY(connections_.listen("CONTROLLER", endpoint));
+  TRY(connections_.listen(controller_listener_name(broker_.config()), endpoint));
   return {};
 }
 

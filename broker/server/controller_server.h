@@ -17,6 +17,7 @@ class ControllerDispatcher final : public RequestStarter {
 
   quorum::Authenticator& authenticator() override { return broker_.quorum().authenticator(); }
   bool trusts_all_peers() const override { return broker_.config().trusts_all_peers(); }
+  Result<const metadata::ClusterImage*> current_metadata() override { return &broker_.image(); }
   /// Errors: unsupported (an API or version that is not served here), malformed, truncated: the connection is to be closed.
   Result<FinishRequest> start(const Slice& frame, Caller& caller) override;
   bool take_over(Stream& stream, const Slice& first_frame, const NextFrame& next) override;

@@ -2,7 +2,6 @@
 
 #include <array>
 
-#include "base/endian.h"
 #include "broker/server/dispatch_table.h"
 #include "broker/server/handlers/cluster_view.h"
 #include "broker/server/handlers/forward.h"
@@ -14,6 +13,8 @@ namespace {
 
 using protocol::ApiKey;
 using BrokerCall = Call<HandlerContext>;
+
+constexpr Duration metadata_timeout = 1s;  // then the client does better to ask another broker
 
 template <class Request>
 Result<FinishRequest> defer_handled(BrokerCall call) {
@@ -99,6 +100,7 @@ constexpr std::array broker_rows{
     ServedApi<HandlerContext>{ApiKey::sync_group, defer_for_group<protocol::SyncGroupRequest>},
     ServedApi<HandlerContext>{ApiKey::describe_groups, defer_for_group<protocol::DescribeGroupsRequest>},
     ServedApi<HandlerContext>{ApiKey::list_groups, defer_for_group<protocol::ListGroupsRequest>},
+    ServedApi<HandlerContext>{ApiKey::sasl_handshake, start_outside_login<protocol::SaslHandshakeResponse>},
     ServedApi<HandlerContext>{ApiKey::api_versions, start_versions},
     ServedApi<HandlerContext>{ApiKey::create_topics, defer_handled<protocol::CreateTopicsRequest>},
     ServedApi<HandlerContext>{ApiKey::delete_topics, defer_handled<protocol::DeleteTopicsRequest>},
@@ -114,6 +116,7 @@ constexpr std::array broker_rows{
     ServedApi<HandlerContext>{ApiKey::alter_configs, defer_handled<protocol::AlterConfigsRequest>},
     ServedApi<HandlerContext>{ApiKey::alter_replica_log_dirs, defer_handled<protocol::AlterReplicaLogDirsRequest>},
     ServedApi<HandlerContext>{ApiKey::describe_log_dirs, defer_handled<protocol::DescribeLogDirsRequest>},
+    ServedApi<HandlerContext>{ApiKey::sasl_authenticate, start_outside_login<protocol::SaslAuthenticateResponse>},
     ServedApi<HandlerContext>{ApiKey::create_partitions, defer_forwarded<protocol::CreatePartitionsRequest>},
     ServedApi<HandlerContext>{ApiKey::delete_groups, defer_for_group<protocol::DeleteGroupsRequest>},
     ServedApi<HandlerContext>{ApiKey::elect_leaders, defer_forwarded<protocol::ElectLeadersRequest>},
@@ -122,6 +125,9 @@ constexpr std::array broker_rows{
                               defer_forwarded<protocol::AlterPartitionReassignmentsRequest>},
     ServedApi<HandlerContext>{ApiKey::list_partition_reassignments, defer_forwarded<protocol::ListPartitionReassignmentsRequest>},
     ServedApi<HandlerContext>{ApiKey::offset_delete, defer_for_group<protocol::OffsetDeleteRequest>},
+    ServedApi<HandlerContext>{ApiKey::describe_user_scram_credentials,
+                              defer_handled<protocol::DescribeUserScramCredentialsRequest>},
+    ServedApi<HandlerContext>{ApiKey::alter_user_scram_credentials, defer_forwarded<protocol::AlterUserScramCredentialsRequest>},
     ServedApi<HandlerContext>{ApiKey::describe_quorum, defer_forwarded<protocol::DescribeQuorumRequest>},
     ServedApi<HandlerContext>{ApiKey::update_features, defer_handled<protocol::UpdateFeaturesRequest>},
     ServedApi<HandlerContext>{ApiKey::describe_cluster, defer_handled<protocol::DescribeClusterRequest>},
@@ -151,10 +157,6 @@ Result<FinishRequest> start_versions(BrokerCall call) {
   });
 }
 
-bool asks_for(ApiKey key, const Slice& frame) {
-  return frame.size() >= sizeof key && load_be<std::int16_t>(frame.data()) == static_cast<std::int16_t>(key);
-}
-
 Result<> with_reason(const Result<>& waited, std::string_view reason) {
   if (!waited && waited.error() == Errc::timed_out) return Error(Errc::timed_out, std::string(reason));
   return waited;
@@ -162,25 +164,29 @@ Result<> with_reason(const Result<>& waited, std::string_view reason) {
 
 }  // namespace
 
+Result<const metadata::ClusterImage*> Dispatcher::current_metadata() {
+  if (!caught_up_) {
+    TRY(with_reason(broker_.wait_caught_up(after(env_.clock.now(), metadata_timeout)),
+                    "the broker has not caught up with the metadata yet"));
+  }
+  caught_up_ = true;
+  return &broker_.image();
+}
+
 // A broker that starts has old metadata or none, and would deny topics that exist. ApiVersions is answered all the same: some
 // clients take a broker that closes the connection instead for a very old one.
 //
 // Clients keep the list of brokers that they get, and some do not ask again after an empty one. So the first list has this broker
 // in it, as in Kafka, and no list is empty.
 Result<FinishRequest> Dispatcher::start(const Slice& frame, Caller& caller) {
-  constexpr Duration timeout = 1s;  // then the client does better to ask another broker
   const HandlerContext context{env_, broker_, forwarding_, caller};
-  if (!caught_up_ && !asks_for(ApiKey::api_versions, frame)) {
-    TRY(with_reason(broker_.wait_caught_up(after(env_.clock.now(), timeout)),
-                    "the broker has not caught up with the metadata yet"));
-    caught_up_ = true;
-  }
+  if (!caught_up_ && !asks_for(ApiKey::api_versions, frame)) TRY(current_metadata());
   if (asks_for(ApiKey::metadata, frame) || asks_for(ApiKey::describe_cluster, frame)) {
     const auto can_list = [&] {
       was_active_ = was_active_ || is_alive(broker_.image(), broker_.node_id(), caller.listener);
       return was_active_ && controller_for_clients(broker_, caller.listener) != metadata::no_broker;
     };
-    TRY(with_reason(wait_for_metadata(context, can_list, after(env_.clock.now(), timeout)), "the broker is fenced"));
+    TRY(with_reason(wait_for_metadata(context, can_list, after(env_.clock.now(), metadata_timeout)), "the broker is fenced"));
   }
   return start_call(broker_apis, context, frame);
 }

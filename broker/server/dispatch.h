@@ -12,6 +12,7 @@ class Dispatcher : public RequestStarter {
 
   quorum::Authenticator& authenticator() override { return broker_.quorum().authenticator(); }
   bool trusts_all_peers() const override { return broker_.config().trusts_all_peers(); }
+  Result<const metadata::ClusterImage*> current_metadata() override;
   /// Errors: unsupported (an API or version that is not served), malformed, truncated, timed_out (the broker has not
   /// caught up with the metadata since its start, or cannot name a broker): the connection is to be closed.
   Result<FinishRequest> start(const Slice& frame, Caller& caller) override;

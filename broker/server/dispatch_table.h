@@ -64,6 +64,16 @@ FinishRequest defer_call(Call<Context>&& call, Respond /*respond*/) {
   });
 }
 
+/// For the requests of a login. They reach a dispatcher only if there is none to be made: see login.h.
+template <class Response, class Context>
+Result<FinishRequest> start_outside_login(Call<Context> call) {
+  return defer(std::move(call), [](const Call<Context>& taken) -> Result<Reply> {
+    Response response;
+    response.error_code = protocol::ErrorCode::illegal_sasl_state;
+    return reply_to(taken.header, response);
+  });
+}
+
 /// Answers ApiVersions with the APIs that are served and the cluster's features. If the client's version is newer than this
 /// build's, the response has version 0, which every client can read, and this API's range.
 Result<FinishRequest> start_api_versions(const protocol::RequestHeader& header, const Slice& body, Caller& caller,

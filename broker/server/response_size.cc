@@ -43,6 +43,14 @@ std::size_t description_bytes(const protocol::DescribeTopicPartitionsRequest&, c
   return all_topics_bytes(image);
 }
 
+std::size_t description_bytes(const protocol::DescribeUserScramCredentialsRequest& request, const metadata::ClusterImage& image) {
+  constexpr std::size_t bytes_per_credential = 256;
+  if (request.users && !request.users->empty()) return 0;
+  std::size_t bytes = 0;
+  for (const auto& [name, credential] : image.scram_credentials()) bytes += bytes_per_credential + 3 * credential.user.size();
+  return bytes;
+}
+
 std::size_t description_bytes(const protocol::ElectLeadersRequest& request, const ClusterImage& image) {
   return request.topic_partitions ? 0 : all_topics_bytes(image);
 }

@@ -17,6 +17,7 @@ std::size_t description_bytes(const protocol::CreateTopicsRequest& request, cons
 std::size_t description_bytes(const protocol::DescribeConfigsRequest& request, const metadata::ClusterImage& image);
 std::size_t description_bytes(const protocol::DescribeLogDirsRequest& request, const metadata::ClusterImage& image);
 std::size_t description_bytes(const protocol::DescribeTopicPartitionsRequest& request, const metadata::ClusterImage& image);
+std::size_t description_bytes(const protocol::DescribeUserScramCredentialsRequest& request, const metadata::ClusterImage& image);
 std::size_t description_bytes(const protocol::ElectLeadersRequest& request, const metadata::ClusterImage& image);
 std::size_t description_bytes(const protocol::ListConfigResourcesRequest& request, const metadata::ClusterImage& image);
 std::size_t description_bytes(const protocol::ListPartitionReassignmentsRequest& request, const metadata::ClusterImage& image);

@@ -31,7 +31,7 @@ ExitCode administer(std::string_view command, const ClientOptions& options,
   ClientSession session(command, options);
   return session.run([&](Env& env) {
     client::Admin admin(env, session.cluster());
-    const client::ClientResult<ExitCode> done = body({admin, [&] { return session.deadline(env); }, env.clock});
+    const client::ClientResult<ExitCode> done = body({admin, [&] { return session.deadline(env); }, env.clock, env.secrets});
     if (done) return *done;
     const ClientError& error = done.error();
     if (error.is_transport() && error.transport == Errc::invalid_argument) return session.usage(error.transport.detail);

@@ -15,6 +15,7 @@ struct Administration {
   client::Admin& admin;
   std::function<Time()> deadline;  // of an operation that begins now
   const Clock& clock;
+  Secrets& secrets;
 };
 
 /// Runs `body` and turns its error into a message and an exit code: `usage` for what makes no sense, else `failed`.

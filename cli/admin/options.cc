@@ -9,6 +9,7 @@
 #include "cli/admin/reassign.h"
 #include "cli/admin/topic.h"
 #include "cli/admin/transaction.h"
+#include "cli/admin/user.h"
 #include "cli/client/options.h"
 
 namespace faultline::cli {
@@ -38,6 +39,24 @@ CLI::App* add_verb(CLI::App& noun, const char* name, const char* what, Options& 
 }
 
 void add_json(CLI::App& sub, bool& json) { sub.add_flag("--json", json, "JSON on stdout"); }
+
+void add_user(CLI::App& app, UserOptions& options, Command& command) {
+  using Action = UserOptions::Action;
+  CLI::App* sub = add_noun(app, "user", "List the users who log in with SCRAM, set their passwords, or delete them");
+  CLI::App* list = add_verb(*sub, "list", "Print each user's mechanisms", options, command, Action::list, &user);
+  list->add_option("NAME", options.name, "Default: all");
+  add_json(*list, options.json);
+  const auto add = [&](const char* name, const char* what, Action action) {
+    CLI::App* verb = add_verb(*sub, name, what, options, command, action, &user);
+    verb->add_option("NAME", options.name)->required();
+    verb->add_option("--mechanism", options.mechanism, "Default: both")->check(CLI::IsMember({"SCRAM-SHA-256", "SCRAM-SHA-512"}));
+    return verb;
+  };
+  CLI::App* set = add("set", "Create a user, or change the password; it is read from the terminal or from stdin", Action::set);
+  set->add_option("--password", options.password, "Instead of stdin; other users of this machine can see it");
+  set->add_option("--iterations", options.iterations, "Of the hash")->check(CLI::Range(4096, 16384))->capture_default_str();
+  add("delete", "Delete a user; connections stay until connections.max.reauth.ms has passed", Action::remove);
+}
 
 void add_topic(CLI::App& app, TopicOptions& options, Command& command) {
   using Action = TopicOptions::Action;
@@ -198,6 +217,7 @@ void add_admin_commands(CLI::App& app, CommandLine& line) {
   add_group(app, line.keep<GroupOptions>(), line.command);
   add_transaction(app, line.keep<TransactionOptions>(), line.command);
   add_config(app, line.keep<ConfigOptions>(), line.command);
+  add_user(app, line.keep<UserOptions>(), line.command);
   add_leaders(app, line.keep<LeadersOptions>(), line.command);
   add_reassign(app, line.keep<ReassignOptions>(), line.command);
   add_quorum(app, line.keep<QuorumOptions>(), line.command);

@@ -4,26 +4,49 @@
 
 #include <cstdio>
 
+#include "base/properties.h"
+#include "base/text.h"
+#include "broker/client/security.h"
+
 namespace faultline::cli {
 
-Result<> ClientSession::configure() {
+namespace {
+
+Result<client::Properties> read_client_properties(Env& env, const std::string& path) {
+  client::Properties properties;
+  if (path.empty()) return properties;
+  const Result<std::string> text = env.secrets.read_file(path);
+  if (!text) return Error(Errc::invalid_argument, "--command-config: " + to_string(text.error()));
+  TRY(parse_properties(path, *text, [&](std::string_view key, std::string_view value) {
+    properties.insert_or_assign(std::string(key), value);
+    return Result<>();
+  }));
+  return properties;
+}
+
+}  // namespace
+
+Result<> ClientSession::configure(Env& env) {
   if (options_.timeout_ms <= 0) return Error(Errc::invalid_argument, "--timeout must be greater than zero");
-  for (std::size_t at = 0; at <= options_.bootstrap.size();) {
-    const std::size_t comma = std::min(options_.bootstrap.find(',', at), options_.bootstrap.size());
-    cluster_.bootstrap.push_back(TRY(parse_endpoint(std::string_view(options_.bootstrap).substr(at, comma - at))));
-    at = comma + 1;
-  }
+  client::Properties properties = TRY(read_client_properties(env, options_.command_config));
+  if (!options_.bootstrap.empty()) properties["bootstrap.servers"] = options_.bootstrap;
+  for (const std::string_view broker : list_items(properties.try_emplace("bootstrap.servers", "localhost:9092").first->second))
+    cluster_.bootstrap.push_back(TRY(parse_endpoint(broker)));
+  if (properties.contains("client.id")) cluster_.connection.client_id = properties["client.id"];
+  cluster_.connection.security = std::make_shared<client::ClientSecurity>(TRY(client::security_of(properties)));
   return cluster_.validate();
 }
 
 ExitCode ClientSession::run(const std::function<ExitCode(Env&)>& body) {
-  if (const Result<> configured = configure(); !configured) return usage(configured.error().detail);
   Result<std::unique_ptr<RealWorld>> opened =
       RealWorld::open({.data_directory = {}, .trace_level = TraceLevel::error, .trace_file = {}});
   if (!opened) return fail(to_string(opened.error()));
   world_ = *std::move(opened);
   ExitCode code = ExitCode::internal;
-  world_->run([&](Env& env) { code = body(env); });
+  world_->run([&](Env& env) {
+    const Result<> configured = configure(env);
+    code = configured ? body(env) : usage(configured.error().detail);
+  });
   return code;
 }
 

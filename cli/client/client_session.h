@@ -14,8 +14,9 @@
 namespace faultline::cli {
 
 struct ClientOptions {
-  std::string bootstrap = "localhost:9092";  // HOST:PORT,HOST:PORT
-  std::int64_t timeout_ms = 10'000;          // for each operation
+  std::string bootstrap;             // HOST:PORT,HOST:PORT; empty: that of the properties, or localhost:9092
+  std::int64_t timeout_ms = 10'000;  // for each operation
+  std::string command_config;        // a file with Kafka's client properties
 };
 
 /// One run of a client command. Messages go to stderr as "faultline COMMAND: ...".
@@ -36,7 +37,7 @@ class ClientSession {
   ExitCode usage(std::string_view message) const;
 
  private:
-  Result<> configure();
+  Result<> configure(Env& env);
 
   const std::string command_;
   const ClientOptions options_;

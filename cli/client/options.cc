@@ -57,8 +57,13 @@ void add_consume(CLI::App& app, ConsumeOptions& options, Command& command) {
 }  // namespace
 
 void add_client_options(CLI::App& sub, ClientOptions& options) {
-  sub.add_option("-b,--bootstrap-server", options.bootstrap, "Brokers to begin with, HOST:PORT,HOST:PORT")->capture_default_str();
+  sub.add_option("-b,--bootstrap-server", options.bootstrap,
+                 "Brokers to begin with, HOST:PORT,HOST:PORT; default: bootstrap.servers of --command-config, or localhost:9092");
   sub.add_option("--timeout", options.timeout_ms, "Milliseconds for each operation")->capture_default_str();
+  sub.add_option("--command-config", options.command_config,
+                 "Client properties for TLS and SASL, as for Kafka's tools or kcat -F")
+      ->envname("FAULTLINE_COMMAND_CONFIG")
+      ->type_name("FILE");
 }
 
 void add_client_commands(CLI::App& app, CommandLine& line) {

@@ -6,6 +6,7 @@
 #include <random>
 
 #include "broker/config/broker_config.h"
+#include "broker/node/first_users.h"
 #include "cli/node/key_file.h"
 #include "runtime/asio/real_world.h"
 
@@ -34,6 +35,8 @@ Result<StorageFormat> parse(const FormatOptions& options) {
   storage.directory_id = TRY(directory_id_of(options, storage.voters));
   // A node that is no first voter learns the voters from the quorum.
   if (storage.voters.find(raft::NodeId(options.node_id)) == nullptr) storage.voters = raft::VoterSet();
+  if (options.standalone)
+    storage.voters = raft::VoterSet({{.key = replica_key(options.node_id, storage.directory_id), .endpoint = {}}});
   return storage;
 }
 
@@ -51,15 +54,17 @@ Uuid draw_uuid() {
   return Uuid::of(high, low);
 }
 
-Result<> format_directory(const std::string& path, const StorageFormat& format) {
+Result<> format_directory(const std::string& path, StorageFormat format, const std::vector<std::string>& first_users) {
   const std::unique_ptr<RealWorld> world =
       TRY(RealWorld::open({.data_directory = path, .trace_level = TraceLevel::error, .trace_file = {}}));
-  Result<> formatted;
-  world->run([&](Env& env) {
+  const auto write = [&](Env& env) -> Result<> {
+    for (const std::string& user : first_users) format.first_users.push_back(TRY(parse_first_user(user, env.secrets)));
     // A broker that runs on the directory must not have it changed under it.
-    const Result<std::unique_ptr<DirectoryLock>> lock = env.disk.lock();
-    formatted = lock ? format_storage(env, format, std::chrono::milliseconds(BrokerConfig{}.disk_timeout_ms)) : lock.error();
-  });
+    const std::unique_ptr<DirectoryLock> lock = TRY(env.disk.lock());
+    return format_storage(env, format, std::chrono::milliseconds(BrokerConfig{}.disk_timeout_ms));
+  };
+  Result<> formatted;
+  world->run([&](Env& env) { formatted = write(env); });
   return formatted;
 }
 
@@ -75,12 +80,15 @@ ExitCode format(const FormatOptions& options) {
   const bool makes_key = options.key_file.empty() && !key && key.error() == Errc::not_found;
   if (makes_key) key = draw_key();
   if (!key) return fail(key.error(), ExitCode::usage);
-  const Result<> formatted = format_directory(options.data, *storage);
-  if (!formatted) return fail(formatted.error(), ExitCode::failed);
+  const Result<> formatted = format_directory(options.data, *storage, options.first_users);
+  if (!formatted)
+    return fail(formatted.error(), formatted.error() == Errc::invalid_argument ? ExitCode::usage : ExitCode::failed);
   if (const Result<> written = write_key_file(own_key_file, *key); !written) return fail(written.error(), ExitCode::failed);
   fmt::print("{} is node {} of cluster {}: directory {}, {}\n", options.data, storage->node_id, storage->cluster_id,
              to_string(storage->directory_id), storage->voters.empty() ? "an observer" : "a voter");
-  if (makes_key) {
+  if (!options.first_users.empty() && storage->voters.empty())
+    fmt::print("--add-scram has no effect on an observer: a cluster of one needs --standalone.\n");
+  if (makes_key && !options.standalone) {
     fmt::print(
         "{} is a new cluster key: give it to every other node with `format --key FILE`.\n"
         "If another node of this cluster was formatted before, this one needs its key: `key install FILE --data {}`.\n",

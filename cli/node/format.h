@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "broker/node/format.h"
 #include "reports/exit_code.h"
@@ -13,15 +14,18 @@ struct FormatOptions {
   std::string data;
   std::int32_t node_id = 1;
   std::string cluster_id;
-  std::string directory_id;    // empty: that of the node among the voters, else drawn
-  std::string initial_voters;  // ID@HOST:PORT:DIRECTORY-ID,...; empty: an observer
-  std::string key_file;        // empty: the key that the directory has already, else a new one
+  std::string directory_id;              // empty: that of the node among the voters, else drawn
+  std::string initial_voters;            // ID@HOST:PORT:DIRECTORY-ID,...; empty: an observer
+  std::string key_file;                  // empty: the key that the directory has already, else a new one
+  bool standalone = false;               // the only voter of a cluster of one
+  std::vector<std::string> first_users;  // SCRAM-SHA-256=[name=NAME,password=PASSWORD]
 };
 
 ExitCode format(const FormatOptions& options);
 
-/// Formats the directory at `path`; it is made if it does not exist. Errors: as format_storage, and what the directory met.
-Result<> format_directory(const std::string& path, const StorageFormat& format);
+/// Formats the directory at `path`; it is made if it does not exist. `first_users`: as parse_first_user() takes them.
+/// Errors: as that and format_storage, and what the directory met.
+Result<> format_directory(const std::string& path, StorageFormat format, const std::vector<std::string>& first_users = {});
 
 /// For directories and clusters.
 Uuid draw_uuid();

@@ -45,6 +45,11 @@ void add_format(CLI::App& app, FormatOptions& options, Command& command) {
   sub->add_option("--key", options.key_file,
                   "The cluster.key of a node that was formatted before; the first node makes a new one")
       ->type_name("FILE");
+  sub->add_flag("--standalone", options.standalone, "The node is a cluster of one")->excludes("--initial-voters");
+  sub->add_option("--add-scram", options.first_users,
+                  "A user with whom the cluster begins; the same for each of the first voters")
+      ->type_name("SCRAM-SHA-256=[name=NAME,password=PASSWORD]")
+      ->allow_extra_args(false);
   sub->footer("Exit status: 0 done, 1 it is formatted already or the disk failed, 2 bad usage, 5 internal error.");
   sub->callback([&] { command = [&] { return format(options); }; });
 }

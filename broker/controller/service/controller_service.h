@@ -71,6 +71,9 @@ class ControllerService {
   protocol::AlterPartitionReassignmentsResponse handle(const protocol::AlterPartitionReassignmentsRequest& request);
   protocol::ListPartitionReassignmentsResponse handle(const protocol::ListPartitionReassignmentsRequest& request);
 
+  // Users.
+  protocol::AlterUserScramCredentialsResponse handle(const protocol::AlterUserScramCredentialsRequest& request);
+
   // The cluster.
   protocol::UpdateFeaturesResponse handle(const protocol::UpdateFeaturesRequest& request);
   protocol::DescribeQuorumResponse handle(const protocol::DescribeQuorumRequest& request);

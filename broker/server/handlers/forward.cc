@@ -1,5 +1,7 @@
 #include "broker/server/handlers/forward.h"
 
+#include <set>
+
 namespace faultline {
 namespace {
 
@@ -67,6 +69,16 @@ protocol::AlterConfigsResponse refused(const protocol::AlterConfigsRequest& requ
 
 protocol::IncrementalAlterConfigsResponse refused(const protocol::IncrementalAlterConfigsRequest& request, const ApiError& why) {
   return resources_refused(request, why);
+}
+
+protocol::AlterUserScramCredentialsResponse refused(const protocol::AlterUserScramCredentialsRequest& request,
+                                                    const ApiError& why) {
+  std::set<std::string_view> users;
+  for (const auto& deletion : request.deletions) users.insert(deletion.name);
+  for (const auto& upsertion : request.upsertions) users.insert(upsertion.name);
+  protocol::AlterUserScramCredentialsResponse response;
+  for (const std::string_view user : users) response.results.push_back({std::string(user), why.code, why.message});
+  return response;
 }
 
 protocol::CreatePartitionsResponse refused(const protocol::CreatePartitionsRequest& request, const ApiError& why) {

@@ -38,6 +38,8 @@ void while_wanted(HandlerContext context, const std::function<void()>& work);
 
 // The response to a client if the controller could not be asked, or did not answer.
 protocol::AlterConfigsResponse refused(const protocol::AlterConfigsRequest& request, const ApiError& why);
+protocol::AlterUserScramCredentialsResponse refused(const protocol::AlterUserScramCredentialsRequest& request,
+                                                    const ApiError& why);
 protocol::CreatePartitionsResponse refused(const protocol::CreatePartitionsRequest& request, const ApiError& why);
 protocol::CreateTopicsResponse refused(const protocol::CreateTopicsRequest& request, const ApiError& why);
 protocol::DeleteTopicsResponse refused(const protocol::DeleteTopicsRequest& request, const ApiError& why);

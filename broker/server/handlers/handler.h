@@ -36,6 +36,8 @@ protocol::DescribeConfigsResponse handle(HandlerContext context, const protocol:
 protocol::DescribeLogDirsResponse handle(HandlerContext context, const protocol::DescribeLogDirsRequest& request);
 protocol::ListConfigResourcesResponse handle(HandlerContext context, const protocol::ListConfigResourcesRequest& request);
 protocol::DescribeTopicPartitionsResponse handle(HandlerContext context, const protocol::DescribeTopicPartitionsRequest& request);
+protocol::DescribeUserScramCredentialsResponse handle(HandlerContext context,
+                                                      const protocol::DescribeUserScramCredentialsRequest& request);
 protocol::FindCoordinatorResponse handle(HandlerContext context, const protocol::FindCoordinatorRequest& request);
 protocol::IncrementalAlterConfigsResponse handle(HandlerContext context, const protocol::IncrementalAlterConfigsRequest& request);
 protocol::InitProducerIdResponse handle(HandlerContext context, const protocol::InitProducerIdRequest& request,

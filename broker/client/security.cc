@@ -1,0 +1,61 @@
+#include "broker/client/security.h"
+
+#include <initializer_list>
+
+#include "base/text.h"
+#include "broker/security/sasl/jaas.h"
+
+namespace faultline::client {
+namespace {
+
+/// The value under the first of `names` that is set; empty if none is.
+std::string first_of(const Properties& properties, std::initializer_list<std::string_view> names) {
+  for (const std::string_view name : names) {
+    if (const auto found = properties.find(name); found != properties.end()) return found->second;
+  }
+  return {};
+}
+
+Result<> read_login(Properties properties, ClientSecurity& security) {
+  const std::string name = in_capitals(first_of(properties, {"sasl.mechanism", "sasl.mechanisms"}));
+  const std::optional<sasl::Mechanism> mechanism = sasl::mechanism_named(name);
+  if (!mechanism) {
+    return Error(Errc::invalid_argument,
+                 "sasl.mechanism: expected PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER, got '" + name + "'");
+  }
+  security.mechanism = *mechanism;
+  if (const std::string jaas = first_of(properties, {"sasl.jaas.config"}); !jaas.empty())
+    properties.merge(TRY(sasl::parse_jaas(jaas)));
+  if (*mechanism != sasl::Mechanism::oauthbearer) {
+    security.user = first_of(properties, {"sasl.username", "username"});
+    security.password = first_of(properties, {"sasl.password", "password"});
+    if (!security.user.empty() && !security.password.empty()) return {};
+    return Error(Errc::invalid_argument,
+                 name + " needs a username and a password in sasl.jaas.config, or sasl.username and sasl.password");
+  }
+  security.user =
+      first_of(properties, {"sasl.oauthbearer.client.credentials.client.id", "sasl.oauthbearer.client.id", "clientId"});
+  security.password = first_of(
+      properties, {"sasl.oauthbearer.client.credentials.client.secret", "sasl.oauthbearer.client.secret", "clientSecret"});
+  security.token_scope = first_of(properties, {"sasl.oauthbearer.scope", "scope"});
+  security.token_url = first_of(properties, {"sasl.oauthbearer.token.endpoint.url"});
+  if (security.token_url.empty()) return Error(Errc::invalid_argument, "OAUTHBEARER needs sasl.oauthbearer.token.endpoint.url");
+  return {};
+}
+
+}  // namespace
+
+Result<ClientSecurity> security_of(const Properties& properties) {
+  ClientSecurity security;
+  const std::string name = in_capitals(first_of(properties, {"security.protocol"}));
+  const std::optional<protocol::SecurityProtocol> named = protocol::security_protocol_named(name.empty() ? "PLAINTEXT" : name);
+  if (!named) {
+    return Error(Errc::invalid_argument,
+                 "security.protocol: expected PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL, got '" + name + "'");
+  }
+  security.protocol = *named;
+  if (uses_sasl(security.protocol)) TRY(read_login(properties, security));
+  return security;
+}
+
+}  // namespace faultline::client

@@ -1,0 +1,38 @@
+// ClientSecurity: how a client protects its connections and who it says that it is, from Kafka's client properties. Both the
+// names of the Java client and those of librdkafka are understood, so that one file serves Kafka's tools, kcat and our commands.
+#pragma once
+
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "broker/protocol/security_protocol.h"
+#include "broker/security/sasl/mechanism.h"
+
+namespace faultline::client {
+
+using Properties = std::map<std::string, std::string, std::less<>>;
+
+/// All connections of a client share one.
+struct ClientSecurity {
+  protocol::SecurityProtocol protocol = protocol::SecurityProtocol::plaintext;
+  sasl::Mechanism mechanism = sasl::Mechanism::plain;
+  std::string user;       // for OAUTHBEARER: the client id
+  std::string password;   // for OAUTHBEARER: the client secret
+  std::string token_url;  // of a file with the token, or of an authorization server (RFC 6749, section 4.4)
+  std::string token_scope;
+
+  /// The password of SCRAM as it was last salted, since that takes milliseconds.
+  struct SaltedPassword {
+    std::string salt;
+    std::int32_t iterations = 0;
+    std::string bytes;
+  };
+  mutable SaltedPassword salted;
+};
+
+/// Other properties than those of security are ignored. Errors: invalid_argument, with the property.
+Result<ClientSecurity> security_of(const Properties& properties);
+
+}  // namespace faultline::client

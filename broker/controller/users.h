@@ -1,0 +1,25 @@
+// Changes of the credentials of SCRAM's users (KIP-554), and the records that they become.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "base/bytes.h"
+#include "broker/metadata/records.h"
+#include "broker/protocol/outcome.h"
+
+namespace faultline::controller {
+
+struct CredentialChange {
+  std::string user;
+  std::int8_t mechanism = 0;  // a sasl::Mechanism, if the client is right
+  bool deletes = false;
+  std::int32_t iterations = 0;
+  Blob salt = {};
+  Blob salted_password = {};  // is enough to log in, so the record has only keys that follow from it
+};
+
+/// Errors: UNACCEPTABLE_CREDENTIAL, UNSUPPORTED_SASL_MECHANISM.
+Outcome<metadata::ScramRecord> record_of(const CredentialChange& change);
+
+}  // namespace faultline::controller

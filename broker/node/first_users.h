@@ -1,0 +1,22 @@
+// The users with whom a cluster begins (KIP-900). Creating a user takes a login, so the first ones are written into the data
+// directories when these are formatted. The cluster's first controller puts them into the metadata; after that the file is unused.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "broker/metadata/records.h"
+#include "runtime/env.h"
+
+namespace faultline {
+
+/// "SCRAM-SHA-256=[name=alice,password=secret]", as Kafka's --add-scram; `iterations`, `salt` and `saltedpassword` (both in
+/// base64) may be given too. Errors: invalid_argument.
+Result<metadata::ScramRecord> parse_first_user(std::string_view text, Secrets& secrets);
+
+/// Durable when it returns. Suspends. Errors: as the disk.
+Result<> write_first_users(Disk& disk, const std::vector<metadata::ScramRecord>& users, Time deadline);
+/// None if there is no such file. A damaged file is logged and counts as none. Suspends.
+std::vector<metadata::ScramRecord> read_first_users(Env& env, Duration disk_timeout);
+
+}  // namespace faultline

@@ -1,0 +1,23 @@
+// Reading the JSON of tokens and key sets, which comes from outside. Private to this folder.
+#pragma once
+
+#include <nlohmann/json.hpp>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace faultline::sasl {
+
+/// Returns: an empty object if `text` is not a JSON object.
+inline nlohmann::json parse_object(std::string_view text) {
+  nlohmann::json value = nlohmann::json::parse(text, nullptr, /*allow_exceptions=*/false);
+  return value.is_object() ? std::move(value) : nlohmann::json::object();
+}
+
+/// Returns: an empty text if `object` has no such member, or one that is no string.
+inline std::string text_member(const nlohmann::json& object, const std::string& name) {
+  const auto found = object.find(name);
+  return found != object.end() && found->is_string() ? found->get<std::string>() : std::string();
+}
+
+}  // namespace faultline::sasl

@@ -1,0 +1,67 @@
+// The messages of SCRAM (RFC 5802, section 5), without channel binding, as in Kafka:
+//
+//   client   n,,n=USER,r=CLIENT-NONCE
+//   broker   r=CLIENT-NONCE SERVER-NONCE,s=SALT,i=ITERATIONS
+//   client   c=biws,r=CLIENT-NONCE SERVER-NONCE,p=PROOF
+//   broker   v=SIGNATURE
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "broker/security/sasl/mechanism.h"
+#include "broker/security/sasl/scram_credential.h"
+
+namespace faultline::sasl {
+
+/// A ServerExchange. An unknown user gets a salt like any other and fails at the proof, so that clients cannot find out names.
+class ScramServer {
+ public:
+  using FindCredential = std::function<std::optional<ScramCredential>(std::string_view user)>;
+
+  /// `nonce` is new and unpredictable. `secret` makes the salts of unknown users, and is the same on all brokers and at all times.
+  ScramServer(Mechanism mechanism, FindCredential find, std::string nonce, std::string secret);
+
+  Result<Step> operator()(std::string_view token) { return challenge_.empty() ? first_step(token) : final_step(token); }
+
+ private:
+  Result<Step> first_step(std::string_view token);
+  Result<Step> final_step(std::string_view token) const;
+
+  // Constant after construction.
+  Mechanism mechanism_;
+  FindCredential find_;
+  std::string nonce_;
+  std::string secret_;
+  // Constant after the first step.
+  std::string header_;      // "n,,"
+  std::string first_bare_;  // the rest of the client's first message
+  std::string user_;
+  std::string client_nonce_;
+  std::string challenge_;
+};
+
+class ScramClient {
+ public:
+  /// Gives the salted password. The caller may remember it, as it is dear to compute.
+  using SaltPassword = std::function<std::string(std::string_view salt, std::int32_t iterations)>;
+
+  /// `nonce` is new and unpredictable.
+  ScramClient(Mechanism mechanism, std::string_view user, std::string nonce);
+
+  std::string first_message() const { return "n,," + first_bare_; }
+  /// Errors: malformed, also if the broker asks for too few iterations or too many.
+  Result<std::string> final_message(std::string_view challenge, const SaltPassword& salted);
+  /// Errors: invalid_argument: the peer does not have the user's credential, so it is not the broker.
+  Result<> check_signature(std::string_view response) const;
+
+ private:
+  Mechanism mechanism_;
+  std::string nonce_;
+  std::string first_bare_;
+  std::string signature_;  // that the broker has to send
+};
+
+}  // namespace faultline::sasl

@@ -1,0 +1,139 @@
+#include "broker/server/login.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/endian.h"
+#include "broker/protocol/sasl_authenticate.h"
+#include "broker/protocol/sasl_handshake.h"
+
+namespace faultline {
+namespace {
+
+constexpr TracePoint login_refused{"auth.login_refused", TraceLevel::warning};
+constexpr TracePoint logged_in{"auth.logged_in", TraceLevel::debug};
+
+/// From above: a few hashes, or a signature and the token's JSON.
+Duration cost_of_step(sasl::Mechanism mechanism, std::size_t token_bytes) {
+  return (mechanism == sasl::Mechanism::oauthbearer ? 500us : 20us) + 20ns * static_cast<std::int64_t>(token_bytes);
+}
+
+/// Whether a step failed through the client's credentials. Otherwise the broker could not check them, and says nothing: clients
+/// give up for good after SASL_AUTHENTICATION_FAILED, but try again after a closed connection.
+bool is_refusal(const Error& error) { return error == Errc::invalid_argument || error == Errc::malformed; }
+
+FinishRequest respond_with(std::vector<Slice> frame) {
+  return [frame = std::move(frame)]() -> Result<Reply> { return Reply{frame}; };
+}
+
+}  // namespace
+
+Result<std::optional<FinishRequest>> Login::screen(const Slice& frame) {
+  using protocol::ApiKey;
+  using Screened = std::optional<FinishRequest>;
+  if (state_ == State::bare_tokens) return Screened(TRY(take_bare_token(frame)));
+  if (state_ == State::complete && ends_ == no_deadline) return Screened();
+  if (state_ == State::complete && !asks_for(ApiKey::sasl_handshake, frame)) {
+    if (env_.clock.now() < ends_) return Screened();
+    return Error(Errc::timed_out, "the login of " + caller_.principal + " has expired");
+  }
+  protocol::Reader reader(frame, caller_.elements_max);
+  reader.be_lenient();
+  const protocol::RequestHeader header = TRY(protocol::decode_request_header(reader));
+  if (state_ == State::before_handshake && header.api_key == ApiKey::api_versions && version_requests_left_-- > 0) {
+    if (protocol::api_info(ApiKey::api_versions).has(header.api_version)) version_requests_left_ = 0;
+    return Screened();
+  }
+  if (state_ != State::tokens && header.api_key == ApiKey::sasl_handshake)
+    return Screened(
+        TRY(handshake(header, TRY(protocol::decode<protocol::SaslHandshakeRequest>(reader, header.api_version)).mechanism)));
+  if (state_ == State::tokens && header.api_key == ApiKey::sasl_authenticate)
+    return Screened(
+        TRY(take_token(header, TRY(protocol::decode<protocol::SaslAuthenticateRequest>(reader, header.api_version)).auth_bytes)));
+  const Error out_of_turn(Errc::malformed, std::string(to_string(header.api_key)) + " came before a SASL login");
+  return Screened(fail(out_of_turn, {}));
+}
+
+Result<FinishRequest> Login::handshake(const protocol::RequestHeader& header, const std::string& name) {
+  protocol::SaslHandshakeResponse response;
+  response.mechanisms = listener_.mechanism_names();
+  const auto frame = [&] { return protocol::response_frame(header.correlation_id, header.api_version, response); };
+  const std::optional<sasl::Mechanism> mechanism = sasl::mechanism_named(name);
+  if (!mechanism || !listener_.serves(*mechanism)) {
+    constexpr std::size_t name_bytes_max = 20;  // RFC 4422, section 3.1
+    response.error_code = ErrorCode::unsupported_sasl_mechanism;
+    return fail(Error(Errc::unsupported, "the listener has no mechanism '" + name.substr(0, name_bytes_max) + "'"), frame());
+  }
+  if (has_principal_ && (*mechanism != mechanism_ || header.api_version == 0)) {
+    response.error_code = ErrorCode::illegal_sasl_state;
+    return fail(Error(Errc::malformed, "a login is renewed with the same mechanism, and with version 1 of the handshake"),
+                frame());
+  }
+  mechanism_ = *mechanism;
+  exchange_ = TRY(listener_.begin(mechanism_, *TRY(starter_.current_metadata())));
+  state_ = header.api_version == 0 ? State::bare_tokens : State::tokens;
+  return respond_with(frame());
+}
+
+Result<FinishRequest> Login::take_bare_token(const Slice& frame) {
+  const Result<std::string> token = step(as_text(frame));
+  if (!token && is_refusal(token.error())) return fail(token.error(), {});
+  std::string response = std::string(protocol::frame_length_bytes, '\0') + TRY(token);
+  store_be(reinterpret_cast<std::uint8_t*>(response.data()), static_cast<std::int32_t>(token->size()));
+  return respond_with({Slice::copy_of(response)});
+}
+
+Result<FinishRequest> Login::take_token(const protocol::RequestHeader& header, const Blob& token) {
+  protocol::SaslAuthenticateResponse response;
+  const auto frame = [&] { return protocol::response_frame(header.correlation_id, header.api_version, response); };
+  const Result<std::string> next = step(as_text(token));
+  if (!next && is_refusal(next.error())) {
+    response.error_code = ErrorCode::sasl_authentication_failed;
+    response.error_message =
+        "Authentication failed: invalid credentials for SASL mechanism " + std::string(to_string(mechanism_));
+    return fail(next.error(), frame());
+  }
+  if (!next) return next.error();
+  response.auth_bytes.assign(next->begin(), next->end());
+  if (state_ == State::complete && ends_ != no_deadline)  // 0 would mean that the login has no end
+    response.session_lifetime_ms = std::max<std::int64_t>((ends_ - env_.clock.now()) / 1ms, 1);
+  return respond_with(frame());
+}
+
+/// Returns: the token for the client.
+Result<std::string> Login::step(std::string_view token) {
+  TRY(budget_.spend(caller_.host, cost_of_step(mechanism_, token.size()), after(env_.clock.now(), login_step_timeout)));
+  sasl::Step step = TRY(exchange_(token));
+  if (step.identity) TRY(complete(*step.identity));
+  return std::move(step.response);
+}
+
+Result<> Login::complete(const sasl::Identity& identity) {
+  const std::string principal = "User:" + identity.user;
+  if (has_principal_ && principal != caller_.principal)
+    return Error(Errc::invalid_argument, "the login of " + caller_.principal + " cannot be renewed as " + principal);
+  caller_.principal = principal;
+  has_principal_ = true;
+  state_ = State::complete;
+  exchange_ = nullptr;
+  const Time now = env_.clock.now();
+  const Duration lifetime = listener_.lifetime(mechanism_);
+  ends_ = std::min(lifetime > 0s ? after(now, lifetime) : no_deadline,
+                   identity.valid_for ? after(now, *identity.valid_for) : no_deadline);
+  env_.trace.emit(logged_in, {{"principal", principal}, {"host", caller_.host}, {"mechanism", to_string(mechanism_)}});
+  return {};
+}
+
+/// The delay makes guessing passwords slow, and keeps a client with a wrong one from reconnecting at full speed (KIP-306).
+FinishRequest Login::fail(const Error& why, std::vector<Slice> response) {
+  state_ = State::failed;
+  env_.trace.emit(login_refused, {{"host", caller_.host}, {"listener", caller_.listener}, {"why", why.detail}});
+  const Time due =
+      after(env_.clock.now(), std::chrono::milliseconds(listener_.settings().connection_failed_authentication_delay_ms));
+  return [due, response = std::move(response)]() -> Result<Reply> {
+    TRY(sleep_until(due));
+    return Reply{response};
+  };
+}
+
+}  // namespace faultline

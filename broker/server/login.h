@@ -1,0 +1,66 @@
+// Login: the SASL state of one connection (KIP-43, KIP-152, KIP-368). It sees each frame of a client before the dispatcher does,
+// and lets a request pass only while a login is valid.
+//
+//   before the handshake   one ApiVersions passes; SaslHandshake chooses the mechanism; anything else closes the connection
+//   tokens                 as bare frames after version 0 of the handshake, in SaslAuthenticate after version 1
+//   complete               requests pass, until the login's lifetime ends; a new handshake renews it, also after its end
+//   failed                 the client gets the error after a delay, and the connection ends
+//
+// A renewal keeps the mechanism and the user. So the principal of a connection never changes after its first request.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "broker/protocol/frame.h"
+#include "broker/server/login_budget.h"
+#include "broker/server/request_starter.h"
+#include "broker/server/sasl_listener.h"
+
+namespace faultline {
+
+/// How long a peer may take for each step of a login, and how long a step waits for the LoginBudget.
+inline constexpr Duration login_step_timeout = 10s;
+
+class Login {
+ public:
+  /// All arguments outlive this.
+  Login(Env& env, SaslListener& listener, LoginBudget& budget, RequestStarter& starter, Caller& caller)
+      : env_(env), listener_(listener), budget_(budget), starter_(starter), caller_(caller) {}
+
+  /// Returns: the rest of the work for a frame that belongs to a login; nothing for a request that may be served. Suspends.
+  /// Errors: anything; the connection is to be closed.
+  Result<std::optional<FinishRequest>> screen(const Slice& frame);
+
+  /// Whether there has been a login, which has set the caller's principal.
+  bool has_principal() const { return has_principal_; }
+  /// Whether no further frame is to be read.
+  bool has_failed() const { return state_ == State::failed; }
+
+ private:
+  enum class State : std::uint8_t { before_handshake, bare_tokens, tokens, complete, failed };
+
+  Result<FinishRequest> handshake(const protocol::RequestHeader& header, const std::string& name);
+  Result<FinishRequest> take_bare_token(const Slice& frame);
+  Result<FinishRequest> take_token(const protocol::RequestHeader& header, const Blob& token);
+  Result<std::string> step(std::string_view token);
+  Result<> complete(const sasl::Identity& identity);
+  FinishRequest fail(const Error& why, std::vector<Slice> response);
+
+  // Constant after construction.
+  Env& env_;
+  SaslListener& listener_;
+  LoginBudget& budget_;
+  RequestStarter& starter_;
+  Caller& caller_;
+  // Volatile.
+  State state_ = State::before_handshake;
+  std::int32_t version_requests_left_ = 3;  // a client may try versions of ApiVersions that the broker does not know
+  sasl::Mechanism mechanism_ = sasl::Mechanism::plain;
+  sasl::ServerExchange exchange_;
+  bool has_principal_ = false;
+  Time ends_ = no_deadline;
+};
+
+}  // namespace faultline

@@ -1,0 +1,39 @@
+// LoginBudget: how much of the broker's thread goes into TLS handshakes and logins. Any peer can ask for these, and each costs as
+// much as a thousand small requests. So each step is charged before it is made, by an estimate, and waits if the share is used up.
+//
+// Hosts take turns: a host that floods the broker delays the logins of another host by one step of its own.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "base/result.h"
+#include "runtime/clock.h"
+#include "runtime/sync.h"
+
+namespace faultline {
+
+class LoginBudget {
+ public:
+  /// `percent`: max.login.cpu.percent.
+  LoginBudget(const Clock& clock, std::int32_t percent) : clock_(clock), percent_(percent) {}
+
+  /// Suspends until a step of this cost may be made for a peer on `host`. Errors: timed_out, cancelled.
+  Result<> spend(const std::string& host, Duration cost, Time deadline);
+
+ private:
+  struct Host {
+    Mutex turn;
+    std::int32_t waiting = 0;
+  };
+
+  // Constant after construction.
+  const Clock& clock_;
+  const std::int32_t percent_;
+  // Volatile.
+  Time paid_until_ = Time::min();      // when the share will have covered all steps so far
+  std::map<std::string, Host> hosts_;  // that wait
+};
+
+}  // namespace faultline

@@ -1,0 +1,52 @@
+// RequestStarter: what a Connection needs of the dispatcher of its listener.
+#pragma once
+
+#include <functional>
+#include <vector>
+
+#include "base/endian.h"
+#include "base/result.h"
+#include "base/slice.h"
+#include "broker/metadata/image.h"
+#include "broker/protocol/api.h"
+#include "broker/server/handlers/caller.h"
+#include "quorum/auth/authenticator.h"
+
+namespace faultline {
+
+/// Looks at a request's frame without decoding it.
+inline bool asks_for(protocol::ApiKey key, const Slice& frame) {
+  return frame.size() >= sizeof key && load_be<std::int16_t>(frame.data()) == static_cast<std::int16_t>(key);
+}
+
+/// A finished request: the frame to send, none for acks=0; the charges are held until it is sent.
+struct Reply {
+  std::vector<Slice> frame;
+  MemoryCharge memory = {};
+  MemoryCharge records = {};
+};
+
+/// Does the second half of a request. Errors: anything; the connection is closed without a response.
+using FinishRequest = std::function<Result<Reply>()>;
+
+using quorum::NextFrame;
+
+class RequestStarter {
+ public:
+  virtual ~RequestStarter() = default;
+  /// Distinguishes the nodes of the cluster from unauthenticated peers.
+  virtual quorum::Authenticator& authenticator() = 0;
+  /// Whether an unauthenticated peer counts as a node: BrokerConfig::trusts_all_peers().
+  virtual bool trusts_all_peers() const = 0;
+  /// The cluster's metadata, once they have all that was committed before this process began. An older image could have users
+  /// that were deleted since. Suspends. Errors: timed_out, cancelled.
+  virtual Result<const metadata::ClusterImage*> current_metadata() = 0;
+  /// Does the first half of a request. Waits in the second half end when the polls of `caller` do.
+  /// Errors: anything; the connection is closed after the responses before it.
+  virtual Result<FinishRequest> start(const Slice& frame, Caller& caller) = 0;
+  /// Whether a node's first frame is not of Kafka's protocol. In that case this serves the stream, and returns when it can be
+  /// closed. Suspends.
+  virtual bool take_over(Stream& /*stream*/, const Slice& /*first_frame*/, const NextFrame& /*next*/) { return false; }
+};
+
+}  // namespace faultline

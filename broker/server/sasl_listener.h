@@ -1,0 +1,58 @@
+// SaslListener: the ways to log in on one listener, and what each is checked against. PLAIN has its users in the settings, SCRAM
+// in the cluster's metadata, and OAUTHBEARER has the public keys of an issuer.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "broker/config/broker_config.h"
+#include "broker/metadata/image.h"
+#include "broker/security/sasl/jaas.h"
+#include "broker/security/sasl/oauthbearer.h"
+#include "runtime/env.h"
+
+namespace faultline {
+
+class SaslListener {
+ public:
+  /// Reads the issuer's keys, if there is one. An issuer that cannot be reached does not keep the broker from starting. Suspends.
+  /// Errors: invalid_argument, with the setting.
+  static Result<std::unique_ptr<SaslListener>> open(Env& env, const BrokerConfig& config, const std::string& name);
+
+  const SecuritySettings& settings() const { return settings_; }
+  std::vector<std::string> mechanism_names() const;
+  bool serves(sasl::Mechanism mechanism) const { return lifetimes_.contains(mechanism); }
+  /// How long a login lasts at most; 0: there is no limit. Requires: serves(mechanism).
+  Duration lifetime(sasl::Mechanism mechanism) const { return lifetimes_.at(mechanism); }
+
+  /// Begins a login. `image` outlives it. This and the login's steps may suspend. Requires: serves(mechanism).
+  /// Errors: unreachable (the issuer's keys were never read).
+  Result<sasl::ServerExchange> begin(sasl::Mechanism mechanism, const metadata::ClusterImage& image);
+
+ private:
+  SaslListener(Env& env, SecuritySettings settings) : env_(env), settings_(std::move(settings)) {}
+
+  Result<> enable(sasl::Mechanism mechanism, const SecuritySettings& own);
+  Result<> enable_tokens(const SecuritySettings& own);
+  Result<> read_keys();
+  void refresh_keys();
+  Result<sasl::Identity> check_token(std::string_view jwt);
+
+  // Constant after open().
+  Env& env_;
+  const SecuritySettings settings_;
+  std::map<sasl::Mechanism, Duration> lifetimes_;
+  sasl::JaasOptions plain_users_;
+  sasl::TokenRules token_rules_;
+  std::string keys_url_;
+  Duration keys_interval_{};
+  // Volatile.
+  std::optional<sasl::KeySet> keys_;
+  Time keys_due_{};   // when they are read again
+  Time next_read_{};  // and when at the earliest
+};
+
+}  // namespace faultline

@@ -1,0 +1,79 @@
+#include "cli/admin/user.h"
+
+#include <fmt/core.h>
+#include <unistd.h>
+
+#include <iostream>
+
+#include "broker/client/admin/admin_users.h"
+#include "cli/admin/admin_command.h"
+#include "cli/admin/listing.h"
+
+namespace faultline::cli {
+namespace {
+
+bool is_chosen(const UserOptions& options, sasl::Mechanism mechanism) {
+  return options.mechanism.empty() || options.mechanism == to_string(mechanism);
+}
+
+/// A terminal does not show it.
+std::string read_password(const UserOptions& options) {
+  if (!options.password.empty()) return options.password;
+  std::string password;
+  if (::isatty(STDIN_FILENO) == 0) {
+    std::getline(std::cin, password);
+  } else if (const char* typed = ::getpass(("Password for " + options.name + ": ").c_str())) {
+    password = typed;
+  }
+  return password;
+}
+
+client::ClientResult<> list_users(const Administration& cluster, client::UserAdmin& users, const UserOptions& options) {
+  const std::vector<std::string> named(options.name.empty() ? 0 : 1, options.name);
+  Listing listing({"user", "mechanism", "iterations"});
+  for (const client::UserCredential& credential : TRY(users.describe(named, cluster.deadline())))
+    listing.add({credential.user, to_string(credential.mechanism), credential.iterations});
+  listing.print(options.json);
+  return {};
+}
+
+client::ClientResult<> set_user(const Administration& cluster, client::UserAdmin& users, const UserOptions& options) {
+  const std::string password = read_password(options);
+  if (password.empty()) return Error(Errc::invalid_argument, "expected a password, on stdin or with --password");
+  for (const sasl::Mechanism mechanism : {sasl::Mechanism::scram_sha_256, sasl::Mechanism::scram_sha_512}) {
+    if (!is_chosen(options, mechanism)) continue;
+    TRY(users.set_password({options.name, mechanism, options.iterations}, password, cluster.deadline()));
+    fmt::print("set the {} password of {}\n", to_string(mechanism), options.name);
+  }
+  return {};
+}
+
+client::ClientResult<> delete_user(const Administration& cluster, client::UserAdmin& users, const UserOptions& options) {
+  // Without a mechanism, a user need not have both. The brokers' descriptions may be behind, so both are tried.
+  client::ClientResult<> outcome =
+      client::ClientError(protocol::ErrorCode::resource_not_found, options.name + " has no such password");
+  for (const sasl::Mechanism mechanism : {sasl::Mechanism::scram_sha_256, sasl::Mechanism::scram_sha_512}) {
+    if (!is_chosen(options, mechanism)) continue;
+    const client::ClientResult<> deleted = users.remove(options.name, mechanism, cluster.deadline());
+    if (!deleted && deleted.error().code == protocol::ErrorCode::resource_not_found) continue;
+    TRY(deleted);
+    outcome = {};
+    fmt::print("deleted the {} password of {}\n", to_string(mechanism), options.name);
+  }
+  return outcome;
+}
+
+}  // namespace
+
+ExitCode user(const UserOptions& options) {
+  return administer("user", options.client, [&](const Administration& cluster) -> client::ClientResult<ExitCode> {
+    client::UserAdmin users(cluster.admin, cluster.secrets);
+    const auto act = options.action == UserOptions::Action::list  ? list_users
+                     : options.action == UserOptions::Action::set ? set_user
+                                                                  : delete_user;
+    TRY(act(cluster, users, options));
+    return ExitCode::ok;
+  });
+}
+
+}  // namespace faultline::cli
