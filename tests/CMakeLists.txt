@@ -6,6 +6,7 @@ foreach(folder
     unit/sim
     unit/process
     unit/broker/protocol
+    unit/broker/security
     unit/broker/metadata
     unit/broker/config
     unit/broker/controller

@@ -66,7 +66,24 @@ TEST_CASE("config: values that contradict each other are refused") {
   CHECK(config.validate().has_error());
   config = {};
   config.listeners = "SSL://localhost:9093";
-  CHECK(config.validate().has_error());
+  CHECK(client_listeners(config)->front().security == protocol::SecurityProtocol::ssl);
+}
+
+TEST_CASE("config: a listener's own settings of security win, and a mechanism's win over those") {
+  const BrokerConfig config = *parse(
+      "connections.max.reauth.ms=1\nlistener.name.outside.connections.max.reauth.ms=2\n"
+      "listener.name.outside.plain.connections.max.reauth.ms=3\nssl.keystore.key=one\\n\\\n   two\\\\\n");
+  CHECK(security_settings_of(config.security, "INSIDE", "PLAIN").connections_max_reauth_ms == 1);
+  CHECK(security_settings_of(config.security, "OUTSIDE", "SCRAM-SHA-256").connections_max_reauth_ms == 2);
+  CHECK(security_settings_of(config.security, "OUTSIDE", "PLAIN").connections_max_reauth_ms == 3);
+  CHECK(security_settings_of(config.security, "OUTSIDE").ssl_keystore_key == "one\ntwo\\");
+  CHECK(parse("listener.name.outside.ssl.client.auth=yes").has_error());
+  CHECK(parse("listener.name.outside.ssl.client.oath=required").has_error());
+}
+
+TEST_CASE("config: with settings of security, a listener whose protocol is not named is not left open") {
+  CHECK(parse("listeners=OUTSIDE://a:1")->validate().has_value());
+  CHECK(parse("listeners=OUTSIDE://a:1\nssl.keystore.type=PEM")->validate().has_error());
 }
 
 TEST_CASE("config: listeners have names, and the one that other brokers use comes first") {
@@ -78,7 +95,7 @@ TEST_CASE("config: listeners have names, and the one that other brokers use come
                                                                         {"OUTSIDE", {"0.0.0.0", 9092}, {"example.org", 19092}}});
   CHECK(config.controller_listen_endpoint().value() == Endpoint{"::1", 9093});
   for (const char* wrong :
-       {"listeners=", "listeners=A://a:1,a://a:2", "listeners=A://a:1\nlistener.security.protocol.map=A:SSL",
+       {"listeners=", "listeners=A://a:1,a://a:2", "listeners=A://a:1\nlistener.security.protocol.map=A:TLS",
         "advertised.listeners=B://b:1", "inter.broker.listener.name=B", "controller.listener.names=PLAINTEXT"}) {
     INFO(wrong);
     CHECK(parse(wrong)->validate().has_error());
