@@ -36,6 +36,10 @@ inline constexpr std::string_view metadata_at_odds = "metadata-at-odds";
 inline constexpr std::string_view metadata_not_restored = "metadata-not-restored";
 inline constexpr std::string_view metadata_not_carried_out = "metadata-not-carried-out";
 
+// Access control.
+inline constexpr std::string_view unauthorized_access = "unauthorized-access";
+inline constexpr std::string_view access_denied = "access-denied";
+
 // Coordinators.
 inline constexpr std::string_view coordinator_differs = "coordinator-differs";
 

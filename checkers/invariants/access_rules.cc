@@ -1,0 +1,25 @@
+#include "checkers/invariants/access_rules.h"
+
+#include "checkers/invariants/partition_finding.h"
+
+namespace faultline::checkers {
+
+std::vector<Finding> check_access(const Right& right, const AccessAttempt& attempt) {
+  const auto may_know = [&](const AccessChange& change) { return change.invoked <= attempt.completed; };
+  const auto must_know = [&](const AccessChange& change) { return change.acknowledged <= attempt.known_until; };
+  const Subject subject("right", right.name);
+  const part::Node server{attempt.node};
+  std::vector<Finding> findings;
+  if (attempt.passed && !may_know(right.grant)) {
+    add(findings, {anomaly::unauthorized_access, "never-granted"}, subject, "{} let a request pass, but this was never granted",
+        server);
+  } else if (attempt.passed && must_know(right.revocation)) {
+    add(findings, {anomaly::unauthorized_access, "revoked"}, subject,
+        "{} let a request pass, and had to know that this was revoked", server);
+  } else if (!attempt.passed && must_know(right.grant) && !may_know(right.revocation)) {
+    add(findings, anomaly::access_denied, subject, "{} refused a request, and had to know that this was granted", server);
+  }
+  return findings;
+}
+
+}  // namespace faultline::checkers

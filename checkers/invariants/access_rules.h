@@ -1,0 +1,41 @@
+// No request passes without its right, and none that has it is refused. A right is whatever a server checks: an ACL, a password,
+// the authority that signed a certificate.
+//
+// Servers learn of a change one by one, and a server that is cut off learns late. So each attempt says which changes its server
+// had to know, and the server may or may not know later ones. A right is granted at most once, and never again after it was
+// revoked. That is why a late copy of a revocation does no harm.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/time.h"
+#include "checkers/verdict.h"
+
+namespace faultline::checkers {
+
+/// An operator's change. Its times are no_deadline until they have come.
+struct AccessChange {
+  Time invoked = no_deadline;
+  Time acknowledged = no_deadline;
+};
+
+struct Right {
+  std::string name;  // "Write on vault for user-3"
+  AccessChange grant = {};
+  AccessChange revocation = {};
+};
+
+/// A request that needs one right, and that a server has served or refused.
+struct AccessAttempt {
+  std::int32_t node = 0;
+  Time known_until{};  // the server had to know all changes that were acknowledged up to this time
+  Time completed{};
+  bool passed = false;
+};
+
+/// `right` has all changes that were invoked before the attempt was completed.
+std::vector<Finding> check_access(const Right& right, const AccessAttempt& attempt);
+
+}  // namespace faultline::checkers

@@ -1,0 +1,38 @@
+// A right that is granted from second 1 to 2 and revoked from second 5 to 6, and what a server may do about it when.
+#include "checkers/invariants/access_rules.h"
+
+#include <catch2/catch.hpp>
+
+namespace faultline::checkers {
+namespace {
+
+std::string access_verdict(const Right& right, Duration known_until, Duration completed, bool passed) {
+  const std::vector<Finding> found = check_access(right, {1, Time(known_until), Time(completed), passed});
+  return found.empty() ? "valid" : found.front().anomaly + "/" + found.front().variant;
+}
+
+const Right granted_and_revoked{"Write", {Time(1s), Time(2s)}, {Time(5s), Time(6s)}};
+
+}  // namespace
+
+TEST_CASE("access: a request passes neither before its right is asked for, nor when the server must know that it is revoked") {
+  CHECK(access_verdict({"Delete"}, 0s, 9s, true) == "unauthorized-access/never-granted");
+  CHECK(access_verdict(granted_and_revoked, 0s, 900ms, true) == "unauthorized-access/never-granted");
+  CHECK(access_verdict(granted_and_revoked, 6s, 7s, true) == "unauthorized-access/revoked");
+  CHECK(access_verdict(granted_and_revoked, 6s, 7s, false) == "valid");
+}
+
+TEST_CASE("access: a request is not refused while the server must know of its right") {
+  CHECK(access_verdict(granted_and_revoked, 2s, 4s, false) == "access-denied/");
+  CHECK(access_verdict(granted_and_revoked, 2s, 4s, true) == "valid");
+}
+
+TEST_CASE("access: a server may go either way on a change that is under way, unanswered, or that it need not know yet") {
+  const bool passed = GENERATE(false, true);
+  CHECK(access_verdict(granted_and_revoked, 1500ms, 1600ms, passed) == "valid");
+  CHECK(access_verdict(granted_and_revoked, 3s, 5500ms, passed) == "valid");
+  CHECK(access_verdict(granted_and_revoked, 3s, 9s, passed) == "valid");
+  CHECK(access_verdict({"Write", {Time(1s)}}, 9s, 9s, passed) == "valid");
+}
+
+}  // namespace faultline::checkers
