@@ -49,6 +49,7 @@ foreach(folder
     broker/security/sasl
     broker/security/web
     broker/replica/replication
+    broker/security/acl
     broker/metadata
     broker/controller
     broker/config
@@ -56,6 +57,7 @@ foreach(folder
     broker/log
     broker/replica
     broker/client
+    broker/security/access
     broker/controller/service
     broker/coordinator/common
     broker/coordinator/group

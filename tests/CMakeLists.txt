@@ -7,6 +7,7 @@ foreach(folder
     unit/process
     unit/broker/protocol
     unit/broker/security
+    unit/broker/acl
     unit/broker/metadata
     unit/broker/config
     unit/broker/controller

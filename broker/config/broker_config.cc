@@ -25,6 +25,13 @@ constexpr ValueForm load_form{ConfigType::decimal, "a number above 0 and below 1
                                 const double value = decimal_value(text).value_or(0);
                                 return value > 0 && value < 1;
                               }};
+constexpr ValueForm authorizer_form{ConfigType::string, standard_authorizer,
+                                    [](std::string_view text) { return text.empty() || text == standard_authorizer; }};
+constexpr ValueForm principals_form{ConfigType::string, "principals such as User:alice;User:bob", [](std::string_view text) {
+                                      return std::ranges::all_of(list_items(text, ";"), [](std::string_view principal) {
+                                        return principal.empty() || principal.find(':') != std::string_view::npos;
+                                      });
+                                    }};
 constexpr std::string_view no_pools = "One thread serves all requests and replicas.";
 
 constexpr std::array<std::string_view, 4> roles{"broker,controller", "controller,broker", "broker", "controller"};
@@ -83,6 +90,15 @@ constexpr std::array broker_keys{
               "The same for the sum over all partitions of a broker.", 1},
     BrokerKey{"max.config.value.bytes", &BrokerConfig::max_config_value_bytes, "A longer value of a setting is refused.", 32,
               65'536},
+    BrokerKey{"max.acls", &BrokerConfig::max_acls, "The controller refuses to make more ACLs. (Kafka has no such limit.)", 0},
+    BrokerKey{
+        "authorizer.class.name", &BrokerConfig::authorizer_class_name,
+        "With the name of Kafka's StandardAuthorizer, ACLs decide what a client may do. Without it, a client may do everything."}
+        .in_form(authorizer_form),
+    BrokerKey{"super.users", &BrokerConfig::super_users, "The principals that need no ACLs: User:NAME;User:NAME"}.in_form(
+        principals_form),
+    BrokerKey{"allow.everyone.if.no.acl.found", &BrokerConfig::allow_everyone_if_no_acl_found,
+              "Whether a resource that no ACL covers is open to all clients."},
     BrokerKey{"max.log.lines.per.second", &BrokerConfig::max_log_lines_per_second,
               "Further lines of the same kind are counted and left out, but for --log-level debug.", 1},
     BrokerKey{"log.cache.bytes", &BrokerConfig::log_cache_bytes, "Memory for the newest batches of all partitions.", 0,

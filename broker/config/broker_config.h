@@ -21,6 +21,9 @@
 
 namespace faultline {
 
+/// The one value of authorizer.class.name.
+inline constexpr std::string_view standard_authorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+
 struct BrokerConfig {
   std::int32_t node_id = 1;
   std::string process_roles = "broker,controller";
@@ -49,6 +52,10 @@ struct BrokerConfig {
   std::int32_t max_producers_per_partition = 10'000;
   std::int32_t max_producers_per_broker = 200'000;
   std::int32_t max_config_value_bytes = 32'767;
+  std::int32_t max_acls = 50'000;
+  std::string authorizer_class_name;  // empty: every client may do everything
+  std::string super_users;
+  bool allow_everyone_if_no_acl_found = false;
   std::int32_t max_log_lines_per_second = 100;
   std::int64_t log_cache_bytes = 256 * 1024 * 1024;
   std::int32_t connection_descriptors = INT32_MAX;  // has no key: holds also if max.connections is raised later

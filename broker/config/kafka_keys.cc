@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::string_view kafka_key_list =
     "add.partitions.to.txn.retry.backoff.max.ms, add.partitions.to.txn.retry.backoff.ms, alter.config.policy.class.name,"
-    "alter.log.dirs.replication.quota.window.num, alter.log.dirs.replication.quota.window.size.seconds, authorizer.class.name,"
+    "alter.log.dirs.replication.quota.window.num, alter.log.dirs.replication.quota.window.size.seconds,"
     "client.quota.callback.class, config.providers, connection.failed.authentication.delay.ms, connections.max.reauth.ms,"
     "controlled.shutdown.enable, controller.quorum.append.linger.ms, controller.quorum.auto.join.enable,"
     "controller.quorum.election.backoff.max.ms, controller.quorum.election.timeout.ms,"
@@ -135,8 +135,7 @@ std::string_view usual_key(std::string_view key) {
 }
 
 Result<> refuse_protection(std::string_view key, std::string_view value) {
-  const bool guards = (key == "authorizer.class.name" || key.ends_with(".policy.class.name")) && !value.empty();
-  if (!guards) return {};
+  if (!key.ends_with(".policy.class.name") || value.empty()) return {};
   return Error(Errc::invalid_argument,
                std::string(key) + ": this broker has no such protection; remove the key to run without it");
 }

@@ -137,6 +137,13 @@ class Controller {
   ///         DUPLICATE_RESOURCE (two changes of one credential), RESOURCE_NOT_FOUND (of a deletion), POLICY_VIOLATION.
   Outcome<> alter_user(const std::vector<CredentialChange>& changes);
 
+  // --- ACLs (acls.cc) ---
+
+  /// An ACL that exists already is no error. Errors: INVALID_REQUEST; UNSUPPORTED_VERSION (metadata.version is too low).
+  Outcome<> create_acl(const acl::Binding& binding);
+  /// Returns: for each filter the ACLs that it matched before this call. Errors of a filter: INVALID_REQUEST.
+  std::vector<Outcome<std::vector<acl::Binding>>> delete_acls(const std::vector<acl::Filter>& filters);
+
   // --- the rest (configs.cc, features.cc) ---
 
   /// Errors: STALE_BROKER_EPOCH.

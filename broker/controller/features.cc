@@ -35,13 +35,24 @@ void Controller::begin_features() {
   for (const metadata::ScramRecord& user : config_.first_users) decide(user);
 }
 
-// A cluster of an older program gets the features of this one as soon as its last registered broker knows them.
+// A cluster of an older program rises to the highest metadata.version that all registered brokers know. The other features begin
+// together with the coordinators. Later steps leave them alone, because an operator may have lowered them since.
 void Controller::finish_upgrade() {
   const FeatureRange* own = find(config_.features, metadata::metadata_version);
-  if (own == nullptr || level_of(image_, own->name) >= own->max || image_.brokers().empty()) return;
-  std::vector<FeatureUpdate> updates;
-  for (const FeatureRange& feature : config_.features) updates.push_back({feature.name, feature.max, LevelChange::up});
-  if (!update_features(updates, false)) return;  // refused as long as an older broker is registered
+  const std::int16_t before = level_of(image_, metadata::metadata_version);
+  if (own == nullptr || before >= own->max || image_.brokers().empty()) return;
+  std::int16_t known = own->max;
+  for (const auto& [id, broker] : image_.brokers()) {
+    const FeatureRange* range = find(broker.features, own->name);
+    known = std::min(known, range == nullptr ? before : range->max);
+  }
+  if (known <= before) return;
+  const bool coordinators_begin = before < metadata::metadata_version_of_coordinators;
+  std::vector<FeatureUpdate> updates{{own->name, known, LevelChange::up}};
+  for (const FeatureRange& feature : config_.features) {
+    if (coordinators_begin && &feature != own) updates.push_back({feature.name, feature.max, LevelChange::up});
+  }
+  if (!update_features(updates, false) || !coordinators_begin) return;
   for (const std::string_view topic : {metadata::offsets_topic, metadata::transactions_topic}) {
     if (image_.topic(topic) != nullptr)
       decide(metadata::ConfigRecord{metadata::ConfigScope::topic, std::string(topic), "cleanup.policy", "compact"});

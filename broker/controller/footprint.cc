@@ -31,6 +31,9 @@ std::int64_t credential_bytes(const metadata::ScramRecord& record) {
   return text_record_bytes(record.user) + std::ssize(record.salt) + std::ssize(record.stored_key) + std::ssize(record.server_key);
 }
 
+// An ACL's record has fewer numbers than the others.
+std::int64_t acl_bytes(const acl::Binding& binding) { return 16 + static_cast<std::int64_t>(binding.text_bytes()); }
+
 }  // namespace
 
 std::int64_t record_bytes_max(const metadata::Record& record) {
@@ -39,6 +42,7 @@ std::int64_t record_bytes_max(const metadata::Record& record) {
   if (const auto* setting = std::get_if<metadata::ConfigRecord>(&record))
     return text_record_bytes(setting->name, setting->key, setting->value.value_or(""));
   if (const auto* credential = std::get_if<metadata::ScramRecord>(&record)) return credential_bytes(*credential);
+  if (const auto* change = std::get_if<metadata::AclRecord>(&record)) return acl_bytes(change->binding);
   return fixed_record_bytes;
 }
 
@@ -54,6 +58,7 @@ Footprint Footprint::of(const metadata::ClusterImage& image) {
   add_broker("");
   for (const auto& [id, broker] : image.brokers()) add_broker(std::to_string(id));
   for (const auto& [name, credential] : image.scram_credentials()) all.weight_ += credential_bytes(credential);
+  for (const acl::Binding& binding : image.acls().matching({})) all.add_acl(binding);
   return all;
 }
 
@@ -70,6 +75,9 @@ void Footprint::add_settings(std::string_view resource, const metadata::ConfigVa
   for (const auto& [key, value] : values) weight_ += times * setting_weight(resource, key, value);
 }
 
+// One request may remove all ACLs, and may write at most half of the weight.
+void Footprint::add_acl(const acl::Binding& binding, int times) { weight_ += 2 * acl_bytes(binding) * times; }
+
 void Footprint::add_topic(const metadata::ClusterImage& image, const metadata::TopicImage& topic, int times) {
   add_name(topic.name, times);
   add_settings(topic.name, image.config(metadata::ConfigScope::topic, topic.name), times);
@@ -84,6 +92,8 @@ void Footprint::follow(const metadata::ClusterImage& image, const metadata::Reco
     add_name(topic->name);
   } else if (const auto* removal = std::get_if<metadata::RemoveTopicRecord>(&record)) {
     add_topic(image, *image.topic(removal->topic_id), -1);
+  } else if (const auto* change = std::get_if<metadata::AclRecord>(&record)) {
+    add_acl(change->binding, change->removed ? -1 : 1);
   } else if (const auto* setting = std::get_if<metadata::ConfigRecord>(&record)) {
     const metadata::ConfigValues& values = image.config(setting->scope, setting->name);
     if (const auto old = values.find(setting->key); old != values.end())

@@ -19,6 +19,7 @@ struct MetadataLimits {
   std::int64_t partitions = INT64_MAX;             // max.partitions
   std::int64_t partitions_per_broker = INT64_MAX;  // max.partitions.per.broker
   std::size_t config_value_bytes = SIZE_MAX;       // max.config.value.bytes
+  std::size_t acls = SIZE_MAX;                     // max.acls
   std::int64_t weight = 15 << 20;
 };
 
@@ -30,6 +31,7 @@ class Footprint {
   void add_name(std::string_view topic, int times = 1);
   void add_partition(const std::vector<metadata::BrokerId>& replicas, int times = 1);
   void add_settings(std::string_view resource, const metadata::ConfigValues& values, int times = 1);
+  void add_acl(const acl::Binding& binding, int times = 1);
   /// Follows `record`, which is about to be applied to `image`.
   void follow(const metadata::ClusterImage& image, const metadata::Record& record);
 
@@ -44,7 +46,7 @@ class Footprint {
   std::map<metadata::BrokerId, std::int64_t> replicas_;
 };
 
-/// At least the encoded size of a record of a topic, a partition or a setting.
+/// At least the encoded size of a record of a topic, a partition, a setting or an ACL.
 std::int64_t record_bytes_max(const metadata::Record& record);
 
 }  // namespace faultline::controller

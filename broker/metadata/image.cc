@@ -124,6 +124,14 @@ Result<> ClusterImage::take(const ScramRecord& record) {
   return {};
 }
 
+Result<> ClusterImage::take(const AclRecord& record) {
+  if (const Outcome<> legal = acl::check(record.binding); !legal) return misfit(record, legal.error().message);
+  const bool changed = record.removed ? acls_.remove(record.binding) : acls_.add(record.binding);
+  if (!changed) return misfit(record, "it changes nothing");
+  acls_as_of_ = applied_ + 1;
+  return {};
+}
+
 const BrokerRecord* ClusterImage::broker(BrokerId id) const {
   const auto found = brokers_.find(id);
   return found == brokers_.end() ? nullptr : &found->second;
@@ -174,6 +182,7 @@ std::vector<Record> ClusterImage::snapshot() const {
   records.emplace_back(producer_ids_);
   for (const auto& [name, level] : features_) records.emplace_back(FeatureRecord{name, level});
   for (const auto& [name, credential] : scram_credentials_) records.emplace_back(credential);
+  for (acl::Binding& binding : acls_.matching({})) records.emplace_back(AclRecord{std::move(binding)});
   return records;
 }
 
@@ -182,7 +191,7 @@ Result<ClusterImage> ClusterImage::from_snapshot(const std::vector<Record>& reco
   if (head == nullptr || head->applied < 0) return Error(Errc::corrupt, "a metadata snapshot does not begin with its head");
   ClusterImage image;
   for (std::size_t i = 1; i < records.size(); ++i) TRY(image.apply(records[i]));
-  image.applied_ = head->applied;
+  image.applied_ = image.acls_as_of_ = head->applied;
   image.brokers_as_of_ = image.topics_as_of_ = image.removals_as_of_ = head->applied;
   return image;
 }

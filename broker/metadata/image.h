@@ -12,6 +12,7 @@
 
 #include "base/result.h"
 #include "broker/metadata/records.h"
+#include "broker/security/acl/table.h"
 
 namespace faultline::metadata {
 
@@ -73,6 +74,10 @@ class ClusterImage {
   using ScramCredentials = std::map<std::pair<std::string, std::int8_t>, ScramRecord>;
   const ScramCredentials& scram_credentials() const { return scram_credentials_; }
 
+  const acl::Table& acls() const { return acls_; }
+  /// As brokers_as_of(), for ACLs.
+  std::int64_t acls_as_of() const { return acls_as_of_; }
+
   /// The records that make an empty image equal to this one.
   std::vector<Record> snapshot() const;
   /// Errors: corrupt.
@@ -96,6 +101,7 @@ class ClusterImage {
   Result<> take(const ProducerIdsRecord& record);
   Result<> take(const FeatureRecord& record);
   Result<> take(const ScramRecord& record);
+  Result<> take(const AclRecord& record);
 
   std::int64_t applied_ = 0;
   std::map<BrokerId, BrokerRecord> brokers_;
@@ -108,6 +114,8 @@ class ClusterImage {
   ProducerIdsRecord producer_ids_;
   FeatureLevels features_;
   ScramCredentials scram_credentials_;
+  acl::Table acls_;
+  std::int64_t acls_as_of_ = 0;
 };
 
 }  // namespace faultline::metadata

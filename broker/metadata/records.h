@@ -17,6 +17,7 @@
 #include "base/slice.h"
 #include "base/uuid.h"
 #include "broker/replica/replication/partition_state.h"
+#include "broker/security/acl/binding.h"
 #include "codec/schema.h"
 
 namespace faultline::metadata {
@@ -235,9 +236,22 @@ struct ScramRecord {
   }
 };
 
+/// An ACL is added or removed. It has no id, because equal ACLs are one. Needs metadata_version_of_security.
+struct AclRecord {
+  acl::Binding binding;
+  bool removed = false;
+
+  bool operator==(const AclRecord&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    return codec::field_list(codec::field("binding", &Self::binding), codec::field("removed", &Self::removed));
+  }
+};
+
 /// On the wire a record's type is its place in this list: new ones go to the end.
 using Record = std::variant<SnapshotRecord, BrokerRecord, RemoveBrokerRecord, TopicRecord, RemoveTopicRecord, PartitionRecord,
-                            ConfigRecord, ProducerIdsRecord, FeatureRecord, ScramRecord>;
+                            ConfigRecord, ProducerIdsRecord, FeatureRecord, ScramRecord, AclRecord>;
 
 /// Records that take effect together, as one entry of the quorum's log.
 Slice encode(std::span<const Record> records);

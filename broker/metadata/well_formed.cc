@@ -24,6 +24,8 @@ bool is_well_formed(const PartitionRecord& partition) {
          partition.leader_epoch >= 0 && partition.partition_epoch >= 0;
 }
 
+bool is_well_formed(const AclRecord& record) { return acl::check(record.binding).has_value(); }
+
 bool is_well_formed(const auto& /*other*/) { return true; }
 
 }  // namespace

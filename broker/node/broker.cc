@@ -122,6 +122,8 @@ Result<std::unique_ptr<Broker>> Broker::open(Env& env, const BrokerConfig& confi
   TRY(config.validate());
   std::unique_ptr<Broker> broker(new Broker(env, config));
   if (config.has_broker_role()) broker->listeners_ = TRY(client_listeners(config));
+  if (!config.authorizer_class_name.empty())
+    broker->authorizer_.emplace(config.super_users, config.allow_everyone_if_no_acl_found);
   TRY(broker->open_directory());
   TRY(broker->reserve_.open(broker->directory_->partitions().commons().disk, stop));
   TRY(broker->join_quorum());
@@ -168,6 +170,11 @@ Result<> Broker::check_cluster_key() const {
     return Error(Errc::invalid_argument,
                  "the data directory has no cluster.key; give it that of another node with `faultline key install`");
   }
+  if (authorizer_) {
+    return Error(Errc::invalid_argument,
+                 "authorizer.class.name: any peer could speak as a node and pass all ACLs, because this node does not require "
+                 "the cluster's key; see `faultline key --help`");
+  }
   env_.trace.emit(unprotected,
                   {{"remedy", "any peer can speak as a member until a key is required: see `faultline key --help`"}});
   return {};
@@ -197,7 +204,7 @@ Result<> Broker::join_quorum() {
   if (config_.has_controller_role()) {
     controller::ControllerConfig controller = controller_config();
     controller.first_users = read_first_users(env_, milliseconds(config_.disk_timeout_ms));
-    service_ = std::make_unique<control::ControllerService>(env_, *quorum_, metadata_, std::move(controller));
+    service_ = std::make_unique<control::ControllerService>(env_, *quorum_, metadata_, std::move(controller), authorizer());
   }
   client::ConnectionConfig connections;
   connections.client_id = "broker-" + std::to_string(config_.node_id);
@@ -224,7 +231,8 @@ controller::ControllerConfig Broker::controller_config() const {
   if (!config_.trusts_all_peers()) config.producer_id_secret = config_.producer_id_secret;
   config.limits = {.partitions = config_.max_partitions,
                    .partitions_per_broker = config_.max_partitions_per_broker,
-                   .config_value_bytes = static_cast<std::size_t>(config_.max_config_value_bytes)};
+                   .config_value_bytes = static_cast<std::size_t>(config_.max_config_value_bytes),
+                   .acls = static_cast<std::size_t>(config_.max_acls)};
   config.features = metadata::supported_features(config_.metadata_version_max);
   config.check_config = std::bind_front(check_config, std::cref(config_));
   config.check_config_key = check_config_key;

@@ -84,6 +84,8 @@ class Broker {
   void bound_to(std::size_t listener, const Endpoint& local) {
     if (listeners_[listener].advertised.port == 0) listeners_[listener].advertised.port = local.port;
   }
+  /// nullptr without authorizer.class.name.
+  const acl::Authorizer* authorizer() const { return authorizer_ ? &*authorizer_ : nullptr; }
   Loggers& loggers() { return loggers_; }
 
   /// The committed metadata that this broker knows. It has carried them out, or is about to.
@@ -128,6 +130,7 @@ class Broker {
   Env env_;  // with that disk
   const BrokerConfig config_;
   // Constant after open().
+  std::optional<acl::Authorizer> authorizer_;
   std::unique_ptr<DataDirectory> directory_;
   metadata::BrokerEpoch previous_epoch_ = metadata::no_broker_epoch;  // of a clean shutdown
   // Volatile.

@@ -42,6 +42,9 @@ enum class ApiKey : std::int16_t {
   end_txn = 26,
   write_txn_markers = 27,
   txn_offset_commit = 28,
+  describe_acls = 29,
+  create_acls = 30,
+  delete_acls = 31,
   describe_configs = 32,
   alter_configs = 33,
   alter_replica_log_dirs = 34,
@@ -59,6 +62,7 @@ enum class ApiKey : std::int16_t {
   describe_quorum = 55,
   alter_partition = 56,
   update_features = 57,
+  envelope = 58,
   describe_cluster = 60,
   describe_producers = 61,
   broker_registration = 62,
@@ -93,7 +97,7 @@ struct ApiInfo {
 };
 
 /// In order of key. Produce is advertised from 0, because librdkafka drops gzip, snappy and lz4 when it is not.
-inline constexpr std::array<ApiInfo, 56> apis{{
+inline constexpr std::array<ApiInfo, 60> apis{{
     {ApiKey::produce, "Produce", 3, 13, 9, 0},
     {ApiKey::fetch, "Fetch", 4, 18, 12, 4},
     {ApiKey::list_offsets, "ListOffsets", 1, 11, 6, 1},
@@ -119,6 +123,9 @@ inline constexpr std::array<ApiInfo, 56> apis{{
     {ApiKey::end_txn, "EndTxn", 0, 5, 3, 0},
     {ApiKey::write_txn_markers, "WriteTxnMarkers", 1, 2, 1, 1},
     {ApiKey::txn_offset_commit, "TxnOffsetCommit", 0, 6, 3, 0},
+    {ApiKey::describe_acls, "DescribeAcls", 1, 3, 2, 1},
+    {ApiKey::create_acls, "CreateAcls", 1, 3, 2, 1},
+    {ApiKey::delete_acls, "DeleteAcls", 1, 3, 2, 1},
     {ApiKey::describe_configs, "DescribeConfigs", 1, 4, 4, 1},
     {ApiKey::alter_configs, "AlterConfigs", 0, 2, 2, 0},
     {ApiKey::alter_replica_log_dirs, "AlterReplicaLogDirs", 1, 2, 2, 1},
@@ -136,6 +143,7 @@ inline constexpr std::array<ApiInfo, 56> apis{{
     {ApiKey::describe_quorum, "DescribeQuorum", 0, 2, 0, 0},
     {ApiKey::alter_partition, "AlterPartition", 2, 3, 0, 2},
     {ApiKey::update_features, "UpdateFeatures", 0, 2, 0, 0},
+    {ApiKey::envelope, "Envelope", 0, 0, 0, 0},
     {ApiKey::describe_cluster, "DescribeCluster", 0, 2, 0, 0},
     {ApiKey::describe_producers, "DescribeProducers", 0, 0, 0, 0},
     {ApiKey::broker_registration, "BrokerRegistration", 0, 4, 0, 0},

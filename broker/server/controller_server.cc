@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "broker/protocol/messages.h"
+#include "broker/security/access/rules.h"
 #include "broker/server/dispatch_table.h"
 #include "quorum/wire/frame.h"
 
@@ -18,10 +19,6 @@ struct ControllerContext {
   Caller& caller;
 };
 using ControllerCall = Call<ControllerContext>;
-
-template <class Request>
-constexpr bool allows_unauthenticated =
-    control::is_any_of<Request, protocol::DescribeClusterRequest, protocol::DescribeQuorumRequest>;
 
 /// Does not decode the request. If the response has no error code of its own, the connection ends without one.
 template <class Response>
@@ -42,15 +39,7 @@ Result<FinishRequest> reject_unauthenticated(const ControllerCall& call) {
 /// connection run at once, each in a fiber, and are answered in order: a slow decision must not delay the heartbeats behind it.
 template <class Request>
 Result<FinishRequest> start_decision(ControllerCall call) {
-  if (!call.context.caller.is_node) {
-    if constexpr (allows_unauthenticated<Request>) {
-      return defer_call<Request>(std::move(call), [](const ControllerCall& taken, const Request& request) {
-        return taken.context.broker.controller_service()->handle(request);
-      });
-    } else {
-      return reject_unauthenticated<client::ResponseTo<Request>>(call);
-    }
-  }
+  if (!call.context.caller.is_node) return reject_unauthenticated<client::ResponseTo<Request>>(call);
   struct Decision {
     Request request;
     client::ResponseTo<Request> response;
@@ -71,34 +60,52 @@ Result<FinishRequest> start_decision(ControllerCall call) {
   });
 }
 
+/// For descriptions, which clients may ask for too. Only the active controller is sure to know the newest ACLs (KAFKA-13649).
+template <class Request, access::Rule<Request> rule>
+Result<FinishRequest> start_description(ControllerCall call) {
+  if (call.context.caller.is_node) return start_decision<Request>(std::move(call));
+  return defer_call<Request>(std::move(call), [](const ControllerCall& taken, Request& request) {
+    control::ControllerService& service = *taken.context.broker.controller_service();
+    const access::Access access = service.access_of({taken.context.caller.principal, taken.context.caller.host});
+    if (!access.is_unrestricted() && !service.active() && rule != &faultline::rule::nothing<Request>)
+      return refused(request, ApiError(ErrorCode::not_controller, "this node is not the active controller"));
+    return access::screen(rule, access, request, taken.header.api_version, [&] { return service.handle(request); });
+  });
+}
+
 Result<FinishRequest> start_versions(ControllerCall call);
 
+template <class Request>
+constexpr ServedApi<ControllerContext> for_nodes{Request::api_key, start_decision<Request>, Guard::nodes_only};
+template <class Request, access::Rule<Request> rule>
+constexpr ServedApi<ControllerContext> for_clients{Request::api_key, start_description<Request, rule>, Guard::rule};
+
 constexpr std::array controller_rows{
-    ServedApi<ControllerContext>{ApiKey::api_versions, start_versions},
-    ServedApi<ControllerContext>{ApiKey::sasl_handshake, start_outside_login<protocol::SaslHandshakeResponse>},
-    ServedApi<ControllerContext>{ApiKey::sasl_authenticate, start_outside_login<protocol::SaslAuthenticateResponse>},
-    ServedApi<ControllerContext>{ApiKey::create_topics, start_decision<protocol::CreateTopicsRequest>},
-    ServedApi<ControllerContext>{ApiKey::delete_topics, start_decision<protocol::DeleteTopicsRequest>},
-    ServedApi<ControllerContext>{ApiKey::alter_configs, start_decision<protocol::AlterConfigsRequest>},
-    ServedApi<ControllerContext>{ApiKey::create_partitions, start_decision<protocol::CreatePartitionsRequest>},
-    ServedApi<ControllerContext>{ApiKey::elect_leaders, start_decision<protocol::ElectLeadersRequest>},
-    ServedApi<ControllerContext>{ApiKey::incremental_alter_configs, start_decision<protocol::IncrementalAlterConfigsRequest>},
-    ServedApi<ControllerContext>{ApiKey::alter_partition_reassignments,
-                                 start_decision<protocol::AlterPartitionReassignmentsRequest>},
-    ServedApi<ControllerContext>{ApiKey::list_partition_reassignments,
-                                 start_decision<protocol::ListPartitionReassignmentsRequest>},
-    ServedApi<ControllerContext>{ApiKey::alter_user_scram_credentials,
-                                 start_decision<protocol::AlterUserScramCredentialsRequest>},
-    ServedApi<ControllerContext>{ApiKey::describe_quorum, start_decision<protocol::DescribeQuorumRequest>},
-    ServedApi<ControllerContext>{ApiKey::alter_partition, start_decision<protocol::AlterPartitionRequest>},
-    ServedApi<ControllerContext>{ApiKey::update_features, start_decision<protocol::UpdateFeaturesRequest>},
-    ServedApi<ControllerContext>{ApiKey::describe_cluster, start_decision<protocol::DescribeClusterRequest>},
-    ServedApi<ControllerContext>{ApiKey::broker_registration, start_decision<protocol::BrokerRegistrationRequest>},
-    ServedApi<ControllerContext>{ApiKey::broker_heartbeat, start_decision<protocol::BrokerHeartbeatRequest>},
-    ServedApi<ControllerContext>{ApiKey::unregister_broker, start_decision<protocol::UnregisterBrokerRequest>},
-    ServedApi<ControllerContext>{ApiKey::allocate_producer_ids, start_decision<protocol::AllocateProducerIdsRequest>},
-    ServedApi<ControllerContext>{ApiKey::add_raft_voter, start_decision<protocol::AddRaftVoterRequest>},
-    ServedApi<ControllerContext>{ApiKey::remove_raft_voter, start_decision<protocol::RemoveRaftVoterRequest>},
+    ServedApi<ControllerContext>{ApiKey::api_versions, start_versions, Guard::none},
+    ServedApi<ControllerContext>{ApiKey::sasl_handshake, start_outside_login<protocol::SaslHandshakeResponse>, Guard::none},
+    ServedApi<ControllerContext>{ApiKey::sasl_authenticate, start_outside_login<protocol::SaslAuthenticateResponse>, Guard::none},
+    for_nodes<protocol::CreateTopicsRequest>,
+    for_nodes<protocol::DeleteTopicsRequest>,
+    for_nodes<protocol::CreateAclsRequest>,
+    for_nodes<protocol::DeleteAclsRequest>,
+    for_nodes<protocol::AlterConfigsRequest>,
+    for_nodes<protocol::CreatePartitionsRequest>,
+    for_nodes<protocol::ElectLeadersRequest>,
+    for_nodes<protocol::IncrementalAlterConfigsRequest>,
+    for_nodes<protocol::AlterPartitionReassignmentsRequest>,
+    for_nodes<protocol::ListPartitionReassignmentsRequest>,
+    for_nodes<protocol::AlterUserScramCredentialsRequest>,
+    for_clients<protocol::DescribeQuorumRequest, rule::cluster<acl::Operation::describe>>,
+    for_nodes<protocol::AlterPartitionRequest>,
+    for_nodes<protocol::UpdateFeaturesRequest>,
+    for_nodes<protocol::EnvelopeRequest>,
+    for_clients<protocol::DescribeClusterRequest, rule::nothing>,
+    for_nodes<protocol::BrokerRegistrationRequest>,
+    for_nodes<protocol::BrokerHeartbeatRequest>,
+    for_nodes<protocol::UnregisterBrokerRequest>,
+    for_nodes<protocol::AllocateProducerIdsRequest>,
+    for_nodes<protocol::AddRaftVoterRequest>,
+    for_nodes<protocol::RemoveRaftVoterRequest>,
 };
 constexpr std::span<const ServedApi<ControllerContext>> controller_apis{controller_rows};
 

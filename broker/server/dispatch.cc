@@ -2,7 +2,9 @@
 
 #include <array>
 
+#include "broker/security/access/rules.h"
 #include "broker/server/dispatch_table.h"
+#include "broker/server/handlers/authorization.h"
 #include "broker/server/handlers/cluster_view.h"
 #include "broker/server/handlers/forward.h"
 #include "broker/server/handlers/groups/handlers.h"
@@ -11,37 +13,54 @@
 namespace faultline {
 namespace {
 
+using access::Rule;
+using acl::Operation;
 using protocol::ApiKey;
 using BrokerCall = Call<HandlerContext>;
+using BrokerApi = ServedApi<HandlerContext>;
 
 constexpr Duration metadata_timeout = 1s;  // then the client does better to ask another broker
 
-template <class Request>
+template <class Request, class Handler>
+client::ResponseTo<Request> screened(Rule<Request> rule, const BrokerCall& call, Request& request, const Handler& handler) {
+  return access::screen(rule, access_of(call.context), request, call.header.api_version, handler);
+}
+
+template <class Request, Rule<Request> rule>
 Result<FinishRequest> defer_handled(BrokerCall call) {
-  return defer_call<Request>(std::move(call), [](const BrokerCall& taken, const Request& request) {
-    if constexpr (requires { handle(taken.context, request, taken.header.api_version); }) {
-      return handle(taken.context, request, taken.header.api_version);
-    } else {
-      return handle(taken.context, request);
-    }
+  return defer_call<Request>(std::move(call), [](const BrokerCall& taken, Request& request) {
+    return screened(rule, taken, request, [&] {
+      if constexpr (requires { handle(taken.context, request, taken.header.api_version); }) {
+        return handle(taken.context, request, taken.header.api_version);
+      } else {
+        return handle(taken.context, request);
+      }
+    });
   });
 }
 
 /// For the APIs that the active controller answers (broker/controller/service).
-template <class Request>
+template <class Request, Rule<Request> rule>
 Result<FinishRequest> defer_forwarded(BrokerCall call) {
-  return defer_call<Request>(std::move(call),
-                             [](const BrokerCall& taken, const Request& request) { return forward(taken.context, request); });
+  return defer_call<Request>(std::move(call), [](const BrokerCall& taken, Request& request) {
+    return screened(rule, taken, request, [&] { return forward(taken.context, request); });
+  });
 }
 
 /// For responses whose size only the handler can tell. They are charged like the records of a fetch.
-template <class Request>
+template <class Request, Rule<Request> rule>
 Result<FinishRequest> defer_view(BrokerCall deferred) {
   return defer(std::move(deferred), [](const BrokerCall& call) -> Result<Reply> {
     Request request;
     MemoryCharge memory = TRY(decode_call(call, request));
     MemoryCharge described(call.context.caller.memory.records);
-    const auto response = TRY(view(call.context, request, described));
+    Result<> charged;
+    const auto response = screened(rule, call, request, [&] {
+      auto seen = view(call.context, request, described);
+      if (!seen) charged = seen.error();
+      return seen ? *std::move(seen) : client::ResponseTo<Request>();
+    });
+    TRY(charged);
     Reply reply = reply_to(call.header, response, std::move(memory));
     described.correct_to(reply.frame.front().held_bytes());
     reply.records = std::move(described);
@@ -49,13 +68,14 @@ Result<FinishRequest> defer_view(BrokerCall deferred) {
   });
 }
 
-template <class Request>
+template <class Request, Rule<Request> rule>
 Result<FinishRequest> defer_for_group(BrokerCall deferred) {
   return defer(std::move(deferred), [](const BrokerCall& call) -> Result<Reply> {
     Request request;
     MemoryCharge memory = TRY(decode_call(call, request));
     GroupCall group_call{call.context, call.header, MemoryCharge(call.context.caller.memory.records)};
-    Reply reply = reply_to(call.header, handle(group_call, request), std::move(memory));
+    const auto response = screened(rule, call, request, [&] { return handle(group_call, request); });
+    Reply reply = reply_to(call.header, response, std::move(memory));
     reply.records = std::move(group_call.memory);
     return reply;
   });
@@ -85,62 +105,73 @@ Result<FinishRequest> start_produce_request(BrokerCall call) {
 
 Result<FinishRequest> start_versions(BrokerCall call);
 
-/// The APIs that a broker serves. ApiVersions answers with exactly this list.
+template <class Request, Rule<Request> rule>
+constexpr BrokerApi handled{Request::api_key, defer_handled<Request, rule>, Guard::rule};
+template <class Request, Rule<Request> rule>
+constexpr BrokerApi forwarded{Request::api_key, defer_forwarded<Request, rule>, Guard::rule};
+template <class Request, Rule<Request> rule>
+constexpr BrokerApi viewed{Request::api_key, defer_view<Request, rule>, Guard::rule};
+template <class Request, Rule<Request> rule>
+constexpr BrokerApi for_group{Request::api_key, defer_for_group<Request, rule>, Guard::rule};
+
+/// The APIs that a broker serves, and the rights that they need. ApiVersions answers with exactly this list. An API that reaches
+/// the controller also has a row in broker/controller/service/envelope.cc.
 constexpr std::array broker_rows{
-    ServedApi<HandlerContext>{ApiKey::produce, start_produce_request},
-    ServedApi<HandlerContext>{ApiKey::fetch, defer_fetch},
-    ServedApi<HandlerContext>{ApiKey::list_offsets, defer_handled<protocol::ListOffsetsRequest>},
-    ServedApi<HandlerContext>{ApiKey::metadata, defer_handled<protocol::MetadataRequest>},
-    ServedApi<HandlerContext>{ApiKey::offset_commit, defer_for_group<protocol::OffsetCommitRequest>},
-    ServedApi<HandlerContext>{ApiKey::offset_fetch, defer_for_group<protocol::OffsetFetchRequest>},
-    ServedApi<HandlerContext>{ApiKey::find_coordinator, defer_handled<protocol::FindCoordinatorRequest>},
-    ServedApi<HandlerContext>{ApiKey::join_group, defer_for_group<protocol::JoinGroupRequest>},
-    ServedApi<HandlerContext>{ApiKey::heartbeat, defer_for_group<protocol::HeartbeatRequest>},
-    ServedApi<HandlerContext>{ApiKey::leave_group, defer_for_group<protocol::LeaveGroupRequest>},
-    ServedApi<HandlerContext>{ApiKey::sync_group, defer_for_group<protocol::SyncGroupRequest>},
-    ServedApi<HandlerContext>{ApiKey::describe_groups, defer_for_group<protocol::DescribeGroupsRequest>},
-    ServedApi<HandlerContext>{ApiKey::list_groups, defer_for_group<protocol::ListGroupsRequest>},
-    ServedApi<HandlerContext>{ApiKey::sasl_handshake, start_outside_login<protocol::SaslHandshakeResponse>},
-    ServedApi<HandlerContext>{ApiKey::api_versions, start_versions},
-    ServedApi<HandlerContext>{ApiKey::create_topics, defer_handled<protocol::CreateTopicsRequest>},
-    ServedApi<HandlerContext>{ApiKey::delete_topics, defer_handled<protocol::DeleteTopicsRequest>},
-    ServedApi<HandlerContext>{ApiKey::delete_records, defer_handled<protocol::DeleteRecordsRequest>},
-    ServedApi<HandlerContext>{ApiKey::init_producer_id, defer_handled<protocol::InitProducerIdRequest>},
-    ServedApi<HandlerContext>{ApiKey::offset_for_leader_epoch, defer_handled<protocol::OffsetForLeaderEpochRequest>},
-    ServedApi<HandlerContext>{ApiKey::add_partitions_to_txn, defer_handled<protocol::AddPartitionsToTxnRequest>},
-    ServedApi<HandlerContext>{ApiKey::add_offsets_to_txn, defer_handled<protocol::AddOffsetsToTxnRequest>},
-    ServedApi<HandlerContext>{ApiKey::end_txn, defer_handled<protocol::EndTxnRequest>},
-    ServedApi<HandlerContext>{ApiKey::write_txn_markers, defer_handled<protocol::WriteTxnMarkersRequest>},
-    ServedApi<HandlerContext>{ApiKey::txn_offset_commit, defer_for_group<protocol::TxnOffsetCommitRequest>},
-    ServedApi<HandlerContext>{ApiKey::describe_configs, defer_handled<protocol::DescribeConfigsRequest>},
-    ServedApi<HandlerContext>{ApiKey::alter_configs, defer_handled<protocol::AlterConfigsRequest>},
-    ServedApi<HandlerContext>{ApiKey::alter_replica_log_dirs, defer_handled<protocol::AlterReplicaLogDirsRequest>},
-    ServedApi<HandlerContext>{ApiKey::describe_log_dirs, defer_handled<protocol::DescribeLogDirsRequest>},
-    ServedApi<HandlerContext>{ApiKey::sasl_authenticate, start_outside_login<protocol::SaslAuthenticateResponse>},
-    ServedApi<HandlerContext>{ApiKey::create_partitions, defer_forwarded<protocol::CreatePartitionsRequest>},
-    ServedApi<HandlerContext>{ApiKey::delete_groups, defer_for_group<protocol::DeleteGroupsRequest>},
-    ServedApi<HandlerContext>{ApiKey::elect_leaders, defer_forwarded<protocol::ElectLeadersRequest>},
-    ServedApi<HandlerContext>{ApiKey::incremental_alter_configs, defer_handled<protocol::IncrementalAlterConfigsRequest>},
-    ServedApi<HandlerContext>{ApiKey::alter_partition_reassignments,
-                              defer_forwarded<protocol::AlterPartitionReassignmentsRequest>},
-    ServedApi<HandlerContext>{ApiKey::list_partition_reassignments, defer_forwarded<protocol::ListPartitionReassignmentsRequest>},
-    ServedApi<HandlerContext>{ApiKey::offset_delete, defer_for_group<protocol::OffsetDeleteRequest>},
-    ServedApi<HandlerContext>{ApiKey::describe_user_scram_credentials,
-                              defer_handled<protocol::DescribeUserScramCredentialsRequest>},
-    ServedApi<HandlerContext>{ApiKey::alter_user_scram_credentials, defer_forwarded<protocol::AlterUserScramCredentialsRequest>},
-    ServedApi<HandlerContext>{ApiKey::describe_quorum, defer_forwarded<protocol::DescribeQuorumRequest>},
-    ServedApi<HandlerContext>{ApiKey::update_features, defer_handled<protocol::UpdateFeaturesRequest>},
-    ServedApi<HandlerContext>{ApiKey::describe_cluster, defer_handled<protocol::DescribeClusterRequest>},
-    ServedApi<HandlerContext>{ApiKey::describe_producers, defer_view<protocol::DescribeProducersRequest>},
-    ServedApi<HandlerContext>{ApiKey::unregister_broker, defer_forwarded<protocol::UnregisterBrokerRequest>},
-    ServedApi<HandlerContext>{ApiKey::describe_transactions, defer_view<protocol::DescribeTransactionsRequest>},
-    ServedApi<HandlerContext>{ApiKey::list_transactions, defer_view<protocol::ListTransactionsRequest>},
-    ServedApi<HandlerContext>{ApiKey::consumer_group_heartbeat, defer_for_group<protocol::ConsumerGroupHeartbeatRequest>},
-    ServedApi<HandlerContext>{ApiKey::consumer_group_describe, defer_for_group<protocol::ConsumerGroupDescribeRequest>},
-    ServedApi<HandlerContext>{ApiKey::list_config_resources, defer_handled<protocol::ListConfigResourcesRequest>},
-    ServedApi<HandlerContext>{ApiKey::describe_topic_partitions, defer_handled<protocol::DescribeTopicPartitionsRequest>},
-    ServedApi<HandlerContext>{ApiKey::add_raft_voter, defer_forwarded<protocol::AddRaftVoterRequest>},
-    ServedApi<HandlerContext>{ApiKey::remove_raft_voter, defer_forwarded<protocol::RemoveRaftVoterRequest>},
+    BrokerApi{ApiKey::produce, start_produce_request, Guard::handler},  // Write on each topic and on the transactional id
+    BrokerApi{ApiKey::fetch, defer_fetch, Guard::handler},              // Read on each topic; only nodes fetch as followers
+    handled<protocol::ListOffsetsRequest, rule::describe_topics>,
+    handled<protocol::MetadataRequest, rule::describe_topics>,
+    for_group<protocol::OffsetCommitRequest, rule::commit_offsets>,
+    for_group<protocol::OffsetFetchRequest, rule::fetch_offsets>,
+    handled<protocol::FindCoordinatorRequest, rule::describe_keys>,
+    for_group<protocol::JoinGroupRequest, rule::read_group>,
+    for_group<protocol::HeartbeatRequest, rule::read_group>,
+    for_group<protocol::LeaveGroupRequest, rule::read_group>,
+    for_group<protocol::SyncGroupRequest, rule::read_group>,
+    for_group<protocol::DescribeGroupsRequest, rule::describe_groups>,
+    for_group<protocol::ListGroupsRequest, rule::list_groups>,
+    BrokerApi{ApiKey::sasl_handshake, start_outside_login<protocol::SaslHandshakeResponse>, Guard::none},
+    BrokerApi{ApiKey::api_versions, start_versions, Guard::none},
+    handled<protocol::CreateTopicsRequest, rule::create_topics>,
+    handled<protocol::DeleteTopicsRequest, rule::delete_topics>,
+    handled<protocol::DeleteRecordsRequest, rule::delete_records>,
+    handled<protocol::InitProducerIdRequest, rule::init_producer>,
+    handled<protocol::OffsetForLeaderEpochRequest, rule::describe_topics>,
+    handled<protocol::AddPartitionsToTxnRequest, rule::add_partitions>,
+    handled<protocol::AddOffsetsToTxnRequest, rule::add_offsets>,
+    handled<protocol::EndTxnRequest, rule::end_transaction>,
+    handled<protocol::WriteTxnMarkersRequest, rule::write_markers>,
+    for_group<protocol::TxnOffsetCommitRequest, rule::commit_offsets>,
+    handled<protocol::DescribeAclsRequest, rule::cluster<Operation::describe>>,
+    handled<protocol::CreateAclsRequest, rule::cluster<Operation::alter>>,
+    handled<protocol::DeleteAclsRequest, rule::cluster<Operation::alter>>,
+    handled<protocol::DescribeConfigsRequest, rule::describe_configs>,
+    handled<protocol::AlterConfigsRequest, rule::alter_configs>,
+    handled<protocol::AlterReplicaLogDirsRequest, rule::cluster<Operation::alter>>,
+    handled<protocol::DescribeLogDirsRequest, rule::cluster<Operation::describe>>,
+    BrokerApi{ApiKey::sasl_authenticate, start_outside_login<protocol::SaslAuthenticateResponse>, Guard::none},
+    forwarded<protocol::CreatePartitionsRequest, rule::alter_topics>,
+    for_group<protocol::DeleteGroupsRequest, rule::delete_groups>,
+    forwarded<protocol::ElectLeadersRequest, rule::cluster<Operation::alter>>,
+    handled<protocol::IncrementalAlterConfigsRequest, rule::alter_configs>,
+    forwarded<protocol::AlterPartitionReassignmentsRequest, rule::cluster<Operation::alter>>,
+    forwarded<protocol::ListPartitionReassignmentsRequest, rule::cluster<Operation::describe>>,
+    for_group<protocol::OffsetDeleteRequest, rule::delete_offsets>,
+    handled<protocol::DescribeUserScramCredentialsRequest, rule::cluster<Operation::describe>>,
+    forwarded<protocol::AlterUserScramCredentialsRequest, rule::cluster<Operation::alter>>,
+    forwarded<protocol::DescribeQuorumRequest, rule::cluster<Operation::describe>>,
+    handled<protocol::UpdateFeaturesRequest, rule::cluster<Operation::alter>>,
+    handled<protocol::DescribeClusterRequest, rule::describe_cluster>,
+    viewed<protocol::DescribeProducersRequest, rule::read_topics>,
+    forwarded<protocol::UnregisterBrokerRequest, rule::cluster<Operation::alter>>,
+    viewed<protocol::DescribeTransactionsRequest, rule::describe_transactions>,
+    viewed<protocol::ListTransactionsRequest, rule::list_transactions>,
+    for_group<protocol::ConsumerGroupHeartbeatRequest, rule::subscribe>,
+    for_group<protocol::ConsumerGroupDescribeRequest, rule::describe_groups>,
+    handled<protocol::ListConfigResourcesRequest, rule::cluster<Operation::describe_configs>>,
+    handled<protocol::DescribeTopicPartitionsRequest, rule::describe_topics>,
+    forwarded<protocol::AddRaftVoterRequest, rule::cluster<Operation::alter>>,
+    forwarded<protocol::RemoveRaftVoterRequest, rule::cluster<Operation::alter>>,
 };
 constexpr std::span<const ServedApi<HandlerContext>> broker_apis{broker_rows};
 
@@ -173,8 +204,9 @@ Result<const metadata::ClusterImage*> Dispatcher::current_metadata() {
   return &broker_.image();
 }
 
-// A broker that starts has old metadata or none, and would deny topics that exist. ApiVersions is answered all the same: some
-// clients take a broker that closes the connection instead for a very old one.
+// A broker that starts has old metadata or none, and would deny topics that exist. It would also apply ACLs that are gone, and
+// miss new ones (KAFKA-13649). ApiVersions is answered all the same: some clients take a broker that closes the connection
+// instead for a very old one.
 //
 // Clients keep the list of brokers that they get, and some do not ask again after an empty one. So the first list has this broker
 // in it, as in Kafka, and no list is empty.

@@ -27,8 +27,19 @@ struct Call {
 template <class Context>
 using StartCall = Result<FinishRequest> (*)(Call<Context> call);
 
+/// What keeps a client from sending a request that it has no right to.
+enum class Guard : std::uint8_t {
+  rule,        // a rule of broker/security/access/rules.h, which is a template argument of the row
+  handler,     // the handler, with broker/server/handlers/authorization.h
+  nodes_only,  // no client may send it
+  none,        // every client may send it
+};
+
+/// A row of a dispatch table. It does not compile without a Guard, and the templates that make most rows not without a rule.
 template <class Context>
 struct ServedApi {
+  constexpr ServedApi(protocol::ApiKey api_key, StartCall<Context> start_api, Guard /*guard*/) : key(api_key), start(start_api) {}
+
   protocol::ApiKey key;
   StartCall<Context> start;
 };

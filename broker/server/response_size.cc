@@ -24,11 +24,17 @@ std::size_t all_topics_bytes(const ClusterImage& image) {
 
 std::size_t settings_bytes(std::size_t resources) { return resources * topic_config_table().keys().size() * item_bytes; }
 
+std::size_t all_acls_bytes(const ClusterImage& image) { return 4 * image.acls().text_bytes() + item_bytes * image.acls().size(); }
+
 }  // namespace
 
 std::size_t description_bytes(const protocol::CreateTopicsRequest& request, const ClusterImage&) {
   return settings_bytes(request.topics.size());
 }
+
+std::size_t description_bytes(const protocol::DeleteAclsRequest&, const ClusterImage& image) { return all_acls_bytes(image); }
+
+std::size_t description_bytes(const protocol::DescribeAclsRequest&, const ClusterImage& image) { return all_acls_bytes(image); }
 
 std::size_t description_bytes(const protocol::DescribeConfigsRequest& request, const ClusterImage& image) {
   const std::size_t described = std::min(request.resources.size(), image.topics().size() + 2);  // this broker, and all brokers

@@ -2,6 +2,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "cli/admin/acl.h"
 #include "cli/admin/config.h"
 #include "cli/admin/group.h"
 #include "cli/admin/leaders.h"
@@ -162,6 +163,42 @@ void add_config(CLI::App& app, ConfigOptions& options, Command& command) {
   add("unset", "Let settings go back to their defaults", Action::unset, "SETTING");
 }
 
+void add_acl(CLI::App& app, AclOptions& options, Command& command) {
+  using Action = AclOptions::Action;
+  CLI::App* sub = add_noun(app, "acl", "List, add or remove ACLs");
+  const auto add = [&](const char* name, const char* what, Action action) {
+    CLI::App* verb = add_verb(*sub, name, what, options, command, action, &acl_command);
+    const auto add_list = [&](const char* flag, std::vector<std::string>& values, const char* type, const char* help) {
+      return verb->add_option(flag, values, help)->type_name(type)->allow_extra_args(false);
+    };
+    add_list("--principal", options.principals, "PRINCIPAL", "User:alice, or alice; '*' for all users")
+        ->required(action != Action::list);
+    CLI::Option* topics = add_list("-t,--topic", options.topics, "NAME", "A topic; '*' for all");
+    CLI::Option* groups = add_list("--group", options.groups, "NAME", "A group; '*' for all");
+    add_list("--transactional-id", options.transactional_ids, "NAME", "A transactional id; '*' for all");
+    verb->add_flag("--cluster", options.cluster, "The cluster");
+    CLI::Option* prefixed = verb->add_flag("--prefixed", options.prefixed, "The names are prefixes");
+    add_json(*verb, options.json);
+    if (action == Action::list) {
+      verb->add_flag("--covering", options.covering, "Also the prefixes and wildcards that cover the names")->excludes(prefixed);
+      return;
+    }
+    add_list("--operation", options.operations, "OPERATION", "Read, Write, Create, Delete, Alter, Describe, All, ...");
+    add_list("--host", options.hosts, "ADDRESS[/BITS]", "Where the client connects from; default: '*', any host");
+    CLI::Option* deny = verb->add_flag("--deny", options.deny, "The ACLs deny the operations instead of allowing them");
+    verb->add_flag("--producer", options.producer,
+                   "Write, Describe and Create on topics; Write and Describe on transactional ids")
+        ->needs(topics)
+        ->excludes(deny);
+    verb->add_flag("--consumer", options.consumer, "Read and Describe on topics; Read on groups")
+        ->needs(topics, groups)
+        ->excludes(deny);
+  };
+  add("list", "Print all ACLs, or those of some principals or resources", Action::list);
+  add("add", "Add an ACL for each combination of principal, host, resource and operation", Action::add);
+  add("remove", "Remove the ACLs that `add` makes with the same options", Action::remove);
+}
+
 void add_leaders(CLI::App& app, LeadersOptions& options, Command& command) {
   CLI::App* sub = add_noun(app, "leaders", "Have leaders of partitions elected");
   CLI::App* elect = sub->add_subcommand("elect", "Give partitions back to their preferred leaders");
@@ -218,6 +255,7 @@ void add_admin_commands(CLI::App& app, CommandLine& line) {
   add_transaction(app, line.keep<TransactionOptions>(), line.command);
   add_config(app, line.keep<ConfigOptions>(), line.command);
   add_user(app, line.keep<UserOptions>(), line.command);
+  add_acl(app, line.keep<AclOptions>(), line.command);
   add_leaders(app, line.keep<LeadersOptions>(), line.command);
   add_reassign(app, line.keep<ReassignOptions>(), line.command);
   add_quorum(app, line.keep<QuorumOptions>(), line.command);

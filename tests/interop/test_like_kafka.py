@@ -259,7 +259,9 @@ class FromProperties(unittest.TestCase):
 
     def test_misspelt_keys_and_missing_protections_are_refused(self):
         for line, remedy in (("socket.send.bufer.bytes=1", "did you mean 'socket.send.buffer.bytes'"),
-                             ("authorizer.class.name=Acls", "no such protection"), ("log.dirs=a,b", "one data directory")):
+                             ("authorizer.class.name=Acls", "StandardAuthorizer"),
+                             ("create.topic.policy.class.name=Strict", "no such protection"),
+                             ("log.dirs=a,b", "one data directory")):
             self.assertEqual(self.launch([*STOCK_PROPERTIES, line]).wait(30), 2)
             self.assertIn(remedy, self.output())
 

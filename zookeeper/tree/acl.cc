@@ -1,45 +1,17 @@
 #include "zookeeper/tree/acl.h"
 
-#include <arpa/inet.h>
 #include <nettle/base64.h>
 #include <nettle/sha1.h>
 
 #include <algorithm>
 #include <array>
-#include <charconv>
+
+#include "base/subnet.h"
 
 namespace faultline::zookeeper {
 namespace {
 
 constexpr std::size_t acl_entries_max = 1000;
-constexpr std::size_t subnet_bytes_max = 64;
-
-struct Subnet {
-  std::array<std::uint8_t, 16> address{};
-  std::size_t address_bits = 0;
-  std::size_t prefix_bits = 0;
-
-  bool contains(const Subnet& host) const {
-    for (std::size_t bit = 0; bit < prefix_bits; ++bit) {
-      if (((address[bit / 8] ^ host.address[bit / 8]) & (0x80 >> bit % 8)) != 0) return false;
-    }
-    return address_bits == host.address_bits;
-  }
-};
-
-std::optional<Subnet> parse_subnet(const std::string& text) {
-  if (text.size() > subnet_bytes_max) return std::nullopt;
-  const std::size_t slash = text.find('/');
-  const bool is_v6 = text.find(':') != std::string::npos;
-  Subnet subnet;
-  if (inet_pton(is_v6 ? AF_INET6 : AF_INET, text.substr(0, slash).c_str(), subnet.address.data()) != 1) return std::nullopt;
-  subnet.prefix_bits = subnet.address_bits = is_v6 ? 128 : 32;
-  if (slash == std::string::npos) return subnet;
-  const char* const end = text.data() + text.size();
-  const auto [parsed, error] = std::from_chars(text.data() + slash + 1, end, subnet.prefix_bits);
-  return error == std::errc() && parsed == end && subnet.prefix_bits <= subnet.address_bits ? std::optional(subnet)
-                                                                                            : std::nullopt;
-}
 
 bool is_anyone(const Id& id) { return id.scheme == "world" && id.id == "anyone"; }
 

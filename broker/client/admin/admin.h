@@ -18,6 +18,7 @@
 #include "broker/protocol/describe_log_dirs.h"
 #include "broker/protocol/elect_leaders.h"
 #include "broker/protocol/update_features.h"
+#include "broker/security/acl/binding.h"
 
 namespace faultline::client {
 
@@ -198,6 +199,15 @@ class Admin {
   ClientResult<> unregister_broker(std::int32_t id, Time deadline);
   /// All of the changes or none.
   ClientResult<> update_features(const std::map<std::string, FeatureChange>& changes, Time deadline, bool validate_only = false);
+
+  // ACLs (admin_acls.cc).
+
+  /// The ACLs that the answering broker applies. It may not know the newest changes yet.
+  ClientResult<std::vector<acl::Binding>> describe_acls(const acl::Filter& filter, Time deadline);
+  /// An ACL that exists is no error. After an error, some of the others may have been created.
+  ClientResult<> create_acls(const std::vector<acl::Binding>& bindings, Time deadline);
+  /// Returns: the ACLs that the last attempt has deleted, sorted. After an error, some filters may have had their effect.
+  ClientResult<std::vector<acl::Binding>> delete_acls(const std::vector<acl::Filter>& filters, Time deadline);
 
   // The cluster and its configuration (admin_configs.cc).
 

@@ -10,18 +10,11 @@ namespace faultline::client {
 namespace {
 
 using protocol::DescribeQuorumResponse;
-using protocol::ErrorCode;
 
 // The quorum's log goes by the name of a topic with one partition (KIP-595).
 constexpr std::string_view metadata_topic = "__cluster_metadata";
 // Voters are reached on one listener; its name is only carried.
 constexpr std::string_view controller_listener = "CONTROLLER";
-
-/// A response with one code for all of it.
-template <class Response>
-ClientResult<> outcome(const Response& said, const std::string& subject) {
-  return said.error_code == ErrorCode::none ? ClientResult<>() : admin_error(said.error_code, subject, said.error_message);
-}
 
 std::vector<QuorumReplica> replicas(const std::vector<DescribeQuorumResponse::ReplicaState>& said) {
   std::vector<QuorumReplica> replicas;

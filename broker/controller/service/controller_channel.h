@@ -20,6 +20,7 @@
 #include "base/result.h"
 #include "broker/client/kept_connection.h"
 #include "broker/controller/service/controller_service.h"
+#include "broker/controller/service/envelope.h"
 #include "quorum/node/node.h"
 #include "runtime/backoff.h"
 #include "runtime/env.h"
@@ -37,6 +38,8 @@ bool is_not_controller(const Response& response) {
     return says_it(response);
   } else if constexpr (requires { response.topics; }) {
     return some_say_it(response.topics);
+  } else if constexpr (requires { response.filter_results; }) {
+    return some_say_it(response.filter_results);
   } else if constexpr (requires { response.responses; }) {
     return some_say_it(response.responses);
   } else {
@@ -74,10 +77,26 @@ class ControllerChannel {
   /// it); any other: the request may have been carried out, or may yet be.
   template <class Request>
   Result<client::ResponseTo<Request>> call(const Request& request, Time deadline, bool* repeated = nullptr) {
+    return call_as(ThisBroker(), request, deadline, repeated);
+  }
+  /// The same for a request that the controller serves only as far as its ACLs allow `client`.
+  template <class Request>
+  Result<client::ResponseTo<Request>> call_for(const acl::Requester& client, const Request& request, Time deadline) {
+    return call_as(client, request, deadline, nullptr);
+  }
+
+  /// Ends every call with `closed`.
+  void close();
+
+ private:
+  struct ThisBroker {};
+
+  template <class Sender, class Request>
+  Result<client::ResponseTo<Request>> call_as(const Sender& sender, const Request& request, Time deadline, bool* repeated) {
     for (std::uint32_t failures = 1;; ++failures) {
       if (failures > 1 && repeated != nullptr) *repeated = true;
       const Addressee asked = addressee();
-      client::ClientResult<client::ResponseTo<Request>> response = attempt(request, deadline);
+      client::ClientResult<client::ResponseTo<Request>> response = attempt(sender, request, deadline);
       if (response && !is_not_controller(*response)) return *std::move(response);
       if (!response && !(may_pass(response.error().transport) && (response.error().definite || may_be_repeated<Request>))) {
         return response.error().transport;
@@ -91,10 +110,6 @@ class ControllerChannel {
     }
   }
 
-  /// Ends every call with `closed`.
-  void close();
-
- private:
   /// How long to wait for a response when another controller was elected: if the old one is alive it learns of that at the same
   /// time, and then answers its requests.
   static constexpr Duration last_words = 50ms;
@@ -106,15 +121,22 @@ class ControllerChannel {
     bool operator==(const Addressee&) const = default;
   };
 
-  template <class Request>
-  client::ClientResult<client::ResponseTo<Request>> attempt(const Request& request, Time deadline) {
+  template <class Sender, class Request>
+  client::ClientResult<client::ResponseTo<Request>> attempt(const Sender& sender, const Request& request, Time deadline) {
     if (closed_) return Error(Errc::closed, "the channel to the controller");
-    if (local_ != nullptr && local_->active()) return local_->handle(request);
+    if (local_ != nullptr && local_->active()) {
+      if constexpr (std::is_same_v<Sender, ThisBroker>) {
+        return local_->handle(request);
+      } else {
+        return call_in_envelope(request, protocol::api_info(Request::api_key).max_version, sender,
+                                [&](const protocol::EnvelopeRequest& envelope) { return local_->handle(envelope); });
+      }
+    }
     const std::optional<raft::NodeId> asked = controller();
     std::optional<client::ClientResult<client::ResponseTo<Request>>> response;
     TaskGroup asking(env_.tasks);
     asking.spawn("controller call", [&] {
-      response = ask(asked, request, deadline);
+      response = ask(asked, sender, request, deadline);
       news_.notify_all();
     });
     TRY(news_.wait_until([&] { return response || (controller() && controller() != asked); }));
@@ -127,12 +149,21 @@ class ControllerChannel {
     return client::ClientError(Error(Errc::closed, "another controller was elected")).indefinite_if(maybe_done);
   }
 
-  template <class Request>
-  client::ClientResult<client::ResponseTo<Request>> ask(std::optional<raft::NodeId> leader, const Request& request,
-                                                        Time deadline) {
+  template <class Sender, class Request>
+  client::ClientResult<client::ResponseTo<Request>> ask(std::optional<raft::NodeId> leader, const Sender& sender,
+                                                        const Request& request, Time deadline) {
     const std::shared_ptr<client::Connection> connection = TRY(connection_to(leader, is_held_back<Request>, deadline));
     const Duration held_back = is_held_back<Request> ? deadline - env_.clock.now() : Duration();
-    return connection->call(request, {.deadline = deadline, .broker_may_wait = held_back});
+    const client::CallOptions options{.deadline = deadline, .broker_may_wait = held_back};
+    if constexpr (!std::is_same_v<Sender, ThisBroker>) {
+      // An older controller knows no envelopes. Its cluster has no ACLs either, so this broker's own check was enough.
+      if (connection->version_of(protocol::ApiKey::envelope)) {
+        const protocol::Version version = TRY(connection->version_of(Request::api_key));
+        return call_in_envelope(request, version, sender,
+                                [&](const protocol::EnvelopeRequest& envelope) { return connection->call(envelope, options); });
+      }
+    }
+    return connection->call(request, options);
   }
 
   Addressee addressee() const;

@@ -27,11 +27,13 @@ bool takes_entries(const raft::Core& core) {
 
 }  // namespace
 
-ControllerService::ControllerService(Env& env, quorum::Node& node, MetadataLog& log, controller::ControllerConfig config)
+ControllerService::ControllerService(Env& env, quorum::Node& node, MetadataLog& log, controller::ControllerConfig config,
+                                     const acl::Authorizer* authorizer)
     : env_(env),
       node_(node),
       log_(log),
       cluster_id_(config.cluster_id),
+      authorizer_(authorizer),
       controller_(std::move(config), env.random.stream("controller")),
       probes_(env.tasks) {
   node_.on_link_lost([this](raft::NodeId lost) { probe(lost); });
@@ -39,6 +41,10 @@ ControllerService::ControllerService(Env& env, quorum::Node& node, MetadataLog& 
 }
 
 bool ControllerService::active() const { return controller_.leading() && node_.core().leads() && node_.core().term() == term_; }
+
+access::Access ControllerService::access_of(const acl::Requester& client) const {
+  return {authorizer_, controller_.image(), client, env_.trace, no_pause};
+}
 
 Result<> ControllerService::run() {
   for (Time woken_at = env_.clock.now();;) {

@@ -22,6 +22,7 @@
 #include "broker/client/calls.h"
 #include "broker/controller/controller.h"
 #include "broker/controller/service/metadata_log.h"
+#include "broker/security/access/access.h"
 #include "quorum/node/node.h"
 #include "runtime/env.h"
 #include "runtime/sync.h"
@@ -33,8 +34,9 @@ inline constexpr Duration usual_decision_time = 2ms;
 
 class ControllerService {
  public:
-  /// `node` applies its log to `log`; both outlive this.
-  ControllerService(Env& env, quorum::Node& node, MetadataLog& log, controller::ControllerConfig config);
+  /// `node` applies its log to `log`; both outlive this, and so does `authorizer`, if there is one.
+  ControllerService(Env& env, quorum::Node& node, MetadataLog& log, controller::ControllerConfig config,
+                    const acl::Authorizer* authorizer = nullptr);
   ~ControllerService() { node_.on_link_lost({}); }
   ControllerService(const ControllerService&) = delete;
   ControllerService& operator=(const ControllerService&) = delete;
@@ -46,6 +48,9 @@ class ControllerService {
 
   /// Whether this node decides now.
   bool active() const;
+  /// What a client may do by all ACLs that are decided so far. Its checks do not suspend. If this node is not active(), it may
+  /// not know the newest ACLs: then only an unrestricted client may be served.
+  access::Access access_of(const acl::Requester& client) const;
 
   // Each suspends until what was decided is committed, and says in its response, where the API has a place for it, how much
   // metadata that makes (metadata_applied).
@@ -73,6 +78,13 @@ class ControllerService {
 
   // Users.
   protocol::AlterUserScramCredentialsResponse handle(const protocol::AlterUserScramCredentialsRequest& request);
+
+  // ACLs.
+  protocol::CreateAclsResponse handle(const protocol::CreateAclsRequest& request);
+  protocol::DeleteAclsResponse handle(const protocol::DeleteAclsRequest& request);
+  /// A client's request, which is served as far as the client may send it. Errors of the envelope: NOT_CONTROLLER;
+  /// INVALID_REQUEST (it cannot be read, or is not a request that brokers forward).
+  protocol::EnvelopeResponse handle(const protocol::EnvelopeRequest& request);
 
   // The cluster.
   protocol::UpdateFeaturesResponse handle(const protocol::UpdateFeaturesRequest& request);
@@ -115,6 +127,7 @@ class ControllerService {
   quorum::Node& node_;
   MetadataLog& log_;
   const std::string cluster_id_;
+  const acl::Authorizer* const authorizer_;
 
   // While active.
   controller::Controller controller_;

@@ -126,7 +126,7 @@ class ConsumerGroup {
 
   // consumer_target.cc
   void raise_epoch(GroupContext& context);
-  Outcome<Time> refresh(GroupContext& context, ConsumerMember& member, bool has_news);
+  Outcome<Time> refresh(GroupContext& context, ConsumerMember& member, bool has_news, const TopicVisibility& sees = {});
   Outcome<> update_target(GroupContext& context);
   void assign(GroupContext& context, NumberedTopics topics);
   void aim(ConsumerMember& member, Partitions target);

@@ -98,7 +98,7 @@ Outcome<ConsumerGroupHeartbeatResponse> ConsumerGroup::heartbeat(GroupContext& c
   if (!joins) TRY(check_epoch(known->holding, request.member_epoch, reported));
 
   ConsumerMember& member = *TRY(update(context, request, client, known));
-  const Time news_at = TRY(refresh(context, member, subscribes));
+  const Time news_at = TRY(refresh(context, member, subscribes, client.sees));
   if (joins) hold(member, {.state = MemberState::waiting});
   const bool moved = reconcile(context, member, request.member_epoch, reported);
   renew(context, member);

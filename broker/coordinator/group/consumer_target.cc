@@ -28,8 +28,8 @@ void ConsumerGroup::raise_epoch(GroupContext& context) {
 /// group keeps its old target. If the member has just changed its subscription (`has_news`), it is taken to be the cause: the
 /// group removes it and returns the error.
 /// Returns: the time at which more work is due, or no_deadline.
-Outcome<Time> ConsumerGroup::refresh(GroupContext& context, ConsumerMember& member, bool has_news) {
-  const Outcome<Subscriptions::Match> match = subscriptions_.match(context, member.subscription->first.pattern);
+Outcome<Time> ConsumerGroup::refresh(GroupContext& context, ConsumerMember& member, bool has_news, const TopicVisibility& sees) {
+  const Outcome<Subscriptions::Match> match = subscriptions_.match(context, member.subscription->first.pattern, sees);
   if (match && *match == Subscriptions::Match::changed) raise_epoch(context);
   const Outcome<> updated = match || !has_news ? update_target(context) : Outcome<>(match.error());
   if (!updated && has_news) {

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -18,11 +19,15 @@ namespace faultline::group {
 
 using InstanceId = std::optional<std::string>;
 
+/// Whether a client may learn of the topic with that name. If it is empty, the client may learn of all topics.
+using TopicVisibility = std::function<bool(std::string_view)>;
+
 /// The sender of a request.
 struct Client {
   std::string_view id;
   std::string_view address;
   codec::Version version = 0;  // of the request
+  TopicVisibility sees = {};
 
   /// The address in the format that Kafka's tools show.
   std::string host() const { return "/" + std::string(address); }

@@ -116,15 +116,15 @@ bool Subscriptions::restore(const std::string& pattern, PatternValue value) {
   return true;
 }
 
-Outcome<Subscriptions::Match> Subscriptions::match(GroupContext& context, const std::string& text) {
+Outcome<Subscriptions::Match> Subscriptions::match(GroupContext& context, const std::string& text, const TopicVisibility& sees) {
   if (text.empty()) return Match::unchanged;
   Pattern& pattern = patterns_.at(text);
   if (!pattern.next_topic) {
-    const std::int64_t as_of = context.step.image.topics_as_of();
+    const std::int64_t as_of = std::max(context.step.image.topics_as_of(), context.step.image.acls_as_of());
     if (std::exchange(pattern.topics_as_of, as_of) == as_of) return Match::unchanged;
     pattern.next_topic.emplace();
   }
-  TRY(match_some(context, text, pattern));
+  TRY(match_some(context, text, pattern, sees));
   if (pattern.next_topic) return Match::unfinished;
 
   std::vector<std::string> found = std::exchange(pattern.found, {});
@@ -141,9 +141,11 @@ Outcome<Subscriptions::Match> Subscriptions::match(GroupContext& context, const 
   return Match::changed;
 }
 
-Outcome<> Subscriptions::match_some(GroupContext& context, const std::string& text, Pattern& pattern) {
+Outcome<> Subscriptions::match_some(GroupContext& context, const std::string& text, Pattern& pattern,
+                                    const TopicVisibility& sees) {
   // At worst a match runs each instruction of the expression for each byte of the name.
   constexpr std::size_t instructions_max = 2'000'000;
+  constexpr std::size_t instructions_per_check = 200;
   const Result<Regex> regex = Regex::compile(text);
   const auto& names = context.step.image.topic_ids();
   std::size_t instructions = 0;
@@ -153,6 +155,8 @@ Outcome<> Subscriptions::match_some(GroupContext& context, const std::string& te
     if (instructions > instructions_max) return {};
     instructions += name.size() * static_cast<std::size_t>(regex->program_size());
     if (!regex->matches(name)) continue;
+    if (sees) instructions += instructions_per_check;
+    if (sees && !sees(name)) continue;
     TRY(context.grow(0, bytes_of(name)));
     bytes_ += bytes_of(name);
     pattern.found.push_back(name);

@@ -52,9 +52,10 @@ class Subscriptions {
   bool restore(const std::string& pattern, PatternValue value);
 
   enum class Match : std::uint8_t { unchanged, changed, unfinished };
-  /// Starts to match `pattern` if the cluster's topics have changed, or continues an unfinished match.
+  /// Starts to match `pattern` if the cluster's topics or ACLs have changed, or continues an unfinished match. The result
+  /// is shared by all members with that pattern. As in Kafka, it has only topics that the calling member `sees`.
   /// Errors: GROUP_MAX_SIZE_REACHED.
-  Outcome<Match> match(GroupContext& context, const std::string& pattern);
+  Outcome<Match> match(GroupContext& context, const std::string& pattern, const TopicVisibility& sees);
 
   /// Errors: GROUP_MAX_SIZE_REACHED, if the different subscriptions have too many topics together.
   Outcome<NumberedTopics> number(const metadata::ClusterImage& image);
@@ -73,7 +74,7 @@ class Subscriptions {
     std::vector<std::string> found;         // by that match
   };
 
-  Outcome<> match_some(GroupContext& context, const std::string& text, Pattern& pattern);
+  Outcome<> match_some(GroupContext& context, const std::string& text, Pattern& pattern, const TopicVisibility& sees);
 
   std::map<Subscription, Use> entries_;
   std::map<std::string, Pattern> patterns_;

@@ -1,39 +1,28 @@
 // What clients may do, in the form in which Metadata and DescribeCluster say it if the request asks: a bit for each operation
-// (KIP-430). This broker has no authorization, so every client may do all operations of a resource.
+// (KIP-430). Handlers set all operations of a resource, and the API's rule clears those that ACLs do not allow.
 #pragma once
 
 #include <cstdint>
 #include <initializer_list>
 
+#include "broker/security/acl/binding.h"
+
 namespace faultline {
 
-/// Numbers of the protocol (org.apache.kafka.common.acl.AclOperation names them).
-enum class AclOperation : std::uint8_t {
-  read = 3,
-  write = 4,
-  create = 5,
-  remove = 6,
-  alter = 7,
-  describe = 8,
-  cluster_action = 9,
-  describe_configs = 10,
-  alter_configs = 11,
-  idempotent_write = 12,
-};
-
-constexpr std::int32_t bit_field(std::initializer_list<AclOperation> operations) {
+constexpr std::int32_t bit_field(std::initializer_list<acl::Operation> operations) {
   std::int32_t bits = 0;
-  for (const AclOperation operation : operations) bits |= 1 << static_cast<int>(operation);
+  for (const acl::Operation operation : operations) bits |= 1 << static_cast<int>(operation);
   return bits;
 }
 
 inline constexpr std::int32_t all_topic_operations =
-    bit_field({AclOperation::read, AclOperation::write, AclOperation::create, AclOperation::describe, AclOperation::remove,
-               AclOperation::alter, AclOperation::describe_configs, AclOperation::alter_configs});
-inline constexpr std::int32_t all_group_operations = bit_field({AclOperation::read, AclOperation::describe, AclOperation::remove,
-                                                                AclOperation::describe_configs, AclOperation::alter_configs});
+    bit_field({acl::Operation::read, acl::Operation::write, acl::Operation::create, acl::Operation::describe,
+               acl::Operation::remove, acl::Operation::alter, acl::Operation::describe_configs, acl::Operation::alter_configs});
+inline constexpr std::int32_t all_group_operations =
+    bit_field({acl::Operation::read, acl::Operation::describe, acl::Operation::remove, acl::Operation::describe_configs,
+               acl::Operation::alter_configs});
 inline constexpr std::int32_t all_cluster_operations =
-    bit_field({AclOperation::create, AclOperation::cluster_action, AclOperation::describe_configs, AclOperation::alter_configs,
-               AclOperation::idempotent_write, AclOperation::alter, AclOperation::describe});
+    bit_field({acl::Operation::create, acl::Operation::cluster_action, acl::Operation::describe_configs,
+               acl::Operation::alter_configs, acl::Operation::idempotent_write, acl::Operation::alter, acl::Operation::describe});
 
 }  // namespace faultline

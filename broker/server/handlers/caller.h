@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 
+#include "broker/server/handlers/granted_names.h"
 #include "broker/server/handlers/long_polls.h"
 #include "broker/server/handlers/peer_memory.h"
 #include "runtime/network.h"
@@ -25,6 +26,9 @@ struct Caller {
   /// authenticate on a new connection.
   bool dismissed = false;
   LongPolls polls;
+  GrantedNames readable_topics;
+  GrantedNames writable_topics;
+  GrantedNames writable_transactional_ids;
   /// The name of the listener that the peer came through. It learns the addresses that brokers have under this name.
   std::string listener;
   /// The peer's address, without the port.

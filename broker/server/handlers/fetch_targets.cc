@@ -1,5 +1,6 @@
 #include "broker/server/handlers/fetch_targets.h"
 
+#include "broker/server/handlers/authorization.h"
 #include "broker/server/handlers/cluster_view.h"
 
 namespace faultline {
@@ -15,6 +16,15 @@ constexpr protocol::Version replica_state_since = 15;
 // Well below the 30 s that clients wait for a response. By default they ask for half a second, and fetch again after an empty
 // response.
 constexpr Duration poll_time_max = 10s;
+
+/// Why the caller may not read the topic, if so.
+ErrorCode read_error(const HandlerContext& context, const FetchRequest::Topic& topic, protocol::Version version) {
+  if (!is_checked(context)) return ErrorCode::none;
+  const metadata::TopicImage* known = version >= topic_ids_since ? context.broker.image().topic(topic.topic_id) : nullptr;
+  if (version >= topic_ids_since && known == nullptr) return ErrorCode::unknown_topic_id;
+  return may_read(context, known != nullptr ? known->name : topic.topic) ? ErrorCode::none
+                                                                         : ErrorCode::topic_authorization_failed;
+}
 
 }  // namespace
 
@@ -40,6 +50,7 @@ std::vector<FetchTarget> find_targets(HandlerContext context, const FetchRequest
     responses.topic = topic.topic;
     responses.topic_id = topic.topic_id;
     responses.partitions.resize(topic.partitions.size());
+    const ErrorCode denied = read_error(context, topic, version);
     for (std::size_t i = 0; i < topic.partitions.size(); ++i) {
       const FetchRequest::Topic::Partition& wanted = topic.partitions[i];
       FetchedPartition& result = responses.partitions[i];
@@ -47,6 +58,7 @@ std::vector<FetchTarget> find_targets(HandlerContext context, const FetchRequest
       Outcome<std::shared_ptr<Partition>> found = version >= topic_ids_since
                                                       ? replicas.partition(topic.topic_id, wanted.partition)
                                                       : replicas.partition(topic.topic, wanted.partition);
+      if (denied != ErrorCode::none) found = ApiError(denied);
       if (found) {
         const std::int32_t epoch = (*found)->leader_epoch();
         targets.push_back({*std::move(found), &wanted, &result, epoch});

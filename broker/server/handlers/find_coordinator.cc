@@ -27,7 +27,7 @@ Outcome<std::string_view> coordinator_topic(HandlerContext context, std::int8_t 
   protocol::CreateTopicsRequest request;
   request.timeout_ms = timeout_ms;
   request.topics.push_back(internal_topic(context.broker.config(), name));
-  for (const auto& response : forward(context, request).topics) {
+  for (const auto& response : forward(context, request, Rights::of_broker).topics) {
     if (response.error_code == ErrorCode::none || response.error_code == ErrorCode::topic_already_exists) continue;
     const std::string why = response.error_message.value_or(std::string(to_string(response.error_code)));
     context.env.trace.emit(internal_topic_refused, {{"topic", name}, {"why", why}});

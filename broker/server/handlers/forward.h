@@ -9,6 +9,7 @@
 
 #include "broker/client/calls.h"
 #include "broker/protocol/messages.h"
+#include "broker/security/access/refused.h"
 #include "broker/server/handlers/handler.h"
 #include "runtime/held_permits.h"
 
@@ -36,43 +37,36 @@ void wait_for_likely_failover(HandlerContext context);
 /// time. Suspends.
 void while_wanted(HandlerContext context, const std::function<void()>& work);
 
-// The response to a client if the controller could not be asked, or did not answer.
-protocol::AlterConfigsResponse refused(const protocol::AlterConfigsRequest& request, const ApiError& why);
-protocol::AlterUserScramCredentialsResponse refused(const protocol::AlterUserScramCredentialsRequest& request,
-                                                    const ApiError& why);
-protocol::CreatePartitionsResponse refused(const protocol::CreatePartitionsRequest& request, const ApiError& why);
-protocol::CreateTopicsResponse refused(const protocol::CreateTopicsRequest& request, const ApiError& why);
-protocol::DeleteTopicsResponse refused(const protocol::DeleteTopicsRequest& request, const ApiError& why);
-protocol::IncrementalAlterConfigsResponse refused(const protocol::IncrementalAlterConfigsRequest& request, const ApiError& why);
+/// Whose rights count at the controller. The broker's own are for what it needs in order to serve any client.
+enum class Rights : std::uint8_t { of_caller, of_broker };
 
-/// The same for responses with one error for the whole request.
-template <class Request>
-client::ResponseTo<Request> refused(const Request&, const ApiError& why) {
-  client::ResponseTo<Request> response;
-  response.error_code = why.code;
-  if constexpr (requires { response.error_message; }) response.error_message = why.message;
-  return response;
-}
+/// Whether the controller has to be told who the caller is. A broker without an authorizer tells it too if there are ACLs.
+bool needs_envelope(const HandlerContext& context);
 
 template <class Request>
-Result<client::ResponseTo<Request>> ask_controller(HandlerContext context, const Request& request, Time deadline) {
+Result<client::ResponseTo<Request>> ask_controller(HandlerContext context, const Request& request, Time deadline, Rights rights) {
+  const auto call = [&] {
+    control::ControllerChannel& channel = context.broker.controller();
+    if (rights == Rights::of_broker || !needs_envelope(context)) return channel.call(request, deadline);
+    return channel.call_for({context.caller.principal, context.caller.host}, request, deadline);
+  };
   if constexpr (control::is_held_back<Request>) {
-    return context.broker.controller().call(request, deadline);
+    return call();
   } else {
     TRY(context.forwarding.acquire(1, deadline));
     const HeldPermits place(context.forwarding, 1);
     maybe_yield_before(control::usual_decision_time);
-    return context.broker.controller().call(request, deadline);
+    return call();
   }
 }
 
 /// The controller's response, or an error response. Suspends.
 template <class Request>
-client::ResponseTo<Request> forward(HandlerContext context, const Request& request) {
+client::ResponseTo<Request> forward(HandlerContext context, const Request& request, Rights rights = Rights::of_caller) {
   Result<client::ResponseTo<Request>> response = Error(Errc::timed_out, "the controller was not reached in time");
   while_wanted(context, [&] {
     const Time deadline = deadline_of(context, request);
-    response = ask_controller(context, request, deadline);
+    response = ask_controller(context, request, deadline, rights);
     if (!response) return;
     if constexpr (requires { response->metadata_applied; }) {
       const std::int64_t applied = std::exchange(response->metadata_applied, -1);

@@ -28,9 +28,12 @@ constexpr Reader consumer_with(std::int8_t isolation_level) {
 // In alphabetical order. Errors are codes inside the response; no handler fails as a whole.
 protocol::AlterConfigsResponse handle(HandlerContext context, const protocol::AlterConfigsRequest& request);
 protocol::AlterReplicaLogDirsResponse handle(HandlerContext context, const protocol::AlterReplicaLogDirsRequest& request);
+protocol::CreateAclsResponse handle(HandlerContext context, const protocol::CreateAclsRequest& request);
 protocol::CreateTopicsResponse handle(HandlerContext context, const protocol::CreateTopicsRequest& request);
+protocol::DeleteAclsResponse handle(HandlerContext context, const protocol::DeleteAclsRequest& request);
 protocol::DeleteRecordsResponse handle(HandlerContext context, const protocol::DeleteRecordsRequest& request);
 protocol::DeleteTopicsResponse handle(HandlerContext context, const protocol::DeleteTopicsRequest& request);
+protocol::DescribeAclsResponse handle(HandlerContext context, const protocol::DescribeAclsRequest& request);
 protocol::DescribeClusterResponse handle(HandlerContext context, const protocol::DescribeClusterRequest& request);
 protocol::DescribeConfigsResponse handle(HandlerContext context, const protocol::DescribeConfigsRequest& request);
 protocol::DescribeLogDirsResponse handle(HandlerContext context, const protocol::DescribeLogDirsRequest& request);

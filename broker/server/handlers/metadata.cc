@@ -10,6 +10,7 @@
 
 #include "broker/client/error.h"
 #include "broker/metadata/topic_name.h"
+#include "broker/server/handlers/authorization.h"
 #include "broker/server/handlers/authorized_operations.h"
 #include "broker/server/handlers/cluster_view.h"
 #include "broker/server/handlers/forward.h"
@@ -55,6 +56,12 @@ bool has_leaders(const ClusterImage& image, std::string_view name, std::string_v
          });
 }
 
+bool may_create_topic(const HandlerContext& context, const std::string& name) {
+  const access::Access access = access_of(context);
+  return access.is_unrestricted() || access.allows_on_cluster(acl::Operation::create) ||
+         access.require(acl::Operation::create, acl::ResourceType::topic, name);
+}
+
 /// Creates the topics and waits for a while until they have leaders.
 /// Returns: the errors of the topics that cannot be created. Errors that pass, such as a missing controller, are left out:
 /// clients take most errors of a topic for final, and would give up the records that they want to send.
@@ -65,6 +72,10 @@ std::map<std::string, ErrorCode> create_missing(HandlerContext context, const st
   for (const std::string& name : names) {
     maybe_yield();
     if (request.topics.size() == new_topics_max) break;
+    if (!may_create_topic(context, name)) {
+      refused[name] = ErrorCode::topic_authorization_failed;
+      continue;
+    }
     if (const Outcome<> legal = metadata::check_topic_name(name); !legal) {
       refused[name] = legal.error().code;
       continue;

@@ -7,6 +7,7 @@
 #include "broker/metadata/topic_name.h"
 #include "broker/protocol/produced_batch.h"
 #include "broker/protocol/record_batch.h"
+#include "broker/server/handlers/authorization.h"
 #include "broker/server/handlers/cluster_view.h"
 #include "broker/server/handlers/handler.h"
 #include "broker/server/handlers/long_work.h"
@@ -169,6 +170,7 @@ FinishProduce start_produce(HandlerContext context, ProduceRequest& request, pro
   if (version > protocol::last_produce_version_by_name) name_topics(context.broker.image(), request);
   started->memory = std::move(memory);
   started->deadline = after(context.env.clock.now(), std::chrono::milliseconds(std::max(request.timeout_ms, 0)));
+  std::vector<ProduceResponse::Topic> unwritable = take_unwritable(context, request);
   const ProduceTransaction transaction(context.broker, request, version);
   LongWork work(context.env.clock, context.caller);
   for (std::size_t t = 0; t < request.topic_data.size(); ++t) {
@@ -181,6 +183,10 @@ FinishProduce start_produce(HandlerContext context, ProduceRequest& request, pro
       if (const ErrorCode code = topic.partition_responses.back().error_code; code != ErrorCode::none) started->failure = code;
       maybe_yield();
     }
+    started->response.responses.push_back(std::move(topic));
+  }
+  for (ProduceResponse::Topic& topic : unwritable) {
+    if (!topic.partition_responses.empty()) started->failure = topic.partition_responses.front().error_code;
     started->response.responses.push_back(std::move(topic));
   }
   return [context, started, acks = request.acks] { return finish(context, *started, acks); };

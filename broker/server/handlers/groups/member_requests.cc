@@ -3,6 +3,7 @@
 
 #include "broker/coordinator/group_coordinator.h"
 #include "broker/metadata/features.h"
+#include "broker/server/handlers/authorization.h"
 #include "broker/server/handlers/groups/handlers.h"
 
 namespace faultline {
@@ -71,9 +72,15 @@ Outcome<protocol::ConsumerGroupHeartbeatResponse> consumer_heartbeat(GroupCall& 
     return served.error();
   }
   TRY(group::check_heartbeat(request, client_of(call), call.context.broker.config()));
+  const access::Access access = access_of(call.context);
+  group::Client client = client_of(call);
+  if (!access.is_unrestricted())
+    client.sees = [&](std::string_view topic) {
+      return access.allows(acl::Operation::describe, acl::ResourceType::topic, topic);
+    };
   Outcome<protocol::ConsumerGroupHeartbeatResponse> response;
   TRY(call.groups().decide(request.group_id, EmptyGroupId::valid, [&](GroupMachine& machine, Step& step) {
-    response = machine.heartbeat(step, request, client_of(call));
+    response = machine.heartbeat(step, request, client);
     if (!response || !response->assignment) return;
     std::size_t bytes = 0;
     for (const auto& topic : response->assignment->topic_partitions) bytes += sizeof(topic) + 4 * topic.partitions.size();

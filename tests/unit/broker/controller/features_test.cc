@@ -93,7 +93,7 @@ TEST_CASE("controller: an older cluster gets coordinators and compaction with it
   cluster.come_back(1);
   cluster.pass(cluster.config.session_timeout / 4);
   CHECK(cluster.image().features() ==
-        metadata::FeatureLevels{{"group.version", 1}, {"metadata.version", 2}, {"transaction.version", 2}});
+        metadata::FeatureLevels{{"group.version", 1}, {"metadata.version", 3}, {"transaction.version", 2}});
   CHECK(set_policy("orders", "compact"));
   CHECK_FALSE(cluster.controller.update_features(Updates{{"metadata.version", 1, LevelChange::down}}, false).has_value());
   CHECK(cluster.image().config(ConfigScope::topic, "__consumer_offsets").at("cleanup.policy") == "compact");

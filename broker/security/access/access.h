@@ -1,0 +1,62 @@
+// Access: what the sender of one request may do. It joins the node's authorizer, the ACLs that the node knows, and the sender,
+// and writes each refusal to the node's log.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "base/pause.h"
+#include "broker/metadata/image.h"
+#include "broker/security/acl/authorizer.h"
+#include "runtime/trace.h"
+
+namespace faultline::access {
+
+using acl::Operation;
+using acl::ResourceType;
+
+class Access {
+ public:
+  /// `authorizer`: nullptr if the sender may do everything. `pause` lets other clients run between the elements of a large
+  /// request. All arguments outlive this.
+  Access(const acl::Authorizer* authorizer, const metadata::ClusterImage& image, acl::Requester requester, Trace& trace,
+         Pause pause)
+      : authorizer_(authorizer != nullptr && authorizer->is_super_user(requester.principal) ? nullptr : authorizer),
+        image_(image),
+        requester_(requester),
+        trace_(trace),
+        pause_(pause) {}
+
+  /// Whether no check can fail. All checks below require that this is false.
+  bool is_unrestricted() const { return authorizer_ == nullptr; }
+
+  /// Whether the operation is allowed. For questions whose answer is no refusal: what a listing shows, or which of two rights the
+  /// sender has.
+  bool allows(Operation operation, ResourceType type, std::string_view name) const;
+  bool allows_on_cluster(Operation operation) const { return allows(operation, ResourceType::cluster, acl::cluster_name); }
+  bool allows_some(Operation operation, ResourceType type) const;
+
+  /// Logs a refusal. Errors: TOPIC_, GROUP_, CLUSTER_ or TRANSACTIONAL_ID_AUTHORIZATION_FAILED.
+  Outcome<> require(Operation operation, ResourceType type, std::string_view name) const;
+  Outcome<> require_on_cluster(Operation operation) const { return require(operation, ResourceType::cluster, acl::cluster_name); }
+  /// For a topic that a request names by `id` or, if that is zero, by `name`. An id that this node does not know is refused here,
+  /// because the node may learn it before the handler looks it up. Errors: TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_ID.
+  Outcome<> require_on_topic(Operation operation, std::string_view name, const Uuid& id) const;
+
+  /// Clears the operations that are not allowed in a bit field of authorized operations (KIP-430). A field that the request has
+  /// not asked for stays as it is.
+  void restrict(std::int32_t& operations, ResourceType type, std::string_view name) const;
+
+  /// It may change in pause().
+  const metadata::ClusterImage& image() const { return image_; }
+  void pause() const { pause_(); }
+
+ private:
+  const acl::Authorizer* authorizer_;
+  const metadata::ClusterImage& image_;
+  acl::Requester requester_;
+  Trace& trace_;
+  Pause pause_;
+};
+
+}  // namespace faultline::access

@@ -1,0 +1,1 @@
+faultline_component(acl broker/security/acl DEPS protocol codec base)

@@ -1,0 +1,95 @@
+// Binding: one ACL. It allows or denies one operation to one principal from one host, on the resources that a pattern covers.
+// A Filter selects bindings, to list or to delete them.
+//
+// The numbers are those of Kafka's protocol, and the names those that its tools print. Sources: KIP-11, KIP-140, KIP-290.
+#pragma once
+
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "broker/protocol/outcome.h"
+#include "codec/schema.h"
+
+namespace faultline::acl {
+
+// Only a filter may have `any` or `match`.
+enum class ResourceType : std::int8_t { any = 1, topic, group, cluster, transactional_id, delegation_token, user };
+enum class PatternType : std::int8_t { any = 1, match, literal, prefixed };
+enum class Permission : std::int8_t { any = 1, deny, allow };
+enum class Operation : std::int8_t {
+  any = 1,
+  all,
+  read,
+  write,
+  create,
+  remove,  // Kafka's Delete
+  alter,
+  describe,
+  cluster_action,
+  describe_configs,
+  alter_configs,
+  idempotent_write,
+  create_tokens,
+  describe_tokens,
+  two_phase_commit,
+};
+
+/// As a literal name it covers all resources of a type, and as a host all addresses.
+inline constexpr std::string_view wildcard = "*";
+inline constexpr std::string_view all_users = "User:*";
+/// The name of the one resource of the type `cluster`.
+inline constexpr std::string_view cluster_name = "kafka-cluster";
+
+struct Binding {
+  ResourceType resource_type = ResourceType::topic;
+  std::string name;
+  PatternType pattern_type = PatternType::literal;
+  std::string principal;  // "User:alice"
+  std::string host;       // an IP address, a CIDR range, or the wildcard
+  Operation operation = Operation::all;
+  Permission permission = Permission::allow;
+
+  auto operator<=>(const Binding&) const = default;
+
+  /// Whether the pattern covers the resource of this binding's type with that name.
+  bool covers(std::string_view resource) const;
+  std::size_t text_bytes() const { return name.size() + principal.size() + host.size(); }
+
+  template <class Self>
+  static constexpr auto fields() {
+    using codec::field;
+    return codec::field_list(field("resource_type", &Self::resource_type), field("name", &Self::name),
+                             field("pattern_type", &Self::pattern_type), field("principal", &Self::principal),
+                             field("host", &Self::host), field("operation", &Self::operation),
+                             field("permission", &Self::permission));
+  }
+};
+
+/// The default filter matches all bindings. Texts are compared exactly: "User:*" matches only bindings that say "User:*".
+struct Filter {
+  ResourceType resource_type = ResourceType::any;
+  std::optional<std::string> name = {};
+  PatternType pattern_type = PatternType::any;  // match: all patterns that cover `name`
+  std::optional<std::string> principal = {};
+  std::optional<std::string> host = {};
+  Operation operation = Operation::any;
+  Permission permission = Permission::any;
+
+  bool matches(const Binding& binding) const;
+};
+
+/// Errors: INVALID_REQUEST, with what is wrong.
+Outcome<> check(const Binding& binding);
+Outcome<> check(const Filter& filter);
+
+/// "Topic", "Prefixed", "Allow", "DescribeConfigs"; "Unknown" for a number that has no meaning.
+std::string_view to_string(ResourceType type);
+std::string_view to_string(PatternType type);
+std::string_view to_string(Permission permission);
+std::string_view to_string(Operation operation);
+
+}  // namespace faultline::acl

@@ -1,0 +1,34 @@
+// The checks of ACLs that handlers make themselves. Produce and Fetch make all of theirs here, because they must be cheap. All
+// other APIs have a rule in the dispatch table (broker/security/access/rules.h). Nothing here suspends, unless it says so.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "broker/security/access/access.h"
+#include "broker/server/handlers/handler.h"
+
+namespace faultline {
+
+/// Whether ACLs apply to the caller. They do not without an authorizer, and not to the nodes of the cluster.
+inline bool is_checked(const HandlerContext& context) {
+  return context.broker.authorizer() != nullptr && !context.caller.is_node;
+}
+
+inline access::Access access_of(const HandlerContext& context) {
+  return {is_checked(context) ? context.broker.authorizer() : nullptr,
+          context.broker.image(),
+          {context.caller.principal, context.caller.host},
+          context.env.trace,
+          maybe_yield};
+}
+
+/// Whether the caller has Read on the topic. A refusal is logged.
+bool may_read(const HandlerContext& context, std::string_view topic);
+
+/// Removes the topics that the caller may not write to. That is all of them if a batch is transactional and the caller has no
+/// Write on the transactional id (CVE-2018-17196). Returns: their responses. May suspend.
+/// Requires: the topics whose ids this broker knows have their names.
+std::vector<protocol::ProduceResponse::Topic> take_unwritable(const HandlerContext& context, protocol::ProduceRequest& request);
+
+}  // namespace faultline

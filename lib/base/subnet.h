@@ -1,0 +1,24 @@
+// Subnet: an IP address or a CIDR range of them, as ACLs name hosts.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+namespace faultline {
+
+struct Subnet {
+  std::array<std::uint8_t, 16> address{};
+  std::size_t address_bits = 0;  // 32 or 128
+  std::size_t prefix_bits = 0;
+
+  /// Whether the address of `host` is in this range. An IPv4 range has no IPv6 address, and the other way round.
+  bool contains(const Subnet& host) const;
+};
+
+/// Parses "10.0.0.1", "10.0.0.0/8" or "fd00::/8". Returns: nothing for any other text.
+std::optional<Subnet> parse_subnet(std::string_view text);
+
+}  // namespace faultline
