@@ -51,6 +51,7 @@ foreach(folder
     broker/replica/replication
     broker/security/acl
     broker/metadata
+    broker/quota
     broker/controller
     broker/config
     broker/compaction

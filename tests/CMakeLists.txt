@@ -10,6 +10,7 @@ foreach(folder
     unit/broker/acl
     unit/broker/metadata
     unit/broker/config
+    unit/broker/quota
     unit/broker/controller
     unit/lib/raft
     unit/lib/quorum_wire

@@ -75,6 +75,17 @@ constexpr std::array broker_keys{
     BrokerKey{"max.connections.per.ip", &BrokerConfig::max_connections_per_ip,
               "Connections of clients from one address beyond this are closed. (Kafka sets no limit by default.)", 1}
         .dynamic(),
+    BrokerKey{"max.connection.creation.rate", &BrokerConfig::max_connection_creation_rate,
+              "New connections of clients a second. Further ones wait up to a second, and are closed if that is not enough.", 1}
+        .dynamic(),
+    BrokerKey{"quota.window.num", &BrokerConfig::quota_window_num,
+              "A client may save up its quota of one window less than this, and of one window at least.", 1, 1000},
+    BrokerKey{"quota.window.size.seconds", &BrokerConfig::quota_window_size_seconds,
+              "The length of a window of quotas, and the longest delay for request_percentage.", 1, 3600},
+    BrokerKey{"controller.quota.window.num", &BrokerConfig::controller_quota_window_num,
+              "A client may save up its controller_mutation_rate of so many windows.", 1, 1000},
+    BrokerKey{"controller.quota.window.size.seconds", &BrokerConfig::controller_quota_window_size_seconds,
+              "The length of a window of controller_mutation_rate.", 1, 3600},
     BrokerKey{"max.request.elements", &BrokerConfig::max_request_elements,
               "A client's request with more topics, partitions and other elements of arrays closes its connection.", 100,
               1'000'000},

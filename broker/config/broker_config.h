@@ -45,6 +45,11 @@ struct BrokerConfig {
   bool delete_topic_enable = true;
   std::int32_t max_connections = 10'000;
   std::int32_t max_connections_per_ip = 5'000;
+  std::int32_t max_connection_creation_rate = INT32_MAX;
+  std::int32_t quota_window_num = 11;
+  std::int32_t quota_window_size_seconds = 1;
+  std::int32_t controller_quota_window_num = 11;
+  std::int32_t controller_quota_window_size_seconds = 1;
   std::int32_t max_request_elements = 25'000;
   std::int32_t max_partitions = 50'000;
   std::int32_t max_partitions_per_broker = 10'000;

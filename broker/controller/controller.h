@@ -152,6 +152,12 @@ class Controller {
   ///                              INVALID_REQUEST (named twice).
   Outcome<> update_features(const std::vector<FeatureUpdate>& updates, bool validate_only);
 
+  // --- client quotas (client_quotas.cc) ---
+
+  /// All of them or none. Requires: they come from quota::parse_changes().
+  /// Errors: UNSUPPORTED_VERSION (metadata.version is too low).
+  Outcome<> alter_client_quotas(std::vector<metadata::ClientQuotaRecord> changes, bool validate_only);
+
  private:
   void decide(metadata::Record record);
   ElectionRules rules_of(const PartitionRecord& partition) const;

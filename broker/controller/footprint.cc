@@ -34,6 +34,16 @@ std::int64_t credential_bytes(const metadata::ScramRecord& record) {
 // An ACL's record has fewer numbers than the others.
 std::int64_t acl_bytes(const acl::Binding& binding) { return 16 + static_cast<std::int64_t>(binding.text_bytes()); }
 
+std::int64_t quota_bytes(const metadata::QuotaEntity& entity) {
+  return fixed_record_bytes + static_cast<std::int64_t>(entity.name_bytes());
+}
+
+// One response may describe all quotas, so their number stays in the ten thousands.
+std::int64_t quota_weight(const metadata::QuotaEntity& entity) {
+  constexpr std::int64_t weight_of_quota_byte = 4;
+  return weight_of_quota_byte * quota_bytes(entity);
+}
+
 }  // namespace
 
 std::int64_t record_bytes_max(const metadata::Record& record) {
@@ -43,6 +53,7 @@ std::int64_t record_bytes_max(const metadata::Record& record) {
     return text_record_bytes(setting->name, setting->key, setting->value.value_or(""));
   if (const auto* credential = std::get_if<metadata::ScramRecord>(&record)) return credential_bytes(*credential);
   if (const auto* change = std::get_if<metadata::AclRecord>(&record)) return acl_bytes(change->binding);
+  if (const auto* quota = std::get_if<metadata::ClientQuotaRecord>(&record)) return quota_bytes(quota->entity);
   return fixed_record_bytes;
 }
 
@@ -54,6 +65,9 @@ Footprint Footprint::of(const metadata::ClusterImage& image) {
   };
   for (const auto& [resource, values] : image.configs()) {
     if (resource.first == metadata::ConfigScope::group) all.add_settings(resource.second, values);
+  }
+  for (const metadata::QuotaTable& quotas : image.quotas()) {
+    for (const auto& [entity, value] : quotas) all.weight_ += quota_weight(entity);
   }
   add_broker("");
   for (const auto& [id, broker] : image.brokers()) add_broker(std::to_string(id));
@@ -103,6 +117,9 @@ void Footprint::follow(const metadata::ClusterImage& image, const metadata::Reco
     const auto old = image.scram_credentials().find({credential->user, credential->mechanism});
     if (old != image.scram_credentials().end()) weight_ -= credential_bytes(old->second);
     if (credential->iterations > 0) weight_ += credential_bytes(*credential);
+  } else if (const auto* quota = std::get_if<metadata::ClientQuotaRecord>(&record)) {
+    if (image.quotas(quota->kind).contains(quota->entity)) weight_ -= quota_weight(quota->entity);
+    if (quota->value > 0) weight_ += quota_weight(quota->entity);
   }
 }
 

@@ -46,7 +46,7 @@ class Footprint {
   std::map<metadata::BrokerId, std::int64_t> replicas_;
 };
 
-/// At least the encoded size of a record of a topic, a partition, a setting or an ACL.
+/// At least the encoded size of a record of a topic, a partition, a setting, a credential, an ACL or a quota.
 std::int64_t record_bytes_max(const metadata::Record& record);
 
 }  // namespace faultline::controller

@@ -1,5 +1,7 @@
 #include "broker/metadata/features.h"
 
+#include <algorithm>
+
 #include "broker/metadata/image.h"
 
 namespace faultline::metadata {

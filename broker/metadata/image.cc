@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <set>
 #include <utility>
 
@@ -132,6 +133,19 @@ Result<> ClusterImage::take(const AclRecord& record) {
   return {};
 }
 
+Result<> ClusterImage::take(const ClientQuotaRecord& record) {
+  const auto kind = static_cast<std::uint8_t>(record.kind);
+  if (kind >= quotas_.size()) return misfit(record, "there is no such kind of quota");
+  if (!std::isfinite(record.value) || record.value < 0) return misfit(record, "a quota is a positive number");
+  if (record.value > 0) {
+    quotas_[kind].insert_or_assign(record.entity, record.value);
+  } else if (quotas_[kind].erase(record.entity) == 0) {
+    return misfit(record, "it was not set");
+  }
+  quotas_as_of_ = applied_ + 1;
+  return {};
+}
+
 const BrokerRecord* ClusterImage::broker(BrokerId id) const {
   const auto found = brokers_.find(id);
   return found == brokers_.end() ? nullptr : &found->second;
@@ -183,6 +197,10 @@ std::vector<Record> ClusterImage::snapshot() const {
   for (const auto& [name, level] : features_) records.emplace_back(FeatureRecord{name, level});
   for (const auto& [name, credential] : scram_credentials_) records.emplace_back(credential);
   for (acl::Binding& binding : acls_.matching({})) records.emplace_back(AclRecord{std::move(binding)});
+  for (std::size_t kind = 0; kind < quotas_.size(); ++kind) {
+    for (const auto& [entity, value] : quotas_[kind])
+      records.emplace_back(ClientQuotaRecord{static_cast<QuotaKind>(kind), entity, value});
+  }
   return records;
 }
 
@@ -191,7 +209,7 @@ Result<ClusterImage> ClusterImage::from_snapshot(const std::vector<Record>& reco
   if (head == nullptr || head->applied < 0) return Error(Errc::corrupt, "a metadata snapshot does not begin with its head");
   ClusterImage image;
   for (std::size_t i = 1; i < records.size(); ++i) TRY(image.apply(records[i]));
-  image.applied_ = image.acls_as_of_ = head->applied;
+  image.applied_ = image.acls_as_of_ = image.quotas_as_of_ = head->applied;
   image.brokers_as_of_ = image.topics_as_of_ = image.removals_as_of_ = head->applied;
   return image;
 }

@@ -78,6 +78,11 @@ class ClusterImage {
   /// As brokers_as_of(), for ACLs.
   std::int64_t acls_as_of() const { return acls_as_of_; }
 
+  const QuotaTables& quotas() const { return quotas_; }
+  const QuotaTable& quotas(QuotaKind kind) const { return quotas_[static_cast<std::size_t>(kind)]; }
+  /// As brokers_as_of(), for quotas.
+  std::int64_t quotas_as_of() const { return quotas_as_of_; }
+
   /// The records that make an empty image equal to this one.
   std::vector<Record> snapshot() const;
   /// Errors: corrupt.
@@ -102,6 +107,7 @@ class ClusterImage {
   Result<> take(const FeatureRecord& record);
   Result<> take(const ScramRecord& record);
   Result<> take(const AclRecord& record);
+  Result<> take(const ClientQuotaRecord& record);
 
   std::int64_t applied_ = 0;
   std::map<BrokerId, BrokerRecord> brokers_;
@@ -116,6 +122,8 @@ class ClusterImage {
   ScramCredentials scram_credentials_;
   acl::Table acls_;
   std::int64_t acls_as_of_ = 0;
+  QuotaTables quotas_;
+  std::int64_t quotas_as_of_ = 0;
 };
 
 }  // namespace faultline::metadata

@@ -16,6 +16,7 @@
 #include "base/result.h"
 #include "base/slice.h"
 #include "base/uuid.h"
+#include "broker/metadata/client_quotas.h"
 #include "broker/replica/replication/partition_state.h"
 #include "broker/security/acl/binding.h"
 #include "codec/schema.h"
@@ -251,7 +252,7 @@ struct AclRecord {
 
 /// On the wire a record's type is its place in this list: new ones go to the end.
 using Record = std::variant<SnapshotRecord, BrokerRecord, RemoveBrokerRecord, TopicRecord, RemoveTopicRecord, PartitionRecord,
-                            ConfigRecord, ProducerIdsRecord, FeatureRecord, ScramRecord, AclRecord>;
+                            ConfigRecord, ProducerIdsRecord, FeatureRecord, ScramRecord, AclRecord, ClientQuotaRecord>;
 
 /// Records that take effect together, as one entry of the quorum's log.
 Slice encode(std::span<const Record> records);

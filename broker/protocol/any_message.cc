@@ -13,11 +13,11 @@
   API(AddOffsetsToTxn) API(EndTxn) API(WriteTxnMarkers) API(TxnOffsetCommit) API(DescribeAcls) API(CreateAcls) API(DeleteAcls) \
   API(DescribeConfigs) API(AlterConfigs) API(AlterReplicaLogDirs) API(DescribeLogDirs) API(SaslAuthenticate) \
   API(CreatePartitions) API(DeleteGroups) API(ElectLeaders) API(IncrementalAlterConfigs) API(AlterPartitionReassignments) \
-  API(ListPartitionReassignments) API(OffsetDelete) API(DescribeUserScramCredentials) API(AlterUserScramCredentials) \
-  API(DescribeQuorum) API(AlterPartition) API(UpdateFeatures) API(Envelope) API(DescribeCluster) API(DescribeProducers) \
-  API(BrokerRegistration) API(BrokerHeartbeat) API(UnregisterBroker) API(DescribeTransactions) API(ListTransactions) \
-  API(AllocateProducerIds) API(ConsumerGroupHeartbeat) API(ConsumerGroupDescribe) API(ListConfigResources) \
-  API(DescribeTopicPartitions) API(AddRaftVoter) API(RemoveRaftVoter)
+  API(ListPartitionReassignments) API(OffsetDelete) API(DescribeClientQuotas) API(AlterClientQuotas) \
+  API(DescribeUserScramCredentials) API(AlterUserScramCredentials) API(DescribeQuorum) API(AlterPartition) API(UpdateFeatures) \
+  API(Envelope) API(DescribeCluster) API(DescribeProducers) API(BrokerRegistration) API(BrokerHeartbeat) API(UnregisterBroker) \
+  API(DescribeTransactions) API(ListTransactions) API(AllocateProducerIds) API(ConsumerGroupHeartbeat) \
+  API(ConsumerGroupDescribe) API(ListConfigResources) API(DescribeTopicPartitions) API(AddRaftVoter) API(RemoveRaftVoter)
 // clang-format on
 
 #define FAULTLINE_TABLES(NAME)                \

@@ -57,6 +57,8 @@ enum class ApiKey : std::int16_t {
   alter_partition_reassignments = 45,
   list_partition_reassignments = 46,
   offset_delete = 47,
+  describe_client_quotas = 48,
+  alter_client_quotas = 49,
   describe_user_scram_credentials = 50,
   alter_user_scram_credentials = 51,
   describe_quorum = 55,
@@ -97,7 +99,7 @@ struct ApiInfo {
 };
 
 /// In order of key. Produce is advertised from 0, because librdkafka drops gzip, snappy and lz4 when it is not.
-inline constexpr std::array<ApiInfo, 60> apis{{
+inline constexpr std::array<ApiInfo, 62> apis{{
     {ApiKey::produce, "Produce", 3, 13, 9, 0},
     {ApiKey::fetch, "Fetch", 4, 18, 12, 4},
     {ApiKey::list_offsets, "ListOffsets", 1, 11, 6, 1},
@@ -138,6 +140,8 @@ inline constexpr std::array<ApiInfo, 60> apis{{
     {ApiKey::alter_partition_reassignments, "AlterPartitionReassignments", 0, 1, 0, 0},
     {ApiKey::list_partition_reassignments, "ListPartitionReassignments", 0, 0, 0, 0},
     {ApiKey::offset_delete, "OffsetDelete", 0, 0, never, 0},
+    {ApiKey::describe_client_quotas, "DescribeClientQuotas", 0, 1, 1, 0},
+    {ApiKey::alter_client_quotas, "AlterClientQuotas", 0, 1, 1, 0},
     {ApiKey::describe_user_scram_credentials, "DescribeUserScramCredentials", 0, 0, 0, 0},
     {ApiKey::alter_user_scram_credentials, "AlterUserScramCredentials", 0, 0, 0, 0},
     {ApiKey::describe_quorum, "DescribeQuorum", 0, 2, 0, 0},

@@ -41,7 +41,7 @@ Result<FinishRequest> start_api_versions(const protocol::RequestHeader& header, 
   return FinishRequest([header, body, served = std::move(served), &caller, &image]() -> Result<Reply> {
     protocol::ApiVersionsRequest request;
     const MemoryCharge memory = TRY(decode_charged(header, body, caller, image, RequestSlot(request)));
-    return reply_to(header, describe(served, image, header.api_version));
+    return reply_to(caller, header, describe(served, image, header.api_version));
   });
 }
 

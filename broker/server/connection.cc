@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "broker/server/handlers/quotas/broker_quotas.h"
 #include "codec/reader.h"
 
 namespace faultline {
@@ -87,9 +88,17 @@ void Connection::stop_reading() {
 Result<std::optional<Frame>> Connection::next_frame() {
   if (stopping_) return Error(Errc::cancelled);
   may_be_cancelled_ = true;
-  Result<std::optional<Frame>> next = frames_.next();
+  Result<std::optional<Frame>> next = next_frame_unmuted();
   may_be_cancelled_ = false;
   return next;
+}
+
+/// A response may mute the connection while this waits for a frame. So the check comes when the frame begins, and before it takes
+/// memory.
+Result<std::optional<Frame>> Connection::next_frame_unmuted() {
+  if (!TRY(frames_.wait_for_next())) return std::optional<Frame>();
+  if (caller_.throttle.muted_until) TRY(caller_.throttle.quotas->wait_unmuted(caller_));
+  return frames_.next();
 }
 
 /// The first frame after the handshake, if the peer begins with one.

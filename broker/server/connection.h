@@ -57,6 +57,7 @@ class Connection {
   };
 
   Result<std::optional<Frame>> next_frame();
+  Result<std::optional<Frame>> next_frame_unmuted();
   Result<std::optional<Frame>> first_frame();
   bool taken_over(Frame& first);
   Result<FinishRequest> start(const Slice& frame);

@@ -94,6 +94,7 @@ constexpr std::array controller_rows{
     for_nodes<protocol::IncrementalAlterConfigsRequest>,
     for_nodes<protocol::AlterPartitionReassignmentsRequest>,
     for_nodes<protocol::ListPartitionReassignmentsRequest>,
+    for_nodes<protocol::AlterClientQuotasRequest>,
     for_nodes<protocol::AlterUserScramCredentialsRequest>,
     for_clients<protocol::DescribeQuorumRequest, rule::cluster<acl::Operation::describe>>,
     for_nodes<protocol::AlterPartitionRequest>,

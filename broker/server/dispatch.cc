@@ -8,6 +8,7 @@
 #include "broker/server/handlers/cluster_view.h"
 #include "broker/server/handlers/forward.h"
 #include "broker/server/handlers/groups/handlers.h"
+#include "broker/server/handlers/quotas/handlers.h"
 #include "broker/server/handlers/transactions/handlers.h"
 
 namespace faultline {
@@ -55,13 +56,13 @@ Result<FinishRequest> defer_view(BrokerCall deferred) {
     MemoryCharge memory = TRY(decode_call(call, request));
     MemoryCharge described(call.context.caller.memory.records);
     Result<> charged;
-    const auto response = screened(rule, call, request, [&] {
+    auto response = screened(rule, call, request, [&] {
       auto seen = view(call.context, request, described);
       if (!seen) charged = seen.error();
       return seen ? *std::move(seen) : client::ResponseTo<Request>();
     });
     TRY(charged);
-    Reply reply = reply_to(call.header, response, std::move(memory));
+    Reply reply = reply_to(call.context.caller, call.header, std::move(response), std::move(memory));
     described.correct_to(reply.frame.front().held_bytes());
     reply.records = std::move(described);
     return reply;
@@ -74,8 +75,8 @@ Result<FinishRequest> defer_for_group(BrokerCall deferred) {
     Request request;
     MemoryCharge memory = TRY(decode_call(call, request));
     GroupCall group_call{call.context, call.header, MemoryCharge(call.context.caller.memory.records)};
-    const auto response = screened(rule, call, request, [&] { return handle(group_call, request); });
-    Reply reply = reply_to(call.header, response, std::move(memory));
+    auto response = screened(rule, call, request, [&] { return handle(group_call, request); });
+    Reply reply = reply_to(call.context.caller, call.header, std::move(response), std::move(memory));
     reply.records = std::move(group_call.memory);
     return reply;
   });
@@ -85,8 +86,8 @@ Result<FinishRequest> defer_fetch(BrokerCall deferred) {
   return defer(std::move(deferred), [](const BrokerCall& call) -> Result<Reply> {
     protocol::FetchRequest request;
     MemoryCharge memory = TRY(decode_call(call, request));
-    FetchResult response = TRY(handle_fetch(call.context, request, call.header.api_version));
-    Reply reply = reply_to(call.header, response.response, std::move(memory));
+    FetchResult response = TRY(fetch_within_quota(call.context, call.header, request));
+    Reply reply = reply_to(call.context.caller, call.header, std::move(response.response), std::move(memory));
     reply.records = std::move(response.memory);
     return reply;
   });
@@ -97,8 +98,11 @@ Result<FinishRequest> start_produce_request(BrokerCall call) {
   MemoryCharge memory = TRY(decode_call(call, request));
   const bool answered = request.acks != 0;
   FinishProduce finish = start_produce(call.context, request, call.header.api_version, std::move(memory));
-  return FinishRequest([header = std::move(call.header), answered, finish = std::move(finish)]() -> Result<Reply> {
-    const protocol::ProduceResponse response = TRY(finish());
+  Caller& caller = call.context.caller;
+  charge_produced(caller, call.header, call.body.size());
+  return FinishRequest([&caller, header = std::move(call.header), answered, finish = std::move(finish)]() -> Result<Reply> {
+    protocol::ProduceResponse response = TRY(finish());
+    response.throttle_time_ms = throttle_time_ms(caller, header);  // also with acks=0, to charge the time
     return answered ? reply_to(header, response) : Reply{};
   });
 }
@@ -150,13 +154,15 @@ constexpr std::array broker_rows{
     handled<protocol::AlterReplicaLogDirsRequest, rule::cluster<Operation::alter>>,
     handled<protocol::DescribeLogDirsRequest, rule::cluster<Operation::describe>>,
     BrokerApi{ApiKey::sasl_authenticate, start_outside_login<protocol::SaslAuthenticateResponse>, Guard::none},
-    forwarded<protocol::CreatePartitionsRequest, rule::alter_topics>,
+    handled<protocol::CreatePartitionsRequest, rule::alter_topics>,
     for_group<protocol::DeleteGroupsRequest, rule::delete_groups>,
     forwarded<protocol::ElectLeadersRequest, rule::cluster<Operation::alter>>,
     handled<protocol::IncrementalAlterConfigsRequest, rule::alter_configs>,
     forwarded<protocol::AlterPartitionReassignmentsRequest, rule::cluster<Operation::alter>>,
     forwarded<protocol::ListPartitionReassignmentsRequest, rule::cluster<Operation::describe>>,
     for_group<protocol::OffsetDeleteRequest, rule::delete_offsets>,
+    handled<protocol::DescribeClientQuotasRequest, rule::cluster<Operation::describe_configs>>,
+    forwarded<protocol::AlterClientQuotasRequest, rule::cluster<Operation::alter_configs>>,
     handled<protocol::DescribeUserScramCredentialsRequest, rule::cluster<Operation::describe>>,
     forwarded<protocol::AlterUserScramCredentialsRequest, rule::cluster<Operation::alter>>,
     forwarded<protocol::DescribeQuorumRequest, rule::cluster<Operation::describe>>,
@@ -212,6 +218,7 @@ Result<const metadata::ClusterImage*> Dispatcher::current_metadata() {
 // in it, as in Kafka, and no list is empty.
 Result<FinishRequest> Dispatcher::start(const Slice& frame, Caller& caller) {
   const HandlerContext context{env_, broker_, forwarding_, caller};
+  TRY(quotas_.admit(caller));
   if (!caught_up_ && !asks_for(ApiKey::api_versions, frame)) TRY(current_metadata());
   if (asks_for(ApiKey::metadata, frame) || asks_for(ApiKey::describe_cluster, frame)) {
     const auto can_list = [&] {

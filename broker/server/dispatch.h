@@ -3,12 +3,13 @@
 
 #include "broker/server/connection.h"
 #include "broker/server/handlers/handler.h"
+#include "broker/server/handlers/quotas/broker_quotas.h"
 
 namespace faultline {
 
 class Dispatcher : public RequestStarter {
  public:
-  Dispatcher(Env& env, Broker& broker) : env_(env), broker_(broker) {}
+  Dispatcher(Env& env, Broker& broker) : env_(env), broker_(broker), quotas_(env, broker.config_in_force(), broker.image()) {}
 
   quorum::Authenticator& authenticator() override { return broker_.quorum().authenticator(); }
   bool trusts_all_peers() const override { return broker_.config().trusts_all_peers(); }
@@ -20,6 +21,7 @@ class Dispatcher : public RequestStarter {
  private:
   Env& env_;
   Broker& broker_;
+  BrokerQuotas quotas_;
   Semaphore forwarding_{8};
   bool caught_up_ = false;
   bool was_active_ = false;

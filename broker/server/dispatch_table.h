@@ -13,6 +13,7 @@
 #include "broker/protocol/frame.h"
 #include "broker/server/charged_request.h"
 #include "broker/server/connection.h"
+#include "broker/server/handlers/quotas/broker_quotas.h"
 
 namespace faultline {
 
@@ -56,10 +57,21 @@ Reply reply_to(const protocol::RequestHeader& header, const Response& response, 
   return Reply{protocol::response_frame(header.correlation_id, header.api_version, response, maybe_yield), std::move(memory)};
 }
 
+/// The same under the quotas of `caller`: it charges the time of the request, and fills in throttle_time_ms.
+template <class Response>
+Reply reply_to(Caller& caller, const protocol::RequestHeader& header, Response response, MemoryCharge memory = {}) {
+  [[maybe_unused]] const std::int32_t delay_ms = throttle_time_ms(caller, header);
+  if constexpr (requires { response.throttle_time_ms; }) response.throttle_time_ms = delay_ms;
+  return reply_to(header, response, std::move(memory));
+}
+
 /// Calls `finish` when the request's turn comes. It is a plain function, so that all requests share one type of closure.
 template <class Context>
 FinishRequest defer(Call<Context>&& call, std::type_identity_t<Result<Reply> (*)(const Call<Context>&)> finish) {
-  return [call = std::move(call), finish] { return finish(call); };
+  return [call = std::move(call), finish] {
+    call.context.caller.throttle.answering = &call.header;
+    return finish(call);
+  };
 }
 
 /// For handlers that do all their work when the request's turn comes. `Respond` is a lambda without captures, which takes the
@@ -69,7 +81,7 @@ FinishRequest defer_call(Call<Context>&& call, Respond /*respond*/) {
   return defer(std::move(call), [](const Call<Context>& taken) -> Result<Reply> {
     Request request;
     MemoryCharge memory = TRY(decode_call(taken, request));
-    Reply reply = reply_to(taken.header, Respond()(taken, request), std::move(memory));
+    Reply reply = reply_to(taken.context.caller, taken.header, Respond()(taken, request), std::move(memory));
     reply.memory.correct_to(reply.frame.front().held_bytes());
     return reply;
   });

@@ -96,8 +96,13 @@ Result<Frame> RequestReader::read_body(std::size_t size) {
   return Frame{std::move(body).freeze(), std::move(charge)};
 }
 
+Result<bool> RequestReader::wait_for_next() {
+  if (buffered() >= protocol::frame_length_bytes) return true;
+  return fill_at_least(protocol::frame_length_bytes, after(clock_.now(), limits_.idle_timeout));
+}
+
 Result<std::optional<Frame>> RequestReader::next() {
-  if (!TRY(fill_at_least(protocol::frame_length_bytes, after(clock_.now(), limits_.idle_timeout)))) return std::optional<Frame>();
+  if (!TRY(wait_for_next())) return std::optional<Frame>();
   const auto length = load_be<std::int32_t>(buffer_.data() + begin_);
   if (length < 0) return Error(Errc::malformed, "a request of " + std::to_string(length) + " bytes");
   if (length > limits_.frame_bytes_max) {

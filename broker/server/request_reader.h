@@ -37,6 +37,8 @@ class RequestReader {
   /// The next frame without its length, or nothing at the end of the stream.
   /// Errors: timed_out (idle or too slow), too_large, malformed (a negative length), truncated, connection_reset, cancelled.
   Result<std::optional<Frame>> next();
+  /// Waits until the next frame begins, and takes no memory for it. Returns: false at the end of the stream. Errors: as next().
+  Result<bool> wait_for_next();
   void set_limits(const FrameLimits& limits) { limits_ = limits; }
 
  private:

@@ -36,6 +36,14 @@ std::size_t description_bytes(const protocol::DeleteAclsRequest&, const ClusterI
 
 std::size_t description_bytes(const protocol::DescribeAclsRequest&, const ClusterImage& image) { return all_acls_bytes(image); }
 
+std::size_t description_bytes(const protocol::DescribeClientQuotasRequest&, const ClusterImage& image) {
+  std::size_t bytes = 0;
+  for (const metadata::QuotaTable& quotas : image.quotas()) {
+    for (const auto& [entity, value] : quotas) bytes += 2 * (item_bytes + entity.name_bytes());
+  }
+  return bytes;
+}
+
 std::size_t description_bytes(const protocol::DescribeConfigsRequest& request, const ClusterImage& image) {
   const std::size_t described = std::min(request.resources.size(), image.topics().size() + 2);  // this broker, and all brokers
   return settings_bytes(described) * (request.include_documentation || request.include_synonyms ? 4 : 1);

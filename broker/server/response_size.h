@@ -16,6 +16,7 @@ std::size_t description_bytes(const Request&, const metadata::ClusterImage&) {
 std::size_t description_bytes(const protocol::CreateTopicsRequest& request, const metadata::ClusterImage& image);
 std::size_t description_bytes(const protocol::DeleteAclsRequest& request, const metadata::ClusterImage& image);
 std::size_t description_bytes(const protocol::DescribeAclsRequest& request, const metadata::ClusterImage& image);
+std::size_t description_bytes(const protocol::DescribeClientQuotasRequest& request, const metadata::ClusterImage& image);
 std::size_t description_bytes(const protocol::DescribeConfigsRequest& request, const metadata::ClusterImage& image);
 std::size_t description_bytes(const protocol::DescribeLogDirsRequest& request, const metadata::ClusterImage& image);
 std::size_t description_bytes(const protocol::DescribeTopicPartitionsRequest& request, const metadata::ClusterImage& image);

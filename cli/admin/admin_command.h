@@ -1,4 +1,4 @@
-// What the commands that administer a cluster have in common: config, group, leaders, quorum, reassign, topic, transaction.
+// What the administrative commands have in common: config, group, leaders, quorum, quota, reassign, topic, transaction.
 #pragma once
 
 #include <functional>

@@ -7,6 +7,7 @@
 #include "cli/admin/group.h"
 #include "cli/admin/leaders.h"
 #include "cli/admin/quorum.h"
+#include "cli/admin/quota.h"
 #include "cli/admin/reassign.h"
 #include "cli/admin/topic.h"
 #include "cli/admin/transaction.h"
@@ -199,6 +200,32 @@ void add_acl(CLI::App& app, AclOptions& options, Command& command) {
   add("remove", "Remove the ACLs that `add` makes with the same options", Action::remove);
 }
 
+void add_quota(CLI::App& app, QuotaOptions& options, Command& command) {
+  using Action = QuotaOptions::Action;
+  CLI::App* sub = add_noun(app, "quota", "Describe, set or remove the quotas of users, client ids and addresses");
+  const auto add = [&](const char* name, const char* what, Action action) {
+    CLI::App* verb = add_verb(*sub, name, what, options, command, action, &quota_command);
+    const auto add_part = [&](const std::string& option, const std::string& noun, QuotaOptions::Part& part) {
+      CLI::Option* named = verb->add_option("--" + option, part.name, "This " + noun);
+      verb->add_flag("--default-" + option, part.is_default, "Each " + noun + " without a quota of its own")->excludes(named);
+    };
+    add_part("user", "user", options.user);
+    add_part("client-id", "client id", options.client_id);
+    add_part("ip", "IP address", options.ip);
+    return verb;
+  };
+  add_json(*add("describe", "Print all quotas, or those of the entities that have the parts given", Action::describe),
+           options.json);
+  constexpr const char* keys =
+      "producer_byte_rate, consumer_byte_rate, request_percentage, controller_mutation_rate; for an address "
+      "connection_creation_rate";
+  add("set", "Set quotas of an entity", Action::set)
+      ->add_option("QUOTAS", options.quotas, keys)
+      ->type_name("KEY=VALUE")
+      ->required();
+  add("remove", "Remove quotas of an entity", Action::remove)->add_option("KEYS", options.quotas, keys)->required();
+}
+
 void add_leaders(CLI::App& app, LeadersOptions& options, Command& command) {
   CLI::App* sub = add_noun(app, "leaders", "Have leaders of partitions elected");
   CLI::App* elect = sub->add_subcommand("elect", "Give partitions back to their preferred leaders");
@@ -256,6 +283,7 @@ void add_admin_commands(CLI::App& app, CommandLine& line) {
   add_config(app, line.keep<ConfigOptions>(), line.command);
   add_user(app, line.keep<UserOptions>(), line.command);
   add_acl(app, line.keep<AclOptions>(), line.command);
+  add_quota(app, line.keep<QuotaOptions>(), line.command);
   add_leaders(app, line.keep<LeadersOptions>(), line.command);
   add_reassign(app, line.keep<ReassignOptions>(), line.command);
   add_quorum(app, line.keep<QuorumOptions>(), line.command);

@@ -15,6 +15,7 @@
 #include <cstdint>
 #include <exception>
 #include <string_view>
+#include <utility>
 
 #include "base/check.h"
 #include "base/time.h"
@@ -38,6 +39,9 @@ class Fiber {
   std::uint64_t id() const { return id_; }
   bool cancelled() const { return cancelled_; }
   Tasks& tasks() const { return *tasks_; }
+  /// For how long the fiber has had the thread since the last call, up to its last suspension. It reads no clock. Always 0 in a
+  /// world in which code takes no time.
+  Duration take_run_time() { return std::exchange(run_time_, {}); }
 
   /// The fiber that runs on this thread, or nullptr outside of fibers.
   static Fiber* current() { return current_; }
@@ -84,7 +88,8 @@ class Fiber {
   Time deadline_ = no_deadline;  // of the present park
   Time timer_at_ = no_deadline;  // when the armed timer goes off; may be earlier than deadline_
   std::uint32_t timer_index_ = not_armed;
-  Duration served_{};       // its place among the fibers that have yielded: grows with the time for which it runs
+  Duration served_{};  // its place among the fibers that have yielded: grows with the time for which it runs
+  Duration run_time_{};
   Fiber* older_ = nullptr;  // neighbours among all fibers of tasks_, in order of spawning
   Fiber* newer_ = nullptr;
   TaskGroup* group_ = nullptr;

@@ -210,7 +210,11 @@ void Tasks::resume(Fiber& fiber) {
   fiber.caught_exceptions_ = globals.caught_exceptions;
   fiber.uncaught_exceptions_ = globals.uncaught_exceptions;
   globals = ours;
-  if (stopwatch_ != nullptr) fiber.served_ += stopwatch_->now() - resumed_at_;
+  if (stopwatch_ != nullptr) {
+    const Duration ran = stopwatch_->now() - resumed_at_;
+    fiber.served_ += ran;
+    fiber.run_time_ += ran;
+  }
   if (fiber.state_ == Fiber::State::finished) finish(fiber);
 }
 

@@ -42,6 +42,8 @@ bool is_not_controller(const Response& response) {
     return some_say_it(response.filter_results);
   } else if constexpr (requires { response.responses; }) {
     return some_say_it(response.responses);
+  } else if constexpr (requires { response.entries; }) {
+    return some_say_it(response.entries);
   } else {
     return some_say_it(response.results);
   }

@@ -87,6 +87,7 @@ class ControllerService {
   protocol::EnvelopeResponse handle(const protocol::EnvelopeRequest& request);
 
   // The cluster.
+  protocol::AlterClientQuotasResponse handle(const protocol::AlterClientQuotasRequest& request);
   protocol::UpdateFeaturesResponse handle(const protocol::UpdateFeaturesRequest& request);
   protocol::DescribeQuorumResponse handle(const protocol::DescribeQuorumRequest& request);
   protocol::AddRaftVoterResponse handle(const protocol::AddRaftVoterRequest& request);

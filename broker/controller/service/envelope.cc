@@ -43,6 +43,7 @@ constexpr std::array forwarded_apis{
     forwarded<protocol::IncrementalAlterConfigsRequest, rule::alter_configs>,
     forwarded<protocol::AlterPartitionReassignmentsRequest, rule::cluster<Operation::alter>>,
     forwarded<protocol::ListPartitionReassignmentsRequest, rule::cluster<Operation::describe>>,
+    forwarded<protocol::AlterClientQuotasRequest, rule::cluster<Operation::alter_configs>>,
     forwarded<protocol::AlterUserScramCredentialsRequest, rule::cluster<Operation::alter>>,
     forwarded<protocol::DescribeQuorumRequest, rule::cluster<Operation::describe>>,
     forwarded<protocol::UpdateFeaturesRequest, rule::cluster<Operation::alter>>,

@@ -25,6 +25,12 @@ client::ResponseTo<Request> resources_refused(const Request& request, const ApiE
 
 }  // namespace
 
+protocol::AlterClientQuotasResponse refused(const protocol::AlterClientQuotasRequest& request, const ApiError& why) {
+  protocol::AlterClientQuotasResponse response;
+  for (const auto& entry : request.entries) response.entries.push_back({why.code, why.message, entry.entity});
+  return response;
+}
+
 protocol::AlterConfigsResponse refused(const protocol::AlterConfigsRequest& request, const ApiError& why) {
   return resources_refused(request, why);
 }

@@ -7,6 +7,7 @@
 
 namespace faultline {
 
+protocol::AlterClientQuotasResponse refused(const protocol::AlterClientQuotasRequest& request, const ApiError& why);
 protocol::AlterConfigsResponse refused(const protocol::AlterConfigsRequest& request, const ApiError& why);
 protocol::AlterReplicaLogDirsResponse refused(const protocol::AlterReplicaLogDirsRequest& request, const ApiError& why);
 protocol::AlterUserScramCredentialsResponse refused(const protocol::AlterUserScramCredentialsRequest& request, const ApiError& why);

@@ -1,1 +1,1 @@
-faultline_component(handlers broker/server/handlers SUBFOLDERS . transactions DEPS node client)
+faultline_component(handlers broker/server/handlers SUBFOLDERS . transactions quotas DEPS node client quota)

@@ -7,6 +7,7 @@
 #include "broker/server/handlers/granted_names.h"
 #include "broker/server/handlers/long_polls.h"
 #include "broker/server/handlers/peer_memory.h"
+#include "broker/server/handlers/quotas/throttle.h"
 #include "runtime/network.h"
 
 namespace faultline {
@@ -29,6 +30,7 @@ struct Caller {
   GrantedNames readable_topics;
   GrantedNames writable_topics;
   GrantedNames writable_transactional_ids;
+  Throttle throttle;
   /// The name of the listener that the peer came through. It learns the addresses that brokers have under this name.
   std::string listener;
   /// The peer's address, without the port.

@@ -9,6 +9,7 @@
 #include "broker/server/handlers/forward.h"
 #include "broker/server/handlers/handler.h"
 #include "broker/server/handlers/idle_settings.h"
+#include "broker/server/handlers/quotas/handlers.h"
 
 namespace faultline {
 namespace {
@@ -37,7 +38,7 @@ void describe_configs(const ConfigSources& sources, const CreateTopicsRequest::T
 }  // namespace
 
 CreateTopicsResponse handle(HandlerContext context, const CreateTopicsRequest& request) {
-  CreateTopicsResponse response = forward(context, request);
+  CreateTopicsResponse response = forward_within_quota(context, request);
   const ConfigSources sources(context.broker.config(), context.broker.image());
   std::map<std::string_view, const CreateTopicsRequest::Topic*> wanted;
   for (const CreateTopicsRequest::Topic& topic : request.topics) wanted.emplace(topic.name, &topic);

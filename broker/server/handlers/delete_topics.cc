@@ -2,6 +2,7 @@
 // alone.
 #include "broker/server/handlers/forward.h"
 #include "broker/server/handlers/handler.h"
+#include "broker/server/handlers/quotas/handlers.h"
 
 namespace faultline {
 
@@ -18,7 +19,7 @@ protocol::DeleteTopicsResponse handle(HandlerContext context, const protocol::De
     return refused(
         current, ApiError(ErrorCode::policy_violation, "one request deletes at most " + std::to_string(topics_max) + " topics"));
   }
-  return forward(context, current);
+  return forward_within_quota(context, current);
 }
 
 }  // namespace faultline

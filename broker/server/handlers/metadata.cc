@@ -15,6 +15,7 @@
 #include "broker/server/handlers/cluster_view.h"
 #include "broker/server/handlers/forward.h"
 #include "broker/server/handlers/handler.h"
+#include "broker/server/handlers/quotas/handlers.h"
 
 namespace faultline {
 namespace {
@@ -91,7 +92,7 @@ std::map<std::string, ErrorCode> create_missing(HandlerContext context, const st
   }
   if (request.topics.empty()) return refused;
   const Time deadline = after(context.env.clock.now(), new_topics_timeout);
-  for (const auto& response : forward(context, request).topics) {
+  for (const auto& response : forward_within_quota(context, request).topics) {
     const bool is_there = response.error_code == ErrorCode::none || response.error_code == ErrorCode::topic_already_exists;
     if (!is_there && !client::is_retriable(response.error_code)) refused[response.name] = response.error_code;
     if (!is_there) continue;

@@ -20,6 +20,11 @@ std::vector<metadata::Record> contents_of(const metadata::ClusterImage& image) {
   };
   add_settings(ConfigScope::broker, "");
   for (const auto& [name, level] : image.features()) contents.emplace_back(metadata::FeatureRecord{name, level});
+  for (std::size_t index = 0; index < metadata::quota_kind_count; ++index) {
+    const auto kind = static_cast<metadata::QuotaKind>(index);
+    for (const auto& [entity, value] : image.quotas(kind))
+      contents.emplace_back(metadata::ClientQuotaRecord{kind, entity, value});
+  }
   for (const auto& [id, broker] : image.brokers()) {
     contents.emplace_back(broker);
     add_settings(ConfigScope::broker, std::to_string(id));

@@ -85,6 +85,17 @@ TEST_CASE("metadata: what earlier builds wrote stays readable: the bytes of each
   CHECK(crc32c(encode(records).bytes()) == 0x1cffda03);
 }
 
+TEST_CASE("metadata: a quota has the bytes of the format's page, and the image refuses those that no controller makes") {
+  const ClientQuotaRecord quota{QuotaKind::consumer_byte_rate, {{QuotaScope::named, "u"}, {QuotaScope::by_default}}, 1024};
+  const std::vector<std::uint8_t> bytes{0, 1, 9, 1, 2, 2, 'u', 0, 1, 1, 0, 0, 1, 0, 0, 0x40, 0x90, 0, 0, 0, 0, 0, 0, 0};
+  CHECK(std::ranges::equal(encode(std::vector<Record>{quota}).bytes(), bytes));
+  ClusterImage image;
+  CHECK_FALSE(image.apply(ClientQuotaRecord{quota.kind, quota.entity, 0}).has_value());
+  CHECK_FALSE(image.apply(ClientQuotaRecord{quota.kind, quota.entity, -1}).has_value());
+  CHECK_FALSE(image.apply(ClientQuotaRecord{QuotaKind{5}, quota.entity, 1}).has_value());
+  CHECK(image.apply(quota).has_value());
+}
+
 TEST_CASE("metadata: more than a message of a client may hold is read back, since it is committed") {
   PartitionRecord large = partition(0);
   large.replicas.assign(codec::max_array_elements + 1, 1);

@@ -1,0 +1,91 @@
+// Client quotas in the metadata: whom a quota is set for, its record, and the table of all quotas of one kind (KIP-546).
+// broker/quota says what they mean.
+#pragma once
+
+#include <array>
+#include <bit>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "codec/schema.h"
+
+namespace faultline::metadata {
+
+/// The numbers are in the log: new kinds go to the end.
+enum class QuotaKind : std::int8_t {
+  producer_byte_rate,
+  consumer_byte_rate,
+  request_percentage,
+  controller_mutation_rate,
+  connection_creation_rate,
+};
+inline constexpr std::size_t quota_kind_count = 5;
+
+/// What an entity says of the user, of the client id or of the address. The numbers are in the log.
+enum class QuotaScope : std::int8_t { absent, by_default, named };
+
+struct QuotaName {
+  QuotaScope scope = QuotaScope::absent;
+  std::string name = {};  // empty unless `scope` is named
+
+  bool operator==(const QuotaName&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    return codec::field_list(codec::field("scope", &Self::scope), codec::field("name", &Self::name));
+  }
+};
+
+/// User, client id and address of an entity without copies of the names, for look-ups.
+using QuotaEntityView = std::array<std::pair<QuotaScope, std::string_view>, 3>;
+
+/// A user, a client id, or both; or else an address.
+struct QuotaEntity {
+  QuotaName user = {};
+  QuotaName client_id = {};
+  QuotaName ip = {};
+
+  bool operator==(const QuotaEntity&) const = default;
+  operator QuotaEntityView() const { return {{{user.scope, user.name}, {client_id.scope, client_id.name}, {ip.scope, ip.name}}}; }
+  std::size_t name_bytes() const { return user.name.size() + client_id.name.size() + ip.name.size(); }
+
+  template <class Self>
+  static constexpr auto fields() {
+    using codec::field;
+    return codec::field_list(field("user", &Self::user), field("client_id", &Self::client_id), field("ip", &Self::ip));
+  }
+};
+
+struct QuotaEntityOrder {
+  using is_transparent = void;
+  bool operator()(const QuotaEntityView& a, const QuotaEntityView& b) const { return a < b; }
+};
+
+/// The quotas of one kind. Each value is finite and above 0, in the unit of Kafka's key.
+using QuotaTable = std::map<QuotaEntity, double, QuotaEntityOrder>;
+/// By QuotaKind.
+using QuotaTables = std::array<QuotaTable, quota_kind_count>;
+
+struct ClientQuotaRecord {
+  QuotaKind kind = QuotaKind::producer_byte_rate;
+  QuotaEntity entity;
+  double value = 0;  // 0: the quota is removed
+
+  /// Compares the bits of the value, so that each record that can be decoded equals itself.
+  bool operator==(const ClientQuotaRecord& other) const {
+    return kind == other.kind && entity == other.entity &&
+           std::bit_cast<std::uint64_t>(value) == std::bit_cast<std::uint64_t>(other.value);
+  }
+
+  template <class Self>
+  static constexpr auto fields() {
+    using codec::field;
+    return codec::field_list(field("kind", &Self::kind), field("entity", &Self::entity), field("value", &Self::value));
+  }
+};
+
+}  // namespace faultline::metadata

@@ -1,0 +1,25 @@
+// Quotas as administrators name them: the checks of AlterClientQuotas, and the filter of DescribeClientQuotas (KIP-546).
+#pragma once
+
+#include <vector>
+
+#include "broker/metadata/client_quotas.h"
+#include "broker/protocol/alter_client_quotas.h"
+#include "broker/protocol/describe_client_quotas.h"
+#include "broker/protocol/outcome.h"
+
+namespace faultline::quota {
+
+/// Errors: INVALID_REQUEST: no part, an unknown or repeated type, an address beside another part, a name that is empty, too long
+/// or no address.
+Outcome<metadata::QuotaEntity> parse_entity(const std::vector<protocol::QuotaEntityPart>& parts);
+
+/// A record for each operation. Errors: those of parse_entity(); INVALID_REQUEST: a key that is unknown, repeated or not for this
+/// entity, or a value that the key cannot have.
+Outcome<std::vector<metadata::ClientQuotaRecord>> parse_changes(const protocol::AlterClientQuotasRequest::Entry& entry);
+
+/// The entities that match, in a fixed order. Errors: UNSUPPORTED_VERSION for an unknown type, as in Kafka; INVALID_REQUEST.
+Outcome<std::vector<protocol::DescribeClientQuotasResponse::Entry>> describe_quotas(
+    const metadata::QuotaTables& quotas, const protocol::DescribeClientQuotasRequest& filter);
+
+}  // namespace faultline::quota

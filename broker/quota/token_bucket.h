@@ -1,0 +1,46 @@
+// TokenBucket: how much of one quota is used. The bucket may go into debt: work is charged when its size is known, and the client
+// then waits until the debt is paid (KIP-599).
+//
+// The state is the time at which the bucket is full again (the generic cell rate algorithm, ITU-T I.371). So nothing ticks, and a
+// full bucket can be forgotten. All arithmetic is in integers, and rounds against the client.
+#pragma once
+
+#include <cstdint>
+
+#include "base/time.h"
+
+namespace faultline::quota {
+
+/// Requires: rate > 0; both durations are between 0 and a year.
+struct Limit {
+  std::int64_t rate = 1;  // units a second
+  Duration burst{};       // a full bucket holds the units of this time
+  Duration delay_max{};   // debt that takes longer to pay is forgiven
+};
+
+/// The units that `limit` allows in `time`, at most INT64_MAX. Requires: time >= 0.
+std::int64_t units_in(Duration time, const Limit& limit);
+
+/// The limit may differ from call to call: the units that are used stay, and are paid at the new rate from the next charge on.
+/// Requires: `now` never goes back.
+class TokenBucket {
+ public:
+  /// Requires: units >= 0. Returns: delay() after the charge.
+  Duration charge(Time now, std::int64_t units, const Limit& limit);
+  /// Charges only if delay() is at most `wait_max` afterwards. Returns: whether it has charged.
+  bool try_charge(Time now, std::int64_t units, const Limit& limit, Duration wait_max);
+
+  /// How long it takes to pay the debt; 0 without debt.
+  Duration delay(Time now, const Limit& limit) const;
+  /// The units that can be charged without debt.
+  std::int64_t available(Time now, const Limit& limit) const;
+  bool is_full(Time now) const { return full_at_ <= now; }
+
+ private:
+  Duration time_to_fill(Time now, const Limit& limit) const;
+
+  Time full_at_ = Time::min();
+  std::int64_t rate_ = 1;  // at which full_at_ was computed
+};
+
+}  // namespace faultline::quota

@@ -1,0 +1,77 @@
+// BrokerQuotas: the budgets of all clients of one broker, and the steps of a request that use them. Each broker counts by itself.
+// Without a quota of its kind, a step only looks at an empty table: it reads no clock and allocates nothing.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+#include "broker/config/broker_config.h"
+#include "broker/metadata/image.h"
+#include "broker/protocol/frame.h"
+#include "broker/quota/budgets.h"
+#include "broker/server/handlers/caller.h"
+#include "runtime/env.h"
+
+namespace faultline {
+
+class BrokerQuotas {
+ public:
+  /// A client's budget at this moment. It is valid until the fiber suspends, or asks for another one.
+  struct Meter {
+    quota::TokenBucket& bucket;
+    quota::Limit limit;
+    Time now;
+
+    Duration charge(std::int64_t units) const { return bucket.charge(now, units, limit); }
+    Duration delay() const { return bucket.delay(now, limit); }
+  };
+
+  /// All arguments outlive this, and show later changes.
+  BrokerQuotas(Env& env, const BrokerConfig& config, const metadata::ClusterImage& image)
+      : env_(env), config_(config), image_(image) {}
+
+  /// Call it from the reading fiber before each request. The first one of a connection waits, for a second at most, if new
+  /// connections come too fast (KIP-612). Errors: timed_out (they come faster still: the connection is to be closed), cancelled.
+  Result<> admit(Caller& caller);
+
+  /// Nothing if the caller has no such quota.
+  std::optional<Meter> meter(const Caller& caller, std::string_view client_id, metadata::QuotaKind kind);
+  /// The longest of several delays holds.
+  void mute(Caller& caller, Duration delay) const;
+  /// Suspends while the connection is muted. Errors: cancelled.
+  Result<> wait_unmuted(Caller& caller) const;
+
+  /// Charges the time that the connection has taken (KIP-124). Call it when the response is ready.
+  /// Returns: its throttle_time_ms, which is how long the connection is still muted.
+  std::int32_t finish_request(Caller& caller, std::string_view client_id);
+
+ private:
+  Meter meter_of(metadata::QuotaKind kind, const quota::Rule& rule);
+  Result<> admit_connection(const Caller& caller);
+
+  // Constant after construction.
+  Env& env_;
+  const BrokerConfig& config_;
+  const metadata::ClusterImage& image_;
+  // Volatile.
+  std::array<quota::Budgets, metadata::quota_kind_count> budgets_;
+  quota::TokenBucket all_connections_;
+};
+
+inline std::string_view client_id_of(const protocol::RequestHeader& header) {
+  return header.client_id ? std::string_view(*header.client_id) : std::string_view();
+}
+
+/// As BrokerQuotas::meter(); nothing for a caller that is exempt.
+std::optional<BrokerQuotas::Meter> meter_for(const Caller& caller, std::string_view client_id, metadata::QuotaKind kind);
+
+/// Charges a Produce request (KIP-13). Call it before the connection's next request is read.
+void charge_produced(Caller& caller, const protocol::RequestHeader& header, std::size_t bytes);
+
+/// As BrokerQuotas::finish_request(); 0 for a caller that is exempt.
+std::int32_t throttle_time_ms(Caller& caller, const protocol::RequestHeader& header);
+
+}  // namespace faultline

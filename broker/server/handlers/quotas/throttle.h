@@ -1,0 +1,32 @@
+// Throttle: what quotas mean for one connection (KIP-219). The broker does the work, charges it, and answers at once with the
+// time for which the client should wait. For that time the connection is *muted*: the broker reads no request from it.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "base/time.h"
+
+namespace faultline {
+
+class BrokerQuotas;
+namespace protocol {
+struct RequestHeader;
+}  // namespace protocol
+
+struct Throttle {
+  /// Null before the first request, and for a peer that is exempt: a node of the cluster, or any peer of a controller's listener.
+  BrokerQuotas* quotas = nullptr;
+  bool was_admitted = false;
+  /// The request that is being answered, for its client id. The requests of a connection are answered one at a time.
+  const protocol::RequestHeader* answering = nullptr;
+  /// The time for which the connection's fibers have run, and that no request has been charged for.
+  Duration run_time{};
+  std::optional<Time> muted_until;
+  /// ClusterImage::quotas_as_of() when the connection was muted. A change of quotas ends the muting.
+  std::int64_t muted_as_of = 0;
+  /// When the delay of the last Fetch ends.
+  Time next_fetch_at = no_deadline;
+};
+
+}  // namespace faultline

@@ -1,0 +1,1 @@
+faultline_test(quota DEPS quota LIBS rapidcheck)
