@@ -20,6 +20,10 @@ target_link_libraries(faultline PRIVATE faultline_warnings CLI11::CLI11 nlohmann
   faultline::commands faultline::kafka faultline::formats faultline::log_checker faultline::linearizability faultline::isolation
   faultline::server faultline::client faultline::asio faultline::zookeeper_system)
 faultline_compile(faultline cold)
+# The loader resolves all symbols at the start and makes their table read-only, so that a stray write cannot redirect a call.
+target_link_options(faultline PRIVATE LINKER:-z,relro,-z,now)
+# The Debian package depends on each library that the program names.
+target_link_options(faultline PRIVATE LINKER:--as-needed)
 if(NOT FAULTLINE_SANITIZE AND NOT FAULTLINE_TSAN)  # they bring their own malloc
   target_link_libraries(faultline PRIVATE PkgConfig::jemalloc)
 endif()

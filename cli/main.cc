@@ -7,6 +7,7 @@
 #include "cli/cluster/options.h"
 #include "cli/histories/options.h"
 #include "cli/node/options.h"
+#include "cli/reference/options.h"
 #include "cli/testing/options.h"
 #include "cli/zookeeper/options.h"
 #include "harness/systems/kafka/system.h"
@@ -26,6 +27,7 @@ void add_all_commands(CLI::App& app, CommandLine& line) {
   add_cluster_commands(app, line);
   add_client_commands(app, line);
   add_zookeeper_commands(app, line);
+  add_reference_commands(app, line);
   add_removed_command(app, line, "bench", "the benchmarks are a program of their own; in the sources, run ./dev bench NAME");
 }
 

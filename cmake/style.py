@@ -17,7 +17,9 @@ COLUMNS_MAX = 130
 FOLDER_FILES_MAX = 45
 # Data, and files in formats that other projects define.
 NOT_CHECKED = ("checkers/corpus/", "tests/testdata/")
-CHECKED = (".h", ".cc", ".py", ".sh", ".md", ".toml", ".cmake", ".js", "CMakeLists.txt", "dev", ".ci/run")
+CHECKED = (".h", ".cc", ".py", ".sh", ".md", ".toml", ".cmake", ".js", "CMakeLists.txt", "dev", ".ci/run",
+           ".service", ".fish", "Containerfile", "debian/rules", "debian/postinst", "debian/prerm", "debian/postrm",
+           "completion/faultline", "completion/_faultline", "etc/server.properties", "etc/zoo.cfg")
 
 # Folders that are lists, with one file for each message or bug.
 LARGE_FOLDERS = ("broker/protocol", "scenarios/known-bugs")

@@ -15,6 +15,7 @@
 #include "broker/server/run_broker.h"
 #include "cli/node/key_file.h"
 #include "cli/node/server_process.h"
+#include "cli/node/service_manager.h"
 
 namespace faultline::cli {
 namespace {
@@ -73,6 +74,7 @@ Result<> serve(RealWorld& world, Env& env, const BrokerConfig& config, Event& st
                world.backend_name());
     print_limits(config);
     std::fflush(stdout);
+    notify_ready();
   };
   return run_broker(env, config, stop, watch);
 }

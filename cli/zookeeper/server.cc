@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "cli/node/key_file.h"
 #include "cli/node/server_process.h"
+#include "cli/node/service_manager.h"
 #include "zookeeper/server/run_server.h"
 
 namespace faultline::cli {
@@ -94,6 +95,7 @@ Result<> serve_zookeeper(const ZooKeeperOptions& options) {
     const std::string role = config.members.empty() ? "standalone" : fmt::format("one of {} servers", config.members.size());
     fmt::print("faultline zookeeper {} ready on {} ({})\n", config.id, to_string(address), role);
     std::fflush(stdout);
+    notify_ready();
   };
   Result<> ended = run_until_signal(
       real, [&](RealWorld&, Env& env, Event& stop) { return run_server(env, config, stop, {.on_ready = say_ready}); });

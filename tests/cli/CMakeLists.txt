@@ -11,6 +11,11 @@ foreach(name run_program shrink_program why_program loss_program)
   set_tests_properties(${name} PROPERTIES LABELS program)
 endforeach()
 
+# The generated pages, the completion, and the notification of systemd.
+add_test(NAME reference_program
+  COMMAND ${FAULTLINE_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/reference_program.py $<TARGET_FILE:faultline> ${PROJECT_SOURCE_DIR})
+set_tests_properties(reference_program PROPERTIES LABELS program)
+
 # Every known bug is found, and none prints a failed assertion on the way; the seeds without it are many elsewhere.
 add_test(NAME known_bugs COMMAND faultline known-bugs --clean 3)
 set_tests_properties(known_bugs PROPERTIES LABELS program FAIL_REGULAR_EXPRESSION "ENSURE")

@@ -1,0 +1,51 @@
+#!/usr/bin/env bash
+# build.sh PROGRAM FOLDER: makes the Debian package of a program that is already built, and prints its path. See README.md.
+#
+# The script gathers the package's files in a temporary folder. From there on Debian's own tools do the work, by debian/rules.
+set -euo pipefail
+
+ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+program=$(realpath -e "$1")
+output=$(realpath -m "$2")
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+umask 022
+mkdir "$work/faultline"
+cd "$work/faultline"
+
+cp -r "$ROOT"/packaging/{debian,etc,completion} "$ROOT"/docs .
+cp "$ROOT"/CHANGELOG.md NEWS
+cp "$ROOT"/packaging/systemd/*.service debian/
+install "$program" faultline
+
+mkdir man
+./faultline reference manual man
+
+# Files that other programs read stay out of /usr/share/doc, where they would be compressed, or not installed at all.
+mkdir share
+for folder in "$ROOT"/scenarios "$ROOT"/packaging/{prometheus,grafana}; do
+  [[ ! -d $folder ]] || cp -r "$folder" share/
+done
+
+# These libraries are compiled into the program, and their licences ask that their notices go with it.
+mkdir licenses
+for library in libcli11-dev libfmt-dev libjs-dygraphs libtomlplusplus-dev nlohmann-json3-dev; do
+  cp "/usr/share/doc/$library/copyright" "licenses/${library%-dev}"
+done
+
+# The date is that of the last commit, so that one program always gives the same package.
+version=$(./faultline --version | cut -d ' ' -f 2)
+cat >debian/changelog <<TEXT
+faultline ($version) bookworm; urgency=medium
+
+  * Faultline $version. NEWS.gz lists the changes.
+
+ -- $(sed -n 's/^Maintainer: //p' debian/control)  $(git -C "$ROOT" log -1 --format=%cD 2>/dev/null || date -R -r "$program")
+TEXT
+
+dpkg-buildpackage --build=binary --no-sign >"$work/log" 2>&1 || { cat "$work/log" >&2; exit 1; }
+grep -i warning "$work/log" >&2 || true
+mkdir -p "$output"
+rm -f "$output"/faultline_*.deb  # the Containerfile installs whichever version it finds
+mv "$work"/faultline_*.deb "$output/"
+printf '%s\n' "$output"/faultline_*.deb
