@@ -38,6 +38,7 @@ foreach(folder
     lib/runtime/asio
     lib/reserve
     sim
+    lib/tls
     lib/quorum/catalog
     lib/quorum/raft
     lib/quorum/wire

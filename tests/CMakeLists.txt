@@ -3,6 +3,7 @@ foreach(folder
     unit/lib/runtime
     unit/lib/asio
     unit/lib/conformance
+    unit/lib/tls
     unit/sim
     unit/process
     unit/broker/protocol

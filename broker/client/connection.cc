@@ -37,6 +37,8 @@ ClientResult<std::unique_ptr<Connection>> Connection::open(const Env& env, TaskG
                                                            const OpenStream& open_stream) {
   const Time give_up = std::min(deadline, after(env.clock.now(), config.setup_timeout));
   std::unique_ptr<Stream> stream = TRY(open_stream ? open_stream(broker, give_up) : env.network.connect(broker, give_up));
+  if (const tls::Context* const tls = config.security != nullptr ? TRY(config.security->tls_context(env)) : nullptr)
+    stream = TRY(tls->connect(std::move(stream), broker.host, give_up));
   auto core = std::make_shared<Core>(env, std::move(stream), config);
   std::unique_ptr<Connection> connection(new Connection(core));
   group.spawn("client.writer", [core] { core->write_loop(); });

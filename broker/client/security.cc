@@ -55,7 +55,13 @@ Result<ClientSecurity> security_of(const Properties& properties) {
   }
   security.protocol = *named;
   if (uses_sasl(security.protocol)) TRY(read_login(properties, security));
+  if (uses_tls(security.protocol)) security.tls_settings = TRY(tls::settings_of(properties));
   return security;
+}
+
+Result<const tls::Context*> ClientSecurity::tls_context(const Env& env) const {
+  if (uses_tls(protocol) && opened_tls == nullptr) opened_tls = TRY(tls::Context::open(env, tls::Role::client, tls_settings));
+  return opened_tls.get();
 }
 
 }  // namespace faultline::client

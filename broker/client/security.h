@@ -3,12 +3,14 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 
 #include "base/result.h"
 #include "broker/protocol/security_protocol.h"
 #include "broker/security/sasl/mechanism.h"
+#include "tls/context.h"
 
 namespace faultline::client {
 
@@ -30,6 +32,11 @@ struct ClientSecurity {
     std::string bytes;
   };
   mutable SaltedPassword salted;
+
+  tls::Settings tls_settings;
+  mutable std::shared_ptr<tls::Context> opened_tls;  // shared by copies
+  /// Reads the stores at the first call. Returns: nullptr if the protocol has no TLS. Errors: as tls::Context::open.
+  Result<const tls::Context*> tls_context(const Env& env) const;
 };
 
 /// Other properties than those of security are ignored. Errors: invalid_argument, with the property.

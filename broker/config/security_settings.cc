@@ -15,8 +15,9 @@ constexpr std::string_view listener_prefix = "listener.name.";
 constexpr std::array<std::string_view, 3> client_auth_words{"none", "requested", "required"};
 
 constexpr std::array security_keys{
-    SecurityKey{"ssl.keystore.type", &SecuritySettings::ssl_keystore_type,
-                "The format of the key store: PEM or PKCS12. JKS is refused, with the command that converts it."},
+    SecurityKey{
+        "ssl.keystore.type", &SecuritySettings::ssl_keystore_type,
+        "The format of the key store. The content decides: PEM or PKCS12. JKS is refused, with the command that converts it."},
     SecurityKey{"ssl.keystore.location", &SecuritySettings::ssl_keystore_location,
                 "The file with the private key and its chain of certificates."},
     SecurityKey{"ssl.keystore.password", &SecuritySettings::ssl_keystore_password, "The password of a PKCS12 key store."},
@@ -32,7 +33,7 @@ constexpr std::array security_keys{
                 "The trusted certificates as PEM text, instead of a file."},
     SecurityKey{"ssl.enabled.protocols", &SecuritySettings::ssl_enabled_protocols, "The versions of TLS that are accepted."},
     SecurityKey{"ssl.cipher.suites", &SecuritySettings::ssl_cipher_suites,
-                "The cipher suites that are accepted, by their IANA names. Empty: OpenSSL's choice."},
+                "The cipher suites that are accepted, by their IANA names. Empty: ECDHE with AES-GCM or ChaCha20."},
     SecurityKey{"ssl.client.auth", &SecuritySettings::ssl_client_auth,
                 "Whether clients show a certificate. A SASL_SSL listener obeys this key only with its own name in front.", 0, 0,
                 client_auth_words},
@@ -44,6 +45,9 @@ constexpr std::array security_keys{
                 "Whether a new certificate may have another subject than the one that it replaces."},
     SecurityKey{"ssl.allow.san.changes", &SecuritySettings::ssl_allow_san_changes,
                 "Whether a new certificate may lack host names of the one that it replaces."},
+    SecurityKey{"ssl.allow.plaintext", &SecuritySettings::ssl_allow_plaintext,
+                "While a running cluster moves to TLS: the listener also serves peers without TLS, and this node also connects "
+                "to them. (Not in Kafka.)"},
     SecurityKey{"sasl.enabled.mechanisms", &SecuritySettings::sasl_enabled_mechanisms,
                 "The ways to log in: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER. (Kafka: GSSAPI.)"},
     SecurityKey{"sasl.jaas.config", &SecuritySettings::sasl_jaas_config,
@@ -107,6 +111,11 @@ SecuritySettings security_settings_of(const SecurityEntries& entries, std::strin
     }
   }
   return settings;
+}
+
+bool is_store_of_listener(std::string_view key) {
+  const std::string_view name = without_listener_prefix(key);
+  return name != key && find_security_key(key) != nullptr && (name.starts_with("ssl.key") || name.starts_with("ssl.truststore."));
 }
 
 bool is_secret(const SecurityKey& key) {

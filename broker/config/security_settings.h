@@ -30,6 +30,7 @@ struct SecuritySettings {
   std::string ssl_endpoint_identification_algorithm = "https";
   bool ssl_allow_dn_changes = false;
   bool ssl_allow_san_changes = false;
+  bool ssl_allow_plaintext = false;
 
   std::string sasl_enabled_mechanisms;
   std::string sasl_jaas_config;
@@ -62,6 +63,9 @@ Result<> set_security_entry(SecurityEntries& entries, std::string_view key, std:
 
 /// The settings of a listener, or of one SASL mechanism on it. The names may be in any case.
 SecuritySettings security_settings_of(const SecurityEntries& entries, std::string_view listener, std::string_view mechanism = {});
+
+/// Whether a key may be set for one running broker: one about the key store or the trust store of a listener.
+bool is_store_of_listener(std::string_view key);
 
 /// Whether the value is a password or a private key, which no client is shown.
 bool is_secret(const ConfigKey<SecuritySettings>& key);

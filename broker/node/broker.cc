@@ -122,6 +122,7 @@ Result<std::unique_ptr<Broker>> Broker::open(Env& env, const BrokerConfig& confi
   TRY(config.validate());
   std::unique_ptr<Broker> broker(new Broker(env, config));
   if (config.has_broker_role()) broker->listeners_ = TRY(client_listeners(config));
+  TRY(broker->tls_.open());
   if (!config.authorizer_class_name.empty())
     broker->authorizer_.emplace(config.super_users, config.allow_everyone_if_no_acl_found);
   TRY(broker->open_directory());
@@ -185,6 +186,7 @@ Result<> Broker::join_quorum() {
   node.cluster_id = directory_->cluster_id();
   node.self = replica_key(config_.node_id, directory_->directory_id());
   node.key = config_.cluster_key;
+  node.dial = tls_.dial_to(controller_listener_name(config_));
   node.io_timeout = milliseconds(config_.disk_timeout_ms);
   node.snapshot_after_bytes = static_cast<std::uint64_t>(config_.metadata_log_max_record_bytes_between_snapshots);
   node.raft.election_timeout = milliseconds(config_.controller_quorum_fetch_timeout_ms);
@@ -240,7 +242,7 @@ controller::ControllerConfig Broker::controller_config() const {
 }
 
 Result<> Broker::open_replicas() {
-  peers_ = std::make_unique<PeerConnections>(env_, metadata_.image(), quorum_->authenticator());
+  peers_ = std::make_unique<PeerConnections>(env_, metadata_.image(), quorum_->authenticator(), tls_);
   ReplicasConfig replicas;
   replicas.broker_id = config_.node_id;
   replicas.topic_defaults = config_.topic_defaults;
@@ -347,6 +349,7 @@ Result<> Broker::run() {
   Companions parts(env_.tasks);
   parts.start("quorum", [this] { return quorum_->run(); });
   if (reserve_.is_kept()) parts.start("disk reserve", [this] { return reserve_.run(); });
+  if (tls_.is_used()) parts.start("certificates", [this] { return tls_.run(); });
   if (service_ != nullptr) parts.start("controller", [this] { return service_->run(); });
   if (replicas_ != nullptr) {
     metadata_.on_change([this] { follow_metadata(); });

@@ -24,6 +24,7 @@
 #include "broker/controller/service/metadata_log.h"
 #include "broker/node/data_directory.h"
 #include "broker/node/lifecycle.h"
+#include "broker/node/listener_tls.h"
 #include "broker/node/loggers.h"
 #include "broker/node/peer_connections.h"
 #include "broker/node/producer_ids.h"
@@ -84,6 +85,7 @@ class Broker {
   void bound_to(std::size_t listener, const Endpoint& local) {
     if (listeners_[listener].advertised.port == 0) listeners_[listener].advertised.port = local.port;
   }
+  ListenerTls& tls() { return tls_; }
   /// nullptr without authorizer.class.name.
   const acl::Authorizer* authorizer() const { return authorizer_ ? &*authorizer_ : nullptr; }
   Loggers& loggers() { return loggers_; }
@@ -138,6 +140,7 @@ class Broker {
   std::vector<ListenerConfig> listeners_;
   Loggers loggers_;
   control::MetadataLog metadata_;
+  ListenerTls tls_{env_, config_, metadata_.image()};
   std::unique_ptr<quorum::Node> quorum_;
   std::unique_ptr<control::ControllerService> service_;
   std::unique_ptr<control::ControllerChannel> channel_;

@@ -26,10 +26,12 @@ client::ConnectionConfig connection_config() {
 
 }  // namespace
 
-PeerConnections::PeerConnections(Env& env, const metadata::ClusterImage& image, quorum::Authenticator& authenticator)
+PeerConnections::PeerConnections(Env& env, const metadata::ClusterImage& image, quorum::Authenticator& authenticator,
+                                 const ListenerTls& tls)
     : env_(env),
       image_(image),
       authenticator_(authenticator),
+      tls_(tls),
       config_(connection_config()),
       reconnect_(reconnect_pauses, env.random.stream("peer reconnect")),
       tasks_(env.tasks) {}
@@ -45,7 +47,10 @@ client::ClientResult<Endpoint> PeerConnections::endpoint_of(metadata::BrokerId b
 
 client::ClientResult<std::shared_ptr<client::Connection>> PeerConnections::connect(Connections& connections,
                                                                                    metadata::BrokerId broker, Time deadline) {
-  const auto as_node = [&](const Endpoint& at, Time until) { return authenticator_.connect(broker, at, until); };
+  const auto as_node = [&](const Endpoint& at, Time until) {
+    // endpoint_of() has just found the broker.
+    return authenticator_.connect(broker, at, until, tls_.dial_to(image_.broker(broker)->endpoints.front().listener));
+  };
   return connections[broker].get({env_, tasks_, config_, reconnect_, as_node}, [&] { return endpoint_of(broker); }, deadline);
 }
 

@@ -6,6 +6,7 @@
 
 #include "broker/client/kept_connection.h"
 #include "broker/metadata/image.h"
+#include "broker/node/listener_tls.h"
 #include "broker/protocol/fetch.h"
 #include "quorum/auth/authenticator.h"
 #include "runtime/env.h"
@@ -14,8 +15,8 @@ namespace faultline {
 
 class PeerConnections {
  public:
-  /// `image` and `authenticator` outlive this.
-  PeerConnections(Env& env, const metadata::ClusterImage& image, quorum::Authenticator& authenticator);
+  /// All arguments outlive this.
+  PeerConnections(Env& env, const metadata::ClusterImage& image, quorum::Authenticator& authenticator, const ListenerTls& tls);
 
   /// One attempt. Suspends. Errors: not_found (no such broker); as Connection::call.
   Result<protocol::FetchResponse> fetch(metadata::BrokerId broker, const protocol::FetchRequest& request, Time deadline) {
@@ -47,6 +48,7 @@ class PeerConnections {
   Env& env_;
   const metadata::ClusterImage& image_;
   quorum::Authenticator& authenticator_;
+  const ListenerTls& tls_;
   const client::ConnectionConfig config_;
   // Volatile.
   Backoff reconnect_;

@@ -54,10 +54,11 @@ Connection::Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter&
                       .receive_timeout = login_step_timeout});
 }
 
-void Connection::run() {
+void Connection::run(tls::TlsStream* secure) {
   if (seat_.refused()) return;
-  readers_.spawn("connection reader", [this] {
-    const Result<> ended = read_requests();
+  readers_.spawn("connection reader", [this, secure] {
+    // The stream itself logs a handshake that fails.
+    const Result<> ended = secure == nullptr || begin_tls(*secure) ? read_requests() : Error(Errc::closed);
     trace_end("reader", ended);
     caller_.polls.end();
     in_flight_.close();
@@ -83,6 +84,17 @@ void Connection::stop_reading() {
   stopping_ = true;
   caller_.polls.end();
   if (may_be_cancelled_) readers_.cancel();
+}
+
+Result<> Connection::begin_tls(tls::TlsStream& secure) {
+  if (stopping_) return Error(Errc::cancelled);
+  const Time deadline = after(env_.clock.now(), seat_.on_probation() ? probation_limits.receive_timeout : login_step_timeout);
+  may_be_cancelled_ = true;
+  Result<> secured =
+      secure.handshake(deadline, [&](Duration cost) { return admission_.login_budget().spend(caller_.host, cost, deadline); });
+  may_be_cancelled_ = false;
+  if (secured && secure.client_name() && !login_) caller_.principal = "User:" + *secure.client_name();
+  return secured;
 }
 
 Result<std::optional<Frame>> Connection::next_frame() {
@@ -112,7 +124,8 @@ Result<std::optional<Frame>> Connection::first_frame() {
     if (!frame) return Error(Errc::closed, "end of stream");
     return frame->bytes;
   };
-  TRY(starter_.authenticator().accept(*stream_, first->bytes, next, after(env_.clock.now(), limits_.contended_timeout)));
+  admitted_ =
+      TRY(starter_.authenticator().accept(*stream_, first->bytes, next, after(env_.clock.now(), limits_.contended_timeout)));
   caller_.is_node = true;
   login_.reset();
   caller_.elements_max = codec::max_array_elements;

@@ -25,6 +25,7 @@
 #include "broker/server/request_starter.h"
 #include "runtime/channel.h"
 #include "runtime/env.h"
+#include "tls/stream.h"
 
 namespace faultline {
 
@@ -44,8 +45,8 @@ class Connection {
   Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter& starter, Admission& admission, ConnectionLimits limits,
              std::string listener, SaslListener* sasl);
 
-  /// Serves until the peer goes, an error or stop_reading(). Suspends.
-  void run();
+  /// Serves until the peer goes, an error or stop_reading(). Suspends. `secure`: the stream, if the listener has TLS.
+  void run(tls::TlsStream* secure);
 
   /// Ends the connection in order: requests that were received are still answered.
   void stop_reading();
@@ -56,6 +57,7 @@ class Connection {
     MemoryCharge memory;
   };
 
+  Result<> begin_tls(tls::TlsStream& secure);
   Result<std::optional<Frame>> next_frame();
   Result<std::optional<Frame>> next_frame_unmuted();
   Result<std::optional<Frame>> first_frame();
@@ -75,6 +77,7 @@ class Connection {
   const ConnectionLimits limits_;
   // Volatile.
   Admission::Seat seat_;
+  quorum::Authenticator::Admitted admitted_;  // of a node
   Caller caller_;
   std::optional<Login> login_;  // of a client on a SASL listener
   RequestReader frames_;

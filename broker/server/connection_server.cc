@@ -27,13 +27,13 @@ constexpr Duration linger_time = 1s;
 ConnectionServer::ConnectionServer(Env& env, const BrokerConfig& config, RequestStarter& starter, Admission& admission)
     : env_(env), config_(config), starter_(starter), admission_(admission), serving_(env.tasks) {}
 
-Result<Endpoint> ConnectionServer::listen(std::string name, const Endpoint& endpoint) {
+Result<Endpoint> ConnectionServer::listen(const std::string& name, const Endpoint& endpoint, const ListenerTls& tls) {
   std::unique_ptr<SaslListener> sasl;
   if (uses_sasl(TRY(security_protocol_of(config_, name)))) sasl = TRY(SaslListener::open(env_, config_, name));
   std::unique_ptr<Listener> socket = TRY(env_.network.listen(endpoint));
   const std::string address = to_string(socket->local());
   env_.trace.emit(listening, {{"listener", name}, {"address", address}});
-  listeners_.push_back({std::move(name), std::move(socket), std::move(sasl)});
+  listeners_.push_back({name, std::move(socket), std::move(sasl), tls.context_of(name)});
   return listeners_.back().socket->local();
 }
 
@@ -74,10 +74,11 @@ void ConnectionServer::serve(std::unique_ptr<Stream> stream, const NamedListener
   if (!admission_.wait_for_capacity()) return;
   serving_.spawn("connection", [this, &listener, held = std::make_shared<std::unique_ptr<Stream>>(std::move(stream))] {
     if (stopping_) return;  // accepted while this stops: the connection would miss the call to stop
+    tls::TlsStream* const secure = listener.tls != nullptr ? listener.tls->accept(*held) : nullptr;
     Connection connection(env_, std::move(*held), starter_, admission_, limits(), listener.name, listener.sasl.get());
     const std::uint64_t number = next_connection_++;
     connections_.emplace(number, &connection);
-    connection.run();
+    connection.run(secure);
     connections_.erase(number);
   });
 }

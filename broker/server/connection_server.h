@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "broker/config/broker_config.h"
+#include "broker/node/listener_tls.h"
 #include "broker/server/connection.h"
 #include "runtime/env.h"
 #include "runtime/sync.h"
@@ -21,7 +22,7 @@ class ConnectionServer {
 
   /// Binds one more listener, before run(). Returns: its address; for port 0 with the port that was chosen.
   /// Errors: as Network::listen; invalid_argument (the listener's settings).
-  Result<Endpoint> listen(std::string name, const Endpoint& endpoint);
+  Result<Endpoint> listen(const std::string& name, const Endpoint& endpoint, const ListenerTls& tls);
   /// The address of the first listener. Requires: listen() succeeded.
   const Endpoint& local() const { return listeners_.front().socket->local(); }
   /// Serves until stop() or the task is cancelled. When it returns, all requests that were read have been answered. A connection
@@ -36,6 +37,7 @@ class ConnectionServer {
     std::string name;
     std::unique_ptr<Listener> socket;
     std::unique_ptr<SaslListener> sasl;  // nullptr: no login
+    const tls::Context* tls;             // nullptr: plain text
   };
 
   Result<> accept_from(const NamedListener& listener);

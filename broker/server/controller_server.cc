@@ -134,7 +134,7 @@ ControllerServer::ControllerServer(Env& env, Broker& broker, Admission& admissio
 
 Result<> ControllerServer::listen() {
   const Endpoint endpoint = TRY(broker_.config().controller_listen_endpoint());
-  TRY(connections_.listen(controller_listener_name(broker_.config()), endpoint));
+  TRY(connections_.listen(controller_listener_name(broker_.config()), endpoint, broker_.tls()));
   return {};
 }
 

@@ -29,6 +29,7 @@ Result<> serve(Env& env, Broker& broker, Event& stop, const BrokerWatch& watch) 
     });
   }
   if (watch.companion) parts.start("watch", [&] { return watch.companion(broker); });
+  if (watch.read_key) parts.start("key", [&] { return broker.quorum().authenticator().follow_key(watch.read_key); });
   parts.start("stop", [&] { return stop.wait(); });
   TaskGroup readiness(env.tasks);
   readiness.spawn("ready", [&] {

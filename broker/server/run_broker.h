@@ -19,6 +19,8 @@ struct BrokerWatch {
   std::function<void(Broker&, const BrokerServer&)> on_ready = {};
   /// The broker, if it was opened, is about to be destroyed, which may take a while. It must not be used any more.
   std::function<void()> on_going = {};
+  /// If there is one, the cluster key can be replaced while the broker runs.
+  quorum::ReadKey read_key = {};
   /// Runs beside the broker, and is cancelled and joined before that closes. If it returns, the broker ends.
   std::function<Result<>(Broker&)> companion;
 };

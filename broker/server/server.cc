@@ -8,7 +8,7 @@ BrokerServer::BrokerServer(Env& env, Broker& broker, Admission& admission)
 Result<> BrokerServer::listen() {
   for (std::size_t i = 0; i < broker_.listeners().size(); ++i) {
     const ListenerConfig& listener = broker_.listeners()[i];
-    broker_.bound_to(i, TRY(connections_.listen(listener.name, listener.bound)));
+    broker_.bound_to(i, TRY(connections_.listen(listener.name, listener.bound, broker_.tls())));
   }
   return {};
 }

@@ -34,6 +34,7 @@ Result<> ClientSession::configure(Env& env) {
     cluster_.bootstrap.push_back(TRY(parse_endpoint(broker)));
   if (properties.contains("client.id")) cluster_.connection.client_id = properties["client.id"];
   cluster_.connection.security = std::make_shared<client::ClientSecurity>(TRY(client::security_of(properties)));
+  TRY(cluster_.connection.security->tls_context(env));
   return cluster_.validate();
 }
 

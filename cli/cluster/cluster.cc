@@ -54,11 +54,11 @@ Result<std::unique_ptr<LocalCluster>> create_or_open(const ClusterOptions& optio
   if (!present && present.error() == Errc::not_found) {
     const std::int32_t brokers =
         options.brokers == 0 && (options.zookeeper == 0 || options.controllers > 0) ? ClusterPlan{}.brokers : options.brokers;
-    return LocalCluster::create(options.directory,
-                                {brokers, options.controllers, options.zookeeper, options.port, options.settings});
+    return LocalCluster::create(
+        options.directory, {brokers, options.controllers, options.zookeeper, options.port, options.settings, options.secure});
   }
-  const bool asks_for_more =
-      options.brokers > 0 || options.controllers > 0 || options.zookeeper > 0 || options.port > 0 || !options.settings.empty();
+  const bool asks_for_more = options.brokers > 0 || options.controllers > 0 || options.zookeeper > 0 || options.port > 0 ||
+                             !options.settings.empty() || options.secure;
   if (present && asks_for_more)
     return Error(Errc::already_exists,
                  "there is a cluster in " + options.directory +
@@ -92,6 +92,11 @@ Result<> up(const ClusterOptions& options) {
   }
   for (const std::vector<Endpoint>& addresses : {cluster->addresses(), cluster->zookeeper_addresses()}) {
     if (!addresses.empty()) print_now(bootstrap_of(addresses));
+  }
+  // On stderr, because scripts take stdout for the addresses.
+  if (cluster->state().is_secure) {
+    fmt::print(stderr, "The administrator's client file is {0}:\n  faultline topic list --command-config {0}\n  kcat -F {0} -L\n",
+               cluster->client_file());
   }
   for (const std::int32_t id : started) TRY(cluster->wait_in_sync(id, options.timeout_ms));
   return {};
@@ -166,7 +171,8 @@ void print_status(const LocalCluster& cluster, const ClusterView& view) {
 Result<> status(const ClusterOptions& options) {
   const std::unique_ptr<const LocalCluster> cluster = TRY(LocalCluster::peek(options.directory));
   const bool has_brokers = cluster->zookeeper_addresses().size() < cluster->state().nodes.size();
-  const ClusterView view = has_brokers ? look_at_cluster(cluster->addresses(), status_timeout_ms) : ClusterView();
+  const ClusterView view =
+      has_brokers ? look_at_cluster(cluster->addresses(), status_timeout_ms, cluster->client_file()) : ClusterView();
   if (options.json) {
     fmt::print("{}\n", reports::json_text(status_json(*cluster, view), 2));
   } else {
@@ -206,7 +212,7 @@ Result<> restart(const ClusterOptions& options) {
 /// Runs `body` against the brokers that run. Its error has been printed when this returns.
 ExitCode ask(const LocalCluster& cluster, std::int64_t timeout_ms,
              const std::function<ClientResult<ExitCode>(const Administration&)>& body) {
-  return administer("cluster", {bootstrap_of(cluster.addresses()), timeout_ms}, body);
+  return administer("cluster", {bootstrap_of(cluster.addresses()), timeout_ms, cluster.client_file()}, body);
 }
 
 ClientResult<ExitCode> let_vote(const Administration& brokers, const ClusterNode& node) {

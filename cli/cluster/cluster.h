@@ -20,6 +20,7 @@ struct ClusterOptions {
   std::int32_t zookeeper = 0;         // up: servers of a ZooKeeper ensemble
   std::uint16_t port = 0;             // up: of the first node; 0: any that are free
   std::vector<std::string> settings;  // up: KEY=VALUE for every node
+  bool secure = false;                // up: TLS, SCRAM and ACLs
   bool votes = false;                 // add: it becomes a controller and a voter
   bool force = false;                 // remove: although it holds replicas
   bool json = false;                  // status

@@ -69,6 +69,7 @@ Result<ClusterState> ClusterState::load(const std::string& directory) {
     json.at("next_id").get_to(state.next_id);
     json.at("first_port").get_to(state.first_port);
     json.at("settings").get_to(state.settings);
+    state.is_secure = json.value("secure", false);
     for (const ordered_json& one : json.at("nodes")) {
       ClusterNode node = node_from(one);
       const std::int32_t id = node.id;
@@ -81,8 +82,13 @@ Result<ClusterState> ClusterState::load(const std::string& directory) {
 }
 
 Result<> ClusterState::save(const std::string& directory) const {
-  ordered_json json{{"version", version},       {"cluster_id", cluster_id}, {"next_id", next_id},
-                    {"first_port", first_port}, {"settings", settings},     {"nodes", ordered_json::array()}};
+  ordered_json json{{"version", version},
+                    {"cluster_id", cluster_id},
+                    {"next_id", next_id},
+                    {"first_port", first_port},
+                    {"settings", settings},
+                    {"secure", is_secure},
+                    {"nodes", ordered_json::array()}};
   for (const auto& [id, node] : nodes) json["nodes"].push_back(to_json(node));
   return write_small_file(file_of(directory), reports::json_text(json, 2) + "\n");
 }

@@ -38,6 +38,7 @@ struct ClusterState {
   std::int32_t next_id = 1;      // ids are not used twice
   std::uint16_t first_port = 0;  // of node 1, then upwards; 0: any that are free
   std::vector<std::string> settings;
+  bool is_secure = false;  // cluster_security.h
   std::map<std::int32_t, ClusterNode> nodes;
 
   /// Errors: not_found; corrupt; io_error.

@@ -39,13 +39,13 @@ std::string bootstrap_of(const std::vector<Endpoint>& addresses) {
   return list;
 }
 
-ClusterView look_at_cluster(const std::vector<Endpoint>& addresses, std::int64_t timeout_ms) {
+ClusterView look_at_cluster(const std::vector<Endpoint>& addresses, std::int64_t timeout_ms, const std::string& client_file) {
   ClusterView view;
   if (addresses.empty()) {
     view.trouble = "no broker runs";
     return view;
   }
-  ClientSession session("cluster", {bootstrap_of(addresses), timeout_ms});
+  ClientSession session("cluster", {bootstrap_of(addresses), timeout_ms, client_file});
   session.run([&](Env& env) {
     Admin admin(env, session.cluster());
     const ClientResult<> looked = look(admin, session.deadline(env), view);

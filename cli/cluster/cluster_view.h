@@ -30,8 +30,8 @@ struct ClusterView {
   }
 };
 
-/// Asks the first broker of `addresses` that answers, for so long.
-ClusterView look_at_cluster(const std::vector<Endpoint>& addresses, std::int64_t timeout_ms);
+/// Asks the first broker of `addresses` that answers, for so long. `client_file`: as --command-config.
+ClusterView look_at_cluster(const std::vector<Endpoint>& addresses, std::int64_t timeout_ms, const std::string& client_file);
 
 /// "127.0.0.1:9092,127.0.0.1:9093"
 std::string bootstrap_of(const std::vector<Endpoint>& addresses);

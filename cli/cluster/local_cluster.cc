@@ -91,6 +91,7 @@ Result<std::unique_ptr<LocalCluster>> LocalCluster::create(const std::string& di
   state.cluster_id = to_string(draw_uuid());
   state.first_port = plan.first_port;
   state.settings = plan.settings;
+  state.is_secure = plan.is_secure;
   const std::int32_t voters = plan.controllers > 0 ? plan.controllers : voting_brokers(plan.brokers);
   for (std::int32_t i = 0; i < plan.brokers + plan.controllers; ++i) {
     const bool is_broker = i < plan.brokers;
@@ -109,6 +110,13 @@ Result<std::unique_ptr<LocalCluster>> LocalCluster::create(const std::string& di
   for (const auto& [id, node] : state.nodes)
     TRY(node.is_zookeeper ? cluster->zoo_cfg_of(node) : cluster->checked_properties_of(node));
   TRY(write_key_file(key_file_in(directory), draw_key()));
+  if (plan.is_secure) {
+    std::vector<Endpoint> brokers;
+    for (const auto& [id, node] : state.nodes) {
+      if (node.is_broker) brokers.push_back(node.listener);
+    }
+    TRY(create_cluster_security(directory, bootstrap_of(brokers)));
+  }
   TRY(cluster->save());
   return cluster;
 }
@@ -182,7 +190,8 @@ std::string LocalCluster::properties_of(const ClusterNode& node) const {
   std::string text = "# Written by `faultline cluster` before each start of this node.\n";
   const auto set = [&](std::string_view key, const std::string& value) { text += fmt::format("{}={}\n", key, value); };
   set("node.id", std::to_string(node.id));
-  set("listeners", to_string(node.listener));
+  set("listeners", (state_.is_secure ? "SASL_SSL://" : "") + to_string(node.listener));
+  if (state_.is_secure) text += security_properties(directory_, path_of(node.id));
   std::string bootstrap;
   std::int32_t brokers = 0;
   for (const auto& [id, other] : state_.nodes) {
@@ -235,7 +244,9 @@ Result<> LocalCluster::check_settings() const {
     const std::string key = setting.substr(0, equals);
     if (std::ranges::find(own_keys, key) != own_keys.end() || key.starts_with("clientPort") || key.starts_with("server."))
       return Error(Errc::invalid_argument, "--config: " + key + " is what the cluster chooses for each node");
-    if (!is_for_zookeeper(state_, setting)) TRY(set_broker_config(config, key, setting.substr(equals + 1)));
+    if (is_for_zookeeper(state_, setting)) continue;
+    const std::string value = setting.substr(equals + 1);
+    TRY(find_security_key(key) != nullptr ? set_property(config, key, value) : set_broker_config(config, key, value));
   }
   return {};
 }
@@ -254,6 +265,7 @@ Result<> LocalCluster::start(const std::vector<std::int32_t>& ids) {
 Result<std::vector<std::string>> LocalCluster::prepare_broker(ClusterNode& node) {
   const std::string path = path_of(node.id);
   TRY(format_once(node));
+  if (state_.is_secure) TRY(issue_node_certificate(directory_, path, fmt::format("node-{}", node.id)));
   TRY(write_small_file(path + "/server.properties", TRY(checked_properties_of(node))));
   return std::vector<std::string>{"broker", "--config", path + "/server.properties", "--data", path + "/data"};
 }
@@ -310,7 +322,9 @@ Result<> LocalCluster::format_once(ClusterNode& node) {
   storage.cluster_id = state_.cluster_id;
   storage.directory_id = TRY(parse_uuid(node.directory_id));
   if (node.votes_first) storage.voters = TRY(first_voters());
-  const Result<> formatted = format_directory(path_of(node.id) + "/data", storage);
+  std::vector<std::string> users;
+  if (state_.is_secure && node.votes_first) users.push_back(TRY(administrator_of(directory_)));
+  const Result<> formatted = format_directory(path_of(node.id) + "/data", storage, users);
   // Formatted already: by an earlier command, which ended before it could write that down.
   if (!formatted && !(formatted.error() == Errc::already_exists)) return formatted.error();
   node.is_formatted = true;
@@ -333,7 +347,7 @@ Result<> LocalCluster::wait_until(const std::vector<std::int32_t>& ids, const st
   for (;;) {
     const bool needs_brokers =
         ids.empty() || std::ranges::any_of(ids, [&](std::int32_t id) { return !state_.nodes.at(id).is_zookeeper; });
-    const ClusterView view = needs_brokers ? look_at_cluster(addresses, look_timeout_ms) : ClusterView();
+    const ClusterView view = needs_brokers ? look_at_cluster(addresses, look_timeout_ms, client_file()) : ClusterView();
     for (const std::int32_t id : ids) {
       if (state_of(state_.nodes.at(id).process) == ProcessState::gone)
         return Error(Errc::closed, fmt::format("node {} has ended; {} says:{}", id, log_of(id), last_lines(log_of(id))));

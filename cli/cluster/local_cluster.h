@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "cli/cluster/cluster_security.h"
 #include "cli/cluster/cluster_state.h"
 #include "cli/cluster/cluster_view.h"
 #include "quorum/raft/types.h"
@@ -24,6 +25,7 @@ struct ClusterPlan {
   std::int32_t zookeeper = 0;    // servers of an ensemble; they get the ids after the others
   std::uint16_t first_port = 0;
   std::vector<std::string> settings;
+  bool is_secure = false;
 };
 
 class LocalCluster {
@@ -44,6 +46,8 @@ class LocalCluster {
   std::vector<Endpoint> addresses() const;
   /// Listeners of all ZooKeeper servers.
   std::vector<Endpoint> zookeeper_addresses() const;
+  /// The client properties with which commands reach the brokers; empty if they need none.
+  std::string client_file() const { return client_file_of(directory_); }
   std::string log_of(std::int32_t id) const { return path_of(id) + "/log"; }
 
   /// A further node, not started yet. Errors: io_error.

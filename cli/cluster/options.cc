@@ -45,6 +45,8 @@ void add_cluster_commands(CLI::App& app, CommandLine& line) {
   up->add_option("--config", options.settings, "Set one key on every node that has it")
       ->type_name("KEY=VALUE")
       ->allow_extra_args(false);
+  up->add_flag("--secure", options.secure, "TLS on every port, logins and ACLs; makes certificates and an administrator")
+      ->excludes("--zookeeper");
   CLI::App* status = add("status", "Print what runs, who leads, and who leads the quorum", Action::status);
   status->add_flag("--json", options.json, "JSON on stdout");
   add_for_node("kill", "End a node at once, as a crash would (SIGKILL)", Action::kill);

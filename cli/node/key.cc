@@ -4,6 +4,7 @@
 
 #include <cstdio>
 #include <filesystem>
+#include <utility>
 
 #include "cli/node/key_file.h"
 
@@ -13,6 +14,32 @@ namespace {
 ExitCode key_failure(const std::string& why, ExitCode code) {
   fmt::print(stderr, "faultline key: {}\n", why);
   return code;
+}
+
+/// The copy must not keep a key that was replaced. Returns: `ok` after printing `effect`.
+ExitCode write_node_key(const std::string& data, const ClusterKey& key, std::string_view effect) {
+  const Result<> written = write_key_file(key_file_in(data), key);
+  if (!written) return key_failure(written.error().detail, ExitCode::failed);
+  static_cast<void>(read_node_key(data));
+  fmt::print("the node of {} {}\n", data, effect);
+  return ExitCode::ok;
+}
+
+ExitCode change_key(const KeyOptions& options, bool uses_it) {
+  const Result<ClusterKey> next = read_key_file(options.file);
+  Result<ClusterKey> key = read_node_key(options.data);
+  if (!next || !key) return key_failure((next ? key : next).error().detail, ExitCode::usage);
+  if (!key->accepts(next->secret)) {
+    if (uses_it)
+      return key_failure("the node does not accept this key yet; run `key accept` on all nodes first", ExitCode::failed);
+    if (key->also_accepted)
+      return key_failure("the node accepts two other keys; end that change with `key install` first", ExitCode::failed);
+    key->also_accepted = next->secret;
+  }
+  if (uses_it && key->secret != next->secret) std::swap(key->secret, *key->also_accepted);
+  return write_node_key(options.data, *key,
+                        uses_it ? "uses the key; when all nodes do, `key install` makes them forget the old one"
+                                : "accepts the key; when all nodes do, go on with `key use`");
 }
 
 }  // namespace
@@ -29,11 +56,13 @@ ExitCode install_key(const KeyOptions& options) {
   Result<ClusterKey> key = read_key_file(options.file);
   if (!key) return key_failure(key.error().detail, ExitCode::usage);
   key->required = !options.optional;
-  const Result<> written = write_key_file(key_file_in(options.data), *key);
-  if (!written) return key_failure(written.error().detail, ExitCode::failed);
-  fmt::print("from its next start on, the node of {} proves the key and {}\n", options.data,
-             key->required ? "requires it of other nodes" : "still accepts nodes without one");
-  return ExitCode::ok;
+  return write_node_key(options.data, *key,
+                        fmt::format("has the key; from its next start on, it {}",
+                                    key->required ? "requires it of other nodes" : "still accepts nodes without one"));
 }
+
+ExitCode accept_key(const KeyOptions& options) { return change_key(options, false); }
+
+ExitCode use_key(const KeyOptions& options) { return change_key(options, true); }
 
 }  // namespace faultline::cli

@@ -1,4 +1,4 @@
-// `faultline key`: makes a cluster's key, and gives it to data directories that exist already.
+// `faultline key`: makes a cluster's key, gives it to data directories that exist already, and replaces it.
 #pragma once
 
 #include <string>
@@ -15,5 +15,8 @@ struct KeyOptions {
 
 ExitCode create_key(const KeyOptions& options);
 ExitCode install_key(const KeyOptions& options);
+/// The first two steps of a replacement; install_key() is the third.
+ExitCode accept_key(const KeyOptions& options);
+ExitCode use_key(const KeyOptions& options);
 
 }  // namespace faultline::cli

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -36,6 +37,23 @@ bool parse_secret(std::string_view line, ClusterKey& key) {
 
 std::string checksum_line(const ClusterKey& key) { return fmt::format("crc32c={:08x}", crc32c(Bytes(key.secret))); }
 
+std::optional<ClusterKey> read_key_lines(std::istream& file) {
+  std::string secret;
+  std::string required;
+  std::string checksum;  // a file that an operator has written has none
+  for (std::string* line : {&secret, &required, &checksum}) file >> std::setw(key_line_bytes_max) >> *line;
+  ClusterKey key;
+  key.required = required == "required=true";
+  if (!parse_secret(secret, key) || (!key.required && required != "required=false") ||
+      (!checksum.empty() && checksum != checksum_line(key)))
+    return std::nullopt;
+  return key;
+}
+
+std::string key_lines(const ClusterKey& key) {
+  return fmt::format("{}{:02x}\nrequired={}\n{}\n", secret_prefix, fmt::join(key.secret, ""), key.required, checksum_line(key));
+}
+
 bool sync_and_close(int descriptor) {
   if (descriptor < 0) return false;
   const bool synced = ::fsync(descriptor) == 0;
@@ -55,16 +73,14 @@ ClusterKey draw_key() {
 Result<ClusterKey> read_key_file(const std::string& path) {
   std::ifstream file(path);
   if (!file) return key_file_error(errno == ENOENT || errno == ENOTDIR ? Errc::not_found : Errc::io_error, path);
-  std::string secret;
-  std::string required;
-  std::string checksum;  // a file that an operator has written has none
-  for (std::string* line : {&secret, &required, &checksum}) file >> std::setw(key_line_bytes_max) >> *line;
-  ClusterKey key;
-  key.required = required == "required=true";
-  if (!parse_secret(secret, key) || (!key.required && required != "required=false") ||
-      (!checksum.empty() && checksum != checksum_line(key)))
-    return Error(Errc::malformed, path + " is not a cluster key; take the cluster.key of another node");
-  return key;
+  const Error malformed(Errc::malformed, path + " is not a cluster key; take the cluster.key of another node");
+  std::optional<ClusterKey> key = read_key_lines(file);
+  if (!key) return malformed;
+  if ((file >> std::ws).eof()) return *key;
+  const std::optional<ClusterKey> other = read_key_lines(file);
+  if (!other) return malformed;
+  key->also_accepted = other->secret;
+  return *key;
 }
 
 // A failure to write either file is no reason not to start.
@@ -72,8 +88,7 @@ Result<ClusterKey> read_node_key(const std::string& directory) {
   const std::string path = key_file_in(directory);
   Result<ClusterKey> key = read_key_file(path);
   Result<ClusterKey> copy = read_key_file(path + ".copy");
-  if (key && (!copy || copy->secret != key->secret || copy->required != key->required))
-    static_cast<void>(write_key_file(path + ".copy", *key));
+  if (key && (!copy || *copy != *key)) static_cast<void>(write_key_file(path + ".copy", *key));
   if (key || !copy || key.error() == Errc::not_found) return key;
   fmt::print(stderr, "faultline: {} is damaged, and is restored from its copy\n", path);
   static_cast<void>(write_key_file(path, *copy));
@@ -81,12 +96,15 @@ Result<ClusterKey> read_node_key(const std::string& directory) {
 }
 
 Result<> write_key_file(const std::string& path, const ClusterKey& key) {
-  const std::string text =
-      fmt::format("{}{:02x}\nrequired={}\n{}\n", secret_prefix, fmt::join(key.secret, ""), key.required, checksum_line(key));
+  const std::string text = key_lines(key) + (key.also_accepted ? key_lines({*key.also_accepted, key.required}) : "");
   std::string temporary = path + ".XXXXXX";
   const int file = ::mkstemp(temporary.data());  // with mode 0600
   if (file < 0) return key_file_error(Errc::io_error, path);
-  const bool written = ::write(file, text.data(), text.size()) == static_cast<ssize_t>(text.size());
+  // If root replaces the file, the node's user still has to read it.
+  struct stat former{};
+  const bool keeps_owner =
+      ::geteuid() != 0 || ::stat(path.c_str(), &former) != 0 || ::fchown(file, former.st_uid, former.st_gid) == 0;
+  const bool written = keeps_owner && ::write(file, text.data(), text.size()) == static_cast<ssize_t>(text.size());
   const std::filesystem::path directory = std::filesystem::absolute(path).parent_path();
   if (sync_and_close(file) && written && std::rename(temporary.c_str(), path.c_str()) == 0 &&
       sync_and_close(::open(directory.c_str(), O_RDONLY | O_CLOEXEC))) {

@@ -3,6 +3,9 @@
 //
 //   secret=HEX      256 random bits
 //   required=true   or false: see ClusterKey
+//   crc32c=HEX      of the secret
+//
+// While the key is replaced, the same three lines follow for the key that is also accepted.
 #pragma once
 
 #include <string>

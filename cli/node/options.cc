@@ -73,13 +73,22 @@ void add_key(CLI::App& app, KeyOptions& options, Command& command) {
   CLI::App* create = sub->add_subcommand("create", "Write a new key into a file");
   create->add_option("FILE", options.file, "Must not exist")->required();
   create->callback([&] { command = [&] { return create_key(options); }; });
-  CLI::App* install = sub->add_subcommand("install", "Give a key to a data directory, for the next start of its node");
-  install->add_option("FILE", options.file, "From `key create`, or the cluster.key of another node")->required();
-  install->add_option("--data", options.data, "The data directory")->required()->check(CLI::ExistingDirectory);
-  install->add_flag("--optional", options.optional, "Go on working with nodes that have no key yet");
-  install->callback([&] { command = [&] { return install_key(options); }; });
+  const auto add = [&](const char* name, const char* what, ExitCode (*run)(const KeyOptions&)) {
+    CLI::App* verb = sub->add_subcommand(name, what);
+    verb->add_option("FILE", options.file, "From `key create`, or the cluster.key of another node")->required();
+    verb->add_option("--data", options.data, "The data directory")->required()->check(CLI::ExistingDirectory);
+    verb->callback([&options, &command, run] { command = [&options, run] { return run(options); }; });
+    return verb;
+  };
+  add("accept", "Let a node accept a new key beside its own", accept_key);
+  add("use", "Let a node use the key that it accepts, and still accept the old one", use_key);
+  add("install", "Give a key to a data directory, in place of all that it has", install_key)
+      ->add_flag("--optional", options.optional, "Go on working with nodes that have no key yet");
   sub->footer(
       "All nodes of a cluster need the same key. `format` and `cluster up` make it.\n"
+      "To replace it without a restart, run `accept` on all nodes, then `use` on all, then `install` on all. A running node "
+      "reads "
+      "its key every second, so wait two seconds between the rounds.\n"
       "A running cluster without one needs two rounds of `install` and restart, node by node: first with --optional, then "
       "without.\n"
       "Exit status: 0 done, 1 a file could not be written, 2 bad usage, 5 internal error.");

@@ -97,8 +97,10 @@ Result<> serve_zookeeper(const ZooKeeperOptions& options) {
     std::fflush(stdout);
     notify_ready();
   };
-  Result<> ended = run_until_signal(
-      real, [&](RealWorld&, Env& env, Event& stop) { return run_server(env, config, stop, {.on_ready = say_ready}); });
+  const auto read_key = [&] { return read_key_file(key_file_in(config.data_directory)); };
+  Result<> ended = run_until_signal(real, [&](RealWorld&, Env& env, Event& stop) {
+    return run_server(env, config, stop, {.on_ready = say_ready, .read_key = read_key});
+  });
   if (ended.error() == Errc::locked)
     return Error(Errc::invalid_argument, "another process uses the data directory " + config.data_directory);
   if (ended.error() != Errc::corrupt) return ended;

@@ -3,13 +3,21 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 
 namespace faultline {
 
 struct ClusterKey {
-  std::array<std::uint8_t, 32> secret{};
+  using Secret = std::array<std::uint8_t, 32>;
+
+  Secret secret{};
   /// False while a running cluster gets its first key, node by node: unauthenticated peers still count as nodes.
   bool required = true;
+  /// While the key is replaced: the one that other nodes may use already, or still.
+  std::optional<Secret> also_accepted = {};
+
+  bool accepts(const Secret& other) const { return other == secret || other == also_accepted; }
+  bool operator==(const ClusterKey&) const = default;
 };
 
 }  // namespace faultline

@@ -7,6 +7,7 @@
 #include <memory>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "base/result.h"
 
@@ -22,11 +23,15 @@ class Regex {
   /// For the compiled expression and its caches.
   static constexpr std::size_t memory_bytes_max = 256 * 1024;
 
+  enum class Groups : bool { ignored, captured };
+
   /// Errors: malformed, with the reason; too_large.
-  static Result<Regex> compile(std::string_view pattern);
+  static Result<Regex> compile(std::string_view pattern, Groups groups = Groups::ignored);
 
   /// Whether the whole of `text` matches.
   bool matches(std::string_view text) const;
+  /// If the whole of `text` matches: that text, and then what each captured group has matched. Otherwise nothing.
+  std::vector<std::string_view> groups(std::string_view text) const;
   /// Instructions of the compiled expression: a match takes at most so many steps for each byte.
   int program_size() const;
 

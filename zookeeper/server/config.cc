@@ -26,6 +26,15 @@ constexpr auto config_keys = std::to_array<ConfigKey>({
     {"maxSessionTimeout", &ServerConfig::session_timeout_ms_max, -1, INT32_MAX},
     {"clientPort", &ServerConfig::client_port, 0, UINT16_MAX},
     {"clientPortAddress", &ServerConfig::client_host},
+    {"secureClientPort", &ServerConfig::secure_client_port, 0, UINT16_MAX},
+    {"secureClientPortAddress", &ServerConfig::secure_client_host},
+    {"ssl.keyStore.location", &ServerConfig::key_store},
+    {"ssl.keyStore.password", &ServerConfig::key_store_password},
+    {"ssl.trustStore.location", &ServerConfig::trust_store},
+    {"ssl.trustStore.password", &ServerConfig::trust_store_password},
+    {"ssl.clientAuth", &ServerConfig::client_auth},
+    {"ssl.enabledProtocols", &ServerConfig::tls_protocols},
+    {"ssl.ciphersuites", &ServerConfig::cipher_suites},
     {"maxClientCnxns", &ServerConfig::connections_per_address_max},
     {"maxCnxns", &ServerConfig::connections_max},
     {"jute.maxbuffer", &ServerConfig::frame_bytes_max, 1024, 64 << 20},
@@ -56,8 +65,10 @@ constexpr auto refused_keys = std::to_array<std::pair<std::string_view, std::str
     {"enforce.auth.enabled", "SASL and other enforced authentication"},
     {"quorum.auth.enableSasl", "SASL"},
     {"enforceQuota", "quotas"},
-    {"secureClientPort", "TLS"},
-    {"sslQuorum", "TLS"},
+    {"sslQuorum", "TLS between servers"},
+    {"ssl.crl", "the revocation of certificates"},
+    {"ssl.ocsp", "the revocation of certificates"},
+    {"ssl.authProvider", "other providers of authentication"},
     {"group.", "hierarchical quorums"},
     {"weight.", "hierarchical quorums"},
 });
@@ -101,6 +112,8 @@ Result<> ServerConfig::set(std::string_view key, std::string_view value) {
     members[server] = member;
     return {};
   }
+  // The provider of the scheme x509 is built in.
+  if (value.ends_with(".X509AuthenticationProvider") || (key == "ssl.authProvider" && value == "x509")) return {};
   for (const auto& [start, feature] : refused_keys) {
     if (key.starts_with(start) && value != "false")
       return Error(Errc::invalid_argument, fmt::format("{}: this server does not support {}; remove the key", key, feature));
@@ -121,10 +134,26 @@ Result<> ServerConfig::complete() {
     if (const Result<Members> checked = reconfigured(members, {}); !checked) return wrong("server.*: " + checked.error().detail);
     own_client_address = members.at(id).client_address;
   }
-  if (client_port < 0) client_port = own_client_address ? own_client_address->port : default_client_port;
+  if (client_port < 0 && own_client_address) client_port = own_client_address->port;
+  if (client_port < 0 && secure_client_port < 0) client_port = default_client_port;
+  if (client_auth != "none" && client_auth != "want" && client_auth != "need")
+    return wrong(fmt::format("ssl.clientAuth: expected none, want or need, got '{}'", client_auth));
+  if (secure_client_port >= 0 && key_store.empty()) return wrong("secureClientPort: TLS needs ssl.keyStore.location");
   if (client_host.empty()) client_host = own_client_address ? own_client_address->host : "0.0.0.0";
   if (members.size() == 1 && is_standalone_enabled) members.clear();
   return {};
+}
+
+tls::Settings ServerConfig::tls_settings() const {
+  const tls::Source keys{.path = key_store, .password = key_store_password};
+  return {.key = keys,
+          .chain = keys,
+          .trust = {.path = trust_store, .password = trust_store_password},
+          .protocols = tls_protocols,
+          .cipher_suites = cipher_suites,
+          .client_auth = client_auth == "need"   ? tls::ClientAuth::required
+                         : client_auth == "want" ? tls::ClientAuth::requested
+                                                 : tls::ClientAuth::none};
 }
 
 Duration ServerConfig::round_interval() const {

@@ -11,6 +11,7 @@
 #include "base/cluster_key.h"
 #include "base/endpoint.h"
 #include "base/time.h"
+#include "tls/settings.h"
 #include "zookeeper/tree/members.h"
 
 namespace faultline::zookeeper {
@@ -22,7 +23,7 @@ struct ServerConfig {
   std::int64_t tick_ms = 2000;
   std::int64_t session_timeout_ms_min = -1;       // -1: two ticks
   std::int64_t session_timeout_ms_max = -1;       // -1: twenty ticks
-  std::int64_t client_port = -1;                  // -1: as this server's member says, or else 2181
+  std::int64_t client_port = -1;                  // -1: as this server's member says, or else 2181 unless there is TLS
   std::string client_host;                        // empty: as this server's member says, or else every address
   std::int64_t connections_per_address_max = 60;  // 0: no limit
   std::int64_t connections_max = 10'000;          // the same
@@ -37,6 +38,17 @@ struct ServerConfig {
   bool has_ttl_znodes = true;
   bool skips_acl = false;
   bool listens_on_all_addresses = false;  // for other servers
+
+  // --- ZooKeeper's, for TLS ---
+  std::int64_t secure_client_port = -1;  // -1: none
+  std::string secure_client_host = "0.0.0.0";
+  std::string key_store;
+  std::string key_store_password;
+  std::string trust_store;
+  std::string trust_store_password;
+  std::string client_auth = "need";
+  std::string tls_protocols = "TLSv1.2,TLSv1.3";
+  std::string cipher_suites;
 
   // --- ours ---
   std::int64_t tree_bytes_max = std::int64_t{2} << 30;
@@ -64,6 +76,8 @@ struct ServerConfig {
   /// How often the servers exchange the sessions' signs of life, and the leader checks timeouts and voters.
   Duration round_interval() const;
   Endpoint client_address() const { return {client_host, static_cast<std::uint16_t>(client_port)}; }
+  Endpoint secure_client_address() const { return {secure_client_host, static_cast<std::uint16_t>(secure_client_port)}; }
+  tls::Settings tls_settings() const;
 };
 
 }  // namespace faultline::zookeeper

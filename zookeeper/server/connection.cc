@@ -54,13 +54,13 @@ Connection::Connection(Service& service, std::uint64_t id, std::unique_ptr<Strea
 
 Connection::~Connection() { service_.remove(id_, ticket_); }
 
-void Connection::run() {
+void Connection::run(tls::TlsStream* secure) {
   tasks_.spawn("zookeeper writer", [this] {
     static_cast<void>(write_output());
     tasks_.cancel();
   });
-  tasks_.spawn("zookeeper reader", [this] {
-    const Result<> served = serve();
+  tasks_.spawn("zookeeper reader", [this, secure] {
+    const Result<> served = serve(secure);
     if (!served && served.error() != Errc::closed) return close(to_string(served.error()));
     has_stopped_reading_ = true;
     deadline_ = after(service_.now(), std::max(timeout_, service_.config.tick()));
@@ -90,7 +90,8 @@ bool Connection::has_lease(Time now) const {
 
 // --- requests ---
 
-Result<> Connection::serve() {
+Result<> Connection::serve(tls::TlsStream* secure) {
+  if (secure != nullptr) TRY(begin_tls(*secure));
   if (const std::optional<std::string> answer = answer_four_letter_word(TRY(frames_.peek_length()), service_)) {
     output_.bytes(as_bytes(*answer));
     output_grew();

@@ -16,6 +16,7 @@
 #include "runtime/memory_pool.h"
 #include "runtime/sync.h"
 #include "runtime/tasks.h"
+#include "tls/stream.h"
 #include "zookeeper/tree/state.h"
 #include "zookeeper/tree/watches.h"
 
@@ -41,8 +42,8 @@ class Connection {
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
-  /// Suspends until the connection has ended.
-  void run();
+  /// Suspends until the connection has ended. `secure`: its stream, if that has a handshake of TLS to do.
+  void run(tls::TlsStream* secure);
 
   // --- none of these suspends ---
 
@@ -74,7 +75,7 @@ class Connection {
   };
 
   // connection.cc
-  Result<> serve();
+  Result<> serve(tls::TlsStream* secure);
   Result<> take_request();
   Result<> wait_for_queue();
   void submit(Queued queued, const Slice& frame);
@@ -86,6 +87,7 @@ class Connection {
   bool has_lease(Time now) const;
 
   // handshake.cc
+  Result<> begin_tls(tls::TlsStream& secure);
   Result<bool> shake_hands();
   Result<> open_session(std::int32_t timeout_ms);
   Result<> resume_session(const ConnectRequest& request, std::int32_t timeout_ms);

@@ -21,6 +21,12 @@ bool is_password_of(const Session& session, std::string_view password) {
 
 }  // namespace
 
+Result<> Connection::begin_tls(tls::TlsStream& secure) {
+  TRY(secure.handshake(deadline_));
+  if (secure.client_name()) identities_.push_back({"x509", *secure.client_name()});
+  return {};
+}
+
 /// Returns: whether the connection has a session.
 Result<bool> Connection::shake_hands() {
   const ConnectRequest request = TRY(from_jute<ConnectRequest>(TRY(frames_.next())));

@@ -78,6 +78,7 @@ Reply Connection::read_and_watch(const Request& request) {
 
 ErrorCode Connection::authenticate(const Id& credentials) {
   if (credentials.scheme == "ip") return ErrorCode::ok;
+  if (credentials.scheme == "x509" && std::ranges::count(identities_, "x509", &Id::scheme) > 0) return ErrorCode::ok;
   if (credentials.scheme != "digest") return ErrorCode::auth_failed;
   const Id identity = digest_identity(credentials.id);
   if (std::ranges::count(identities_, identity) > 0) return ErrorCode::ok;

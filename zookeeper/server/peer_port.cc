@@ -80,8 +80,9 @@ Result<> PeerPort::serve(Stream& stream) {
   const bool trusts_all = !config_.cluster_key || !config_.cluster_key->required;
   if (trusts_all) frames.set_limit(peer_frame_bytes_max);
   Slice first = TRY(frames.next(deadline));
+  quorum::Authenticator::Admitted admitted;
   if (quorum::is_hello(first)) {
-    TRY(authenticator_.accept(stream, first, [&] { return frames.next(deadline); }, deadline));
+    admitted = TRY(authenticator_.accept(stream, first, [&] { return frames.next(deadline); }, deadline));
     frames.set_limit(peer_frame_bytes_max);
     first = TRY(frames.next(after(env_.clock.now(), config_.tick())));
   } else if (!trusts_all) {

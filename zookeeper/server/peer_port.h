@@ -30,6 +30,7 @@ class PeerPort {
   void attach(quorum::Node& node, const Identity& identity);
   /// Ends all connections. Suspends.
   void close();
+  quorum::Authenticator& authenticator() { return authenticator_; }
 
  private:
   void accept_all();

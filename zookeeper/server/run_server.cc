@@ -82,21 +82,42 @@ Result<> check_fit(const ServerConfig& config, const raft::Core& core) {
   return {};
 }
 
+Result<> run_certificate_reloads(Service& service, tls::Context& context) {
+  for (;;) {
+    TRY(sleep_until(after(service.now(), tls::refresh_interval)));
+    context.refresh(service.config.tls_settings(), "secureClientPort");
+  }
+}
+
+struct ClientPort {
+  std::unique_ptr<Listener> listener;
+  const tls::Context* tls;  // nullptr: plain text
+};
+
+Result<std::vector<ClientPort>> open_client_ports(Env& env, const ServerConfig& config, const tls::Context* tls) {
+  std::vector<ClientPort> ports;
+  if (config.client_port >= 0) ports.push_back({TRY(env.network.listen(config.client_address())), nullptr});
+  if (tls != nullptr) ports.push_back({TRY(env.network.listen(config.secure_client_address())), tls});
+  return ports;
+}
+
 Result<> serve(Env& env, const ServerConfig& config, DiskReserve& reserve, const DiskBudget& disk,
                const ServerObserver& observer) {
   // The peers' connections use the replica, so they end before it.
   Replica replica;
   PeerPort peers(env, config);
   TRY(peers.listen());
+  std::unique_ptr<tls::Context> tls;
+  if (config.secure_client_port >= 0) tls = TRY(tls::Context::open(env, tls::Role::server, config.tls_settings()));
   // A port that is taken is reported before the server waits for others.
-  TRY(env.network.listen(config.client_address()));
+  TRY(open_client_ports(env, config, tls.get()));
   const std::optional<Identity> known = TRY(read_identity(env));
   const Identity identity = known ? *known : TRY(peers.found_or_join());
   TRY(replica.open(env, node_config(config, identity.key)));
   TRY(check_fit(config, replica.core()));
   if (identity.has_founded_alone() && replica.core().voters().size() == 1) TRY(peers.check_for_other_ensemble());
   reserve.node_started();
-  const std::unique_ptr<Listener> clients = TRY(env.network.listen(config.client_address()));
+  const std::vector<ClientPort> ports = TRY(open_client_ports(env, config, tls.get()));
 
   Service service(env, config, replica, disk);
   struct Observed {
@@ -113,12 +134,19 @@ Result<> serve(Env& env, const ServerConfig& config, DiskReserve& reserve, const
   parts.start("session expiry", [&] { return service.sessions.run_expiry(); });
   parts.start("rounds", [&] { return run_rounds(service); });
   parts.start("reaper", [&] { return run_reaper(service); });
-  parts.start("ready", [&] { return announce_when_ready(service, clients->local(), observer); });
+  parts.start("ready", [&] { return announce_when_ready(service, ports.front().listener->local(), observer); });
   if (reserve.is_kept()) parts.start("disk reserve", [&] { return reserve.run(); });
-  parts.start("client port", [&]() -> Result<> {
-    service.serve(*clients);
-    return Error(Errc::cancelled);
-  });
+  if (observer.read_key) {
+    parts.start("key of peers", [&] { return peers.authenticator().follow_key(observer.read_key); });
+    parts.start("key of the quorum", [&] { return replica.node().authenticator().follow_key(observer.read_key); });
+  }
+  if (tls) parts.start("certificates", [&] { return run_certificate_reloads(service, *tls); });
+  for (const ClientPort& port : ports) {
+    parts.start("client port", [&]() -> Result<> {
+      service.serve(*port.listener, port.tls);
+      return Error(Errc::cancelled);
+    });
+  }
   Result<> ended = parts.join();
   peers.close();
   return ended;

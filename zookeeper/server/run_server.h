@@ -16,6 +16,8 @@ struct ServerObserver {
   /// For the first time, a client that connects to this address gets a session.
   std::function<void(const Endpoint& address)> on_ready = [](const Endpoint&) {};
   std::function<void()> on_closing = [] {};
+  /// If there is one, the cluster key can be replaced while the server runs.
+  quorum::ReadKey read_key = {};
 };
 
 /// Suspends until `stop` is set, or the server cannot go on. Requires: config.complete() has succeeded.

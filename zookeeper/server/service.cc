@@ -45,12 +45,12 @@ bool Service::admits_growth() {
 
 // --- connections ---
 
-void Service::serve(Listener& listener) {
+void Service::serve(Listener& listener, const tls::Context* tls) {
   TaskGroup tasks(env.tasks);
-  accept_until_cancelled(listener, env.clock, [&](std::unique_ptr<Stream> stream) { accept(std::move(stream), tasks); });
+  accept_until_cancelled(listener, env.clock, [&](std::unique_ptr<Stream> stream) { accept(std::move(stream), tls, tasks); });
 }
 
-void Service::accept(std::unique_ptr<Stream> stream, TaskGroup& tasks) {
+void Service::accept(std::unique_ptr<Stream> stream, const tls::Context* tls, TaskGroup& tasks) {
   const auto is_reached = [](std::int64_t count, std::int64_t limit) { return limit > 0 && count >= limit; };
   const auto of_address = count_by_address_.find(stream->peer().host);
   const bool address_is_full =
@@ -58,8 +58,10 @@ void Service::accept(std::unique_ptr<Stream> stream, TaskGroup& tasks) {
   if (address_is_full || is_reached(std::ssize(connections_), config.connections_max))
     return env.trace.emit(too_many_connections,
                           {{"peer", stream->peer().host}, {"limit", address_is_full ? "maxClientCnxns" : "maxCnxns"}});
-  tasks.spawn("zookeeper client",
-              [this, stream = std::move(stream)]() mutable { Connection(*this, ++last_id_, std::move(stream)).run(); });
+  tasks.spawn("zookeeper client", [this, tls, stream = std::move(stream)]() mutable {
+    tls::TlsStream* const secure = tls != nullptr ? tls->accept(stream) : nullptr;
+    Connection(*this, ++last_id_, std::move(stream)).run(secure);
+  });
 }
 
 void Service::check_connections() {

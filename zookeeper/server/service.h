@@ -7,6 +7,7 @@
 #include <string>
 
 #include "reserve/disk_budget.h"
+#include "tls/context.h"
 #include "zookeeper/server/config.h"
 #include "zookeeper/server/connection.h"
 #include "zookeeper/server/replica.h"
@@ -27,8 +28,8 @@ class Service {
   MemoryPool memory;  // of requests and responses
   Traffic traffic;
 
-  /// Serves clients until it is cancelled, and then ends their connections.
-  void serve(Listener& listener);
+  /// Serves clients until it is cancelled, and then ends their connections. `tls` is nullptr for plain text.
+  void serve(Listener& listener, const tls::Context* tls);
   /// Call it in each round.
   void check_connections();
 
@@ -50,7 +51,7 @@ class Service {
   std::string draw_password();
 
  private:
-  void accept(std::unique_ptr<Stream> stream, TaskGroup& tasks);
+  void accept(std::unique_ptr<Stream> stream, const tls::Context* tls, TaskGroup& tasks);
   void applied(const Command& command, const Outcome& outcome);
   Connection* connection_of(SessionId session) const;
 

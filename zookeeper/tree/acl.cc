@@ -15,7 +15,10 @@ constexpr std::size_t acl_entries_max = 1000;
 
 bool is_anyone(const Id& id) { return id.scheme == "world" && id.id == "anyone"; }
 
+bool is_proven(const Id& id) { return id.scheme == "digest" || id.scheme == "x509"; }
+
 bool is_valid(const Id& id) {
+  if (id.scheme == "x509") return id.id.find('=') != std::string::npos;
   if (id.scheme == "digest") return std::ranges::count(id.id, ':') == 1 && !id.id.ends_with(':');
   return id.scheme == "ip" ? parse_subnet(id.id).has_value() : is_anyone(id);
 }
@@ -60,9 +63,9 @@ std::optional<Acl> resolve_acl(const Acl& asked, const Identities& identities) {
   };
   for (const AclEntry& entry : asked) {
     if (entry.id.scheme == "auth") {
-      if (std::ranges::count(identities, "digest", &Id::scheme) == 0) return std::nullopt;
+      if (std::ranges::none_of(identities, is_proven)) return std::nullopt;
       for (const Id& identity : identities) {
-        if (identity.scheme == "digest") add({entry.permissions, identity});
+        if (is_proven(identity)) add({entry.permissions, identity});
       }
     } else {
       if (!is_valid(entry.id)) return std::nullopt;
@@ -75,7 +78,7 @@ std::optional<Acl> resolve_acl(const Acl& asked, const Identities& identities) {
 
 std::size_t expansion_bytes(const Acl& asked, const Identities& identities) {
   std::size_t of_one = 0;
-  for (const Id& identity : identities) of_one += identity.scheme == "digest" ? sizeof(AclEntry) + identity.id.size() : 0;
+  for (const Id& identity : identities) of_one += is_proven(identity) ? sizeof(AclEntry) + identity.id.size() : 0;
   const auto count = std::ranges::count_if(asked, [](const AclEntry& entry) { return entry.id.scheme == "auth"; });
   return static_cast<std::size_t>(count) * of_one;
 }

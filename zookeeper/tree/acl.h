@@ -4,7 +4,8 @@
 //   world:anyone              every client
 //   ip:ADDRESS[/BITS]         clients from there
 //   digest:USER:HASH          clients that have sent USER:PASSWORD; HASH is base64(sha1("USER:PASSWORD"))
-//   auth:                     only in a request: stands for the digest identities of its sender
+//   x509:SUBJECT              clients whose certificate has this subject, in the form of RFC 2253
+//   auth:                     only in a request: stands for the digest and x509 identities of its sender
 #pragma once
 
 #include <optional>

@@ -6,6 +6,7 @@
 #include <array>
 
 #include "base/text.h"
+#include "tls/context.h"
 
 namespace faultline::web {
 namespace {
@@ -51,7 +52,10 @@ Result<std::string> read_url(const Env& env, std::string_view url, Time deadline
   const bool has_port = !authority.ends_with(']') && authority.find(':') != std::string_view::npos;
   const Endpoint server = TRY(parse_endpoint(std::string(authority).append(has_port ? "" : secure ? ":443" : ":80")));
   std::unique_ptr<Stream> stream = TRY(env.network.connect(server, deadline));
-  if (secure) return Error(Errc::unsupported, "TLSHOOK");
+  if (secure) {
+    const std::unique_ptr<tls::Context> context = TRY(tls::Context::open(env, tls::Role::client, {}));
+    stream = TRY(context->connect(std::move(stream), server.host, deadline));
+  }
   TRY(write_all(*stream, as_bytes(request_text(authority, url.substr(authority.size()), form)), deadline));
   return body_of(TRY(read_to_end(*stream, deadline)));
 }

@@ -1,11 +1,11 @@
 // AlterConfigs: the controller decides.
-#include "broker/server/handlers/forward.h"
+#include "broker/server/handlers/forward_settings.h"
 #include "broker/server/handlers/idle_settings.h"
 
 namespace faultline {
 
 protocol::AlterConfigsResponse handle(HandlerContext context, const protocol::AlterConfigsRequest& request) {
-  protocol::AlterConfigsResponse response = forward(context, request);
+  protocol::AlterConfigsResponse response = forward_settings(context, request);
   tell_idle_settings(context.env.trace, request, response);
   return response;
 }

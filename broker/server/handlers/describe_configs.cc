@@ -65,7 +65,9 @@ class Describer {
     description.is_sensitive = may_be_secret(name);
     if (!description.is_sensitive) description.value = value;
     description.config_source = static_cast<std::int8_t>(source);
-    if (request_.include_documentation) description.documentation = "No effect here.";
+    const bool has_effect = source == ConfigSource::this_broker && is_store_of_listener(name);
+    if (request_.include_documentation)
+      description.documentation = has_effect ? find_security_key(name)->documentation : "No effect here.";
     if (request_.include_synonyms) description.synonyms.push_back({name, description.value, description.config_source});
   }
 

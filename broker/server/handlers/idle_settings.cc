@@ -24,6 +24,7 @@ void tell_if_idle(Trace& trace, metadata::ConfigScope scope, std::string_view re
   };
   if (scope == ConfigScope::topic && is_idle_in(topic_config_table(), key)) tell("topic");
   if (scope == ConfigScope::group && is_idle_in(group_config_table(), key)) tell("group");
+  if (scope == ConfigScope::broker && !resource.empty() && is_store_of_listener(key)) return;
   if (scope == ConfigScope::broker && !broker_key_has_effect(key).value_or(false)) tell("broker");
 }
 

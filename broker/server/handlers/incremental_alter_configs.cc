@@ -1,6 +1,6 @@
 // IncrementalAlterConfigs: this broker changes the levels of its own loggers. The controller decides on all other resources.
 #include "broker/controller/service/config_resources.h"
-#include "broker/server/handlers/forward.h"
+#include "broker/server/handlers/forward_settings.h"
 #include "broker/server/handlers/handler.h"
 #include "broker/server/handlers/idle_settings.h"
 #include "broker/server/handlers/own_resources.h"
@@ -43,7 +43,7 @@ IncrementalAlterConfigsResponse handle(HandlerContext context, const Incremental
   auto response = control::alter_resources<IncrementalAlterConfigsResponse>(
       loggers, [&](const auto& resource) { return alter_loggers(context.broker, resource, request.validate_only); });
   if (others.resources.empty()) return response;
-  for (auto& result : forward(context, others).responses) response.responses.push_back(std::move(result));
+  for (auto& result : forward_settings(context, others).responses) response.responses.push_back(std::move(result));
   tell_idle_settings(context.env.trace, others, response);
   return response;
 }

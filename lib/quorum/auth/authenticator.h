@@ -7,13 +7,16 @@
 //
 // A proof is an HMAC-SHA-256 of the prover's role, the hello and the second nonce: the three-pass mutual authentication of
 // ISO/IEC 9798-4. The key is never sent. The nonces defeat a replay, the role a reflection, and the node ids a relay to a third
-// node. The bytes after the handshake are neither signed nor encrypted. Format: docs/internals/formats/quorum.md.
+// node. The handshake does not protect the bytes after it: TLS around it does. Format: docs/internals/formats/quorum.md.
+//
+// The acceptor chooses the key. While the key is replaced, a connector knows two, and answers with the one that fits.
 #pragma once
 
 #include <array>
 #include <cstdint>
 #include <functional>
 #include <initializer_list>
+#include <list>
 #include <memory>
 #include <optional>
 #include <set>
@@ -26,36 +29,54 @@ namespace faultline::quorum {
 /// Returns the next frame of an accepted stream, without its length. Suspends. Errors: any, also at the end of the stream.
 using NextFrame = std::function<Result<Slice>()>;
 
+/// Opens a stream in place of Network::connect, such as one with TLS.
+using Dial = std::function<Result<std::unique_ptr<Stream>>(const Endpoint&, Time deadline)>;
+
+/// Returns the key as it is now in the node's file. Does not suspend.
+using ReadKey = std::function<Result<ClusterKey>()>;
+
 /// Whether the first frame of a connection begins a handshake. `frame`: what follows the length.
 bool is_hello(Bytes frame);
 
 class Authenticator {
  public:
+  /// While it exists, an accepted stream is reset when the key that its peer has proven is no longer accepted.
+  /// The stream and the authenticator outlive it.
+  using Admitted = std::unique_ptr<void, std::function<void(void*)>>;
+
   /// `self`: this node's id. Without a key, connect() proves nothing and accept() fails.
-  Authenticator(Env& env, std::int32_t self, const std::optional<ClusterKey>& key);
+  Authenticator(Env& env, std::int32_t self, const std::optional<ClusterKey>& key, Dial dial = {});
 
   /// A stream to `node`. If the key is not required and the peer has none, the stream is a plain one. Suspends.
   /// Errors: as Network::connect and Stream; invalid_argument (the peer has another key); truncated or malformed (the peer has no
   /// key, or is another node).
-  Result<std::unique_ptr<Stream>> connect(std::int32_t node, const Endpoint& endpoint, Time deadline);
+  Result<std::unique_ptr<Stream>> connect(std::int32_t node, const Endpoint& endpoint, Time deadline) {
+    return connect(node, endpoint, deadline, dial_);
+  }
+  /// The same to another listener than that of the quorum.
+  Result<std::unique_ptr<Stream>> connect(std::int32_t node, const Endpoint& endpoint, Time deadline, const Dial& dial);
 
   /// The acceptor's side. Succeeds if the peer is a node of the cluster. Requires: is_hello(hello). Suspends.
   /// Errors: as Stream and `next`; invalid_argument (a wrong proof, or the peer wants another node); unsupported (no key here).
-  Result<> accept(Stream& stream, Bytes hello, const NextFrame& next, Time deadline);
+  Result<Admitted> accept(Stream& stream, Bytes hello, const NextFrame& next, Time deadline);
+
+  /// Takes each change of the key's secrets, within a second. Whether a key is required stays as it was. Errors: cancelled.
+  Result<> follow_key(const ReadKey& read);
 
  private:
   using Digest = std::array<std::uint8_t, 32>;
 
   Result<> prove(Stream& stream, std::int32_t node, Time deadline);
-  Digest sign(std::initializer_list<Bytes> parts) const;
   Digest draw_nonce();
   Result<> verify(Bytes proof, const Digest& expected, std::int32_t node, const Endpoint& address);
 
   // Constant after construction.
   Env& env_;
   const std::int32_t self_;
-  const std::optional<ClusterKey> key_;
+  const Dial dial_;
   // Volatile.
+  std::optional<ClusterKey> key_;
+  std::list<std::pair<Stream*, ClusterKey::Secret>> admitted_;
   RandomStream random_;
   std::set<std::int32_t> reported_;  // nodes whose wrong key is in the log, until they prove the right one
 };

@@ -70,7 +70,7 @@ Node::Node(Env& env, NodeConfig config, StateMachine& machine, Store::Opened ope
       machine_(machine),
       store_(std::move(opened.store)),
       core_(config_.raft, config_.self, std::move(opened.recovered), env.random.stream("quorum"), env.clock.now()),
-      authenticator_(env, config_.self.node.value(), config_.key),
+      authenticator_(env, config_.self.node.value(), config_.key, config_.dial),
       transport_(env, transport_options(config_), authenticator_,
                  {.deliver = [this](ClusterMessage message) { received(std::move(message)); },
                   .locate = [this](raft::NodeId node) { return endpoint_of(node, transport_.missed(node)); },

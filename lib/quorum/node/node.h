@@ -36,6 +36,7 @@ struct NodeConfig {
   std::string cluster_id;
   raft::ReplicaKey self;
   std::optional<ClusterKey> key;     // proven on every stream that this node opens
+  Dial dial;                         // opens those streams, if Network::connect is not to
   std::string directory = "quorum";  // below the node's data directory; for the quorum alone
   raft::Config raft;                 // its `bootstrap` is taken from the one below
   /// The nodes to ask while the voters are not known.

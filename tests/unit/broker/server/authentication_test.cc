@@ -98,6 +98,34 @@ TEST_CASE("authentication: a wrong key fails at both ends, with one line in the 
   CHECK(lines == 2);
 }
 
+TEST_CASE("authentication: a node that has replaced its key resets the connections of the old one, and refuses new ones") {
+  ClusterWorld cluster(brokers);
+  const ClusterKey::Secret next{7};
+  ClusterKey file = test_key;
+  cluster.world.env(cluster.node(1)).tasks.spawn_root("key", [&] {
+    static_cast<void>(cluster.broker(1).quorum().authenticator().follow_key([&] { return file; }));
+  });
+  cluster.as_client([&](Env& env) {
+    const auto connects = [&](const ClusterKey& key) {
+      return quorum::Authenticator(env, 4, key).connect(1, ClusterWorld::address(1), no_deadline).has_value();
+    };
+    const auto change = [&](const ClusterKey& key) {
+      file = key;
+      static_cast<void>(sleep_until(env.clock.now() + 1100ms));
+    };
+    RawClient old(ClusterWorld::connect_as_member(env, 1, ClusterWorld::controller_address));
+    change({.secret = test_key.secret, .also_accepted = next});
+    CHECK(connects(test_key));
+    CHECK(connects({.secret = next, .also_accepted = test_key.secret}));
+    change({.secret = next, .also_accepted = test_key.secret});
+    CHECK(connects({.secret = test_key.secret, .also_accepted = next}));
+    CHECK(counts_as_member(old));
+    change({.secret = next});
+    CHECK(old.stream().peer_has_ended());
+    CHECK_FALSE(connects(test_key));
+  });
+}
+
 TEST_CASE("authentication: only a member can raise a term") {
   const bool with_key = GENERATE(false, true);
   ClusterWorld cluster(brokers);

@@ -1,0 +1,114 @@
+#include "broker/node/listener_tls.h"
+
+#include "base/text.h"
+#include "broker/config/listeners.h"
+#include "runtime/sync.h"
+
+namespace faultline {
+namespace {
+
+constexpr TracePoint plaintext_allowed{"tls.plaintext_allowed", TraceLevel::warning};
+constexpr TracePoint connect_refused{"tls.connect_failed", TraceLevel::warning};
+
+Error of_listener(const std::string& listener, const Error& error) {
+  return {Errc::invalid_argument, "TLS of the listener " + listener + ": " + error.detail};
+}
+
+/// Sets the keys that begin with `prefix`, without it. A store that is given as text takes the place of an earlier file.
+template <class Entries>
+void overlay(tls::Properties& properties, const Entries& entries, const std::string& prefix, bool only_stores) {
+  for (const auto& [text_key, file_key] : {std::pair{"ssl.keystore.key", "ssl.keystore.location"},
+                                           std::pair{"ssl.truststore.certificates", "ssl.truststore.location"}}) {
+    if (entries.contains(prefix + text_key)) properties.erase(file_key);
+  }
+  for (const auto& [key, value] : entries) {
+    if (key.starts_with(prefix) && (!only_stores || is_store_of_listener(key))) properties[key.substr(prefix.size())] = value;
+  }
+}
+
+}  // namespace
+
+Result<tls::Settings> ListenerTls::settings_of(const std::string& listener, const metadata::ConfigValues& values) const {
+  const std::string prefix = "listener.name." + in_lower_case(listener) + ".";
+  tls::Properties properties(config_.security.begin(), config_.security.end());
+  // KIP-684: older brokers ignored the plain key on such a listener, so their clients have no certificates.
+  if (protocol::uses_sasl(TRY(security_protocol_of(config_, listener)))) properties.erase("ssl.client.auth");
+  overlay(properties, config_.security, prefix, false);
+  overlay(properties, values, prefix, true);
+  tls::Settings settings = TRY(tls::settings_of(properties));
+  settings.is_between_nodes =
+      !config_.is_alone() && (listener == inter_broker_listener_ || listener == controller_listener_name(config_));
+  return settings;
+}
+
+Result<> ListenerTls::add(const std::string& listener, tls::Role role) {
+  if (!protocol::uses_tls(TRY(security_protocol_of(config_, listener)))) {
+    plain_listeners_.insert(listener);
+    return {};
+  }
+  const Result<tls::Settings> settings = settings_of(listener, {});
+  if (!settings) return of_listener(listener, settings.error());
+  Result<std::unique_ptr<tls::Context>> context = tls::Context::open(env_, role, *settings);
+  if (!context) return of_listener(listener, context.error());
+  contexts_[listener] = *std::move(context);
+  if (settings->allows_plaintext)
+    env_.trace.emit(plaintext_allowed,
+                    {{"listener", listener}, {"remedy", "remove ssl.allow.plaintext when all peers have TLS"}});
+  return {};
+}
+
+Result<> ListenerTls::open() {
+  if (config_.has_broker_role()) {
+    const std::vector<ListenerConfig> listeners = TRY(client_listeners(config_));
+    inter_broker_listener_ = listeners.front().name;
+    for (const ListenerConfig& listener : listeners) TRY(add(listener.name, tls::Role::server));
+  }
+  if (config_.is_alone()) return {};
+  return add(controller_listener_name(config_), config_.has_controller_role() ? tls::Role::server : tls::Role::client);
+}
+
+const metadata::ConfigValues& ListenerTls::values() const {
+  return image_.config(metadata::ConfigScope::broker, std::to_string(config_.node_id));
+}
+
+Result<> ListenerTls::run() {
+  for (;;) {
+    refresh();
+    TRY(sleep_until(after(env_.clock.now(), tls::refresh_interval)));
+  }
+}
+
+// The settings of stores are any text, so settings_of() succeeds as it did in open().
+void ListenerTls::refresh() {
+  for (const auto& [listener, context] : contexts_) context->refresh(*settings_of(listener, values()), listener);
+}
+
+Result<> ListenerTls::check(const metadata::ConfigValues& values) const {
+  for (const auto& [listener, context] : contexts_) {
+    const Result<> checked = context->check(TRY(settings_of(listener, values)));
+    if (!checked) return of_listener(listener, checked.error());
+  }
+  return {};
+}
+
+const tls::Context* ListenerTls::context_of(const std::string& listener) const {
+  const auto found = contexts_.find(listener);
+  return found == contexts_.end() ? nullptr : found->second.get();
+}
+
+quorum::Dial ListenerTls::dial_to(const std::string& listener) const {
+  const bool is_known = contexts_.contains(listener) || plain_listeners_.contains(listener);
+  const tls::Context* const context = context_of(is_known ? listener : inter_broker_listener_);
+  if (context == nullptr) return {};
+  return [this, context](const Endpoint& peer, Time deadline) -> Result<std::unique_ptr<Stream>> {
+    Result<std::unique_ptr<Stream>> stream = context->connect(TRY(env_.network.connect(peer, deadline)), peer.host, deadline);
+    // A node without TLS closes the connection when it reads the first bytes of a handshake.
+    const bool is_closed = stream.error() == Errc::truncated || stream.error() == Errc::connection_reset;
+    if (is_closed && context->settings().allows_plaintext) return env_.network.connect(peer, deadline);
+    if (stream.error() == Errc::invalid_argument || stream.error() == Errc::truncated)
+      env_.trace.emit(connect_refused, {{"peer", to_string(peer)}, {"why", stream.error().detail}});
+    return stream;
+  };
+}
+
+}  // namespace faultline

@@ -1,0 +1,56 @@
+// ListenerTls: the TLS of each of a node's listeners, and of its connections to the same listener of other nodes.
+//
+// A listener's settings are those that the node was started with. For its key store and its trust store, those that the metadata
+// have for this node come on top (KIP-226). The files are read again every few seconds.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+
+#include "broker/config/broker_config.h"
+#include "broker/metadata/image.h"
+#include "quorum/auth/authenticator.h"
+#include "tls/context.h"
+
+namespace faultline {
+
+class ListenerTls {
+ public:
+  /// All arguments outlive this.
+  ListenerTls(Env& env, const BrokerConfig& config, const metadata::ClusterImage& image)
+      : env_(env), config_(config), image_(image) {}
+
+  /// Reads the stores of all listeners that have TLS. Errors: invalid_argument, with the listener.
+  Result<> open();
+  bool is_used() const { return !contexts_.empty(); }
+  /// Calls refresh() from time to time. Errors: cancelled.
+  Result<> run();
+  /// Takes the settings and files that have changed, if they are good.
+  void refresh();
+  /// Whether refresh() would take `values` as this node's settings in the metadata. Errors: invalid_argument.
+  Result<> check(const metadata::ConfigValues& values) const;
+  /// This node's settings in the metadata.
+  const metadata::ConfigValues& values() const;
+
+  /// nullptr for a listener without TLS. `listener` is in capitals.
+  const tls::Context* context_of(const std::string& listener) const;
+  /// Opens streams to that listener of another node. If this node lacks the listener, it uses its own for other brokers.
+  quorum::Dial dial_to(const std::string& listener) const;
+
+ private:
+  Result<> add(const std::string& listener, tls::Role role);
+  Result<tls::Settings> settings_of(const std::string& listener, const metadata::ConfigValues& values) const;
+
+  // Constant after construction.
+  Env& env_;
+  const BrokerConfig& config_;
+  const metadata::ClusterImage& image_;
+  // Constant after open().
+  std::string inter_broker_listener_;
+  std::set<std::string> plain_listeners_;
+  std::map<std::string, std::unique_ptr<tls::Context>> contexts_;
+};
+
+}  // namespace faultline

@@ -1,0 +1,61 @@
+// forward_settings(): forward() for the two APIs that change settings. Only this broker can read the key stores and trust stores
+// that its own settings name. So it checks them before the controller is asked, and loads them before it answers (KIP-226).
+#pragma once
+
+#include <algorithm>
+#include <string>
+
+#include "broker/server/handlers/forward.h"
+
+namespace faultline {
+
+/// The settings that a resource has after the request, as far as they are single values.
+inline metadata::ConfigValues values_after(const metadata::ConfigValues&,
+                                           const protocol::AlterConfigsRequest::Resource& resource) {
+  metadata::ConfigValues values;
+  for (const auto& config : resource.configs) {
+    if (config.value) values[config.name] = *config.value;
+  }
+  return values;
+}
+
+inline metadata::ConfigValues values_after(metadata::ConfigValues values,
+                                           const protocol::IncrementalAlterConfigsRequest::Resource& resource) {
+  for (const auto& config : resource.configs) {
+    const auto operation = static_cast<protocol::ConfigOperation>(config.config_operation);
+    if (operation == protocol::ConfigOperation::remove) values.erase(config.name);
+    if (operation == protocol::ConfigOperation::set && config.value) values[config.name] = *config.value;
+  }
+  return values;
+}
+
+/// Requires: the caller may alter all resources of the request, since an error tells which files this machine has.
+template <class Request>
+client::ResponseTo<Request> forward_settings(HandlerContext context, const Request& request) {
+  ListenerTls& tls = context.broker.tls();
+  const std::string own_name = std::to_string(context.broker.node_id());
+  const auto is_own = [&](const auto& resource) {
+    return static_cast<metadata::ConfigScope>(resource.resource_type) == metadata::ConfigScope::broker &&
+           resource.resource_name == own_name;
+  };
+  const auto own = std::ranges::find_if(request.resources, is_own);
+  if (own == request.resources.end() ||
+      std::ranges::none_of(own->configs, [](const auto& config) { return is_store_of_listener(config.name); }))
+    return forward(context, request);
+  if (const Result<> checked = tls.check(values_after(tls.values(), *own)); !checked) {
+    Request others = request;
+    std::erase_if(others.resources, is_own);
+    client::ResponseTo<Request> response = forward(context, others);
+    auto& result = response.responses.emplace_back();
+    result.resource_type = own->resource_type;
+    result.resource_name = own_name;
+    result.error_code = ErrorCode::invalid_request;
+    result.error_message = checked.error().detail;
+    return response;
+  }
+  client::ResponseTo<Request> response = forward(context, request);
+  tls.refresh();
+  return response;
+}
+
+}  // namespace faultline

@@ -1,0 +1,30 @@
+// The files and settings of `cluster up --secure`: TLS on every port, SCRAM for clients, ACLs, and one administrator.
+//
+//   DIR/ca.pem, DIR/ca.key      the authority, which signs the certificate of each node
+//   DIR/client.properties       the administrator's login, for --command-config and `kcat -F`
+//   DIR/java.properties         the same under the names of Kafka's Java client
+//   DIR/node-N/keystore.pem     the key and the certificate of node N
+#pragma once
+
+#include <string>
+
+#include "base/result.h"
+
+namespace faultline::cli {
+
+/// Makes the authority and the administrator's files. Errors: io_error.
+Result<> create_cluster_security(const std::string& directory, const std::string& bootstrap);
+
+/// Makes the node's key store, unless it has one. Errors: io_error; invalid_argument (the authority's files).
+Result<> issue_node_certificate(const std::string& directory, const std::string& node_directory, const std::string& name);
+
+/// Lines of server.properties.
+std::string security_properties(const std::string& directory, const std::string& node_directory);
+
+/// The administrator, as `format --add-scram` takes a user. Errors: as reading the file.
+Result<std::string> administrator_of(const std::string& directory);
+
+/// The path of client.properties; empty if the cluster has none.
+std::string client_file_of(const std::string& directory);
+
+}  // namespace faultline::cli

@@ -1,0 +1,33 @@
+// Makes a certificate authority and the certificates that it signs: for local clusters, tests and the simulator. Keys are P-256,
+// whose handshakes cost a third of those with RSA.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "base/time.h"
+#include "runtime/env.h"
+
+namespace faultline::tls {
+
+/// Both as PEM. `key + certificate` is a key store.
+struct Identity {
+  std::string key;
+  std::string certificate;
+};
+
+struct CertificateRequest {
+  std::string common_name;
+  std::vector<std::string> hosts = {};  // names and addresses, for a server
+  WallTime valid_from;
+  WallTime valid_until;
+};
+
+/// Errors: invalid_argument.
+Result<Identity> make_authority(Secrets& secrets, const CertificateRequest& request);
+
+/// A new key with a certificate that is good for a server and for a client. Errors: invalid_argument.
+Result<Identity> issue_certificate(Secrets& secrets, const Identity& authority, const CertificateRequest& request);
+
+}  // namespace faultline::tls

@@ -1,0 +1,201 @@
+#include "tls/context.h"
+
+#include <fmt/format.h>
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+
+#include <algorithm>
+#include <array>
+
+#include "base/text.h"
+#include "tls/material.h"
+#include "tls/names.h"
+
+namespace faultline::tls {
+namespace {
+
+constexpr TracePoint reloaded{"tls.reloaded", TraceLevel::info};
+constexpr TracePoint reload_refused{"tls.reload_refused", TraceLevel::warning};
+
+// Where Debian, Red Hat and Alpine keep the authorities that the machine trusts.
+constexpr std::array machine_authorities{"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt",
+                                         "/etc/ssl/cert.pem"};
+// AES-128 is first because it costs the least processor time.
+constexpr std::string_view default_suites =
+    "TLS_AES_128_GCM_SHA256,TLS_AES_256_GCM_SHA384,TLS_CHACHA20_POLY1305_SHA256,"
+    "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256,TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,"
+    "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384,TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384,"
+    "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256,TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256";
+constexpr long peer_chain_bytes_max = 32 << 10;
+
+Error refusal(std::string why) {
+  ERR_clear_error();
+  return {Errc::invalid_argument, std::move(why)};
+}
+
+/// As in Java, a version of TLS is off if none of its suites is listed.
+Result<> set_protocols(SSL_CTX* context, const Settings& settings) {
+  std::string suites_12;
+  std::string suites_13;
+  for (const std::string_view suite : list_items(settings.cipher_suites.empty() ? default_suites : settings.cipher_suites)) {
+    const std::string name = OPENSSL_cipher_name(std::string(suite).c_str());
+    if (name == "(NONE)" || suite.find("_anon_") != std::string_view::npos)
+      return refusal(fmt::format("cipher suite '{}' is not supported; expected a name such as TLS_AES_128_GCM_SHA256", suite));
+    std::string& suites = name == suite ? suites_13 : suites_12;
+    suites += (suites.empty() ? "" : ":") + name;
+  }
+  bool has_12 = false;
+  bool has_13 = false;
+  for (const std::string_view protocol : list_items(settings.protocols)) {
+    has_12 |= protocol == "TLSv1.2" && !suites_12.empty();
+    has_13 |= protocol == "TLSv1.3" && !suites_13.empty();
+    // Old configurations list the versions before 1.2, which Java has turned off too.
+    if (protocol != "TLSv1.2" && protocol != "TLSv1.3" && protocol != "TLSv1.1" && protocol != "TLSv1")
+      return refusal(fmt::format("protocol '{}' is not supported; expected TLSv1.2 or TLSv1.3", protocol));
+  }
+  if (!has_12 && !has_13) return refusal("neither TLSv1.2 nor TLSv1.3 is enabled with one of its cipher suites");
+  SSL_CTX_set_min_proto_version(context, has_12 ? TLS1_2_VERSION : TLS1_3_VERSION);
+  SSL_CTX_set_max_proto_version(context, has_13 ? TLS1_3_VERSION : TLS1_2_VERSION);
+  if (SSL_CTX_set_ciphersuites(context, suites_13.c_str()) != 1 ||
+      (has_12 && SSL_CTX_set_cipher_list(context, suites_12.c_str()) != 1))
+    return refusal("the cipher suites cannot be used: " + take_error_reason());
+  return {};
+}
+
+Result<> set_identity(Material& material) {
+  const Settings& settings = material.settings;
+  if (!settings.key.is_given() || !settings.chain.is_given()) return refusal("expected both a private key and its certificate");
+  const Owned<EVP_PKEY> key = TRY(read_key(*material.library, settings.key));
+  Certificates& chain = material.chain = TRY(read_certificates(*material.library, settings.chain));
+  const auto own = std::ranges::find_if(chain, [&](const auto& each) { return X509_check_private_key(each.get(), key.get()); });
+  if (own == chain.end()) return refusal(fmt::format("the certificate of {} is for another key", subject_of(*chain.front())));
+  std::rotate(chain.begin(), own, own + 1);
+  ERR_clear_error();
+  SSL_CTX* const context = material.context.get();
+  bool is_set = SSL_CTX_use_certificate(context, chain.front().get()) == 1 && SSL_CTX_use_PrivateKey(context, key.get()) == 1;
+  for (std::size_t i = 1; i < chain.size(); ++i) is_set = is_set && SSL_CTX_add1_chain_cert(context, chain[i].get()) == 1;
+  if (is_set) return {};
+  return refusal(fmt::format("the certificate of {} cannot be used: {}", subject_of(*chain.front()), take_error_reason()));
+}
+
+bool trusts_itself(const Material& material, WallTime at) {
+  const Owned<X509_STORE_CTX> check(X509_STORE_CTX_new_ex(material.library->get(), nullptr), X509_STORE_CTX_free);
+  STACK_OF(X509)* others = nullptr;
+  SSL_CTX_get0_chain_certs(material.context.get(), &others);
+  X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(material.context.get()), material.chain.front().get(), others);
+  X509_STORE_CTX_set_time(check.get(), 0, to_unix_seconds(at));
+  return X509_verify_cert(check.get()) == 1;
+}
+
+/// Kafka's rule (KIP-226, KIP-978): ACLs name the subject, and clients check the hosts. The rules on time and trust are ours.
+Result<> check_succession(const Material& present, const Material& next, WallTime now) {
+  if (present.chain.empty()) return {};
+  if (next.chain.empty()) return refusal("the new settings have no certificate");
+  const X509& before = *present.chain.front();
+  const X509& after = *next.chain.front();
+  if (X509_cmp(&before, &after) != 0 && (now < start_of(after) || now >= expiry_of(after)))
+    return refusal(now < start_of(after) ? "the new certificate is not valid yet" : "the new certificate has expired");
+  if (!next.settings.allows_subject_change && subject_of(before) != subject_of(after)) {
+    return refusal(fmt::format("the new certificate is of {}, and the present one of {} (ssl.allow.dn.changes)",
+                               subject_of(after), subject_of(before)));
+  }
+  for (const std::string& host : hosts_of(before)) {
+    if (!next.settings.allows_host_change && !hosts_of(after).contains(host))
+      return refusal(fmt::format("the new certificate lacks the name {} (ssl.allow.san.changes)", host));
+  }
+  if (next.settings.is_between_nodes && trusts_itself(present, now) && !trusts_itself(next, now))
+    return refusal("the trust store would not trust this node's certificate; keep both authorities in it during a change");
+  return {};
+}
+
+}  // namespace
+
+Result<std::unique_ptr<Context>> Context::open(const Env& env, Role role, const Settings& settings) {
+  std::shared_ptr<Library> library = TRY(Library::open(env.secrets));
+  std::unique_ptr<Context> context(new Context(env, role, std::move(library)));
+  context->material_ = TRY(context->load(TRY(context->with_contents(settings))));
+  return context;
+}
+
+Result<Settings> Context::with_contents(Settings settings) const {
+  if (role_ == Role::server && !settings.key.is_given())
+    return refusal("a server needs a key store with its key and certificate");
+  // With the machine's authorities, every owner of a public certificate could log in.
+  if (role_ == Role::server && settings.client_auth != ClientAuth::none && !settings.trust.is_given())
+    return refusal("a server that asks for certificates of clients needs a trust store");
+  const bool connects = role_ == Role::client || settings.is_between_nodes;
+  for (const char* const path : machine_authorities) {
+    if (connects && !settings.trust.is_given() && env_.secrets.read_file(path)) settings.trust.path = path;
+  }
+  for (Source* const source : {&settings.key, &settings.chain, &settings.trust})
+    *source = TRY(with_content(env_.secrets, *source));
+  return settings;
+}
+
+Result<std::shared_ptr<const Material>> Context::load(const Settings& contents) const {
+  PrincipalRules rules = TRY(PrincipalRules::parse(contents.principal_rules));
+  Material material{
+      library_, contents, std::move(rules), {}, {SSL_CTX_new_ex(library_->get(), nullptr, TLS_method()), SSL_CTX_free}};
+  SSL_CTX* const context = material.context.get();
+  if (context == nullptr) return Error(Errc::internal, "OpenSSL: " + take_error_reason());
+  SSL_CTX_set_options(context, SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION | SSL_OP_CIPHER_SERVER_PREFERENCE);
+  SSL_CTX_set_num_tickets(context, 0);
+  SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
+  SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS | SSL_MODE_NO_AUTO_CHAIN);
+  SSL_CTX_set_max_cert_list(context, peer_chain_bytes_max);
+  SSL_CTX_set_dh_auto(context, 1);
+  TRY(set_protocols(context, contents));
+  if (contents.key.is_given() || contents.chain.is_given()) TRY(set_identity(material));
+  if (contents.trust.is_given()) {
+    X509_STORE* const store = SSL_CTX_get_cert_store(context);
+    // As in Java, each certificate of the trust store is trusted, also one that is not a root.
+    X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
+    const Certificates trusted = TRY(read_certificates(*library_, contents.trust));
+    for (const Owned<X509>& certificate : trusted) X509_STORE_add_cert(store, certificate.get());
+  }
+  if (material_) TRY(check_succession(*material_, material, env_.clock.wall_now()));
+  return std::make_shared<const Material>(std::move(material));
+}
+
+TlsStream* Context::accept(std::unique_ptr<Stream>& stream) const {
+  stream = std::make_unique<TlsStream>(env_, material_, std::move(stream), std::nullopt);
+  return static_cast<TlsStream*>(stream.get());
+}
+
+Result<std::unique_ptr<Stream>> Context::connect(std::unique_ptr<Stream> stream, const std::string& host, Time deadline) const {
+  auto secured = std::make_unique<TlsStream>(env_, material_, std::move(stream), host);
+  TRY(secured->handshake(deadline));
+  return std::unique_ptr<Stream>(std::move(secured));
+}
+
+Result<> Context::check(const Settings& settings) const {
+  TRY(load(TRY(with_contents(settings))));
+  return {};
+}
+
+void Context::refresh(const Settings& settings, std::string_view owner) {
+  const Result<> refreshed = [&]() -> Result<> {
+    const Settings contents = TRY(with_contents(settings));
+    if (contents == material_->settings) return {};
+    material_ = TRY(load(contents));
+    const Duration left = expires_at().value_or(env_.clock.wall_now()) - env_.clock.wall_now();
+    env_.trace.emit(reloaded, {{"of", owner}, {"expires_in_days", left / 24h}});
+    return {};
+  }();
+  if (!refreshed && refreshed.error().detail != last_refusal_) {
+    env_.trace.emit(reload_refused,
+                    {{"of", owner}, {"why", refreshed.error().detail}, {"effect", "the present certificates stay in use"}});
+  }
+  last_refusal_ = refreshed.error().detail;
+}
+
+const Settings& Context::settings() const { return material_->settings; }
+
+std::optional<WallTime> Context::expires_at() const {
+  std::optional<WallTime> first;
+  for (const Owned<X509>& certificate : material_->chain)
+    first = std::min(expiry_of(*certificate), first.value_or(WallTime::max()));
+  return first;
+}
+
+}  // namespace faultline::tls

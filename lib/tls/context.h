@@ -1,0 +1,60 @@
+// Context: the certificate, the trusted authorities and the rules of one end of TLS connections, as a server, a client, or both.
+//
+// There are no session tickets and no session cache. Kafka's connections live long, a resumed session would outlive a change of
+// the trust store, and a ticket holds the machine's time, which a simulated run must not see.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "runtime/env.h"
+#include "tls/settings.h"
+#include "tls/stream.h"
+
+namespace faultline::tls {
+
+enum class Role : std::uint8_t { client, server };  // a server can connect too
+
+/// How often refresh() should be called.
+inline constexpr Duration refresh_interval = 3s;
+
+class Context {
+ public:
+  /// Reads the files that `settings` name, which takes some milliseconds. The clock, tasks, trace and secrets of `env` outlive
+  /// this and its streams. Errors: invalid_argument, with the file or the key and what is wrong with it.
+  static Result<std::unique_ptr<Context>> open(const Env& env, Role role, const Settings& settings);
+
+  /// Replaces `stream` by the server's end of TLS around it, and returns that. Nothing is read before TlsStream::handshake().
+  TlsStream* accept(std::unique_ptr<Stream>& stream) const;
+  /// The client's end of `stream`, after the handshake with `host`. Suspends. Errors: as TlsStream::handshake.
+  Result<std::unique_ptr<Stream>> connect(std::unique_ptr<Stream> stream, const std::string& host, Time deadline) const;
+
+  /// Whether refresh() would take these settings and their files. Errors: as open(); also for a certificate that is not valid
+  /// now, or that lacks a name of the present one.
+  Result<> check(const Settings& settings) const;
+  /// Reads the files again. If they or the settings have changed and pass check(), new connections use them; open connections go
+  /// on. The log tells of a change and, once, of a refusal, with `owner`.
+  void refresh(const Settings& settings, std::string_view owner);
+
+  const Settings& settings() const;
+  /// When the first certificate of the own chain expires. Nothing for a client without one.
+  std::optional<WallTime> expires_at() const;
+
+ private:
+  Context(const Env& env, Role role, std::shared_ptr<Library> library) : env_(env), role_(role), library_(std::move(library)) {}
+
+  Result<Settings> with_contents(Settings settings) const;
+  Result<std::shared_ptr<const Material>> load(const Settings& contents) const;
+
+  // Constant after construction.
+  const Env env_;
+  const Role role_;
+  const std::shared_ptr<Library> library_;
+  // Volatile.
+  std::shared_ptr<const Material> material_;  // shared with the streams that began with it
+  std::string last_refusal_;
+};
+
+}  // namespace faultline::tls

@@ -1,0 +1,165 @@
+// The handshake of a TlsStream, and the words for its failures: an operator has nothing else to go by.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+
+#include <algorithm>
+
+#include "tls/material.h"
+#include "tls/names.h"
+#include "tls/stream.h"
+#include "tls/wire.h"
+
+namespace faultline::tls {
+namespace {
+
+constexpr TracePoint handshake_failed{"tls.handshake_failed", TraceLevel::warning};
+
+// A flight of the handshake mostly fits.
+constexpr std::size_t flight_bytes = 4096;
+// What an exchange of keys, or the check of a chain, takes with OpenSSL 3.0.
+constexpr Duration flight_cost = 400us;
+// How long a server waits for the client to read an alert. A close with unread bytes is a reset, which can overtake the alert.
+constexpr Duration alert_linger = 100ms;
+
+/// Keeps the certificate that was refused, which OpenSSL forgets, in words.
+int note_refusal(int is_good, X509_STORE_CTX* check) {
+  if (is_good == 1) return 1;
+  const auto* session = static_cast<SSL*>(X509_STORE_CTX_get_ex_data(check, SSL_get_ex_data_X509_STORE_CTX_idx()));
+  const X509& certificate = *X509_STORE_CTX_get0_cert(check);
+  const int code = X509_STORE_CTX_get_error(check);
+  std::string why = X509_verify_cert_error_string(code);
+  if (code == X509_V_ERR_HOSTNAME_MISMATCH || code == X509_V_ERR_IP_ADDRESS_MISMATCH) {
+    why += fmt::format("; its names are [{}]", fmt::join(hosts_of(certificate), ", "));
+  } else if (code == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY || code == X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN ||
+             code == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT) {
+    why = "its authority is not in the trust store";
+  }
+  auto* const refusal = static_cast<std::string*>(SSL_get_app_data(session));
+  if (refusal != nullptr) *refusal = fmt::format("the certificate of {:.200} is refused: {:.300}", subject_of(certificate), why);
+  return 0;
+}
+
+/// An elliptic curve signs in no time. The time of RSA grows with the third power of the key's length.
+Duration signature_cost(const SSL_CTX* context) {
+  const EVP_PKEY* const key = SSL_CTX_get0_privatekey(context);
+  const int kilobits = key != nullptr && EVP_PKEY_is_a(key, "RSA") == 1 ? EVP_PKEY_get_bits(key) / 1024 : 0;
+  return 150us * kilobits * kilobits * kilobits;
+}
+
+/// Lets OpenSSL work on the input. Returns: whether the handshake is complete. If it has failed, `refusal` says why.
+bool advance(SSL* session, std::string& refusal) {
+  ERR_clear_error();
+  SSL_set_app_data(session, &refusal);
+  const int result = SSL_do_handshake(session);
+  SSL_set_app_data(session, nullptr);
+  if (result == 1 || SSL_get_error(session, result) == SSL_ERROR_WANT_READ) return result == 1;
+  // OpenSSL gives the alerts of the peer numbers of their own.
+  const int alert = ERR_GET_REASON(ERR_peek_error()) - SSL_AD_REASON_OFFSET;
+  const std::string reason = take_error_reason();
+  if (refusal.empty()) refusal = alert >= 0 && alert <= UINT8_MAX ? "the peer has refused this end: " + reason : reason;
+  return false;
+}
+
+}  // namespace
+
+Result<> TlsStream::begin_session() {
+  const Settings& settings = material_->settings;
+  session_ = SSL_new(material_->context.get());
+  if (session_ == nullptr) return Error(Errc::internal, "OpenSSL: " + take_error_reason());
+  BIO* const bio = wire_->make_bio();
+  SSL_set_bio(session_, bio, bio);
+  X509_VERIFY_PARAM* const rules = SSL_get0_param(session_);
+  X509_VERIFY_PARAM_set_time(rules, to_unix_seconds(clock_.wall_now()));
+  if (!server_) {
+    SSL_set_accept_state(session_);
+    const int demand = settings.client_auth == ClientAuth::required ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0;
+    if (settings.client_auth != ClientAuth::none) SSL_set_verify(session_, SSL_VERIFY_PEER | demand, note_refusal);
+    return {};
+  }
+  SSL_set_connect_state(session_);
+  SSL_set_verify(session_, SSL_VERIFY_PEER, note_refusal);
+  // An empty name would turn the check off.
+  bool is_named = !server_->empty();
+  if (is_address(*server_)) {
+    if (settings.verifies_host) is_named = X509_VERIFY_PARAM_set1_ip_asc(rules, server_->c_str()) == 1;
+  } else {
+    is_named = is_named &&
+               SSL_ctrl(session_, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, std::string(*server_).data()) == 1;
+    if (settings.verifies_host) is_named = is_named && X509_VERIFY_PARAM_set1_host(rules, server_->data(), server_->size()) == 1;
+  }
+  if (!is_named) return Error(Errc::invalid_argument, fmt::format("'{}' is not the name of a host", *server_));
+  return {};
+}
+
+Result<> TlsStream::exchange(Time deadline, const Charge& charge) {
+  // A flight that arrives in pieces is charged once.
+  for (Duration due = flight_cost + signature_cost(material_->context.get());;) {
+    if (charge && due > Duration{}) TRY(charge(due));
+    maybe_yield_before(flight_cost);
+    std::string refusal;
+    const bool is_done = advance(session_, refusal);
+    due = wire_->output_bytes() > 0 ? flight_cost : Duration{};
+    const Result<> sent = wire_->send(deadline);
+    if (!refusal.empty()) return Error(Errc::invalid_argument, refusal);
+    TRY(sent);
+    TRY(wire_->wait_until_sent(deadline));
+    if (is_done) return {};
+    if (clock_.now() >= deadline) return Error(Errc::timed_out);
+    if (!TRY(wire_->receive(flight_bytes, deadline))) {
+      return Error(Errc::truncated, server_
+                                        ? "the server has closed the connection during the TLS handshake; does it speak TLS?"
+                                        : "the client has closed the connection; does it trust this certificate and its names?");
+    }
+  }
+}
+
+Result<> TlsStream::name_client() {
+  const X509* const certificate = SSL_get0_peer_certificate(session_);
+  if (certificate == nullptr) return {};
+  const std::string subject = subject_of(*certificate);
+  client_name_ = material_->rules.name_of(subject);
+  if (client_name_) return {};
+  return Error(Errc::invalid_argument, fmt::format("none of ssl.principal.mapping.rules matches {:.200}", subject));
+}
+
+Result<> TlsStream::establish(Time deadline, const Charge& charge) {
+  if (!server_) {
+    // A client that says nothing costs no session.
+    if (!TRY(wire_->receive(flight_bytes, deadline))) return Error(Errc::closed);
+    // As the length of a frame, the first bytes of a handshake would announce 369 MB.
+    is_plaintext_ = wire_->input().front() != SSL3_RT_HANDSHAKE && material_->settings.allows_plaintext;
+    if (!is_plaintext_ && wire_->input().front() != SSL3_RT_HANDSHAKE)
+      return Error(Errc::invalid_argument, "the client speaks plain text to a port that expects TLS");
+  }
+  if (!is_plaintext_) {
+    TRY(begin_session());
+    const Result<> exchanged = exchange(deadline, charge);
+    if (!server_ && exchanged.error() == Errc::invalid_argument) {
+      const Time end = std::min(deadline, after(clock_.now(), alert_linger));
+      while (clock_.now() < end && wire_->discard_input(end)) {
+      }
+    }
+    TRY(exchanged);
+    if (!server_) TRY(name_client());
+  }
+  return {};
+}
+
+Result<> TlsStream::handshake(Time deadline, const Charge& charge) {
+  const Result<> established = establish(deadline, charge);
+  is_broken_ = !established;
+  if (established) return {};
+  Error error = established.error();
+  if (error == Errc::timed_out && error.detail.empty()) error.detail = "the TLS handshake takes too long";
+  // A load balancer's check of the port connects and leaves.
+  const bool is_probe = error == Errc::closed || (error == Errc::connection_reset && session_ == nullptr);
+  if (!server_ && !is_probe && error != Errc::cancelled) {
+    const std::string why = error.detail.empty() ? to_string(error) : error.detail;
+    trace_.emit(handshake_failed, {{"peer", peer().host}, {"port", local().port}, {"why", why}});
+  }
+  return error;
+}
+
+}  // namespace faultline::tls

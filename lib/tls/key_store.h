@@ -1,0 +1,21 @@
+// Reads private keys and certificates from PEM and PKCS12. This header is for the sources of tls/ alone.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "tls/library.h"
+#include "tls/settings.h"
+
+namespace faultline::tls {
+
+using Certificates = std::vector<Owned<x509_st>>;
+
+/// `source` with the content of its file as its text. Errors: invalid_argument, with the path.
+Result<Source> with_content(Secrets& secrets, Source source);
+
+/// Both read the text of `source`. Errors: invalid_argument, with what is wrong, also if the source has none.
+Result<Owned<evp_pkey_st>> read_key(const Library& library, const Source& source);
+Result<Certificates> read_certificates(const Library& library, const Source& source);
+
+}  // namespace faultline::tls

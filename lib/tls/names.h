@@ -1,0 +1,27 @@
+// What a certificate says, in our types. This header is for the sources of tls/ alone.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "base/time.h"
+#include "tls/library.h"
+
+namespace faultline::tls {
+
+/// The subject in the form of RFC 2253, as Java writes it, so that ACLs that were made for Kafka name the same principals.
+std::string subject_of(const x509_st& certificate);
+
+/// The alternative names of the subject: hosts, addresses, URIs and e-mail addresses.
+std::set<std::string> hosts_of(const x509_st& certificate);
+
+/// Whether `host` is an address of IPv4 or IPv6, and not a name.
+bool is_address(const std::string& host);
+
+WallTime start_of(const x509_st& certificate);
+WallTime expiry_of(const x509_st& certificate);
+
+/// Seconds since 1970, in which OpenSSL takes a time.
+inline std::int64_t to_unix_seconds(WallTime time) { return to_unix_ms(time) / 1000; }
+
+}  // namespace faultline::tls

@@ -1,0 +1,57 @@
+// Settings: what one end of TLS connections presents, trusts and demands, and how Kafka's ssl.* keys say that.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+
+namespace faultline::tls {
+
+/// Keys or certificates: in a file, as PEM or PKCS12, or in the setting itself, as PEM. The content tells the format.
+struct Source {
+  std::string path = {};
+  std::string text = {};      // used if there is no path
+  std::string password = {};  // of a PKCS12 file, or of an encrypted PEM key
+
+  bool is_given() const { return !path.empty() || !text.empty(); }
+  bool operator==(const Source&) const = default;
+};
+
+enum class ClientAuth : std::uint8_t { none, requested, required };
+
+struct Settings {
+  Source key = {};
+  Source chain = {};  // the key's certificate and those that lead to its authority; may be the file of the key
+  Source trust = {};  // if it is not given, a client trusts the authorities of the machine
+  std::string protocols = "TLSv1.2,TLSv1.3";
+  std::string cipher_suites = {};  // by IANA's names; empty: those with forward secrecy and AEAD
+
+  // --- of a server ---
+  ClientAuth client_auth = ClientAuth::none;
+  std::string principal_rules = "DEFAULT";  // tls/principal_rules.h
+  /// While a cluster moves to TLS: a server also serves peers that do not begin a handshake.
+  bool allows_plaintext = false;
+
+  // --- of a client ---
+  bool verifies_host = true;
+
+  // --- of a reload ---
+  bool allows_subject_change = false;
+  bool allows_host_change = false;
+  /// The peers are nodes with the same trust store. So if that has trusted the certificate, it must trust the next one.
+  bool is_between_nodes = false;
+
+  bool operator==(const Settings&) const = default;
+};
+
+using Properties = std::map<std::string, std::string, std::less<>>;
+
+/// Reads the ssl.* keys of Kafka's brokers and Java clients (KIP-651), and those of librdkafka. Other keys are ignored.
+/// Errors: invalid_argument, with the key.
+Result<Settings> settings_of(const Properties& properties);
+
+}  // namespace faultline::tls

@@ -1,0 +1,79 @@
+// TlsStream: a Stream that encrypts another one, and keeps every promise of runtime/network.h.
+//
+// OpenSSL sees two buffers and never the stream, so no fiber is suspended inside OpenSSL, and one fiber may read while another
+// writes. The buffers exist only while they hold bytes, or while a read waits.
+//
+// A record that was encrypted has to be sent. If the deadline of a write comes before all of its records have left, the write
+// counts them as written, and a fiber of the stream sends the rest. The next write waits for that fiber.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "runtime/env.h"
+#include "runtime/network.h"
+
+struct ssl_st;
+
+namespace faultline::tls {
+
+class Library;
+class Wire;
+struct Material;
+
+/// Is told what the answer to the peer's next flight of a handshake will cost, by an estimate. May suspend, and may refuse.
+using Charge = std::function<Result<>(Duration processor_time)>;
+
+class TlsStream final : public Stream {
+ public:
+  /// For Context. `server`: the host that a client connects to.
+  TlsStream(const Env& env, std::shared_ptr<const Material> material, std::unique_ptr<Stream> inner,
+            std::optional<std::string> server);
+  ~TlsStream() override;
+
+  /// A server logs a failure. Suspends.
+  /// Requires: called once, before any read or write.
+  /// Errors: invalid_argument (one end has refused the other, and the detail says why); truncated (the peer has closed the
+  /// connection during the handshake); closed (a client has closed it without a byte); those of Stream and of `charge`.
+  Result<> handshake(Time deadline, const Charge& charge = {});
+  /// The name that the principal rules give to the client's certificate, if it has shown one.
+  const std::optional<std::string>& client_name() const { return client_name_; }
+
+  /// A record that fails its check is a connection_reset. An end of the inner stream between two records is an orderly end: many
+  /// clients send no close_notify, and our protocols notice a frame that is cut off.
+  Result<std::size_t> read_some(MutableBytes buffer, Time deadline) override;
+  Result<std::size_t> write_some(std::span<const Bytes> pieces, Time deadline) override;
+  Result<> shutdown_write() override;
+  void reset() override;
+  bool peer_has_ended() override;
+  const Endpoint& local() const override;
+  const Endpoint& peer() const override;
+
+ private:
+  Result<> establish(Time deadline, const Charge& charge);
+  Result<> begin_session();
+  Result<> exchange(Time deadline, const Charge& charge);
+  Result<> name_client();
+  Result<> usable() const;
+  Result<std::size_t> decrypt(MutableBytes buffer);
+  Result<std::size_t> encrypt(std::span<const Bytes> pieces);
+  Error broken(const std::string& why);
+
+  // Constant after construction.
+  Clock& clock_;
+  Trace& trace_;
+  const std::shared_ptr<const Material> material_;
+  const std::shared_ptr<Wire> wire_;  // shared with the fiber that sends the rest of a write
+  const std::optional<std::string> server_;
+  // Volatile.
+  ssl_st* session_ = nullptr;
+  std::optional<std::string> client_name_;
+  bool is_plaintext_ = false;  // Settings::allows_plaintext
+  bool is_reset_ = false;
+  bool is_broken_ = true;  // also until the handshake has succeeded
+  bool has_ended_writing_ = false;
+};
+
+}  // namespace faultline::tls

@@ -1,0 +1,65 @@
+// Wire: the encrypted bytes between OpenSSL and the inner stream of a TlsStream. This header is for the sources of tls/ alone.
+#pragma once
+
+#include <memory>
+#include <optional>
+
+#include "base/slice.h"
+#include "runtime/network.h"
+#include "runtime/sync.h"
+#include "runtime/tasks.h"
+#include "tls/library.h"
+
+namespace faultline::tls {
+
+class Wire : public std::enable_shared_from_this<Wire> {
+ public:
+  Wire(Tasks& tasks, std::unique_ptr<Stream> inner) : tasks_(tasks), inner_(std::move(inner)) {}
+
+  Stream& inner() const { return *inner_; }
+  /// What OpenSSL reads the input from, and writes the output to. The caller owns it, and this outlives it.
+  bio_st* make_bio();
+
+  /// Reads up to `bytes_max` from the inner stream, unless there is input. Returns: false at its end. Errors: as Stream.
+  Result<bool> receive(std::size_t bytes_max, Time deadline);
+  Bytes input() { return input_.rest(); }
+  /// Moves input to `buffer`. Returns: how many bytes.
+  std::size_t take_input(MutableBytes buffer);
+  /// Drops the input, and receives more. Returns: whether more has come.
+  bool discard_input(Time deadline);
+
+  /// Allocates memory for so many more bytes of output.
+  void reserve_output(std::size_t bytes);
+  std::size_t output_bytes() const { return output_.end; }
+  /// Suspends until earlier output has left. Errors: timed_out, cancelled, and that of the inner stream which has lost it.
+  Result<> wait_until_sent(Time deadline);
+  /// Sends the output, and then the end of the stream if it `is_last`. What has not left by the deadline, or when the caller is
+  /// cancelled, is left to a fiber. Errors: the others of Stream.
+  Result<> send(Time deadline, bool is_last = false);
+  bool is_sending() const { return is_sending_; }
+
+ private:
+  struct Run {
+    Buffer buffer;
+    std::size_t begin = 0;
+    std::size_t end = 0;
+
+    Bytes rest() { return {buffer.data() + begin, end - begin}; }
+  };
+
+  Result<> write_output(Time deadline);
+
+  // Constant after construction.
+  Tasks& tasks_;
+  const std::unique_ptr<Stream> inner_;
+  // Volatile.
+  Run input_;
+  Run output_;   // OpenSSL appends to it, also for a reader
+  Run leaving_;  // stays in its place while the inner stream writes it
+  bool is_sending_ = false;
+  bool ends_after_output_ = false;
+  std::optional<Errc> failure_;
+  Condition sent_;
+};
+
+}  // namespace faultline::tls

@@ -1,0 +1,1 @@
+faultline_test(tls DEPS tls sim)
