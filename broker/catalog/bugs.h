@@ -98,6 +98,12 @@ inline constexpr Bug compaction_forgets_producer{"compaction-forgets-producer",
 inline constexpr Bug damage_taken_for_torn{
     "damage-taken-for-torn", "recent damage is cut off as if it were an interrupted write, and the replica stays eligible",
     "a replica that may have lost a record does not lead before the others were asked"};
+inline constexpr Bug kafka_13649{"kafka-13649", "a broker that starts judges logins and requests by the metadata that it has",
+                                 "it first learns all that was committed before its start"};
+inline constexpr Bug access_remembered{"access-remembered", "a connection keeps the rights that it has used",
+                                       "each change of the ACLs makes a connection forget them"};
+inline constexpr Bug forwarded_as_broker{"forwarded-as-broker", "the controller takes a forwarded request as the broker's own",
+                                         "the request names the client, and the controller checks its rights"};
 
 /// Every constant above, in the order in which commands list them.
 inline constexpr std::array of_broker{&kip_101,
@@ -141,6 +147,9 @@ inline constexpr std::array of_broker{&kip_101,
                                       &aborted_record_supersedes,
                                       &follower_misses_tombstone,
                                       &compaction_forgets_producer,
-                                      &damage_taken_for_torn};
+                                      &damage_taken_for_torn,
+                                      &kafka_13649,
+                                      &access_remembered,
+                                      &forwarded_as_broker};
 
 }  // namespace faultline::bugs

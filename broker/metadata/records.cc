@@ -15,7 +15,8 @@ constexpr std::uint8_t format_version = 0;
 constexpr codec::Format format{0, true};
 
 constexpr std::array<std::string_view, std::variant_size_v<Record>> type_names{
-    "Snapshot", "Broker", "RemoveBroker", "Topic", "RemoveTopic", "Partition", "Config", "ProducerIds", "Feature", "Scram", "Acl", "ClientQuota"};
+    "Snapshot", "Broker",      "RemoveBroker", "Topic", "RemoveTopic", "Partition",
+    "Config",   "ProducerIds", "Feature",      "Scram", "Acl",         "ClientQuota"};
 
 template <std::size_t Type = 0>
 bool read_record(codec::Reader& reader, std::size_t type, Record& record) {

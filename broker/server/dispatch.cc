@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "broker/catalog/bugs.h"
 #include "broker/security/access/rules.h"
 #include "broker/server/dispatch_table.h"
 #include "broker/server/handlers/authorization.h"
@@ -202,6 +203,7 @@ Result<> with_reason(const Result<>& waited, std::string_view reason) {
 }  // namespace
 
 Result<const metadata::ClusterImage*> Dispatcher::current_metadata() {
+  if (bug(bugs::kafka_13649)) caught_up_ = true;
   if (!caught_up_) {
     TRY(with_reason(broker_.wait_caught_up(after(env_.clock.now(), metadata_timeout)),
                     "the broker has not caught up with the metadata yet"));

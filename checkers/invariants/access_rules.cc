@@ -1,12 +1,18 @@
 #include "checkers/invariants/access_rules.h"
 
+#include <algorithm>
+
 #include "checkers/invariants/partition_finding.h"
 
 namespace faultline::checkers {
 
+void ServerKnowledge::honoured(std::int32_t node, const Right& right) {
+  if (right.grant.invoked != no_deadline) known_until_[node] = std::max(known_until(node), right.grant.invoked);
+}
+
 std::vector<Finding> check_access(const Right& right, const AccessAttempt& attempt) {
   const auto may_know = [&](const AccessChange& change) { return change.invoked <= attempt.completed; };
-  const auto must_know = [&](const AccessChange& change) { return change.acknowledged <= attempt.known_until; };
+  const auto must_know = [&](const AccessChange& change) { return change.acknowledged < attempt.known_until; };
   const Subject subject("right", right.name);
   const part::Node server{attempt.node};
   std::vector<Finding> findings;

@@ -81,7 +81,8 @@ protocol::AlterReplicaLogDirsResponse refused(const protocol::AlterReplicaLogDir
   return response;
 }
 
-protocol::AlterUserScramCredentialsResponse refused(const protocol::AlterUserScramCredentialsRequest& request, const ApiError& why) {
+protocol::AlterUserScramCredentialsResponse refused(const protocol::AlterUserScramCredentialsRequest& request,
+                                                    const ApiError& why) {
   std::set<std::string_view> users;
   for (const auto& deletion : request.deletions) users.insert(deletion.name);
   for (const auto& upsertion : request.upsertions) users.insert(upsertion.name);

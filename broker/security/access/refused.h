@@ -10,7 +10,8 @@ namespace faultline {
 protocol::AlterClientQuotasResponse refused(const protocol::AlterClientQuotasRequest& request, const ApiError& why);
 protocol::AlterConfigsResponse refused(const protocol::AlterConfigsRequest& request, const ApiError& why);
 protocol::AlterReplicaLogDirsResponse refused(const protocol::AlterReplicaLogDirsRequest& request, const ApiError& why);
-protocol::AlterUserScramCredentialsResponse refused(const protocol::AlterUserScramCredentialsRequest& request, const ApiError& why);
+protocol::AlterUserScramCredentialsResponse refused(const protocol::AlterUserScramCredentialsRequest& request,
+                                                    const ApiError& why);
 protocol::CreateAclsResponse refused(const protocol::CreateAclsRequest& request, const ApiError& why);
 protocol::CreatePartitionsResponse refused(const protocol::CreatePartitionsRequest& request, const ApiError& why);
 protocol::CreateTopicsResponse refused(const protocol::CreateTopicsRequest& request, const ApiError& why);

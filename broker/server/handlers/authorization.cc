@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "broker/catalog/bugs.h"
 #include "broker/protocol/record_batch.h"
 
 namespace faultline {
@@ -10,7 +11,9 @@ namespace {
 /// Whether the caller has the right. If so, `granted` remembers it.
 bool is_granted(const HandlerContext& context, GrantedNames& granted, acl::Operation operation, acl::ResourceType type,
                 std::string_view name) {
-  if (granted.contains(name, context.caller.principal, context.broker.image().acls_as_of())) return true;
+  std::int64_t acls_as_of = context.broker.image().acls_as_of();
+  if (bug(bugs::access_remembered)) acls_as_of = 0;
+  if (granted.contains(name, context.caller.principal, acls_as_of)) return true;
   const access::Access access = access_of(context);
   const bool allowed = access.is_unrestricted() || access.require(operation, type, name);
   if (allowed) granted.add(name);

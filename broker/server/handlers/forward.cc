@@ -1,5 +1,7 @@
 #include "broker/server/handlers/forward.h"
 
+#include "broker/catalog/bugs.h"
+
 namespace faultline {
 namespace {
 
@@ -25,6 +27,7 @@ void wait_for_likely_failover(HandlerContext context) {
 }
 
 bool needs_envelope(const HandlerContext& context) {
+  if (bug(bugs::forwarded_as_broker)) return false;
   return !context.caller.is_node && (context.broker.authorizer() != nullptr || context.broker.image().acls().size() > 0);
 }
 

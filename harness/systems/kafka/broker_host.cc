@@ -6,6 +6,7 @@
 #include "broker/metadata/features.h"
 #include "broker/server/run_broker.h"
 #include "harness/systems/kafka/monitors/replay_monitor.h"
+#include "harness/systems/kafka/secure_cluster.h"
 #include "harness/systems/kafka/spec/targets.h"
 
 namespace faultline::harness {
@@ -66,6 +67,11 @@ Result<> BrokerHost::format(Env& env) {
 Result<> BrokerHost::serve(Env& env, Event& stop) {
   BrokerConfig config = server_.config;
   config.advertised_listeners = address() + ":" + std::to_string(broker_port);
+  if (state_.security != nullptr) {
+    config.advertised_listeners.insert(0, "SASL_SSL://");
+    state_.security->renew_certificate(node_, hosts());
+    state_.security->servers.started(node_id(), state_.now());
+  }
   if (incarnation_ == 1) {
     for (const auto& [key, value] : state_.spec.cluster.first_config) TRY(set_broker_config(config, key, value.text));
   }

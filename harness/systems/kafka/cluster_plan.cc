@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "harness/systems/kafka/secure_cluster.h"
+
 namespace faultline::harness {
 namespace {
 
@@ -56,6 +58,7 @@ class Plan {
     if (is_cluster(scenario_)) {
       for (const auto& [key, value] : quick) TRY(set_broker_config(config, key, value));
       join(server);
+      if (spec_of(scenario_).cluster.secure) TRY(plan_security(server));
     }
     for (const auto& [key, value] : spec_of(scenario_).cluster.config) TRY(set_broker_config(config, key, value.text));
     TRY(config.validate());

@@ -22,6 +22,7 @@
 #include "harness/systems/kafka/monitors/retention_monitor.h"
 #include "harness/systems/kafka/monitors/snapshot.h"
 #include "harness/systems/kafka/monitors/transaction_monitor.h"
+#include "harness/systems/kafka/secure_cluster.h"
 #include "harness/systems/kafka/sole_topic.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/workloads/admin_load.h"
@@ -76,6 +77,7 @@ class ClusterDeployment final : public KafkaDeployment {
             }
           });
     }
+    if (spec_.cluster.secure) state_.security = &security_.emplace(world_);
     add_servers();
     add_clients();
     world_.set_damage_filter([this](sim::NodeId node, std::string_view path, sim::FaultKind kind) {
@@ -163,6 +165,10 @@ class ClusterDeployment final : public KafkaDeployment {
     figures.push_back({"monitor_checks", "checks of logs", monitor_.checks()});
     figures.push_back({"records_looked_up", "acknowledged records looked up in recovered logs",
                        monitor_.records_looked_up() + cluster_monitor_.records_looked_up()});
+    if (security_) {
+      figures.push_back({"access_passed", "users' attempts that passed", security_->attempts_passed});
+      figures.push_back({"access_refused", "users' attempts that were refused", security_->attempts_refused});
+    }
     if (core_ && is_set_up_) core_->add_to(run_.result);
     judge(state_, {.retention = retention_,
                    .reads = reads_,
@@ -374,6 +380,7 @@ class ClusterDeployment final : public KafkaDeployment {
   const KafkaSpec& spec_;
   // Volatile.
   RunState state_;
+  std::optional<SecureCluster> security_;
   LogMonitor monitor_;
   ClusterMonitor cluster_monitor_;
   RetentionMonitor retention_;

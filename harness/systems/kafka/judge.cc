@@ -5,6 +5,7 @@
 #include "checkers/log/judge.h"
 #include "harness/scenario/text_values.h"
 #include "harness/systems/kafka/compacted_topics.h"
+#include "harness/systems/kafka/secure_cluster.h"
 #include "harness/systems/kafka/spec/tolerance.h"
 
 namespace faultline::harness {
@@ -139,6 +140,10 @@ void judge(RunState& state, const Evidence& evidence) {
   require_often(state.groups.assignments, spec_of(scenario).checks.min_assignments, "members were given partitions");
   require_often(state.groups.commits, spec_of(scenario).checks.min_commits, "offsets were committed");
   require_often(state.groups.transactions, spec_of(scenario).checks.min_transactions, "transactions were committed");
+  if (state.security != nullptr) {
+    require_often(std::min(state.security->attempts_passed, state.security->attempts_refused),
+                  spec_of(scenario).checks.min_access_attempts, "users' attempts have both passed and been refused");
+  }
   require_often(state.remade.count(), spec_of(scenario).checks.min_recreated, "topics were made again");
 }
 

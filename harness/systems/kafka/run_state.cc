@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/systems/kafka/cluster_plan.h"
+#include "harness/systems/kafka/secure_cluster.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/record_number.h"
 
@@ -99,6 +100,7 @@ client::ClusterConfig RunState::cluster_config(const std::string& client_id, Dur
   config.connection.client_id = client_id;
   config.connection.request_timeout = request_timeout;
   config.connection.setup_timeout = request_timeout;
+  if (security != nullptr) config.connection.security = security->super_user();
   config.retry = quick_backoff;
   config.reconnect = quick_backoff;
   config.auto_create_topics_allowed = false;

@@ -39,6 +39,8 @@ struct Surprise {
   std::string what;
 };
 
+class SecureCluster;
+
 struct RunState {
   explicit RunState(Run& of_run)
       : run(of_run),
@@ -111,6 +113,7 @@ struct RunState {
   SettingChanges settings;
   GroupLedger groups;
   DamageLedger damage;
+  SecureCluster* security = nullptr;  // with `cluster.secure`
   /// When an admin last asked for a server to become a voter, by its id. It may become one for as long as the request may be on
   /// its way.
   std::map<std::int32_t, Time> asked_to_vote;

@@ -41,6 +41,7 @@ class SpecChecker {
     check_forbidden();
     check_liveness();
     check_recreation();
+    check_security();
     check_compaction();
     check_clients("property", spec_.properties);
     if (problems_.all_was_read()) check_properties(scenario_, problems_);
@@ -88,6 +89,19 @@ class SpecChecker {
         if (writes && compacts(scenario_, topic.name))
           problems_.add(path, topic.name + " is compacted: its producers need keys, idempotence and acks = \"all\"");
       }
+    }
+  }
+
+  void check_security() {
+    const Cluster& cluster = spec_.cluster;
+    if (!cluster.secure) {
+      if (any_admin_does(scenario_, AdminAction::change_access) || any_admin_does(scenario_, AdminAction::try_access) ||
+          spec_.checks.min_access_attempts > 0)
+        problems_.add("cluster", "change_access, try_access and min_access_attempts need secure = true");
+    } else if (cluster.brokers.low < 2 && !cluster.dedicated_controllers.low) {
+      problems_.add("cluster.secure", "it needs two brokers or more, or dedicated controllers");
+    } else if (!spec_.programs.empty()) {
+      problems_.add("cluster.secure", "the requests of a [[program]] have to be readable, so it cannot have TLS");
     }
   }
 

@@ -52,7 +52,9 @@ static EnumNames<AdminAction> names_of(AdminAction) {
                                                                                          {alter_config, "alter_config"},
                                                                                          {preferred_leader, "preferred_leader"},
                                                                                          {change_voters, "change_voters"},
-                                                                                         {recreate_topic, "recreate_topic"}});
+                                                                                         {recreate_topic, "recreate_topic"},
+                                                                                         {change_access, "change_access"},
+                                                                                         {try_access, "try_access"}});
   return names;
 }
 
@@ -101,6 +103,7 @@ static void describe(Fields& fields, Cluster& cluster) {
   fields.add("dedicated_controllers", cluster.dedicated_controllers);
   fields.renamed("controllers_apart", "dedicated_controllers");
   fields.add("racks", cluster.racks, {.min = 0, .max = 100});
+  fields.add("secure", cluster.secure, fixed);
   fields.add("config", cluster.config);
   fields.add("first_config", cluster.first_config);
 }
@@ -219,6 +222,7 @@ static void describe(Fields& fields, Checks& checks) {
   fields.add("min_assignments", checks.min_assignments);
   fields.add("min_commits", checks.min_commits);
   fields.add("min_transactions", checks.min_transactions);
+  fields.add("min_access_attempts", checks.min_access_attempts);
   describe_requirements(fields.table("require"), checks.require);
 }
 

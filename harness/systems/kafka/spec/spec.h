@@ -23,6 +23,7 @@ struct Cluster {
   Range<std::int64_t> voters{0, 0};   // of the quorum; 0: as many as brokers, three at most, an odd number
   Range<bool> dedicated_controllers;  // voters are processes of their own; else the first brokers
   Range<std::int64_t> racks{0, 0};    // brokers are spread over so many; 0: none
+  bool secure = false;                // TLS, SCRAM and ACLs (secure_cluster.h)
   ConfigMap config;                   // Kafka's names
   ConfigMap first_config;             // on top, until a process restarts
 
@@ -90,6 +91,8 @@ enum class AdminAction : std::uint8_t {
   preferred_leader,  // a partition is led by the first of its replicas again, if that is in sync
   change_voters,     // a voter of the quorum is removed, or one that is none any more is added again
   recreate_topic,    // a topic of the scenario is deleted, and made again under the same name
+  change_access,     // a user's password, certificate or ACL is granted or revoked, or a server gets a new certificate
+  try_access,        // a user asks a broker for something, with or without the right to it
 };
 
 /// `count` clients that each do one of `actions` every so often, on topics of their own; what concerns records and replicas on
@@ -125,6 +128,7 @@ struct Checks {
   std::int64_t min_assignments = 0;       // and so often a member of a group was given partitions
   std::int64_t min_commits = 0;           // and so often offsets were committed
   std::int64_t min_transactions = 0;      // and so often a transaction
+  std::int64_t min_access_attempts = 0;   // and so many of users' attempts have passed, and so many were refused
   checkers::Requirements require;
 
   bool operator==(const Checks&) const = default;

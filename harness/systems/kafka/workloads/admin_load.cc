@@ -6,6 +6,7 @@
 #include "broker/client/admin/admin.h"
 #include "broker/protocol/elect_leaders.h"
 #include "harness/systems/kafka/cluster_plan.h"
+#include "harness/systems/kafka/workloads/access_load.h"
 #include "harness/systems/kafka/workloads/setup_load.h"
 #include "runtime/sync.h"
 
@@ -33,7 +34,8 @@ class AdminLoad {
         pauses_(state.client_source(node).child(std::to_string(starts)).stream("pause")),
         actions_(state.client_source(node).child(std::to_string(starts)).stream("action")),
         admin_(env, state.cluster_config(node, own_request_timeout), "admin"),
-        admin_once_(env, without_retries(state.cluster_config(node, own_request_timeout)), "once") {}
+        admin_once_(env, without_retries(state.cluster_config(node, own_request_timeout)), "once"),
+        access_(env, state, node, admin_once_, actions_) {}
 
   void run() {
     // What an earlier start of it had begun.
@@ -63,6 +65,8 @@ class AdminLoad {
         return told(
             admin_.create_topic({.name = topic, .partitions = partitions, .replication_factor = 1, .configs = {}}, deadline()));
       }
+      case AdminAction::change_access: return access_.change_access();
+      case AdminAction::try_access: return access_.try_access();
       case AdminAction::delete_topic: return told(admin_.delete_topic(draw_topic(), deadline()));
       case AdminAction::create_partitions: {
         const std::string topic = draw_topic();
@@ -207,6 +211,7 @@ class AdminLoad {
   RandomStream actions_;
   client::Admin admin_;
   client::Admin admin_once_;  // never tries again
+  AccessLoad access_;
 };
 
 }  // namespace

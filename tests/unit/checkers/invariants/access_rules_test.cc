@@ -18,13 +18,13 @@ const Right granted_and_revoked{"Write", {Time(1s), Time(2s)}, {Time(5s), Time(6
 TEST_CASE("access: a request passes neither before its right is asked for, nor when the server must know that it is revoked") {
   CHECK(access_verdict({"Delete"}, 0s, 9s, true) == "unauthorized-access/never-granted");
   CHECK(access_verdict(granted_and_revoked, 0s, 900ms, true) == "unauthorized-access/never-granted");
-  CHECK(access_verdict(granted_and_revoked, 6s, 7s, true) == "unauthorized-access/revoked");
-  CHECK(access_verdict(granted_and_revoked, 6s, 7s, false) == "valid");
+  CHECK(access_verdict(granted_and_revoked, 7s, 7s, true) == "unauthorized-access/revoked");
+  CHECK(access_verdict(granted_and_revoked, 7s, 7s, false) == "valid");
 }
 
 TEST_CASE("access: a request is not refused while the server must know of its right") {
-  CHECK(access_verdict(granted_and_revoked, 2s, 4s, false) == "access-denied/");
-  CHECK(access_verdict(granted_and_revoked, 2s, 4s, true) == "valid");
+  CHECK(access_verdict(granted_and_revoked, 3s, 4s, false) == "access-denied/");
+  CHECK(access_verdict(granted_and_revoked, 3s, 4s, true) == "valid");
 }
 
 TEST_CASE("access: a server may go either way on a change that is under way, unanswered, or that it need not know yet") {
@@ -33,6 +33,17 @@ TEST_CASE("access: a server may go either way on a change that is under way, una
   CHECK(access_verdict(granted_and_revoked, 3s, 5500ms, passed) == "valid");
   CHECK(access_verdict(granted_and_revoked, 3s, 9s, passed) == "valid");
   CHECK(access_verdict({"Write", {Time(1s)}}, 9s, 9s, passed) == "valid");
+}
+
+TEST_CASE("access: a server knows what came before its start, and before any right that it has honoured") {
+  ServerKnowledge servers;
+  servers.started(1, Time(500ms));
+  servers.honoured(1, {"Delete"});
+  CHECK(servers.known_until(1) == Time(500ms));
+  servers.honoured(1, granted_and_revoked);
+  CHECK(servers.known_until(1) == Time(1s));
+  CHECK(servers.last_start(1) == Time(500ms));
+  CHECK(servers.known_until(2) == Time::min());
 }
 
 }  // namespace faultline::checkers

@@ -1,0 +1,79 @@
+// SecureCluster: the operator's keys and users in a run with `cluster.secure`, and the rights that were granted and revoked.
+//
+// Such a cluster has mutual TLS on all listeners, SCRAM for clients, and the authorizer. The scenario's ordinary clients log in as
+// a super user. The admin actions `change_access` and `try_access` deal with other users (workloads/access_load.h).
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <string>
+
+#include "broker/client/security.h"
+#include "broker/security/acl/binding.h"
+#include "checkers/invariants/access_rules.h"
+#include "harness/systems/kafka/cluster_plan.h"
+#include "sim/node.h"
+#include "sim/world.h"
+#include "tls/authority.h"
+
+namespace faultline::harness {
+
+/// Sets the listeners, the mechanism and the authorizer of a server, and its first user. Errors: invalid_argument.
+Result<> plan_security(Server& server);
+
+struct SimulatedUser {
+  struct Password {
+    std::string text;
+    checkers::Right right;
+  };
+  struct Acl {
+    acl::Operation operation;
+    checkers::Right right;
+  };
+
+  std::string name;                // also that of a topic, which does not exist, and to which its ACLs belong
+  std::string authority;           // a certificate authority of its own, as PEM
+  tls::Identity identity;          // signed by that
+  checkers::Right trusted;         // the brokers' trust stores have the authority
+  std::deque<Password> passwords;  // the newest is the last
+  std::deque<Acl> acls;
+};
+
+class SecureCluster {
+ public:
+  /// `world` outlives this.
+  explicit SecureCluster(sim::World& world);
+
+  /// Gives a server a new certificate for these names, and the trust store. It may be running.
+  void renew_certificate(sim::NodeId node, const std::vector<std::string>& hosts);
+  /// The same for a server that has got one before.
+  void renew_any_certificate(RandomStream& random);
+
+  /// A new user, whose authority the servers trust from now on. It has no password and no ACL yet.
+  SimulatedUser& add_user();
+  void distrust(SimulatedUser& user);
+  /// They stay where they are.
+  std::deque<SimulatedUser>& users() { return users_; }
+
+  /// For one client process.
+  std::shared_ptr<client::ClientSecurity> super_user() const { return std::make_shared<client::ClientSecurity>(super_user_); }
+  client::ClientSecurity credentials(const std::string& user, const std::string& password, const tls::Identity& identity) const;
+
+  checkers::ServerKnowledge servers;
+  std::uint64_t attempts_passed = 0;
+  std::uint64_t attempts_refused = 0;
+
+ private:
+  tls::Identity issue(const tls::Identity& authority, const std::string& name, const std::vector<std::string>& hosts = {});
+  void write_trust_stores();
+
+  sim::World& world_;
+  sim::NodeSecrets secrets_;
+  const tls::Identity authority_;
+  client::ClientSecurity super_user_;
+  std::vector<std::pair<sim::NodeId, std::vector<std::string>>> hosts_;  // of each server
+  std::deque<SimulatedUser> users_;
+};
+
+}  // namespace faultline::harness

@@ -1,0 +1,55 @@
+// The admin actions of a secure cluster. `change_access` grants and revokes the rights of some users, and renews the servers'
+// certificates. `try_access` asks one broker for something as one of these users, and has the checker judge the response.
+//
+// The users' requests name topics that do not exist. A broker checks the right first, so its error code tells whether the request
+// has passed, and no request disturbs the records of the scenario.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "broker/client/admin/admin.h"
+#include "harness/systems/kafka/run_state.h"
+#include "harness/systems/kafka/secure_cluster.h"
+#include "runtime/env.h"
+
+namespace faultline::harness {
+
+class AccessLoad {
+ public:
+  /// `admin` never sends a request twice: a late copy of a grant would undo its revocation. All arguments outlive this.
+  AccessLoad(Env& env, RunState& state, const std::string& node, client::Admin& admin, RandomStream& random)
+      : env_(env), state_(state), node_(node), admin_(admin), random_(random), connections_(env.tasks) {}
+
+  // Both require a secure cluster, and suspend.
+  void change_access();
+  void try_access();
+
+ private:
+  SimulatedUser& draw_user();
+  Time deadline() const;
+  void change_password(SimulatedUser& user);
+  void delete_password(SimulatedUser& user);
+  void change_acl(SimulatedUser& user, SimulatedUser::Acl& acl);
+  void acknowledge(checkers::AccessChange& change, bool succeeded) const;
+
+  std::unique_ptr<client::Connection> log_in(const SimulatedUser& user, const SimulatedUser::Password& password,
+                                             const std::string& broker);
+  void try_acl(const SimulatedUser& user, const SimulatedUser::Acl& acl, const std::string& broker);
+  void judge(const checkers::Right& right, const std::string& broker, Time known_until, bool passed);
+
+  // Constant after construction.
+  Env& env_;
+  RunState& state_;
+  const std::string& node_;
+  client::Admin& admin_;
+  RandomStream& random_;
+  // Volatile.
+  TaskGroup connections_;
+  std::map<std::string, std::shared_ptr<client::ClientSecurity>> by_password_;
+  std::map<std::pair<std::string, std::string>, std::unique_ptr<client::Connection>> kept_;  // by user and broker
+};
+
+}  // namespace faultline::harness
