@@ -56,6 +56,7 @@ foreach(folder
     broker/controller
     broker/config
     broker/compaction
+    broker/fetch_cache
     broker/log
     broker/replica
     broker/client

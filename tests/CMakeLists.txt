@@ -18,6 +18,7 @@ foreach(folder
     unit/lib/quorum_store
     unit/lib/quorum_node
     unit/broker/replication
+    unit/broker/fetch_cache
     unit/broker/group
     unit/broker/transaction
     unit/broker/log

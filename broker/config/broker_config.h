@@ -52,7 +52,7 @@ struct BrokerConfig {
   std::int32_t controller_quota_window_size_seconds = 1;
   std::int32_t max_request_elements = 25'000;
   std::int32_t max_partitions = 50'000;
-  std::int32_t max_partitions_per_broker = 10'000;
+  std::int32_t max_partitions_per_broker = 12'000;
   std::int32_t max_segments_per_broker = 100'000;
   std::int32_t max_producers_per_partition = 10'000;
   std::int32_t max_producers_per_broker = 200'000;
@@ -70,6 +70,7 @@ struct BrokerConfig {
   std::int32_t socket_request_max_bytes = 100 * 1024 * 1024;
   std::int64_t queued_max_request_bytes = 256 * 1024 * 1024;
   std::int32_t fetch_max_bytes = 55 * 1024 * 1024;
+  std::int32_t max_incremental_fetch_session_cache_slots = 1000;
   std::int64_t log_retention_check_interval_ms = 300'000;
   std::int64_t log_scrub_interval_ms = 604'800'000;
   std::int64_t request_receive_timeout_ms = 30'000;

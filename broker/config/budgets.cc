@@ -22,6 +22,13 @@ PoolSizes client_pool_sizes(const BrokerConfig& config) {
           .records = std::max<std::int64_t>(bytes, config.fetch_max_bytes)};
 }
 
+std::int64_t consumer_sessions_bytes_max(const BrokerConfig& config) { return config.queued_max_request_bytes / 2; }
+
+// Enough for a broker that leads all of its partitions, each with four followers.
+std::int64_t follower_sessions_bytes_max(const BrokerConfig& config) {
+  return 4 * fetch_session_bytes_per_partition * config.max_partitions_per_broker;
+}
+
 std::int64_t unwritten_bytes_max(const BrokerConfig& config) { return config.queued_max_request_bytes + 64 * mebibyte; }
 
 MemoryBudget memory_budget(const BrokerConfig& config) {
@@ -31,11 +38,11 @@ MemoryBudget memory_budget(const BrokerConfig& config) {
   constexpr std::int64_t partition = 48 * kibibyte;
   // A pass may hold a decompressed batch, and what stays of it.
   const std::int64_t cleaner = config.log_cleaner_dedupe_buffer_size + config.log_cleaner_threads * (192 * mebibyte);
-  const std::int64_t nodes = config.is_alone() ? 0 : sum_of(node_pool_sizes);
+  const std::int64_t nodes = config.is_alone() ? 0 : sum_of(node_pool_sizes) + follower_sessions_bytes_max(config);
   constexpr std::int64_t aborted_transactions = 112 * mebibyte;  // at the bound of LogCommons
   const std::int64_t coordinators = config.group_coordinator_max_bytes + config.transaction_coordinator_max_bytes;
   return {.traffic = sum_of(client_pool_sizes(config)) + nodes + unwritten_bytes_max(config) + config.log_cache_bytes +
-                     decompression + cleaner,
+                     decompression + cleaner + consumer_sessions_bytes_max(config),
           .state = program_and_metadata + connection * config.max_connections + partition * config.max_partitions_per_broker +
                    kibibyte * config.max_segments_per_broker + kibibyte * config.max_producers_per_broker + aborted_transactions +
                    coordinators};

@@ -17,6 +17,12 @@ struct PoolSizes {
 PoolSizes client_pool_sizes(const BrokerConfig& config);
 inline constexpr PoolSizes node_pool_sizes{.requests = 64 << 20, .appends = 0, .responses = 128 << 20, .records = 128 << 20};
 
+/// What a fetch session is charged for one partition: its entry, and its place in the request that is being served.
+inline constexpr std::int64_t fetch_session_bytes_per_partition = 768;
+/// The bytes of all fetch sessions of consumers, and of all those of followers.
+std::int64_t consumer_sessions_bytes_max(const BrokerConfig& config);
+std::int64_t follower_sessions_bytes_max(const BrokerConfig& config);
+
 /// Of batches that are appended and wait for the disk.
 std::int64_t unwritten_bytes_max(const BrokerConfig& config);
 

@@ -38,7 +38,7 @@ constexpr std::string_view kafka_key_list =
     "group.streams.topology.description.plugin.class, initial.broker.registration.timeout.ms,"
     "kafka.metrics.polling.interval.secs, kafka.metrics.reporters, log.dir.failure.timeout.ms,"
     "log.flush.offset.checkpoint.interval.ms, log.flush.scheduler.interval.ms, log.flush.start.offset.checkpoint.interval.ms,"
-    "max.connections.per.ip.overrides, max.incremental.fetch.session.cache.slots,"
+    "max.connections.per.ip.overrides,"
     "max.request.partition.size.limit, metadata.log.dir, metadata.log.max.snapshot.interval.ms, metadata.log.segment.bytes,"
     "metadata.log.segment.ms, metadata.max.idle.interval.ms, metadata.max.retention.bytes, metadata.max.retention.ms,"
     "metric.reporters, metrics.num.samples, metrics.recording.level, metrics.sample.window.ms,"

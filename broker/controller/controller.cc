@@ -54,6 +54,7 @@ void Controller::lead(Time now, ClusterImage committed, std::optional<LastContro
 void Controller::resign() {
   leading_ = false;
   image_ = ClusterImage();
+  all_led_at_ = -1;
   decided_.clear();
   sessions_.clear();
   shut_downs_.clear();

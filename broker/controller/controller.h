@@ -221,8 +221,9 @@ class Controller {
   ClusterImage image_;
   std::vector<metadata::Record> decided_;
   std::int64_t decided_bytes_ = 0;
-  std::size_t effort_ = 0;  // since the records were taken
-  Footprint footprint_;     // of image_
+  std::size_t effort_ = 0;                // since the records were taken
+  Footprint footprint_;                   // of image_
+  mutable std::int64_t all_led_at_ = -1;  // image_.applied() when all partitions were last found to have a leader
   Sessions sessions_;
   Time noticed_{};  // when the driver was last here
   std::map<BrokerId, std::int64_t>

@@ -84,9 +84,12 @@ bool Controller::may_shut_down(BrokerId broker) {
 }
 
 std::vector<TopicIdPartition> Controller::log_ends_wanted(BrokerId broker) const {
+  if (all_led_at_ == image_.applied()) return {};  // each heartbeat asks
   std::vector<TopicIdPartition> wanted;
+  bool all_led = true;
   for (const auto& [id, topic] : image_.topics()) {
     for (const PartitionRecord& partition : topic.partitions) {
+      all_led = all_led && partition.leader != no_broker;
       if (partition.leader != no_broker || !contains(partition.replicas, broker)) continue;
       // An operator may decide not to wait for the replicas that have all records. Then the longest of the other logs is the
       // best.
@@ -97,6 +100,7 @@ std::vector<TopicIdPartition> Controller::log_ends_wanted(BrokerId broker) const
       if (decides || helps) wanted.push_back(id);
     }
   }
+  if (all_led) all_led_at_ = image_.applied();
   return wanted;
 }
 

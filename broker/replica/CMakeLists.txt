@@ -1,2 +1,2 @@
 faultline_component(replica broker/replica SUBFOLDERS . repair
-  DEPS config controller metadata replication log protocol codec runtime base)
+  DEPS fetch_cache config controller metadata replication log protocol codec runtime base)

@@ -138,6 +138,7 @@ void Partition::on_log_progress() {
     // Produce requests with acks=1 wait for the leader's disk alone.
     progress_.notify_all();
   } else {
+    tell_fetch_changed();
     note_stored();
   }
   // Not whenever records become durable: consumers can only read them once the watermark has moved.

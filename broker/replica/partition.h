@@ -150,6 +150,8 @@ struct PartitionHost {
   std::function<void(Partition&, const replication::IsrProposal&)> propose;
   /// The partition can be fetched from this leader, for the first time or again.
   std::function<void(Partition&, BrokerId leader)> may_fetch;
+  /// What the partition would ask of this leader may have changed, or it does not follow that leader any more.
+  std::function<void(Partition&, BrokerId leader)> fetch_changed = [](Partition&, BrokerId) {};
   /// The log was fenced.
   std::function<void(Partition&)> log_failed;
   /// The log has met damage, which PartitionLog::take_damage() reports. The repair reports to Partition::repairs().
@@ -247,6 +249,11 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// response is an error and the repair runs in the background: if the response waited for it, all partitions of the follower's
   /// fetch would wait.
   ReplicaRead read_for_replica(const ReplicaFetch& fetch);
+
+  /// As replication::Leader's; a partition that this broker does not lead is never at rest. Whatever ends the rest wakes the
+  /// watchers of followers.
+  bool is_at_rest(const replication::FollowerFetch& fetch) const;
+  void rested_until(const replication::FollowerFetch& fetch, Time at);
 
   /// Where this log diverges from the one that a consumer has read up to `offset`, whose last records were of `last_epoch`;
   /// nothing if it does not, or if the epoch is -1. Only leaders answer: a follower may not have the records yet (KIP-320).
@@ -409,6 +416,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   Result<> cut_log(std::int64_t offset, bool start_over, std::int32_t epoch);
   void pause(FollowerRole& role);
   void tell_may_fetch();
+  void tell_fetch_changed();
 
   // Constant after construction.
   PartitionHost& host_;

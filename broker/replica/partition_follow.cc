@@ -87,6 +87,10 @@ void Partition::tell_may_fetch() {
   if (auto* role = std::get_if<FollowerRole>(&role_)) host_.may_fetch(*this, role->leader());
 }
 
+void Partition::tell_fetch_changed() {
+  if (auto* role = std::get_if<FollowerRole>(&role_)) host_.fetch_changed(*this, role->leader());
+}
+
 void Partition::fetched(const replication::FetchPosition& asked, const PartitionResponse& response) {
   auto* role = std::get_if<FollowerRole>(&role_);
   // A response that comes while records are stored, or the log is cut, was asked for in an earlier role, of the same leader or
@@ -186,6 +190,7 @@ Result<> Partition::cut_log(std::int64_t offset, bool start_over, std::int32_t e
   note_watermark(role->rules().high_watermark(), done.has_value());
   role->end_cut(*log_);
   if (!done) pause(*role);
+  watchers_.wake(Reader::consumer);  // a consumer's offset may lie above the log's end now
   tell_may_fetch();
   return done;
 }

@@ -163,12 +163,22 @@ ReplicaRead Partition::read_for_replica(const ReplicaFetch& fetch) {
 }
 
 void Partition::note_fetch(const ReplicaFetch& fetch, replication::ReadOutcome outcome) {
+  // This may be a delayed fetch with an older position. The follower's session then has to state the present one again.
+  watchers_.ring_for(fetch.follower.replica);
   auto& rules = std::get<LeaderRole>(role_).rules;
   const auto log_start = [&] { return rules.followers().at(fetch.follower.replica).log_start(); };
   const std::optional<std::int64_t> before = log_start();
   take(rules.fetched(fetch.follower, outcome, leader_log(), host_.env.clock.now()));
   if (log_start() != before) progress_.notify_all();
   rules.check_invariants();
+}
+
+bool Partition::is_at_rest(const replication::FollowerFetch& fetch) const {
+  return leads() && fetch.fetch_offset == log_->written_end() && leading()->is_at_rest(fetch);
+}
+
+void Partition::rested_until(const replication::FollowerFetch& fetch, Time at) {
+  if (auto* role = std::get_if<LeaderRole>(&role_)) role->rules.rested_until(fetch, at);
 }
 
 void Partition::note_bounds_sent(BrokerId follower, std::int64_t high_watermark, std::int64_t log_start) {

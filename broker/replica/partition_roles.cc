@@ -18,6 +18,7 @@ constexpr TracePoint role_ended{"partition.role_ended", TraceLevel::info};
 void Partition::end_role() {
   if (std::holds_alternative<Idle>(role_)) return;
   high_watermark_ = std::min(high_watermark(), log_->log_end());
+  tell_fetch_changed();
   role_.emplace<Idle>();
   in_sync_ = false;
   host_.env.trace.emit(role_ended, {{"partition", name_}});
@@ -81,6 +82,7 @@ Result<> Partition::begin_following(const replication::PartitionState& state) {
 void Partition::learn(const replication::PartitionState& state, std::int32_t min_insync_replicas) {
   if (auto* role = std::get_if<LeaderRole>(&role_)) {
     if (role->rules.leader_epoch() != state.leader_epoch) return;
+    watchers_.wake(Reader::follower);  // the rules may forget the position of a follower, which has to fetch again then
     const std::int32_t known = role->rules.isr().committed().partition_epoch;
     take(role->rules.learned(state, min_insync_replicas, host_.env.clock.now()));
     role->rules.check_invariants();

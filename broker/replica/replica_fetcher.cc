@@ -27,15 +27,19 @@ ReplicaFetcher::ReplicaFetcher(Env& env, const Peers& peers, const FetcherConfig
 
 void ReplicaFetcher::add(Partition& partition) {
   // During a fetch the partition may have been removed and created again: the entry may be the old one.
-  partitions_.insert_or_assign(partition.id(), partition.shared_from_this());
+  if (active_.insert_or_assign(partition.id(), partition.shared_from_this()).second) at_rest_.erase(partition.id());
   news_.set();
   // After a failover, producers wait until this partition is fetched. It must not wait for the long poll of idle ones.
-  if (waiting_ == nullptr || partition.fetch_due(leader_) == no_deadline) return;
+  if (!waiting_ || partition.fetch_due(leader_) == no_deadline) return;
   // The fetcher also interrupts a request of an older epoch: only a write shows that a power loss has ended the connection.
-  const auto asked = waiting_->asked.find(partition.id());
-  if (asked != waiting_->asked.end() && asked->second.position.leader_epoch == partition.leader_epoch()) return;
-  waiting_ = nullptr;
+  const auto asked = asked_.find(partition.id());
+  if (asked != asked_.end() && asked->second.position.leader_epoch == partition.leader_epoch()) return;
+  waiting_ = false;
   if (peers_.interrupt_fetch) peers_.interrupt_fetch(leader_);
+}
+
+void ReplicaFetcher::look_at(const Partition& partition) {
+  if (!active_.contains(partition.id())) active_.insert(at_rest_.extract(partition.id()));
 }
 
 void ReplicaFetcher::run() {
@@ -43,7 +47,8 @@ void ReplicaFetcher::run() {
     if (!wait_for_logs()) return;
     news_.reset();
     Round round = gather();
-    if (round.asked.empty()) {
+    if (asked_.empty()) {
+      end_session();
       const Result<> woken = news_.wait(round.next_due);
       if (!woken && woken.error() == Errc::cancelled) return;
       continue;
@@ -53,22 +58,37 @@ void ReplicaFetcher::run() {
     const Duration wait = std::min(config_.wait_max, std::max(Duration(0), round.next_due - now));
     round.request.max_wait_ms = static_cast<std::int32_t>(std::chrono::ceil<std::chrono::milliseconds>(wait).count());
     const Time deadline = after(now, wait + config_.timeout);
-    if (wait > late_log_timeout) waiting_ = &round;
+    waiting_ = wait > late_log_timeout;
     Result<protocol::FetchResponse> response = peers_.fetch(leader_, round.request, deadline);
-    waiting_ = nullptr;
+    waiting_ = false;
     if (!response && response.error() == Errc::cancelled) return;
     if (env_.buggify.fires("fetcher.lose_answer")) response = Error(Errc::connection_reset);
-    const bool answered = response && response->error_code == ErrorCode::none;
-    if (answered) {
+    if (response && response->error_code == ErrorCode::none) {
       ask_for_more();
       take_in(round, *response);
-      continue;
+    } else {
+      take_in_failure(response);
     }
-    if (!response && response.error() == Errc::timed_out) ask_for_less();
-    const std::string_view why = response ? protocol::to_string(response->error_code) : to_string(response.error().code);
-    env_.trace.emit(fetch_failed, {{"leader", leader_}, {"why", why}});
-    for (auto& [id, asked] : round.asked) asked.partition->fetch_failed(asked.position);
   }
+}
+
+void ReplicaFetcher::take_in_failure(const Result<protocol::FetchResponse>& response) {
+  if (!response && response.error() == Errc::timed_out) ask_for_less();
+  const std::string_view why = response ? protocol::to_string(response->error_code) : to_string(response.error().code);
+  env_.trace.emit(fetch_failed, {{"leader", leader_}, {"why", why}});
+  // A leader may end a session at any time, which is no reason to pause.
+  const bool lost_only_session = response && session_epoch_ != fetch_cache::opening_epoch;
+  if (!lost_only_session) {
+    for (auto& [id, asked] : asked_) asked.partition->fetch_failed(asked.position);
+  }
+  end_session();
+}
+
+void ReplicaFetcher::end_session() {
+  session_epoch_ = fetch_cache::opening_epoch;
+  active_.merge(at_rest_);
+  asked_.clear();
+  bounds_.clear();
 }
 
 void ReplicaFetcher::ask_for_less() { bytes_max_ = std::max(bytes_max_ / 2, std::min(least_bytes_max, config_.bytes_max)); }
@@ -88,15 +108,24 @@ Result<> ReplicaFetcher::wait_for_logs() {
 }
 
 bool ReplicaFetcher::any_busy() const {
-  return std::ranges::any_of(partitions_, [&](const auto& entry) { return entry.second->waits_for_disk(leader_); });
+  return std::ranges::any_of(active_, [&](const auto& entry) { return entry.second->waits_for_disk(leader_); });
 }
 
 ReplicaFetcher::Round ReplicaFetcher::gather() {
-  std::erase_if(partitions_, [&](const auto& entry) { return entry.second->leader() != leader_; });
+  if (std::exchange(session_broker_epoch_, broker_epoch_) != broker_epoch_) end_session();
   Round round;
+  std::erase_if(active_, [&](const auto& entry) {
+    const bool has_left = entry.second->leader() != leader_;
+    if (has_left) forget(round, entry.first);
+    return has_left;
+  });
   round.request.replica_state = {config_.self, broker_epoch_};
   round.request.min_bytes = 1;
   round.request.max_bytes = bytes_max_;
+  round.request.session_id = session_id_;
+  round.request.session_epoch = session_epoch_;
+  if (session_epoch_ != fetch_cache::opening_epoch && env_.buggify.fires("fetcher.wrong_session_epoch"))
+    round.request.session_epoch = fetch_cache::next_epoch(session_epoch_);
   if (broker_epoch_ == metadata::no_broker_epoch) return round;
   const Time now = env_.clock.now();
   const auto add_range = [&](auto from, auto to, bool in_sync) {
@@ -105,11 +134,19 @@ ReplicaFetcher::Round ReplicaFetcher::gather() {
     }
   };
   for (const bool in_sync : {!late_first_, late_first_}) {
-    const auto first = partitions_.lower_bound(start_at_[in_sync]);
-    add_range(first, partitions_.end(), in_sync);
-    add_range(partitions_.begin(), first, in_sync);
+    const auto first = active_.lower_bound(start_at_[in_sync]);
+    add_range(first, active_.end(), in_sync);
+    add_range(active_.begin(), first, in_sync);
   }
   return round;
+}
+
+void ReplicaFetcher::forget(Round& round, const TopicIdPartition& id) {
+  if (asked_.erase(id) == 0) return;
+  bounds_.erase(id);
+  auto& topics = round.request.forgotten_topics_data;
+  if (topics.empty() || topics.back().topic_id != id.topic_id) topics.emplace_back().topic_id = id.topic_id;
+  topics.back().partitions.push_back(id.partition);
 }
 
 void ReplicaFetcher::add_to(Round& round, const TopicIdPartition& id, const std::shared_ptr<Partition>& partition, Time now) {
@@ -120,7 +157,7 @@ void ReplicaFetcher::add_to(Round& round, const TopicIdPartition& id, const std:
   }
   if (due > now) {
     round.next_due = std::min(round.next_due, partition->waits_for_disk(leader_) ? after(now, late_log_timeout) : due);
-    return;
+    return forget(round, id);
   }
   const replication::FetchPosition position = partition->fetch_position();
   auto& topics = round.request.topics;
@@ -132,7 +169,8 @@ void ReplicaFetcher::add_to(Round& round, const TopicIdPartition& id, const std:
   wanted.last_fetched_epoch = position.last_fetched_epoch;
   wanted.log_start_offset = partition->log_start_offset();
   wanted.partition_max_bytes = config_.partition_bytes_max;
-  round.asked[id] = {partition, position};
+  asked_[id] = {partition, position, wanted.log_start_offset};
+  round.named.insert(id);
 }
 
 void ReplicaFetcher::take_in(Round& round, const protocol::FetchResponse& response) {
@@ -141,9 +179,16 @@ void ReplicaFetcher::take_in(Round& round, const protocol::FetchResponse& respon
   for (const auto& topic : response.responses) {
     for (const auto& result : topic.partitions) {
       const TopicIdPartition id{topic.topic_id, result.partition_index};
-      const auto asked = round.asked.find(id);
-      if (asked == round.asked.end()) continue;
+      const auto asked = asked_.find(id);
+      if (asked == asked_.end()) continue;
       Partition& partition = *asked->second.partition;
+      round.named.erase(id);
+      look_at(partition);
+      if (result.error_code == ErrorCode::none && result.diverging_epoch == decltype(result.diverging_epoch){}) {
+        bounds_[id] = {result.high_watermark, result.log_start_offset};
+      } else {
+        bounds_.erase(id);
+      }
       if (!result.records.empty()) {
         if (!partition.in_sync()) throttle_.took(id, static_cast<std::int64_t>(result.records.size()), env_.clock.now());
         (partition.in_sync() ? in_sync_took : late_took) = true;
@@ -155,11 +200,30 @@ void ReplicaFetcher::take_in(Round& round, const protocol::FetchResponse& respon
                                             asked->second.position.leader_epoch, partition.leader_epoch()});
       }
       partition.fetched(asked->second.position, result);
-      round.asked.erase(asked);
     }
   }
-  for (auto& [id, asked] : round.asked) asked.partition->fetch_failed(asked.position);
+  for (const TopicIdPartition& id : round.named) take_in_omitted(id);
   late_first_ = in_sync_took && !late_took && !late_first_;
+  session_id_ = response.session_id;
+  session_epoch_ = fetch_cache::next_epoch(session_epoch_);
+  if (session_id_ == fetch_cache::no_session) end_session();
+}
+
+// The leader has no records for the partition, and its bounds are as it has last reported them.
+void ReplicaFetcher::take_in_omitted(const TopicIdPartition& id) {
+  const Asked& asked = asked_.at(id);
+  Partition& partition = *asked.partition;
+  const auto bounds = bounds_.find(id);
+  if (bounds == bounds_.end()) return partition.fetch_failed(asked.position);
+  protocol::FetchResponse::Topic::Partition repeated;
+  repeated.high_watermark = bounds->second.high_watermark;
+  repeated.log_start_offset = bounds->second.log_start;
+  partition.fetched(asked.position, repeated);
+  if (active_.at(id) != asked.partition || partition.fetch_due(leader_) > env_.clock.now()) return;
+  // A deletion of what the leader has deleted may be under way, and may fail. Each response leads to another attempt.
+  const bool has_deleted = partition.log_start_offset() >= repeated.log_start_offset;
+  const bool is_as_asked = partition.fetch_position() == asked.position && partition.log_start_offset() == asked.log_start;
+  if (has_deleted && is_as_asked) at_rest_.insert(active_.extract(id));
 }
 
 }  // namespace faultline

@@ -6,6 +6,11 @@
 // first, does not delay them for long: the next request leaves it out, and does not wait at the leader, so that the log can join
 // again soon.
 //
+// The requests form a fetch session (KIP-227), so that an idle partition costs nothing. A partition is *at rest* when the leader
+// has left it out of the response to a request that named it. Requests do not name it until the leader reports it again, or its
+// log or role changes here. The leader takes each request to repeat the last position of such a partition. So before a request is
+// sent, each partition that has changed is named anew, or removed from the session. After any failure a new session begins.
+//
 // Responses have a limited size. Partitions in sync come first, since producers wait for them; among equals, those that got
 // nothing last time. On a slow network the fetcher asks for smaller responses, until they arrive in time.
 #pragma once
@@ -14,9 +19,11 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <utility>
 #include <vector>
 
+#include "broker/fetch_cache/session_cache.h"
 #include "broker/metadata/records.h"
 #include "broker/replica/catch_up_throttle.h"
 #include "broker/replica/partition.h"
@@ -40,6 +47,8 @@ class ReplicaFetcher {
 
   /// The partition follows this leader now, or may be fetched again. Does not suspend.
   void add(Partition& partition);
+  /// What the partition would ask for may have changed: the next request names it, or removes it from the session.
+  void look_at(const Partition& partition);
   void set_broker_epoch(metadata::BrokerEpoch epoch) {
     if (std::exchange(broker_epoch_, epoch) != epoch) news_.set();
   }
@@ -47,13 +56,20 @@ class ReplicaFetcher {
   void run();
 
  private:
+  /// What the leader's session has of a partition.
   struct Asked {
     std::shared_ptr<Partition> partition;
     replication::FetchPosition position;
+    std::int64_t log_start = 0;
+  };
+  /// Of the leader's log. A response that leaves a partition out repeats them.
+  struct Bounds {
+    std::int64_t high_watermark = 0;
+    std::int64_t log_start = 0;
   };
   struct Round {
     protocol::FetchRequest request;
-    std::map<TopicIdPartition, Asked> asked;
+    std::set<TopicIdPartition> named;
     Time next_due = no_deadline;  // of those that were left out
   };
 
@@ -61,9 +77,13 @@ class ReplicaFetcher {
   void ask_for_less();
   void ask_for_more();
   void add_to(Round& round, const TopicIdPartition& id, const std::shared_ptr<Partition>& partition, Time now);
+  void forget(Round& round, const TopicIdPartition& id);
   Result<> wait_for_logs();
   bool any_busy() const;
   void take_in(Round& round, const protocol::FetchResponse& response);
+  void take_in_omitted(const TopicIdPartition& id);
+  void take_in_failure(const Result<protocol::FetchResponse>& response);
+  void end_session();
 
   // Constant after construction.
   Env& env_;
@@ -73,11 +93,18 @@ class ReplicaFetcher {
   CatchUpThrottle& throttle_;
   // Volatile.
   metadata::BrokerEpoch broker_epoch_ = metadata::no_broker_epoch;
-  std::map<TopicIdPartition, std::shared_ptr<Partition>> partitions_;
+  // Each partition is in one of these two. The next request looks at the active ones alone.
+  std::map<TopicIdPartition, std::shared_ptr<Partition>> active_;
+  std::map<TopicIdPartition, std::shared_ptr<Partition>> at_rest_;
+  std::int32_t session_id_ = fetch_cache::no_session;        // a request in the opening epoch closes that session
+  std::int32_t session_epoch_ = fetch_cache::opening_epoch;  // of the next request
+  metadata::BrokerEpoch session_broker_epoch_ = metadata::no_broker_epoch;
+  std::map<TopicIdPartition, Asked> asked_;
+  std::map<TopicIdPartition, Bounds> bounds_;  // of those in asked_, if the leader's last word on them was no error
   std::array<TopicIdPartition, 2> start_at_;  // whose turn it is to be first, of those that are not in sync and of those that are
   bool late_first_ = false;                   // those that are not in sync: the others have taken all of the last response
   std::int32_t bytes_max_;                    // of the next response
-  const Round* waiting_ = nullptr;            // the round that may be in a long poll at the leader, until it is interrupted
+  bool waiting_ = false;                      // the request may be in a long poll at the leader, and was not interrupted
   Event news_;
 };
 

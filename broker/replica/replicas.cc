@@ -41,6 +41,11 @@ Replicas::Replicas(Env& env, PartitionDirectories& directory, const ReplicasConf
             .propose = [this](Partition& partition,
                               const replication::IsrProposal& proposal) { isr_updates_.submit(partition, proposal); },
             .may_fetch = [this](Partition& partition, BrokerId leader) { fetcher_of(leader).add(partition); },
+            .fetch_changed =
+                [this](Partition& partition, BrokerId leader) {
+                  if (const auto fetcher = fetchers_.find(leader); fetcher != fetchers_.end())
+                    fetcher->second->look_at(partition);
+                },
             .log_failed = [this](Partition& partition) { note_failure(partition); },
             .repair = [this](Partition& partition) { repair(partition); },
             .producers_max = config.producers_max,

@@ -1,9 +1,11 @@
-// Watchers: the fetches that wait for a partition to have more to read (long polls).
+// Watchers: what waits for a partition to have more to read: long polls, and the partitions of fetch sessions that are at rest.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <vector>
 
+#include "broker/replica/replication/partition_state.h"
 #include "runtime/sync.h"
 
 namespace faultline {
@@ -16,6 +18,35 @@ enum class Reader : std::uint8_t {
 
 class Watchers {
  public:
+  /// Calls a function once, at the next change of a partition. Either of the two may be destroyed first.
+  class Alarm {
+   public:
+    /// `ring` must not suspend, and must not set or destroy an alarm.
+    explicit Alarm(std::function<void()> ring) : ring_(std::move(ring)) {}
+    ~Alarm() { clear(); }
+    Alarm(const Alarm&) = delete;
+    Alarm& operator=(const Alarm&) = delete;
+
+    /// `follower` is no_broker for a consumer. Requires: !is_set().
+    void set(Watchers& watchers, replication::BrokerId follower);
+    void clear();
+    /// While it is set, its partition exists.
+    bool is_set() const { return list_ != nullptr; }
+
+   private:
+    friend class Watchers;
+
+    const std::function<void()> ring_;
+    std::vector<Alarm*>* list_ = nullptr;
+    std::size_t index_ = 0;  // in that list
+    replication::BrokerId follower_ = replication::no_broker;
+  };
+
+  Watchers() = default;
+  ~Watchers();
+  Watchers(const Watchers&) = delete;
+  Watchers& operator=(const Watchers&) = delete;
+
   /// `event` is set whenever there may be more to read, or the role of the replica ends, until it is removed.
   /// Returns: false if it is the event that was added last, as for a fetch that names the partition twice.
   bool add(Event& event, Reader reader) {
@@ -28,15 +59,19 @@ class Watchers {
     std::erase(consumers_, &event);
     std::erase(followers_, &event);
   }
-  void wake(Reader reader) {
-    for (Event* event : events_of(reader)) event->set();
-  }
+  /// Sets the events and rings the alarms of consumers, or of followers.
+  void wake(Reader reader);
+  /// Rings the alarms of one follower.
+  void ring_for(replication::BrokerId follower);
 
  private:
   std::vector<Event*>& events_of(Reader reader) { return reader == Reader::follower ? followers_ : consumers_; }
+  static void ring(Alarm& alarm);
 
   std::vector<Event*> consumers_;
   std::vector<Event*> followers_;
+  std::vector<Alarm*> consumer_alarms_;
+  std::vector<Alarm*> follower_alarms_;
 };
 
 }  // namespace faultline

@@ -219,7 +219,7 @@ Result<const metadata::ClusterImage*> Dispatcher::current_metadata() {
 // Clients keep the list of brokers that they get, and some do not ask again after an empty one. So the first list has this broker
 // in it, as in Kafka, and no list is empty.
 Result<FinishRequest> Dispatcher::start(const Slice& frame, Caller& caller) {
-  const HandlerContext context{env_, broker_, forwarding_, caller};
+  const HandlerContext context{env_, broker_, forwarding_, caller, fetch_sessions_};
   TRY(quotas_.admit(caller));
   if (!caught_up_ && !asks_for(ApiKey::api_versions, frame)) TRY(current_metadata());
   if (asks_for(ApiKey::metadata, frame) || asks_for(ApiKey::describe_cluster, frame)) {

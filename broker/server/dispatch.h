@@ -4,12 +4,13 @@
 #include "broker/server/connection.h"
 #include "broker/server/handlers/handler.h"
 #include "broker/server/handlers/quotas/broker_quotas.h"
+#include "broker/server/handlers/sessions/fetch_sessions.h"
 
 namespace faultline {
 
 class Dispatcher : public RequestStarter {
  public:
-  Dispatcher(Env& env, Broker& broker) : env_(env), broker_(broker), quotas_(env, broker.config_in_force(), broker.image()) {}
+  Dispatcher(Env& env, Broker& broker) : env_(env), broker_(broker), quotas_(env, broker.config_in_force(), broker.image()), fetch_sessions_(env, broker.config()) {}
 
   quorum::Authenticator& authenticator() override { return broker_.quorum().authenticator(); }
   bool trusts_all_peers() const override { return broker_.config().trusts_all_peers(); }
@@ -23,6 +24,7 @@ class Dispatcher : public RequestStarter {
   Broker& broker_;
   BrokerQuotas quotas_;
   Semaphore forwarding_{8};
+  FetchSessions fetch_sessions_;
   bool caught_up_ = false;
   bool was_active_ = false;
 };

@@ -13,8 +13,8 @@ constexpr std::size_t page_bytes = 4096;
 constexpr std::size_t stacks_per_slab = 64;
 // Linux 6.13; Debian's headers are older than the kernels that this runs on.
 constexpr int madv_guard_install = 102;
-// How many free stacks keep their pages. The pool reuses the last one first; a stack that comes back when so many are free is
-// trimmed.
+// How many free stacks keep their pages: those that came back last, as the pool reuses these first. An older one is trimmed, and
+// has the size 0 until it is taken.
 constexpr std::size_t warm_stacks = 256;
 
 void install_guard(std::byte* page) {
@@ -38,14 +38,17 @@ FiberStackPool::~FiberStackPool() {
 
 FiberStack FiberStackPool::take() {
   if (free_.empty()) map_slab();
-  const FiberStack stack = free_.back();
+  std::byte* const low = free_.back().low;
   free_.pop_back();
-  return stack;
+  return {low, low + usable_bytes_};
 }
 
 void FiberStackPool::give_back(FiberStack stack) {
-  if (free_.size() >= warm_stacks) trim_stack(stack, stack.high);
   free_.push_back(stack);
+  if (free_.size() <= warm_stacks) return;
+  FiberStack& older = free_[free_.size() - 1 - warm_stacks];
+  trim_stack(older, older.high);
+  older.high = older.low;
 }
 
 void FiberStackPool::map_slab() {

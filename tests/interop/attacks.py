@@ -186,6 +186,16 @@ def fetch_very_many_tiny_batches(a):
     a.flood(wire.fetch(a.topic([TINY] * MANY), [0] * 40, most=55 * MIB))
 
 
+@attack(short=True)
+def open_large_fetch_sessions(a):
+    a.flood(wire.fetch_in_session(a.topic(), dict.fromkeys(range(MANY), 0)), 4)
+
+
+@attack()
+def open_many_fetch_sessions(a):
+    a.flood(wire.fetch_in_session(a.topic(), {0: 0}))
+
+
 # --- decompression ---
 
 @attack()

@@ -11,7 +11,6 @@ FollowerProgress FollowerProgress::at_election(bool in_sync, Time now) {
 }
 
 void FollowerProgress::fetched(const FollowerFetch& fetch, std::int64_t leader_end, Time now) {
-  const auto was_caught_up = [&](Time at) { caught_up_at_ = std::max(caught_up_at_.value_or(at), at); };
   if (fetch.fetch_offset >= leader_end) {
     was_caught_up(now);
   } else if (fetched_at_.has_value() && fetch.fetch_offset >= leader_end_then_) {
@@ -23,6 +22,12 @@ void FollowerProgress::fetched(const FollowerFetch& fetch, std::int64_t leader_e
   fetched_at_ = now;
   leader_end_then_ = std::max(leader_end_then_, leader_end);
 }
+
+bool FollowerProgress::is_repeated_by(const FollowerFetch& fetch) const {
+  return log_end_ == fetch.fetch_offset && log_start_ == fetch.log_start && broker_epoch_ == fetch.broker_epoch;
+}
+
+void FollowerProgress::was_caught_up(Time at) { caught_up_at_ = std::max(caught_up_at_.value_or(at), at); }
 
 bool FollowerProgress::caught_up(std::int64_t leader_end, Time now, Duration lag_time_max) const {
   if (log_end_.has_value() && *log_end_ >= leader_end) return true;

@@ -31,6 +31,10 @@ class FollowerProgress {
 
   /// Takes in a fetch that was answered while the leader's log ended at `leader_end`.
   void fetched(const FollowerFetch& fetch, std::int64_t leader_end, Time now);
+  /// Whether `fetch` says what the last fetch has said.
+  bool is_repeated_by(const FollowerFetch& fetch) const;
+  /// The follower has repeated its last fetch, the last time `at`, while the leader's log ended at its fetch offset.
+  void was_caught_up(Time at);
 
   /// Its log end, which is durable. Nothing before its first fetch from this leader.
   std::optional<std::int64_t> log_end() const { return log_end_; }

@@ -45,6 +45,16 @@ LeaderEffects Leader::fetched(const FollowerFetch& fetch, ReadOutcome read, cons
   return settle(now);
 }
 
+bool Leader::is_at_rest(const FollowerFetch& fetch) const {
+  if (!knows(fetch) || !contains(isr_.committed().isr, fetch.replica)) return false;
+  return followers_.at(fetch.replica).is_repeated_by(fetch) && fetch.fetch_offset == log_.end && high_watermark_ == log_.end;
+}
+
+void Leader::rested_until(const FollowerFetch& fetch, Time at) {
+  const auto follower = followers_.find(fetch.replica);
+  if (follower != followers_.end() && follower->second.is_repeated_by(fetch)) follower->second.was_caught_up(at);
+}
+
 LeaderEffects Leader::log_moved(const LeaderLog& log, Time now) {
   log_ = log;
   LeaderEffects effects;

@@ -60,6 +60,12 @@ class Leader {
   bool knows(const FollowerFetch& fetch) const;
   /// A follower's fetch was served. Not called for a diverging one. Requires: knows(fetch).
   LeaderEffects fetched(const FollowerFetch& fetch, ReadOutcome read, const LeaderLog& log, Time now);
+  /// Whether to serve this fetch again would change nothing but the time at which the follower was caught up: the follower is in
+  /// sync, and it has the whole log, which is committed. A fetch session does not read such a partition (KIP-227).
+  bool is_at_rest(const FollowerFetch& fetch) const;
+  /// The follower has repeated a fetch that was at rest, the last time `at`. Call it before the log's end is reported to have
+  /// moved, or a follower of an idle partition would seem to lag at the first write.
+  void rested_until(const FollowerFetch& fetch, Time at);
   /// Something was appended or has become durable.
   LeaderEffects log_moved(const LeaderLog& log, Time now);
   /// Call it several times in a lag time: followers that have fallen behind leave the ISR.

@@ -1,1 +1,1 @@
-faultline_component(handlers broker/server/handlers SUBFOLDERS . transactions quotas DEPS node client quota)
+faultline_component(handlers broker/server/handlers SUBFOLDERS . sessions transactions quotas DEPS node client quota fetch_cache)

@@ -23,7 +23,8 @@ inline access::Access access_of(const HandlerContext& context) {
           maybe_yield};
 }
 
-/// Whether the caller has Read on the topic. A refusal is logged.
+/// Whether the caller has Read on the topic. A refusal is logged. The partitions of a fetch session are not in its requests, so
+/// the handler asks for each partition that it reads or reports.
 bool may_read(const HandlerContext& context, std::string_view topic);
 
 /// Removes the topics that the caller may not write to. That is all of them if a batch is transactional and the caller has no

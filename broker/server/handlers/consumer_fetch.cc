@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "broker/protocol/client_batches.h"
+#include "broker/server/handlers/authorization.h"
 #include "broker/server/handlers/fetch_targets.h"
 #include "broker/server/handlers/long_work.h"
 
@@ -79,6 +80,15 @@ void refuse_unreadable(std::vector<FetchTarget>& targets, ReadFrom from) {
     const Outcome<> current = target.partition->check_leader_epoch(target.wanted->current_leader_epoch, from);
     if (!current) refuse_fetch(*target.response, current.error().code);
     return !current;
+  });
+}
+
+/// The same for partitions whose topic the client may not read.
+void refuse_forbidden(HandlerContext context, std::vector<FetchTarget>& targets) {
+  std::erase_if(targets, [&](const FetchTarget& target) {
+    const bool is_forbidden = !may_read(context, target.partition->topic_partition().topic);
+    if (is_forbidden) refuse_fetch(*target.response, ErrorCode::topic_authorization_failed);
+    return is_forbidden;
   });
 }
 
@@ -156,10 +166,10 @@ void hide_own_data(const std::vector<FetchTarget>& targets) {
 
 }  // namespace
 
-Result<FetchResult> handle_consumer_fetch(HandlerContext context, const FetchRequest& request, protocol::Version version) {
+Result<std::optional<FetchResult>> handle_consumer_fetch(HandlerContext context, const FetchRequest& request,
+                                                         protocol::Version version, FetchWait& wait) {
   FetchResult response;
   std::vector<FetchTarget> targets = find_targets(context, request, version, response.response);
-  const Time deadline = poll_deadline(context, request);
   const Reader reader = consumer_with(request.isolation_level);
   const bool repairs = fetcher_of(request, version).repairs();
   const ReadFrom from = repairs && reader == Reader::consumer ? ReadFrom::any_log
@@ -173,10 +183,11 @@ Result<FetchResult> handle_consumer_fetch(HandlerContext context, const FetchReq
   // A response cannot hold more than `most`: to wait for more would always end at the deadline.
   const std::size_t min_bytes = std::min(static_cast<std::size_t>(std::max(request.min_bytes, 0)), most);
   // A request without partitions only closes a fetch session: it is answered at once.
-  const bool may_wait = !targets.empty() && !diverged && !sent_elsewhere;
+  const bool may_wait = (!targets.empty() || wait.has_partitions_at_rest) && !diverged && !sent_elsewhere;
   if (may_wait && !has_errors(response.response)) {
-    TRY(long_poll(context, targets, Reader::consumer, deadline,
+    TRY(long_poll(context, targets, Reader::consumer, wait, wait.deadline,
                   [&] { return readable_bytes(targets, min_bytes, reader) >= min_bytes; }));
+    if (wait.outdated) return std::optional<FetchResult>();
   }
   // A consumer's fetch holds its memory while the batches that it asks for are repaired. The fetches of that repair are a
   // node's, and so do not wait for that memory.
@@ -185,13 +196,14 @@ Result<FetchResult> handle_consumer_fetch(HandlerContext context, const FetchReq
   most = std::min(most, charged);
   response.memory = MemoryCharge(context.caller.memory.records);
   TRY(response.memory.grow(charged));
+  if (!repairs) refuse_forbidden(context, targets);
   refuse_unreadable(targets, from);  // the epoch that the client believes in may have ended while it waited
   respond_to_diverged(targets);
   read_targets(targets, most, from, repairs ? OnDamage::refuse : OnDamage::repair, reader, {context.env.clock, context.caller});
   hint_leaders(context, response.response);
   response.memory.correct_to(record_bytes(response.response));
   if (!repairs) hide_own_data(targets);
-  return response;
+  return std::optional(std::move(response));
 }
 
 }  // namespace faultline

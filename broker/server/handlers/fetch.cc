@@ -1,7 +1,8 @@
 // Fetch: answered in one way to consumers (consumer_fetch.cc), in another to followers (replica_fetch.cc).
 //
-// Fetch sessions (KIP-227) are refused, which the protocol allows: every response names every partition, and session 0.
+// A request in a fetch session (KIP-227) is first turned into one that names the partitions that need a look (sessions/).
 #include "broker/server/handlers/fetch_targets.h"
+#include "broker/server/handlers/sessions/fetch_sessions.h"
 
 namespace faultline {
 namespace {
@@ -18,19 +19,11 @@ FetchResult reject_unauthenticated(HandlerContext context, const protocol::Fetch
 }  // namespace
 
 Result<FetchResult> handle_fetch(HandlerContext context, const protocol::FetchRequest& request, protocol::Version version) {
-  // With epoch 0 or -1 a request names all of its partitions, whatever the session id.
-  const bool goes_on_in_session = request.session_id != 0 && request.session_epoch > 0;
-  if (goes_on_in_session) {
-    FetchResult response;
-    response.response.error_code = ErrorCode::fetch_session_id_not_found;
-    return response;
-  }
   // The position of a follower moves the high watermark, and so acknowledges records.
   const Fetcher fetcher = fetcher_of(request, version);
   if ((fetcher.is_replica() || fetcher.repairs()) && !context.caller.is_node)
     return reject_unauthenticated(context, request, version);
-  if (fetcher.is_replica()) return handle_replica_fetch(context, request, version);
-  return handle_consumer_fetch(context, request, version);
+  return context.fetch_sessions.serve(context, request, version);
 }
 
 }  // namespace faultline

@@ -10,20 +10,17 @@ using protocol::FetchRequest;
 using protocol::FetchResponse;
 using FetchedPartition = FetchResponse::Topic::Partition;
 
-constexpr protocol::Version topic_ids_since = 13;
 constexpr protocol::Version replica_state_since = 15;
 
 // Well below the 30 s that clients wait for a response. By default they ask for half a second, and fetch again after an empty
 // response.
 constexpr Duration poll_time_max = 10s;
 
-/// Why the caller may not read the topic, if so.
-ErrorCode read_error(const HandlerContext& context, const FetchRequest::Topic& topic, protocol::Version version) {
-  if (!is_checked(context)) return ErrorCode::none;
-  const metadata::TopicImage* known = version >= topic_ids_since ? context.broker.image().topic(topic.topic_id) : nullptr;
-  if (version >= topic_ids_since && known == nullptr) return ErrorCode::unknown_topic_id;
-  return may_read(context, known != nullptr ? known->name : topic.topic) ? ErrorCode::none
-                                                                         : ErrorCode::topic_authorization_failed;
+// A topic that is named by an unknown id has no name to be judged by, and its error tells nothing.
+bool is_forbidden(HandlerContext context, const FetchRequest::Topic& topic, protocol::Version version) {
+  if (version < fetch_has_topic_ids_since) return !may_read(context, topic.topic);
+  const metadata::TopicImage* found = context.broker.image().topic(topic.topic_id);
+  return found != nullptr && !may_read(context, found->name);
 }
 
 }  // namespace
@@ -41,6 +38,7 @@ Time poll_deadline(HandlerContext context, const FetchRequest& request) {
 std::vector<FetchTarget> find_targets(HandlerContext context, const FetchRequest& request, protocol::Version version,
                                       FetchResponse& response) {
   const Replicas& replicas = context.broker.replicas();
+  const bool is_consumer = fetcher_of(request, version).is_consumer();
   std::vector<FetchTarget> targets;
   response.responses.resize(request.topics.size());  // the targets keep pointers into it
   for (std::size_t t = 0; t < request.topics.size(); ++t) {
@@ -50,15 +48,18 @@ std::vector<FetchTarget> find_targets(HandlerContext context, const FetchRequest
     responses.topic = topic.topic;
     responses.topic_id = topic.topic_id;
     responses.partitions.resize(topic.partitions.size());
-    const ErrorCode denied = read_error(context, topic, version);
+    const bool forbidden = is_consumer && is_forbidden(context, topic, version);
     for (std::size_t i = 0; i < topic.partitions.size(); ++i) {
       const FetchRequest::Topic::Partition& wanted = topic.partitions[i];
       FetchedPartition& result = responses.partitions[i];
       result.partition_index = wanted.partition;
-      Outcome<std::shared_ptr<Partition>> found = version >= topic_ids_since
+      if (forbidden) {
+        refuse_fetch(result, ErrorCode::topic_authorization_failed);
+        continue;
+      }
+      Outcome<std::shared_ptr<Partition>> found = version >= fetch_has_topic_ids_since
                                                       ? replicas.partition(topic.topic_id, wanted.partition)
                                                       : replicas.partition(topic.topic, wanted.partition);
-      if (denied != ErrorCode::none) found = ApiError(denied);
       if (found) {
         const std::int32_t epoch = (*found)->leader_epoch();
         targets.push_back({*std::move(found), &wanted, &result, epoch});

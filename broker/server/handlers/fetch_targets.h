@@ -4,12 +4,16 @@
 
 #include <algorithm>
 #include <memory>
+#include <optional>
+#include <string_view>
 #include <vector>
 
 #include "broker/protocol/fetch.h"
 #include "broker/server/handlers/handler.h"
 
 namespace faultline {
+
+inline constexpr protocol::Version fetch_has_topic_ids_since = 13;
 
 /// A partition that is read for a fetch.
 struct FetchTarget {
@@ -29,6 +33,7 @@ struct Fetcher {
   /// Whether a broker fetches a good copy of damaged batches. It reads as a consumer does, but names its broker epoch, as no
   /// consumer can.
   bool repairs() const { return !is_replica() && broker_epoch != replication::unknown_broker_epoch; }
+  bool is_consumer() const { return !is_replica() && !repairs(); }
 };
 Fetcher fetcher_of(const protocol::FetchRequest& request, protocol::Version version);
 
@@ -52,12 +57,21 @@ std::size_t record_bytes(const protocol::FetchResponse& response);
 /// it on the same connection hold memory meanwhile, which other connections may need.
 Time poll_deadline(HandlerContext context, const protocol::FetchRequest& request);
 
-/// Waits until `enough()` holds, the deadline passes, a partition's leader epoch ends, or the connection does. Suspends. `enough`
-/// is asked whenever there may be more for `reader` to read. Errors:
-/// cancelled.
+/// How long one request of a client waits. In a session that may take several calls of a handler.
+struct FetchWait {
+  Time deadline;
+  bool has_partitions_at_rest = false;  // the handler does not see them
+  bool outdated = false;                // one of these has changed, or the session has ended
+  Event changed{};
+};
+
+/// Waits until `enough()` holds, the deadline passes, a partition's leader epoch ends, the connection does, or `wait` is
+/// outdated. Suspends. `enough` is asked whenever there may be more for `reader` to read. Errors: cancelled.
 template <class Enough>
-Result<> long_poll(HandlerContext context, const std::vector<FetchTarget>& targets, Reader reader, Time deadline, Enough enough) {
-  Event changed;
+Result<> long_poll(HandlerContext context, const std::vector<FetchTarget>& targets, Reader reader, FetchWait& wait, Time deadline,
+                   Enough enough) {
+  Event& changed = wait.changed;
+  changed.reset();
   struct Watch {
     const std::vector<FetchTarget>& targets;
     Event& event;
@@ -78,7 +92,7 @@ Result<> long_poll(HandlerContext context, const std::vector<FetchTarget>& targe
   // A fetch waits longer than clients usually ask for only while no other request needs its memory.
   constexpr Duration usual_wait = 500ms;
   const Time may_wait_until = after(context.env.clock.now(), usual_wait);
-  while (!enough() && !context.caller.polls.ended() && !context.caller.polls.interrupted() &&
+  while (!wait.outdated && !enough() && !context.caller.polls.ended() && !context.caller.polls.interrupted() &&
          std::ranges::none_of(targets, epoch_ended)) {
     const Result<> woken = changed.wait(std::min(deadline, after(context.env.clock.now(), usual_wait)));
     if (!woken && woken.error() != Errc::timed_out) return woken.error();
@@ -90,10 +104,12 @@ Result<> long_poll(HandlerContext context, const std::vector<FetchTarget>& targe
   return {};
 }
 
-Result<FetchResult> handle_consumer_fetch(HandlerContext context, const protocol::FetchRequest& request,
-                                          protocol::Version version);
-Result<FetchResult> handle_replica_fetch(HandlerContext context, const protocol::FetchRequest& request,
-                                         protocol::Version version);
+/// The two handlers take a request as one that names all of its partitions. Returns: nothing if `wait` became outdated while they
+/// waited. Errors: cancelled.
+Result<std::optional<FetchResult>> handle_consumer_fetch(HandlerContext context, const protocol::FetchRequest& request,
+                                                         protocol::Version version, FetchWait& wait);
+Result<std::optional<FetchResult>> handle_replica_fetch(HandlerContext context, const protocol::FetchRequest& request,
+                                                        protocol::Version version, FetchWait& wait);
 
 /// How many of the response's `budget` bytes are left after `target` was read. None if the partition has batches that did not
 /// fit: the response stops there, and the client's next request begins there. Otherwise a partition with large batches could wait

@@ -18,6 +18,14 @@ Result<> wait_for_metadata(HandlerContext context, const std::function<bool()>& 
   return {};
 }
 
+// The controller has made the change, so it is no failure if this broker is late, as with thousands of new logs on a slow disk. A
+// client that got no response in time would ask again, and be told that its own topic exists already.
+void wait_for_own_part(HandlerContext context, std::int64_t applied, Time deadline) {
+  constexpr Duration longest = 15s;  // half of request.timeout.ms, after which clients close the connection
+  const Time now = context.env.clock.now();
+  static_cast<void>(context.broker.wait_metadata(applied, after(now, std::min((deadline - now) / 2, longest))));
+}
+
 void wait_for_likely_failover(HandlerContext context) {
   constexpr Duration step = 5ms;
   constexpr int steps_max = 60;

@@ -29,6 +29,9 @@ Time deadline_of(HandlerContext context, const Request& request) {
 /// Suspends until `holds()`, which is asked whenever this broker has carried out newer metadata. Errors: timed_out, cancelled.
 Result<> wait_for_metadata(HandlerContext context, const std::function<bool()>& holds, Time deadline);
 
+/// Suspends until this broker has carried out the metadata up to `applied`, but returns well before `deadline`.
+void wait_for_own_part(HandlerContext context, std::int64_t applied, Time deadline);
+
 /// Clients ask as soon as their connection to a killed leader breaks, some milliseconds before there is a new one. If the
 /// response named the old leader, they would back off for up to a second before they ask again.
 void wait_for_likely_failover(HandlerContext context);
@@ -70,8 +73,7 @@ client::ResponseTo<Request> forward(HandlerContext context, const Request& reque
     if (!response) return;
     if constexpr (requires { response->metadata_applied; }) {
       const std::int64_t applied = std::exchange(response->metadata_applied, -1);
-      // The controller has made the change, so it is no failure if this broker learns of it late.
-      if (applied >= 0) static_cast<void>(context.broker.wait_metadata(applied, deadline));
+      if (applied >= 0) wait_for_own_part(context, applied, deadline);
     }
   });
   if (response) return *std::move(response);

@@ -12,12 +12,15 @@
 
 namespace faultline {
 
+class FetchSessions;
+
 /// What a handler may use. All of it outlives the request.
 struct HandlerContext {
   Env& env;
   Broker& broker;
   Semaphore& forwarding;  // places for clients' requests at the controller: this broker's heartbeats wait behind them
   Caller& caller;
+  FetchSessions& fetch_sessions;
 };
 
 /// For the isolation level of a Fetch or a ListOffsets.

@@ -100,11 +100,12 @@ void note_bounds_sent(BrokerId follower, const std::vector<FetchTarget>& targets
 
 }  // namespace
 
-Result<FetchResult> handle_replica_fetch(HandlerContext context, const FetchRequest& request, protocol::Version version) {
+Result<std::optional<FetchResult>> handle_replica_fetch(HandlerContext context, const FetchRequest& request,
+                                                        protocol::Version version, FetchWait& wait) {
   FetchResult response;
   const Fetcher fetcher = fetcher_of(request, version);
   const std::vector<FetchTarget> targets = find_targets(context, request, version, response.response);
-  Time deadline = poll_deadline(context, request);
+  Time deadline = wait.deadline;
   for (const FetchTarget& target : targets) deadline = std::min(deadline, throttled_until(context, target).value_or(no_deadline));
   const auto most = static_cast<std::size_t>(std::clamp(request.max_bytes, 0, context.broker.config().fetch_max_bytes));
   const std::size_t min_bytes = std::min(static_cast<std::size_t>(std::max(request.min_bytes, 0)), most);
@@ -118,16 +119,17 @@ Result<FetchResult> handle_replica_fetch(HandlerContext context, const FetchRequ
   };
   TRY(read());
   if (all_were_read(response.response) && record_bytes(response.response) < min_bytes) {
-    TRY(long_poll(context, targets, Reader::follower, deadline,
+    TRY(long_poll(context, targets, Reader::follower, wait, deadline,
                   [&] { return has_records() || have_new_bounds_for(fetcher.replica, targets); }));
     const Time give_up = std::min(deadline, after(context.env.clock.now(), records_timeout));
-    TRY(long_poll(context, targets, Reader::follower, give_up, has_records));
+    TRY(long_poll(context, targets, Reader::follower, wait, give_up, has_records));
+    if (wait.outdated) return std::optional<FetchResult>();
     TRY(read());
   }
   // If the connection has ended during the wait, the response is not sent.
   if (!context.caller.polls.ended()) note_bounds_sent(fetcher.replica, targets);
   hint_leaders(context, response.response);
-  return response;
+  return std::optional(std::move(response));
 }
 
 }  // namespace faultline

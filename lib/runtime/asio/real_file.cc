@@ -23,6 +23,7 @@ constexpr std::size_t largest_immediate_read = 256 * 1024;
 // The reactor copies no more than this into the page cache. That takes it a few microseconds, which is less than it takes to hand
 // the task to a thread and get it back.
 constexpr std::size_t largest_immediate_write = 16 * 1024;
+constexpr std::size_t least_allocated_write = 256 * 1024;
 constexpr std::size_t vectors_at_once = 256;  // IOV_MAX is 1024
 
 // A read that gets much less than it asked for, mostly at the end of a file, should not keep all of its buffer in memory.
@@ -83,9 +84,18 @@ Result<> write_pieces(const Descriptor& descriptor, std::uint64_t offset, std::s
   }
 }
 
-bool is_in_memory(const Descriptor& descriptor) {
+bool is_on(const Descriptor& descriptor, long file_system) {
   struct statfs system{};
-  return fstatfs(descriptor.number(), &system) == 0 && system.f_type == TMPFS_MAGIC;
+  return fstatfs(descriptor.number(), &system) == 0 && system.f_type == file_system;
+}
+
+bool is_in_memory(const Descriptor& descriptor) { return is_on(descriptor, TMPFS_MAGIC); }
+
+// ext4 reserves each block of a buffered write by itself, unless the block is allocated. One allocation for all of them saves a
+// broker about a tenth of its time for large batches. If it fails, so does the write, which reports why.
+void allocate_for_write(const Descriptor& descriptor, std::uint64_t offset, std::size_t bytes) {
+  if (bytes < least_allocated_write || !is_on(descriptor, EXT4_SUPER_MAGIC)) return;
+  static_cast<void>(fallocate(descriptor.number(), FALLOC_FL_KEEP_SIZE, static_cast<off_t>(offset), static_cast<off_t>(bytes)));
 }
 
 }  // namespace
@@ -120,7 +130,8 @@ Result<> RealFile::write_at(std::uint64_t offset, std::span<const Slice> pieces,
   for (const Slice& piece : pieces) bytes += piece.size();
   if (bytes <= largest_immediate_write && !descriptor_->has_changes()) return write_pieces(*descriptor_, offset, pieces);
   std::vector<Slice> kept(pieces.begin(), pieces.end());
-  return perform(lanes_.changes, deadline, [change = Descriptor::Change(descriptor_), offset, kept = std::move(kept)] {
+  return perform(lanes_.changes, deadline, [change = Descriptor::Change(descriptor_), offset, bytes, kept = std::move(kept)] {
+    allocate_for_write(change.file(), offset, bytes);
     return write_pieces(change.file(), offset, kept);
   });
 }

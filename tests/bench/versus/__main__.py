@@ -11,8 +11,10 @@ import tempfile
 from dataclasses import dataclass
 
 import coordinators
+import costs
 import failover
 import load
+import partitions
 from clusters import Failed, Faultline, Kafka
 from confluent_kafka import libversion
 from figures import table
@@ -78,11 +80,13 @@ def own_benchmark(options):
 
 def parse_options():
     parser = argparse.ArgumentParser(prog="./dev bench", description=__doc__)
-    parser.add_argument("name", choices=["versus", "cluster", "coordinators"],
+    parser.add_argument("name", choices=["versus", "cluster", "coordinators", "costs", "partitions"],
                         help="cluster: the figures of `faultline_bench cluster` first")
     parser.add_argument("--program", default="build/release/cli/faultline", help="the build of Faultline to measure")
     parser.add_argument("--bench", default="build/release/tests/bench/faultline_bench", help="the program of the benchmarks")
     parser.add_argument("--alone", action="store_true", help="leave Apache Kafka out")
+    parser.add_argument("--plain", action="store_true", help="costs: leave TLS, SASL and ACLs out")
+    parser.add_argument("--dir", default=tempfile.gettempdir(), help="partitions: where the brokers keep their logs")
     parser.add_argument("--kills", type=int, default=20, help="how often a leader is killed (20; one of Kafka at most twice)")
     parser.add_argument("--json", action="store_true", help="print the figures as JSON")
     options = parser.parse_args()
@@ -97,7 +101,8 @@ def main():
     own = own_benchmark(options) if options.name == "cluster" else None
     if own and not options.json:
         print(own, flush=True)
-    figures, notes = coordinators.compare(options) if options.name == "coordinators" else compare(options)
+    benchmarks = {"coordinators": coordinators.compare, "costs": costs.compare, "partitions": partitions.measure}
+    figures, notes = benchmarks.get(options.name, compare)(options)
     if options.json:
         result = json.loads(own) if own else {"name": options.name, "figures": [], "notes": []}
         result["figures"] += [figure.to_json() for figure in figures]

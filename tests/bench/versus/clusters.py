@@ -4,6 +4,7 @@ The two differ in how a process is started. Everything else goes through Kafka's
 """
 
 import contextlib
+import ctypes
 import json
 import os
 import socket
@@ -40,6 +41,18 @@ def wait_for(what, attempt, interval=0.05):
             last = f"; {failure}"
         time.sleep(interval)
     raise Failed(f"waited {TIMEOUT_SECONDS} s for {what}{last}")
+
+
+def processor_seconds(pid):
+    """Of all threads of a process, in user and kernel mode."""
+    clock = ctypes.c_int()
+    if ctypes.CDLL(None).clock_getcpuclockid(pid, ctypes.byref(clock)) != 0:
+        raise Failed(f"process {pid} has ended")
+    return time.clock_gettime(clock.value)
+
+
+def resident_bytes(pid):
+    return int(Path(f"/proc/{pid}/statm").read_text().split()[1]) * os.sysconf("SC_PAGE_SIZE")
 
 
 class Cluster:
@@ -84,14 +97,12 @@ class Cluster:
         return wait_for(f"all replicas of {topic} to be in sync", leaders)
 
     def processor_seconds(self):
-        """Of all brokers together, in user and kernel mode: proc(5)."""
-        stats = [Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split() for pid in self.pids.values()]
-        return sum(int(fields[11]) + int(fields[12]) for fields in stats) / os.sysconf("SC_CLK_TCK")
+        """Of all brokers together."""
+        return sum(map(processor_seconds, self.pids.values()))
 
     def resident_bytes(self):
         """Of all brokers together."""
-        pages = sum(int(Path(f"/proc/{pid}/statm").read_text().split()[1]) for pid in self.pids.values())
-        return pages * os.sysconf("SC_PAGE_SIZE")
+        return sum(map(resident_bytes, self.pids.values()))
 
 
 class Faultline(Cluster):

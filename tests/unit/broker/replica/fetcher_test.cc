@@ -57,7 +57,41 @@ FetchResponse one_record_where(const FetchRequest& request, const std::function<
   return response;
 }
 
+/// A leader with sessions and without records. It reports a partition only in the first response of a session.
+FetchResponse nothing_new(Env& env, const FetchRequest& request) {
+  static_cast<void>(sleep_until(after(env.clock.now(), 100ms)));
+  FetchResponse response;
+  if (request.session_epoch == 0) response = one_record_where(request, [](std::int32_t) { return false; });
+  response.session_id = 7;
+  return response;
+}
+
 }  // namespace
+
+TEST_CASE("fetcher: a partition at rest is not named, leaves the session with its role, and a failure begins a new session") {
+  on_a_node([](sim::World&, sim::NodeId, Env& env) {
+    LonePartition stays(env, {}, 0);
+    LonePartition leaves(env, {}, 1);
+    std::vector<FetchRequest> requests;
+    FetcherRun fetching(env, [&](const FetchRequest& request) -> Result<FetchResponse> {
+      requests.push_back(request);
+      if (requests.size() == 3) leaves.partition->end_role();
+      if (requests.size() == 5) return Error(Errc::timed_out);
+      return nothing_new(env, request);
+    });
+    leaves.host.fetch_changed = [&](Partition& partition, BrokerId) { fetching.fetcher.look_at(partition); };
+    fetching.run({&stays, &leaves}, 2s);
+    REQUIRE(requests.size() > 6);
+    CHECK(requests[1].topics.at(0).partitions.size() == 2);
+    CHECK(requests[2].session_epoch == 2);
+    CHECK(requests[2].topics.empty());
+    CHECK(requests[3].forgotten_topics_data.at(0).partitions == std::vector<std::int32_t>{1});
+    CHECK(requests[4].forgotten_topics_data.empty());
+    CHECK(requests[5].session_id == 7);
+    CHECK(requests[5].session_epoch == 0);
+    CHECK(requests[5].topics.at(0).partitions.size() == 1);
+  });
+}
 
 TEST_CASE("fetcher: on a slow network it asks for less until a response arrives in time, and then for more again") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {

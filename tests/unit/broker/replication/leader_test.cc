@@ -162,6 +162,37 @@ TEST_CASE("watermark: a proposed addition counts at once, a proposed removal sti
   CHECK(f.leader.high_watermark() == 9);
 }
 
+TEST_CASE("rest: only a follower in sync that has repeated its position at the committed end is at rest") {
+  Fixture f(2, {1, 2});
+  CHECK_FALSE(f.leader.is_at_rest({2, 12, 5, 0}));  // it has not fetched yet
+  f.fetch(2, 5);
+  CHECK(f.leader.is_at_rest({2, 12, 5, 0}));
+  CHECK_FALSE(f.leader.is_at_rest({2, 12, 5, 1}));
+  CHECK_FALSE(f.leader.is_at_rest({2, 13, 5, 0}));
+  f.fetch(3, 5);
+  CHECK_FALSE(f.leader.is_at_rest({3, 13, 5, 0}));  // its fetches make the leader propose it again
+  f.log = {0, 9, 9};
+  f.fetch(2, 9);
+  CHECK_FALSE(f.leader.is_at_rest({2, 12, 9, 0}));  // its fetches make the leader notice that 3 lags
+  f.fetch(3, 9);
+  CHECK(f.leader.is_at_rest({2, 12, 9, 0}));
+  f.fetch(2, 5);  // a delayed one
+  CHECK_FALSE(f.leader.is_at_rest({2, 12, 9, 0}));
+}
+
+TEST_CASE("rest: a follower lags from the last request of its session on, as if each request had named the partition") {
+  Fixture f;
+  f.fetch(2, 5);
+  f.fetch(3, 5);
+  f.now += 1h;
+  f.leader.rested_until({2, 12, 5, 0}, f.now);
+  f.leader.rested_until({3, 13, 5, 0}, f.now - 20s);
+  f.leader.rested_until({3, 13, 4, 0}, f.now);  // not its position
+  f.leader.log_moved({0, 9, 9}, f.now);
+  CHECK_FALSE(f.leader.tick(f.now).propose.has_value());
+  CHECK(members(f.leader.tick(f.now + 11s).propose) == BrokerIds{1, 2});
+}
+
 TEST_CASE("ISR: a follower is caught up if it asks for the end as it is, or as it was at its previous fetch") {
   Fixture f;
   f.log = {0, 10, 10};

@@ -203,21 +203,13 @@ TEST_CASE("fetch: deleting the topic ends a long poll on it") {
   });
 }
 
-TEST_CASE("fetch: fetch sessions are declined, which every client accepts") {
+TEST_CASE("fetch: a request without partitions is answered at once") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
-    REQUIRE(create_topic(client, "t") == ErrorCode::none);
     protocol::FetchRequest request = fetch_request("t", 0, 0);
-    request.session_epoch = 0;
-    REQUIRE(client.call(request, fetch_by_name).session_id == 0);
-    request.session_id = 7;
-    request.session_epoch = 1;
-    REQUIRE(client.call(request, fetch_by_name).error_code == ErrorCode::fetch_session_id_not_found);
-    request.session_id = request.session_epoch = -1;  // everything, in no session
-    REQUIRE(only(client.call(request, fetch_by_name)).error_code == ErrorCode::none);
     const Time begin = env.clock.now();
-    request.topics.clear();  // a farewell
+    request.topics.clear();
     request.max_wait_ms = 5'000;
     REQUIRE(client.call(request, fetch_by_name).error_code == ErrorCode::none);
     REQUIRE(env.clock.now() - begin < 1s);

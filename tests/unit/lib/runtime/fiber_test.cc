@@ -284,6 +284,20 @@ TEST_CASE_METHOD(Fixture, "schedule: a drawn order is a function of the seed and
   CHECK(first != "abcdefgh");
 }
 
+TEST_CASE("stacks: after a burst the pool trims the stacks that it will reuse last, not the one that has just come back") {
+  FiberStackPool pool;
+  std::vector<FiberStack> burst(1000);
+  for (FiberStack& stack : burst) {
+    stack = pool.take();
+    *stack.low = std::byte{1};
+  }
+  for (const FiberStack& stack : burst) pool.give_back(stack);
+  for (FiberStack& stack : burst) stack = pool.take();
+  CHECK(*burst.front().low == std::byte{1});
+  CHECK(*burst.back().low == std::byte{0});
+  CHECK(burst.back().size() == FiberStackPool::default_bytes);
+}
+
 TEST_CASE("stacks: ten thousand fibers fit, and a trimmed one keeps what it has on its stack") {
   FiberStackPool stacks;
   HandWorld world(stacks);

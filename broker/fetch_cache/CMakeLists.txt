@@ -1,0 +1,1 @@
+faultline_component(fetch_cache broker/fetch_cache DEPS base)

@@ -1,0 +1,1 @@
+faultline_test(fetch_cache DEPS fetch_cache)
