@@ -62,7 +62,10 @@ constexpr std::array broker_keys{
         "max.login.cpu.percent", &BrokerConfig::max_login_cpu_percent,
         "The share of the broker's thread that TLS handshakes and logins may take; further ones wait. (Kafka has no limit.)", 1,
         100},
-    BrokerKey{"log.dirs", &BrokerConfig::log_dirs, "The data directory."},
+    BrokerKey{"log.dirs", &BrokerConfig::log_dirs,
+              "The data directories, with commas between them. New replicas go to the one that has the fewest."},
+    BrokerKey{"metadata.log.dir", &BrokerConfig::metadata_log_dir,
+              "The directory of the metadata, without which the node cannot run; by default the first of log.dirs."},
     BrokerKey{"broker.rack", &BrokerConfig::rack, "The rack or zone of this broker."},
     BrokerKey{"num.partitions", &BrokerConfig::num_partitions, "Partitions of a topic that is created without saying how many.",
               1},
@@ -150,7 +153,8 @@ constexpr std::array broker_keys{
     BrokerKey{"controlled.shutdown.max.wait.ms", &BrokerConfig::controlled_shutdown_max_wait_ms,
               "How long a broker that stops waits until others lead what it led. (Kafka has no such limit.)", 0, ms_max},
     BrokerKey{"default.replication.factor", &BrokerConfig::default_replication_factor,
-              "Replicas of a topic that is created without saying how many.", 1, INT16_MAX},
+              "Replicas of a topic that is created without saying how many; -1: one for each broker, three at most. (Kafka: 1.)",
+              -1, INT16_MAX},
     BrokerKey{"auto.leader.rebalance.enable", &BrokerConfig::auto_leader_rebalance_enable,
               "Whether preferred leaders get their partitions back by themselves."},
     BrokerKey{"leader.imbalance.check.interval.seconds", &BrokerConfig::leader_imbalance_check_interval_seconds,
@@ -340,6 +344,8 @@ Result<> BrokerConfig::validate() const {
     return Error(Errc::invalid_argument,
                  "process.roles: a cluster of one needs both roles; controller.quorum.bootstrap.servers names a larger one");
   }
+  if (default_replication_factor == 0)
+    return Error(Errc::invalid_argument, "default.replication.factor: expected -1, or 1 or more");
   if (broker_session_timeout_ms <= broker_heartbeat_interval_ms) {
     return Error(Errc::invalid_argument,
                  "broker.session.timeout.ms is not longer than broker.heartbeat.interval.ms: every broker would be fenced");

@@ -38,7 +38,8 @@ struct BrokerConfig {
   std::string security_inter_broker_protocol;
   SecurityEntries security;  // of TLS and SASL; security_settings_of() gives a listener's
   std::int32_t max_login_cpu_percent = 25;
-  std::string log_dirs;  // the path of the Env's disk
+  std::string log_dirs;  // PATH,...: see data_directories.h
+  std::string metadata_log_dir;
   std::string rack;
   std::int32_t num_partitions = 1;
   bool auto_create_topics_enable = true;
@@ -83,7 +84,7 @@ struct BrokerConfig {
   std::int64_t broker_heartbeat_interval_ms = 250;
   std::int64_t broker_session_timeout_ms = 2'000;
   std::int64_t controlled_shutdown_max_wait_ms = 10'000;
-  std::int32_t default_replication_factor = 1;
+  std::int32_t default_replication_factor = -1;  // -1: one for each registered broker, three at most
   bool auto_leader_rebalance_enable = true;
   std::int64_t leader_imbalance_check_interval_seconds = 300;
   std::int64_t replica_lag_time_max_ms = 30'000;

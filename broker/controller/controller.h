@@ -43,7 +43,7 @@ struct ControllerConfig {
   Duration leader_balance_interval{300s};  // leader.imbalance.check.interval.seconds
   bool leader_balance = true;              // auto.leader.rebalance.enable
   std::int32_t default_partitions = 1;     // num.partitions
-  std::int32_t default_replication = 1;    // default.replication.factor
+  std::int32_t default_replication = -1;   // default.replication.factor; -1: by the number of brokers
   std::int32_t default_min_insync_replicas = 1;
   bool default_unclean_election = false;
   std::int64_t default_flush_messages = 1;

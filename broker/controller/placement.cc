@@ -7,6 +7,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <tuple>
 
 namespace faultline::controller {
 
@@ -14,41 +15,88 @@ using metadata::BrokerId;
 
 namespace {
 
-class Rack {
- public:
-  void add(BrokerId id) { brokers_.push_back(id); }
-  void shuffle(RandomStream& random) { random.shuffle(std::span(brokers_)); }
-
-  /// Sets the broker whose turn is next.
-  void begin_at(std::size_t turn) { turn_ = turn; }
-
-  /// The next broker in turn that is not among `taken`; no_broker if all are.
-  BrokerId next_beside(const std::vector<BrokerId>& taken) {
-    for (std::size_t tried = 0; tried < brokers_.size(); ++tried) {
-      const BrokerId id = brokers_[turn_++ % brokers_.size()];
-      if (!metadata::contains(taken, id)) return id;
-    }
-    return metadata::no_broker;
-  }
-
- private:
-  std::vector<BrokerId> brokers_;
-  std::size_t turn_ = 0;
+struct Seat {
+  BrokerId broker = metadata::no_broker;
+  std::size_t rack = 0;
 };
 
-std::vector<Rack> racks_of(const metadata::ClusterImage& image, RandomStream& random) {
-  std::map<std::string, Rack> by_name;  // a broker without a rack counts as one of a rack without a name
+/// The active brokers in a random order in which the racks take turns.
+std::vector<Seat> ring_of(const metadata::ClusterImage& image, RandomStream& random) {
+  std::map<std::string, std::vector<BrokerId>> by_name;  // a broker without a rack counts as one of a rack without a name
+  std::size_t count = 0;
   for (const auto& [id, broker] : image.brokers()) {
-    if (broker.active()) by_name[broker.rack.value_or("")].add(id);
+    if (!broker.active()) continue;
+    by_name[broker.rack.value_or("")].push_back(id);
+    ++count;
   }
-  std::vector<Rack> racks;
+  std::vector<std::vector<BrokerId>> racks;
   for (auto& [name, rack] : by_name) {
-    rack.shuffle(random);
+    random.shuffle(std::span(rack));
     racks.push_back(std::move(rack));
   }
   random.shuffle(std::span(racks));
-  return racks;
+  std::vector<Seat> ring;
+  for (std::size_t turn = 0; ring.size() < count; ++turn) {
+    for (std::size_t rack = 0; rack < racks.size(); ++rack) {
+      if (turn < racks[rack].size()) ring.push_back({racks[rack][turn], rack});
+    }
+  }
+  return ring;
 }
+
+/// Chooses followers, and remembers its choices. All indexes are places in the ring.
+class Followers {
+ public:
+  Followers(const std::vector<Seat>& ring, std::size_t replication)
+      : ring_(ring),
+        successions_(ring.size(), Counts(ring.size())),
+        shared_(ring.size(), Counts(ring.size())),
+        at_position_(replication, Counts(ring.size())) {}
+
+  /// The replicas of the next partition, `leader` first.
+  std::vector<BrokerId> around(std::size_t leader) {
+    std::vector<std::size_t> chosen;
+    Counts in_rack(ring_.size());
+    Counts with_chosen(ring_.size());  // partitions that a broker shares with the chosen ones; -1: it is one of them
+    for (std::size_t position = 0; position < at_position_.size(); ++position) {
+      const std::size_t next = position == 0 ? leader : best(leader, position, in_rack, with_chosen);
+      if (position == 1) ++successions_[leader][next];
+      ++at_position_[position][next];
+      ++in_rack[ring_[next].rack];
+      for (std::size_t other = 0; other < ring_.size(); ++other) with_chosen[other] += shared_[next][other];
+      for (const std::size_t other : chosen) shared_[next][other] = ++shared_[other][next];
+      chosen.push_back(next);
+      for (const std::size_t taken : chosen) with_chosen[taken] = -1;
+    }
+    std::vector<BrokerId> replicas;
+    replicas.reserve(chosen.size());
+    for (const std::size_t place : chosen) replicas.push_back(ring_[place].broker);
+    return replicas;
+  }
+
+ private:
+  using Counts = std::vector<std::int64_t>;
+
+  // Of equal candidates the one that comes first behind the leader wins.
+  std::size_t best(std::size_t leader, std::size_t position, const Counts& in_rack, const Counts& with_chosen) const {
+    const auto cost = [&](std::size_t place) {
+      const std::int64_t load = at_position_[position][place];
+      const std::int64_t pairing = position == 1 ? successions_[leader][place] : with_chosen[place] + load;
+      return std::tuple(with_chosen[place] < 0, in_rack[ring_[place].rack], pairing, load);
+    };
+    std::size_t found = leader;
+    for (std::size_t distance = 1; distance < ring_.size(); ++distance) {
+      const std::size_t place = (leader + distance) % ring_.size();
+      if (cost(place) < cost(found)) found = place;
+    }
+    return found;
+  }
+
+  const std::vector<Seat>& ring_;
+  std::vector<Counts> successions_;  // how many partitions of the first broker have the second as their next leader
+  std::vector<Counts> shared_;       // how many partitions two brokers both have
+  std::vector<Counts> at_position_;  // how often a broker is at a position in the list of replicas
+};
 
 std::int32_t active_brokers(const metadata::ClusterImage& image) {
   std::int32_t count = 0;
@@ -84,17 +132,12 @@ Outcome<std::vector<std::vector<BrokerId>>> place_replicas(const metadata::Clust
                     fmt::format("replication factor {} with {} registered brokers, {} of them active", replication,
                                 image.brokers().size(), active));
   }
-  std::vector<Rack> racks = racks_of(image, random);
+  const std::vector<Seat> ring = ring_of(image, random);
+  Followers followers(ring, static_cast<std::size_t>(std::min(replication, active)));
   std::vector<std::vector<BrokerId>> placed(static_cast<std::size_t>(partitions));
   for (std::size_t partition = 0; partition < placed.size(); ++partition) {
     std::vector<BrokerId>& replicas = placed[partition];
-    // The first replica leads. Going on from the last replica would give every partition the same few leaders whenever the
-    // brokers of a rack are a multiple of the replicas in it.
-    for (Rack& rack : racks) rack.begin_at(partition / racks.size());
-    for (std::size_t turn = partition; replicas.size() < static_cast<std::size_t>(std::min(replication, active)); ++turn) {
-      const BrokerId id = racks[turn % racks.size()].next_beside(replicas);
-      if (id != metadata::no_broker) replicas.push_back(id);
-    }
+    replicas = followers.around(partition % ring.size());
     if (replication > active) add_inactive(image, replicas, static_cast<std::size_t>(replication), partition);
   }
   return placed;

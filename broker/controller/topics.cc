@@ -19,6 +19,7 @@ using metadata::TopicImage;
 namespace {
 
 constexpr std::int32_t partitions_max = 100'000;
+constexpr std::size_t usual_replication = 3;
 
 Outcome<> check_partition_count(std::int64_t count) {
   if (count >= 1 && count <= partitions_max) return {};
@@ -67,7 +68,10 @@ Outcome<std::vector<std::vector<BrokerId>>> Controller::replicas_of_new(const Ne
     return topic.assignment;
   }
   const std::int32_t count = topic.partitions == -1 ? config_.default_partitions : topic.partitions;
-  const std::int32_t replication = topic.replication == -1 ? config_.default_replication : topic.replication;
+  std::int32_t replication = topic.replication == -1 ? config_.default_replication : topic.replication;
+  // Brokers that are down count too: a topic that is created during a restart must not have fewer replicas for good.
+  if (replication == -1)
+    replication = static_cast<std::int32_t>(std::clamp<std::size_t>(image_.brokers().size(), 1, usual_replication));
   TRY(check_partition_count(count));
   TRY(spend(static_cast<std::size_t>(count)));
   return place_replicas(image_, count, replication, random_);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "broker/log/log_commons.h"
+#include "reserve/disk_budget.h"
 #include "runtime/env.h"
 
 namespace faultline {
@@ -12,11 +13,12 @@ struct LogContext {
   Tasks& tasks;
   Trace& trace;
   Buggify& buggify;
-  LogCommons* commons = nullptr;  // outlives the log; none for a log that is on its own
+  LogCommons* commons = nullptr;       // outlives the log; none for a log that is on its own
+  const DiskBudget* budget = nullptr;  // of `disk`; the same holds for it
 
-  DiskBudget disk_budget() const { return commons == nullptr ? DiskBudget() : commons->disk; }
+  DiskBudget disk_budget() const { return budget == nullptr ? DiskBudget() : *budget; }
   bool has_space_for(DiskUse use) const {
-    return commons == nullptr || commons->disk.suffices_for(use, commons->unwritten_bytes.count);
+    return budget == nullptr || budget->suffices_for(use, commons == nullptr ? 0 : commons->unwritten_bytes.count);
   }
 
   /// The part of a node's world that its logs may use.

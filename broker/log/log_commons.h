@@ -7,8 +7,6 @@
 #include <list>
 #include <utility>
 
-#include "reserve/disk_budget.h"
-
 namespace faultline {
 
 class Segment;
@@ -29,7 +27,6 @@ struct LogCommons {
   Tally segments;                                // at it, small segments are not closed
   Tally closing_segments;                        // closed, but open until they are synced; at it, small segments are not closed
   std::size_t read_files_max = SIZE_MAX;
-  DiskBudget disk;
 
   std::list<TailCache*> caches;     // those with batches, by their last append
   std::deque<Segment*> read_files;  // the segments that were last opened for a read

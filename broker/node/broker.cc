@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/config/budgets.h"
+#include "broker/config/data_directories.h"
 #include "broker/config/effective_config.h"
 #include "broker/config/group_config.h"
 #include "broker/config/kafka_keys.h"
@@ -110,6 +111,7 @@ Broker::Broker(Env& env, const BrokerConfig& config)
       disk_(env.disk, reserve_),
       env_{env.clock, env.network, disk_, env.random, env.tasks, env.trace, env.buggify, env.secrets},
       config_(config),
+      further_(env, config_),
       in_force_(config),
       loggers_(env.trace),
       tasks_(env.tasks) {}
@@ -118,15 +120,19 @@ Broker::~Broker() noexcept(false) = default;
 
 Time Broker::disk_deadline() const { return after(env_.clock.now(), milliseconds(config_.disk_timeout_ms)); }
 
-Result<std::unique_ptr<Broker>> Broker::open(Env& env, const BrokerConfig& config, const Event& stop) {
+Result<std::unique_ptr<Broker>> Broker::open(Env& env, const BrokerConfig& config, const Event& stop,
+                                             const std::vector<FurtherDisk>& further) {
   TRY(config.validate());
   std::unique_ptr<Broker> broker(new Broker(env, config));
   if (config.has_broker_role()) broker->listeners_ = TRY(client_listeners(config));
   TRY(broker->tls_.open());
   if (!config.authorizer_class_name.empty())
     broker->authorizer_.emplace(config.super_users, config.allow_everyone_if_no_acl_found);
+  if (config.has_broker_role()) TRY(broker->further_.open(further));
   TRY(broker->open_directory());
-  TRY(broker->reserve_.open(broker->directory_->partitions().commons().disk, stop));
+  TRY(broker->reserve_.open(broker->log_directories().first().budget, stop));
+  broker->log_directories().first().takes_logs = further.empty() || first_directory_takes_logs(config);
+  TRY(broker->further_.attach_to(*broker->directory_));
   TRY(broker->join_quorum());
   if (config.has_broker_role()) TRY(broker->open_replicas());
   broker->reserve_.node_started();
@@ -139,6 +145,11 @@ Result<> Broker::open_directory() {
   const Duration disk_timeout = milliseconds(config_.disk_timeout_ms);
   Result<std::unique_ptr<DataDirectory>> directory = DataDirectory::open(env_, config_.node_id, disk_timeout);
   if (!directory && directory.error() == Errc::not_found) {
+    // New metadata would have no topics, and the broker would delete the logs in the other directories.
+    if (config_.is_alone() && further_.any_is_formatted()) {
+      return Error(Errc::invalid_argument,
+                   "the first data directory is empty, but another one is formatted: mount or restore the first, or empty all");
+    }
     RandomStream ids = env_.random.stream("storage ids");
     StorageFormat format;
     format.node_id = config_.node_id;
@@ -156,6 +167,9 @@ Result<> Broker::open_directory() {
     directory = DataDirectory::open(env_, config_.node_id, disk_timeout);
   }
   directory_ = TRY(std::move(directory));
+  if (!directory_->holds_metadata())
+    return Error(Errc::invalid_argument, "the first data directory has only logs: name the one with the metadata first");
+  log_directories().first().path = data_directories(config_).front();
   if (!config_.cluster_id.empty() && config_.cluster_id != directory_->cluster_id()) {
     return Error(Errc::invalid_argument,
                  "the data directory belongs to cluster " + directory_->cluster_id() + ", not to " + config_.cluster_id);
@@ -350,6 +364,7 @@ Result<> Broker::run() {
   parts.start("quorum", [this] { return quorum_->run(); });
   if (reserve_.is_kept()) parts.start("disk reserve", [this] { return reserve_.run(); });
   if (tls_.is_used()) parts.start("certificates", [this] { return tls_.run(); });
+  if (log_directories().all().size() > 1) parts.start("directories", [this] { return further_.run(log_directories()); });
   if (service_ != nullptr) parts.start("controller", [this] { return service_->run(); });
   if (replicas_ != nullptr) {
     metadata_.on_change([this] { follow_metadata(); });
@@ -416,11 +431,20 @@ void Broker::hand_over_quorum() {
   static_cast<void>(metadata_.wait_until(has_successor, after(env_.clock.now(), timeout)));
 }
 
+Result<> Broker::wait_for_full_disk(Time deadline) {
+  const std::deque<LogDirectory>& all = log_directories().all();
+  if (all.size() == 1) return reserve_.wait_until_full(deadline);
+  const auto is_full = [](const LogDirectory& one) { return one.budget.full && !one.failure; };
+  while (env_.clock.now() < deadline && std::ranges::none_of(all, is_full))
+    TRY(sleep_until(std::min(deadline, after(env_.clock.now(), full_disk_retention_pause))));
+  return {};
+}
+
 Result<> Broker::maintain() {
   for (;;) {
     const Time due = after(env_.clock.now(), milliseconds(config_.log_retention_check_interval_ms));
     TRY(sleep_until(std::min(due, after(env_.clock.now(), full_disk_retention_pause))));
-    if (env_.clock.now() < due) TRY(reserve_.wait_until_full(due));
+    if (env_.clock.now() < due) TRY(wait_for_full_disk(due));
     for (const std::shared_ptr<Partition>& partition : replicas_->partitions()) {
       maybe_yield();
       const Result<> tidied = partition->tidy(milliseconds(in_force_.producer_id_expiration_ms));
@@ -434,7 +458,8 @@ Result<> Broker::maintain() {
 Result<> Broker::close() {
   if (replicas_ == nullptr) return {};
   TRY(replicas_->close());
-  if (lifecycle_->epoch() == metadata::no_broker_epoch) return {};
+  // The logs of a directory that has failed were not synced, and the controller may not know of that yet.
+  if (lifecycle_->epoch() == metadata::no_broker_epoch || log_directories().offline_count() > 0) return {};
   return note_clean_shutdown(env_.disk, lifecycle_->epoch(), disk_deadline());
 }
 

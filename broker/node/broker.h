@@ -23,6 +23,7 @@
 #include "broker/controller/service/controller_service.h"
 #include "broker/controller/service/metadata_log.h"
 #include "broker/node/data_directory.h"
+#include "broker/node/further_directories.h"
 #include "broker/node/lifecycle.h"
 #include "broker/node/listener_tls.h"
 #include "broker/node/loggers.h"
@@ -49,8 +50,10 @@ class Broker {
   /// Takes the data directory, recovers its logs and joins the quorum. A directory that was never formatted is formatted: as the
   /// only voter of a cluster of its own, or as a newcomer to the cluster that the configuration names.
   /// If the disk is full and the reserve is used up, it waits for space until `stop` is set.
+  /// The disk of `env` is the first of the data directories, and `further` has the others (data_directories()).
   /// Errors: locked (another broker runs on it), corrupt, io_error, no_space, invalid_argument (the configuration), cancelled.
-  static Result<std::unique_ptr<Broker>> open(Env& env, const BrokerConfig& config, const Event& stop);
+  static Result<std::unique_ptr<Broker>> open(Env& env, const BrokerConfig& config, const Event& stop,
+                                              const std::vector<FurtherDisk>& further);
 
   /// Works until it is cancelled or fails: registers, sends heartbeats, follows the metadata, ticks the controller.
   /// Errors: of the quorum's disk or protocol; cancelled.
@@ -106,11 +109,14 @@ class Broker {
   coordinator::TransactionCoordinator& transactions() { return *transactions_; }
   const Lifecycle& lifecycle() const { return *lifecycle_; }
   const Uuid& directory_id() const { return directory_->directory_id(); }
+  /// The data directories: their paths, their space, and which of them are offline.
+  LogDirectories& log_directories() { return directory_->partitions().directories(); }
 
  private:
   Broker(Env& env, const BrokerConfig& config);
 
   Result<> open_directory();
+  Result<> wait_for_full_disk(Time deadline);
   Result<> check_cluster_key() const;
   Result<> join_quorum();
   Result<> open_replicas();
@@ -133,6 +139,7 @@ class Broker {
   const BrokerConfig config_;
   // Constant after open().
   std::optional<acl::Authorizer> authorizer_;
+  FurtherDirectories further_;
   std::unique_ptr<DataDirectory> directory_;
   metadata::BrokerEpoch previous_epoch_ = metadata::no_broker_epoch;  // of a clean shutdown
   // Volatile.

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "base/properties.h"
+#include "broker/config/config_table.h"
 #include "broker/node/format.h"
 #include "codec/text_checkpoint.h"
 #include "runtime/small_files.h"
@@ -39,7 +40,7 @@ Result<Slice> unseal_meta(const Slice& copy) {
 DataDirectory::DataDirectory(Env& env, Duration disk_timeout, std::unique_ptr<DirectoryLock> lock)
     : lock_(std::move(lock)), partitions_(env, disk_timeout) {}
 
-Result<std::unique_ptr<DataDirectory>> DataDirectory::open(Env& env, std::int32_t node_id, Duration disk_timeout) {
+Result<std::unique_ptr<DataDirectory>> DataDirectory::open(Env& env, std::optional<std::int32_t> node_id, Duration disk_timeout) {
   std::unique_ptr<DirectoryLock> lock = TRY(env.disk.lock());
   std::unique_ptr<DataDirectory> directory(new DataDirectory(env, disk_timeout, std::move(lock)));
   TRY(directory->load_identity(env, node_id, disk_timeout));
@@ -48,7 +49,7 @@ Result<std::unique_ptr<DataDirectory>> DataDirectory::open(Env& env, std::int32_
 
 // meta.properties has Kafka's form, and so no checksum. If the sealed copy is whole, that is believed. A failure to write either
 // of them again is no reason not to start.
-Result<> DataDirectory::load_identity(Env& env, std::int32_t node_id, Duration disk_timeout) {
+Result<> DataDirectory::load_identity(Env& env, std::optional<std::int32_t> node_id, Duration disk_timeout) {
   const auto read = [&](std::string_view name) {
     return read_with_retries(env.disk, env.clock, name, meta_bytes_max, disk_timeout);
   };
@@ -69,7 +70,7 @@ Result<> DataDirectory::load_identity(Env& env, std::int32_t node_id, Duration d
   return {};
 }
 
-Result<> DataDirectory::parse_identity(const Slice& bytes, std::int32_t node_id) {
+Result<> DataDirectory::parse_identity(const Slice& bytes, std::optional<std::int32_t> node_id) {
   std::map<std::string, std::string> values;
   const Result<> parsed =
       parse_properties(meta_file, as_text(bytes), [&](std::string_view key, std::string_view value) -> Result<> {
@@ -78,14 +79,18 @@ Result<> DataDirectory::parse_identity(const Slice& bytes, std::int32_t node_id)
       });
   if (!parsed) return Error(Errc::corrupt, parsed.error().detail);
   if (values["version"] != "1") return bad_meta("expected version=1");
-  if (values["node.id"] != std::to_string(node_id)) {
+  if (node_id && values["node.id"] != std::to_string(*node_id)) {
     return Error(Errc::invalid_argument,
-                 "the data directory belongs to node " + values["node.id"] + ", this is node " + std::to_string(node_id));
+                 "the data directory belongs to node " + values["node.id"] + ", this is node " + std::to_string(*node_id));
   }
+  const Result<std::int64_t> number = config_detail::parse_integer("node.id", values["node.id"], 0, INT32_MAX);
+  if (!number) return bad_meta(number.error().detail);
+  node_id_ = static_cast<std::int32_t>(*number);
   const Result<Uuid> id = parse_uuid(values["directory.id"]);
   if (!id) return bad_meta("directory.id: " + id.error().detail);
   directory_id_ = *id;
   needs_cluster_key_ = values.contains("needs.cluster.key");
+  holds_metadata_ = values["holds.metadata"] != "false";
   cluster_id_ = values["cluster.id"];
   if (cluster_id_.empty()) return bad_meta("no cluster.id");
   return {};

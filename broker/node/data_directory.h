@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "base/result.h"
@@ -22,27 +23,32 @@ class DataDirectory {
  public:
   /// Takes the directory.
   /// Errors: not_found (it was never formatted), locked (another process runs on it), invalid_argument (it belongs to another
-  /// node id), corrupt, io_error, cancelled.
-  static Result<std::unique_ptr<DataDirectory>> open(Env& env, std::int32_t node_id, Duration disk_timeout);
+  /// node id, if one is given), corrupt, io_error, cancelled.
+  static Result<std::unique_ptr<DataDirectory>> open(Env& env, std::optional<std::int32_t> node_id, Duration disk_timeout);
 
   const std::string& cluster_id() const { return cluster_id_; }
+  std::int32_t node_id() const { return node_id_; }
   const Uuid& directory_id() const { return directory_id_; }
   /// False for a directory that was formatted before clusters had keys.
   bool needs_cluster_key() const { return needs_cluster_key_; }
+  /// False for a further directory of a broker (further_directories.h).
+  bool holds_metadata() const { return holds_metadata_; }
   PartitionDirectories& partitions() { return partitions_; }
 
  private:
   DataDirectory(Env& env, Duration disk_timeout, std::unique_ptr<DirectoryLock> lock);
 
-  Result<> load_identity(Env& env, std::int32_t node_id, Duration disk_timeout);
-  Result<> parse_identity(const Slice& bytes, std::int32_t node_id);
+  Result<> load_identity(Env& env, std::optional<std::int32_t> node_id, Duration disk_timeout);
+  Result<> parse_identity(const Slice& bytes, std::optional<std::int32_t> node_id);
 
   // Constant after construction.
   const std::unique_ptr<DirectoryLock> lock_;
   // Constant after open().
   std::string cluster_id_;
+  std::int32_t node_id_ = -1;
   Uuid directory_id_;
   bool needs_cluster_key_ = true;
+  bool holds_metadata_ = true;
   // Volatile.
   PartitionDirectories partitions_;
 };

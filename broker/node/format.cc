@@ -27,12 +27,14 @@ Result<> format_storage(Env& env, const StorageFormat& format, Duration disk_tim
   node.cluster_id = format.cluster_id;
   node.self = replica_key(format.node_id, format.directory_id);
   node.io_timeout = disk_timeout;
-  TRY(quorum::Node::format(env, node, format.voters));
-  TRY(write_first_users(env.disk, format.first_users, deadline()));
+  if (format.holds_metadata) {
+    TRY(quorum::Node::format(env, node, format.voters));
+    TRY(write_first_users(env.disk, format.first_users, deadline()));
+  }
   // This file comes last: without it the directory counts as new.
   const std::string text = "# Written once, when the directory was formatted.\nversion=1\ncluster.id=" + format.cluster_id +
                            "\nnode.id=" + std::to_string(format.node_id) + "\ndirectory.id=" + to_string(format.directory_id) +
-                           "\nneeds.cluster.key=true\n";
+                           (format.holds_metadata ? "\nneeds.cluster.key=true\n" : "\nholds.metadata=false\n");
   return replace_file(env.disk, meta_file, Slice::copy_of(text), deadline());
 }
 

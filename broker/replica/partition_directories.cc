@@ -14,6 +14,8 @@ constexpr TracePoint log_refused{"node.log_refused", TraceLevel::error};
 constexpr TracePoint topic_id_restored{"node.topic_id_restored", TraceLevel::warning};
 constexpr TracePoint leftover_removed{"node.leftover_removed", TraceLevel::info};
 constexpr TracePoint directory_ignored{"node.directory_ignored", TraceLevel::warning};
+constexpr TracePoint log_adopted{"node.log_adopted", TraceLevel::info};
+constexpr TracePoint stale_copy_removed{"node.stale_copy_removed", TraceLevel::warning};
 constexpr TracePoint removal_failed{"node.removal_failed", TraceLevel::warning};
 
 constexpr std::string_view partition_file = "partition.metadata";
@@ -50,6 +52,7 @@ std::optional<TopicPartition> parse_partition_directory(std::string_view directo
 PartitionDirectories::PartitionDirectories(Env& env, Duration disk_timeout)
     : env_(env),
       disk_timeout_(disk_timeout),
+      directories_(env, disk_timeout),
       extents_(env, disk_timeout),
       ids_(env.random.stream("directory ids")),
       removals_(env.tasks) {}
@@ -63,20 +66,81 @@ Uuid PartitionDirectories::draw_id() {
 Result<std::vector<PartitionDirectories::FoundDirectory>> PartitionDirectories::find_logs() {
   TRY(extents_.load());
   std::vector<FoundDirectory> found;
-  for (const DirectoryEntry& entry : TRY(env_.disk.list("", deadline()))) {
+  std::vector<std::pair<FoundDirectory, LogDirectory*>> elsewhere;
+  for (LogDirectory& data : directories_.all()) {
+    if (data.failure) continue;
+    const Result<std::vector<FoundDirectory>> logs = find_logs_in(data);
+    if (!logs) {
+      TRY(take_offline(data, logs.error()));
+      continue;
+    }
+    for (const FoundDirectory& log : *logs) {
+      if (directories_.belongs_in(log.id(), data)) {
+        directories_.set_home(log.id(), data);
+        found.push_back(log);
+      } else {
+        elsewhere.emplace_back(log, &data);
+      }
+    }
+  }
+  for (const auto& [log, data] : elsewhere) {
+    if (!data->failure && TRY(adopt(log, *data))) found.push_back(log);
+  }
+  std::erase_if(found, [&](const FoundDirectory& log) { return directories_.is_offline(log.id()); });
+  return found;
+}
+
+/// Errors: `why`, unless the broker can go on without that directory.
+Result<> PartitionDirectories::take_offline(LogDirectory& data, const Error& why) {
+  if (&data == &directories_.first() || why == Errc::cancelled || why == Errc::resource_exhausted) return why;
+  directories_.fail(data, why);
+  return {};
+}
+
+/// Decides on a log that is not where its note says. Returns: whether it is this broker's replica from now on.
+Result<bool> PartitionDirectories::adopt(const FoundDirectory& found, LogDirectory& data) {
+  if (directories_.is_offline(found.id())) return false;
+  const std::string name = to_string(found.name);
+  if (directories_.home_of(found.id()) != nullptr) {
+    env_.trace.emit(stale_copy_removed, {{"log", name}, {"directory", data.path}});
+    if (const Result<> away = put_away(*data.disk, name); !away) TRY(take_offline(data, away.error()));
+    return false;
+  }
+  // An operator has moved the log here, or it is an old copy of one that is lost. So it may lack acknowledged records.
+  if (directories_.is_noted(found.id())) {
+    if (const Result<bool> noted = leave_note(*data.disk, name, damage_file, deadline()); !noted) {
+      TRY(take_offline(data, noted.error()));
+      return false;
+    }
+  }
+  env_.trace.emit(log_adopted, {{"log", name}, {"directory", data.path}});
+  directories_.set_home(found.id(), data);
+  TRY(directories_.note_home(found.id()));
+  return true;
+}
+
+LogContext PartitionDirectories::context_in(LogDirectory& data) {
+  return {*data.disk, env_.clock, env_.tasks, env_.trace, env_.buggify, &commons_, &data.budget};
+}
+
+Result<std::vector<PartitionDirectories::FoundDirectory>> PartitionDirectories::find_logs_in(LogDirectory& data) {
+  Disk& disk = *data.disk;
+  std::vector<FoundDirectory> found;
+  for (const DirectoryEntry& entry : TRY(disk.list("", deadline()))) {
     if (!entry.is_directory) continue;
+    if (entry.name == placement_directory && &data == &directories_.first()) TRY(directories_.load());
     if (entry.name.starts_with(deleted_prefix)) {
-      remove_in_background(entry.name);
+      remove_in_background(disk, entry.name);
       continue;
     }
     std::optional<TopicPartition> name = parse_partition_directory(entry.name);
     if (!name) continue;
-    const std::vector<DirectoryEntry> files = TRY(env_.disk.list(entry.name, deadline()));
-    const std::optional<Uuid> topic_id = TRY(read_topic_id(entry.name, files));
+    const std::vector<DirectoryEntry> files = TRY(disk.list(entry.name, deadline()));
+    const std::optional<Uuid> topic_id = TRY(read_topic_id(disk, entry.name, files));
     if (!topic_id) {
-      TRY(remove_half_made(entry.name, files));
-    } else if (TRY(was_never_finished(entry.name, files))) {
-      TRY(remove_leftover(entry.name));
+      TRY(remove_half_made(disk, entry.name, files));
+    } else if (TRY(was_never_finished(disk, entry.name, files))) {
+      TRY(remove_leftover(disk, entry.name));
     } else {
       found.push_back({std::move(*name), *topic_id});
     }
@@ -85,7 +149,7 @@ Result<std::vector<PartitionDirectories::FoundDirectory>> PartitionDirectories::
 }
 
 /// Restores either copy of the id from the other. Returns: nothing if the directory has neither. Errors: corrupt; as the disk.
-Result<std::optional<Uuid>> PartitionDirectories::read_topic_id(const std::string& directory,
+Result<std::optional<Uuid>> PartitionDirectories::read_topic_id(Disk& disk, const std::string& directory,
                                                                 const std::vector<DirectoryEntry>& entries) {
   std::optional<Uuid> named;
   const std::string prefix = std::string(partition_file) + ".";
@@ -94,7 +158,7 @@ Result<std::optional<Uuid>> PartitionDirectories::read_topic_id(const std::strin
     if (id) named = *id;
   }
   const std::string path = directory + "/" + std::string(partition_file);
-  const Result<Slice> bytes = read_with_retries(env_.disk, env_.clock, path, partition_file_bytes_max, disk_timeout_);
+  const Result<Slice> bytes = read_with_retries(disk, env_.clock, path, partition_file_bytes_max, disk_timeout_);
   const Result<Uuid> written = bytes ? decode_partition_metadata(*bytes) : bytes.error();
   if (!written && !named) {
     if (written.error() == Errc::not_found) return std::optional<Uuid>();
@@ -104,25 +168,26 @@ Result<std::optional<Uuid>> PartitionDirectories::read_topic_id(const std::strin
   if (!written) env_.trace.emit(topic_id_restored, {{"file", path}, {"detail", to_string(written.error())}});
   const Uuid topic_id = written ? *written : *named;
   // One copy is enough to go on with, and the disk may be full.
-  if (!written || !named) static_cast<void>(write_topic_id(directory, topic_id));
+  if (!written || !named) static_cast<void>(write_topic_id(disk, directory, topic_id));
   return std::optional(topic_id);
 }
 
-Result<> PartitionDirectories::write_topic_id(const std::string& directory, const Uuid& topic_id) {
+Result<> PartitionDirectories::write_topic_id(Disk& disk, const std::string& directory, const Uuid& topic_id) {
   const std::string path = directory + "/" + std::string(partition_file);
-  TRY(env_.disk.open(path + "." + to_string(topic_id), OpenMode::create, deadline()));
-  return replace_file(env_.disk, path, encode_partition_metadata(topic_id), deadline());
+  TRY(disk.open(path + "." + to_string(topic_id), OpenMode::create, deadline()));
+  return replace_file(disk, path, encode_partition_metadata(topic_id), deadline());
 }
 
-Result<> PartitionDirectories::remove_leftover(const std::string& directory) {
-  TRY(remove_tree(env_.disk, directory, deadline()));
+Result<> PartitionDirectories::remove_leftover(Disk& disk, const std::string& directory) {
+  TRY(remove_tree(disk, directory, deadline()));
   env_.trace.emit(leftover_removed, {{"directory", directory}});
-  return env_.disk.sync_dir("", deadline());
+  return disk.sync_dir("", deadline());
 }
 
 // partition.metadata is the first file of a directory. If there is a log without it, the file was lost, and the log must not be
 // removed. If there are other files, the directory is not a partition's and only has such a name.
-Result<> PartitionDirectories::remove_half_made(const std::string& directory, const std::vector<DirectoryEntry>& entries) {
+Result<> PartitionDirectories::remove_half_made(Disk& disk, const std::string& directory,
+                                                const std::vector<DirectoryEntry>& entries) {
   for (const DirectoryEntry& entry : entries) {
     if (entry.name == checkpoint_file || SegmentName::parse(entry.name)) {
       return Error(Errc::corrupt, directory + " holds a log, but no " + std::string(partition_file));
@@ -132,16 +197,17 @@ Result<> PartitionDirectories::remove_half_made(const std::string& directory, co
       return {};
     }
   }
-  return remove_leftover(directory);
+  return remove_leftover(disk, directory);
 }
 
 // The checkpoint is the last file of a new log, and nothing is appended before it. If a log has records but no checkpoint, the
 // checkpoint was lost.
-Result<bool> PartitionDirectories::was_never_finished(const std::string& directory, const std::vector<DirectoryEntry>& entries) {
+Result<bool> PartitionDirectories::was_never_finished(Disk& disk, const std::string& directory,
+                                                      const std::vector<DirectoryEntry>& entries) {
   for (const DirectoryEntry& entry : entries) {
     if (entry.name == checkpoint_file) return false;
     if (!SegmentName::parse(entry.name)) continue;
-    const std::unique_ptr<File> segment = TRY(env_.disk.open(directory + "/" + entry.name, OpenMode::read, deadline()));
+    const std::unique_ptr<File> segment = TRY(disk.open(directory + "/" + entry.name, OpenMode::read, deadline()));
     if (TRY(segment->size()) > 0) return false;
   }
   return true;
@@ -165,7 +231,7 @@ Result<PartitionDirectories::FoundLog> PartitionDirectories::open_log(const Foun
   const std::string directory = to_string(found.name);
   TRY(replace_lost_extent(found));
   Result<std::unique_ptr<PartitionLog>> log =
-      PartitionLog::open(LogContext::of(env_, &commons_), directory, LogOpen::existing, config, opened.report,
+      PartitionLog::open(context_in(*directories_.home_of(found.id())), directory, LogOpen::existing, config, opened.report,
                          extents_.of({found.topic_id, found.name.partition}));
   if (log) {
     opened.log = std::move(*log);
@@ -180,52 +246,73 @@ Result<PartitionDirectories::FoundLog> PartitionDirectories::open_log(const Foun
 }
 
 Result<DamagedLog> PartitionDirectories::open_damaged(const FoundDirectory& found) {
-  return DamagedLog::open(env_.disk, {env_.clock, disk_timeout_}, to_string(found.name),
+  return DamagedLog::open(*directories_.home_of(found.id())->disk, {env_.clock, disk_timeout_}, to_string(found.name),
                           extents_.of({found.topic_id, found.name.partition}));
 }
 
 Result<std::unique_ptr<PartitionLog>> PartitionDirectories::create_log(const TopicPartition& name, const Uuid& topic_id,
                                                                        const LogConfig& config) {
-  TRY(extents_.withdraw({topic_id, name.partition}));  // of an earlier log of the same partition
-  const std::string directory = to_string(name);
-  // Thousands of new logs would use up the reserve.
-  if (!metadata::is_internal_topic(name.topic) && !LogContext::of(env_, &commons_).has_space_for(DiskUse::urgent)) {
-    return Error(Errc::no_space, "the disk is too full for a new log");
+  const FoundDirectory wanted{name, topic_id};
+  // These are of an earlier log of the same partition, or of an earlier attempt.
+  TRY(extents_.withdraw(wanted.id()));
+  TRY(directories_.forget(wanted.id()));
+  if (!directories_.can_take_logs()) return Error(Errc::io_error, "all data directories are offline");
+  LogDirectory& data = directories_.emptiest();
+  directories_.set_home(wanted.id(), data);
+  Result<std::unique_ptr<PartitionLog>> log = create_in(data, wanted, config);
+  if (!log) {
+    if (log.error() != Errc::no_space) TRY(take_offline(data, log.error()));  // the next attempt takes another directory
+    return log.error();
   }
-  Result<> made = env_.disk.create_directory(directory, deadline());
-  if (!made && made.error() == Errc::already_exists) {
-    TRY(put_away(directory));
-    made = env_.disk.create_directory(directory, deadline());
-  }
-  TRY(made);
-  TRY(env_.disk.sync_dir("", deadline()));
-  TRY(write_topic_id(directory, topic_id));
-  RecoveryReport report;
-  return PartitionLog::open(LogContext::of(env_, &commons_), directory, LogOpen::create, config, report);
+  if (!data.failure) TRY(directories_.note_home(wanted.id()));
+  if (data.failure) return *data.failure;
+  return log;
 }
 
-Result<> PartitionDirectories::delete_log(const TopicPartition& name) {
-  Result<> away = put_away(to_string(name));
+Result<std::unique_ptr<PartitionLog>> PartitionDirectories::create_in(LogDirectory& data, const FoundDirectory& wanted,
+                                                                      const LogConfig& config) {
+  Disk& disk = *data.disk;
+  const std::string directory = to_string(wanted.name);
+  // Thousands of new logs would use up the reserve.
+  if (!metadata::is_internal_topic(wanted.name.topic) && !context_in(data).has_space_for(DiskUse::urgent)) {
+    return Error(Errc::no_space, "the disk is too full for a new log");
+  }
+  Result<> made = disk.create_directory(directory, deadline());
+  if (!made && made.error() == Errc::already_exists) {
+    TRY(put_away(disk, directory));
+    made = disk.create_directory(directory, deadline());
+  }
+  TRY(made);
+  TRY(disk.sync_dir("", deadline()));
+  TRY(write_topic_id(disk, directory, wanted.topic_id));
+  RecoveryReport report;
+  return PartitionLog::open(context_in(data), directory, LogOpen::create, config, report);
+}
+
+Result<> PartitionDirectories::delete_log(const FoundDirectory& found) {
+  const LogDirectory* home = directories_.home_of(found.id());
+  if (home == nullptr || home->failure) return {};
+  Result<> away = put_away(*home->disk, to_string(found.name));
   // Not found: an earlier attempt has renamed the directory and reported a failure all the same.
   if (!away && away.error() == Errc::not_found) return {};
   return away;
 }
 
-Result<> PartitionDirectories::put_away(const std::string& directory) {
+Result<> PartitionDirectories::put_away(Disk& disk, const std::string& directory) {
   const std::string away = std::string(deleted_prefix) + to_string(draw_id());
-  TRY(env_.disk.rename(directory, away, deadline()));
-  TRY(env_.disk.sync_dir("", deadline()));
-  remove_in_background(away);
+  TRY(disk.rename(directory, away, deadline()));
+  TRY(disk.sync_dir("", deadline()));
+  remove_in_background(disk, away);
   return {};
 }
 
 // One directory at a time and without a deadline: a large log can take a minute, and other work shares the threads of the disk.
-void PartitionDirectories::remove_in_background(const std::string& away) {
-  removals_.spawn("directory removal", [this, away] {
+void PartitionDirectories::remove_in_background(Disk& disk, const std::string& away) {
+  removals_.spawn("directory removal", [this, &disk, away] {
     const Result<Mutex::Guard> others_are_done = removing_.lock();
     if (!others_are_done) return;
-    Result<> removed = remove_tree(env_.disk, away, no_deadline);
-    if (removed) removed = env_.disk.sync_dir("", deadline());  // so that its space is free soon
+    Result<> removed = remove_tree(disk, away, no_deadline);
+    if (removed) removed = disk.sync_dir("", deadline());  // so that its space is free soon
     // The next start removes what is left.
     if (!removed) env_.trace.emit(removal_failed, {{"directory", away}, {"error", to_string(removed.error().code)}});
   });

@@ -1,10 +1,11 @@
-// PartitionDirectories: which partition's log lies where in the data directory.
+// PartitionDirectories: which partition's log lies where in the data directories.
 //
 //   TOPIC-INDEX/               one partition's log
 //     partition.metadata       the topic's id. Written, durably, before all other files of the directory
 //     partition.metadata.ID    empty; its name is the second copy of the id
 //   deleted~ID/                a log that is being removed
-//   durable-extents            how far each log is durable (durable_extents.h)
+//   durable-extents            how far each log is durable (durable_extents.h); in the first directory, for all of them
+//   log-placement/             which logs lie in other directories than the first (log_directories.h)
 //
 // The metadata say which partitions there should be; this class only finds the ones that are there. If a directory has no
 // partition.metadata, a crash has interrupted its creation, and it has never had a record. To remove a directory, it is first
@@ -23,6 +24,7 @@
 #include "base/uuid.h"
 #include "broker/log/partition_log.h"
 #include "broker/log/recovery/damaged_log.h"
+#include "broker/replica/log_directories.h"
 #include "broker/replica/repair/durable_extents.h"
 #include "runtime/env.h"
 #include "runtime/sync.h"
@@ -40,6 +42,9 @@ class PartitionDirectories {
   /// Of all logs that are opened or created here; without limits until they are set.
   LogCommons& commons() { return commons_; }
 
+  /// Add all further directories before find_logs().
+  LogDirectories& directories() { return directories_; }
+
   /// Requires: find_logs() has succeeded.
   DurableExtents& extents() { return extents_; }
 
@@ -49,10 +54,13 @@ class PartitionDirectories {
     bool refused = false;               // because it is damaged, and not because the disk has failed to change it
     RecoveryReport report;
   };
-  /// Every partition's directory. Removes directories that a crash has left unfinished. Suspends. Errors: as the disk.
+  /// Every partition's directory. Removes directories that a crash has left unfinished. Suspends.
+  /// Errors: as the first disk; another one that fails goes offline.
   struct FoundDirectory {
     TopicPartition name;
     Uuid topic_id;
+
+    TopicIdPartition id() const { return {topic_id, name.partition}; }
   };
   Result<std::vector<FoundDirectory>> find_logs();
   /// Recovers a log that is here. Suspends. If the log cannot be opened, that is no error, but FoundLog::log is nullptr. Errors:
@@ -60,21 +68,27 @@ class PartitionDirectories {
   Result<FoundLog> open_log(const FoundDirectory& found, const LogConfig& config);
   /// Requires: the log is not open. Suspends. Errors: as the disk.
   Result<DamagedLog> open_damaged(const FoundDirectory& found);
-  /// Creates an empty log, durably. Requires: no log of that name is in use. A leftover directory of that name is moved away
-  /// first.
+  /// Creates an empty log in the emptiest data directory, durably. Requires: no log of that name is in use. A leftover
+  /// directory of that name is moved away first.
   Result<std::unique_ptr<PartitionLog>> create_log(const TopicPartition& name, const Uuid& topic_id, const LogConfig& config);
-  /// Renames the directory, durably, and removes its files in the background. Running reads can go on.
-  Result<> delete_log(const TopicPartition& name);
+  /// Renames the directory, durably, and removes its files in the background. Running reads can go on. In a data directory
+  /// that is offline the files stay until it is back.
+  Result<> delete_log(const FoundDirectory& found);
 
  private:
+  Result<std::vector<FoundDirectory>> find_logs_in(LogDirectory& data);
+  Result<bool> adopt(const FoundDirectory& found, LogDirectory& data);
+  Result<> take_offline(LogDirectory& data, const Error& why);
+  LogContext context_in(LogDirectory& data);
   Result<> replace_lost_extent(const FoundDirectory& found);
-  Result<std::optional<Uuid>> read_topic_id(const std::string& directory, const std::vector<DirectoryEntry>& entries);
-  Result<> write_topic_id(const std::string& directory, const Uuid& topic_id);
-  Result<> remove_leftover(const std::string& directory);
-  Result<> remove_half_made(const std::string& directory, const std::vector<DirectoryEntry>& entries);
-  Result<bool> was_never_finished(const std::string& directory, const std::vector<DirectoryEntry>& entries);
-  Result<> put_away(const std::string& directory);
-  void remove_in_background(const std::string& away);
+  Result<std::unique_ptr<PartitionLog>> create_in(LogDirectory& data, const FoundDirectory& wanted, const LogConfig& config);
+  Result<std::optional<Uuid>> read_topic_id(Disk& disk, const std::string& directory, const std::vector<DirectoryEntry>& entries);
+  Result<> write_topic_id(Disk& disk, const std::string& directory, const Uuid& topic_id);
+  Result<> remove_leftover(Disk& disk, const std::string& directory);
+  Result<> remove_half_made(Disk& disk, const std::string& directory, const std::vector<DirectoryEntry>& entries);
+  Result<bool> was_never_finished(Disk& disk, const std::string& directory, const std::vector<DirectoryEntry>& entries);
+  Result<> put_away(Disk& disk, const std::string& directory);
+  void remove_in_background(Disk& disk, const std::string& away);
   Uuid draw_id();
   Time deadline() const { return after(env_.clock.now(), disk_timeout_); }
 
@@ -83,6 +97,7 @@ class PartitionDirectories {
   const Duration disk_timeout_;
   // Volatile.
   LogCommons commons_;
+  LogDirectories directories_;
   DurableExtents extents_;
   RandomStream ids_;
   Mutex removing_;

@@ -154,7 +154,7 @@ bool Replicas::carried_out(const Slot& slot) {
 /// because of a disk error stays as it is: operations of that attempt may still change files under its name.
 bool Replicas::hopeless(const Slot& slot) {
   if (!slot.target) return false;  // what is not wanted any more goes, sooner or later
-  return (slot.bad_log && !slot.damage) || (slot.partition != nullptr && slot.partition->log().fenced());
+  return slot.offline || (slot.bad_log && !slot.damage) || (slot.partition != nullptr && slot.partition->log().fenced());
 }
 
 void Replicas::start_job(const TopicIdPartition& id, Slot& slot) {
@@ -199,7 +199,9 @@ void Replicas::work_on(const TopicIdPartition& id, std::int64_t since) {
 /// One partition's way to its target. Suspends; the target may be another one afterwards.
 Result<> Replicas::step(const TopicIdPartition& id, Slot& slot) {
   const Target target = *slot.target;
+  if (slot.offline && slot.partition != nullptr) take_offline(id, slot);  // it was being opened when its directory failed
   retire_leaving(slot);
+  if (slot.offline) return {};
   if (slot.damage) {
     TRY(restore(id, slot, target));
     ++slot.version;  // the next step begins with the target as it is by then
@@ -234,8 +236,7 @@ Result<> Replicas::make(const TopicIdPartition& id, Slot& slot, const Target& ta
   // The controller goes by its own limit, which may be higher.
   if (slot.name != target.name && names_.size() >= config_.partitions_max)
     return Error(Errc::resource_exhausted, "max.partitions.per.broker is reached");
-  slot.name = target.name;
-  names_.insert(target.name);
+  if (std::exchange(slot.name, target.name) != target.name) names_.insert(target.name);
   TRY(directory_changes_.acquire());
   const HeldPermits place(directory_changes_, 1);
   const LogConfig config = log_config_of(target.config, config_.disk_timeout);
@@ -258,12 +259,13 @@ Result<> Replicas::remove(const TopicIdPartition& id, Slot& slot) {
   if (slot.name != TopicPartition{}) {
     TRY(directory_changes_.acquire());
     const HeldPermits place(directory_changes_, 1);
-    TRY(directory_.delete_log(slot.name));
+    TRY(directory_.delete_log({slot.name, id.topic_id}));
     env_.trace.emit(log_removed, {{"partition", to_string(slot.name)}});
-    names_.erase(std::exchange(slot.name, {}));
+    names_.erase(names_.find(std::exchange(slot.name, {})));
   }
+  TRY(directory_.directories().forget(id));
   slot.damage.reset();
-  slot.bad_log = slot.damaged = slot.torn = slot.salvaged = false;
+  slot.offline = slot.bad_log = slot.damaged = slot.torn = slot.salvaged = false;
   // An entry that stays only makes the next start look for a log which the metadata do not want.
   static_cast<void>(directory_.extents().withdraw(id));
   return {};

@@ -2,6 +2,7 @@
 #include "broker/replica/replicas.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "broker/replica/repair/repair.h"
@@ -57,13 +58,15 @@ Replicas::Replicas(Env& env, PartitionDirectories& directory, const ReplicasConf
       jobs_(env.tasks),
       tasks_(env.tasks) {}
 
-Replicas::~Replicas() = default;
+Replicas::~Replicas() { directory_.directories().on_failure({}); }
 
 Result<std::unique_ptr<Replicas>> Replicas::open(Env& env, PartitionDirectories& directory, const ReplicasConfig& config,
                                                  Peers peers) {
   std::unique_ptr<Replicas> replicas(new Replicas(env, directory, config, std::move(peers)));
   TRY(replicas->open_logs());
+  if (!directory.directories().can_take_logs()) return *directory.directories().all().back().failure;
   Replicas* self = replicas.get();
+  directory.directories().on_failure([self] { self->follow_directories(); });
   self->tasks_.spawn("replicas.metadata", [self] { self->follow_metadata(); });
   self->tasks_.spawn("replicas.ticks", [self] { self->tick_leaders(); });
   self->tasks_.spawn("replicas.isr", [self] { self->isr_updates_.run(); });
@@ -101,8 +104,8 @@ Result<> Replicas::open_one(const TopicIdPartition& id, Slot& slot) {
   if (opened.refused && !slot.damage) {
     const Result<DamagedLog> log = directory_.open_damaged(found);
     const Result<DurableExtent> former = log ? log->former_extent() : log.error();
-    constexpr controller::LogEnd unknown{INT32_MAX, INT64_MAX};
-    slot.damage = Damage{.offset = {}, .former_end = former ? controller::LogEnd{former->leader_epoch, former->end} : unknown};
+    slot.damage =
+        Damage{.offset = {}, .former_end = former ? controller::LogEnd{former->leader_epoch, former->end} : unknown_end};
   }
   if (opened.refused) {
     slot.damage->offset = opened.report.damaged_segment;
@@ -125,12 +128,19 @@ Result<> Replicas::open_one(const TopicIdPartition& id, Slot& slot) {
 
 // An empty log must not take the place of one whose directory is gone, and lead.
 void Replicas::add_missing_logs() {
-  for (const TopicIdPartition& id : directory_.extents().logs()) {
+  std::vector<TopicIdPartition> known = directory_.directories().noted_logs();
+  std::ranges::copy(directory_.extents().logs(), std::back_inserter(known));
+  for (const TopicIdPartition& id : known) {
     const auto [missing, is_new] = slots_.try_emplace(id);
     if (!is_new) continue;
-    const DurableExtent former = *directory_.extents().of(id);
-    missing->second.bad_log = true;
-    missing->second.damage = Damage{.offset = {}, .former_end = {former.leader_epoch, former.end}};
+    const std::optional<DurableExtent> extent = directory_.extents().of(id);
+    const DurableExtent former = extent.value_or(DurableExtent{});
+    Slot& slot = missing->second;
+    slot.bad_log = true;
+    slot.offline = directory_.directories().is_offline(id);
+    slot.damage = Damage{.offset = {}, .former_end = {former.leader_epoch, former.end}};
+    if (slot.offline && !extent) slot.damage->former_end = unknown_end;  // its directory may come back with records
+    if (slot.offline) continue;
     env_.trace.emit(log_missing, {{"topic_id", to_string(id.topic_id)}, {"index", id.partition}, {"end", former.end}});
   }
 }
@@ -186,7 +196,7 @@ std::vector<std::shared_ptr<Partition>> Replicas::partitions() const {
 std::vector<TopicIdPartition> Replicas::refused() const {
   std::vector<TopicIdPartition> names;
   for (const auto& [id, slot] : slots_) {
-    if (slot.damage && !slot.damage->may_pass) names.push_back(id);
+    if (slot.damage && !slot.damage->may_pass && !slot.offline) names.push_back(id);
   }
   return names;
 }
@@ -224,6 +234,9 @@ void Replicas::note_failure(Partition& partition) {
     return close_damaged(partition, damage ? damage->met_at : partition.log_end_offset());
   }
   jobs_.spawn("replicas.damage", [kept = partition.shared_from_this()] { static_cast<void>(kept->log().note_damage()); });
+  LogDirectories& directories = directory_.directories();
+  LogDirectory* const home = directories.home_of(partition.id());
+  if (home != nullptr && home != &directories.first()) return directories.fail(*home, partition.log().fence_reason());
   if (disk_failure_) return;
   disk_failure_ = partition.log().fence_reason();
   if (failure_listener_) failure_listener_();

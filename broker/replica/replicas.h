@@ -110,7 +110,8 @@ class Replicas {
   /// Where the log of a partition ends, for the choice of the longest. Nothing if it is not here, or its disk has failed.
   std::optional<controller::LogState> log_state(const TopicIdPartition& id) const;
 
-  /// What has failed under a log, if anything has: this broker must give up what it leads, and be started again.
+  /// What has failed in the first data directory, or in the last one that takes logs: this broker must give up what it leads,
+  /// and be started again.
   const std::optional<Error>& disk_failure() const { return disk_failure_; }
   /// Called when that happens, and when must_register() begins to hold; must not suspend.
   void on_failure(std::function<void()> listener) { failure_listener_ = std::move(listener); }
@@ -137,6 +138,7 @@ class Replicas {
     bool may_pass = false;                   // the disk has failed a read at the opening
     int attempts = 0;                        // to restore the log
   };
+  static constexpr controller::LogEnd unknown_end{INT32_MAX, INT64_MAX};
   /// Whether the controller knows that the log was closed.
   enum class Report : std::uint8_t { done, due, sent };
   /// A partition that is here, comes or goes.
@@ -151,6 +153,7 @@ class Replicas {
     std::optional<Damage> damage;                  // because of what is in it
     std::optional<controller::LogEnd> former_end;  // of a log that was cut or dropped, until the replica is in sync again
     Report report = Report::done;
+    bool offline = false;  // its data directory is: nothing is done with the log until the broker starts again
     // The notes of the log (log_checkpoint.h).
     bool damaged = false;
     bool torn = false;
@@ -172,6 +175,7 @@ class Replicas {
   std::vector<BrokerId> others_with(const TopicIdPartition& partition) const;
 
   // restore.cc
+  static controller::LogEnd written_end_of(const PartitionLog& log);
   void close_damaged(Partition& partition, std::int64_t offset);
   void note_reports_done();
   Result<> restore(const TopicIdPartition& id, Slot& slot, const Target& target);
@@ -184,6 +188,10 @@ class Replicas {
   bool other_leads(const TopicIdPartition& id, const Slot& slot, const Target& target);
   Result<> drop_damaged(const TopicIdPartition& id, Slot& slot);
   void forget_notes(Slot& slot);
+
+  // offline_directories.cc
+  void follow_directories();
+  void take_offline(const TopicIdPartition& id, Slot& slot);
 
   // reconcile.cc
   void follow_metadata();
@@ -215,7 +223,7 @@ class Replicas {
   std::int64_t brokers_as_of_ = 0;  // of the image that host_ was taken from
   std::map<TopicIdPartition, Slot> slots_;
   Losses reported_;
-  std::set<TopicPartition> names_;                                   // of the slots that have one
+  std::multiset<TopicPartition> names_;  // of the slots that have one; two data directories may hold the same
   std::vector<std::pair<TopicIdPartition, std::int64_t>> new_jobs_;  // without a fiber yet, with their entries in under_way_
   // To make or remove a directory takes several syncs. Thousands at once would keep those of records and metadata waiting.
   Semaphore directory_changes_{12};

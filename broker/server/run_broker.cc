@@ -48,8 +48,9 @@ Result<> serve(Env& env, Broker& broker, Event& stop, const BrokerWatch& watch) 
 
 }  // namespace
 
-Result<> run_broker(Env& env, const BrokerConfig& config, Event& stop, const BrokerWatch& watch) {
-  const std::unique_ptr<Broker> broker = TRY(Broker::open(env, config, stop));
+Result<> run_broker(Env& env, const BrokerConfig& config, Event& stop, const BrokerWatch& watch,
+                    const std::vector<FurtherDisk>& further) {
+  const std::unique_ptr<Broker> broker = TRY(Broker::open(env, config, stop, further));
   struct Farewell {
     const BrokerWatch& watch;
     ~Farewell() {

@@ -27,7 +27,9 @@ struct BrokerWatch {
 
 /// Opens the data directory, listens, and serves until `stop` is set. Then it gives its leaderships away, answers the requests
 /// that it has received, and syncs and closes the logs. If the task is cancelled, it ends without that.
+/// `further`: the data directories besides the disk of `env`.
 /// Errors: as Broker::open, BrokerServer::listen, Broker::run, Broker::close.
-Result<> run_broker(Env& env, const BrokerConfig& config, Event& stop, const BrokerWatch& watch);
+Result<> run_broker(Env& env, const BrokerConfig& config, Event& stop, const BrokerWatch& watch,
+                    const std::vector<FurtherDisk>& further = {});
 
 }  // namespace faultline

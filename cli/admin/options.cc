@@ -12,6 +12,7 @@
 #include "cli/admin/topic.h"
 #include "cli/admin/transaction.h"
 #include "cli/admin/user.h"
+#include "cli/admin/unregister.h"
 #include "cli/client/options.h"
 
 namespace faultline::cli {
@@ -256,6 +257,29 @@ void add_reassign(CLI::App& app, ReassignOptions& options, Command& command) {
   CLI::App* cancel = add("cancel", "Cancel moves; all that are in progress if none is named", Action::cancel);
   cancel->add_option("PARTITION", options.moves, "TOPIC:PARTITION");
   cancel->add_option("--plan", options.plan, plan)->type_name("FILE");
+  add_verb(*sub, "wait", "Wait until no move is in progress, and remove all throttles", options, command, Action::wait,
+           &reassign);
+  CLI::App* balance = add("balance", "Plan moves that even out the replicas and leaders of all brokers", Action::balance);
+  CLI::App* drain = add("drain", "Plan moves that take all replicas off brokers, dead or alive", Action::drain);
+  drain->add_option("BROKER", options.brokers, "Their node.id")->required()->check(CLI::NonNegativeNumber);
+  drain->add_flag("--shrink", options.shrink, "A partition that is on all other brokers already gets fewer replicas");
+  for (CLI::App* verb : {balance, drain}) {
+    verb->add_flag("--execute", options.execute, "Carry the plan out, and wait until it is done; default: only print it");
+    verb->add_option("--throttle", options.throttle_bytes_per_second,
+                     "Bytes a second that each broker sends or gets for it; 0: no limit")
+        ->check(CLI::NonNegativeNumber)
+        ->type_name("BYTES")
+        ->capture_default_str();
+  }
+}
+
+void add_unregister(CLI::App& app, UnregisterOptions& options, Command& command) {
+  CLI::App* sub = app.add_subcommand("unregister", "Make a cluster forget a broker that will not come back, also as a voter");
+  add_client_options(*sub, options.client);
+  sub->add_option("BROKER", options.broker, "Its node.id")->required()->check(CLI::NonNegativeNumber);
+  sub->add_flag("--force", options.force, "Although partitions have replicas on it");
+  sub->footer(exit_codes);
+  sub->callback([&] { command = [&] { return unregister_command(options); }; });
 }
 
 void add_quorum(CLI::App& app, QuorumOptions& options, Command& command) {
@@ -286,6 +310,7 @@ void add_admin_commands(CLI::App& app, CommandLine& line) {
   add_quota(app, line.keep<QuotaOptions>(), line.command);
   add_leaders(app, line.keep<LeadersOptions>(), line.command);
   add_reassign(app, line.keep<ReassignOptions>(), line.command);
+  add_unregister(app, line.keep<UnregisterOptions>(), line.command);
   add_quorum(app, line.keep<QuorumOptions>(), line.command);
 }
 

@@ -7,6 +7,8 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/admin/admin_command.h"
+#include "cli/admin/reassign_plan.h"
+#include "cli/admin/throttled_moves.h"
 #include "cli/common/table.h"
 #include "reports/json_text.h"
 
@@ -112,6 +114,12 @@ ExitCode reassign(const ReassignOptions& options) {
       case ReassignOptions::Action::start: return start(options, cluster);
       case ReassignOptions::Action::status: return status(options, cluster);
       case ReassignOptions::Action::cancel: return cancel(options, cluster);
+      case ReassignOptions::Action::wait:
+        TRY(finish_moves(cluster));
+        fmt::print("nothing is being moved, and no replica is throttled\n");
+        return ExitCode::ok;
+      case ReassignOptions::Action::balance:
+      case ReassignOptions::Action::drain: return reassign_by_plan(options, cluster);
     }
     return ExitCode::internal;
   });

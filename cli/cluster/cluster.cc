@@ -8,6 +8,7 @@
 
 #include "broker/protocol/error_code.h"
 #include "cli/admin/admin_command.h"
+#include "cli/admin/unregister.h"
 #include "cli/cluster/ensemble_view.h"
 #include "cli/cluster/local_cluster.h"
 #include "cli/common/table.h"
@@ -249,26 +250,15 @@ ExitCode add(const ClusterOptions& options) {
 
 /// Takes a node's vote away, if it has one, and refuses if partitions would lose a replica.
 ClientResult<ExitCode> take_leave(const Administration& brokers, const ClusterOptions& options) {
-  std::int32_t held = 0;
-  for (const auto& [name, topic] : TRY(brokers.admin.list_topics(brokers.deadline()))) {
-    for (const auto& [index, partition] : topic.partitions) held += std::ranges::count(partition.replicas, options.node) > 0;
-  }
-  if (held > 0 && !options.force) {
-    fmt::print(stderr, "faultline cluster: node {} holds {} replicas: `faultline reassign` moves them, --force gives them up\n",
-               options.node, held);
-    return ExitCode::failed;
-  }
-  const auto quorum = TRY(brokers.admin.describe_quorum(brokers.deadline()));
-  const auto voter = std::ranges::find(quorum.voters, options.node, &client::QuorumReplica::id);
-  if (voter != quorum.voters.end()) TRY(brokers.admin.remove_voter(options.node, voter->directory, brokers.deadline()));
+  if (!options.force && !TRY(check_drained(brokers, "cluster", options.node))) return ExitCode::failed;
+  TRY(take_vote(brokers, options.node));
   return ExitCode::ok;
 }
 
 /// Makes the cluster forget a broker that it has fenced. A broker that never registered, or that an earlier `remove` has
 /// unregistered, counts as forgotten.
 ClientResult<ExitCode> unregister(const Administration& brokers, std::int32_t id) {
-  const ClientResult<> done = brokers.admin.unregister_broker(id, brokers.deadline());
-  if (!done && done.error().code != protocol::ErrorCode::broker_id_not_registered) return done.error();
+  TRY(forget_broker(brokers, id));
   return ExitCode::ok;
 }
 

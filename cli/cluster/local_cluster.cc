@@ -203,8 +203,7 @@ std::string LocalCluster::properties_of(const ClusterNode& node) const {
   set("process.roles", !node.is_controller ? "broker" : node.is_broker ? "broker,controller" : "controller");
   if (node.is_controller) set("controller.listeners", to_string(node.controller_listener));
   set("controller.quorum.bootstrap.servers", bootstrap);
-  for (const char* key :
-       {"default.replication.factor", "offsets.topic.replication.factor", "transaction.state.log.replication.factor"})
+  for (const char* key : {"offsets.topic.replication.factor", "transaction.state.log.replication.factor"})
     set(key, std::to_string(std::clamp(brokers, 1, default_replication_max)));
   for (const std::string& setting : state_.settings) text += is_for_zookeeper(state_, setting) ? "" : setting + "\n";
   return text;

@@ -8,11 +8,11 @@
 #include <array>
 #include <climits>
 #include <cstdio>
-#include <filesystem>
 
 #include "broker/config/budgets.h"
-#include "broker/config/value_text.h"
+#include "broker/config/data_directories.h"
 #include "broker/server/run_broker.h"
+#include "cli/node/data_paths.h"
 #include "cli/node/key_file.h"
 #include "cli/node/server_process.h"
 #include "cli/node/service_manager.h"
@@ -30,18 +30,6 @@ std::string machine_name() {
   return ::gethostname(name.data(), name.size()) == 0 ? name.data() : "localhost";
 }
 
-/// Absolute, as tools are told it.
-Result<std::string> data_path(const BrokerOptions& options, const BrokerConfig& config) {
-  const std::vector<std::string_view> configured = list_items(config.log_dirs);
-  if (options.data.empty() && configured.size() != 1) {
-    return Error(Errc::invalid_argument, "expected one data directory, from --data or from log.dirs");
-  }
-  std::error_code failure;
-  const std::filesystem::path path = std::filesystem::absolute(options.data.empty() ? configured.front() : options.data, failure);
-  if (failure) return Error(Errc::invalid_argument, "data directory: " + failure.message());
-  return (path.has_filename() ? path : path.parent_path()).string();
-}
-
 Result<BrokerConfig> configure(const BrokerOptions& options) {
   BrokerConfig config;
   if (!options.config.empty()) TRY(read_properties(config, options.config, TRY(read_file(options.config))));
@@ -52,8 +40,13 @@ Result<BrokerConfig> configure(const BrokerOptions& options) {
   }
   if (!options.listen.empty()) config.listeners = options.listen;
   config.host_name = machine_name();
-  config.log_dirs = TRY(data_path(options, config));
-  const Result<ClusterKey> key = read_node_key(config.log_dirs);
+  config.log_dirs = TRY(absolute_paths(options.data.empty() ? config.log_dirs : options.data));
+  config.metadata_log_dir = TRY(absolute_paths(config.metadata_log_dir));
+  if (config.metadata_log_dir.find(',') != std::string::npos)
+    return Error(Errc::invalid_argument, "metadata.log.dir: expected one directory");
+  if (data_directories(config).front().empty())
+    return Error(Errc::invalid_argument, "expected a data directory, from --data or from log.dirs");
+  const Result<ClusterKey> key = read_node_key(data_directories(config).front());
   if (key || key.error() != Errc::not_found) config.cluster_key = TRY(key);
   TRY(config.validate());
   return config;
@@ -77,7 +70,7 @@ Result<> serve(RealWorld& world, Env& env, const BrokerConfig& config, Event& st
     std::fflush(stdout);
     notify_ready();
   };
-  return run_broker(env, config, stop, watch);
+  return run_broker(env, config, stop, watch, open_further_disks(world, data_directories(config)));
 }
 
 }  // namespace
@@ -97,7 +90,7 @@ ExitCode broker(const BrokerOptions& options) {
   ENSURE(::getentropy(config->producer_id_secret.bytes.data(), config->producer_id_secret.bytes.size()) == 0);
   fit_to_descriptors(*config, allow_open_files());
   const RealOptions real{.backend = *backend,
-                         .data_directory = config->log_dirs,
+                         .data_directory = data_directories(*config).front(),
                          .trace_level = *level,
                          .trace_file = {},
                          .sync_delay = Duration(options.sync_delay_ns),

@@ -10,7 +10,7 @@
 namespace faultline::cli {
 
 struct BrokerOptions {
-  std::string data;                   // data directory; empty: log.dirs
+  std::string data;                   // data directories, with commas; empty: log.dirs
   std::string listen;                 // HOST:PORT; empty: as the configuration says
   std::string config;                 // properties file; empty: none
   std::vector<std::string> settings;  // key=value, on top of the file

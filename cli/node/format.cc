@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <random>
 
+#include "base/text.h"
 #include "broker/config/broker_config.h"
 #include "broker/node/first_users.h"
 #include "cli/node/key_file.h"
@@ -38,6 +39,21 @@ Result<StorageFormat> parse(const FormatOptions& options) {
   if (options.standalone)
     storage.voters = raft::VoterSet({{.key = replica_key(options.node_id, storage.directory_id), .endpoint = {}}});
   return storage;
+}
+
+/// Formats those of the directories behind the first that are not formatted yet. Returns: how many these were.
+Result<int> format_further(const std::vector<std::string_view>& paths, StorageFormat storage) {
+  storage.holds_metadata = false;
+  int count = 0;
+  for (std::size_t i = 1; i < paths.size(); ++i) {
+    storage.directory_id = draw_uuid();
+    const Result<> done = format_directory(std::string(paths[i]), storage);
+    if (!done && done.error() == Errc::already_exists) continue;
+    if (!done) return Error(done.error().code, fmt::format("{}: {}", paths[i], to_string(done.error())));
+    fmt::print("{} is for logs of node {}: directory {}\n", paths[i], storage.node_id, to_string(storage.directory_id));
+    ++count;
+  }
+  return count;
 }
 
 }  // namespace
@@ -75,16 +91,22 @@ ExitCode format(const FormatOptions& options) {
   };
   const Result<StorageFormat> storage = parse(options);
   if (!storage) return fail(storage.error(), ExitCode::usage);
-  const std::string own_key_file = key_file_in(options.data);
+  const std::vector<std::string_view> paths = list_items(options.data);
+  if (paths.empty()) return fail(Error(Errc::invalid_argument, "--data: expected a directory"), ExitCode::usage);
+  const std::string first(paths.front());
+  const std::string own_key_file = key_file_in(first);
   Result<ClusterKey> key = read_key_file(options.key_file.empty() ? own_key_file : options.key_file);
   const bool makes_key = options.key_file.empty() && !key && key.error() == Errc::not_found;
   if (makes_key) key = draw_key();
   if (!key) return fail(key.error(), ExitCode::usage);
-  const Result<> formatted = format_directory(options.data, *storage, options.first_users);
-  if (!formatted)
-    return fail(formatted.error(), formatted.error() == Errc::invalid_argument ? ExitCode::usage : ExitCode::failed);
+  const Result<> formatted = format_directory(first, *storage, options.first_users);
+  if (!formatted && formatted.error() == Errc::already_exists) {  // a disk is added or replaced
+    const Result<int> added = format_further(paths, *storage);
+    return added && *added > 0 ? ExitCode::ok : fail(added ? formatted.error() : added.error(), ExitCode::failed);
+  }
+  if (!formatted) return fail(formatted.error(), formatted.error() == Errc::invalid_argument ? ExitCode::usage : ExitCode::failed);
   if (const Result<> written = write_key_file(own_key_file, *key); !written) return fail(written.error(), ExitCode::failed);
-  fmt::print("{} is node {} of cluster {}: directory {}, {}\n", options.data, storage->node_id, storage->cluster_id,
+  fmt::print("{} is node {} of cluster {}: directory {}, {}\n", first, storage->node_id, storage->cluster_id,
              to_string(storage->directory_id), storage->voters.empty() ? "an observer" : "a voter");
   if (!options.first_users.empty() && storage->voters.empty())
     fmt::print("--add-scram has no effect on an observer: a cluster of one needs --standalone.\n");
@@ -92,9 +114,10 @@ ExitCode format(const FormatOptions& options) {
     fmt::print(
         "{} is a new cluster key: give it to every other node with `format --key FILE`.\n"
         "If another node of this cluster was formatted before, this one needs its key: `key install FILE --data {}`.\n",
-        own_key_file, options.data);
+        own_key_file, first);
   }
-  return ExitCode::ok;
+  const Result<int> further = format_further(paths, *storage);
+  return further ? ExitCode::ok : fail(further.error(), ExitCode::failed);
 }
 
 }  // namespace faultline::cli

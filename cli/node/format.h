@@ -11,7 +11,7 @@
 namespace faultline::cli {
 
 struct FormatOptions {
-  std::string data;
+  std::string data;  // directories, with commas
   std::int32_t node_id = 1;
   std::string cluster_id;
   std::string directory_id;              // empty: that of the node among the voters, else drawn

@@ -10,9 +10,17 @@
 namespace faultline::cli {
 namespace {
 
+/// The option --data. Its values are joined with commas.
+CLI::Option* add_data(CLI::App& sub, std::string& data, const char* what) {
+  return sub.add_option("--data", data, what)
+      ->type_name("DIR,...")
+      ->delimiter(',')
+      ->multi_option_policy(CLI::MultiOptionPolicy::Join);
+}
+
 void add_broker(CLI::App& app, BrokerOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand("broker", "Run a broker on real sockets and files, until SIGTERM or SIGINT");
-  sub->add_option("--data", options.data, "Its data directory, instead of log.dirs; made if it does not exist")->type_name("DIR");
+  add_data(*sub, options.data, "Its data directories, instead of log.dirs; made if they do not exist");
   sub->add_option("--listen", options.listen,
                   "Where to accept connections (default localhost:9092); port 0 lets the system choose")
       ->type_name("HOST:PORT");
@@ -35,7 +43,8 @@ void add_broker(CLI::App& app, BrokerOptions& options, Command& command) {
 void add_format(CLI::App& app, FormatOptions& options, Command& command) {
   CLI::App* sub =
       app.add_subcommand("format", "Give a data directory its identity, before a broker of a cluster first starts on it");
-  sub->add_option("--data", options.data, "The data directory; made if it does not exist")->required()->type_name("DIR");
+  add_data(*sub, options.data, "The data directories, that of the metadata first; those that are formatted stay as they are")
+      ->required();
   sub->add_option("--node-id", options.node_id, "The node.id of the broker")->required()->check(CLI::NonNegativeNumber);
   sub->add_option("--cluster-id", options.cluster_id, "The cluster.id of all its nodes")->required();
   sub->add_option("--directory-id", options.directory_id, "Default: as the voters say, else a new one");
@@ -56,7 +65,7 @@ void add_format(CLI::App& app, FormatOptions& options, Command& command) {
 
 void add_salvage(CLI::App& app, SalvageOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand("salvage", "List the damage in a stopped broker's logs; give up what no replica has");
-  sub->add_option("--data", options.data, "The data directory")->required()->type_name("DIR");
+  add_data(*sub, options.data, "All data directories of the broker, that of the metadata first")->required();
   sub->add_option("--give-up", options.give_up,
                   "Replace the damaged batches of these logs by empty ones; default: only list them")
       ->type_name("LOG");

@@ -9,9 +9,11 @@
 
 #include "base/shell_quote.h"
 #include "broker/config/broker_config.h"
+#include "broker/config/data_directories.h"
 #include "broker/metadata/topic_name.h"
 #include "broker/node/format.h"
 #include "broker/replica/repair/salvage.h"
+#include "cli/node/data_paths.h"
 #include "runtime/asio/real_world.h"
 
 namespace faultline::cli {
@@ -95,9 +97,17 @@ Result<> give_up(const SalvageOptions& options, PartitionDirectories& directorie
   return {};
 }
 
-Result<ExitCode> salvage_directory(const SalvageOptions& options, Env& env) {
-  const std::unique_ptr<DirectoryLock> lock = TRY(env.disk.lock());
-  PartitionDirectories directories(env, std::chrono::milliseconds(BrokerConfig{}.disk_timeout_ms));
+Result<ExitCode> salvage_directory(const SalvageOptions& options, Env& env, const std::vector<FurtherDisk>& disks) {
+  BrokerConfig config;
+  FurtherDirectories further(env, config);
+  const std::unique_ptr<DataDirectory> first =
+      TRY(DataDirectory::open(env, std::nullopt, std::chrono::milliseconds(config.disk_timeout_ms)));
+  if (!first->holds_metadata())
+    return Error(Errc::invalid_argument, "--data: name all data directories, that of the metadata first");
+  config.node_id = first->node_id();
+  TRY(further.open(disks));
+  TRY(further.attach_to(*first));
+  PartitionDirectories& directories = first->partitions();
   const DamageReports logs = TRY(find_damaged_logs(directories));
   if (options.give_up.empty()) {
     list_damage(options, logs);
@@ -114,14 +124,18 @@ ExitCode salvage(const SalvageOptions& options) {
     fmt::print(stderr, "faultline salvage: {}\n", message);
     return code;
   };
-  const std::filesystem::path data = options.data;
-  if (!std::filesystem::exists(data / meta_file) && !std::filesystem::exists(data / meta_copy_file))
-    return fail(fmt::format("{} is no data directory: it has no {}", options.data, meta_file), ExitCode::usage);
+  BrokerConfig named;
+  named.log_dirs = options.data;
+  const std::vector<std::string> paths = data_directories(named);
+  for (const std::filesystem::path data : paths) {
+    if (!std::filesystem::exists(data / meta_file) && !std::filesystem::exists(data / meta_copy_file))
+      return fail(fmt::format("{} is no data directory: it has no {}", data.string(), meta_file), ExitCode::usage);
+  }
   const Result<std::unique_ptr<RealWorld>> world =
-      RealWorld::open({.data_directory = options.data, .trace_level = TraceLevel::error, .trace_file = {}});
+      RealWorld::open({.data_directory = paths.front(), .trace_level = TraceLevel::error, .trace_file = {}});
   if (!world) return fail(to_string(world.error()), ExitCode::internal);
   Result<ExitCode> done = ExitCode::ok;
-  (*world)->run([&](Env& env) { done = salvage_directory(options, env); });
+  (*world)->run([&](Env& env) { done = salvage_directory(options, env, open_further_disks(**world, paths)); });
   if (done) return *done;
   if (done.error() == Errc::locked) return fail("a broker runs on " + options.data + "; stop it first", ExitCode::usage);
   if (done.error() == Errc::invalid_argument) return fail(done.error().detail, ExitCode::usage);

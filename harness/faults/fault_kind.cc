@@ -10,7 +10,7 @@ namespace {
 constexpr Range<Duration> span(Duration low, Duration high) { return {low, high}; }
 
 // In the order of FaultKind.
-constexpr std::array<FaultInfo, 39> table{{
+constexpr std::array<FaultInfo, 41> table{{
     {.kind = FaultKind::power_loss,
      .name = "power_loss",
      .what = "the machine loses power: what was not synced is kept, lost or torn, page by page",
@@ -65,6 +65,14 @@ constexpr std::array<FaultInfo, 39> table{{
      .lasts = span(500ms, 5s),
      .latency = span(5ms, 100ms)},
     {.kind = FaultKind::disk_stall, .name = "disk_stall", .what = "no disk operation completes", .lasts = span(100ms, 3s)},
+    {.kind = FaultKind::directory_failure,
+     .name = "directory_failure",
+     .what = "the second data directory of a server fails; afterwards it has what it had, and the server is restarted",
+     .lasts = span(500ms, 5s)},
+    {.kind = FaultKind::directory_loss,
+     .name = "directory_loss",
+     .what = "the same, but an empty disk takes its place if other servers have all that was on it",
+     .lasts = span(500ms, 5s)},
     {.kind = FaultKind::bit_rot,
      .name = "bit_rot",
      .what = "durable bits flip",
@@ -186,7 +194,9 @@ EnumNames<FaultKind> names_of(FaultKind) {
   return names;
 }
 
-bool needs_system(FaultKind kind) { return kind == FaultKind::stop || kind == FaultKind::rename_host || strikes_response(kind); }
+bool needs_system(FaultKind kind) {
+  return kind == FaultKind::stop || kind == FaultKind::rename_host || strikes_response(kind) || strikes_directory(kind);
+}
 
 bool destroys_data(FaultKind kind) {
   return kind == FaultKind::wipe || (kind >= FaultKind::bit_rot && kind <= FaultKind::lying_flush);

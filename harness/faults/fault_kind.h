@@ -34,6 +34,8 @@ enum class FaultKind : std::uint8_t {
   read_only,
   slow_disk,
   disk_stall,
+  directory_failure,
+  directory_loss,
   bit_rot,
   latent_sector_error,
   misdirected_write,
@@ -89,6 +91,9 @@ EnumNames<FaultKind> names_of(FaultKind);
 /// Whether only Deployment::on_fault() can carry it out.
 bool needs_system(FaultKind kind);
 inline bool strikes_response(FaultKind kind) { return kind >= FaultKind::lost_response; }
+inline bool strikes_directory(FaultKind kind) {
+  return kind == FaultKind::directory_failure || kind == FaultKind::directory_loss;
+}
 
 /// Whether it takes what a server has synced, behind its back.
 bool destroys_data(FaultKind kind);

@@ -11,7 +11,8 @@ constexpr Duration wait_interval = 200us;
 bool is_network(FaultKind kind) { return kind >= FaultKind::packet_loss && kind <= FaultKind::slow_network; }
 
 bool is_unlisted(FaultKind kind) {
-  return kind == FaultKind::slow_disk || kind == FaultKind::slow_network || kind == FaultKind::stop || strikes_response(kind);
+  return kind == FaultKind::slow_disk || kind == FaultKind::slow_network || kind == FaultKind::stop || strikes_response(kind) ||
+         strikes_directory(kind);
 }
 
 void lengthen(sim::Delay& delay, Duration by) {
@@ -165,6 +166,8 @@ bool Nemesis::strike(const FaultSpec& fault, const std::string& name, Active& ac
     case FaultKind::error_response:
       if (running) deployment_.on_fault(fault, name);
       return running;
+    case FaultKind::directory_failure:
+    case FaultKind::directory_loss: deployment_.on_fault(fault, name); return true;
     case FaultKind::disk_full: active.full_at[name] = world_.disk_used_bytes(node); return true;
     case FaultKind::disk_stall: world_.stall_disk(node, fault.lasts->low); return true;
     case FaultKind::bit_rot: {

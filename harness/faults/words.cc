@@ -21,6 +21,8 @@ std::string verb_of(const FaultSpec& fault) {
     case FaultKind::read_only: return "had a read-only disk";
     case FaultKind::slow_disk: return "had a disk slower by " + in_seconds(fault.latency->low);
     case FaultKind::disk_stall: return "had a stalled disk";
+    case FaultKind::directory_failure: return "had a failed data directory";
+    case FaultKind::directory_loss: return "lost a data directory";
     case FaultKind::bit_rot: return "had bits flipped on its disk";
     case FaultKind::lying_flush: return "had a disk that only pretended to sync";
     case FaultKind::partition: return "was cut off from " + peer;

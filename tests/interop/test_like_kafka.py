@@ -261,7 +261,7 @@ class FromProperties(unittest.TestCase):
         for line, remedy in (("socket.send.bufer.bytes=1", "did you mean 'socket.send.buffer.bytes'"),
                              ("authorizer.class.name=Acls", "StandardAuthorizer"),
                              ("create.topic.policy.class.name=Strict", "no such protection"),
-                             ("log.dirs=a,b", "one data directory")):
+                             ("metadata.log.dir=a,b", "one directory")):
             self.assertEqual(self.launch([*STOCK_PROPERTIES, line]).wait(30), 2)
             self.assertIn(remedy, self.output())
 

@@ -32,14 +32,16 @@ constexpr int attempts_before_giving_up = 3;
 
 }  // namespace
 
+controller::LogEnd Replicas::written_end_of(const PartitionLog& log) {
+  return {log.epochs().last_written(log.log_start(), log.written_end()).value_or(-1), log.written_end()};
+}
+
 /// `offset`: where the damage is; -1: none of the log is to be kept. Does not suspend.
 void Replicas::close_damaged(Partition& partition, std::int64_t offset) {
   const auto found = slots_.find(partition.id());
   if (found == slots_.end() || found->second.partition.get() != &partition) return;
   Slot& slot = found->second;
-  const PartitionLog& log = partition.log();
-  Damage damage{.offset = offset < 0 ? std::nullopt : std::optional(offset),
-                .former_end = {log.epochs().last_written(log.log_start(), log.written_end()).value_or(-1), log.written_end()}};
+  Damage damage{.offset = offset < 0 ? std::nullopt : std::optional(offset), .former_end = written_end_of(partition.log())};
   if (partition.leads() && partition.leading()->latest_offset_known()) damage.committed_end = partition.high_watermark();
   env_.trace.emit(log_closed, {{"partition", partition.name()}, {"offset", offset}});
   partition.end_role();

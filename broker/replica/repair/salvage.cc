@@ -47,7 +47,8 @@ Result<std::vector<LogDamageReport>> find_damaged_logs(PartitionDirectories& dir
   }
   for (const TopicIdPartition& id : directories.extents().logs()) {
     const DurableExtent extent = *directories.extents().of(id);
-    if (!present.contains(id) && extent.end > 0) reports.push_back({id, {}, {{extent.log_start, extent.end, {}, true}}, false});
+    if (!present.contains(id) && extent.end > 0 && !directories.directories().is_offline(id))
+      reports.push_back({id, {}, {{extent.log_start, extent.end, {}, true}}, false});
   }
   return reports;
 }

@@ -1,14 +1,20 @@
-// AlterReplicaLogDirs: a broker has one data directory, so a replica is where it is asked to be, or cannot get there. Kafka's
-// reassignment tool asks when a plan names directories, and asks again until the replica has come to this broker.
+// AlterReplicaLogDirs: a running broker does not move a replica between its data directories. So a replica is where it is asked
+// to be, or the request is refused with POLICY_VIOLATION, which clients do not retry. Kafka's reassignment tool asks when a plan
+// names directories, and asks again until the replica has come to this broker.
+#include <algorithm>
+
 #include "broker/server/handlers/handler.h"
 
 namespace faultline {
 
 protocol::AlterReplicaLogDirsResponse handle(HandlerContext context, const protocol::AlterReplicaLogDirsRequest& request) {
+  LogDirectories& directories = context.broker.log_directories();
   const auto code_of = [&](const std::string& path, const std::string& topic, std::int32_t index) {
-    if (path != context.broker.config().log_dirs) return ErrorCode::log_dir_not_found;
+    const auto wanted = std::ranges::find(directories.all(), path, &LogDirectory::path);
+    if (wanted == directories.all().end() || !wanted->takes_logs) return ErrorCode::log_dir_not_found;
+    if (wanted->failure) return ErrorCode::kafka_storage_error;
     const auto replica = context.broker.replicas().partition(topic, index);
-    if (replica) return ErrorCode::none;
+    if (replica) return directories.home_of((*replica)->id()) == &*wanted ? ErrorCode::none : ErrorCode::policy_violation;
     return replica.error().code == ErrorCode::kafka_storage_error ? replica.error().code : ErrorCode::replica_not_available;
   };
   protocol::AlterReplicaLogDirsResponse response;

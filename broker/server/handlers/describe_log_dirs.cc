@@ -1,5 +1,6 @@
-// DescribeLogDirs: the size of each replica in this broker's data directory, and how far its log end is behind the high
-// watermark; the directory's path, and the free space on its volume (KIP-827). A tagged field tells the progress of compaction.
+// DescribeLogDirs: the size of each replica in this broker's data directories, and how far its log end is behind the high
+// watermark; each directory's path, and the free space on its volume (KIP-827). A directory that is offline has an error and no
+// replicas. A tagged field tells the progress of compaction.
 #include <algorithm>
 #include <map>
 #include <vector>
@@ -21,11 +22,38 @@ protocol::ReplicaCompaction compaction_of(Partition& partition) {
           .failure = progress.failure ? std::string(to_string(progress.failure->code)) : std::string()};
 }
 
+using DirectoryResult = decltype(protocol::DescribeLogDirsResponse::results)::value_type;
+
+DirectoryResult describe_directory(HandlerContext context, const LogDirectory& directory) {
+  const Duration timeout = std::chrono::milliseconds(context.broker.config().disk_timeout_ms);
+  DirectoryResult result;
+  result.log_dir = directory.path;
+  if (const Result<DiskSpace> space = directory.space(after(context.env.clock.now(), timeout))) {  // otherwise -1: not known
+    result.total_bytes = static_cast<std::int64_t>(std::min<std::uint64_t>(space->total_bytes, INT64_MAX));
+    result.usable_bytes = static_cast<std::int64_t>(std::min<std::uint64_t>(space->free_bytes, INT64_MAX));
+  }
+  if (directory.failure) result.error_code = ErrorCode::kafka_storage_error;
+  return result;
+}
+
+void add_replica(DirectoryResult& directory, Partition& partition) {
+  const TopicPartition& name = partition.topic_partition();
+  if (directory.topics.empty() || directory.topics.back().name != name.topic) directory.topics.emplace_back().name = name.topic;
+  auto& result = directory.topics.back().partitions.emplace_back();
+  result.partition_index = name.partition;
+  result.partition_size = static_cast<std::int64_t>(partition.log().size_bytes());
+  result.offset_lag = std::max<std::int64_t>(partition.high_watermark() - partition.log_end_offset(), 0);
+  result.compaction = compaction_of(partition);
+}
+
 }  // namespace
 
 protocol::DescribeLogDirsResponse handle(HandlerContext context, const protocol::DescribeLogDirsRequest& request) {
-  const Duration timeout = std::chrono::milliseconds(context.broker.config().disk_timeout_ms);
-  const Result<DiskSpace> space = context.env.disk.space(after(context.env.clock.now(), timeout));
+  LogDirectories& directories = context.broker.log_directories();
+  protocol::DescribeLogDirsResponse response;
+  for (const LogDirectory& directory : directories.all()) {
+    if (directory.takes_logs || directory.log_count > 0) response.results.push_back(describe_directory(context, directory));
+  }
   std::map<TopicPartition, std::shared_ptr<Partition>> here;
   for (const std::shared_ptr<Partition>& partition : context.broker.replicas().partitions())
     here[partition->topic_partition()] = partition;
@@ -38,28 +66,14 @@ protocol::DescribeLogDirsResponse handle(HandlerContext context, const protocol:
   } else {
     for (const auto& [name, partition] : here) wanted[name.topic].push_back(name.partition);
   }
-  protocol::DescribeLogDirsResponse response;
-  auto& directory = response.results.emplace_back();
-  directory.log_dir = context.broker.config().log_dirs;
-  if (space) {  // otherwise -1: not known
-    directory.total_bytes = static_cast<std::int64_t>(std::min<std::uint64_t>(space->total_bytes, INT64_MAX));
-    directory.usable_bytes = static_cast<std::int64_t>(std::min<std::uint64_t>(space->free_bytes, INT64_MAX));
-  }
   for (const auto& [name, indexes] : wanted) {
-    auto topic = decltype(directory.topics)::value_type{};
-    topic.name = name;
     for (const std::int32_t index : indexes) {
       const auto found = here.find({name, index});
-      if (found == here.end()) continue;  // as Kafka: the response leaves out partitions that are not in the directory
-      Partition& partition = *found->second;
-      auto& result = topic.partitions.emplace_back();
-      result.partition_index = index;
-      result.partition_size = static_cast<std::int64_t>(partition.log().size_bytes());
-      result.offset_lag = std::max<std::int64_t>(partition.high_watermark() - partition.log_end_offset(), 0);
-      result.compaction = compaction_of(partition);
+      if (found == here.end()) continue;  // as Kafka: the response leaves out partitions that are not in a directory
+      const std::string& path = directories.home_of(found->second->id())->path;
+      add_replica(*std::ranges::find(response.results, path, &DirectoryResult::log_dir), *found->second);
       here.erase(found);  // a partition that is named again costs nothing
     }
-    if (!topic.partitions.empty()) directory.topics.push_back(std::move(topic));
   }
   return response;
 }

@@ -38,7 +38,6 @@ Time poll_deadline(HandlerContext context, const FetchRequest& request) {
 std::vector<FetchTarget> find_targets(HandlerContext context, const FetchRequest& request, protocol::Version version,
                                       FetchResponse& response) {
   const Replicas& replicas = context.broker.replicas();
-  const bool is_consumer = fetcher_of(request, version).is_consumer();
   std::vector<FetchTarget> targets;
   response.responses.resize(request.topics.size());  // the targets keep pointers into it
   for (std::size_t t = 0; t < request.topics.size(); ++t) {
@@ -48,7 +47,7 @@ std::vector<FetchTarget> find_targets(HandlerContext context, const FetchRequest
     responses.topic = topic.topic;
     responses.topic_id = topic.topic_id;
     responses.partitions.resize(topic.partitions.size());
-    const bool forbidden = is_consumer && is_forbidden(context, topic, version);
+    const bool forbidden = is_checked(context) && is_forbidden(context, topic, version);
     for (std::size_t i = 0; i < topic.partitions.size(); ++i) {
       const FetchRequest::Topic::Partition& wanted = topic.partitions[i];
       FetchedPartition& result = responses.partitions[i];

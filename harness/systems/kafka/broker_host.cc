@@ -7,6 +7,7 @@
 #include "broker/server/run_broker.h"
 #include "harness/systems/kafka/monitors/replay_monitor.h"
 #include "harness/systems/kafka/secure_cluster.h"
+#include "harness/systems/kafka/second_disk.h"
 #include "harness/systems/kafka/spec/targets.h"
 
 namespace faultline::harness {
@@ -106,7 +107,34 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
     broker_ = nullptr;
     look_ = nullptr;
   };
-  return run_broker(env, config, stop, watch);
+  if (state_.spec.cluster.directories.high == 1 || !config.has_broker_role()) return run_broker(env, config, stop, watch);
+  SecondDisk second(env.disk, second_root(), second_failed_);
+  second_failed_ = state_.now() < second_fails_until_ && !state_.stopping;
+  if (!second_failed_) TRY(mount_second_disk(env));
+  config.log_dirs = "first,second";
+  return run_broker(env, config, stop, watch, {{"second", static_cast<Disk*>(&second)}});
+}
+
+std::string BrokerHost::second_root() const { return std::string(second_disk_prefix) + std::to_string(second_disks_lost_); }
+
+// The broker formats the disk that it has at first. The operator formats a replacement.
+Result<> BrokerHost::mount_second_disk(Env& env) {
+  const Duration timeout = std::chrono::milliseconds(server_.config.disk_timeout_ms);
+  TRY(create_directories(env.disk, second_root(), after(env.clock.now(), timeout)));
+  if (second_disks_lost_ == 0) return {};
+  SecondDisk disk(env.disk, second_root(), second_failed_);
+  Env on_it{env.clock, env.network, disk, env.random, env.tasks, env.trace, env.buggify, env.secrets};
+  StorageFormat format = *server_.format;
+  format.directory_id = Uuid::of(second_disks_lost_, incarnation_);
+  format.holds_metadata = false;
+  const Result<> done = format_storage(on_it, format, timeout);
+  return !done && done.error() == Errc::already_exists ? Result<>() : done;
+}
+
+void BrokerHost::fail_directory(Duration lasts, bool is_lost) {
+  second_failed_ = true;
+  second_fails_until_ = std::max(second_fails_until_, after(state_.now(), lasts));
+  if (is_lost) ++second_disks_lost_;
 }
 
 void BrokerHost::check_producers() {
@@ -141,6 +169,8 @@ void BrokerHost::tick() {
     state_.surprise(name(), "unknown-metadata-version",
                     "the cluster uses a level of metadata.version that this broker does not know");
   }
+  const bool needs_second = broker->log_directories().offline_count() > 0;
+  if (needs_second && (state_.now() >= second_fails_until_ || state_.stopping)) return stop(operator_delay);
   // The broker restores a damaged log by itself, and a restart would only interrupt it.
   const auto is_being_restored = [&](const TopicIdPartition& log) { return broker->replicas().log_state(log).has_value(); };
   if (std::ranges::all_of(broker->replicas().offline(), is_being_restored)) {

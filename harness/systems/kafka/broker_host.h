@@ -43,6 +43,10 @@ class BrokerHost {
   void hold() { held_ = true; }
   void release() { held_ = false; }
 
+  /// The second data directory fails for so long, or until the faults end. Then the operator restarts the broker: with an empty
+  /// disk in its place if `is_lost`.
+  void fail_directory(Duration lasts, bool is_lost);
+
   /// From its next start on the machine has another address, which is what the broker advertises.
   void move();
 
@@ -62,6 +66,8 @@ class BrokerHost {
   std::string address() const;
   Result<> format(Env& env);
   Result<> serve(Env& env, Event& stop);
+  Result<> mount_second_disk(Env& env);
+  std::string second_root() const;
   void judge_end(const Error& error);
   void replace_disk();
 
@@ -76,6 +82,9 @@ class BrokerHost {
   bool held_ = false;
   std::uint64_t incarnation_ = 0;
   std::uint64_t moves_ = 0;
+  bool second_failed_ = false;  // for the present process, even if the fault is over
+  Time second_fails_until_{};
+  std::uint64_t second_disks_lost_ = 0;
   Broker* broker_ = nullptr;  // while there is one
   bool opened_ = false;       // the present or last process has opened its disk
   bool ready_ = false;

@@ -6,6 +6,7 @@
 #include "broker/node/format.h"
 #include "broker/replica/partition_directories.h"
 #include "harness/systems/kafka/monitors/cluster_monitor.h"
+#include "harness/systems/kafka/second_disk.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 
 namespace faultline::harness {
@@ -22,6 +23,10 @@ std::shared_ptr<Partition> running_replica(const BrokerHost& host, const metadat
 
 bool DamageGuard::allows(const BrokerHost& host, std::string_view path, sim::FaultKind kind) {
   const bool guards = state_.spec.spare_last_copy && kind != sim::FaultKind::lying_sync;
+  if (path.starts_with(second_disk_prefix)) {
+    path.remove_prefix(path.find('/') + 1);
+    if (parent_path(path).empty()) return false;  // its identity: the faults of directories stand for that loss
+  }
   const std::string_view directory = parent_path(path);
   if (const std::optional<TopicPartition> partition = parse_partition_directory(directory)) {
     if (guards && !has_other_copy(host, *partition)) return false;
@@ -38,6 +43,22 @@ bool DamageGuard::allows(const BrokerHost& host, std::string_view path, sim::Fau
     const bool has_both = state_.world.faults().count_of(sim::FaultKind::wipe) == 0;
     return has_both && keeps_twin(host, "identity", path.starts_with(meta_file));
   }
+  return true;
+}
+
+bool DamageGuard::allows_directory_loss(const BrokerHost& host) {
+  Broker* const broker = host.broker();
+  if (broker == nullptr || !broker->config().has_broker_role() || !is_cluster(state_.scenario)) return false;
+  LogDirectories& directories = broker->log_directories();
+  std::vector<TopicPartition> lost;
+  for (const std::shared_ptr<Partition>& partition : broker->replicas().partitions()) {
+    if (directories.home_of(partition->id()) == &directories.first()) continue;
+    if (!has_other_copy(host, partition->topic_partition())) return false;
+    lost.push_back(partition->topic_partition());
+  }
+  // It is unknown what the logs hold that are not open.
+  if (directories.all().size() == 1 || directories.noted_logs().size() != lost.size()) return false;
+  for (const TopicPartition& partition : lost) state_.damage.logs[partition].insert(host.node_id());
   return true;
 }
 

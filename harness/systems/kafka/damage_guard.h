@@ -25,6 +25,8 @@ class DamageGuard {
 
   /// Whether the file may be damaged now. If so, the ledger says that it is.
   bool allows(const BrokerHost& host, std::string_view path, sim::FaultKind kind);
+  /// Whether other brokers have all that is in the second data directory. If so, its logs count as damaged from now on.
+  bool allows_directory_loss(const BrokerHost& host);
 
  private:
   bool has_other_copy(const BrokerHost& host, const TopicPartition& partition) const;

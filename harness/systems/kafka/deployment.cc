@@ -215,6 +215,10 @@ class ClusterDeployment final : public KafkaDeployment {
   void on_fault(const FaultSpec& fault, const std::string& node) override {
     if (fault.kind == FaultKind::stop) return host_of(node).stop(fault.restart_after->low);
     if (fault.kind == FaultKind::rename_host) return host_of(node).move();
+    if (strikes_directory(fault.kind)) {
+      const bool is_lost = fault.kind == FaultKind::directory_loss && damage_guard_.allows_directory_loss(host_of(node));
+      return host_of(node).fail_directory(fault.lasts->low, is_lost);
+    }
     monitor_.forget(host_of(node).node_id());
     create_topics_again(fault.restart_after->low);
   }

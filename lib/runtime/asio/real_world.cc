@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <exception>
 #include <utility>
+#include <vector>
 
 #include "base/bug.h"
 #include "base/check.h"
@@ -51,6 +52,8 @@ struct RealWorld::Parts {
   std::unique_ptr<Completions> completions;
   std::unique_ptr<DiskLanes> lanes;
   std::unique_ptr<RealDisk> disk;
+  std::vector<std::unique_ptr<RealDisk>> further_disks;  // before their lanes, whose threads use their descriptors
+  std::vector<std::unique_ptr<DiskLanes>> further_lanes;
   std::unique_ptr<RealNetwork> network;
   RealClock clock;
   NeverBuggify buggify;
@@ -81,6 +84,13 @@ Result<std::unique_ptr<RealWorld>> RealWorld::open(RealOptions options) {
 }
 
 Env& RealWorld::env() { return *parts_->env; }
+
+Result<Disk*> RealWorld::open_disk(const std::string& directory) {
+  auto lanes = std::make_unique<DiskLanes>(*parts_->completions, parts_->lanes->sync_delay);
+  parts_->further_disks.push_back(TRY(RealDisk::open(directory, *lanes)));
+  parts_->further_lanes.push_back(std::move(lanes));
+  return static_cast<Disk*>(parts_->further_disks.back().get());
+}
 
 void RealWorld::run(std::function<void(Env&)> main) {
   Tasks& tasks = parts_->reactor->tasks();

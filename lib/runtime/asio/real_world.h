@@ -45,6 +45,10 @@ class RealWorld {
   /// For constructors. Calls that suspend work inside of run() only.
   Env& env();
 
+  /// A further data directory, which is made if it does not exist. It has threads of its own, so that a disk that hangs holds up
+  /// no other. It lives as long as this world. Errors: what the directory met.
+  Result<Disk*> open_disk(const std::string& directory);
+
   /// Runs `main` as the first fiber until it returns, then cancels all other fibers and waits for them. An exception that escapes
   /// a fiber (a failed test assertion) does the same and is rethrown here. May be called again.
   void run(std::function<void(Env&)> main);

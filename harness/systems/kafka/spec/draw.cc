@@ -84,6 +84,7 @@ class SpecDrawing {
     drawn_.fix("brokers", cluster.brokers);
     drawn_.fix("voters", cluster.voters);
     drawn_.fix("racks", cluster.racks);
+    drawn_.fix("directories", cluster.directories);
     for (Topic& topic : spec_.topics) drawn_.fix("partitions of " + topic.name, topic.partitions);
     if (cluster.dedicated_controllers.low == cluster.dedicated_controllers.high) return;
     // Another name of the stream would change what each seed draws.

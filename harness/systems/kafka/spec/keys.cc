@@ -104,6 +104,7 @@ static void describe(Fields& fields, Cluster& cluster) {
   fields.renamed("controllers_apart", "dedicated_controllers");
   fields.add("racks", cluster.racks, {.min = 0, .max = 100});
   fields.add("secure", cluster.secure, fixed);
+  fields.add("directories", cluster.directories, {.min = 1, .max = 2});
   fields.add("config", cluster.config);
   fields.add("first_config", cluster.first_config);
 }

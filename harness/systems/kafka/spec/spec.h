@@ -20,12 +20,13 @@ using ConfigMap = Named<ConfigText>;
 
 struct Cluster {
   Range<std::int64_t> brokers{1, 1};
-  Range<std::int64_t> voters{0, 0};   // of the quorum; 0: as many as brokers, three at most, an odd number
-  Range<bool> dedicated_controllers;  // voters are processes of their own; else the first brokers
-  Range<std::int64_t> racks{0, 0};    // brokers are spread over so many; 0: none
-  bool secure = false;                // TLS, SCRAM and ACLs (secure_cluster.h)
-  ConfigMap config;                   // Kafka's names
-  ConfigMap first_config;             // on top, until a process restarts
+  Range<std::int64_t> voters{0, 0};       // of the quorum; 0: as many as brokers, three at most, an odd number
+  Range<bool> dedicated_controllers;      // voters are processes of their own; else the first brokers
+  Range<std::int64_t> racks{0, 0};        // brokers are spread over so many; 0: none
+  Range<std::int64_t> directories{1, 1};  // data directories of each broker
+  bool secure = false;  // TLS, SCRAM and ACLs (secure_cluster.h)
+  ConfigMap config;                       // Kafka's names
+  ConfigMap first_config;                 // on top, until a process restarts
 
   bool operator==(const Cluster&) const = default;
 };

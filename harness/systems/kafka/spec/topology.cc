@@ -106,6 +106,8 @@ Topology KafkaSystem::topology(const Scenario& scenario) const {
     // A program resolves the names that its machine knew at its start, so no broker can get a new one.
     topology.own_faults = {FaultKind::stop, FaultKind::lost_response, FaultKind::late_response, FaultKind::error_response};
   }
+  if (spec_of(scenario).cluster.directories.high > 1)
+    topology.own_faults.insert(topology.own_faults.end(), {FaultKind::directory_failure, FaultKind::directory_loss});
   for (const Members* group : groups_of(scenario)) {
     NodeSet& members = topology.sets.emplace_back(NodeSet{"member of " + group->name, {}});
     for (std::int64_t i = 0; i < group->count; ++i) members.nodes.push_back(group->name + "-" + std::to_string(i));

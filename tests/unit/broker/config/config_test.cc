@@ -185,7 +185,7 @@ TEST_CASE("config: times and counts of a cluster have limits, and what is beyond
   CHECK(complaint("broker.session.timeout.ms=-1").find("expected a value from 1 to") != std::string::npos);
   CHECK(complaint("controller.quorum.fetch.timeout.ms=9").find("expected a value from 10 to") != std::string::npos);
   CHECK(complaint("controlled.shutdown.max.wait.ms=-1").find("expected a value from 0 to") != std::string::npos);
-  CHECK(complaint("default.replication.factor=32768").find("expected a value from 1 to 32767") != std::string::npos);
+  CHECK(complaint("default.replication.factor=32768").find("expected a value from -1 to 32767") != std::string::npos);
   CHECK(complaint("replica.fetch.wait.max.ms=60001").find("expected a value from 1 to 60000") != std::string::npos);
   CHECK(complaint("node.id=-1").find("expected a value from 0 ") != std::string::npos);
   CHECK(parse("controlled.shutdown.max.wait.ms=0")->controlled_shutdown_max_wait_ms == 0);

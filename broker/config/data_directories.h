@@ -1,0 +1,17 @@
+// The data directories that log.dirs and metadata.log.dir name.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "broker/config/broker_config.h"
+
+namespace faultline {
+
+/// Their paths, one at least. The first holds the metadata: it is metadata.log.dir, or else the first of log.dirs.
+std::vector<std::string> data_directories(const BrokerConfig& config);
+
+/// False if metadata.log.dir is not among log.dirs.
+bool first_directory_takes_logs(const BrokerConfig& config);
+
+}  // namespace faultline

@@ -1,0 +1,98 @@
+// LogDirectories: the data directories of a broker, which of them work, and which log lies in which
+// (docs/internals/decisions/0032-data-directories.md).
+//
+// The first directory holds the metadata, and the broker cannot run without it. For each log in another directory it has an empty
+// file, log-placement/TOPIC-ID.INDEX.DIRECTORY-ID. That note is durable before the log gets a record, and is removed after the
+// log. So the broker knows what it lacks when a directory is gone, and which of two copies of a log is the current one.
+//
+// A directory that has failed stays offline until the broker starts again.
+#pragma once
+
+#include <cstddef>
+#include <deque>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/topic_partition.h"
+#include "base/uuid.h"
+#include "reserve/disk_budget.h"
+#include "runtime/env.h"
+
+namespace faultline {
+
+inline constexpr std::string_view placement_directory = "log-placement";
+
+struct LogDirectory {
+  std::string path{};
+  Disk* disk = nullptr;            // none if the directory could not be opened
+  Uuid id{};                       // zero if it is not known, and for the first directory
+  bool takes_logs = true;          // false for a metadata.log.dir that is not among log.dirs
+  std::optional<Error> failure{};  // why it is offline
+  DiskBudget budget{};
+  std::size_t log_count = 0;
+
+  /// The total and the free bytes of its volume. Suspends. Errors: the failure; as the disk.
+  Result<DiskSpace> space(Time deadline) const { return failure ? Result<DiskSpace>(*failure) : disk->space(deadline); }
+};
+
+class LogDirectories {
+ public:
+  /// The first directory is the disk of `env`.
+  LogDirectories(Env& env, Duration disk_timeout) : env_(env), disk_timeout_(disk_timeout), all_(1) { first().disk = &env.disk; }
+
+  /// References to the directories stay valid.
+  std::deque<LogDirectory>& all() { return all_; }
+  LogDirectory& first() { return all_.front(); }
+  std::size_t offline_count() const;
+  /// Whether any directory that works takes new logs.
+  bool can_take_logs() const;
+
+  /// Takes a directory offline. Requires: it is not the first one. Does not suspend.
+  void fail(LogDirectory& directory, const Error& why);
+  /// Called after a directory has gone offline; must not suspend.
+  void on_failure(std::function<void()> listener) { failure_listener_ = std::move(listener); }
+
+  /// Reads the notes. Suspends. Errors: as the disk.
+  Result<> load();
+  /// The logs that have a note.
+  std::vector<TopicIdPartition> noted_logs() const;
+  bool is_noted(const TopicIdPartition& log) const { return notes_.contains(log); }
+  /// Whether the log should be in that directory, by its note or for want of one.
+  bool belongs_in(const TopicIdPartition& log, const LogDirectory& directory) const;
+  /// Whether the log is in a directory that is offline, or may be in one whose id could not be read.
+  bool is_offline(const TopicIdPartition& log) const;
+  /// Whether a note names a directory that is not among those with a known id.
+  bool lacks_directory() const;
+
+  /// Where the log was found or created; nullptr if neither.
+  LogDirectory* home_of(const TopicIdPartition& log) const;
+  /// For a new log: the directory with the fewest logs, and a full one only if all are full. Requires: can_take_logs().
+  LogDirectory& emptiest();
+  /// Counts the log as one of that directory, in memory only.
+  void set_home(const TopicIdPartition& log, LogDirectory& directory);
+  /// Makes the log's note say what set_home() was told, durably. Suspends. Errors: as the disk.
+  Result<> note_home(const TopicIdPartition& log);
+  /// Removes the log's note, durably, and its home. Suspends. Errors: as the disk.
+  Result<> forget(const TopicIdPartition& log);
+
+ private:
+  Result<> remove_note(const TopicIdPartition& log);
+  Time deadline() const { return after(env_.clock.now(), disk_timeout_); }
+
+  // Constant after construction.
+  Env& env_;
+  const Duration disk_timeout_;
+  // Durable.
+  std::map<TopicIdPartition, Uuid> notes_;  // also those whose creation has failed: they may be on the disk
+  // Volatile.
+  std::deque<LogDirectory> all_;
+  std::map<TopicIdPartition, LogDirectory*> homes_;
+  bool has_placement_directory_ = false;  // durably
+  std::function<void()> failure_listener_;
+};
+
+}  // namespace faultline

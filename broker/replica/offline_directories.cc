@@ -1,0 +1,37 @@
+// The replicas of a data directory that has failed. Their logs are closed as damaged ones are, and the broker registers again, so
+// the controller takes them out of all in-sync and eligible sets. Unlike damaged logs they are not restored: the directory may
+// come back with all that it had, and a copy in another directory could fill that one.
+#include <utility>
+
+#include "broker/replica/replicas.h"
+
+namespace faultline {
+
+void Replicas::follow_directories() {
+  LogDirectories& directories = directory_.directories();
+  for (auto& [id, slot] : slots_) {
+    if (!slot.offline && directories.is_offline(id)) take_offline(id, slot);
+  }
+  if (!directories.can_take_logs() && !disk_failure_) disk_failure_ = directories.all().back().failure;
+  if (failure_listener_) failure_listener_();
+}
+
+/// Does not suspend.
+void Replicas::take_offline(const TopicIdPartition& id, Slot& slot) {
+  if (!slot.damage) {
+    slot.damage = Damage{.offset = {}, .former_end = slot.partition ? written_end_of(slot.partition->log()) : unknown_end};
+  }
+  if (slot.partition != nullptr) {
+    slot.partition->end_role();
+    slot.leaving = std::exchange(slot.partition, nullptr);
+  }
+  slot.offline = slot.bad_log = true;
+  must_register_ = true;
+  ++slot.version;
+  // A job without a target would remove the log. The slot has none until the metadata have this broker's registration.
+  if (slot.job_runs || !slot.target) return;
+  start_job(id, slot);
+  news_.set();
+}
+
+}  // namespace faultline

@@ -1,0 +1,222 @@
+#include "cli/admin/throttled_moves.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdio>
+#include <utility>
+
+namespace faultline::cli {
+namespace {
+
+using client::ClientResult;
+using client::ConfigChange;
+using controller::Assignment;
+using ThrottleKeys = std::array<std::string_view, 2>;  // for leaders, and for followers
+
+constexpr ThrottleKeys throttle_rates{"leader.replication.throttled.rate", "follower.replication.throttled.rate"};
+constexpr ThrottleKeys throttle_lists{"leader.replication.throttled.replicas", "follower.replication.throttled.replicas"};
+
+// A moving partition takes space on both its old and its new broker, and the lists of throttled replicas have a limit.
+constexpr std::size_t moves_at_once = 200;
+constexpr Duration move_poll_pause = 250ms;
+constexpr Duration move_progress_pause = 2s;
+
+/// Without `values` it removes the keys.
+ClientResult<> set_throttle(const Administration& cluster, const client::ConfigResource& resource,
+                            const std::optional<std::array<std::string, 2>>& values) {
+  const ThrottleKeys& keys = resource.type == client::ResourceType::topic ? throttle_lists : throttle_rates;
+  std::vector<ConfigChange> changes;
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    changes.push_back({ConfigChange::Operation::remove, std::string(keys[i]), std::nullopt});
+    if (values && !(*values)[i].empty()) changes.back() = {ConfigChange::Operation::set, std::string(keys[i]), (*values)[i]};
+  }
+  ClientResult<> done = cluster.admin.change_configs(resource, changes, cluster.deadline());
+  const bool was_deleted = !done && done.error().code == protocol::ErrorCode::unknown_topic_or_partition;
+  return was_deleted ? ClientResult<>() : done;
+}
+
+ClientResult<> set_rates(const Administration& cluster, const std::set<std::int32_t>& brokers, std::int64_t bytes_per_second) {
+  const std::string rate = bytes_per_second == 0 ? "" : std::to_string(bytes_per_second);
+  for (const std::int32_t id : brokers)
+    TRY(set_throttle(cluster, {client::ResourceType::broker, std::to_string(id)}, {{rate, rate}}));
+  return {};
+}
+
+/// Throttles the present replicas as senders, since any of them may lead, and the new ones as receivers. Returns: their topics.
+ClientResult<std::set<std::string>> throttle_replicas(const Administration& cluster, const PlannedMoves& moves,
+                                                      const Assignment& batch) {
+  std::map<std::string, std::array<std::string, 2>> lists;
+  for (const auto& [name, replicas] : batch) {
+    const std::array<std::vector<std::int32_t>, 2> sides{moves.layout.partitions.at(name), moves.added(name)};
+    for (std::size_t side = 0; side < sides.size() && !sides[1].empty(); ++side) {
+      std::string& list = lists[name.topic][side];
+      for (const std::int32_t id : sides[side]) list += fmt::format("{}{}:{}", list.empty() ? "" : ",", name.partition, id);
+    }
+  }
+  std::set<std::string> topics;
+  for (const auto& [topic, values] : lists) {
+    TRY(set_throttle(cluster, {client::ResourceType::topic, topic}, values));
+    topics.insert(topic);
+  }
+  return topics;
+}
+
+class MoveProgress {
+ public:
+  MoveProgress(const Administration& cluster, const PlannedMoves& moves) : cluster_(cluster), moves_(moves) {
+    for (const auto& [name, replicas] : moves.targets) bytes_ += moves.bytes_to_copy(name);
+  }
+
+  /// Returns when no partition of `batch` is being moved.
+  ClientResult<> follow(const Assignment& batch) {
+    for (Time next_line = after(cluster_.clock.now(), move_progress_pause);;) {
+      auto running = TRY(cluster_.admin.list_reassignments(cluster_.deadline()));
+      std::erase_if(running, [&](const auto& move) { return !batch.contains(move.first); });
+      std::int64_t bytes = 0;
+      for (const auto& [name, replicas] : batch) bytes += running.contains(name) ? 0 : moves_.bytes_to_copy(name);
+      if (running.empty()) {
+        moved_ += batch.size();
+        copied_ += bytes;
+        print(moved_, copied_);
+        return {};
+      }
+      if (cluster_.clock.now() >= next_line) {
+        print(moved_ + batch.size() - running.size(), copied_ + bytes + bytes_arrived(running));
+        next_line = after(cluster_.clock.now(), move_progress_pause);
+      }
+      TRY(sleep_until(after(cluster_.clock.now(), move_poll_pause)));
+    }
+  }
+
+ private:
+  std::int64_t bytes_arrived(const std::map<TopicPartition, client::Reassignment>& running) const {
+    std::map<std::int32_t, std::vector<TopicPartition>> arriving;
+    for (const auto& [name, move] : running) {
+      for (const std::int32_t id : move.adding) arriving[id].push_back(name);
+    }
+    std::int64_t bytes = 0;
+    for (const auto& [id, names] : arriving) {
+      PartitionSizes there = describe_sizes(cluster_, {id});
+      for (const TopicPartition& name : names) bytes += there[name];
+    }
+    return bytes;
+  }
+
+  void print(std::size_t moved, std::int64_t copied) const {
+    fmt::print(stderr, "{} of {} partitions done, {} of {} copied\n", moved, moves_.targets.size(),
+               size_in_words(std::min(copied, bytes_)), size_in_words(bytes_));
+  }
+
+  const Administration& cluster_;
+  const PlannedMoves& moves_;
+  std::int64_t bytes_ = 0;
+  std::size_t moved_ = 0;  // by the batches that have ended
+  std::int64_t copied_ = 0;
+};
+
+/// A move that ends may also have been cancelled. A broker's metadata can be a little behind the controller's.
+ClientResult<> confirm_moved(const Administration& cluster, const Assignment& batch) {
+  for (const Time deadline = cluster.deadline();;) {
+    const Assignment now = TRY(describe_layout(cluster)).partitions;
+    const auto differs = std::ranges::find_if(batch, [&](const auto& move) {
+      const auto found = now.find(move.first);
+      return found != now.end() && found->second != move.second;
+    });
+    if (differs == batch.end()) return {};
+    if (cluster.clock.now() >= deadline)
+      return Error(Errc::closed, "the move of " + to_string(differs->first) + " was cancelled or changed");
+    TRY(sleep_until(after(cluster.clock.now(), move_poll_pause)));
+  }
+}
+
+ClientResult<> move_batch(const Administration& cluster, const Assignment& batch, MoveProgress& progress) {
+  for (const auto& [name, begun] : TRY(cluster.admin.alter_reassignments({batch.begin(), batch.end()}, cluster.deadline())))
+    TRY(begun);
+  TRY(progress.follow(batch));
+  TRY(confirm_moved(cluster, batch));
+  std::vector<TopicPartition> names;
+  for (const auto& [name, replicas] : batch) names.push_back(name);
+  for (const auto& [name, elected] :
+       TRY(cluster.admin.elect_leaders(protocol::ElectionType::preferred, names, cluster.deadline()))) {
+    if (!elected && elected.error().code != protocol::ErrorCode::election_not_needed)
+      fmt::print(stderr, "the preferred leader does not lead yet: {}\n", to_string(elected.error()));
+  }
+  return {};
+}
+
+}  // namespace
+
+std::vector<std::int32_t> PlannedMoves::added(const TopicPartition& partition) const {
+  std::vector<std::int32_t> brokers = targets.at(partition);
+  std::erase_if(brokers, [&](std::int32_t id) { return std::ranges::count(layout.partitions.at(partition), id) > 0; });
+  return brokers;
+}
+
+std::int64_t PlannedMoves::bytes_to_copy(const TopicPartition& partition) const {
+  const auto size = sizes.find(partition);
+  return size == sizes.end() ? 0 : size->second * std::ssize(added(partition));
+}
+
+ClientResult<controller::ClusterLayout> describe_layout(const Administration& cluster) {
+  controller::ClusterLayout layout;
+  for (const auto& [id, broker] : TRY(cluster.admin.describe_cluster(cluster.deadline())).brokers) {
+    layout.racks[id] = broker.rack.value_or("");
+    if (!broker.is_fenced) layout.serving.insert(id);
+  }
+  for (const auto& [name, topic] : TRY(cluster.admin.list_topics(cluster.deadline()))) {
+    for (const auto& [index, partition] : topic.partitions) layout.partitions[{name, index}] = partition.replicas;
+  }
+  return layout;
+}
+
+PartitionSizes describe_sizes(const Administration& cluster, const std::set<std::int32_t>& brokers) {
+  PartitionSizes sizes;
+  for (const std::int32_t id : brokers) {
+    const auto directories = cluster.admin.describe_log_dirs(id, cluster.deadline());
+    if (!directories) continue;
+    for (const client::LogDirDescription& directory : *directories) {
+      for (const client::ReplicaSize& replica : directory.replicas)
+        sizes[replica.partition] = std::max(sizes[replica.partition], replica.bytes);
+    }
+  }
+  return sizes;
+}
+
+ClientResult<> carry_out(const Administration& cluster, const PlannedMoves& moves, std::int64_t bytes_per_second) {
+  const bool throttles = bytes_per_second > 0;
+  if (throttles) TRY(set_rates(cluster, moves.layout.serving, bytes_per_second));
+  MoveProgress progress(cluster, moves);
+  for (auto next = moves.targets.begin(); next != moves.targets.end();) {
+    Assignment batch;
+    while (next != moves.targets.end() && batch.size() < moves_at_once) batch.insert(*next++);
+    std::set<std::string> topics;
+    if (throttles) topics = TRY(throttle_replicas(cluster, moves, batch));
+    TRY(move_batch(cluster, batch, progress));
+    for (const std::string& topic : topics) TRY(set_throttle(cluster, {client::ResourceType::topic, topic}, std::nullopt));
+  }
+  return throttles ? set_rates(cluster, moves.layout.serving, 0) : ClientResult<>();
+}
+
+ClientResult<> finish_moves(const Administration& cluster) {
+  for (std::size_t told = 0;;) {
+    const std::size_t running = TRY(cluster.admin.list_reassignments(cluster.deadline())).size();
+    if (running == 0) break;
+    if (std::exchange(told, running) != running) fmt::print(stderr, "partitions that are being moved: {}\n", running);
+    TRY(sleep_until(after(cluster.clock.now(), move_poll_pause)));
+  }
+  for (const auto& [name, topic] : TRY(cluster.admin.list_topics(cluster.deadline())))
+    TRY(set_throttle(cluster, {client::ResourceType::topic, name}, std::nullopt));
+  return set_rates(cluster, TRY(describe_layout(cluster)).serving, 0);
+}
+
+std::string size_in_words(std::int64_t bytes) {
+  if (bytes < 1000) return fmt::format("{} B", bytes);
+  double size = static_cast<double>(bytes) / 1000;
+  std::string_view units = "kMGT";
+  for (; size >= 1000 && units.size() > 1; units.remove_prefix(1)) size /= 1000;
+  return fmt::format("{:.1f} {}B", size, units.front());
+}
+
+}  // namespace faultline::cli

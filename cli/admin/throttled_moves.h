@@ -1,0 +1,41 @@
+// Carries moves of replicas out with Kafka's own requests and settings (KIP-73, KIP-455), so that it works on any cluster.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "broker/controller/move_plan.h"
+#include "cli/admin/admin_command.h"
+
+namespace faultline::cli {
+
+/// The bytes of each partition on its largest replica.
+using PartitionSizes = std::map<TopicPartition, std::int64_t>;
+
+struct PlannedMoves {
+  controller::ClusterLayout layout;  // before them
+  controller::Assignment targets;
+  PartitionSizes sizes;
+
+  /// The brokers that have to copy the partition.
+  std::vector<std::int32_t> added(const TopicPartition& partition) const;
+  std::int64_t bytes_to_copy(const TopicPartition& partition) const;
+};
+
+/// Brokers, racks and replicas as they are now.
+client::ClientResult<controller::ClusterLayout> describe_layout(const Administration& cluster);
+/// Asks each of the brokers; one that does not answer adds nothing.
+PartitionSizes describe_sizes(const Administration& cluster, const std::set<std::int32_t>& brokers);
+
+/// Throttles each broker to `bytes_per_second` (0: no limit), moves the partitions in batches, elects their preferred leaders,
+/// and removes the throttles. Tells the progress on stderr. If it fails, the moves that have begun go on, and stay throttled.
+client::ClientResult<> carry_out(const Administration& cluster, const PlannedMoves& moves, std::int64_t bytes_per_second);
+
+/// Waits until no move is in progress, and removes the throttles of all brokers and topics.
+client::ClientResult<> finish_moves(const Administration& cluster);
+
+/// "1.5 GB"
+std::string size_in_words(std::int64_t bytes);
+
+}  // namespace faultline::cli
