@@ -37,6 +37,7 @@ foreach(folder
     lib/runtime
     lib/runtime/asio
     lib/reserve
+    lib/monitor
     sim
     lib/tls
     lib/quorum/catalog
@@ -67,6 +68,8 @@ foreach(folder
     broker/coordinator/transaction
     broker/coordinator
     broker/node
+    broker/monitor
+    broker/health
     broker/server/handlers
     broker/server/handlers/groups
     broker/server

@@ -1,5 +1,5 @@
 // What the program's exit status says. `run` promises those up to not_deterministic and internal, `check` ok, invalid, usage,
-// unknown and internal; every other subcommand uses ok, failed, usage and internal.
+// unknown and internal; every other subcommand uses ok, failed, usage and internal, and `health` unknown too.
 #pragma once
 
 namespace faultline {

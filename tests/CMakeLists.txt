@@ -5,6 +5,7 @@ foreach(folder
     unit/lib/conformance
     unit/lib/tls
     unit/sim
+    unit/lib/monitor
     unit/process
     unit/broker/protocol
     unit/broker/security
@@ -26,6 +27,7 @@ foreach(folder
     unit/broker/controller_service
     unit/broker/replica
     unit/broker/server
+    unit/broker/monitor
     unit/zookeeper
     unit/checkers/coordination
     unit/checkers/invariants

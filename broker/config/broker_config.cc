@@ -113,6 +113,8 @@ constexpr std::array broker_keys{
         principals_form),
     BrokerKey{"allow.everyone.if.no.acl.found", &BrokerConfig::allow_everyone_if_no_acl_found,
               "Whether a resource that no ACL covers is open to all clients."},
+    BrokerKey{"metrics.listener", &BrokerConfig::metrics_listener,
+              "Where /metrics, /health and /ready are served over HTTP, without authentication: HOST:PORT. Empty: nowhere."},
     BrokerKey{"max.log.lines.per.second", &BrokerConfig::max_log_lines_per_second,
               "Further lines of the same kind are counted and left out, but for --log-level debug.", 1},
     BrokerKey{"log.cache.bytes", &BrokerConfig::log_cache_bytes, "Memory for the newest batches of all partitions.", 0,
@@ -339,6 +341,7 @@ std::optional<bool> broker_key_has_effect(std::string_view name) {
 Result<> BrokerConfig::validate() const {
   if (has_broker_role()) TRY(client_listeners(*this));
   TRY(bootstrap_servers());
+  TRY(metrics_endpoint());
   if (!is_alone() && has_controller_role()) TRY(controller_listen_endpoint());
   if (is_alone() && !(has_broker_role() && has_controller_role())) {
     return Error(Errc::invalid_argument,
@@ -371,6 +374,13 @@ std::size_t BrokerConfig::coordinator_record_bytes_max() const {
 }
 
 bool BrokerConfig::is_alone() const { return controller_quorum_bootstrap_servers.empty() || is_its_own_quorum(*this); }
+
+Result<std::optional<Endpoint>> BrokerConfig::metrics_endpoint() const {
+  if (metrics_listener.empty()) return std::optional<Endpoint>();
+  const Result<Endpoint> endpoint = parse_endpoint((metrics_listener.starts_with(':') ? "0.0.0.0" : "") + metrics_listener);
+  if (!endpoint) return Error(Errc::invalid_argument, "metrics.listener: " + endpoint.error().detail);
+  return std::optional(*endpoint);
+}
 
 Result<Endpoint> BrokerConfig::controller_listen_endpoint() const {
   if (controller_listeners.empty() && !controller_listener_names.empty()) return TRY(named_controller_listener(*this)).bound;

@@ -35,6 +35,8 @@ struct BrokerConfig {
   std::string controller_listener_names;
   std::string inter_broker_listener_name;
   std::string listener_security_protocol_map;
+  std::string metrics_listener;  // HOST:PORT; empty: none
+  bool reports_changes = false;  // has no key: whether the trace gets the events of broker/monitor, as the program wants
   std::string security_inter_broker_protocol;
   SecurityEntries security;  // of TLS and SASL; security_settings_of() gives a listener's
   std::int32_t max_login_cpu_percent = 25;
@@ -149,6 +151,8 @@ struct BrokerConfig {
   bool trusts_all_peers() const { return !is_alone() && !(cluster_key && cluster_key->required); }
   /// Errors: invalid_argument.
   Result<Endpoint> controller_listen_endpoint() const;
+  /// Nothing without metrics.listener. An empty host means every address. Errors: invalid_argument.
+  Result<std::optional<Endpoint>> metrics_endpoint() const;
   /// Where the quorum's nodes can be asked, by node id. Errors: invalid_argument.
   Result<std::map<std::int32_t, Endpoint>> bootstrap_servers() const;
 };

@@ -51,7 +51,8 @@ MemoryBudget memory_budget(const BrokerConfig& config) {
 void fit_to_descriptors(BrokerConfig& config, std::int64_t descriptors) {
   constexpr std::int64_t of_the_process = 32;  // the reactor, listeners, the quorum's files
   lower(config.spare_descriptors, descriptors / 32);
-  const std::int64_t shared = descriptors - of_the_process - 4 * std::int64_t{config.spare_descriptors};
+  const std::int64_t for_monitoring = config.metrics_listener.empty() ? 0 : 18;  // the listener and its connections
+  const std::int64_t shared = descriptors - of_the_process - for_monitoring - 4 * std::int64_t{config.spare_descriptors};
   const std::int64_t for_connections = std::max(shared * 3 / 5, shared - config.max_partitions_per_broker);
   if (for_connections < config.max_connections) {
     lower(config.max_connections, for_connections);

@@ -114,6 +114,7 @@ Broker::Broker(Env& env, const BrokerConfig& config)
       further_(env, config_),
       in_force_(config),
       loggers_(env.trace),
+      meters_(config.metrics_listener.empty() ? nullptr : std::make_unique<Meters>()),
       tasks_(env.tasks) {}
 
 Broker::~Broker() noexcept(false) = default;
@@ -356,6 +357,7 @@ void Broker::follow_metadata() {
   }
   replicas_->follower_throttle().set_rate(in_force_.follower_replication_throttled_rate);
   replicas_->leader_throttle().set_rate(in_force_.leader_replication_throttled_rate);
+  if (meters_ != nullptr) meters_->forget_deleted_topics(metadata_.image());
   replicas_->learn(metadata_.image(), lifecycle_->epoch());
 }
 

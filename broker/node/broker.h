@@ -27,6 +27,7 @@
 #include "broker/node/lifecycle.h"
 #include "broker/node/listener_tls.h"
 #include "broker/node/loggers.h"
+#include "broker/node/meters.h"
 #include "broker/node/peer_connections.h"
 #include "broker/node/producer_ids.h"
 #include "broker/replica/replicas.h"
@@ -92,6 +93,8 @@ class Broker {
   /// nullptr without authorizer.class.name.
   const acl::Authorizer* authorizer() const { return authorizer_ ? &*authorizer_ : nullptr; }
   Loggers& loggers() { return loggers_; }
+  /// nullptr without metrics.listener: then nothing is counted.
+  Meters* meters() { return meters_.get(); }
 
   /// The committed metadata that this broker knows. It has carried them out, or is about to.
   const metadata::ClusterImage& image() const { return metadata_.image(); }
@@ -102,7 +105,7 @@ class Broker {
   /// The controller of this process, active or not; nullptr without the role.
   control::ControllerService* controller_service() { return service_.get(); }
   Replicas& replicas() { return *replicas_; }
-  const PeerConnections& peers() const { return *peers_; }
+  PeerConnections& peers() const { return *peers_; }
   /// An id that no producer has. Suspends now and then. Errors: COORDINATOR_LOAD_IN_PROGRESS (the controller has not answered).
   Outcome<std::int64_t> new_producer_id();
   coordinator::GroupCoordinator& groups() { return *groups_; }
@@ -146,6 +149,7 @@ class Broker {
   BrokerConfig in_force_;
   std::vector<ListenerConfig> listeners_;
   Loggers loggers_;
+  std::unique_ptr<Meters> meters_;
   control::MetadataLog metadata_;
   ListenerTls tls_{env_, config_, metadata_.image()};
   std::unique_ptr<quorum::Node> quorum_;

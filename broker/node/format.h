@@ -26,7 +26,7 @@ struct StorageFormat {
   Uuid directory_id;
   raft::VoterSet voters;  // the first voters of a new cluster, the same on each of them; empty: an observer that joins a cluster
   std::vector<metadata::ScramRecord> first_users = {};  // the same on each of the first voters
-  bool holds_metadata = true;  // false: a further directory of a broker, which has only logs
+  bool holds_metadata = true;                           // false: a further directory of a broker, which has only logs
 };
 
 /// Durable when it returns. After a crash in between, the directory counts as never formatted. Suspends.

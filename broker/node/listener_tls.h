@@ -36,6 +36,8 @@ class ListenerTls {
 
   /// nullptr for a listener without TLS. `listener` is in capitals.
   const tls::Context* context_of(const std::string& listener) const;
+  /// By the listener's name.
+  const std::map<std::string, std::unique_ptr<tls::Context>>& contexts() const { return contexts_; }
   /// Opens streams to that listener of another node. If this node lacks the listener, it uses its own for other brokers.
   quorum::Dial dial_to(const std::string& listener) const;
 

@@ -7,17 +7,18 @@ namespace faultline {
 namespace {
 
 constexpr const char* root_logger = "root";
-constexpr std::array logger_names{root_logger, "auth", "broker",    "client", "control", "fetcher",  "isr",
+constexpr std::array logger_names{root_logger, "auth", "broker",    "client", "cluster", "control",  "fetcher", "isr",
                                   "log",       "node", "partition", "quorum", "repair",  "replicas", "server"};
 
 struct LevelWord {
   std::string_view word;
   TraceLevel level;
 };
-// Kafka has two levels more than the trace. They come last, and mean the nearest one.
-constexpr std::array level_words{LevelWord{"DEBUG", TraceLevel::debug},  LevelWord{"INFO", TraceLevel::info},
-                                 LevelWord{"WARN", TraceLevel::warning}, LevelWord{"ERROR", TraceLevel::error},
-                                 LevelWord{"TRACE", TraceLevel::debug},  LevelWord{"FATAL", TraceLevel::error}};
+// Kafka has no level for notices, so its WARN includes them. The rows after ERROR mean the nearest level that the other side has.
+constexpr std::array level_words{LevelWord{"DEBUG", TraceLevel::debug}, LevelWord{"INFO", TraceLevel::info},
+                                 LevelWord{"WARN", TraceLevel::notice}, LevelWord{"ERROR", TraceLevel::error},
+                                 LevelWord{"TRACE", TraceLevel::debug}, LevelWord{"FATAL", TraceLevel::error},
+                                 LevelWord{"WARN", TraceLevel::warning}};
 
 std::optional<TraceLevel> level_named(std::string_view word) {
   const auto* found = std::ranges::find(level_words, word, &LevelWord::word);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/endian.h"
 #include "broker/server/handlers/quotas/broker_quotas.h"
 #include "codec/reader.h"
 
@@ -171,8 +172,11 @@ Result<> Connection::read_requests() {
       return {};
     }
     if (!caller_.is_node) maybe_yield();
+    const bool is_metered = meters_ != nullptr && frame->bytes.size() >= sizeof(protocol::ApiKey);
+    const auto api = static_cast<protocol::ApiKey>(is_metered ? load_be<std::int16_t>(frame->bytes.data()) : -1);
+    const Time received = is_metered ? env_.clock.now() : Time();
     FinishRequest finish = TRY(start(frame->bytes));
-    TRY(in_flight_.send(InFlight{std::move(finish), std::move(frame->memory)}));
+    TRY(in_flight_.send(InFlight{std::move(finish), std::move(frame->memory), api, received}));
   }
   return {};
 }
@@ -183,6 +187,7 @@ Result<> Connection::send_responses() {
     if (!next && next.error() == Errc::closed) return {};
     const InFlight request = TRY(std::move(next));
     const Reply reply = TRY(request.finish());
+    if (meters_ != nullptr) count(request, reply);
     if (reply.frame.empty()) continue;
     if (!caller_.is_node) maybe_yield();
     TRY(send(reply));
@@ -208,6 +213,10 @@ Result<> Connection::send(const Reply& reply) {
     if (takes_too_long && caller_.memory.contended())
       return Error(Errc::timed_out, "the peer reads its answer too slowly, and other requests need the memory");
   }
+}
+
+void Connection::count(const InFlight& request, const Reply& reply) {
+  meters_->count_request({request.api, reply.is_to_follower}, reply.first_error, request.received, env_.clock.now());
 }
 
 void Connection::linger() {

@@ -55,6 +55,8 @@ class Connection {
   struct InFlight {
     FinishRequest finish;
     MemoryCharge memory;
+    protocol::ApiKey api{};  // these two only if there are meters
+    Time received{};
   };
 
   Result<> begin_tls(tls::TlsStream& secure);
@@ -66,6 +68,7 @@ class Connection {
   Result<> read_requests();
   Result<> send_responses();
   Result<> send(const Reply& reply);
+  void count(const InFlight& request, const Reply& reply);
   void linger();
   void trace_end(std::string_view side, const Result<>& ended);
 
@@ -74,6 +77,7 @@ class Connection {
   const std::unique_ptr<Stream> stream_;
   RequestStarter& starter_;
   Admission& admission_;
+  Meters* const meters_ = starter_.meters();
   const ConnectionLimits limits_;
   // Volatile.
   Admission::Seat seat_;

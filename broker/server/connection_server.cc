@@ -33,6 +33,7 @@ Result<Endpoint> ConnectionServer::listen(const std::string& name, const Endpoin
   std::unique_ptr<Listener> socket = TRY(env_.network.listen(endpoint));
   const std::string address = to_string(socket->local());
   env_.trace.emit(listening, {{"listener", name}, {"address", address}});
+  if (Meters* meters = starter_.meters()) meters->connections.try_emplace(name, 0);
   listeners_.push_back({name, std::move(socket), std::move(sasl), tls.context_of(name)});
   return listeners_.back().socket->local();
 }
@@ -78,7 +79,10 @@ void ConnectionServer::serve(std::unique_ptr<Stream> stream, const NamedListener
     Connection connection(env_, std::move(*held), starter_, admission_, limits(), listener.name, listener.sasl.get());
     const std::uint64_t number = next_connection_++;
     connections_.emplace(number, &connection);
+    Meters* const meters = starter_.meters();
+    if (meters != nullptr) ++meters->connections[listener.name];
     connection.run(secure);
+    if (meters != nullptr) --meters->connections[listener.name];
     connections_.erase(number);
   });
 }

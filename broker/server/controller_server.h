@@ -16,6 +16,7 @@ class ControllerDispatcher final : public RequestStarter {
   ControllerDispatcher(Broker& broker, TaskGroup& decisions) : broker_(broker), decisions_(decisions) {}
 
   quorum::Authenticator& authenticator() override { return broker_.quorum().authenticator(); }
+  Meters* meters() override { return broker_.meters(); }
   bool trusts_all_peers() const override { return broker_.config().trusts_all_peers(); }
   Result<const metadata::ClusterImage*> current_metadata() override { return &broker_.image(); }
   /// Errors: unsupported (an API or version that is not served here), malformed, truncated: the connection is to be closed.

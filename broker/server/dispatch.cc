@@ -7,6 +7,7 @@
 #include "broker/server/dispatch_table.h"
 #include "broker/server/handlers/authorization.h"
 #include "broker/server/handlers/cluster_view.h"
+#include "broker/server/handlers/fetch_targets.h"
 #include "broker/server/handlers/forward.h"
 #include "broker/server/handlers/groups/handlers.h"
 #include "broker/server/handlers/quotas/handlers.h"
@@ -90,6 +91,11 @@ Result<FinishRequest> defer_fetch(BrokerCall deferred) {
     FetchResult response = TRY(fetch_within_quota(call.context, call.header, request));
     Reply reply = reply_to(call.context.caller, call.header, std::move(response.response), std::move(memory));
     reply.records = std::move(response.memory);
+    if (call.context.broker.meters() != nullptr) {
+      const Fetcher fetcher = fetcher_of(request, call.header.api_version);
+      reply.is_to_follower = fetcher.is_replica() || fetcher.repairs();
+      if (!reply.is_to_follower) count_consumer_fetch(call.context.broker, response.response);
+    }
     return reply;
   });
 }

@@ -10,9 +10,14 @@ namespace faultline {
 
 class Dispatcher : public RequestStarter {
  public:
-  Dispatcher(Env& env, Broker& broker) : env_(env), broker_(broker), quotas_(env, broker.config_in_force(), broker.image()), fetch_sessions_(env, broker.config()) {}
+  Dispatcher(Env& env, Broker& broker)
+      : env_(env),
+        broker_(broker),
+        quotas_(env, broker.config_in_force(), broker.image()),
+        fetch_sessions_(env, broker.config()) {}
 
   quorum::Authenticator& authenticator() override { return broker_.quorum().authenticator(); }
+  Meters* meters() override { return broker_.meters(); }
   bool trusts_all_peers() const override { return broker_.config().trusts_all_peers(); }
   Result<const metadata::ClusterImage*> current_metadata() override;
   /// Errors: unsupported (an API or version that is not served), malformed, truncated, timed_out (the broker has not

@@ -14,6 +14,7 @@
 #include "broker/server/charged_request.h"
 #include "broker/server/connection.h"
 #include "broker/server/handlers/quotas/broker_quotas.h"
+#include "broker/server/metering.h"
 
 namespace faultline {
 
@@ -54,7 +55,9 @@ Result<MemoryCharge> decode_call(const Call<Context>& call, Request& request) {
 /// May suspend. `memory`: what was charged for the response.
 template <class Response>
 Reply reply_to(const protocol::RequestHeader& header, const Response& response, MemoryCharge memory = {}) {
-  return Reply{protocol::response_frame(header.correlation_id, header.api_version, response, maybe_yield), std::move(memory)};
+  return {.frame = protocol::response_frame(header.correlation_id, header.api_version, response, maybe_yield),
+          .memory = std::move(memory),
+          .first_error = first_error(response)};
 }
 
 /// The same under the quotas of `caller`: it charges the time of the request, and fills in throttle_time_ms.

@@ -8,6 +8,7 @@
 #include "base/result.h"
 #include "base/slice.h"
 #include "broker/metadata/image.h"
+#include "broker/node/meters.h"
 #include "broker/protocol/api.h"
 #include "broker/server/handlers/caller.h"
 #include "quorum/auth/authenticator.h"
@@ -24,6 +25,9 @@ struct Reply {
   std::vector<Slice> frame;
   MemoryCharge memory = {};
   MemoryCharge records = {};
+  // For the meters.
+  protocol::ErrorCode first_error = protocol::ErrorCode::none;
+  bool is_to_follower = false;
 };
 
 /// Does the second half of a request. Errors: anything; the connection is closed without a response.
@@ -38,6 +42,8 @@ class RequestStarter {
   virtual quorum::Authenticator& authenticator() = 0;
   /// Whether an unauthenticated peer counts as a node: BrokerConfig::trusts_all_peers().
   virtual bool trusts_all_peers() const = 0;
+  /// As Broker::meters().
+  virtual Meters* meters() = 0;
   /// The cluster's metadata, once they have all that was committed before this process began. An older image could have users
   /// that were deleted since. Suspends. Errors: timed_out, cancelled.
   virtual Result<const metadata::ClusterImage*> current_metadata() = 0;

@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "broker/monitor/monitor.h"
 #include "broker/server/controller_server.h"
 #include "runtime/companions.h"
 
@@ -9,7 +10,7 @@ namespace faultline {
 namespace {
 
 /// Runs the broker and its listeners, from the moment when they are bound.
-Result<> serve(Env& env, Broker& broker, Event& stop, const BrokerWatch& watch) {
+Result<> serve(Env& env, Broker& broker, BrokerMonitor& monitor, Event& stop, const BrokerWatch& watch) {
   Admission admission(env, broker.config_in_force());
   BrokerServer server(env, broker, admission);
   std::optional<ControllerServer> controllers;
@@ -19,6 +20,7 @@ Result<> serve(Env& env, Broker& broker, Event& stop, const BrokerWatch& watch) 
 
   Event answered;
   Companions parts(env.tasks);
+  if (monitor.is_wanted()) parts.start("monitor", [&] { return monitor.run(broker, stop); });
   parts.start("broker", [&] { return broker.run(); });
   if (controllers) parts.start("controller listener", [&] { return controllers->run(); });
   if (broker.config().has_broker_role()) {
@@ -50,6 +52,8 @@ Result<> serve(Env& env, Broker& broker, Event& stop, const BrokerWatch& watch) 
 
 Result<> run_broker(Env& env, const BrokerConfig& config, Event& stop, const BrokerWatch& watch,
                     const std::vector<FurtherDisk>& further) {
+  BrokerMonitor monitor(env, config);
+  TRY(monitor.listen());
   const std::unique_ptr<Broker> broker = TRY(Broker::open(env, config, stop, further));
   struct Farewell {
     const BrokerWatch& watch;
@@ -59,7 +63,7 @@ Result<> run_broker(Env& env, const BrokerConfig& config, Event& stop, const Bro
   };
   const Farewell farewell{watch};
   if (watch.on_opened) watch.on_opened(*broker);
-  TRY(serve(env, *broker, stop, watch));
+  TRY(serve(env, *broker, monitor, stop, watch));
   return broker->close();
 }
 

@@ -5,14 +5,15 @@
 #include "cli/admin/acl.h"
 #include "cli/admin/config.h"
 #include "cli/admin/group.h"
+#include "cli/admin/health.h"
 #include "cli/admin/leaders.h"
 #include "cli/admin/quorum.h"
 #include "cli/admin/quota.h"
 #include "cli/admin/reassign.h"
 #include "cli/admin/topic.h"
 #include "cli/admin/transaction.h"
-#include "cli/admin/user.h"
 #include "cli/admin/unregister.h"
+#include "cli/admin/user.h"
 #include "cli/client/options.h"
 
 namespace faultline::cli {
@@ -59,6 +60,17 @@ void add_user(CLI::App& app, UserOptions& options, Command& command) {
   set->add_option("--password", options.password, "Instead of stdin; other users of this machine can see it");
   set->add_option("--iterations", options.iterations, "Of the hash")->check(CLI::Range(4096, 16384))->capture_default_str();
   add("delete", "Delete a user; connections stay until connections.max.reauth.ms has passed", Action::remove);
+}
+
+void add_health(CLI::App& app, HealthOptions& options, Command& command) {
+  CLI::App* sub = app.add_subcommand("health", "Name what is wrong with a cluster, and what to do about it");
+  options.client.timeout_ms = 5'000;  // each broker that is down, and a quorum without a leader, takes this long
+  add_client_options(*sub, options.client);
+  add_json(*sub, options.json);
+  sub->footer(
+      "It only reads, and works with Apache Kafka too. Guide: docs/broker/monitoring.md\n"
+      "Exit status: 0 healthy, 1 there are problems, 2 bad usage, 3 no broker reached, 5 internal error.");
+  sub->callback([&] { command = [&] { return check_health(options); }; });
 }
 
 void add_topic(CLI::App& app, TopicOptions& options, Command& command) {
@@ -301,6 +313,7 @@ void add_quorum(CLI::App& app, QuorumOptions& options, Command& command) {
 }  // namespace
 
 void add_admin_commands(CLI::App& app, CommandLine& line) {
+  add_health(app, line.keep<HealthOptions>(), line.command);
   add_topic(app, line.keep<TopicOptions>(), line.command);
   add_group(app, line.keep<GroupOptions>(), line.command);
   add_transaction(app, line.keep<TransactionOptions>(), line.command);

@@ -126,6 +126,8 @@ std::string mode_of(const ClusterNode& node) {
 
 bool has_clients(const ClusterNode& node) { return node.is_broker || node.is_zookeeper; }
 
+bool has_metrics(const ClusterNode& node) { return node.metrics_listener.port != 0; }
+
 ordered_json status_json(const LocalCluster& cluster, const ClusterView& view) {
   ordered_json json{{"bootstrap", bootstrap_of(cluster.addresses())},
                     {"zookeeper", bootstrap_of(cluster.zookeeper_addresses())},
@@ -143,6 +145,7 @@ ordered_json status_json(const LocalCluster& cluster, const ClusterView& view) {
                              {"pid", runs ? ordered_json(node.process.pid) : ordered_json()},
                              {"state", word_for(node)},
                              {"address", has_clients(node) ? ordered_json(to_string(node.listener)) : ordered_json()},
+                             {"metrics", has_metrics(node) ? ordered_json(to_string(node.metrics_listener)) : ordered_json()},
                              {"serves", view.serves(id) || !mode.empty()},
                              {"mode", mode.empty() ? ordered_json() : ordered_json(mode)},
                              {"leads", known ? ordered_json(share->second.leads) : ordered_json()},
@@ -152,7 +155,7 @@ ordered_json status_json(const LocalCluster& cluster, const ClusterView& view) {
 }
 
 void print_status(const LocalCluster& cluster, const ClusterView& view) {
-  Table table({"NODE", "ROLES", "PID", "STATE", "ADDRESS", "LEADS", "REPLICAS", "QUORUM"});
+  Table table({"NODE", "ROLES", "PID", "STATE", "ADDRESS", "LEADS", "REPLICAS", "QUORUM", "METRICS"});
   for (const auto& [id, node] : cluster.state().nodes) {
     const auto share = view.brokers.find(id);
     const bool runs = state_of(node.process) != ProcessState::gone;
@@ -162,7 +165,7 @@ void print_status(const LocalCluster& cluster, const ClusterView& view) {
     table.add({std::to_string(id), std::string(roles_of(node)), runs ? std::to_string(node.process.pid) : "-",
                fmt::format("{}{}", word_for(node), fenced ? ", fenced" : ""), has_clients(node) ? to_string(node.listener) : "-",
                known ? std::to_string(share->second.leads) : "-", known ? std::to_string(share->second.replicas) : "-",
-               mode.empty() ? "-" : mode});
+               mode.empty() ? "-" : mode, has_metrics(node) ? to_string(node.metrics_listener) : "-"});
   }
   table.print();
   if (view.leaderless > 0) fmt::print("{} partitions have no leader\n", view.leaderless);

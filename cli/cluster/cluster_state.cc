@@ -31,6 +31,7 @@ ordered_json to_json(const ClusterNode& node) {
           {"host", node.listener.host},
           {"port", node.listener.port},
           {"controller_port", node.controller_listener.port},
+          {"metrics_port", node.metrics_listener.port},
           {"pid", node.process.pid},
           {"beginning", node.process.beginning},
           {"formatted", node.is_formatted},
@@ -49,6 +50,7 @@ ClusterNode node_from(const ordered_json& json) {
   json.at("port").get_to(node.listener.port);
   node.controller_listener.host = node.listener.host;
   json.at("controller_port").get_to(node.controller_listener.port);
+  node.metrics_listener = {node.listener.host, json.value("metrics_port", std::uint16_t{0})};
   json.at("pid").get_to(node.process.pid);
   json.at("beginning").get_to(node.process.beginning);
   json.at("formatted").get_to(node.is_formatted);

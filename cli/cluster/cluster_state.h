@@ -28,6 +28,7 @@ struct ClusterNode {
   std::string directory_id;
   Endpoint listener;             // of clients
   Endpoint controller_listener;  // of the quorum; port 0 for a node that is only a broker
+  Endpoint metrics_listener;     // port 0 for a node that an older program has made
   Process process;               // the last one that was started
   bool is_formatted = false;     // once: a voter whose files are lost must not come back as the one that it was
   bool is_meant_to_run = false;

@@ -171,11 +171,13 @@ Result<std::int32_t> LocalCluster::make_node(bool is_controller) {
   node.votes_first = false;
   node.directory_id = to_string(draw_uuid());
   FreePorts free;
-  for (const auto& [id, other] : state_.nodes) free.leave_out({other.listener.port, other.controller_listener.port});
+  for (const auto& [id, other] : state_.nodes)
+    free.leave_out({other.listener.port, other.controller_listener.port, other.metrics_listener.port});
   const std::int32_t wanted = state_.first_port == 0 ? 0 : state_.first_port + node.id - 1;
   if (wanted > UINT16_MAX) return Error(Errc::invalid_argument, fmt::format("{} is no port", wanted));
   node.listener = {std::string(host), wanted > 0 ? static_cast<std::uint16_t>(wanted) : TRY(free.next())};
   node.controller_listener = {std::string(host), is_controller ? TRY(free.next()) : std::uint16_t{0}};
+  node.metrics_listener = {std::string(host), TRY(free.next())};
   const std::int32_t id = node.id;
   state_.nodes.emplace(id, std::move(node));
   return id;
@@ -192,6 +194,7 @@ std::string LocalCluster::properties_of(const ClusterNode& node) const {
   set("node.id", std::to_string(node.id));
   set("listeners", (state_.is_secure ? "SASL_SSL://" : "") + to_string(node.listener));
   if (state_.is_secure) text += security_properties(directory_, path_of(node.id));
+  if (node.metrics_listener.port != 0) set("metrics.listener", to_string(node.metrics_listener));
   std::string bootstrap;
   std::int32_t brokers = 0;
   for (const auto& [id, other] : state_.nodes) {
@@ -217,6 +220,8 @@ Result<std::string> LocalCluster::zoo_cfg_of(const ClusterNode& node) const {
     if (other.is_zookeeper)
       text += fmt::format("server.{}={}:{};{}\n", id, to_string(address), address.port, to_string(other.listener));
   }
+  if (node.metrics_listener.port != 0)
+    text += fmt::format("metricsProvider.httpHost={}\nmetricsProvider.httpPort={}\n", host, node.metrics_listener.port);
   for (const std::string& setting : state_.settings) text += is_for_zookeeper(state_, setting) ? setting + "\n" : "";
   zookeeper::ServerConfig config;
   config.id = node.id;
@@ -241,7 +246,9 @@ Result<> LocalCluster::check_settings() const {
     const std::size_t equals = setting.find('=');
     if (equals == std::string::npos) return Error(Errc::invalid_argument, "--config: expected KEY=VALUE, got '" + setting + "'");
     const std::string key = setting.substr(0, equals);
-    if (std::ranges::find(own_keys, key) != own_keys.end() || key.starts_with("clientPort") || key.starts_with("server."))
+    const bool is_of_metrics = key == "metrics.listener" || key.starts_with("metricsProvider.http");
+    if (std::ranges::find(own_keys, key) != own_keys.end() || is_of_metrics || key.starts_with("clientPort") ||
+        key.starts_with("server."))
       return Error(Errc::invalid_argument, "--config: " + key + " is what the cluster chooses for each node");
     if (is_for_zookeeper(state_, setting)) continue;
     const std::string value = setting.substr(equals + 1);

@@ -20,11 +20,6 @@
 namespace faultline::cli {
 namespace {
 
-ExitCode usage_error(const std::string& message) {
-  fmt::print(stderr, "faultline broker: {}\n", message);
-  return ExitCode::usage;
-}
-
 std::string machine_name() {
   std::array<char, HOST_NAME_MAX + 1> name{};
   return ::gethostname(name.data(), name.size()) == 0 ? name.data() : "localhost";
@@ -40,6 +35,7 @@ Result<BrokerConfig> configure(const BrokerOptions& options) {
   }
   if (!options.listen.empty()) config.listeners = options.listen;
   config.host_name = machine_name();
+  config.reports_changes = true;
   config.log_dirs = TRY(absolute_paths(options.data.empty() ? config.log_dirs : options.data));
   config.metadata_log_dir = TRY(absolute_paths(config.metadata_log_dir));
   if (config.metadata_log_dir.find(',') != std::string::npos)
@@ -76,16 +72,22 @@ Result<> serve(RealWorld& world, Env& env, const BrokerConfig& config, Event& st
 }  // namespace
 
 ExitCode broker(const BrokerOptions& options) {
+  const auto usage_error = [&](const std::string& message) {
+    print_message("broker", options.log_format, TraceLevel::error, message);
+    return ExitCode::usage;
+  };
   Result<BrokerConfig> config = configure(options);
   if (!config) return usage_error(config.error().detail);
   const Result<TraceLevel> level = parse_level(options.log_level);
   if (!level) return usage_error(level.error().detail);
+  const Result<TraceFormat> log_format = parse_log_format(options.log_format);
+  if (!log_format) return usage_error(log_format.error().detail);
   const Result<IoBackend> backend = parse_backend(options.io);
   if (!backend) return usage_error(backend.error().detail);
 
   if (!config->keys_without_effect.empty()) {
-    fmt::print(stderr, "faultline broker: these settings have no effect here: {}\n",
-               fmt::join(config->keys_without_effect, ", "));
+    print_message("broker", options.log_format, TraceLevel::warning,
+                  fmt::format("these settings have no effect here: {}", fmt::join(config->keys_without_effect, ", ")));
   }
   ENSURE(::getentropy(config->producer_id_secret.bytes.data(), config->producer_id_secret.bytes.size()) == 0);
   fit_to_descriptors(*config, allow_open_files());
@@ -94,12 +96,13 @@ ExitCode broker(const BrokerOptions& options) {
                          .trace_level = *level,
                          .trace_file = {},
                          .sync_delay = Duration(options.sync_delay_ns),
-                         .trace_lines_per_second = config->max_log_lines_per_second};
+                         .trace_lines_per_second = config->max_log_lines_per_second,
+                         .trace_format = *log_format};
   const Result<> ended =
       run_until_signal(real, [&](RealWorld& world, Env& env, Event& stop) { return serve(world, env, *config, stop); });
   if (ended) return ExitCode::ok;
   if (ended.error() == Errc::locked) return usage_error("another process uses the data directory " + config->log_dirs);
-  fmt::print(stderr, "faultline broker: {}\n", to_string(ended.error()));
+  print_message("broker", options.log_format, TraceLevel::error, to_string(ended.error()));
   return ended.error() == Errc::address_in_use ? ExitCode::usage : ExitCode::internal;
 }
 

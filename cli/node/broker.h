@@ -15,7 +15,8 @@ struct BrokerOptions {
   std::string config;                 // properties file; empty: none
   std::vector<std::string> settings;  // key=value, on top of the file
   std::string io = "auto";            // auto, uring, epoll
-  std::string log_level = "warning";  // debug, info, warning, error
+  std::string log_level = "notice";   // debug, info, notice, warning, error
+  std::string log_format = "text";    // text, json
   std::int64_t sync_delay_ns = 0;     // for measurements: what every sync takes longer
 };
 

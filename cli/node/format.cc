@@ -104,7 +104,8 @@ ExitCode format(const FormatOptions& options) {
     const Result<int> added = format_further(paths, *storage);
     return added && *added > 0 ? ExitCode::ok : fail(added ? formatted.error() : added.error(), ExitCode::failed);
   }
-  if (!formatted) return fail(formatted.error(), formatted.error() == Errc::invalid_argument ? ExitCode::usage : ExitCode::failed);
+  if (!formatted)
+    return fail(formatted.error(), formatted.error() == Errc::invalid_argument ? ExitCode::usage : ExitCode::failed);
   if (const Result<> written = write_key_file(own_key_file, *key); !written) return fail(written.error(), ExitCode::failed);
   fmt::print("{} is node {} of cluster {}: directory {}, {}\n", first, storage->node_id, storage->cluster_id,
              to_string(storage->directory_id), storage->voters.empty() ? "an observer" : "a voter");

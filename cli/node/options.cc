@@ -27,7 +27,9 @@ void add_broker(CLI::App& app, BrokerOptions& options, Command& command) {
   sub->add_option("--config", options.config, "A properties file with Kafka's keys")->type_name("FILE");
   sub->add_option("--set", options.settings, "Set one key, on top of the file")->type_name("KEY=VALUE")->allow_extra_args(false);
   sub->add_option("--io", options.io, "auto, uring or epoll")->capture_default_str();
-  sub->add_option("--log-level", options.log_level, "What goes to stderr: debug, info, warning or error")->capture_default_str();
+  sub->add_option("--log-level", options.log_level, "What goes to stderr: debug, info, notice, warning or error")
+      ->capture_default_str();
+  sub->add_option("--log-format", options.log_format, "text, or json: an object on each line")->capture_default_str();
   sub->add_option("--sync-delay", options.sync_delay_ns, "For measurements: makes every sync take this much longer (2ms)")
       ->envname("FAULTLINE_SYNC_DELAY")
       ->transform(as_nanoseconds())

@@ -1,8 +1,11 @@
 #include "cli/node/server_process.h"
 
+#include <fmt/core.h>
 #include <sys/resource.h>
 
 #include <algorithm>
+#include <array>
+#include <chrono>
 #include <csignal>
 #include <fstream>
 #include <sstream>
@@ -20,9 +23,23 @@ Result<std::string> read_file(const std::string& path) {
 Result<TraceLevel> parse_level(const std::string& text) {
   if (text == "debug") return TraceLevel::debug;
   if (text == "info") return TraceLevel::info;
+  if (text == "notice") return TraceLevel::notice;
   if (text == "warning") return TraceLevel::warning;
   if (text == "error") return TraceLevel::error;
-  return Error(Errc::invalid_argument, "--log-level: expected debug, info, warning or error, got '" + text + "'");
+  return Error(Errc::invalid_argument, "--log-level: expected debug, info, notice, warning or error, got '" + text + "'");
+}
+
+Result<TraceFormat> parse_log_format(const std::string& text) {
+  if (text == "text") return TraceFormat::text;
+  if (text == "json") return TraceFormat::json;
+  return Error(Errc::invalid_argument, "--log-format: expected text or json, got '" + text + "'");
+}
+
+void print_message(std::string_view command, const std::string& log_format, TraceLevel level, const std::string& text) {
+  if (log_format != "json") return fmt::print(stderr, "faultline {}: {}\n", command, text);
+  const WallTime now(std::chrono::system_clock::now().time_since_epoch());
+  const std::array fields{TraceField("text", text)};
+  fmt::print(stderr, "{}", trace_line(TraceFormat::json, now, {"program.message", level}, fields));
 }
 
 Result<IoBackend> parse_backend(const std::string& text) {

@@ -13,9 +13,13 @@ namespace faultline::cli {
 /// Errors: not_found.
 Result<std::string> read_file(const std::string& path);
 
-/// Of --log-level and --io. Errors: invalid_argument.
+/// Of --log-level, --log-format and --io. Errors: invalid_argument.
 Result<TraceLevel> parse_level(const std::string& text);
+Result<TraceFormat> parse_log_format(const std::string& text);
 Result<IoBackend> parse_backend(const std::string& text);
+
+/// Prints "faultline COMMAND: TEXT" on stderr. With `log_format` "json" it prints an event, so that all lines there are JSON.
+void print_message(std::string_view command, const std::string& log_format, TraceLevel level, const std::string& text);
 
 /// Raises the limit of descriptors as far as it goes. Returns: how many the process may have.
 std::int64_t allow_open_files();

@@ -92,6 +92,13 @@ std::vector<SettingsSection> settings_sections() {
   const std::vector<SettingEntry> of_topics = setting_entries(topic_config_table(), TopicConfig{}, true);
   add("Broker settings", "A node takes these from the file of `faultline broker --config`, and from --set.",
       setting_entries(broker_config_table(), BrokerConfig{}, false));
+  std::vector<SettingEntry> of_security = setting_entries(security_settings_table(), SecuritySettings{}, false);
+  for (SettingEntry& entry : of_security) entry.is_dynamic = is_store_of_listener("listener.name.any." + entry.name);
+  add("TLS and SASL",
+      "These settings of a broker apply to all listeners. With listener.name.NAME. in front, a setting applies to the listener "
+      "of\n"
+      "that name, in lower case; the dynamic ones can be changed only in this form.",
+      std::move(of_security));
   add("Topic settings", "A topic gets these from `faultline topic create --config` and `faultline config set topic`.", of_topics);
   add("Topic defaults",
       "These settings of a broker apply to each topic that has no value of its own. If a file gives one default in several\n"

@@ -21,7 +21,9 @@ void add_zookeeper(CLI::App& app, CommandLine& line) {
       ->type_name("FILE");
   sub->add_option("--set", options.settings, "Set one key, on top of the file")->type_name("KEY=VALUE")->allow_extra_args(false);
   sub->add_option("--io", options.io, "auto, uring or epoll")->capture_default_str();
-  sub->add_option("--log-level", options.log_level, "What goes to stderr: debug, info, warning or error")->capture_default_str();
+  sub->add_option("--log-level", options.log_level, "What goes to stderr: debug, info, notice, warning or error")
+      ->capture_default_str();
+  sub->add_option("--log-format", options.log_format, "text, or json: an object on each line")->capture_default_str();
   sub->footer(
       "Says on stdout when it is ready. Guide: docs/zookeeper/tutorial.md\n"
       "Exit status: 0 asked to stop, 2 bad usage, or its port or data directory is in use, 5 its disk failed or internal error.");

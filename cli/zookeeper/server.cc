@@ -69,20 +69,19 @@ Result<ServerConfig> zookeeper_config(const ZooKeeperOptions& options) {
   if (key || key.error() != Errc::not_found) config.cluster_key = TRY(key);
   ENSURE(::getentropy(config.password_secret.data(), config.password_secret.size()) == 0);
   config.version = FAULTLINE_VERSION;
+  config.reports_changes = true;
   const std::int64_t connections_possible = std::max<std::int64_t>(allow_open_files() - descriptors_kept_free, 16);
   if (config.connections_max == 0 || config.connections_max > connections_possible) config.connections_max = connections_possible;
   return config;
 }
 
-void warn_of(const ServerConfig& config) {
+void warn_of(const ServerConfig& config, const std::string& log_format) {
+  const auto warn = [&](const std::string& text) { print_message("zookeeper", log_format, TraceLevel::warning, text); };
   if (!config.keys_without_effect.empty())
-    fmt::print(stderr, "faultline zookeeper: these settings have no effect here: {}\n",
-               fmt::join(config.keys_without_effect, ", "));
+    warn(fmt::format("these settings have no effect here: {}", fmt::join(config.keys_without_effect, ", ")));
   if (config.members.empty() || config.cluster_key) return;
-  fmt::print(stderr,
-             "faultline zookeeper: there is no {}, so whatever reaches port {} counts as a server of the ensemble; "
-             "see `faultline key --help`\n",
-             key_file_in(config.data_directory), config.members.at(config.id).address.port);
+  warn(fmt::format("there is no {}, so whatever reaches port {} counts as a server of the ensemble; see `faultline key --help`",
+                   key_file_in(config.data_directory), config.members.at(config.id).address.port));
 }
 
 Result<> serve_zookeeper(const ZooKeeperOptions& options) {
@@ -90,7 +89,8 @@ Result<> serve_zookeeper(const ZooKeeperOptions& options) {
   RealOptions real{.data_directory = config.data_directory, .trace_file = {}, .trace_lines_per_second = log_lines_per_second};
   real.backend = TRY(parse_backend(options.io));
   real.trace_level = TRY(parse_level(options.log_level));
-  warn_of(config);
+  real.trace_format = TRY(parse_log_format(options.log_format));
+  warn_of(config, options.log_format);
   const auto say_ready = [&](const Endpoint& address) {
     const std::string role = config.members.empty() ? "standalone" : fmt::format("one of {} servers", config.members.size());
     fmt::print("faultline zookeeper {} ready on {} ({})\n", config.id, to_string(address), role);
@@ -119,7 +119,7 @@ ExitCode run_zookeeper(const ZooKeeperOptions& options) {
   if (ended) return ExitCode::ok;
   const Error error = ended.error();
   const bool is_usage = error == Errc::invalid_argument || error == Errc::not_found || error == Errc::malformed;
-  fmt::print(stderr, "faultline zookeeper: {}\n", is_usage ? error.detail : to_string(error));
+  print_message("zookeeper", options.log_format, TraceLevel::error, is_usage ? error.detail : to_string(error));
   return is_usage || error == Errc::address_in_use ? ExitCode::usage : ExitCode::internal;
 }
 

@@ -14,7 +14,8 @@ struct ZooKeeperOptions {
   std::string config;
   std::vector<std::string> settings;  // KEY=VALUE
   std::string io = "auto";
-  std::string log_level = "warning";
+  std::string log_level = "notice";
+  std::string log_format = "text";
 };
 
 ExitCode run_zookeeper(const ZooKeeperOptions& options);

@@ -214,6 +214,7 @@ void Tasks::resume(Fiber& fiber) {
     const Duration ran = stopwatch_->now() - resumed_at_;
     fiber.served_ += ran;
     fiber.run_time_ += ran;
+    busy_time_ += ran;
   }
   if (fiber.state_ == Fiber::State::finished) finish(fiber);
 }

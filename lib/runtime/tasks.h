@@ -68,6 +68,8 @@ class Tasks {
   /// See maybe_yield() in runtime/sync.h.
   void maybe_yield(Duration expected);
 
+  /// How long fibers have run, by the stopwatch.
+  Duration busy_time() const { return busy_time_; }
   std::size_t fiber_count() const { return fiber_count_; }
   bool dropping() const { return dropping_; }
 
@@ -114,6 +116,7 @@ class Tasks {
   const Clock* stopwatch_ = nullptr;
   std::multimap<Duration, Fiber*> yielded_;  // by what each will have been served after its next step
   Duration served_floor_{};                  // a fiber that was idle starts from here: it cannot save time up
+  Duration busy_time_{};
   Time turn_began_{};
   Time resumed_at_{};  // of the running fiber
   Time last_shared_turn_{};

@@ -13,7 +13,9 @@
 
 namespace faultline {
 
-enum class TraceLevel : std::uint8_t { debug, info, warning, error };
+/// `notice` is for normal changes that an operator wants to find in the log, such as an election. Unlike `info`, it has no event
+/// for each partition or connection.
+enum class TraceLevel : std::uint8_t { debug, info, notice, warning, error };
 
 /// A place in the code that emits events. Define one as `static constexpr`; its address is its identity.
 struct TracePoint {

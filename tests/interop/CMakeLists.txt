@@ -2,7 +2,7 @@
 # the client libraries.
 foreach(suite kcat confluent kafka_python like_kafka hostile canary kill commands admin_commands cluster_command compaction
               damage cluster_key cluster groups transactions coordinator_commands member_commands upgrade like_kafka_edges
-              floods full_disk sasl tls acls quotas data_directories rebalance)
+              floods full_disk sasl tls acls quotas data_directories rebalance monitoring prometheus)
   add_test(NAME interop_${suite} COMMAND /usr/bin/python3 -m unittest -v test_${suite}
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(interop_${suite} PROPERTIES

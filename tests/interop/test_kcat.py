@@ -87,7 +87,7 @@ class Kcat(unittest.TestCase):
         with Broker() as broker:
             kcat(broker, "-P", "-t", "kept", stdin=b"one\ntwo\n")
             status, errors = broker.stop()
-            self.assertEqual((status, errors), (0, ""))
+            self.assertEqual((status, [line for line in errors.splitlines() if " notice " not in line]), (0, []))
             broker.start()
             self.assertEqual(kcat(broker, "-C", "-t", "kept", "-o", "beginning", "-e", "-q"), b"one\ntwo\n")
 

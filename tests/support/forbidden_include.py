@@ -27,6 +27,7 @@ MUST_NOT_SEE = {
     "runtime/asio": ["sim", "codec", "quorum", *SERVICES, *ABOVE],
     "reserve": ["runtime/asio", "sim", "codec", "quorum", *SERVICES, *ABOVE],
     "tls": ["runtime/asio", "sim", "codec", "quorum", *SERVICES, *ABOVE],
+    "monitor": ["runtime/asio", "sim", "codec", "quorum", *SERVICES, *ABOVE],
     "sim": ["runtime/asio", "codec", "quorum", *SERVICES, *ABOVE],
     "quorum": ["runtime/asio", "sim", *SERVICES, *ABOVE],
     "broker": ["runtime/asio", "sim", "zookeeper", *ABOVE],
@@ -53,9 +54,9 @@ PURE = ["base", "codec", "quorum/catalog", "quorum/raft", "quorum/wire",
         "broker/coordinator/transaction", "broker/config", "checkers", "checkers/invariants", "checkers/linearizability",
         "checkers/isolation", "checkers/log", "checkers/formats", "checkers/coordination", "reports", "reports/page",
         "zookeeper/catalog", "zookeeper/protocol", "zookeeper/tree"]
-DRIVERS = ["runtime", "reserve", "tls", "sim", "quorum/auth", "quorum/store", "quorum/node",
+DRIVERS = ["runtime", "reserve", "tls", "monitor", "sim", "quorum/auth", "quorum/store", "quorum/node",
            "broker/log", "broker/replica", "broker/client", "broker/node", "broker/server",
-           "zookeeper/client", "zookeeper/server"]
+           "broker/monitor", "broker/health", "zookeeper/client", "zookeeper/server"]
 
 
 def name_of(folder):

@@ -13,6 +13,8 @@ namespace {
 constexpr std::uint16_t default_client_port = 2181;
 constexpr std::int64_t an_hour_ms = 3'600'000;
 
+constexpr std::int64_t default_metrics_port = 7000;
+
 struct ConfigKey {
   std::string_view name;
   std::variant<std::int64_t ServerConfig::*, bool ServerConfig::*, std::string ServerConfig::*> member;
@@ -49,6 +51,9 @@ constexpr auto config_keys = std::to_array<ConfigKey>({
     {"extendedTypesEnabled", &ServerConfig::has_ttl_znodes},
     {"skipACL", &ServerConfig::skips_acl},
     {"quorumListenOnAllIPs", &ServerConfig::listens_on_all_addresses},
+    {"metricsProvider.className", &ServerConfig::metrics_provider},
+    {"metricsProvider.httpHost", &ServerConfig::metrics_host},
+    {"metricsProvider.httpPort", &ServerConfig::metrics_port, 0, UINT16_MAX},
     {"maxTreeBytes", &ServerConfig::tree_bytes_max, 4096},
     {"maxWatchBytes", &ServerConfig::watch_bytes_max, 4096},
     {"maxTrafficBytes", &ServerConfig::traffic_bytes_max, 1 << 20},
@@ -140,6 +145,11 @@ Result<> ServerConfig::complete() {
     return wrong(fmt::format("ssl.clientAuth: expected none, want or need, got '{}'", client_auth));
   if (secure_client_port >= 0 && key_store.empty()) return wrong("secureClientPort: TLS needs ssl.keyStore.location");
   if (client_host.empty()) client_host = own_client_address ? own_client_address->host : "0.0.0.0";
+  if (metrics_provider.ends_with(".PrometheusMetricsProvider")) {
+    if (metrics_port < 0) metrics_port = default_metrics_port;
+  } else if (!metrics_provider.empty()) {
+    keys_without_effect.emplace_back("metricsProvider.className");
+  }
   if (members.size() == 1 && is_standalone_enabled) members.clear();
   return {};
 }

@@ -33,6 +33,9 @@ struct ServerConfig {
   std::string super_digest;                // "USER:HASH" of the client that passes every ACL
   std::string data_directory;              // these two are for the program, which opens the disk and reads files
   std::string dynamic_config_file;
+  std::string metrics_provider;  // the name of a Java class
+  std::string metrics_host = "0.0.0.0";
+  std::int64_t metrics_port = -1;  // -1: 7000 with the provider for Prometheus, or else no endpoint
   bool is_reconfig_enabled = false;
   bool is_standalone_enabled = true;  // an ensemble of one server is a standalone server
   bool has_ttl_znodes = true;
@@ -63,6 +66,7 @@ struct ServerConfig {
   std::optional<ClusterKey> cluster_key;
   std::array<std::uint8_t, 32> password_secret{};  // from the kernel's random numbers, anew for each process
   std::string version = "0";                       // of Faultline
+  bool reports_changes = false;                    // whether the trace gets the events of quorum::Reporter also without metrics
   std::vector<std::string> keys_without_effect;
 
   /// Errors: invalid_argument, with what was expected; also for a key that asks for something that this server does not do.

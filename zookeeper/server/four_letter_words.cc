@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "zookeeper/server/figures.h"
 #include "zookeeper/server/service.h"
 
 namespace faultline::zookeeper {
@@ -30,22 +31,6 @@ struct Latency {
 /// Clients choose their features by the first three numbers.
 std::string version_of(const Service& service) {
   return fmt::format("3.9.4-faultline-{}, built on 1970-01-01 00:00 UTC", service.config.version);
-}
-
-std::string_view mode_of(const Service& service) {
-  if (service.config.members.empty()) return "standalone";
-  const raft::Core& core = service.replica.core();
-  if (core.leads()) return "leader";
-  // A participant that is about to become a voter is not called an observer.
-  const Members members = service.replica.state().configuration().members;
-  const auto self = members.find(service.config.id);
-  return core.is_voter() || (self != members.end() && !self->second.is_observer) ? "follower" : "observer";
-}
-
-std::size_t outstanding_of(const Service& service) {
-  std::size_t count = 0;
-  for (const auto& [id, connection] : service.connections()) count += connection->outstanding();
-  return count;
 }
 
 std::string connection_lines(const Service& service, bool with_sessions) {
@@ -75,41 +60,10 @@ std::string summary(const Service& service, const std::string& clients) {
       service.replica.state().tree.size() + 1);  // ZooKeeper counts its root twice
 }
 
-std::string monitor(const Service& service) {
-  const State& state = service.replica.state();
-  const raft::Core& core = service.replica.core();
-  const Latency latency(service.traffic);
-  std::size_t ephemerals = 0;
-  for (const auto& [session, paths] : state.tree.ephemerals()) ephemerals += paths.size();
-  std::string text;
-  const auto add = [&](std::string_view key, const auto& value) { text += fmt::format("zk_{}\t{}\n", key, value); };
-  add("version", version_of(service));
-  add("server_state", mode_of(service));
-  add("avg_latency", latency.mean);
-  add("max_latency", latency.max);
-  add("min_latency", latency.min);
-  add("packets_received", service.traffic.received);
-  add("packets_sent", service.traffic.sent);
-  add("num_alive_connections", service.connections().size());
-  add("outstanding_requests", outstanding_of(service));
-  add("znode_count", state.tree.size() + 1);
-  add("watch_count", service.watches.size());
-  add("ephemerals_count", ephemerals);
-  add("approximate_data_size", state.tree.bytes());
-  add("global_sessions", state.sessions.size());
-  const auto* const leader = std::get_if<raft::Leader>(&core.role());
-  if (leader == nullptr || service.config.members.empty()) return text;
-  std::array<std::size_t, 2> synced{};  // observers, voters
-  for (const auto& [key, peer] : leader->peers) {
-    const bool answers = service.now() < after(peer.heard, core.config().election_timeout);
-    if (answers && std::holds_alternative<raft::Replicate>(peer.state)) ++synced[core.voters().contains(key) ? 1 : 0];
-  }
-  add("learners", synced[0] + synced[1]);
-  add("followers", synced[1]);
-  add("synced_followers", synced[1]);
-  add("synced_observers", synced[0]);
-  add("quorum_size", core.voters().size());
-  add("pending_syncs", 0);
+std::string monitor_lines(const Service& service) {
+  std::string text = fmt::format("zk_version\t{}\nzk_server_state\t{}\nzk_avg_latency\t{}\n", version_of(service),
+                                 mode_of(service), Latency(service.traffic).mean);
+  for (const Figure& figure : figures_of(service)) text += fmt::format("zk_{}\t{}\n", figure.name, figure.value);
   return text;
 }
 
@@ -158,7 +112,7 @@ std::optional<std::string> answer_four_letter_word(std::int32_t first, const Ser
   if (!service.is_serving()) return "This ZooKeeper instance is not currently serving requests\n";
   if (word == "srvr") return summary(service, "");
   if (word == "stat") return summary(service, "Clients:\n" + connection_lines(service, false));
-  if (word == "mntr") return monitor(service);
+  if (word == "mntr") return monitor_lines(service);
   if (word == "conf") return settings(service);
   if (word == "cons") return connection_lines(service, true);
   if (word == "dump") return dump(service);

@@ -6,6 +6,7 @@
 #include "zookeeper/server/directory.h"
 #include "zookeeper/server/membership.h"
 #include "zookeeper/server/peer_port.h"
+#include "zookeeper/server/server_monitor.h"
 
 namespace faultline::zookeeper {
 namespace {
@@ -103,6 +104,8 @@ Result<std::vector<ClientPort>> open_client_ports(Env& env, const ServerConfig& 
 
 Result<> serve(Env& env, const ServerConfig& config, DiskReserve& reserve, const DiskBudget& disk,
                const ServerObserver& observer) {
+  ServerMonitor monitor(env, config);
+  TRY(monitor.listen());
   // The peers' connections use the replica, so they end before it.
   Replica replica;
   PeerPort peers(env, config);
@@ -128,6 +131,7 @@ Result<> serve(Env& env, const ServerConfig& config, DiskReserve& reserve, const
   observer.on_opened(service);
   peers.attach(replica.node(), identity);
   Parts parts(env.tasks);
+  if (monitor.is_wanted()) parts.start("monitor", [&] { return monitor.run(service, tls.get()); });
   parts.start("quorum", [&] { return replica.node().run(); });
   parts.start("proposer", [&] { return replica.proposer().run(); });
   parts.start("session reports", [&] { return service.sessions.run_reports(); });

@@ -5,7 +5,7 @@
 namespace faultline::zookeeper {
 namespace {
 
-constexpr TracePoint session_expires{"zookeeper.session_expires", TraceLevel::info};
+constexpr TracePoint session_expires{"zookeeper.session_expires", TraceLevel::notice};
 
 }  // namespace
 

@@ -24,6 +24,9 @@ class MetadataLog final : public quorum::StateMachine {
   /// `listener` is called when something was applied, and when it changed who leads the quorum. It must not suspend, nor propose
   /// anything, and is called as long as the quorum's node runs.
   void on_change(std::function<void()> listener) { listeners_.push_back(std::move(listener)); }
+  /// `listener` is called with the records of each committed entry, before they change image(). It must not suspend. It does not
+  /// see the changes that come as a snapshot.
+  void on_records(std::function<void(const std::vector<metadata::Record>&)> listener) { records_listener_ = std::move(listener); }
   /// Suspends until image().applied() is `applied` at least. Errors: timed_out, cancelled.
   Result<> wait_applied(std::int64_t applied, Time deadline);
 
@@ -41,6 +44,7 @@ class MetadataLog final : public quorum::StateMachine {
   metadata::ClusterImage image_;
   raft::Position position_;
   std::vector<std::function<void()>> listeners_;
+  std::function<void(const std::vector<metadata::Record>&)> records_listener_;
   Condition changed_;
 };
 

@@ -77,6 +77,7 @@ class GroupMachine final : public coordinator::StateMachine {
   std::size_t fetch_bytes(const protocol::OffsetFetchRequest::Group& request) const;
   std::size_t list_bytes() const;
   std::size_t group_count() const { return groups_.size(); }
+  const std::map<std::string, Group, std::less<>>& groups() const { return groups_; }
 
  private:
   using Groups = std::map<std::string, Group, std::less<>>;

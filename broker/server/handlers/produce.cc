@@ -82,6 +82,23 @@ bool has_made_up_producer(HandlerContext context, const protocol::Records& recor
   return false;
 }
 
+void count_append(Meters& meters, const Partition& partition, const AppendedBatch& appended, std::size_t sent_bytes) {
+  TopicMeters& topic = meters.topic(partition.topic_id());
+  ++topic.produce_requests;
+  if (appended.stored_bytes == 0) return;  // a duplicate
+  topic.bytes_in += sent_bytes;
+  topic.records_in += static_cast<std::uint64_t>(appended.ticket.append.end_offset - appended.base_offset);
+}
+
+/// `was_appended`: count_append() has counted the request.
+void count_failure(Broker& broker, std::string_view topic_name, bool was_appended) {
+  const metadata::TopicImage* known = broker.meters() == nullptr ? nullptr : broker.image().topic(topic_name);
+  if (known == nullptr) return;
+  TopicMeters& topic = broker.meters()->topic(known->id);
+  ++topic.failed_produce_requests;
+  if (!was_appended) ++topic.produce_requests;
+}
+
 ProducedPartition append_one(HandlerContext context, Started& started, const ProduceRequest& request, std::size_t topic_index,
                              const ProduceRequest::Topic::Partition& wanted, std::size_t response_index,
                              protocol::Version version, const ProduceTransaction& transaction, LongWork& work) {
@@ -125,6 +142,7 @@ ProducedPartition append_one(HandlerContext context, Started& started, const Pro
   response.log_append_time_ms = appended->log_append_time_ms;
   started.sent_bytes += wanted.records.size();
   started.stored_bytes += appended->stored_bytes;
+  if (Meters* meters = context.broker.meters()) count_append(*meters, *partition, *appended, wanted.records.size());
   started.appended.push_back({partition, topic_index, response_index, appended->ticket});
   return response;
 }
@@ -156,6 +174,7 @@ Result<ProduceResponse> finish(HandlerContext context, Started& started, std::in
   for (const Appended& appended : started.appended) {
     const Outcome<> committed = appended.partition->wait_committed(appended.ticket, acks, started.deadline);
     if (!committed) {
+      count_failure(context.broker, appended.partition->topic_partition().topic, true);
       refuse(started.response.responses[appended.topic_index].partition_responses[appended.partition_index], committed.error());
     }
   }
@@ -180,7 +199,10 @@ FinishProduce start_produce(HandlerContext context, ProduceRequest& request, pro
     for (const auto& wanted : request.topic_data[t].partition_data) {
       topic.partition_responses.push_back(
           append_one(context, *started, request, t, wanted, topic.partition_responses.size(), version, transaction, work));
-      if (const ErrorCode code = topic.partition_responses.back().error_code; code != ErrorCode::none) started->failure = code;
+      if (const ErrorCode code = topic.partition_responses.back().error_code; code != ErrorCode::none) {
+        started->failure = code;
+        count_failure(context.broker, topic.name, false);
+      }
       maybe_yield();
     }
     started->response.responses.push_back(std::move(topic));

@@ -6,8 +6,8 @@
 #include "broker/metadata/features.h"
 #include "broker/server/run_broker.h"
 #include "harness/systems/kafka/monitors/replay_monitor.h"
-#include "harness/systems/kafka/secure_cluster.h"
 #include "harness/systems/kafka/second_disk.h"
+#include "harness/systems/kafka/secure_cluster.h"
 #include "harness/systems/kafka/spec/targets.h"
 
 namespace faultline::harness {

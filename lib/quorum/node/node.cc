@@ -145,7 +145,7 @@ std::optional<raft::ProposalOutcome> Node::carry_out(raft::Effects effects) {
     fail(Error(Errc::internal, *broken));
     return std::nullopt;
   }
-  if (step_listener_) step_listener_(core_, effects);
+  for (const auto& listener : step_listeners_) listener(core_, effects);
   if (effects.reset) {
     to_apply_.clear();  // the snapshot has their effect
     reset_ = PendingReset{*effects.reset, effects.writes.sequence};

@@ -108,7 +108,9 @@ class Node {
   Result<raft::Index> read_index(Time deadline);
 
   /// From now on `listener` sees every step, before its effects leave this node. It must not suspend or change anything.
-  void on_step(std::function<void(const raft::Core&, const raft::Effects&)> listener) { step_listener_ = std::move(listener); }
+  void on_step(std::function<void(const raft::Core&, const raft::Effects&)> listener) {
+    step_listeners_.push_back(std::move(listener));
+  }
 
   /// From now on `listener` gets the reason for each message that is refused and each entry that is ignored: a node is faulty.
   void on_rejection(std::function<void(const Error&)> listener) { rejection_listener_ = std::move(listener); }
@@ -227,7 +229,7 @@ class Node {
   Time ticks_at_ = no_deadline;
 
   std::optional<Error> ended_;  // why no more steps are made
-  std::function<void(const raft::Core&, const raft::Effects&)> step_listener_;
+  std::vector<std::function<void(const raft::Core&, const raft::Effects&)>> step_listeners_;
   std::function<void(const Error&)> rejection_listener_;
   std::function<void(raft::NodeId)> link_listener_;
   std::function<void(const raft::ReplicaKey&, const Slice&)> note_listener_;

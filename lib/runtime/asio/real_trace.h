@@ -1,6 +1,4 @@
-// The trace of the real world: lines of text, one write each, above a level.
-//
-//   2026-03-01T12:00:00.000123Z info broker.ready host=127.0.0.1 port=9092 reason="no \"quotes\" lost"
+// The trace of the real world: the events above a level as lines (trace_line.h), one write each.
 //
 // The reactor's thread writes each line at once, so that the last events before a crash are there. Peers can cause events,
 // so lines are left out when there are too many of a kind in a second, or a pipe is full. The next line of that kind that is
@@ -15,6 +13,7 @@
 
 #include "base/result.h"
 #include "base/time.h"
+#include "runtime/asio/trace_line.h"
 #include "runtime/trace.h"
 
 namespace faultline {
@@ -22,7 +21,8 @@ namespace faultline {
 class RealTrace final : public Trace {
  public:
   /// `path` "" means stderr. Errors: those of opening the file.
-  static Result<std::unique_ptr<RealTrace>> open(const std::string& path, TraceLevel level, std::int64_t lines_per_second);
+  static Result<std::unique_ptr<RealTrace>> open(const std::string& path, TraceLevel level, TraceFormat format,
+                                                 std::int64_t lines_per_second);
   ~RealTrace() override;
 
  private:
@@ -32,8 +32,12 @@ class RealTrace final : public Trace {
     std::int64_t left_out = 0;
   };
 
-  RealTrace(int descriptor, bool owned, TraceLevel level, std::int64_t lines_per_second)
-      : descriptor_(descriptor), owned_(owned), lines_per_second_(lines_per_second), complete_(level == TraceLevel::debug) {
+  RealTrace(int descriptor, bool owned, TraceLevel level, TraceFormat format, std::int64_t lines_per_second)
+      : descriptor_(descriptor),
+        owned_(owned),
+        format_(format),
+        lines_per_second_(lines_per_second),
+        complete_(level == TraceLevel::debug) {
     set_threshold(level);
   }
   void record(const TracePoint& point, std::initializer_list<TraceField> fields) override;
@@ -41,12 +45,10 @@ class RealTrace final : public Trace {
 
   const int descriptor_;
   const bool owned_;
+  const TraceFormat format_;
   const std::int64_t lines_per_second_;
   const bool complete_;  // by the level at the start: clients can change levels later
   std::map<std::string_view, Kind> kinds_;
 };
-
-/// The line, with its line feed.
-std::string trace_line(WallTime time, const TracePoint& point, std::initializer_list<TraceField> fields);
 
 }  // namespace faultline

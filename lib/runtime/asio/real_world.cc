@@ -71,7 +71,8 @@ Result<std::unique_ptr<RealWorld>> RealWorld::open(RealOptions options) {
   const std::uint64_t seed = TRY(random_seed());
   parts->stacks = std::make_unique<FiberStackPool>();
   parts->reactor = TRY(open_reactor(options.backend, *parts->stacks));
-  parts->trace = TRY(RealTrace::open(options.trace_file, options.trace_level, options.trace_lines_per_second));
+  parts->trace =
+      TRY(RealTrace::open(options.trace_file, options.trace_level, options.trace_format, options.trace_lines_per_second));
   parts->reactor->tasks().set_stopwatch(parts->clock);
   parts->completions = std::make_unique<Completions>([reactor = parts->reactor.get()] { reactor->wake_from_any_thread(); });
   parts->reactor->set_on_wake([completions = parts->completions.get()] { completions->deliver(); });

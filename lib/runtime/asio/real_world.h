@@ -14,6 +14,7 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "runtime/asio/trace_line.h"
 #include "runtime/env.h"
 
 namespace faultline {
@@ -32,6 +33,7 @@ struct RealOptions {
   std::string trace_file;                           // lines are appended to it; if empty, they go to stderr
   Duration sync_delay{};                            // for measurements: every sync takes this much longer, as on a slower disk
   std::int64_t trace_lines_per_second = INT64_MAX;  // of each kind of event, unless the level is debug
+  TraceFormat trace_format = TraceFormat::text;
 };
 
 class RealWorld {

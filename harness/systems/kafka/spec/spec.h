@@ -24,7 +24,7 @@ struct Cluster {
   Range<bool> dedicated_controllers;      // voters are processes of their own; else the first brokers
   Range<std::int64_t> racks{0, 0};        // brokers are spread over so many; 0: none
   Range<std::int64_t> directories{1, 1};  // data directories of each broker
-  bool secure = false;  // TLS, SCRAM and ACLs (secure_cluster.h)
+  bool secure = false;                    // TLS, SCRAM and ACLs (secure_cluster.h)
   ConfigMap config;                       // Kafka's names
   ConfigMap first_config;                 // on top, until a process restarts
 

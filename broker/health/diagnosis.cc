@@ -1,0 +1,199 @@
+#include "broker/health/diagnosis.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+
+#include "broker/replica/replication/partition_state.h"
+
+namespace faultline::health {
+namespace {
+
+using Problems = std::vector<Problem>;
+using replication::contains;
+
+// The first is the limit of the alert in packaging/prometheus. The second is just above the 1 % at which writes are refused.
+constexpr std::int64_t nearly_full_percent = 15;
+constexpr std::int64_t full_percent = 2;
+// Voters exchange messages several times a second, here and in Apache Kafka.
+constexpr std::int64_t voter_silence_ms_max = 5'000;
+constexpr std::int64_t voter_lag_max = 1'000;
+
+/// "1 partition", "2 partitions"
+std::string counted(std::size_t count, std::string_view noun) {
+  return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
+}
+
+/// "broker 2", "brokers 2, 3"
+std::string brokers_named(const std::vector<std::int32_t>& ids) {
+  return fmt::format("broker{} {}", ids.size() == 1 ? "" : "s", fmt::join(ids, ", "));
+}
+
+void check_quorum(const client::QuorumDescription& quorum, Problems& problems) {
+  if (quorum.leader < 0) {
+    problems.push_back(
+        {"no_quorum_leader",
+         Severity::critical,
+         "no leader of the metadata quorum responds: nothing fails over, and the other findings may be out of date",
+         "start the controllers that are down; a majority of them must run and reach each other",
+         {},
+         {}});
+    return;
+  }
+  const auto leader = std::ranges::find(quorum.voters, quorum.leader, &client::QuorumReplica::id);
+  const std::int64_t now_ms = leader == quorum.voters.end() ? -1 : leader->last_fetch_ms;
+  for (const client::QuorumReplica& voter : quorum.voters) {
+    const std::int64_t silence_ms = voter.last_fetch_ms < 0 ? 0 : now_ms - voter.last_fetch_ms;
+    const std::int64_t lag = quorum.high_watermark - voter.log_end_offset;
+    std::string what;
+    if (voter.log_end_offset < 0) {
+      what = "has not reached the leader";
+    } else if (silence_ms > voter_silence_ms_max) {
+      what = fmt::format("has been silent for {} s", silence_ms / 1000);
+    } else if (lag > voter_lag_max) {
+      what = fmt::format("is {} entries behind", lag);
+    } else {
+      continue;
+    }
+    problems.push_back(
+        {"lagging_voter",
+         Severity::warning,
+         fmt::format("voter {} of the metadata quorum {}", voter.id, what),
+         fmt::format("start node {0}, or check its network and disk; if it is gone for good: `faultline quorum remove {0}`",
+                     voter.id),
+         {voter.id},
+         {}});
+  }
+}
+
+void check_brokers(const Observation& seen, Problems& problems) {
+  for (const auto& [id, error] : seen.unreachable) {
+    problems.push_back({"unreachable_broker",
+                        Severity::critical,
+                        fmt::format("broker {} is offered to clients at {}, but does not respond: {}", id,
+                                    to_string(seen.brokers.at(id)), error),
+                        "check that it runs, and that clients can reach the address in its advertised.listeners",
+                        {id},
+                        {}});
+  }
+  std::map<std::int32_t, std::size_t> absent;  // and how many replicas each has
+  for (const std::int32_t id : seen.fenced) absent[id] = 0;
+  for (const auto& [name, topic] : seen.topics) {
+    for (const auto& [index, partition] : topic.partitions) {
+      for (const std::int32_t replica : partition.replicas) {
+        if (!seen.brokers.contains(replica)) ++absent[replica];
+      }
+    }
+  }
+  for (const auto& [id, replicas] : absent) {
+    const bool is_fenced = seen.fenced.contains(id);
+    problems.push_back(
+        {is_fenced ? "fenced_broker" : "missing_broker",
+         Severity::warning,
+         fmt::format("broker {} is {}; it has {}", id, is_fenced ? "fenced" : "missing", counted(replicas, "replica")),
+         "start it, or read its log if it runs; if it is gone for good, move its replicas with `faultline reassign`",
+         {id},
+         {}});
+  }
+}
+
+void check_directory(std::int32_t broker, const client::LogDirDescription& directory, Problems& problems) {
+  const std::string name = fmt::format("data directory {} of broker {}", directory.path, broker);
+  if (directory.error != protocol::ErrorCode::none) {
+    problems.push_back({"offline_directory",
+                        Severity::critical,
+                        fmt::format("{} is offline: {}", name, to_string(directory.error)),
+                        "repair or replace the disk, and restart the broker; it copies the replicas from their leaders",
+                        {broker},
+                        {}});
+    return;
+  }
+  if (directory.total_bytes <= 0 || directory.usable_bytes < 0) return;
+  const std::int64_t percent = directory.usable_bytes / std::max<std::int64_t>(directory.total_bytes / 100, 1);
+  if (percent >= nearly_full_percent) return;
+  const bool is_full = percent < full_percent;
+  problems.push_back(
+      {is_full ? "full_directory" : "nearly_full_directory",
+       is_full ? Severity::critical : Severity::warning,
+       fmt::format("{} has {} % free ({} MiB)", name, percent, directory.usable_bytes >> 20),
+       "lower retention.ms or retention.bytes of large topics, move replicas with `faultline reassign`, or add space",
+       {broker},
+       {}});
+}
+
+/// Partitions in one state, and the replicas that are not in sync in them.
+struct Affected {
+  std::vector<TopicPartition> partitions;
+  std::set<std::int32_t> brokers;
+
+  /// `remedy` has a place for the brokers.
+  void report(std::string_view id, Severity severity, std::string_view state, std::string_view remedy, Problems& problems) const {
+    if (partitions.empty()) return;
+    const std::vector<std::int32_t> nodes(brokers.begin(), brokers.end());
+    problems.push_back({id, severity, fmt::format("{} {}", counted(partitions.size(), "partition"), state),
+                        fmt::format(fmt::runtime(remedy), brokers_named(nodes)), nodes, partitions});
+  }
+};
+
+void check_partitions(const Observation& seen, Problems& problems) {
+  Affected offline;
+  Affected below_minimum;
+  Affected under_replicated;
+  for (const auto& [name, topic] : seen.topics) {
+    const std::int32_t min_isr = seen.min_isr.contains(name) ? seen.min_isr.at(name) : 1;
+    for (const auto& [index, partition] : topic.partitions) {
+      const auto move = seen.reassignments.find({name, index});
+      const std::vector<std::int32_t> adding =
+          move == seen.reassignments.end() ? std::vector<std::int32_t>() : move->second.adding;
+      Affected* const affected = partition.leader < 0 ? &offline
+                                 : partition.isr.size() < replication::effective_min_isr(min_isr, partition.replicas.size())
+                                     ? &below_minimum
+                                 : partition.isr.size() + adding.size() < partition.replicas.size() ? &under_replicated
+                                                                                                    : nullptr;
+      if (affected == nullptr) continue;
+      affected->partitions.push_back({name, index});
+      for (const std::int32_t replica : partition.replicas) {
+        if (affected == &offline || !contains(partition.isr, replica)) affected->brokers.insert(replica);
+      }
+    }
+  }
+  offline.report("offline_partitions", Severity::critical, "without a leader: clients can neither read nor write",
+                 "bring back the replicas on {}; as a last resort `faultline leaders elect --unclean` gives up records",
+                 problems);
+  below_minimum.report("under_min_isr", Severity::critical, "below min.insync.replicas: writes with acks=all are refused",
+                       "bring back the replicas on {}; a broker that runs needs time to catch up", problems);
+  under_replicated.report("under_replicated", Severity::warning, "with replicas that are not in sync",
+                          "bring back the replicas on {}, and stop no other broker until they have caught up", problems);
+}
+
+void check_transactions(const Observation& seen, Problems& problems) {
+  if (seen.hanging.empty()) return;
+  std::set<TopicPartition> partitions;
+  for (const client::OpenTransaction& open : seen.hanging) partitions.insert(open.partition);
+  problems.push_back({"hanging_transactions",
+                      Severity::critical,
+                      counted(seen.hanging.size(), "hanging transaction") + ": consumers with read_committed cannot pass",
+                      "end them with `faultline transaction abort --hanging --topic TOPIC`",
+                      {},
+                      {partitions.begin(), partitions.end()}});
+}
+
+}  // namespace
+
+std::vector<Problem> diagnose(const Observation& seen) {
+  Problems problems;
+  if (seen.quorum) check_quorum(*seen.quorum, problems);
+  check_brokers(seen, problems);
+  for (const auto& [broker, directories] : seen.directories) {
+    for (const client::LogDirDescription& directory : directories) check_directory(broker, directory, problems);
+  }
+  check_partitions(seen, problems);
+  check_transactions(seen, problems);
+  Problems ordered;
+  for (const Severity severity : {Severity::critical, Severity::warning})
+    std::ranges::copy_if(problems, std::back_inserter(ordered), [&](const Problem& one) { return one.severity == severity; });
+  return ordered;
+}
+
+}  // namespace faultline::health

@@ -1,0 +1,131 @@
+#include "broker/health/observation.h"
+
+#include <algorithm>
+
+#include "base/text.h"
+#include "broker/protocol/describe_configs.h"
+
+namespace faultline::health {
+namespace {
+
+using client::ClientError;
+
+constexpr const char* min_isr_key = "min.insync.replicas";
+
+/// Whether the error means that the other side is away, and not that it refuses the request.
+bool is_absence(const ClientError& error) {
+  return error.is_transport() ? error.transport != Errc::unsupported : error.retriable();
+}
+
+class Observer {
+ public:
+  Observer(client::Admin& admin, const std::function<Time()>& deadline) : admin_(admin), deadline_(deadline) {}
+
+  client::ClientResult<Observation> run() {
+    seen_.topics = TRY(admin_.list_topics(deadline_()));
+    seen_.brokers = admin_.cluster().metadata().brokers;
+    ask_for_fenced();
+    for (const auto& [id, address] : seen_.brokers) ask_for_directories(id);
+    ask_for_quorum();
+    ask_for_short_topics();
+    ask_for_hanging();
+    return std::move(seen_);
+  }
+
+ private:
+  /// Returns: whether `result` has a value. Otherwise it notes that `check` was not made.
+  template <class Value>
+  bool checked(const char* check, const client::ClientResult<Value>& result) {
+    if (!result) seen_.not_checked.try_emplace(check, to_string(result.error()));
+    return result.has_value();
+  }
+
+  void ask_for_fenced() {
+    const auto cluster = admin_.describe_cluster(deadline_());
+    if (!checked("fenced brokers", cluster)) return;
+    for (const auto& [id, broker] : cluster->brokers) {
+      if (!broker.is_fenced) continue;
+      seen_.fenced.insert(id);
+      seen_.brokers.erase(id);
+    }
+  }
+
+  void ask_for_directories(std::int32_t broker) {
+    const auto directories = admin_.describe_log_dirs(broker, deadline_());
+    if (!directories && is_absence(directories.error())) {
+      seen_.unreachable[broker] = to_string(directories.error());
+    } else if (checked("data directories", directories)) {
+      seen_.directories[broker] = *directories;
+    }
+  }
+
+  void ask_for_quorum() {
+    const auto quorum = admin_.describe_quorum(deadline_());
+    if (!quorum && is_absence(quorum.error())) {
+      seen_.quorum.emplace();
+    } else if (checked("the metadata quorum", quorum)) {
+      seen_.quorum = *quorum;
+    }
+  }
+
+  // One request, to a broker that has responded: a broker that is down may still be named as the controller.
+  void ask_for_min_isr(const protocol::DescribeConfigsRequest& request) {
+    client::Cluster& cluster = admin_.cluster();
+    const client::CallOptions options{.deadline = deadline_()};
+    const auto response = seen_.directories.empty() ? cluster.call_any(request, options)
+                                                    : cluster.call(seen_.directories.begin()->first, request, options);
+    if (!checked(min_isr_key, response)) return;
+    for (const auto& topic : response->results) {
+      if (topic.error_code != protocol::ErrorCode::none) seen_.not_checked.try_emplace(min_isr_key, to_string(topic.error_code));
+      for (const auto& entry : topic.configs) {
+        if (entry.name == min_isr_key)
+          seen_.min_isr[topic.resource_name] = integer_value<std::int32_t>(entry.value.value_or("")).value_or(1);
+      }
+    }
+  }
+
+  void ask_for_short_topics() {
+    const auto is_short = [](const auto& entry) { return entry.second.isr.size() < entry.second.replicas.size(); };
+    protocol::DescribeConfigsRequest request;
+    for (const auto& [name, topic] : seen_.topics) {
+      if (std::ranges::any_of(topic.partitions, is_short))
+        request.resources.push_back(
+            {static_cast<std::int8_t>(client::ResourceType::topic), name, std::vector<std::string>{min_isr_key}});
+    }
+    if (request.resources.empty()) return;
+    ask_for_min_isr(request);
+    if (seen_.quorum && seen_.quorum->leader < 0) return;
+    const auto moves = admin_.list_reassignments(deadline_());
+    if (checked("reassignments", moves)) seen_.reassignments = *moves;
+  }
+
+  // The search needs every leader and every coordinator.
+  void ask_for_hanging() {
+    std::set<TopicPartition> partitions;
+    bool all_respond = seen_.unreachable.empty();
+    for (const auto& [name, topic] : seen_.topics) {
+      for (const auto& [index, partition] : topic.partitions) {
+        partitions.insert({name, index});
+        all_respond = all_respond && partition.leader >= 0;
+      }
+    }
+    if (!all_respond) {
+      seen_.not_checked["hanging transactions"] = "the search needs the leaders of all partitions";
+      return;
+    }
+    const auto hanging = client::TransactionAdmin(admin_).hanging_in(partitions, deadline_());
+    if (checked("hanging transactions", hanging)) seen_.hanging = *hanging;
+  }
+
+  client::Admin& admin_;
+  const std::function<Time()>& deadline_;
+  Observation seen_;
+};
+
+}  // namespace
+
+client::ClientResult<Observation> observe(client::Admin& admin, const std::function<Time()>& deadline) {
+  return Observer(admin, deadline).run();
+}
+
+}  // namespace faultline::health

@@ -1,0 +1,35 @@
+// What a cluster tells of its health through ordinary requests, which Apache Kafka serves too.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "broker/client/admin/admin.h"
+#include "broker/client/admin/admin_transactions.h"
+
+namespace faultline::health {
+
+struct Observation {
+  std::map<std::string, client::TopicMetadata, std::less<>> topics;
+  std::map<std::int32_t, Endpoint> brokers;  // that the metadata offer to clients
+  std::set<std::int32_t> fenced;
+  std::map<std::int32_t, std::string> unreachable;  // those of `brokers` that did not respond, and the error
+  std::map<std::int32_t, std::vector<client::LogDirDescription>> directories;
+  std::optional<client::QuorumDescription> quorum;  // its leader is -1 if no leader has responded
+  /// Both only for the topics that lack in-sync replicas.
+  std::map<std::string, std::int32_t> min_isr;
+  std::map<TopicPartition, client::Reassignment> reassignments;
+  std::vector<client::OpenTransaction> hanging;
+  /// The checks that could not be made, each with the reason: the cluster does not serve the request, or refuses this client.
+  std::map<std::string, std::string> not_checked;
+};
+
+/// `deadline` gives the end of an operation that begins now. Suspends. Errors: no broker has sent its metadata.
+client::ClientResult<Observation> observe(client::Admin& admin, const std::function<Time()>& deadline);
+
+}  // namespace faultline::health

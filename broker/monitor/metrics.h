@@ -1,0 +1,47 @@
+// The metrics of a broker or controller, read from its state for each scrape. docs/broker/monitoring.md lists them.
+//
+// The names are those that Strimzi's rules give to Kafka's metrics, and those of kafka_exporter. That exporter is one process for
+// a cluster, while here every node is scraped. So each figure of the cluster has one node that reports it, and sums are right:
+//
+//   a partition                         its leader; the active controller while it has none
+//   the number of a topic's partitions  the node that reports partition 0
+//   a group's offsets and lag           the group's coordinator
+//   counts of brokers and elections     the active controller; other nodes report 0
+//
+// All functions require that the broker has meters. They yield, so a page is no snapshot of one moment.
+#pragma once
+
+#include "broker/monitor/cluster_reporter.h"
+#include "broker/node/broker.h"
+#include "monitor/metrics_page.h"
+#include "monitor/recent.h"
+#include "quorum/node/reporter.h"
+
+namespace faultline {
+
+/// The metrics without a topic (node_metrics.cc). It keeps the readings of earlier scrapes, from which the averages come.
+class NodeMetrics {
+ public:
+  explicit NodeMetrics(Env& env);
+
+  /// Suspends, for a second at most, to ask the disk for its space.
+  void write(monitor::MetricsPage& page, Broker& broker, const ChangeCounts& changes, const quorum::CommitTimes& commits);
+
+ private:
+  void write_idle_share(monitor::MetricsPage& page);
+
+  Env& env_;
+  const Time began_;
+  monitor::RecentRatio busy_share_;
+  monitor::RecentRatio commit_latency_;
+};
+
+/// The metrics of topics and partitions (partition_metrics.cc).
+void write_partition_metrics(monitor::MetricsPage& page, Broker& broker);
+
+/// The committed offsets and the lag of the groups that this broker coordinates (group_metrics.cc). Suspends, for two seconds at
+/// most, to ask the leaders for their high watermarks. A partition whose leader does not respond has no lag on the page.
+/// Requires: the role of a broker.
+void write_group_metrics(monitor::MetricsPage& page, Broker& broker, Env& env);
+
+}  // namespace faultline

@@ -1,0 +1,59 @@
+#include "broker/monitor/monitor.h"
+
+#include "runtime/companions.h"
+
+namespace faultline {
+namespace {
+
+constexpr TracePoint node_started{"node.started", TraceLevel::notice};
+constexpr TracePoint node_stopping{"node.stopping", TraceLevel::notice};
+
+}  // namespace
+
+BrokerMonitor::BrokerMonitor(Env& env, const BrokerConfig& config)
+    : env_(env), config_(config), quorum_(env), cluster_(env), node_(env), endpoint_(env) {}
+
+Result<> BrokerMonitor::listen() {
+  const std::optional<Endpoint> address = TRY(config_.metrics_endpoint());
+  return address ? endpoint_.listen(*address) : Result<>();
+}
+
+Result<> BrokerMonitor::run(Broker& broker, Event& stop) {
+  env_.trace.emit(node_started, {{"node", broker.node_id()}, {"roles", config_.process_roles}, {"cluster", broker.cluster_id()}});
+  const auto certificates = [&] {
+    std::vector<monitor::CertificateExpiry> all;
+    for (const auto& [listener, context] : broker.tls().contexts()) {
+      if (const std::optional<WallTime> expires = context->expires_at()) all.push_back({listener, *expires});
+    }
+    return all;
+  };
+  const monitor::MonitoredServer server{.why_not_ready = [&] { return why_not_ready(broker, stop); },
+                                        .write_metrics = [&](monitor::MetricsPage& page) { write_metrics(page, broker); },
+                                        .certificates = certificates};
+  Companions parts(env_.tasks);
+  parts.start("quorum reporter", [&] { return quorum_.run(broker.quorum()); });
+  parts.start("cluster reporter", [&] { return cluster_.run(broker); });
+  parts.start("metrics", [&] { return endpoint_.serve(server); });
+  TRY(stop.wait());
+  env_.trace.emit(node_stopping, {{"node", broker.node_id()}});
+  return parts.wait();
+}
+
+// A broker stays ready while the quorum has no leader: it goes on serving its partitions, and so do all the others.
+std::string_view BrokerMonitor::why_not_ready(Broker& broker, const Event& stop) const {
+  if (stop.is_set()) return "the server is stopping";
+  if (!cluster_.has_caught_up()) return "the node has not caught up with the metadata";
+  if (!config_.has_broker_role())
+    return quorum::live_leader(broker.quorum().core(), env_.clock.now()) ? "" : "the metadata quorum has no leader";
+  return broker.lifecycle().fenced() || !broker.image().active(broker.node_id()) ? "the broker is fenced" : "";
+}
+
+// A node that replays old metadata would report partitions that other brokers lead by now.
+void BrokerMonitor::write_metrics(monitor::MetricsPage& page, Broker& broker) {
+  node_.write(page, broker, cluster_.counts(), quorum_.commit_times());
+  if (!cluster_.has_caught_up()) return;
+  write_partition_metrics(page, broker);
+  if (config_.has_broker_role()) write_group_metrics(page, broker, env_);
+}
+
+}  // namespace faultline

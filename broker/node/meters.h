@@ -1,0 +1,61 @@
+// Meters: what a broker counts on the path of requests, for its metrics. All other metrics are read from the broker's state when
+// they are scraped (broker/monitor).
+//
+// No key comes from a peer, so the memory is bounded: topics are counted by the ids that the metadata have, and requests by API
+// and error code.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "broker/metadata/image.h"
+#include "broker/protocol/api.h"
+#include "broker/protocol/error_code.h"
+#include "monitor/recent.h"
+
+namespace faultline {
+
+/// As in Kafka, a request counts once for each of its partitions. Fetches of other brokers do not count.
+struct TopicMeters {
+  std::uint64_t bytes_in = 0;
+  std::uint64_t bytes_out = 0;
+  std::uint64_t records_in = 0;
+  std::uint64_t produce_requests = 0;
+  std::uint64_t failed_produce_requests = 0;
+  std::uint64_t fetch_requests = 0;
+  std::uint64_t failed_fetch_requests = 0;
+};
+
+struct RequestKind {
+  protocol::ApiKey api{};
+  bool is_of_follower = false;  // only for Fetch
+
+  auto operator<=>(const RequestKind&) const = default;
+};
+
+struct RequestMeters {
+  monitor::RecentLatencies latencies;
+  std::uint64_t successes = 0;
+  std::map<protocol::ErrorCode, std::uint64_t> errors;
+};
+
+class Meters {
+ public:
+  /// The reference is valid until the caller suspends. Requires: the metadata have this topic, or had it.
+  TopicMeters& topic(const Uuid& id) { return topics_[id]; }
+  /// Costs nothing unless topics were deleted since the last call.
+  void forget_deleted_topics(const metadata::ClusterImage& image);
+
+  /// A request that was read at `received` has its response, whose first error is `error`. Unknown APIs do not count.
+  void count_request(RequestKind kind, protocol::ErrorCode error, Time received, Time now);
+
+  std::map<RequestKind, RequestMeters> requests;
+  std::map<std::string, std::int64_t> connections;  // that are open, by listener
+
+ private:
+  std::map<Uuid, TopicMeters> topics_;
+  std::int64_t removals_as_of_ = 0;
+};
+
+}  // namespace faultline

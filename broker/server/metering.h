@@ -1,0 +1,24 @@
+// What the dispatcher reads from responses for the broker's meters (broker/node/meters.h).
+#pragma once
+
+#include "broker/node/broker.h"
+#include "broker/protocol/fetch.h"
+#include "broker/protocol/produce.h"
+#include "codec/codec.h"
+
+namespace faultline {
+
+/// The first error code in a message of any API, or in the elements of its arrays, in the order of its fields.
+/// `message` is an object of `type`.
+protocol::ErrorCode first_error(const codec::WireType& type, const void* message);
+template <class Response>
+protocol::ErrorCode first_error(const Response& response) {
+  return first_error(codec::wire_type<Response>(), &response);
+}
+/// The same without the tables, because this response is on the path of every write.
+protocol::ErrorCode first_error(const protocol::ProduceResponse& response);
+
+/// Adds the response to a consumer to the meters of its topics. May yield. Requires: the broker has meters.
+void count_consumer_fetch(Broker& broker, const protocol::FetchResponse& response);
+
+}  // namespace faultline

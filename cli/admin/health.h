@@ -1,0 +1,16 @@
+// `faultline health`: what is wrong with a cluster, and what to do about it. The rules are in broker/health.
+#pragma once
+
+#include "cli/client/client_session.h"
+
+namespace faultline::cli {
+
+struct HealthOptions {
+  ClientOptions client;
+  bool json = false;
+};
+
+/// Returns: ok, failed (there are problems), unknown (no broker has sent its metadata), usage.
+ExitCode check_health(const HealthOptions& options);
+
+}  // namespace faultline::cli

@@ -1,0 +1,97 @@
+// HttpEndpoint: a server's port for monitoring.
+//
+//   /health    200 as long as the process runs its fibers, also while it recovers its logs
+//   /ready     200 if it serves clients; otherwise 503 and the reason
+//   /metrics   a page that was begun after the request came; 503 while the server starts or stops
+//
+// The port has no authentication, so everything that a peer can spend is bounded. There are at most 16 connections, and a new one
+// replaces the oldest, so idle peers cannot lock a scraper out. One fiber makes the pages, one at a time for all requests that
+// wait, and rests four times as long as it has worked. Slow readers are cut off when their pages together take too much memory.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <list>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "monitor/http.h"
+#include "monitor/metrics_page.h"
+#include "runtime/env.h"
+#include "runtime/sync.h"
+
+namespace faultline::monitor {
+
+struct CertificateExpiry {
+  std::string listener;  // that presents the certificate; each at most once
+  WallTime not_after;
+};
+
+/// The server behind an endpoint.
+struct MonitoredServer {
+  /// Empty if it is ready. Must not suspend.
+  std::function<std::string_view()> why_not_ready;
+  /// May suspend, and has to yield if the page is long.
+  std::function<void(MetricsPage&)> write_metrics;
+  /// Absent for a server without TLS. Must not suspend.
+  std::function<std::vector<CertificateExpiry>()> certificates = {};
+};
+
+class HttpEndpoint {
+ public:
+  static constexpr std::size_t connections_max = 16;
+  /// For a request to arrive, and again for its response to be made and read. Prometheus waits as long by default.
+  static constexpr Duration timeout = 10s;
+  /// Of the pages that are being sent. One page may be larger.
+  static constexpr std::size_t sending_bytes_max = 64 << 20;
+
+  /// `env` outlives this.
+  explicit HttpEndpoint(Env& env) : env_(env), tasks_(env.tasks) {}
+
+  /// Binds the port, and responds from now on until this is destroyed. Once. Errors: as Network::listen.
+  Result<> listen(const Endpoint& address);
+  /// Speaks for `server` until it is cancelled. Before that the server counts as starting, and afterwards as stopping. Once.
+  /// Errors: cancelled.
+  Result<> serve(const MonitoredServer& server);
+
+ private:
+  struct Response {
+    HttpStatus status = HttpStatus::ok;
+    std::vector<Slice> body;
+  };
+  struct Client {
+    std::unique_ptr<Stream> stream;
+    Time since;
+    bool has_asked = false;
+    bool is_evicted = false;
+    bool wants_page = false;
+    bool gets_next_page = false;  // the page that is being made was begun after its request
+    std::optional<Response> page = {};
+    std::size_t sending_bytes = 0;
+  };
+
+  Result<> accept_all();
+  Result<> make_space();
+  void evict(Client& client);
+  Result<> converse(Client& client);
+  Response respond(Client& client, const HttpRequest& request, Time deadline);
+  Response wait_for_page(Client& client, Time deadline);
+  void limit_sending(const Client& newest);
+  Result<> make_pages(const MonitoredServer& server);
+  static Response in_words(HttpStatus status, std::string_view line);
+
+  // Constant after listen().
+  Env& env_;
+  std::unique_ptr<Listener> listener_;
+  // Volatile.
+  const MonitoredServer* server_ = nullptr;
+  std::string_view without_server_ = "the server is starting";
+  std::list<Client> clients_;  // oldest first
+  Condition changed_;          // of all the above
+  TaskGroup tasks_;
+};
+
+}  // namespace faultline::monitor

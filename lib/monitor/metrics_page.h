@@ -1,0 +1,64 @@
+// MetricsPage: the response to a scrape, in the text format of Prometheus, version 0.0.4.
+//
+// The format wants all samples of a metric together, but a server finds them partition by partition. So each metric collects its
+// own lines, and the page joins them at the end. The text is kept in pieces, so that no step copies a large page.
+#pragma once
+
+#include <concepts>
+#include <cstdint>
+#include <deque>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/slice.h"
+
+namespace faultline::monitor {
+
+/// The labels of a sample, written once for all metrics that share them.
+class Labels {
+ public:
+  /// These labels and one more. `value` may be any bytes: a byte that is not UTF-8 becomes the four characters \xNN, because
+  /// Prometheus would refuse the whole page.
+  Labels with(std::string_view name, std::string_view value) const;
+  Labels with(std::string_view name, std::int64_t value) const { return with(name, std::to_string(value)); }
+
+  const std::string& text() const { return text_; }
+
+ private:
+  std::string text_;  // a="1",b="2"
+};
+
+/// One metric of a page.
+class Metric {
+ public:
+  Metric(std::string_view name, std::string_view type, std::string_view help);
+
+  /// Requires: no earlier sample of this metric has the same labels.
+  void add(std::integral auto value, const Labels& labels = {}) { add_line(std::to_string(+value), labels); }
+  /// Requires: also that `value` is finite.
+  void add(double value, const Labels& labels = {});
+
+ private:
+  friend class MetricsPage;
+  void add_line(std::string_view value, const Labels& labels);
+
+  const std::string name_;
+  std::vector<Slice> pieces_;
+  std::string rest_;  // the lines after those of the pieces
+};
+
+class MetricsPage {
+ public:
+  /// Each adds a metric without samples. The reference stays valid. Requires: the name is new; `help` is one plain line.
+  Metric& gauge(std::string_view name, std::string_view help) { return metrics_.emplace_back(name, "gauge", help); }
+  Metric& counter(std::string_view name, std::string_view help) { return metrics_.emplace_back(name, "counter", help); }
+
+  /// The text, in pieces.
+  std::vector<Slice> finish() const;
+
+ private:
+  std::deque<Metric> metrics_;
+};
+
+}  // namespace faultline::monitor

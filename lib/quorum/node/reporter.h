@@ -1,0 +1,60 @@
+// Reporter: tells an operator what this node sees of its quorum, for a broker and for a ZooKeeper server alike.
+//
+//   quorum.leader_elected, quorum.leader_lost        this node has a new leader, or has none any more
+//   quorum.lost, quorum.regained                     no leader for four election timeouts: a majority is out of reach
+//   quorum.node_unreachable, quorum.node_returned    only in the log of the leader, which alone talks to all nodes
+//
+// It also times commits. It only reads the node, and a node works without it.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+
+#include "quorum/node/node.h"
+#include "runtime/env.h"
+
+namespace faultline::quorum {
+
+/// Sums over the entries that were timed, from their append on this leader to their commit. One entry is timed at a time.
+struct CommitTimes {
+  std::int64_t count = 0;
+  Duration total{};
+};
+
+/// The leader, if `core` is that leader or has heard from it within two election timeouts. An observer stands for no election,
+/// so Core::leader() goes on naming a leader that has gone.
+std::optional<raft::NodeId> live_leader(const raft::Core& core, Time now);
+
+class Reporter {
+ public:
+  explicit Reporter(Env& env) : env_(env) {}
+
+  /// Watches until it is cancelled. Once. Requires: this outlives `node`. Errors: cancelled.
+  Result<> run(Node& node);
+
+  const CommitTimes& commit_times() const { return commit_times_; }
+
+ private:
+  struct TimedEntry {
+    raft::Index index;
+    Time appended;
+  };
+
+  void follow_leader(const raft::Core& core, Time now);
+  void check_majority(const raft::Core& core, Time now);
+  void check_peers(const raft::Core& core, Time now);
+  void time_commits(const raft::Core& core, Time now);
+
+  Env& env_;
+  std::optional<raft::NodeId> leader_;  // as last reported
+  raft::Term term_;                     // of that leader
+  Time since_{};                        // when `leader_` last changed
+  bool is_lost_ = false;
+  std::map<raft::NodeId, Time> unreachable_;  // and when each was last heard
+  raft::Index last_seen_;                     // the end of the log after the last step as a leader
+  std::optional<TimedEntry> timed_;
+  CommitTimes commit_times_;
+};
+
+}  // namespace faultline::quorum

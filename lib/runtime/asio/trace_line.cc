@@ -1,0 +1,111 @@
+#include "runtime/asio/trace_line.h"
+
+#include <array>
+#include <chrono>
+#include <cstdio>
+
+#include "base/utf8.h"
+
+namespace faultline {
+namespace {
+
+constexpr std::size_t text_bytes_max = 800;
+
+std::string_view name_of(TraceLevel level) {
+  switch (level) {
+    case TraceLevel::debug: return "debug";
+    case TraceLevel::info: return "info";
+    case TraceLevel::notice: return "notice";
+    case TraceLevel::warning: return "warning";
+    case TraceLevel::error: return "error";
+  }
+  return "unknown";
+}
+
+// Without quotes if it is one word. Line feeds are escaped, so that an event stays on one line whatever a client has put into a
+// name.
+void append_text(std::string& line, std::string_view text) {
+  const auto plain = [](char c) { return c > ' ' && c < '\x7f' && c != '"' && c != '\\' && c != '='; };
+  bool word = true;
+  for (const char c : text) word = word && plain(c);
+  if (word) {
+    line += text;
+    return;
+  }
+  line += '"';
+  for (const char c : text) {
+    if (c == '"' || c == '\\') {
+      line += '\\';
+      line += c;
+    } else if (static_cast<unsigned char>(c) < ' ' || c == '\x7f') {
+      constexpr std::string_view digits = "0123456789abcdef";
+      const auto byte = static_cast<unsigned char>(c);
+      line += "\\x";
+      line += digits[byte / 16];
+      line += digits[byte % 16];
+    } else {
+      line += c;
+    }
+  }
+  line += '"';
+}
+
+/// Bytes that are not UTF-8 become U+FFFD.
+void append_json_text(std::string& line, std::string_view text) {
+  line += '"';
+  while (!text.empty()) {
+    const std::size_t bytes = utf8_character_bytes(text);
+    if (bytes == 0) {
+      line += "\\ufffd";
+    } else if (const auto first = static_cast<unsigned char>(text.front()); first < ' ') {
+      std::array<char, sizeof("\\u0000")> escaped{};
+      std::snprintf(escaped.data(), escaped.size(), "\\u%04x", first);
+      line += escaped.data();
+    } else {
+      if (first == '"' || first == '\\') line += '\\';
+      line += text.substr(0, bytes);
+    }
+    text.remove_prefix(bytes == 0 ? 1 : bytes);
+  }
+  line += '"';
+}
+
+std::string time_stamp(WallTime time) {
+  using namespace std::chrono;
+  const auto since_epoch = time.time_since_epoch();
+  const auto day = floor<days>(since_epoch);
+  const year_month_day date{sys_days(day)};
+  const hh_mm_ss clock(floor<microseconds>(since_epoch - day));
+  std::array<char, sizeof("-9223372036854775808-12-31T23:59:59.999999Z")> stamp{};
+  std::snprintf(stamp.data(), stamp.size(), "%04d-%02u-%02uT%02d:%02d:%02d.%06dZ", static_cast<int>(date.year()),
+                static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()), static_cast<int>(clock.hours().count()),
+                static_cast<int>(clock.minutes().count()), static_cast<int>(clock.seconds().count()),
+                static_cast<int>(clock.subseconds().count()));
+  return stamp.data();
+}
+
+std::string json_head(WallTime time, const TracePoint& point) {
+  const std::size_t dot = point.name.find('.');
+  std::string head = R"({"time":")" + time_stamp(time) + R"(","level":")";
+  head.append(name_of(point.level)).append(R"(","component":")").append(point.name.substr(0, dot));
+  return head.append(R"(","event":")").append(point.name.substr(dot + 1)).append("\"");
+}
+
+}  // namespace
+
+std::string trace_line(TraceFormat format, WallTime time, const TracePoint& point, std::span<const TraceField> fields) {
+  const bool is_json = format == TraceFormat::json;
+  std::string line =
+      is_json ? json_head(time, point) : time_stamp(time).append(" ").append(name_of(point.level)).append(" ").append(point.name);
+  for (const TraceField& field : fields) {
+    line.append(is_json ? ",\"" : " ").append(field.key).append(is_json ? "\":" : "=");
+    if (field.text.empty()) {
+      line += std::to_string(field.number);
+    } else {
+      (is_json ? append_json_text : append_text)(line, field.text.substr(0, text_bytes_max));
+    }
+  }
+  return line.append(is_json ? "}\n" : "\n");
+}
+
+}  // namespace faultline

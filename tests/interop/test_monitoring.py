@@ -1,0 +1,190 @@
+"""What an operator sees of real brokers: /metrics, /ready, the log, and `faultline health`."""
+
+import json
+import pathlib
+import re
+import subprocess
+import tempfile
+import unittest
+
+from confluent_kafka import Consumer, TopicPartition
+
+from cluster import FAULTLINE, Cluster
+from scraping import TIMEOUT, Scrape, eventually, get
+
+BY_TOPIC = "kafka_server_brokertopicmetrics_"
+REPLICAS = "kafka_server_replicamanager_"
+CONTROLLER = "kafka_controller_kafkacontroller_"
+# The names that the dashboards and alerts of Strimzi and of kafka_exporter read, and their labels.
+NAMES = {
+    "": """server_replicamanager_underreplicatedpartitions server_replicamanager_underminisrpartitioncount
+        controller_kafkacontroller_offlinepartitionscount controller_kafkacontroller_activecontrollercount
+        controller_kafkacontroller_fencedbrokercount controller_controllerstats_uncleanleaderelections_total
+        server_replicamanager_leadercount server_replicamanager_partitioncount server_replicamanager_isrshrinks_total
+        server_replicamanager_isrexpands_total server_kafkarequesthandlerpool_requesthandleravgidle_percent
+        network_socketserver_networkprocessoravgidle_percent log_logmanager_offlinelogdirectorycount
+        server_raftmetrics_current_leader server_raftmetrics_current_epoch server_raftmetrics_high_watermark
+        server_raftmetrics_log_end_offset server_raftmetrics_commit_latency_avg""",
+    "topic": """server_brokertopicmetrics_bytesin_total server_brokertopicmetrics_bytesout_total
+        server_brokertopicmetrics_messagesin_total server_brokertopicmetrics_totalproducerequests_total
+        server_brokertopicmetrics_totalfetchrequests_total server_brokertopicmetrics_failedproducerequests_total
+        server_brokertopicmetrics_failedfetchrequests_total topic_partitions""",
+    "topic partition": """cluster_partition_underminisr cluster_partition_atminisr cluster_partition_replicascount log_log_size
+        topic_partition_current_offset topic_partition_oldest_offset topic_partition_under_replicated_partition
+        topic_partition_in_sync_replica topic_partition_replicas topic_partition_leader_is_preferred""",
+    "consumergroup topic partition": "consumergroup_lag consumergroup_current_offset",
+    "request quantile": "network_requestmetrics_totaltimems",
+    "request error": "network_requestmetrics_errors_total",
+    "listener": "server_socket_server_metrics_connection_count",
+    "address id": "broker_info",
+}
+
+
+def faultline(address, *arguments, status=0, **options):
+    done = subprocess.run([FAULTLINE, *arguments, "-b", address], capture_output=True, text=True, timeout=TIMEOUT, **options)
+    assert status in (None, done.returncode), f"{arguments}: {done.returncode} {done.stdout} {done.stderr}"
+    return done.stdout
+
+
+def commit(address, group, topic, offsets):
+    consumer = Consumer({"bootstrap.servers": address, "group.id": group, "log_level": 0})
+    try:
+        eventually("the coordinator", lambda: consumer.committed([TopicPartition(topic, 0)], TIMEOUT))
+        consumer.commit(offsets=[TopicPartition(topic, *offset) for offset in offsets.items()], asynchronous=False)
+    finally:
+        consumer.close()
+
+
+def ports_of(cluster):
+    return {node["node"]: node["metrics"] for node in cluster.status["nodes"]}
+
+
+def problems(address):
+    report = json.loads(faultline(address, "health", "--json", "--timeout", "2000", status=None))
+    return {problem["id"]: problem for problem in report.get("problems", [{"id": "unknown"}])}
+
+
+def log_of(cluster, node):
+    return pathlib.Path(cluster.directory, f"node-{node}", "log").read_text()
+
+
+class Metrics(unittest.TestCase):
+    def test_sums_over_all_nodes_count_everything_once_and_a_deleted_topic_vanishes(self):
+        with Cluster(3, "offsets.topic.num.partitions=3", options=("--controllers", "1")) as cluster:
+            address, ports = cluster.address, ports_of(cluster).values()
+            for port in ports:
+                eventually("readiness", lambda: get(port, "/ready") == (200, "ready\n"))
+            # With one replica, the coordinator has to ask other brokers for the ends of two partitions.
+            faultline(address, "topic", "create", "t", "--partitions", "3", "--replication-factor", "1",
+                      "--config", "max.message.bytes=5000")
+            faultline(address, "topic", "create", "copied", "--partitions", "2")
+            faultline(address, "topic", "create", "copied", status=1)
+            for partition in range(3):
+                faultline(address, "produce", "t", "-p", str(partition), input="record\n" * 10 * (partition + 1))
+            faultline(address, "produce", "copied", input="record\n" * 5)
+            faultline(address, "produce", "t", "-p", "0", input="x" * 6000 + "\n", status=1)
+            faultline(address, "consume", "t", "--from", "earliest", "--count", "60")
+            commit(address, 'a "group"\n', "t", {0: 10, 1: 5, 2: 0})
+
+            seen = eventually("the lag", lambda: len((now := Scrape(*ports)).values("kafka_consumergroup_lag")) == 3 and now)
+            for labels, names in NAMES.items():
+                for name in names.split():
+                    found = {frozenset(its) for found, its, _ in seen.samples if found == f"kafka_{name}"}
+                    self.assertEqual(found, {frozenset(labels.split())}, name)
+            for partition, lag in enumerate((0, 15, 30)):
+                labels = {"consumergroup": r"a \"group\"\n", "partition": str(partition)}
+                self.assertEqual(seen.values("kafka_consumergroup_lag", **labels), [lag])
+            self.assertEqual(seen.values("kafka_topic_partitions", topic="copied"), [2])
+            self.assertEqual(seen.values("kafka_topic_partition_replicas", topic="copied"), [3, 3])
+            self.assertEqual(len(seen.values("kafka_log_log_size", topic="copied")), 6)
+            self.assertEqual(seen.sum("kafka_topic_partition_current_offset", topic="copied"), 5)
+            self.assertEqual(seen.sum(BY_TOPIC + "messagesin_total", topic="copied"), 5)
+            self.assertEqual(seen.sum(BY_TOPIC + "bytesout_total", topic="copied"), 0, "followers are no consumers")
+            self.assertEqual(seen.sum(BY_TOPIC + "messagesin_total", topic="t"), 60)
+            for direction in ("bytesin_total", "bytesout_total"):
+                self.assertEqual(seen.sum(BY_TOPIC + direction, topic="t"), seen.sum("kafka_log_log_size", topic="t"))
+            self.assertGreaterEqual(seen.sum(BY_TOPIC + "failedproducerequests_total", topic="t"), 1)
+            errors = seen.sum("kafka_network_requestmetrics_errors_total", request="Produce", error="MESSAGE_TOO_LARGE")
+            self.assertEqual(errors, 1)
+            self.assertGreater(seen.sum("kafka_network_requestmetrics_errors_total", error="TOPIC_ALREADY_EXISTS"), 0)
+            self.assertEqual((seen.sum(REPLICAS + "leadercount"), seen.sum(REPLICAS + "partitioncount")), (8, 18))
+            self.assertEqual(seen.values(CONTROLLER + "activecontrollercount"), [0, 0, 0, 1])
+
+            faultline(address, "topic", "delete", "t")
+            eventually("the topic to vanish", lambda: all(its.get("topic") != "t" for _, its, _ in Scrape(*ports).samples))
+
+
+class Failures(unittest.TestCase):
+    def await_log(self, cluster, node, *patterns):
+        """Waits until the log has lines for the patterns, in their order."""
+        story = re.compile(r"(?s:.*?)".join(rf"^\d{{4}}-\S+Z {pattern}" for pattern in patterns), re.MULTILINE)
+        try:
+            eventually("the log", lambda: story.search(log_of(cluster, node)))
+        except AssertionError:
+            self.fail(f"expected {patterns} in:\n{log_of(cluster, node)}")
+
+    def test_log_metrics_and_health_tell_of_a_failover_a_lost_quorum_and_the_recovery(self):
+        with Cluster(3) as cluster:
+            ports = ports_of(cluster)
+            faultline(cluster.address, "topic", "create", "wide", "--partitions", "30", "--config", "min.insync.replicas=2")
+            faultline(cluster.address, "topic", "create", "strict", "--config", "min.insync.replicas=3")
+            faultline(cluster.address, "topic", "create", "single", "--partitions", "3", "--replication-factor", "1")
+            eventually("a healthy cluster", lambda: not problems(cluster.address))
+            self.assertRegex(faultline(cluster.address, "health"), "^healthy: brokers 3, topics 3, partitions 34, problems 0\n$")
+            first = eventually("a leader", lambda: cluster.status["quorum_leader"])
+            second, witness = ports.keys() - {first}
+            address = cluster.status["nodes"][witness - 1]["address"]
+
+            cluster.run("kill", str(first))
+            self.await_log(cluster, witness, f"notice quorum.leader_elected leader=[{second}{witness}] ",
+                           f"warning cluster.broker_fenced broker={first}",
+                           rf"notice cluster.leaders_elected partitions=\d+ old_leader={first} new_leaders=\d",
+                           f"error cluster.partitions_offline partitions=1 old_leader={first} names=single-",
+                           f"warning cluster.isr_shrank partitions=31 without={first} ",
+                           "error cluster.below_min_isr partitions=1 names=strict-0 ")
+            expected = {CONTROLLER + "offlinepartitionscount": 1, CONTROLLER + "fencedbrokercount": 1,
+                        REPLICAS + "underminisrpartitioncount": 1, REPLICAS + "underreplicatedpartitions": 31}
+            left = ports[second], ports[witness]
+            eventually(expected, lambda: all(Scrape(*left).sum(name) == count for name, count in expected.items()))
+            self.assertGreaterEqual(Scrape(*left).sum(REPLICAS + "isrshrinks_total"), 31)
+            found = eventually("the diagnosis", lambda: "under_min_isr" in (now := problems(address)) and now)
+            self.assertEqual(found["under_min_isr"]["partitions"], ["strict:0"])
+            self.assertEqual(len(found["under_replicated"]["partitions"]), 30)
+            for problem in ("fenced_broker", "offline_partitions", "under_min_isr", "under_replicated"):
+                self.assertEqual(found[problem]["nodes"], [first])
+            self.assertRegex(faultline(address, "health", status=1), rf"^critical: (?s:.*)to do: +bring back .* broker {first}")
+
+            cluster.run("kill", str(second))
+            self.await_log(cluster, witness, "warning cluster.broker_fenced", "error quorum.lost .* voters=1,2,3")
+            self.assertEqual(Scrape(ports[witness]).values("kafka_server_raftmetrics_current_leader"), [-1])
+            self.assertIn("no_quorum_leader", problems(address))
+
+            cluster.run("up")
+            self.await_log(cluster, witness, "error quorum.lost", "notice quorum.regained",
+                           f"notice cluster.broker_unfenced broker={first}", f"notice cluster.isr_expanded .* with={first}")
+            eventually("a healthy cluster", lambda: not problems(address))
+            self.assertLess(log_of(cluster, witness).count("\n"), 100)
+            self.assertLessEqual(log_of(cluster, first).count("names=wide "), 1, "old records are not reported again")
+
+    def test_health_tells_an_unreachable_cluster_from_a_sick_one(self):
+        report = json.loads(faultline("127.0.0.1:1", "health", "--json", "--timeout", "200", status=3))
+        self.assertEqual(report["status"], "unknown")
+
+
+class Logs(unittest.TestCase):
+    def test_every_line_on_stderr_is_json_also_that_of_a_failed_start(self):
+        data = self.enterContext(tempfile.TemporaryDirectory(prefix="faultline-monitoring-"))
+        log = pathlib.Path(data, "log")
+        command = [FAULTLINE, "broker", "--data", f"{data}/data", "--listen", "127.0.0.1:0", "--log-format", "json",
+                   "--set", "metrics.listener=127.0.0.1:0", "--set", "metrics.num.samples=2"]
+        with log.open("a") as errors, subprocess.Popen(command, stdout=subprocess.PIPE, stderr=errors) as broker:
+            try:
+                self.assertIn(b" ready on ", broker.stdout.readline())
+                self.assertEqual(subprocess.run(command, stderr=errors, timeout=TIMEOUT).returncode, 2)
+            finally:
+                broker.terminate()
+        events = [json.loads(line) for line in log.read_text().splitlines()]
+        self.assertLessEqual({("warning", "program", "message"), ("error", "program", "message"), ("notice", "node", "stopping"),
+                              ("notice", "monitor", "listening"), ("notice", "cluster", "broker_left")},
+                             {(event["level"], event["component"], event["event"]) for event in events})
+        self.assertTrue(all(event["time"].endswith("Z") for event in events))

@@ -1,0 +1,86 @@
+// The rules of `faultline health`: each finds its problem, and accepts the healthy state next to it.
+#include <catch2/catch.hpp>
+
+#include "broker/health/diagnosis.h"
+
+using namespace faultline;
+
+namespace {
+
+/// Three brokers that are voters too, and one partition on all of them.
+health::Observation healthy_cluster() {
+  health::Observation seen;
+  seen.quorum = {.leader = 1, .high_watermark = 5'000, .voters = {}, .observers = {}, .endpoints = {}};
+  for (const std::int32_t id : {1, 2, 3}) {
+    seen.brokers[id] = {"host", 9092};
+    seen.directories[id] = {{.path = "/data", .total_bytes = 1'000'000, .usable_bytes = 150'000, .replicas = {}}};
+    seen.quorum->voters.push_back({.id = id, .directory = {}, .log_end_offset = 5'000, .last_fetch_ms = 100'000});
+  }
+  seen.topics["t"].partitions[0] = {.leader = 1, .replicas = {1, 2, 3}, .isr = {1, 2, 3}, .offline = {}};
+  return seen;
+}
+
+/// "under_replicated 3; "
+std::string problems_in(const health::Observation& seen) {
+  std::string text;
+  for (const health::Problem& problem : health::diagnose(seen)) {
+    text += problem.id;
+    for (const std::int32_t node : problem.nodes) text += " " + std::to_string(node);
+    text += "; ";
+  }
+  return text;
+}
+
+}  // namespace
+
+TEST_CASE("health: a partition is named under its worst state, with the brokers to bring back") {
+  health::Observation seen = healthy_cluster();
+  CHECK(problems_in(seen).empty());
+  client::PartitionMetadata& partition = seen.topics["t"].partitions[0];
+  seen.min_isr["t"] = 2;
+  partition.isr = {1, 2};
+  CHECK(problems_in(seen) == "under_replicated 3; ");
+  partition.isr = {1};
+  CHECK(problems_in(seen) == "under_min_isr 2 3; ");
+  partition.leader = -1;
+  CHECK(problems_in(seen) == "offline_partitions 1 2 3; ");
+}
+
+TEST_CASE("health: a replica that a reassignment adds is not missing") {
+  health::Observation seen = healthy_cluster();
+  seen.topics["t"].partitions[0].isr = {1, 2};
+  seen.reassignments[{"t", 0}].adding = {3};
+  CHECK(problems_in(seen).empty());
+}
+
+TEST_CASE("health: a broker is missing, fenced, or offered and unreachable; critical problems come first") {
+  health::Observation seen = healthy_cluster();
+  seen.brokers.erase(3);
+  CHECK(problems_in(seen) == "missing_broker 3; ");
+  seen.fenced = {3};
+  seen.unreachable[2] = "refused";
+  seen.hanging.push_back({.partition = {"t", 0}});
+  CHECK(problems_in(seen) == "unreachable_broker 2; hanging_transactions; fenced_broker 3; ");
+}
+
+TEST_CASE("health: a voter lags if it is silent, far behind or unknown to the leader") {
+  health::Observation seen = healthy_cluster();
+  client::QuorumReplica& voter = seen.quorum->voters[1];
+  voter = {.id = 2, .directory = {}, .log_end_offset = 4'000, .last_fetch_ms = -1};  // an older Kafka tells no times
+  CHECK(problems_in(seen).empty());
+  SECTION("silent") { voter.last_fetch_ms = 94'000; }
+  SECTION("behind") { voter.log_end_offset = 3'999; }
+  SECTION("unknown") { voter.log_end_offset = -1; }
+  CHECK(problems_in(seen) == "lagging_voter 2; ");
+  seen.quorum.emplace();
+  CHECK(problems_in(seen) == "no_quorum_leader; ");
+}
+
+TEST_CASE("health: a data directory is nearly full, full or offline; one of unknown size is none of these") {
+  health::Observation seen = healthy_cluster();
+  seen.directories[1][0].usable_bytes = 149'999;
+  seen.directories[2][0].usable_bytes = 19'999;
+  seen.directories[3][0].error = protocol::ErrorCode::kafka_storage_error;
+  seen.directories[3].emplace_back();
+  CHECK(problems_in(seen) == "full_directory 2; offline_directory 3; nearly_full_directory 1; ");
+}

@@ -1,0 +1,1 @@
+faultline_test(monitor DEPS monitor sim)

@@ -1,0 +1,47 @@
+"""What an operator sees of a ZooKeeper ensemble: the port of metricsProvider.httpPort, and the log."""
+
+import re
+
+from interop.scraping import Scrape, eventually, get
+from zookeeper.case import Case, new_ensemble
+
+
+class Monitoring(Case):
+    def test_metrics_readiness_and_log_follow_a_lost_server_and_a_lost_quorum(self):
+        ensemble = new_ensemble(self.directory(), "metricsProvider.httpHost=127.0.0.1", "metricsProvider.httpPort=0",
+                                "metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider")
+        self.addCleanup(ensemble.close)
+
+        def logged(node, pattern):
+            return eventually(f"{pattern} in the log of {node}", lambda: re.findall(pattern, ensemble.log(node)))[-1]
+
+        def port(node):
+            return logged(node, r"notice monitor.listening address=(\S+)")
+
+        ensemble.launch(1)
+        self.assertEqual(get(port(1), "/health"), (200, "alive\n"))
+        self.assertEqual(get(port(1), "/ready"), (503, "the server is starting\n"))
+        ensemble.start([2, 3])
+        for node in ensemble.nodes:
+            eventually("readiness", lambda: get(port(node), "/ready")[0] == 200)
+        self.assertNotIn("metricsProvider", ensemble.log(1))
+        leader = ensemble.leader()
+        first, second = set(ensemble.nodes) - {leader}
+        eventually("both followers", lambda: Scrape(port(leader)).values("synced_followers") == [2])
+        seen, words = Scrape(port(leader)), ensemble.monitor(leader)
+        for name in ("znode_count", "watch_count", "approximate_data_size", "quorum_size"):
+            self.assertEqual(seen.values(name), [float(words[f"zk_{name}"])])
+        self.assertEqual(seen.values("faultline_zookeeper_state", state="leader"), [1])
+        logged(first, f"notice quorum.leader_elected leader={leader} ")
+
+        ensemble.kill(first)
+        logged(leader, f"warning quorum.node_unreachable node={first} ")
+        ensemble.start([first])
+        logged(leader, f"notice quorum.node_returned node={first} ")
+
+        ensemble.kill(first, leader)
+        logged(second, "error quorum.lost .* voters=1,2,3")
+        self.assertEqual(get(port(second), "/ready"), (503, "the ensemble has no leader\n"))
+        self.assertEqual(Scrape(port(second)).values("faultline_zookeeper_leader"), [-1])
+        ensemble.start([first])
+        logged(second, "notice quorum.regained")
