@@ -49,7 +49,7 @@ MUST_NOT_SEE = {
 # Functions of their arguments: they see neither the seam nor anything that is built on it.
 PURE = ["base", "codec", "quorum/catalog", "quorum/raft", "quorum/wire",
         "broker/catalog", "broker/protocol", "broker/metadata", "broker/quota", "broker/controller", "broker/security/acl",
-        "broker/fetch_cache",
+        "broker/fetch_cache", "broker/security/sasl",
         "broker/replica/replication", "broker/compaction", "broker/coordinator/common", "broker/coordinator/group",
         "broker/coordinator/transaction", "broker/config", "checkers", "checkers/invariants", "checkers/linearizability",
         "checkers/isolation", "checkers/log", "checkers/formats", "checkers/coordination", "reports", "reports/page",
