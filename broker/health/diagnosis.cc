@@ -92,7 +92,8 @@ void check_brokers(const Observation& seen, Problems& problems) {
         {is_fenced ? "fenced_broker" : "missing_broker",
          Severity::warning,
          fmt::format("broker {} is {}; it has {}", id, is_fenced ? "fenced" : "missing", counted(replicas, "replica")),
-         "start it, or read its log if it runs; if it is gone for good, move its replicas with `faultline reassign`",
+         fmt::format(
+             "start it, or read its log; if it is gone for good: `faultline reassign drain {0}`, `faultline unregister {0}`", id),
          {id},
          {}});
   }

@@ -100,7 +100,10 @@ void ClusterReporter::check_caught_up(Broker& broker) {
 void ClusterReporter::take(Broker& broker, const std::vector<metadata::Record>& records) {
   check_caught_up(broker);
   if (!has_caught_up_) return;
-  const ClusterChanges changes = changes_of(records, broker.image(), broker.config());
+  ClusterChanges changes = changes_of(records, broker.image(), broker.config());
+  // A cluster of one that is told to stop takes its partitions with it. That is no error.
+  if (broker.config().is_alone() && changes.summaries.contains({ChangeKind::broker_leaving, broker.node_id()}))
+    changes.summaries.erase({ChangeKind::partition_offline, broker.node_id()});
   counts_.isr_shrinks += changes.own_isr_shrinks;
   counts_.isr_expands += changes.own_isr_expands;
   if (is_active_controller(broker)) counts_.unclean_elections += changes.unclean_elections;

@@ -8,7 +8,7 @@ namespace {
 
 constexpr const char* root_logger = "root";
 constexpr std::array logger_names{root_logger, "auth", "broker",    "client", "cluster", "control",  "fetcher", "isr",
-                                  "log",       "node", "partition", "quorum", "repair",  "replicas", "server"};
+                                  "log",       "node", "partition", "quorum", "repair",  "replicas", "server",  "tls"};
 
 struct LevelWord {
   std::string_view word;

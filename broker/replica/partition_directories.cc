@@ -261,7 +261,9 @@ Result<std::unique_ptr<PartitionLog>> PartitionDirectories::create_log(const Top
   directories_.set_home(wanted.id(), data);
   Result<std::unique_ptr<PartitionLog>> log = create_in(data, wanted, config);
   if (!log) {
-    if (log.error() != Errc::no_space) TRY(take_offline(data, log.error()));  // the next attempt takes another directory
+    // The next attempt takes another directory. Other errors may come from what a client has asked for, such as a long name.
+    const bool is_of_disk = log.error() == Errc::io_error || log.error() == Errc::read_only || log.error() == Errc::timed_out;
+    if (is_of_disk) TRY(take_offline(data, log.error()));
     return log.error();
   }
   if (!data.failure) TRY(directories_.note_home(wanted.id()));

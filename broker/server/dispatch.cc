@@ -89,13 +89,12 @@ Result<FinishRequest> defer_fetch(BrokerCall deferred) {
     protocol::FetchRequest request;
     MemoryCharge memory = TRY(decode_call(call, request));
     FetchResult response = TRY(fetch_within_quota(call.context, call.header, request));
+    const Fetcher fetcher = fetcher_of(request, call.header.api_version);
+    const bool is_follower = fetcher.is_replica() || fetcher.repairs();
+    if (!is_follower && call.context.broker.meters() != nullptr) count_consumer_fetch(call.context.broker, response.response);
     Reply reply = reply_to(call.context.caller, call.header, std::move(response.response), std::move(memory));
     reply.records = std::move(response.memory);
-    if (call.context.broker.meters() != nullptr) {
-      const Fetcher fetcher = fetcher_of(request, call.header.api_version);
-      reply.is_to_follower = fetcher.is_replica() || fetcher.repairs();
-      if (!reply.is_to_follower) count_consumer_fetch(call.context.broker, response.response);
-    }
+    reply.is_to_follower = is_follower;
     return reply;
   });
 }

@@ -132,7 +132,7 @@ FinishRequest Login::fail(const Error& why, std::vector<Slice> response) {
       after(env_.clock.now(), std::chrono::milliseconds(listener_.settings().connection_failed_authentication_delay_ms));
   return [due, response = std::move(response)]() -> Result<Reply> {
     TRY(sleep_until(due));
-    return Reply{response};
+    return Reply{.frame = response, .first_error = ErrorCode::sasl_authentication_failed};
   };
 }
 

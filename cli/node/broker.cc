@@ -56,7 +56,7 @@ void print_limits(const BrokerConfig& config) {
 
 Result<> serve(RealWorld& world, Env& env, const BrokerConfig& config, Event& stop) {
   BrokerWatch watch;
-  watch.read_key = [&] { return read_key_file(key_file_in(config.log_dirs)); };
+  watch.read_key = [&] { return read_key_file(key_file_in(std::string(data_directories(config).front()))); };
   watch.on_ready = [&](Broker& broker, const BrokerServer& server) {
     const bool serves = config.has_broker_role();
     fmt::print("faultline {} {} ready on {} (cluster {}, {})\n", serves ? "broker" : "controller", broker.node_id(),

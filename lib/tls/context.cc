@@ -14,7 +14,7 @@
 namespace faultline::tls {
 namespace {
 
-constexpr TracePoint reloaded{"tls.reloaded", TraceLevel::info};
+constexpr TracePoint reloaded{"tls.reloaded", TraceLevel::notice};
 constexpr TracePoint reload_refused{"tls.reload_refused", TraceLevel::warning};
 
 // Where Debian, Red Hat and Alpine keep the authorities that the machine trusts.

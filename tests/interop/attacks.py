@@ -186,7 +186,7 @@ def fetch_very_many_tiny_batches(a):
     a.flood(wire.fetch(a.topic([TINY] * MANY), [0] * 40, most=55 * MIB))
 
 
-@attack(short=True)
+@attack()
 def open_large_fetch_sessions(a):
     a.flood(wire.fetch_in_session(a.topic(), dict.fromkeys(range(MANY), 0)), 4)
 

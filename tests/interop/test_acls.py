@@ -41,7 +41,7 @@ class Acls(unittest.TestCase):
             kcat(broker, "-P", "-t", "shop.orders", "-X", "enable.idempotence=true", stdin=b"one\n")
             kcat(broker, "-P", "-t", "shop.orders", "-X", "transactional.id=till-1", stdin=b"two\n")
             self.assertEqual(kcat(broker, "-G", "billing", "-o", "beginning", "-c", "2", "shop.orders"), b"one\ntwo\n")
-            with self.assertRaisesRegex(AssertionError, "Group authorization failed"):
+            with self.assertRaisesRegex(AssertionError, "do not allow Describe on this Group"):
                 kcat(broker, "-G", "audit", "-c", "1", "shop.orders")
             self.acl(broker, "add", "--principal ANONYMOUS --deny --operation Write --topic shop.orders")
             with self.assertRaisesRegex(AssertionError, "Topic authorization failed"):

@@ -5,6 +5,7 @@ import pathlib
 import re
 import subprocess
 import tempfile
+import time
 import unittest
 
 from confluent_kafka import Consumer, TopicPartition
@@ -112,6 +113,27 @@ class Metrics(unittest.TestCase):
 
             faultline(address, "topic", "delete", "t")
             eventually("the topic to vanish", lambda: all(its.get("topic") != "t" for _, its, _ in Scrape(*ports).samples))
+
+    def test_a_secure_cluster_shows_lag_certificates_and_refused_logins(self):
+        with Cluster(3, "offsets.topic.num.partitions=1", options=("--secure",)) as cluster:
+            address, ports = cluster.address, ports_of(cluster).values()
+            client, wrong = pathlib.Path(cluster.directory, "client.properties"), pathlib.Path(cluster.directory, "wrong")
+            login = ("--command-config", client)
+            faultline(address, "topic", "create", "t", "--partitions", "3", "--replication-factor", "1", *login)
+            for partition in range(3):
+                faultline(address, "produce", "t", "-p", str(partition), *login, input="record\n")
+            faultline(address, "consume", "t", "-g", "g", "--from", "earliest", "--count", "3", *login)
+            eventually("the lag", lambda: Scrape(*ports).values("kafka_consumergroup_lag") == [0, 0, 0])
+            expiries = Scrape(*ports).values("faultline_certificate_expiry_timestamp_seconds")
+            self.assertGreaterEqual(len(expiries), 3)
+            self.assertGreater(min(expiries), time.time())
+            eventually("a healthy cluster", lambda: faultline(address, "health", *login, status=None).startswith("healthy"))
+
+            wrong.write_text(re.sub("sasl.password=.*", "sasl.password=wrong", client.read_text()))
+            faultline(address, "health", "--command-config", wrong, status=3)
+            refused = Scrape(*ports).sum("kafka_network_requestmetrics_errors_total", error="SASL_AUTHENTICATION_FAILED")
+            self.assertGreater(refused, 0)
+            self.assertIn("warning auth.login_refused", "".join(log_of(cluster, node) for node in (1, 2, 3)))
 
 
 class Failures(unittest.TestCase):

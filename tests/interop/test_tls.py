@@ -113,6 +113,18 @@ class OneBroker(Case):
         for why in "did not return a certificate", "CN=eve is refused", "matches CN=bob", "speaks plain text":
             self.assertRegex(log, f"tls.handshake_failed.*{why}")
 
+    def test_the_certificate_names_the_user_and_only_an_administrator_can_make_the_broker_read_a_file(self):
+        broker = self.start("ssl.client.auth=requested", "ssl.principal.mapping.rules=RULE:CN=(.*)/$1/U",
+                            "super.users=User:ALICE",
+                            "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer")
+        trust = {"security.protocol": "SSL", "ssl.truststore.location": self.authority.certificate}
+        for identity, answer in ((self.alice, "/missing: cannot be read"), (self.authority.issue("bob"), "AUTHORIZATION_FAILED"),
+                                 (None, "AUTHORIZATION_FAILED")):
+            client = self.client_file({**trust, "ssl.keystore.location": identity.store if identity else ""})
+            said = faultline("config", "set", "broker", 1, "listener.name.plaintext.ssl.keystore.location=/missing",
+                             "-b", broker.address, "--command-config", client, status=1)
+            self.assertIn(answer, said)
+
     def test_protocols_and_suites_are_those_of_the_settings(self):
         self.start("ssl.enabled.protocols=TLSv1.2", "ssl.cipher.suites=TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256")
         self.assertEqual(self.connect().cipher()[:2], ("ECDHE-ECDSA-CHACHA20-POLY1305", "TLSv1.2"))

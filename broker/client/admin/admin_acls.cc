@@ -14,7 +14,7 @@ ClientResult<std::vector<acl::Binding>> Admin::describe_acls(const acl::Filter& 
   const auto request = acl::wire_filter<protocol::DescribeAclsRequest>(filter);
   return retrying(deadline, [&]() -> ClientResult<std::vector<acl::Binding>> {
     const auto said = TRY(cluster_.call_controller(request, {.deadline = deadline}));
-    TRY(outcome(said, "DescribeAcls"));
+    TRY(admin_outcome(said, "DescribeAcls"));
     std::vector<acl::Binding> bindings;
     for (const auto& resource : said.resources) {
       for (const auto& entry : resource.acls) bindings.push_back(acl::binding_in(resource, entry));
@@ -31,7 +31,7 @@ ClientResult<> Admin::create_acls(const std::vector<acl::Binding>& bindings, Tim
   }
   return retrying(deadline, [&]() -> ClientResult<> {
     const auto said = TRY(cluster_.call_controller(request, {.deadline = deadline}));
-    for (const auto& result : said.results) TRY(outcome(result, "CreateAcls"));
+    for (const auto& result : said.results) TRY(admin_outcome(result, "CreateAcls"));
     return {};
   });
 }
@@ -44,9 +44,9 @@ ClientResult<std::vector<acl::Binding>> Admin::delete_acls(const std::vector<acl
     const auto said = TRY(cluster_.call_controller(request, {.deadline = deadline}));
     std::set<acl::Binding> deleted;
     for (const auto& result : said.filter_results) {
-      TRY(outcome(result, "DeleteAcls"));
+      TRY(admin_outcome(result, "DeleteAcls"));
       for (const auto& match : result.matching_acls) {
-        TRY(outcome(match, "DeleteAcls"));
+        TRY(admin_outcome(match, "DeleteAcls"));
         deleted.insert(acl::binding_in(match, match));
       }
     }

@@ -19,7 +19,7 @@ inline ClientError admin_error(protocol::ErrorCode code, const std::string& subj
 
 /// The outcome of a response, or of a part of one, that has one code for all of it.
 template <class Response>
-ClientResult<> outcome(const Response& said, const std::string& subject) {
+ClientResult<> admin_outcome(const Response& said, const std::string& subject) {
   return said.error_code == protocol::ErrorCode::none ? ClientResult<>()
                                                       : admin_error(said.error_code, subject, said.error_message);
 }

@@ -30,7 +30,7 @@ ClientResult<DescribeQuorumResponse::Topic::Partition> the_partition(const Descr
   for (const auto& topic : said.topics) {
     for (const auto& partition : topic.partitions) {
       if (topic.topic_name != metadata_topic || partition.partition_index != 0) continue;
-      TRY(outcome(partition, "DescribeQuorum"));
+      TRY(admin_outcome(partition, "DescribeQuorum"));
       return partition;
     }
   }
@@ -44,7 +44,7 @@ ClientResult<QuorumDescription> Admin::describe_quorum(Time deadline) {
   request.topics.push_back({std::string(metadata_topic), {{0}}});
   return retrying(deadline, [&]() -> ClientResult<QuorumDescription> {
     const auto said = TRY(cluster_.call_controller(request, {.deadline = deadline}));
-    TRY(outcome(said, "DescribeQuorum"));
+    TRY(admin_outcome(said, "DescribeQuorum"));
     const auto partition = TRY(the_partition(said));
     QuorumDescription quorum{partition.leader_id,           partition.leader_epoch,
                              partition.high_watermark,      replicas(partition.current_voters),
@@ -63,7 +63,7 @@ ClientResult<> Admin::add_voter(const QuorumVoter& voter, Time deadline) {
   request.listeners.push_back({std::string(controller_listener), voter.endpoint.host, voter.endpoint.port});
   return retrying(deadline, [&]() -> ClientResult<> {
     request.timeout_ms = timeout_ms(deadline);
-    return outcome(TRY(cluster_.call_controller(request, {.deadline = deadline})), "voter " + std::to_string(voter.id));
+    return admin_outcome(TRY(cluster_.call_controller(request, {.deadline = deadline})), "voter " + std::to_string(voter.id));
   });
 }
 
@@ -72,7 +72,7 @@ ClientResult<> Admin::remove_voter(std::int32_t id, const Uuid& directory, Time 
   request.voter_id = id;
   request.voter_directory_id = directory;
   return retrying(deadline, [&]() -> ClientResult<> {
-    return outcome(TRY(cluster_.call_controller(request, {.deadline = deadline})), "voter " + std::to_string(id));
+    return admin_outcome(TRY(cluster_.call_controller(request, {.deadline = deadline})), "voter " + std::to_string(id));
   });
 }
 
@@ -80,7 +80,7 @@ ClientResult<> Admin::unregister_broker(std::int32_t id, Time deadline) {
   protocol::UnregisterBrokerRequest request;
   request.broker_id = id;
   return retrying(deadline, [&]() -> ClientResult<> {
-    return outcome(TRY(cluster_.call_controller(request, {.deadline = deadline})), "broker " + std::to_string(id));
+    return admin_outcome(TRY(cluster_.call_controller(request, {.deadline = deadline})), "broker " + std::to_string(id));
   });
 }
 
@@ -93,8 +93,8 @@ ClientResult<> Admin::update_features(const std::map<std::string, FeatureChange>
   return retrying(deadline, [&]() -> ClientResult<> {
     request.timeout_ms = timeout_ms(deadline);
     const auto said = TRY(cluster_.call_controller(request, {.deadline = deadline}));
-    TRY(outcome(said, "UpdateFeatures"));
-    for (const auto& result : said.results) TRY(outcome(result, result.feature));
+    TRY(admin_outcome(said, "UpdateFeatures"));
+    for (const auto& result : said.results) TRY(admin_outcome(result, result.feature));
     return {};
   });
 }

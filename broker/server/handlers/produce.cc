@@ -209,6 +209,7 @@ FinishProduce start_produce(HandlerContext context, ProduceRequest& request, pro
   }
   for (ProduceResponse::Topic& topic : unwritable) {
     if (!topic.partition_responses.empty()) started->failure = topic.partition_responses.front().error_code;
+    for (std::size_t i = 0; i < topic.partition_responses.size(); ++i) count_failure(context.broker, topic.name, false);
     started->response.responses.push_back(std::move(topic));
   }
   return [context, started, acks = request.acks] { return finish(context, *started, acks); };

@@ -109,7 +109,7 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
   };
   if (state_.spec.cluster.directories.high == 1 || !config.has_broker_role()) return run_broker(env, config, stop, watch);
   SecondDisk second(env.disk, second_root(), second_failed_);
-  second_failed_ = state_.now() < second_fails_until_ && !state_.stopping;
+  second_failed_ = state_.now() < second_fails_until_;
   if (!second_failed_) TRY(mount_second_disk(env));
   config.log_dirs = "first,second";
   return run_broker(env, config, stop, watch, {{"second", static_cast<Disk*>(&second)}});
@@ -129,6 +129,11 @@ Result<> BrokerHost::mount_second_disk(Env& env) {
   format.holds_metadata = false;
   const Result<> done = format_storage(on_it, format, timeout);
   return !done && done.error() == Errc::already_exists ? Result<>() : done;
+}
+
+bool BrokerHost::lacks_directory() const {
+  if (broker() == nullptr || broker()->log_directories().all().size() == 1) return false;
+  return second_failed_ || broker()->log_directories().offline_count() > 0;
 }
 
 void BrokerHost::fail_directory(Duration lasts, bool is_lost) {
@@ -169,8 +174,7 @@ void BrokerHost::tick() {
     state_.surprise(name(), "unknown-metadata-version",
                     "the cluster uses a level of metadata.version that this broker does not know");
   }
-  const bool needs_second = broker->log_directories().offline_count() > 0;
-  if (needs_second && (state_.now() >= second_fails_until_ || state_.stopping)) return stop(operator_delay);
+  if (lacks_directory() && state_.now() >= second_fails_until_) return stop(operator_delay);
   // The broker restores a damaged log by itself, and a restart would only interrupt it.
   const auto is_being_restored = [&](const TopicIdPartition& log) { return broker->replicas().log_state(log).has_value(); };
   if (std::ranges::all_of(broker->replicas().offline(), is_being_restored)) {

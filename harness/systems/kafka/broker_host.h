@@ -43,9 +43,12 @@ class BrokerHost {
   void hold() { held_ = true; }
   void release() { held_ = false; }
 
-  /// The second data directory fails for so long, or until the faults end. Then the operator restarts the broker: with an empty
+  /// The second data directory fails for so long, or until heal(). Then the operator restarts the broker: with an empty
   /// disk in its place if `is_lost`.
   void fail_directory(Duration lasts, bool is_lost);
+  void heal() { second_fails_until_ = {}; }
+  /// Whether the broker runs with a directory that has failed, even if it has not noticed yet.
+  bool lacks_directory() const;
 
   /// From its next start on the machine has another address, which is what the broker advertises.
   void move();

@@ -102,6 +102,7 @@ class ClusterDeployment final : public KafkaDeployment {
   void stop_workload() override {
     // The final reader writes and reads by itself later on: that a calm cluster works says nothing of the workload.
     clients_achieved_ = achieved_anything(state_.recorder.history());
+    for (const auto& host : hosts_) host->heal();
     if (core_) {  // the clients work on meanwhile
       run_.events.add_phase("phase.majority", "a majority heals, the rest is frozen");
       core_->draw();

@@ -69,7 +69,7 @@ Shortfall CoreProof::not_settled() const {
     // A broker whose disk has failed is about to end. What its logs can promise shows only when it has started again.
     Broker* const broker = host->broker();
     const bool is_ending = broker != nullptr && broker->config().has_broker_role() && broker->replicas().disk_failure();
-    if (!host->serves() || is_ending) return {"server-down", host->name() + " did not start"};
+    if (!host->serves() || is_ending || host->lacks_directory()) return {"server-down", host->name() + " did not start"};
   }
   const metadata::ClusterImage* image = newest_image(core_servers());
   if (image == nullptr) return {"no-metadata", "no running server knows the cluster's metadata"};

@@ -14,7 +14,7 @@ namespace faultline::quorum {
 namespace {
 
 constexpr TracePoint wrong_key{"auth.wrong_key", TraceLevel::error};
-constexpr TracePoint key_changed{"auth.key_changed", TraceLevel::info};
+constexpr TracePoint key_changed{"auth.key_changed", TraceLevel::notice};
 
 constexpr Duration key_read_interval = 1s;
 

@@ -31,7 +31,7 @@ TEST_CASE("controller: ACLs are limited by their number, by their weight, and fo
   SECTION("number") { expected = config.limits.acls = 7; }
   SECTION("weight") {
     config.limits.weight = 1000;
-    expected = 20;
+    expected = 18;  // each weighs 48 or 50, and the setting of min.insync.replicas 83
   }
   SECTION("request") {}
   Cluster cluster(config);

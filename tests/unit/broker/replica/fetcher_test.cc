@@ -58,8 +58,8 @@ FetchResponse one_record_where(const FetchRequest& request, const std::function<
 }
 
 /// A leader with sessions and without records. It reports a partition only in the first response of a session.
-FetchResponse nothing_new(Env& env, const FetchRequest& request) {
-  static_cast<void>(sleep_until(after(env.clock.now(), 100ms)));
+Result<FetchResponse> nothing_new(Env& env, const FetchRequest& request) {
+  TRY(sleep_until(after(env.clock.now(), 100ms)));
   FetchResponse response;
   if (request.session_epoch == 0) response = one_record_where(request, [](std::int32_t) { return false; });
   response.session_id = 7;

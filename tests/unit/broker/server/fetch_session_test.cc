@@ -54,7 +54,7 @@ Indexes reported_in(const FetchResponse& response) {
   return indexes;
 }
 
-void pass_time(Env& env, Duration time) {
+void idle_for(Env& env, Duration time) {
   const Result<> slept = sleep_until(env.clock.now() + time);
   REQUIRE(slept.has_value());
 }
@@ -72,7 +72,7 @@ TEST_CASE("fetch session: a response names only the partitions with news, and a 
     REQUIRE(env.clock.now() - begin >= 300ms);
 
     session.send(5'000);
-    pass_time(env, 100ms);
+    idle_for(env, 100ms);
     begin = env.clock.now();
     produce(writer, "t", 1, batch_of({"x"}));
     REQUIRE(values_of(session.receive()) == std::vector<std::string>{"x"});
@@ -118,7 +118,7 @@ TEST_CASE("fetch session: wrong ids, epochs and namings get their errors, and a 
     REQUIRE(error_of(id, 2, fetch_by_name) == ErrorCode::invalid_fetch_session_epoch);
     REQUIRE(error_of(id, 1, fetch_by_id) == ErrorCode::fetch_session_topic_id_error);
     session.send(10'000);
-    pass_time(env, 100ms);
+    idle_for(env, 100ms);
     const Time begin = env.clock.now();
     REQUIRE(error_of(id, -1, fetch_by_name) == ErrorCode::none);
     REQUIRE(session.receive().error_code == ErrorCode::fetch_session_id_not_found);
@@ -139,7 +139,7 @@ TEST_CASE("fetch session: a full cache serves without a session, until one has b
     const FetchResponse declined = second.name(0, 0).fetch();
     REQUIRE(declined.session_id == 0);
     REQUIRE(reported_in(declined) == Indexes{0});
-    pass_time(env, 121s);
+    idle_for(env, 121s);
     REQUIRE(second.name(0, 0).fetch().session_id != 0);
     REQUIRE(first.fetch().error_code == ErrorCode::fetch_session_id_not_found);
   });
@@ -215,7 +215,7 @@ TEST_CASE("fetch session: a partition that is not named again keeps its leader e
     REQUIRE(create_replicated(any, "t") == ErrorCode::none);
     const auto partition = partition_of(any, "t");
     leader_id = partition.leader_id;
-    pass_time(env, quiet);
+    idle_for(env, quiet);
     RawClient replica(env, ClusterWorld::address(other_than(leader_id)));
     SessionClient session{replica};
     REQUIRE(only(session.name(0, 0, partition.leader_epoch).fetch()).error_code == ErrorCode::none);
@@ -224,7 +224,7 @@ TEST_CASE("fetch session: a partition that is not named again keeps its leader e
   });
   REQUIRE(cluster.stop(leader_id).has_value());
   cluster.as_client([&](Env& env) {
-    pass_time(env, quiet);
+    idle_for(env, quiet);
     RawClient replica(env, ClusterWorld::address(other_than(leader_id)));
     SessionClient session{replica, in_session};
     REQUIRE(only(session.fetch()).error_code == ErrorCode::fenced_leader_epoch);
@@ -240,7 +240,7 @@ struct RestingCluster {
       leader_id = partition_of(any, "t").leader_id;
       RawClient leader(env, ClusterWorld::address(leader_id));
       produce_to_leader(env, leader, "t", "first");
-      pass_time(env, 2 * quiet);
+      idle_for(env, 2 * quiet);
     });
   }
   const replication::Leader& rules() { return *cluster.broker(leader_id).replicas().partition("t", 0).value()->leading(); }
@@ -255,13 +255,13 @@ TEST_CASE("fetch session: the followers of an idle partition are not read for, a
   resting.cluster.as_client([&](Env& env) {
     const auto caught_up_at = [&] { return resting.rules().followers().at(other_than(resting.leader_id)).caught_up_at(); };
     const std::optional<Time> before = caught_up_at();
-    pass_time(env, quiet);
+    idle_for(env, quiet);
     REQUIRE(caught_up_at() == before);
     RawClient leader(env, ClusterWorld::address(resting.leader_id));
     const Time begin = env.clock.now();
     REQUIRE(produce(leader, "t", 0, batch_of({"x"})).error_code == ErrorCode::none);
     REQUIRE(env.clock.now() - begin < 100ms);
-    pass_time(env, quiet);
+    idle_for(env, quiet);
   });
   REQUIRE(resting.rules().isr().committed().partition_epoch == partition_epoch);
 }
@@ -274,7 +274,7 @@ TEST_CASE("fetch session: a follower's session corrects the position that a dela
     FetchRequest request = fetch_request("t", 0, 0);
     request.replica_id = follower;
     REQUIRE(values_of(delayed.call(request, fetch_by_name)) == std::vector<std::string>{"first"});
-    pass_time(env, 1s);
+    idle_for(env, 1s);
   });
   REQUIRE(resting.rules().followers().at(follower).log_end() == 1);
 }
@@ -295,7 +295,7 @@ TEST_CASE("fetch session: a request that does not name a partition acknowledges 
     REQUIRE(consumer.fetch().error_code == ErrorCode::fetch_session_id_not_found);
 
     REQUIRE(produce(leader, "t", 0, batch_of({"x"}), 1).error_code == ErrorCode::none);
-    pass_time(env, 100ms);
+    idle_for(env, 100ms);
     for (int i = 0; i < 2; ++i) REQUIRE(values_of(session.fetch()) == std::vector<std::string>{"x"});
     REQUIRE(resting.rules().high_watermark() == 1);
     REQUIRE(only(session.name(0, 2).fetch()).high_watermark == 2);

@@ -206,27 +206,28 @@ TEST_CASE("quota: connections beyond their rate wait, and are closed if a second
       set_quota(client, {"ip", std::nullopt}, "connection_creation_rate", 2);
     });
   }
-  const auto served_of = [&](int connections) {
+  const auto served_of = [&](const std::string& host, int connections) {
     int served = 0;
-    broker.as_client([&](Env& env) {
+    const sim::NodeId machine = broker.world.add_node(host, {host}, [&](Env& env) {
       TaskGroup clients(env.tasks);
       for (int i = 0; i < connections; ++i)
         clients.spawn("client",
                       [&] { served += RawClient(env).try_call(protocol::ApiVersionsRequest{}, 0).has_value() ? 1 : 0; });
       clients.join();
     });
+    broker.run_until([&] { return !broker.world.is_running(machine); }, 10s);
     return served;
   };
-  CHECK(served_of(40) == 22);
-  CHECK(served_of(10) == (is_of_address ? 10 : 2));  // from another address
+  CHECK(served_of("first", 40) == 22);
+  CHECK(served_of("second", 10) == (is_of_address ? 10 : 2));
 }
 
 TEST_CASE("quota: default quotas reach every broker, and hold for clients but not for the nodes of the cluster") {
-  const bool has_key = GENERATE(true, false);
+  const bool requires_key = GENERATE(true, false);
   ClusterWorld cluster(brokers, [&](BrokerConfig& config) {
     config.default_replication_factor = 3;
     config.topic_defaults.min_insync_replicas = 3;
-    if (!has_key) config.cluster_key.reset();
+    config.cluster_key->required = requires_key;
   });
   cluster.as_client([&](Env& env) {
     RawClient any(env, ClusterWorld::address(1));
