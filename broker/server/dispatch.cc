@@ -89,8 +89,7 @@ Result<FinishRequest> defer_fetch(BrokerCall deferred) {
     protocol::FetchRequest request;
     MemoryCharge memory = TRY(decode_call(call, request));
     FetchResult response = TRY(fetch_within_quota(call.context, call.header, request));
-    const Fetcher fetcher = fetcher_of(request, call.header.api_version);
-    const bool is_follower = fetcher.is_replica() || fetcher.repairs();
+    const bool is_follower = !fetcher_of(request, call.header.api_version).is_consumer();
     if (!is_follower && call.context.broker.meters() != nullptr) count_consumer_fetch(call.context.broker, response.response);
     Reply reply = reply_to(call.context.caller, call.header, std::move(response.response), std::move(memory));
     reply.records = std::move(response.memory);

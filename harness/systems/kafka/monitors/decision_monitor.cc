@@ -148,6 +148,8 @@ void DecisionMonitor::judge_registration(const metadata::BrokerRecord& record) {
 void DecisionMonitor::judge_damage(const RunningServer& server) {
   const auto asked = to_be_asked_.find(server.broker->node_id());
   if (asked == to_be_asked_.end() || server.broker->lifecycle().epoch() != asked->second.broker_epoch) return;
+  // A fenced broker may be registering again, with damage that it has found after it got this epoch.
+  if (server.broker->lifecycle().fenced()) return;
   for (const TopicIdPartition& name : server.broker->replicas().damaged()) {
     const auto partition = asked->second.partitions.find({name.topic_id, name.partition});
     if (partition != asked->second.partitions.end())

@@ -179,6 +179,13 @@ std::vector<Case> cluster_cases(const Scene& s) {
   using enum Operation;
   return {
       with(ApiVersionsRequest{}, 3, harmless, {}),
+      with(SaslHandshakeRequest{"PLAIN"}, 1, harmless, {}),
+      with(SaslAuthenticateRequest{}, 2, harmless, {}),
+      with(DescribeUserScramCredentialsRequest{}, 0, harmless, {cluster(describe)}),
+      with(AlterUserScramCredentialsRequest{{}, {{s.group, 1, 4096, {1}, {2}}}}, 0, changes, {cluster(alter)}),
+      with(DescribeClientQuotasRequest{}, 1, harmless, {cluster(describe_configs)}),
+      with(AlterClientQuotasRequest{{{{{"user", s.group}}, {{"producer_byte_rate", 1000, false}}}}}, 1, changes,
+           {cluster(alter_configs)}),  // Redpanda PR 22520
       with(DescribeClusterRequest{}, 2, harmless, {}),
       with(acl::wire_filter<DescribeAclsRequest>({}), 3, harmless, {cluster(describe)}),
       with(CreateAclsRequest{{{2, s.topic, 3, "User:other", "*", 3, 3}}}, 3, changes, {cluster(alter)}),
@@ -375,6 +382,7 @@ TEST_CASE_METHOD(AclWorld, "acls: no right lets a client send a controller anyth
     CHECK(with_all == ErrorCode::none);
     for (const ApiKey key : served_by(client)) {
       if (key == ApiKey::api_versions || key == ApiKey::describe_cluster || key == ApiKey::describe_quorum) continue;
+      if (key == ApiKey::sasl_handshake || key == ApiKey::sasl_authenticate) continue;
       INFO(to_string(key));
       RawClient other(env, controller_address(1));
       other.send_default(request_of(key));

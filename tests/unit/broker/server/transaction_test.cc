@@ -10,6 +10,7 @@ namespace {
 
 void with_one_coordinator(BrokerConfig& config) {
   config.transaction_state_log_num_partitions = config.offsets_topic_num_partitions = 1;
+  config.default_replication_factor = 1;  // a partition is offline while its broker is down
 }
 
 /// A producer with a transactional id, at its coordinator.
