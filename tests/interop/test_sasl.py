@@ -206,7 +206,7 @@ class Clients(SaslCase):
         self.assertIn("RESOURCE_NOT_FOUND", self.command("user", "delete", "dave").stderr)
 
     def test_no_client_is_shown_a_password_of_the_settings(self):
-        shown = self.command("config", "get", "--broker", "1").stdout
+        shown = self.command("config", "get", "broker", "1").stdout
         self.assertIn("listener.name.plaintext.plain.sasl.jaas.config", shown)
         self.assertNotIn("a-secret", shown)
 

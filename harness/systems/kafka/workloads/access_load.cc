@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "broker/client/admin/admin_users.h"
+#include "broker/protocol/create_partitions.h"
 #include "broker/protocol/create_topics.h"
-#include "broker/protocol/delete_topics.h"
 #include "broker/protocol/fetch.h"
 #include "broker/protocol/produce.h"
 #include "harness/systems/kafka/workloads/setup_load.h"
@@ -48,9 +48,9 @@ client::ClientResult<ErrorCode> ask_for(client::Connection& broker, acl::Operati
     request.topics.push_back({topic, 1, 1, {}, {}});
     return code_of_first(TRY(broker.call(request, by_name)).topics);
   }
-  protocol::DeleteTopicsRequest request;
-  request.topic_names = {topic};
-  return code_of_first(TRY(broker.call(request, {.deadline = deadline, .version_max = 5})).responses);
+  protocol::CreatePartitionsRequest request;
+  request.topics.push_back({topic, 2, {}});
+  return code_of_first(TRY(broker.call(request, by_name)).results);
 }
 
 }  // namespace
@@ -71,7 +71,7 @@ void AccessLoad::change_access() {
   const std::uint64_t step = random_.below(40);
   if (step < 3 || cluster.users().empty()) {
     SimulatedUser& user = cluster.add_user();
-    for (const auto operation : {acl::Operation::remove, acl::Operation::write, acl::Operation::read, acl::Operation::create})
+    for (const auto operation : {acl::Operation::alter, acl::Operation::write, acl::Operation::read, acl::Operation::create})
       user.acls.push_back({operation, {std::string(to_string(operation)) + " for " + user.name}});
     return change_password(user);
   }
