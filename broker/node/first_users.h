@@ -1,5 +1,6 @@
 // The users with whom a cluster begins (KIP-900). Creating a user takes a login, so the first ones are written into the data
-// directories when these are formatted. The cluster's first controller puts them into the metadata; after that the file is unused.
+// directories when these are formatted. The cluster's first controller puts them into the metadata; after that the file is
+// unused.
 #pragma once
 
 #include <string_view>

@@ -1,5 +1,6 @@
 // LoginBudget: how much of the broker's thread goes into TLS handshakes and logins. Any peer can ask for these, and each costs as
-// much as a thousand small requests. So each step is charged before it is made, by an estimate, and waits if the share is used up.
+// much as a thousand small requests. So each step is charged before it is made, by an estimate, and waits if the share is used
+// up.
 //
 // Hosts take turns: a host that floods the broker delays the logins of another host by one step of its own.
 #pragma once

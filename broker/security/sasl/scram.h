@@ -21,7 +21,8 @@ class ScramServer {
  public:
   using FindCredential = std::function<std::optional<ScramCredential>(std::string_view user)>;
 
-  /// `nonce` is new and unpredictable. `secret` makes the salts of unknown users, and is the same on all brokers and at all times.
+  /// `nonce` is new and unpredictable. `secret` makes the salts of unknown users, and is the same on all brokers and at all
+  /// times.
   ScramServer(Mechanism mechanism, FindCredential find, std::string nonce, std::string secret);
 
   Result<Step> operator()(std::string_view token) { return challenge_.empty() ? first_step(token) : final_step(token); }

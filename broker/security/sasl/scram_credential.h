@@ -1,5 +1,6 @@
-// The arithmetic of SCRAM (RFC 5802, section 3; RFC 7677). A broker stores two keys that follow from the salted password. They let
-// it check a client's proof and prove itself, but they are not enough to log in. Like Kafka, this does not normalise passwords.
+// The arithmetic of SCRAM (RFC 5802, section 3; RFC 7677). A broker stores two keys that follow from the salted password. They
+// let it check a client's proof and prove itself, but they are not enough to log in. Like Kafka, this does not normalise
+// passwords.
 //
 // Every function requires that its mechanism is one of SCRAM.
 #pragma once

@@ -8,8 +8,8 @@
 #include "broker/config/value_text.h"
 #include "broker/server/handlers/forward.h"
 #include "broker/server/handlers/handler.h"
-#include "broker/server/handlers/idle_settings.h"
 #include "broker/server/handlers/quotas/handlers.h"
+#include "broker/server/handlers/settings/idle_settings.h"
 
 namespace faultline {
 namespace {

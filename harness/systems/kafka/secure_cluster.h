@@ -1,7 +1,7 @@
 // SecureCluster: the operator's keys and users in a run with `cluster.secure`, and the rights that were granted and revoked.
 //
-// Such a cluster has mutual TLS on all listeners, SCRAM for clients, and the authorizer. The scenario's ordinary clients log in as
-// a super user. The admin actions `change_access` and `try_access` deal with other users (workloads/access_load.h).
+// Such a cluster has mutual TLS on all listeners, SCRAM for clients, and the authorizer. The scenario's ordinary clients log in
+// as a super user. The admin actions `change_access` and `try_access` deal with other users (workloads/access_load.h).
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// Logins in the simulator: the share of the thread that they get, and their renewal under load. tests/interop/test_sasl.py has the
-// mechanisms and the states.
+// Logins in the simulator: the share of the thread that they get, and their renewal under load. tests/interop/test_sasl.py has
+// the mechanisms and the states.
 #include "broker/client/connection.h"
 #include "broker/client/security.h"
 #include "broker/protocol/metadata.h"
@@ -40,8 +40,10 @@ TEST_CASE("login: a client renews its login between the calls of many fibers, on
               .has_value());
   BrokerWorld broker(config);
   broker.as_client([&](Env& env) {
-    const auto security = std::make_shared<client::ClientSecurity>(*client::security_of(
-        {{"security.protocol", "SASL_PLAINTEXT"}, {"sasl.mechanism", "PLAIN"}, {"sasl.username", "alice"}, {"sasl.password", "secret"}}));
+    const auto security = std::make_shared<client::ClientSecurity>(*client::security_of({{"security.protocol", "SASL_PLAINTEXT"},
+                                                                                         {"sasl.mechanism", "PLAIN"},
+                                                                                         {"sasl.username", "alice"},
+                                                                                         {"sasl.password", "secret"}}));
     TaskGroup fibers(env.tasks);
     const auto connection = client::Connection::open(env, fibers, broker_address, {.security = security}, no_deadline).value();
     const Time end = after(env.clock.now(), 3s);

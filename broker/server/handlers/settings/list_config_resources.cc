@@ -3,7 +3,7 @@
 #include <string>
 
 #include "broker/server/handlers/handler.h"
-#include "broker/server/handlers/own_resources.h"
+#include "broker/server/handlers/settings/own_resources.h"
 
 namespace faultline {
 

@@ -8,7 +8,7 @@
 #include "broker/config/kafka_keys.h"
 #include "broker/metadata/topic_name.h"
 #include "broker/server/handlers/handler.h"
-#include "broker/server/handlers/own_resources.h"
+#include "broker/server/handlers/settings/own_resources.h"
 
 namespace faultline {
 namespace {

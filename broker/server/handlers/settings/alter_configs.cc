@@ -1,6 +1,6 @@
 // AlterConfigs: the controller decides.
-#include "broker/server/handlers/forward_settings.h"
-#include "broker/server/handlers/idle_settings.h"
+#include "broker/server/handlers/settings/forward_settings.h"
+#include "broker/server/handlers/settings/idle_settings.h"
 
 namespace faultline {
 

@@ -1,4 +1,4 @@
-#include "broker/server/handlers/idle_settings.h"
+#include "broker/server/handlers/settings/idle_settings.h"
 
 #include "broker/config/group_config.h"
 #include "broker/config/topic_config.h"

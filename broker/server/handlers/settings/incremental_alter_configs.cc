@@ -1,9 +1,9 @@
 // IncrementalAlterConfigs: this broker changes the levels of its own loggers. The controller decides on all other resources.
 #include "broker/controller/service/config_resources.h"
-#include "broker/server/handlers/forward_settings.h"
 #include "broker/server/handlers/handler.h"
-#include "broker/server/handlers/idle_settings.h"
-#include "broker/server/handlers/own_resources.h"
+#include "broker/server/handlers/settings/forward_settings.h"
+#include "broker/server/handlers/settings/idle_settings.h"
+#include "broker/server/handlers/settings/own_resources.h"
 
 namespace faultline {
 namespace {
