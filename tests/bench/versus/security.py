@@ -32,7 +32,9 @@ class Certificate:
 
 def connect(address):
     host, port = address.split(":")
-    return socket.create_connection((host, int(port)), timeout=60)
+    connection = socket.create_connection((host, int(port)), timeout=60)
+    connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)  # or each first request waits 40 ms behind the handshake
+    return connection
 
 
 def call(connection, key, version, body=b""):

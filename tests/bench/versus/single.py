@@ -47,6 +47,7 @@ class KafkaBroker(Broker):
         super().__init__(program, directory, protocols, settings)
         self.settings["listeners"] += f",CONTROLLER://{self.spare_address}"
         self.settings["controller.quorum.voters"] = f"1@{self.spare_address}"
+        self.settings["listener.security.protocol.map"] = "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SSL:SSL"
         self.kafka = Kafka(program, directory, jars, [f"{key}={value}" for key, value in self.settings.items()], nodes=(1,))
         self.kafka.start()
         self.pid = self.kafka.pids[1]
