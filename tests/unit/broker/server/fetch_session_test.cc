@@ -96,7 +96,10 @@ TEST_CASE("fetch session: a partition that gave records goes behind the others")
     for (const std::int32_t partition : {0, 1}) produce(client, "t", partition, batch_of({std::to_string(partition)}));
     SessionClient session{client};
     session.name(0, 0).name(1, 0).next.max_bytes = 1;
-    for (const std::string value : {"0", "1", "0"}) REQUIRE(values_of(session.fetch()) == std::vector{value});
+    for (const std::string value : {"0", "1", "0"}) {
+      const FetchResponse response = session.fetch();
+      REQUIRE(values_of(response.responses.at(0).partitions.at(0).records) == std::vector{value});
+    }
   });
 }
 
