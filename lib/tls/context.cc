@@ -144,6 +144,9 @@ Result<std::shared_ptr<const Material>> Context::load(const Settings& contents) 
   SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS | SSL_MODE_NO_AUTO_CHAIN);
   SSL_CTX_set_max_cert_list(context, peer_chain_bytes_max);
   SSL_CTX_set_dh_auto(context, 1);
+  // OpenSSL also offers finite fields of up to 8,192 bits, which any client could choose to waste the server's time.
+  if (SSL_CTX_set1_groups_list(context, std::string("X25519:P-256:P-384:P-521").data()) != 1)
+    return Error(Errc::internal, "OpenSSL: " + take_error_reason());
   TRY(set_protocols(context, contents));
   if (contents.key.is_given() || contents.chain.is_given()) TRY(set_identity(material));
   if (contents.trust.is_given()) {

@@ -18,8 +18,10 @@ constexpr TracePoint handshake_failed{"tls.handshake_failed", TraceLevel::warnin
 
 // A flight of the handshake mostly fits.
 constexpr std::size_t flight_bytes = 4096;
-// What an exchange of keys, or the check of a chain, takes with OpenSSL 3.0.
-constexpr Duration flight_cost = 400us;
+// A flight costs about this with X25519 and P-256. The client chooses the curve, and P-384 costs seven times as much.
+constexpr Duration flight_cost_min = 400us;
+// A step that took longer was probably interrupted by another process.
+constexpr Duration step_cost_max = 20ms;
 // How long a server waits for the client to read an alert. A close with unread bytes is a reset, which can overtake the alert.
 constexpr Duration alert_linger = 100ms;
 
@@ -39,13 +41,6 @@ int note_refusal(int is_good, X509_STORE_CTX* check) {
   auto* const refusal = static_cast<std::string*>(SSL_get_app_data(session));
   if (refusal != nullptr) *refusal = fmt::format("the certificate of {:.200} is refused: {:.300}", subject_of(certificate), why);
   return 0;
-}
-
-/// An elliptic curve signs in no time. The time of RSA grows with the third power of the key's length.
-Duration signature_cost(const SSL_CTX* context) {
-  const EVP_PKEY* const key = SSL_CTX_get0_privatekey(context);
-  const int kilobits = key != nullptr && EVP_PKEY_is_a(key, "RSA") == 1 ? EVP_PKEY_get_bits(key) / 1024 : 0;
-  return 150us * kilobits * kilobits * kilobits;
 }
 
 /// Lets OpenSSL work on the input. Returns: whether the handshake is complete. If it has failed, `refusal` says why.
@@ -94,13 +89,16 @@ Result<> TlsStream::begin_session() {
 }
 
 Result<> TlsStream::exchange(Time deadline, const Charge& charge) {
+  Duration& estimate = material_->flight_cost;
   // A flight that arrives in pieces is charged once.
-  for (Duration due = flight_cost + signature_cost(material_->context.get());;) {
-    if (charge && due > Duration{}) TRY(charge(due));
-    maybe_yield_before(flight_cost);
+  for (bool is_new_flight = true;;) {
+    if (charge && is_new_flight) TRY(charge(std::max(estimate, flight_cost_min)));
+    maybe_yield_before(estimate);
     std::string refusal;
+    const Time begin = clock_.now();
     const bool is_done = advance(session_, refusal);
-    due = wire_->output_bytes() > 0 ? flight_cost : Duration{};
+    if (!server_) estimate += (std::min(clock_.now() - begin, step_cost_max) - (is_new_flight ? estimate : Duration{})) / 8;
+    is_new_flight = wire_->output_bytes() > 0;
     const Result<> sent = wire_->send(deadline);
     if (!refusal.empty()) return Error(Errc::invalid_argument, refusal);
     TRY(sent);

@@ -16,6 +16,7 @@ struct Material {
   PrincipalRules rules;
   Certificates chain;  // the own certificate first; none for a client that has no key
   Owned<ssl_ctx_st> context;
+  mutable Duration flight_cost{};  // of a server: the moving average of what a flight of a handshake has taken
 };
 
 }  // namespace faultline::tls

@@ -18,6 +18,7 @@ constexpr std::size_t record_bytes_max = SSL3_RT_MAX_PLAIN_LENGTH;
 constexpr std::size_t record_overhead_max = 96;
 // What one call reads or writes at most. More would save few system calls, and would not stay in the processor's cache.
 constexpr std::size_t transfer_bytes_max = 8 * record_bytes_max;
+constexpr std::size_t receive_bytes_min = 1024;
 // A reader makes OpenSSL write only alerts, which leave with the next write.
 constexpr std::size_t alert_bytes_max = 1024;
 
@@ -80,10 +81,12 @@ Result<std::size_t> TlsStream::read_some(MutableBytes buffer, Time deadline) {
     if (count > 0 || (SSL_get_shutdown(session_) & SSL_RECEIVED_SHUTDOWN) != 0) return count;
     // A peer can send records without data for ever.
     if (has_received && clock_.now() >= deadline) return Error(Errc::timed_out);
-    // An idle connection waits with a buffer as small as its caller's.
     const bool is_inside_record = SSL_has_pending(session_) == 1 || std::string_view(SSL_rstate_string(session_)) == "RB";
-    const std::size_t wanted = std::clamp(buffer.size(), is_inside_record ? record_bytes_max : 1024, transfer_bytes_max);
-    if (TRY(wire_->receive(with_overhead(wanted), deadline))) continue;
+    // An idle connection waits in the small buffer that its caller has anyway.
+    const bool may_be_idle = !is_inside_record && buffer.size() >= receive_bytes_min && buffer.size() <= record_bytes_max;
+    const std::size_t wanted =
+        std::clamp(buffer.size(), is_inside_record ? record_bytes_max : receive_bytes_min, transfer_bytes_max);
+    if (TRY(may_be_idle ? wire_->receive_through(buffer, deadline) : wire_->receive(with_overhead(wanted), deadline))) continue;
     if (is_inside_record) return broken("the stream ends inside a record");
     return std::size_t{0};
   }

@@ -42,6 +42,15 @@ Result<bool> Wire::receive(std::size_t bytes_max, Time deadline) {
   return count > 0;
 }
 
+Result<bool> Wire::receive_through(MutableBytes scratch, Time deadline) {
+  if (!input().empty()) return true;
+  const std::size_t count = TRY(inner_->read_some(scratch, deadline));
+  if (count == 0) return false;
+  input_ = {Buffer(count), 0, count};
+  std::memcpy(input_.buffer.data(), scratch.data(), count);
+  return true;
+}
+
 std::size_t Wire::take_input(MutableBytes buffer) {
   const std::size_t count = std::min(buffer.size(), input().size());
   if (count == 0) return 0;

@@ -22,6 +22,8 @@ class Wire : public std::enable_shared_from_this<Wire> {
 
   /// Reads up to `bytes_max` from the inner stream, unless there is input. Returns: false at its end. Errors: as Stream.
   Result<bool> receive(std::size_t bytes_max, Time deadline);
+  /// The same with the caller's `scratch`, whose content is lost. It costs a copy, and no memory while it waits.
+  Result<bool> receive_through(MutableBytes scratch, Time deadline);
   Bytes input() { return input_.rest(); }
   /// Moves input to `buffer`. Returns: how many bytes.
   std::size_t take_input(MutableBytes buffer);

@@ -11,6 +11,7 @@ import subprocess
 import tempfile
 import threading
 import unittest
+import unittest.mock
 
 import confluent_kafka
 import kafka
@@ -66,6 +67,7 @@ class OneBroker(Case):
     def connect(self, context=None):
         """A connection on which the broker has answered a request."""
         plain = socket.create_connection(("127.0.0.1", self.broker.port), TIMEOUT)
+        plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)  # or the request waits 40 ms behind the handshake
         secure = self.enterContext((context or self.context()).wrap_socket(plain, server_hostname="localhost"))
         secure.sendall(API_VERSIONS)
         if not secure.recv(4096):
@@ -129,6 +131,13 @@ class OneBroker(Case):
         self.start("ssl.enabled.protocols=TLSv1.2", "ssl.cipher.suites=TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256")
         self.assertEqual(self.connect().cipher()[:2], ("ECDHE-ECDSA-CHACHA20-POLY1305", "TLSv1.2"))
 
+    def test_a_client_cannot_choose_a_costly_finite_field(self):
+        address = self.start().address
+        for group, is_served in ("P-384", True), ("ffdhe8192", False):
+            done = subprocess.run(["openssl", "s_client", "-tls1_3", "-groups", group, "-connect", address], input=b"",
+                                  capture_output=True, timeout=TIMEOUT)
+            self.assertEqual(b"Cipher is TLS_AES" in done.stdout, is_served, group)
+
     def test_an_encrypted_key_needs_its_password(self):
         openssl("pkcs8", "-topk8", "-in", self.server.key, "-out", self.server.store, "-passout", "pass:secret")
         self.server.store.write_text(self.server.store.read_text() + self.server.certificate.read_text())
@@ -159,6 +168,7 @@ class OneBroker(Case):
         resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
         broker = self.start("max.login.cpu.percent=100", f"max.connections={2 * count}", f"max.connections.per.ip={2 * count}")
         context = self.context()
+        context.set_ecdh_curve("prime256v1")
         self.connect(context)
         before = broker.resident_bytes()
         for _ in range(count):
@@ -208,6 +218,9 @@ class ThreeNodes(Case):
             self.assertEqual(client.stat().st_mode & 0o077, 0)
             faultline("topic", "create", "t", "-b", address, "--command-config", client, "--config", "min.insync.replicas=3")
             faultline("topic", "list", "-b", address, "--timeout", 500, status=1)
+            with unittest.mock.patch.dict(os.environ, FAULTLINE_COMMAND_CONFIG=str(client)):
+                faultline("topic", "list")
+                faultline("topic", "list", "--command-config", self.folder / "the-option-wins", status=2)
             settings = dict(line.split("=", 1) for line in client.read_text().splitlines() if not line.startswith("#"))
             faultline("topic", "list", "-b", address, "--command-config", self.client_file({**settings, "sasl.password": "x"}),
                       "--timeout", 1000, status=1)

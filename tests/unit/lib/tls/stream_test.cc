@@ -17,7 +17,7 @@ Blob read_to_end(Env& env, Stream& stream) {
   RandomStream random = env.random.stream("reads");
   Blob all;
   for (;;) {
-    Blob buffer(1 + random.below(random.chance({1, 2}) ? 100 : 100'000));
+    Blob buffer(1 + random.below(random.chance({1, 2}) ? 2000 : 100'000));
     const Result<std::size_t> count = stream.read_some(buffer, after(env.clock.now(), random.between(0us, 500us)));
     if (count.error() == Errc::timed_out) continue;
     if (*count == 0) return all;
