@@ -16,6 +16,7 @@ constexpr TracePoint leftover_removed{"node.leftover_removed", TraceLevel::info}
 constexpr TracePoint directory_ignored{"node.directory_ignored", TraceLevel::warning};
 constexpr TracePoint log_adopted{"node.log_adopted", TraceLevel::info};
 constexpr TracePoint stale_copy_removed{"node.stale_copy_removed", TraceLevel::warning};
+constexpr TracePoint second_copy_kept{"node.second_copy_kept", TraceLevel::warning};
 constexpr TracePoint removal_failed{"node.removal_failed", TraceLevel::warning};
 
 constexpr std::string_view partition_file = "partition.metadata";
@@ -101,7 +102,16 @@ Result<> PartitionDirectories::take_offline(LogDirectory& data, const Error& why
 Result<bool> PartitionDirectories::adopt(const FoundDirectory& found, LogDirectory& data) {
   if (directories_.is_offline(found.id())) return false;
   const std::string name = to_string(found.name);
-  if (directories_.home_of(found.id()) != nullptr) {
+  if (const LogDirectory* home = directories_.home_of(found.id())) {
+    // The noted copy may be an old one that was adopted while this one was away. Then this one may have the only records.
+    const auto damage = home->disk->open(name + "/" + std::string(damage_file), OpenMode::read, deadline());
+    if (damage || damage.error() != Errc::not_found) {
+      env_.trace.emit(second_copy_kept, {{"log", name},
+                                         {"directory", data.path},
+                                         {"why", "the copy in " + home->path + " is in use, but may lack records"},
+                                         {"remedy", "to use this copy instead, stop the broker and remove that one"}});
+      return false;
+    }
     env_.trace.emit(stale_copy_removed, {{"log", name}, {"directory", data.path}});
     if (const Result<> away = put_away(*data.disk, name); !away) TRY(take_offline(data, away.error()));
     return false;

@@ -2,7 +2,9 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <cstdio>
+#include <filesystem>
 #include <random>
 
 #include "base/text.h"
@@ -39,6 +41,11 @@ Result<StorageFormat> parse(const FormatOptions& options) {
   if (options.standalone)
     storage.voters = raft::VoterSet({{.key = replica_key(options.node_id, storage.directory_id), .endpoint = {}}});
   return storage;
+}
+
+bool is_formatted(std::string_view path) {
+  std::error_code ignored;
+  return std::filesystem::exists(std::filesystem::path(path) / meta_file, ignored);
 }
 
 /// Formats those of the directories behind the first that are not formatted yet. Returns: how many these were.
@@ -94,6 +101,13 @@ ExitCode format(const FormatOptions& options) {
   const std::vector<std::string_view> paths = list_items(options.data);
   if (paths.empty()) return fail(Error(Errc::invalid_argument, "--data: expected a directory"), ExitCode::usage);
   const std::string first(paths.front());
+  // A first voter would begin without topics, or without its votes. Alone, it would then delete the logs in the others.
+  if (!storage->voters.empty() && !is_formatted(first) && std::ranges::any_of(paths, is_formatted)) {
+    return fail(Error(Errc::invalid_argument,
+                      "the first data directory is empty, but another one is formatted: mount or restore the first. If it is "
+                      "lost, leave out --initial-voters and --standalone to join the other nodes, or empty all directories"),
+                ExitCode::usage);
+  }
   const std::string own_key_file = key_file_in(first);
   Result<ClusterKey> key = read_key_file(options.key_file.empty() ? own_key_file : options.key_file);
   const bool makes_key = options.key_file.empty() && !key && key.error() == Errc::not_found;

@@ -81,6 +81,10 @@ class SingleBroker(WithDirectories):
         self.restart(lambda: (self.root / "a/u-0").rename(self.root / "b/u-0"))  # by hand it can be done
         self.assertEqual(directories_of(self.client), {**expected, "a": (OK, {"x"}), "b": (OK, {"u", "v", "y"})})
         self.has_record("u")
+        self.broker.data = self.paths("cba")
+        self.restart(lambda: (self.root / "c/w-0").rename(self.root / "a/w-0"))  # one that has a note, and another order
+        for topic in "uvwxyz":
+            self.has_record(topic)
 
     def test_the_only_replica_waits_for_its_directory_while_the_rest_is_served(self):
         self.start_with_topics("ab", ["kept", "waits"])
@@ -118,6 +122,27 @@ class SingleBroker(WithDirectories):
         self.restart(give_up)
         self.write("lost")
 
+    def test_the_whole_copy_stays_although_an_old_one_was_taken_in_its_absence(self):
+        self.start_with_topics("abc", "uv")
+        self.restart(lambda: shutil.copytree(self.root / "b/v-0", self.root / "old"))
+        self.write("v")
+        self.broker.data = self.paths("ac")
+        self.restart(lambda: (self.root / "old").rename(self.root / "c/v-0"))
+        self.assertEqual(self.client.partition("v")["leader"], -1)
+        self.broker.data = self.paths("abc")
+        self.restart()
+        self.restart(lambda: shutil.rmtree(self.root / "c/v-0"))
+        wait_until(lambda: (self.client.fetch("v") or b"").count(RECORD) == 2, "both records")
+
+    def test_format_does_not_begin_a_new_cluster_beside_old_logs(self):
+        command = ["format", "--data", self.paths("ab"), "--node-id", 1, "--cluster-id", "demo", "--standalone"]
+        self.assertEqual(faultline(*command).returncode, 0)
+        self.unmount("a")
+        done = faultline(*command)
+        self.assertNotEqual(done.returncode, 0)
+        self.assertIn("mount or restore the first", done.stderr)
+        self.assertEqual(list((self.root / "a").iterdir()), [])
+
     def test_directories_in_another_order_or_without_the_first_are_refused(self):
         self.start_with_topics("ab", ["u", "v"])
         self.broker.kill()
@@ -144,7 +169,7 @@ class InCluster(WithDirectories):
         self.format = ["format", "--data", self.paths("ab"), "--node-id", 3, "--key", node / "data/cluster.key",
                        "--cluster-id", dict(line.split("=", 1) for line in lines)["cluster.id"]]
         self.assertEqual(faultline(*self.format).returncode, 0)
-        self.start("ab", *lines, "node.id=3")
+        self.start("ab", *lines, "node.id=3", "metrics.listener=")
         self.first = Client(self.client.brokers()[1])
         for topic in "ab":
             self.assertEqual(self.client.create(topic, replicas=[3, 2]), OK)
