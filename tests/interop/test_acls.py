@@ -3,18 +3,22 @@
 Without a login each client is User:ANONYMOUS, so the ACLs tell clients apart by resource and by address.
 """
 
+import contextlib
 import json
+import struct
 import subprocess
 import unittest
 
 from kafka.admin import (ACL, ACLFilter, ACLOperation, ACLPermissionType, ACLResourcePatternType, KafkaAdminClient,
                          ResourcePattern, ResourcePatternFilter, ResourceType)
 
-from broker import FAULTLINE, Broker, kcat
+import wire
+from broker import FAULTLINE, Broker, kcat, wait_until
 from cluster import Cluster
 
 AUTHORIZER = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"
 OPEN_AT_FIRST = "allow.everyone.if.no.acl.found=true"
+TOPIC_AUTHORIZATION_FAILED = 29
 
 
 def faultline(server, *arguments):
@@ -84,6 +88,26 @@ class Acls(unittest.TestCase):
             refused = faultline(cluster, "acl", "add", "--principal", "ANONYMOUS", "--operation", "All", "--topic", "orders")
             self.assertIn("CLUSTER_AUTHORIZATION_FAILED", refused.stderr)
             self.assertEqual(refused.returncode, 1)
+
+    def test_a_fetch_as_a_follower_gets_the_same_error_for_each_topic(self):
+        with Broker(AUTHORIZER, OPEN_AT_FIRST) as broker, contextlib.closing(wire.Connection(broker.address)) as connection:
+            wire.Client(broker.address).create("there")
+            for topic in b"there", b"missing":
+                answer = connection.ask(wire.fetch(topic, [0], replica=2))
+                self.assertEqual(struct.unpack_from(">h", answer, 18 + len(topic))[0], TOPIC_AUTHORIZATION_FAILED)
+
+    def test_a_group_that_is_named_twice_does_not_show_the_offsets_of_a_hidden_topic(self):
+        with Broker(AUTHORIZER, OPEN_AT_FIRST, "offsets.topic.num.partitions=1") as broker:
+            client = wire.Client(broker.address)
+            client.create("hidden")
+            topic_id = client.topic("hidden")["id"]
+            client.call(10, 0, "s", ["g"], "hisi")
+            commit = 8, 2, "sisq[s[iqs]]", ["g", -1, "", -1, [["hidden", [[0, 7, ""]]]]], "[s[ih]]"
+            wait_until(lambda: client.call(*commit) == [[["hidden", [[0, 0]]]]], "the commit")
+            self.acl(broker, "add", "--principal ANONYMOUS --deny --operation All --topic hidden")
+            groups = [["g", None, -1, [[topic_id, [0]]]], ["g", None, -1, None]]
+            answer = client.call(9, 10, "[ssi[u<i>]]b", [groups, 0], "i[s[u[iqish]]h]", True)
+            self.assertEqual(answer[1][0][1], [[topic_id, [[0, -1, -1, "", TOPIC_AUTHORIZATION_FAILED]]]])
 
     def test_without_an_authorizer_the_command_names_the_setting(self):
         with Broker() as broker:

@@ -67,7 +67,8 @@ Response screen_offsets(const Screening<Request>& screening, const Outcome<>& wh
 void hide_offsets(const Access& access, std::vector<OffsetFetchResponse::Topic>& topics, bool wants_all) {
   std::erase_if(topics, [&](OffsetFetchResponse::Topic& topic) {
     access.pause();
-    if (wants_all) return !access.allows(Operation::describe, ResourceType::topic, topic.name);
+    // A request can name a group twice: for all topics, and for some by their ids. Those have no name here.
+    if (wants_all && !topic.name.empty()) return !access.allows(Operation::describe, ResourceType::topic, topic.name);
     if (const Outcome<> allowed = access.require_on_topic(Operation::describe, topic.name, topic.topic_id); !allowed) {
       for (auto& partition : topic.partitions) partition = {partition.partition_index, -1, -1, "", allowed.error().code};
     }

@@ -1,6 +1,7 @@
 // Fetch: answered in one way to consumers (consumer_fetch.cc), in another to followers (replica_fetch.cc).
 //
 // A request in a fetch session (KIP-227) is first turned into one that names the partitions that need a look (sessions/).
+#include "broker/server/handlers/authorization.h"
 #include "broker/server/handlers/fetch_targets.h"
 #include "broker/server/handlers/sessions/fetch_sessions.h"
 
@@ -16,13 +17,29 @@ FetchResult reject_unauthenticated(HandlerContext context, const protocol::Fetch
   return response;
 }
 
+/// Under an authorizer each partition gets Kafka's error for a follower without ClusterAction, whether it exists or not.
+FetchResult reject_unauthorized(const protocol::FetchRequest& request) {
+  FetchResult result;
+  for (const auto& topic : request.topics) {
+    maybe_yield();
+    auto& refused = result.response.responses.emplace_back();
+    refused.topic = topic.topic;
+    refused.topic_id = topic.topic_id;
+    for (const auto& wanted : topic.partitions) {
+      refused.partitions.emplace_back().partition_index = wanted.partition;
+      refuse_fetch(refused.partitions.back(), ErrorCode::topic_authorization_failed);
+    }
+  }
+  return result;
+}
+
 }  // namespace
 
 Result<FetchResult> handle_fetch(HandlerContext context, const protocol::FetchRequest& request, protocol::Version version) {
   // The position of a follower moves the high watermark, and so acknowledges records.
   const Fetcher fetcher = fetcher_of(request, version);
   if ((fetcher.is_replica() || fetcher.repairs()) && !context.caller.is_node)
-    return reject_unauthenticated(context, request, version);
+    return is_checked(context) ? reject_unauthorized(request) : reject_unauthenticated(context, request, version);
   return context.fetch_sessions.serve(context, request, version);
 }
 

@@ -86,7 +86,7 @@ std::vector<Case> record_cases(const Scene& s) {
       with(transactional, 12, changes, {txn(write), topic(write)}),  // CVE-2018-17196
       with(fetch, 12, harmless, {topic(read)}),
       with(fetch, 13, harmless, {topic(read)}),
-      with(as_follower, 12, harmless, {{{}, ErrorCode::cluster_authorization_failed}}),  // CVE-2018-1288
+      with(as_follower, 12, harmless, {{{}, ErrorCode::topic_authorization_failed}}),  // CVE-2018-1288
       with(ListOffsetsRequest{-1, 0, {{s.topic, {{1, -1, latest}}}}}, 8, harmless, {topic(describe)}),
       with(OffsetForLeaderEpochRequest{-1, {{s.topic, {{1, -1, 0}}}}}, 4, harmless,
            {either(topic(describe), cluster(cluster_action))}),
