@@ -4,6 +4,7 @@ Only lower bounds of time are asserted, which hold on any machine. With quota.wi
 """
 
 import contextlib
+import io
 import json
 import subprocess
 import time
@@ -85,6 +86,25 @@ class Quotas(unittest.TestCase):
         self.succeed("quota", "set", "--default-user", f"consumer_byte_rate={RATE}")
         with self.assert_slowed_down():
             self.assertEqual(kcat(self.broker, "-C", "-t", "t", "-e", "-q"), LINES)
+
+    def test_a_fetch_over_the_quota_is_empty_and_its_session_goes_on(self):
+        client = wire.Client(self.broker.address)
+        for _ in range(2):
+            client.produce("t", wire.batch(bytes(2000)))
+        self.succeed("quota", "set", "--default-user", "consumer_byte_rate=1000")
+        with contextlib.closing(wire.Connection(self.broker.address)) as connection:
+            def fetch(*request):
+                """Whether the client is delayed, the error, the session, whether there are records."""
+                answer = io.BytesIO(connection.ask(wire.fetch_in_session(b"t", *request)))
+                delay_ms, error, session, topics = wire.read("ihi[s[ihqqq[qq]y]]", answer, False)
+                return delay_ms > 0, error, session, bool(topics and topics[0][1][0][-1])
+
+            first = fetch({0: 0})
+            session = first[2]
+            self.assertEqual(first, (False, 0, session, True))
+            delayed, error, _, has_records = fetch({0: 1}, session, 1)
+            self.assertEqual((error, has_records), (0, not delayed))
+            self.assertEqual(fetch({}, session, 2)[1:], (0, session, delayed))
 
     def test_our_admin_client_waits_until_it_may_create_the_next_topic(self):
         self.succeed("quota", "set", "--default-client-id", "controller_mutation_rate=2")

@@ -9,6 +9,7 @@
 #include "broker/server/handlers/authorization.h"
 #include "broker/server/handlers/fetch_targets.h"
 #include "broker/server/handlers/long_work.h"
+#include "broker/server/handlers/quotas/handlers.h"
 
 namespace faultline {
 namespace {
@@ -201,6 +202,7 @@ Result<std::optional<FetchResult>> handle_consumer_fetch(HandlerContext context,
   respond_to_diverged(targets);
   read_targets(targets, most, from, repairs ? OnDamage::refuse : OnDamage::repair, reader, {context.env.clock, context.caller});
   hint_leaders(context, response.response);
+  if (!repairs) charge_or_withhold(context.caller, response.response);
   response.memory.correct_to(record_bytes(response.response));
   if (!repairs) hide_own_data(targets);
   return std::optional(std::move(response));

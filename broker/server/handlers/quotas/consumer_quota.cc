@@ -1,8 +1,9 @@
-// consumer_byte_rate (KIP-13): a Fetch is served first and charged afterwards, so no batch is too large for a quota (KAFKA-9677).
+// consumer_byte_rate (KIP-13): a response that would take the budget into debt has no records, and is not charged. It tells the
+// consumer how long to wait. The records are withheld before a fetch session (KIP-227) sees the response, so the session goes on.
 //
-// A connection that has waited out the delay of its last Fetch is served even if other connections have made new debt since. So
-// connections that share a budget take turns, and the debt is at most one response for each. While there is debt, any other Fetch
-// gets an empty response: the first one of a connection, or one that was sent without waiting.
+// A full budget pays for any response, so no batch is too large for a quota (KAFKA-9677). A connection that has waited out its
+// delay is served even if other connections have made new debt since. So connections that share a budget take turns, and the debt
+// is at most one response for each.
 #include <algorithm>
 
 #include "broker/server/handlers/fetch_targets.h"
@@ -12,37 +13,48 @@
 namespace faultline {
 namespace {
 
-void delay_next_fetch(Caller& caller, Time now, Duration delay) {
-  caller.throttle.quotas->mute(caller, delay);
-  caller.throttle.next_fetch_at = after(now, delay);
-}
-
-/// No handler has seen the request, so its fetch session (KIP-227) stays at the old epoch. The client's next request in that
-/// session is refused for its epoch, and the client starts again with all of its partitions. So it loses no change.
-FetchResult empty_response(const protocol::FetchRequest& request) {
-  FetchResult empty;
-  if (request.session_epoch > 0) empty.response.session_id = request.session_id;
-  return empty;
+std::optional<BrokerQuotas::Meter> consumer_meter(const Caller& caller, const protocol::RequestHeader& header) {
+  return meter_for(caller, client_id_of(header), metadata::QuotaKind::consumer_byte_rate);
 }
 
 }  // namespace
 
+void charge_or_withhold(Caller& caller, protocol::FetchResponse& response) {
+  const auto meter = consumer_meter(caller, *caller.throttle.answering);
+  const auto bytes = static_cast<std::int64_t>(meter ? record_bytes(response) : 0);
+  if (bytes == 0) return;
+  const std::int64_t full_budget = quota::units_in(meter->limit.burst, meter->limit);
+  quota::TokenBucket planned = meter->bucket;
+  const Duration delay = planned.charge(meter->now, std::min(bytes, full_budget), meter->limit);
+  if (delay == Duration() || meter->now >= caller.throttle.next_fetch_at) {
+    meter->charge(bytes);
+    caller.throttle.next_fetch_at = no_deadline;
+    return;
+  }
+  for (auto& topic : response.responses) {
+    for (auto& partition : topic.partitions) {
+      partition.records = {};
+      if (partition.aborted_transactions) partition.aborted_transactions->clear();
+    }
+  }
+  caller.throttle.quotas->mute(caller, delay);
+  caller.throttle.next_fetch_at = after(meter->now, delay);
+}
+
 Result<FetchResult> fetch_within_quota(HandlerContext context, const protocol::RequestHeader& header,
                                        protocol::FetchRequest& request) {
-  Caller& caller = context.caller;
-  const auto meter = [&] { return meter_for(caller, client_id_of(header), metadata::QuotaKind::consumer_byte_rate); };
-  if (const auto before = meter()) {
-    if (before->delay() > Duration() && before->now < caller.throttle.next_fetch_at) {
-      delay_next_fetch(caller, before->now, before->delay());
-      return empty_response(request);
-    }
+  if (const auto meter = consumer_meter(context.caller, header)) {
     // What is left of the budget, and a second's worth at least: small responses keep the delays short.
-    const std::int64_t bytes_max = std::max(before->bucket.available(before->now, before->limit), before->limit.rate);
+    const std::int64_t bytes_max = std::max(meter->bucket.available(meter->now, meter->limit), meter->limit.rate);
     request.max_bytes = static_cast<std::int32_t>(std::min<std::int64_t>(request.max_bytes, bytes_max));
   }
+  const Time& next_fetch_at = context.caller.throttle.next_fetch_at;
+  const Time before = next_fetch_at;
   Result<FetchResult> result = handle_fetch(context, request, header.api_version);
-  if (const auto spent = result ? meter() : std::nullopt)
-    delay_next_fetch(caller, spent->now, spent->charge(static_cast<std::int64_t>(record_bytes(result->response))));
+  // As in Kafka, such a response names no partition. But a session counts on its client to have had what the response says.
+  const bool is_withheld = next_fetch_at != before && next_fetch_at != no_deadline;
+  if (result && is_withheld && result->response.session_id == 0 && !has_errors(result->response))
+    result->response.responses.clear();
   return result;
 }
 

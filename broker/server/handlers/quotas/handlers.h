@@ -11,6 +11,8 @@ protocol::DescribeClientQuotasResponse handle(HandlerContext context, const prot
 /// handle_fetch() under consumer_byte_rate. It may lower the max_bytes of `request`.
 Result<FetchResult> fetch_within_quota(HandlerContext context, const protocol::RequestHeader& header,
                                        protocol::FetchRequest& request);
+/// Charges the records of a consumer's response, or takes them out and delays the consumer. Requires: Throttle::answering is set.
+void charge_or_withhold(Caller& caller, protocol::FetchResponse& response);
 
 // forward() under controller_mutation_rate. Requires: Throttle::answering is set.
 protocol::CreatePartitionsResponse forward_within_quota(HandlerContext context, const protocol::CreatePartitionsRequest& request);

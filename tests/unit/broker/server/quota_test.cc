@@ -101,15 +101,19 @@ TEST_CASE("quota: a batch that is larger than the whole budget reaches its consu
     set_quota(client, raw_client_id, "consumer_byte_rate", 1000);
     const Time begin = env.clock.now();
     for (std::int64_t offset = 0; offset < 3; ++offset) {
+      if (offset > 0) {
+        const auto empty = client.call(fetch_request("t", 0, offset), fetch_by_name);
+        CHECK(empty.responses.empty());
+        CHECK(empty.throttle_time_ms == Approx(50'000).margin(500));
+      }
       const auto response = client.call(fetch_request("t", 0, offset), fetch_by_name);
       REQUIRE(values_of(response).size() == 1);
-      CHECK(response.throttle_time_ms == Approx(offset == 0 ? 40'000 : 50'000).margin(500));
     }
     CHECK(env.clock.now() - begin > 90s);
   });
 }
 
-TEST_CASE("quota: a fetch is cut to the budget, and a new connection gets nothing while there is debt") {
+TEST_CASE("quota: a fetch is cut to the budget, and beyond it the response is empty, also in a session") {
   BrokerWorld().as_client([](Env& env) {
     RawClient client(env);
     fill_topic(client, 10, 3000);
@@ -118,19 +122,20 @@ TEST_CASE("quota: a fetch is cut to the budget, and a new connection gets nothin
     CHECK(values_of(first).size() == 3);
     CHECK(first.throttle_time_ms == 0);
     const auto second = client.call(fetch_request("t", 0, 3), fetch_by_name);
-    CHECK(values_of(second).size() == 1);
+    CHECK(second.responses.empty());
     CHECK(second.throttle_time_ms > 2000);
 
     RawClient other(env);
-    protocol::FetchRequest in_session = fetch_request("t", 0, 4);
-    in_session.session_id = 7;
-    in_session.session_epoch = 3;
+    protocol::FetchRequest in_session = fetch_request("t", 0, 3);
+    in_session.session_epoch = 0;
     const auto empty = other.call(in_session, fetch_by_name);
     CHECK(empty.error_code == ErrorCode::none);
-    CHECK(empty.responses.empty());
-    CHECK(empty.session_id == 7);
+    CHECK(values_of(empty).empty());
     CHECK(empty.throttle_time_ms > 1500);
-    const auto after_the_delay = other.call(fetch_request("t", 0, 4), fetch_by_name);
+    in_session.session_id = empty.session_id;
+    in_session.session_epoch = 1;
+    in_session.topics.clear();
+    const auto after_the_delay = other.call(in_session, fetch_by_name);
     CHECK(values_of(after_the_delay).size() == 1);
   });
 }
@@ -156,7 +161,7 @@ TEST_CASE("quota: consumers that share a budget keep to it together, and none of
     });
   }
   broker.run_until([&] { return running == 0; }, 200s);
-  CHECK(batches[0] + batches[1] + batches[2] == Approx(112).margin(5));
+  CHECK(batches[0] + batches[1] + batches[2] == Approx(110).margin(6));
   CHECK(std::ranges::min(batches) >= 30);
 }
 
@@ -245,7 +250,8 @@ TEST_CASE("quota: default quotas reach every broker, and hold for clients but no
       CHECK(only(response).error_code == ErrorCode::none);
     }
     CHECK(env.clock.now() - begin < 5s);
-    const auto fetched = client.call(fetch_request("t", 0, 0), fetch_by_name);
+    client.call(fetch_request("t", 0, 0), fetch_by_name);
+    const auto fetched = client.call(fetch_request("t", 0, 1), fetch_by_name);
     CHECK(fetched.throttle_time_ms > 400'000);
   });
 }
