@@ -153,7 +153,9 @@ Result<FinishRequest> Connection::start(const Slice& frame) {
   if (!login_) return starter_.start(frame, caller_);
   const bool had_principal = login_->has_principal();
   may_be_cancelled_ = true;
-  Result<std::optional<FinishRequest>> of_login = login_->screen(frame);
+  // A peer that only guesses passwords sends no request to the dispatcher.
+  const Result<> admitted = had_principal ? Result<>() : starter_.admit(caller_);
+  Result<std::optional<FinishRequest>> of_login = admitted ? login_->screen(frame) : admitted.error();
   may_be_cancelled_ = false;
   if (!of_login) return of_login.error();
   if (!had_principal && login_->has_principal()) {

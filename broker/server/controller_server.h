@@ -13,19 +13,22 @@ namespace faultline {
 class ControllerDispatcher final : public RequestStarter {
  public:
   /// `decisions`: the fibers of requests under way.
-  ControllerDispatcher(Broker& broker, TaskGroup& decisions) : broker_(broker), decisions_(decisions) {}
+  ControllerDispatcher(const Clock& clock, Broker& broker, TaskGroup& decisions)
+      : clock_(clock), broker_(broker), decisions_(decisions) {}
 
   quorum::Authenticator& authenticator() override { return broker_.quorum().authenticator(); }
   Meters* meters() override { return broker_.meters(); }
   bool trusts_all_peers() const override { return broker_.config().trusts_all_peers(); }
-  Result<const metadata::ClusterImage*> current_metadata() override { return &broker_.image(); }
+  Result<const metadata::ClusterImage*> current_metadata() override;
   /// Errors: unsupported (an API or version that is not served here), malformed, truncated: the connection is to be closed.
   Result<FinishRequest> start(const Slice& frame, Caller& caller) override;
   bool take_over(Stream& stream, const Slice& first_frame, const NextFrame& next) override;
 
  private:
+  const Clock& clock_;
   Broker& broker_;
   TaskGroup& decisions_;
+  bool caught_up_ = false;
 };
 
 class ControllerServer {

@@ -4,14 +4,20 @@
 #include <utility>
 
 #include "base/endian.h"
+#include "broker/protocol/any_message.h"
+#include "broker/protocol/metadata.h"
 #include "broker/protocol/sasl_authenticate.h"
 #include "broker/protocol/sasl_handshake.h"
+#include "codec/tables.h"
 
 namespace faultline {
 namespace {
 
 constexpr TracePoint login_refused{"auth.login_refused", TraceLevel::warning};
 constexpr TracePoint logged_in{"auth.logged_in", TraceLevel::debug};
+
+// In the arrays of a request that is decoded here, where its memory is not charged.
+constexpr std::size_t login_elements_max = 1000;
 
 /// From above: a few hashes, or a signature and the token's JSON.
 Duration cost_of_step(sasl::Mechanism mechanism, std::size_t token_bytes) {
@@ -26,6 +32,28 @@ FinishRequest respond_with(std::vector<Slice> frame) {
   return [frame = std::move(frame)]() -> Result<Reply> { return Reply{frame}; };
 }
 
+/// ILLEGAL_SASL_STATE for any request. Returns: no frame if the response has no place for it, and would look like a success.
+std::vector<Slice> illegal_state_frame(const protocol::RequestHeader& header, protocol::Reader& body) {
+  if (!protocol::api_info(header.api_key).has(header.api_version)) return {};
+  if (header.api_key == protocol::ApiKey::metadata) {  // what a client sends first; before version 13 only its topics have errors
+    const auto request = protocol::decode<protocol::MetadataRequest>(body, header.api_version);
+    if (!request) return {};
+    protocol::MetadataResponse response;
+    response.error_code = ErrorCode::illegal_sasl_state;
+    for (const auto& topic : request->topics.value_or(std::vector<protocol::MetadataRequest::Topic>()))
+      response.topics.push_back({response.error_code, topic.name.value_or(""), topic.topic_id, false, {}});
+    return protocol::response_frame(header.correlation_id, header.api_version, response);
+  }
+  const protocol::AnyMessage& kind = protocol::response_of(header.api_key);
+  for (const codec::Field& field : kind.type.fields) {
+    if (field.type != &codec::Described<ErrorCode>::type || !field.exists(header.api_version)) continue;
+    const protocol::AnyMessage::Object response = kind.make();
+    *reinterpret_cast<ErrorCode*>(static_cast<char*>(response.get()) + field.offset) = ErrorCode::illegal_sasl_state;
+    return protocol::response_frame(kind.key, header.correlation_id, header.api_version, kind.type, response.get(), no_pause);
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<std::optional<FinishRequest>> Login::screen(const Slice& frame) {
@@ -37,7 +65,7 @@ Result<std::optional<FinishRequest>> Login::screen(const Slice& frame) {
     if (env_.clock.now() < ends_) return Screened();
     return Error(Errc::timed_out, "the login of " + caller_.principal + " has expired");
   }
-  protocol::Reader reader(frame, caller_.elements_max);
+  protocol::Reader reader(frame, login_elements_max);
   reader.be_lenient();
   const protocol::RequestHeader header = TRY(protocol::decode_request_header(reader));
   if (state_ == State::before_handshake && header.api_key == ApiKey::api_versions && version_requests_left_-- > 0) {
@@ -51,7 +79,7 @@ Result<std::optional<FinishRequest>> Login::screen(const Slice& frame) {
     return Screened(
         TRY(take_token(header, TRY(protocol::decode<protocol::SaslAuthenticateRequest>(reader, header.api_version)).auth_bytes)));
   const Error out_of_turn(Errc::malformed, std::string(to_string(header.api_key)) + " came before a SASL login");
-  return Screened(fail(out_of_turn, {}));
+  return Screened(fail(out_of_turn, state_ == State::tokens ? illegal_state_frame(header, reader) : std::vector<Slice>()));
 }
 
 Result<FinishRequest> Login::handshake(const protocol::RequestHeader& header, const std::string& name) {
@@ -102,6 +130,9 @@ Result<FinishRequest> Login::take_token(const protocol::RequestHeader& header, c
 
 /// Returns: the token for the client.
 Result<std::string> Login::step(std::string_view token) {
+  // The frames of a renewal may be as large as any request, and the cost of such a token would delay all other logins.
+  if (std::ssize(token) > listener_.settings().sasl_server_max_receive_size)
+    return Error(Errc::too_large, "a token is larger than sasl.server.max.receive.size");
   TRY(budget_.spend(caller_.host, cost_of_step(mechanism_, token.size()), after(env_.clock.now(), login_step_timeout)));
   sasl::Step step = TRY(exchange_(token));
   if (step.identity) TRY(complete(*step.identity));

@@ -47,6 +47,9 @@ class RequestStarter {
   /// The cluster's metadata, once they have all that was committed before this process began. An older image could have users
   /// that were deleted since. Suspends. Errors: timed_out, cancelled.
   virtual Result<const metadata::ClusterImage*> current_metadata() = 0;
+  /// Counts a client's connection against the rates of new connections, unless it is counted already. Suspends.
+  /// Errors: timed_out (the connection is to be closed), cancelled.
+  virtual Result<> admit(Caller& /*caller*/) { return {}; }
   /// Does the first half of a request. Waits in the second half end when the polls of `caller` do.
   /// Errors: anything; the connection is closed after the responses before it.
   virtual Result<FinishRequest> start(const Slice& frame, Caller& caller) = 0;

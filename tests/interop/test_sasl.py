@@ -1,12 +1,14 @@
 """Logins: other people's clients with each mechanism, and on a plain socket the mistakes that no client makes."""
 
 import base64
+import contextlib
 import hashlib
 import hmac
 import http.server
 import io
 import json
 import pathlib
+import re
 import struct
 import subprocess
 import tempfile
@@ -18,34 +20,12 @@ import confluent_kafka
 import kafka
 import wire
 from broker import FAULTLINE, Broker, kcat, wait_until
+from cluster import Cluster
+from tokens import Issuer, base64url
 
 MECHANISMS = ("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER")
 UNSUPPORTED_MECHANISM, ILLEGAL_STATE, FAILED = 33, 34, 58
 METADATA = wire.metadata([])
-
-
-def base64url(data):
-    return base64.urlsafe_b64encode(data).rstrip(b"=").decode()
-
-
-def openssl(*arguments, stdin=None):
-    return subprocess.run(["openssl", *arguments], input=stdin, capture_output=True, check=True).stdout
-
-
-class Issuer:
-    """Signs tokens with the openssl command, so that the broker's code is on one side only."""
-
-    def __init__(self, folder, key_id):
-        self.file, self.key_id = f"{folder}/{key_id}.pem", key_id
-        openssl("genrsa", "-out", self.file, "2048")
-        modulus = bytes.fromhex(openssl("rsa", "-in", self.file, "-noout", "-modulus").decode().split("=")[1])
-        self.key = {"kty": "RSA", "kid": key_id, "e": "AQAB", "n": base64url(modulus)}
-
-    def token(self, header=None, options=(), **claims):
-        claims = {"sub": "carol", "iss": "us", "aud": ["kafka"], "iat": time.time(), "exp": time.time() + 600, **claims}
-        header = {"alg": "RS256", "kid": self.key_id, **(header or {})}
-        signed = ".".join(base64url(json.dumps(part).encode()) for part in (header, claims))
-        return signed + "." + base64url(openssl("dgst", "-sha256", *options, "-sign", self.file, stdin=signed.encode()))
 
 
 class Peer(wire.Connection):
@@ -221,6 +201,25 @@ class Mistakes(SaslCase):
         peer.challenge("alice")
         self.assertFalse(peer.is_served())
 
+    def test_another_request_inside_a_login_gets_an_error_and_ends_the_connection(self):
+        def answer_to(*call):
+            peer = self.peer()
+            peer.handshake("PLAIN")
+            answer = peer.call(*call)
+            self.assertEqual(peer.answers.read(), b"")
+            return answer
+
+        self.assertEqual(answer_to(3, 1, "<s>", [["t"]], "[isis]i[hsb<i>]"), [[], -1, [[ILLEGAL_STATE, "t", 0, []]]])
+        self.assertEqual(answer_to(16, 1, "", [], "ih[ss]"), [0, ILLEGAL_STATE, []])
+        self.assertEqual(answer_to(17, 1, "s", ["PLAIN"], "h<s>"), [ILLEGAL_STATE, []])
+        # An empty response to Produce would look like a success.
+        self.assertRaises(ConnectionError, answer_to, 0, 7, "shi[s[iy]]", [None, -1, 1000, []], "")
+
+    def test_other_users_of_the_machine_cannot_read_the_keys_of_scram(self):
+        files = list(pathlib.Path(self.broker.data).rglob("*"))
+        self.assertTrue(files)
+        self.assertEqual([file for file in files if file.stat().st_mode & 0o007], [])
+
     def test_a_request_behind_a_failed_login_has_no_effect(self):
         peer = self.peer()
         peer.handshake("PLAIN")
@@ -304,6 +303,11 @@ class Renewal(SaslCase):
         # KAFKA-9241: `old` has used version 0 of the handshake.
         self.assertEqual([peer.is_served() for peer in (late, idle, other_user, other_way, old)], [True] + [False] * 4)
 
+    def test_the_token_of_a_renewal_is_bounded_too(self):
+        peer = self.peer()
+        peer.plain("bob", "b")
+        self.assertRaises(ConnectionError, peer.plain, "bob", "b" * 524_288)
+
     def test_our_client_outlives_its_login(self):
         file = self.folder / "renewing.properties"
         file.write_text(f"bootstrap.servers={self.broker.address}\nsecurity.protocol=SASL_PLAINTEXT\n"
@@ -315,6 +319,46 @@ class Renewal(SaslCase):
                 time.sleep(0.1)
         self.assertEqual(ours.returncode, 0)
         self.assertEqual(kcat(self.broker, "-F", str(file), "-Ceq", "-t", "renewed").split(), [b"%d" % n for n in range(40)])
+
+
+class Guessing(SaslCase):
+    SETTINGS = ("max.connection.creation.rate=2", "quota.window.num=2")
+
+    def test_failed_logins_count_against_the_rate_of_connections(self):
+        peers = [self.peer() for _ in range(30)]
+        for peer in peers:
+            peer.socket.sendall(wire.frame(17, 1, "s", ["PLAIN"]) + wire.frame(36, 1, "y", [b"\0alice\0guess"]))
+        self.assertIn(b"", [peer.answers.read() for peer in peers])
+
+
+class Controllers(unittest.TestCase):
+    def test_a_controller_checks_no_login_until_it_has_caught_up(self):
+        def handshake(address):
+            try:
+                with contextlib.closing(Peer(address)) as peer:
+                    return peer.handshake("SCRAM-SHA-256")[0]
+            except ConnectionRefusedError:
+                return "down"
+            except ConnectionError:
+                return "closed"
+
+        settings = "listener.security.protocol.map=CONTROLLER:SASL_PLAINTEXT", "sasl.enabled.mechanisms=SCRAM-SHA-256"
+        for brokers, options in (3, []), (1, ["--controllers", "3"]):
+            with Cluster(brokers, *settings, options=options) as cluster:
+                voters = {file: match[1] for file in pathlib.Path(cluster.directory).glob("*/server.properties")
+                          if (match := re.search(r"^controller.listeners=(.*)", file.read_text(), re.M))}
+                self.assertEqual(len(voters), 3)
+                wait_until(lambda: all(handshake(address) == 0 for address in voters.values()), "logins on all voters")
+                for node in cluster.status["nodes"]:
+                    cluster.run("kill", str(node["node"]))
+                file, address = voters.popitem()
+                with subprocess.Popen([FAULTLINE, "broker", "--config", file, "--data", file.parent / "data"],
+                                      stderr=subprocess.DEVNULL, stdout=subprocess.DEVNULL) as alone:
+                    try:
+                        wait_until(lambda: handshake(address) != "down", "the listener")
+                        self.assertEqual(handshake(address), "closed")
+                    finally:
+                        alone.kill()
 
 
 class Settings(unittest.TestCase):

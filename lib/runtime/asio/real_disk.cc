@@ -20,8 +20,9 @@
 namespace faultline {
 namespace {
 
-constexpr mode_t file_permissions = 0644;
-constexpr mode_t directory_permissions = 0755;
+// Not for other users of the machine: the files hold records, the keys of SCRAM, and passwords of key stores.
+constexpr mode_t file_permissions = 0640;
+constexpr mode_t directory_permissions = 0750;
 
 int flags_of(OpenMode mode) {
   switch (mode) {
