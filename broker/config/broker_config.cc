@@ -257,7 +257,7 @@ constexpr std::array broker_keys{
         .dynamic(),
     BrokerKey{"num.replica.fetchers", &BrokerConfig::num_replica_fetchers, no_pools, 1}.without_effect().dynamic(),
     BrokerKey{"replica.alter.log.dirs.io.max.bytes.per.second", &BrokerConfig::replica_alter_log_dirs_io_max_bytes_per_second,
-              "A broker has one data directory.", 0}
+              "Replicas do not move between the directories of a broker.", 0}
         .without_effect()
         .dynamic(),
     BrokerKey{

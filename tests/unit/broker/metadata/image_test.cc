@@ -87,7 +87,7 @@ TEST_CASE("metadata: what earlier builds wrote stays readable: the bytes of each
 
 TEST_CASE("metadata: a quota has the bytes of the format's page, and the image refuses those that no controller makes") {
   const ClientQuotaRecord quota{QuotaKind::consumer_byte_rate, {{QuotaScope::named, "u"}, {QuotaScope::by_default}}, 1024};
-  const std::vector<std::uint8_t> bytes{0, 1, 9, 1, 2, 2, 'u', 0, 1, 1, 0, 0, 1, 0, 0, 0x40, 0x90, 0, 0, 0, 0, 0, 0, 0};
+  const std::vector<std::uint8_t> bytes{0, 1, 11, 1, 2, 2, 'u', 0, 1, 1, 0, 0, 1, 0, 0, 0x40, 0x90, 0, 0, 0, 0, 0, 0, 0};
   CHECK(std::ranges::equal(encode(std::vector<Record>{quota}).bytes(), bytes));
   ClusterImage image;
   CHECK_FALSE(image.apply(ClientQuotaRecord{quota.kind, quota.entity, 0}).has_value());

@@ -37,7 +37,7 @@ TEST_CASE("scram: both sides make the messages of RFC 7677, section 3") {
 }
 
 TEST_CASE("scram: no login survives a changed byte in either message of the client, or a replay") {
-  const Mechanism mechanism = GENERATE(sha_256, Mechanism::scram_sha_512);
+  const Mechanism mechanism = GENERATE(Mechanism::scram_sha_256, Mechanism::scram_sha_512);
   const ScramServer fresh = server_for(mechanism, "a,=b", "salt", "server");
   ScramClient client(mechanism, "a,=b", "client");
   const std::string first = client.first_message();
