@@ -96,18 +96,23 @@ void SecureCluster::renew_any_certificate(RandomStream& random) {
 
 SimulatedUser& SecureCluster::add_user() {
   const std::string name = "user-" + std::to_string(users_.size());
-  const tls::Identity authority = tls::make_authority(secrets_, lasting_certificate("the authority of " + name)).value();
   SimulatedUser& user = users_.emplace_back();
   user.name = name;
+  user.trusted = {"the certificate of " + name, {world_.now(), world_.now()}};
+  // Servers take seconds to read a new trust store. So most users have the cluster's authority, and can begin at once.
+  if (users_.size() % 3 != 0) {
+    user.identity = issue(authority_, name);
+    return user;
+  }
+  const tls::Identity authority = tls::make_authority(secrets_, lasting_certificate("the authority of " + name)).value();
   user.authority = authority.certificate;
   user.identity = issue(authority, name);
-  user.trusted = {"the certificate of " + name, {world_.now(), world_.now()}};
   write_trust_stores();
   return user;
 }
 
 void SecureCluster::distrust(SimulatedUser& user) {
-  if (user.trusted.revocation.invoked != no_deadline) return;
+  if (user.authority.empty() || user.trusted.revocation.invoked != no_deadline) return;
   user.trusted.revocation = {world_.now(), world_.now()};
   write_trust_stores();
 }

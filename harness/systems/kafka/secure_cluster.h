@@ -33,7 +33,7 @@ struct SimulatedUser {
   };
 
   std::string name;                // also that of a topic, which does not exist, and to which its ACLs belong
-  std::string authority;           // a certificate authority of its own, as PEM
+  std::string authority;           // a certificate authority of its own, as PEM; empty: the cluster's
   tls::Identity identity;          // signed by that
   checkers::Right trusted;         // the brokers' trust stores have the authority
   std::deque<Password> passwords;  // the newest is the last
