@@ -60,8 +60,12 @@ void add_client_options(CLI::App& sub, ClientOptions& options) {
   sub.add_option("-b,--bootstrap-server", options.bootstrap,
                  "Brokers to begin with, HOST:PORT,HOST:PORT; default: bootstrap.servers of --command-config, or localhost:9092");
   sub.add_option("--timeout", options.timeout_ms, "Milliseconds for each operation")->capture_default_str();
-  sub.add_option("--command-config", options.command_config,
-                 "Client properties for TLS and SASL, as for Kafka's tools or kcat -F")
+  // CLI11 also gives the variable to the verbs that were not called. They share `options`, and would overwrite the given file.
+  const auto take_file = [&sub, &options](const std::string& file) {
+    if (sub.parsed()) options.command_config = file;
+  };
+  sub.add_option_function<std::string>("--command-config", take_file,
+                                       "Client properties for TLS and SASL, as for Kafka's tools or kcat -F")
       ->envname("FAULTLINE_COMMAND_CONFIG")
       ->type_name("FILE");
 }

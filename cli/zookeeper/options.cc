@@ -54,7 +54,11 @@ void add_znode(CLI::App& app, CommandLine& line) {
     verb->add_option("--server,-s", options.servers, "Servers, with commas, and perhaps a /chroot after the last")
         ->type_name("HOST:PORT,...")
         ->capture_default_str();
-    verb->add_option("--auth", options.auth, "Credentials of the scheme digest")
+    // CLI11 also gives the variable to the verbs that were not called. They share `options`, and would overwrite --auth.
+    const auto take_auth = [verb, &options](const std::string& auth) {
+      if (verb->parsed()) options.auth = auth;
+    };
+    verb->add_option_function<std::string>("--auth", take_auth, "Credentials of the scheme digest")
         ->type_name("USER:PASSWORD")
         ->envname("FAULTLINE_ZNODE_AUTH");
     verb->add_option("--timeout", options.timeout_ms, "Milliseconds for each request, and of the session")
