@@ -59,15 +59,17 @@ void print_json(const QuorumDescription& quorum) {
   fmt::print("{}\n", reports::json_text(json, 2));
 }
 
-/// The directory of `node` among `replicas`, unless the user named one.
+/// The directory of `node` among `replicas`, unless the user named one. Of several, the one that was heard last: the lost
+/// directory of a voter that was just removed is still listed as an observer.
 ClientResult<Uuid> directory_of(const QuorumOptions& options, const std::vector<QuorumReplica>& replicas, std::string_view role) {
   if (!options.directory.empty()) {
     const Result<Uuid> given = parse_uuid(options.directory);
     if (!given) return Error(Errc::invalid_argument, "--directory: " + given.error().detail);
     return *given;
   }
-  const auto found = std::ranges::find(replicas, options.node, &QuorumReplica::id);
-  if (found == replicas.end())
+  const auto found = std::ranges::max_element(
+      replicas, {}, [&](const QuorumReplica& replica) { return std::pair(replica.id == options.node, replica.last_fetch_ms); });
+  if (found == replicas.end() || found->id != options.node)
     return ClientError(protocol::ErrorCode::voter_not_found, fmt::format("node {} is no {} of the quorum", options.node, role));
   return found->directory;
 }
