@@ -75,7 +75,8 @@ ExitCode check_health(const HealthOptions& options) {
   return administer("health", options.client, [&](const Administration& cluster) -> client::ClientResult<ExitCode> {
     const client::ClientResult<health::Observation> seen = health::observe(cluster.admin, cluster.deadline);
     if (!seen) {
-      const std::string why = fmt::format("no metadata from {}: {}", options.client.bootstrap, to_string(seen.error()));
+      const std::string brokers = options.client.bootstrap.empty() ? "the bootstrap servers" : options.client.bootstrap;
+      const std::string why = fmt::format("no metadata from {}: {}", brokers, to_string(seen.error()));
       fmt::print("{}\n", options.json ? reports::json_text({{"status", "unknown"}, {"error", why}}, 2) : "unknown: " + why);
       return ExitCode::unknown;
     }

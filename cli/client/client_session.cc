@@ -63,7 +63,9 @@ ExitCode ClientSession::fail(std::string_view message) const {
 
 ExitCode ClientSession::fail(const client::ClientError& error) const {
   const bool refused = error.is_transport() && error.transport == Errc::connection_refused;
-  return fail(to_string(error) + (refused ? "; -b says where brokers are" : ""));
+  if (refused) return fail(to_string(error) + "; -b says where brokers are");
+  const bool may_lack_security = error.is_transport() && error.transport == Errc::closed && options_.command_config.empty();
+  return fail(to_string(error) + (may_lack_security ? "; a port with TLS or a login needs --command-config" : ""));
 }
 
 ExitCode ClientSession::usage(std::string_view message) const {
