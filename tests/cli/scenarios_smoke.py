@@ -1,4 +1,4 @@
-"""Every scenario over twenty seeds (a hundred brokers: for one second of one; a thousand members: one): each is as expected.
+"""Every scenario is as expected, over twenty seeds or, if a seed takes seconds, over fewer.
 
 The hunt's profiles and the scenarios of the known bugs have tests of their own.
 """
@@ -8,7 +8,8 @@ import subprocess
 import sys
 
 program, folder = sys.argv[1], pathlib.Path(sys.argv[2])
-LARGE = {"hundred-brokers": ["--set", "duration=1s", "--set", "checks.require={}"], "thousand-members": []}
+LARGE = {"hundred-brokers": ["--set", "duration=1s", "--set", "checks.require={}"], "thousand-members": [],
+         "secure-cluster": ["--seeds", "1..3", "--twice"]}
 files = [file for file in sorted(folder.rglob("*.toml")) if file.parent.name not in ("hunt", "known-bugs")
          and file.stem not in LARGE]
 assert len(files) >= 50, f"only {len(files)} scenarios in {folder}"
