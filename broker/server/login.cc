@@ -78,7 +78,12 @@ Result<std::optional<FinishRequest>> Login::screen(const Slice& frame) {
   if (state_ == State::tokens && header.api_key == ApiKey::sasl_authenticate)
     return Screened(
         TRY(take_token(header, TRY(protocol::decode<protocol::SaslAuthenticateRequest>(reader, header.api_version)).auth_bytes)));
-  const Error out_of_turn(Errc::malformed, std::string(to_string(header.api_key)) + " came before a SASL login");
+  Error out_of_turn(Errc::malformed, std::string(to_string(header.api_key)) + " came before a SASL login");
+  if (state_ == State::tokens && mechanism_ == sasl::Mechanism::oauthbearer) {
+    // kafkajs takes the status of a bad token for a success. The acknowledgement that it owes yields the reason for the log.
+    const Result<sasl::Step> acknowledged = exchange_("\1");
+    if (!acknowledged && acknowledged.error() == Errc::invalid_argument) out_of_turn = acknowledged.error();
+  }
   return Screened(fail(out_of_turn, state_ == State::tokens ? illegal_state_frame(header, reader) : std::vector<Slice>()));
 }
 
