@@ -26,7 +26,7 @@ PASSED, FAILED, NOT_RUN = "passed", "FAILED", "not run"
 def make_cluster(system, program, folder, test):
     settings = (f"default.replication.factor={len(test.nodes)}", *test.settings)
     if system == "faultline":
-        return Faultline(program, folder, settings, test.nodes)
+        return (test.cluster or Faultline)(program, folder, settings, test.nodes)
     # Flink asks for transactions of an hour, which Faultline allows by default.
     return Kafka(program, folder, fetch_jars(), ("transaction.max.timeout.ms=3600000", *settings), OPTIONS, test.nodes)
 
@@ -80,7 +80,7 @@ def renew_verdict(name, system, program):
 
 
 def is_due(name, system, options):
-    if options.table or options.only not in (None, system) or (system == "kafka" and not TESTS[name].has_servers()):
+    if options.table or options.only not in (None, system) or (system == "kafka" and not TESTS[name].runs_on_apache()):
         return False
     outcome = verdict(name, system)["outcome"]
     if options.resume:

@@ -12,13 +12,14 @@ GROUPS, TRANSACTIONS = "consumer.group.ConsumerGroupCommand", "TransactionsComma
 
 
 class Terminal:
-    def __init__(self, fixture):
-        self.fixture, self.count = fixture, 0
+    def __init__(self, fixture, *options):
+        """Each command gets the `options`."""
+        self.fixture, self.options, self.count = fixture, options, 0
 
     def type(self, tool, arguments, *patterns):
         """Each pattern must occur in the output, in which all white space counts as one blank."""
         self.count += 1
-        output = " ".join(start_tool(self.fixture, tool, *arguments.split()).result().split())
+        output = " ".join(start_tool(self.fixture, tool, *self.options, *arguments.split()).result().split())
         for pattern in patterns:
             expect(re.search(pattern, output), f"`{tool} {arguments}` has not printed '{pattern}'")
 

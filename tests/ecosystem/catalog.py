@@ -6,9 +6,10 @@ from functools import partial
 
 from applications import runtimes
 from bench.versus.clusters import NODES
-from ecosystem import admin_tools, applications, clients, frameworks, streams, suites, system_tests
+from ecosystem import admin_tools, applications, clients, frameworks, security, streams, suites, system_tests
 from ecosystem import zookeeper_users as zk
 from ecosystem.differential import compare
+from ecosystem.secured import ManyListeners, UpSecure
 
 
 @dataclass
@@ -18,10 +19,14 @@ class EcosystemTest:
     settings: tuple = ()  # of the brokers, the same for both systems
     nodes: tuple = NODES
     zookeeper: bool = False  # three servers of it run too
+    cluster: type = None  # of secured.py, which only Faultline has
 
     def has_servers(self):
         """If not, the test gets the program and a folder, and has no verdict of Apache's."""
         return bool(self.nodes) or self.zookeeper
+
+    def runs_on_apache(self):
+        return self.has_servers() and not self.cluster
 
 
 TESTS = {
@@ -86,6 +91,35 @@ TESTS = {
     "topic-tools": EcosystemTest(
         admin_tools.topic_tools,
         "`kafka-topics.sh`, `kafka-reassign-partitions.sh`, `kafka-configs.sh`, `kafka-get-offsets.sh`"),
+    "franz-go-secure": EcosystemTest(
+        security.franz_go,
+        "the tests of franz-go's package kgo over mutual TLS, as a user with ACLs; its tests of SCRAM",
+        cluster=ManyListeners),
+    "security-tools": EcosystemTest(
+        security.tools,
+        "`kafka-acls.sh`, and `kafka-configs.sh` for users and quotas, on `cluster up --secure`; kcat feels each change",
+        cluster=UpSecure),
+    "logins-java": EcosystemTest(
+        partial(security.logins, security.java),
+        "the Java client with PLAIN, both SCRAMs and OAUTHBEARER inside TLS, and with a certificate: "
+        "[it writes, reads in a group, renews its login, and is refused](#logins)",
+        security.LOGIN_SETTINGS, cluster=ManyListeners),
+    "logins-confluent-kafka": EcosystemTest(
+        partial(security.logins, partial(security.python, security.CONFLUENT_KAFKA)),
+        f"the same with {security.CONFLUENT_KAFKA.replace('==', ' ')}",
+        security.LOGIN_SETTINGS, cluster=ManyListeners),
+    "logins-kafka-python": EcosystemTest(
+        partial(security.logins, partial(security.python, f"kafka-python=={suites.KAFKA_PYTHON}")),
+        f"the same with kafka-python {suites.KAFKA_PYTHON}",
+        security.LOGIN_SETTINGS, cluster=ManyListeners),
+    "logins-kafkajs": EcosystemTest(
+        partial(security.logins, security.kafkajs),
+        f"the same with kafkajs {clients.KAFKAJS}",
+        security.LOGIN_SETTINGS, cluster=ManyListeners),
+    "fetch-sessions": EcosystemTest(
+        security.fetch_sessions,
+        "the Java consumer's fetches are incremental, and its sessions outlast a quota and the loss of its right to read",
+        cluster=UpSecure),
     "streams-eos": EcosystemTest(
         partial(streams.eos_test, ""),
         f"StreamsEosTest of Kafka Streams {streams.EOS_VERSION} on two instances: each minimum and sum is right"),

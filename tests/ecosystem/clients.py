@@ -42,20 +42,25 @@ def kafka_go():
     return go_program("kafka-go", "github.com/segmentio/kafka-go", KAFKA_GO)
 
 
-def kafkajs():
+def kafkajs(program="with_kafkajs.js"):
     folder = HOME / f"kafkajs-{KAFKAJS}"
     if not (folder / "node_modules" / "kafkajs").exists():
         folder.mkdir(exist_ok=True)
         prepare("npm", "install", "--prefix", folder, "--ignore-scripts", f"kafkajs@{KAFKAJS}")
-    return ["node", shutil.copy(PROGRAMS / "with_kafkajs.js", folder)]
+    return ["node", shutil.copy(PROGRAMS / program, folder)]
+
+
+def python_with(requirement):
+    """An interpreter that has NAME==VERSION."""
+    folder = HOME / requirement.replace("==", "-")
+    if not folder.exists():
+        prepare(sys.executable, "-m", "venv", folder)
+    prepare(folder / "bin" / "python", "-m", "pip", "install", requirement)
+    return folder / "bin" / "python"
 
 
 def aiokafka():
-    folder = HOME / f"aiokafka-{AIOKAFKA}"
-    if not folder.exists():
-        prepare(sys.executable, "-m", "venv", folder)
-    prepare(folder / "bin" / "python", "-m", "pip", "install", f"aiokafka=={AIOKAFKA}")
-    return [folder / "bin" / "python", PROGRAMS / "with_aiokafka.py"]
+    return [python_with(f"aiokafka=={AIOKAFKA}"), PROGRAMS / "with_aiokafka.py"]
 
 
 def script(part, transactional):

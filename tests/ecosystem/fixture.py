@@ -165,4 +165,4 @@ class Fixture:
         return all(len(each["isrs"]) == len(each["replicas"]) for topic in topics for each in topic["partitions"])
 
     def _kcat(self, *arguments):
-        return run("timeout", TIMEOUT_SECONDS, "kcat", "-b", self.bootstrap, *arguments)
+        return run("timeout", TIMEOUT_SECONDS, "kcat", *self.cluster.kcat_options, "-b", self.bootstrap, *arguments)

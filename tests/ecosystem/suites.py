@@ -39,10 +39,10 @@ def build_franz_go():
     return folder / "kgo.test", prepare("go", "-C", folder, "list", "-f", "{{.Dir}}", package).strip()
 
 
-def franz_go(selection, fixture):
+def franz_go(selection, fixture, **variables):
     program, sources = build_franz_go()
     environment = {"KGO_SEEDS": fixture.bootstrap, "KGO_TEST_RF": "3", "KGO_TEST_RECORDS": "50000",
-                   "KGO_TEST_MAX_TOPIC_PARTS": "7"}
+                   "KGO_TEST_MAX_TOPIC_PARTS": "7", **variables}
     suite = fixture.start("kgo", program, "-test.v", f"-test.timeout={SUITE_SECONDS}s", selection, environment=environment,
                           directory=sources)
     status = suite.wait(SUITE_SECONDS + 10)

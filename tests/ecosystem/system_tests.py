@@ -112,8 +112,7 @@ def java_client(fixture):
     report = start_tool(fixture, "ConsumerPerformance", "--topic", "load", "--num-records", count, "--timeout", 60_000).result()
     expect(f", {count}," in report, f"ConsumerPerformance has not read {count} records")
     features = "offsets-for-times", "cluster-id", "create-topics", "describe-configs", "idempotent-producer"
-    acls = "DescribeAcls(29): UNSUPPORTED" not in start_tool(fixture, "BrokerApiVersionsCommand").result()
     start_tool(fixture, "ClientCompatibilityTest", "--topic", "probe", "--num-cluster-nodes", len(NODES),
-               "--expect-record-too-large-exception=false", f"--describe-acls-supported={str(acls).lower()}",
+               "--expect-record-too-large-exception=false", "--describe-acls-supported=true",
                *(f"--{feature}-supported=true" for feature in features)).result()
-    return f"{count:,} records, all features" + ("" if acls else " but DescribeAcls")
+    return f"{count:,} records, all features"

@@ -58,6 +58,8 @@ def resident_bytes(pid):
 class Cluster:
     """A subclass has start(), start_again(node) and close(), and keeps `addresses` and `pids`, both by node."""
 
+    kcat_options = ()  # with which kcat is let in
+
     def __init__(self, program, directory, settings=(), nodes=NODES):
         """`settings` are KEY=VALUE, for all nodes."""
         self.program, self.directory, self.settings, self.nodes = program, Path(directory), settings, nodes
@@ -106,8 +108,8 @@ class Cluster:
 
 
 class Faultline(Cluster):
-    def start(self):
-        self._command("up", "--brokers", len(self.nodes), *(f"--config={setting}" for setting in self.settings))
+    def start(self, *options):
+        self._command("up", *options, "--brokers", len(self.nodes), *(f"--config={setting}" for setting in self.settings))
         self._find_processes()
 
     def start_again(self, node):
