@@ -114,12 +114,14 @@ def offsets_outside_transaction():
 def commit_past_unfinished_work():
     consumer = subscribed()
     for batch in batches(consumer):
-        # The first record of each batch is the slow one.
-        workers = [threading.Thread(target=process, args=(record, 0.2 if record is batch[0] else 0.01)) for record in batch]
+        # One record is slow. A later one of its partition overtakes it, or this would look like a commit before all work.
+        slow = next((one for one, later in zip(batch, batch[1:]) if one.partition() == later.partition()), None)
+        workers = [threading.Thread(target=process, args=(record, 0.2 if record is slow else 0.01)) for record in batch]
         for worker in workers:
             worker.start()
-        for worker in workers if MENDED else workers[1:]:
-            worker.join()
+        for worker, record in zip(workers, batch):
+            if MENDED or record is not slow:
+                worker.join()
         commit(consumer, batch)
 
 

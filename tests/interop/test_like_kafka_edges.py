@@ -154,6 +154,10 @@ class Answers(unittest.TestCase):
         self.assertEqual(self.client.alter(BROKER, "1", *((f"x{index}", SET, "1") for index in range(101))), INVALID_REQUEST)
 
 
+def stop_and_read_warnings(broker):
+    return [line for line in broker.stop()[1].splitlines() if line.split()[1] != "notice"]
+
+
 class Log(unittest.TestCase):
     def test_each_setting_without_effect_gets_a_line(self):
         with Broker() as broker:
@@ -163,7 +167,7 @@ class Log(unittest.TestCase):
                      client.alter(BROKER, "1", ("x.password", SET, "secret"), ("log.retention.ms", SET, "5")),
                      client.call(33, 0, "[bs[ss]]b", [[[TOPIC, "t", [["segment.jitter.ms", "1"]]]], 0], "i[hsbs]")[1][0][0]]
             self.assertEqual(codes, [OK] * 4)
-            lines = broker.stop()[1].splitlines()
+            lines = stop_and_read_warnings(broker)
         self.assertEqual([line.split()[2:5] for line in lines],
                          [["node.setting_without_effect", where, f"key={key}"] for where, key in (
                              ("topic=t", "preallocate"), ("group=g", "consumer.assignment.interval.ms"),
@@ -178,7 +182,7 @@ class Log(unittest.TestCase):
         with Broker("connections.max.idle.ms=500") as broker:
             self.assertEqual([is_answered(broker.address, frame) for frame in reasons], [False] * len(reasons))
             is_answered(broker.address, wire.fetch(b"absent", [0], replica=2))
-            lines = broker.stop()[1].splitlines()
+            lines = stop_and_read_warnings(broker)
         for line, reason in zip(lines, [*reasons.values(), "only members"], strict=True):
             self.assertIn(reason, line)
 
@@ -188,4 +192,4 @@ class Log(unittest.TestCase):
             for _ in range(100):
                 is_answered(broker.address, wire.request(999, 0))
             seconds = (now_ms() - began) // 1000 + 1
-            self.assertIn(len(broker.stop()[1].splitlines()), range(2, 2 * (seconds + 1) + 1))
+            self.assertIn(len(stop_and_read_warnings(broker)), range(2, 2 * (seconds + 1) + 1))
