@@ -7,9 +7,10 @@
 //   - every member of last_known_elr, and every replica that is active, has to report;
 //   - if the log of a member is torn or damaged, the other replicas have to report too. They need not if the members are a
 //     majority and one of their logs is open: damage strikes a minority, so the longest of these logs has all that was committed;
-//   - if the logs of all members are damaged, nothing shows which of their records were committed. Then another log has to reach
-// as
-//     far as they did, or an operator decides.
+//   - if the logs of all members are damaged, nothing shows which of their records were committed. Then another log has to
+//     reach as far as they did, or an operator decides.
+//
+// A replica in an offline data directory counts like one that is down. It reports that it has no log, and that as torn.
 #pragma once
 
 #include <map>

@@ -213,7 +213,10 @@ std::optional<controller::LogState> Replicas::log_state(const TopicIdPartition& 
   const auto found = slots_.find(id);
   if (found == slots_.end()) return std::nullopt;
   const Slot& slot = found->second;
-  if (slot.damage) return controller::LogState{.end = controller::no_log, .former_end = slot.damage->former_end};
+  if (slot.damage) {
+    const bool may_come_back = directory_.directories().is_offline(id);
+    return controller::LogState{.end = controller::no_log, .torn = may_come_back, .former_end = slot.damage->former_end};
+  }
   if (slot.partition == nullptr || slot.partition->log().fenced()) return std::nullopt;
   const PartitionLog& log = slot.partition->log();
   const replication::FollowerLog held{log.log_start(), log.log_end(), log.epochs()};

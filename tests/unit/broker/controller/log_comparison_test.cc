@@ -72,6 +72,17 @@ TEST_CASE("log comparison: no replica that has all committed records loses them 
   });
 }
 
+TEST_CASE("log comparison: after a disk is lost, it waits for a replica whose data directory is offline") {
+  metadata::PartitionRecord partition;
+  partition.replicas = {0, 1, 2};
+  partition.last_known_elr = GENERATE(std::vector<BrokerId>{0}, std::vector<BrokerId>{0, 1, 2});
+  LogReports reports{.states = {{0, {.end = {-1, 0}, .torn = true}}, {1, {.end = {0, 6}}}}, .active = {0, 1, 2}};
+  reports.states[2] = {.end = no_log, .torn = true, .former_end = LogEnd{0, committed_end}};
+  CHECK_FALSE(logs_may_be_compared(partition, reports));
+  reports.states[2] = {.end = {0, committed_end}};
+  CHECK(logs_may_be_compared(partition, reports));
+}
+
 TEST_CASE("log comparison: once all replicas are back, only committed records that no open log has can keep it waiting") {
   for_each_loss_of_a_minority([](const ThreeLogs& replicas) {
     if (std::ranges::count(replicas.fates, Fate::absent) > 0) return;
