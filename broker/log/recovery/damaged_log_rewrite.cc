@@ -9,6 +9,20 @@
 
 namespace faultline {
 
+namespace {
+
+/// Whether `batches` have one of this leader epoch that begins at `offset` or before it.
+bool reaches_epoch(Slice batches, std::int32_t epoch, std::int64_t offset) {
+  for (;;) {
+    const Result<BatchHeader> header = read_batch_header(batches);
+    if (!header || header->bytes > batches.size() || header->base_offset > offset) return false;
+    if (header->leader_epoch == epoch) return true;
+    batches = batches.from(header->bytes);
+  }
+}
+
+}  // namespace
+
 /// The new file of a segment. It takes batches whose offsets follow each other.
 class DamagedLog::Draft {
  public:
@@ -62,6 +76,9 @@ std::optional<std::int32_t> DamagedLog::epoch_in(const LogGap& gap, std::int64_t
 }
 
 Result<Slice> DamagedLog::originals(const LogGap& gap, std::int64_t offset, const Slice& batches) const {
+  // Without the epoch file, a gap's epochs may be unknown. But two logs with batches of one epoch are equal up to the earlier of
+  // the two. So the other replica's batches are the right ones up to its first batch of the epoch that follows the gap.
+  const bool leads_to_next_epoch = reaches_epoch(batches, gap.epoch_after, gap.end);
   std::size_t bytes = 0;
   for (std::int64_t next = offset; next < gap.end;) {
     const Result<BatchHeader> header = read_batch_header(batches.from(bytes));
@@ -70,7 +87,8 @@ Result<Slice> DamagedLog::originals(const LogGap& gap, std::int64_t offset, cons
         next == files_.checkpoint.log_start && header->base_offset >= gap.begin && header->base_offset < next;
     const bool fits = (header->base_offset == next || holds_start) && header->next_offset() > next &&
                       (header->next_offset() <= gap.end || gap.ends_log);
-    if (!fits || epoch_in(gap, header->last_offset()) != header->leader_epoch) break;
+    const std::optional<std::int32_t> epoch = epoch_in(gap, header->last_offset());
+    if (!fits || (epoch ? *epoch != header->leader_epoch : !leads_to_next_epoch || header->leader_epoch > gap.epoch_after)) break;
     if (!batch_checksum_matches(batches.part(bytes, header->bytes))) break;
     bytes += header->bytes;
     next = header->next_offset();

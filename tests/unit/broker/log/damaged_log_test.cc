@@ -89,6 +89,16 @@ TEST_CASE_METHOD(RefusedLog, "damaged log: a batch of another leader epoch does 
   CHECK_FALSE(disk.exists(second_segment + ".tmp"));
 }
 
+TEST_CASE_METHOD(RefusedLog, "damaged log: without the epoch file, the epoch behind a gap shows whose batches fill it") {
+  disk.bytes_of("t-0/leader-epoch-checkpoint").clear();
+  disk.bytes_of(second_segment)[batch_bytes + 70] ^= 1;  // the first batch of epoch 2
+  const bool is_stale = GENERATE(false, true);
+  for (std::size_t i = 4; is_stale && i < batches.size(); ++i)
+    protocol::BatchView::parse(batches[i])->stamp(2 * static_cast<std::int64_t>(i), 1);
+  with_survey(
+      [&](const DamagedLog& damaged, const SegmentSurvey& survey) { CHECK(mend(damaged, survey).has_error() == is_stale); });
+}
+
 TEST_CASE_METHOD(RefusedLog, "damaged log: empty batches keep the offsets and the epochs of what is given up") {
   std::fill_n(disk.bytes_of(second_segment).begin(), 2 * batch_bytes, 0);
   with_survey([&](const DamagedLog& damaged, const SegmentSurvey& survey) {
