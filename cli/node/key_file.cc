@@ -73,7 +73,7 @@ ClusterKey draw_key() {
 Result<ClusterKey> read_key_file(const std::string& path) {
   std::ifstream file(path);
   if (!file) return key_file_error(errno == ENOENT || errno == ENOTDIR ? Errc::not_found : Errc::io_error, path);
-  const Error malformed(Errc::malformed, path + " is not a cluster key; take the cluster.key of another node");
+  Error malformed(Errc::malformed, path + " is not a cluster key; take the cluster.key of another node");
   std::optional<ClusterKey> key = read_key_lines(file);
   if (!key) return malformed;
   if ((file >> std::ws).eof()) return *key;

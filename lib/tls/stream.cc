@@ -63,7 +63,7 @@ Result<std::size_t> TlsStream::decrypt(MutableBytes buffer) {
     }
     const int why = SSL_get_error(session_, 0);
     if (why == SSL_ERROR_WANT_READ || why == SSL_ERROR_ZERO_RETURN) break;
-    const Error error = broken(take_error_reason());
+    Error error = broken(take_error_reason());
     if (filled == 0) return error;
     break;
   }

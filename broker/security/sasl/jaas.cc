@@ -38,7 +38,7 @@ std::optional<std::string> take_word(std::string_view& text) {
 }  // namespace
 
 Result<JaasOptions> parse_jaas(std::string_view text) {
-  const Error wrong(Errc::invalid_argument, "sasl.jaas.config: expected CLASS required NAME=\"VALUE\" ...;");
+  Error wrong(Errc::invalid_argument, "sasl.jaas.config: expected CLASS required NAME=\"VALUE\" ...;");
   if (!take_word(text)) return wrong;
   const std::string flag = in_lower_case(take_word(text).value_or(""));
   if (flag != "required" && flag != "requisite" && flag != "sufficient" && flag != "optional") return wrong;
