@@ -229,6 +229,8 @@ void SimDisk::power_lost() {
 
 void SimDisk::power_lost(Choices& choices) {
   process_ended();
+  catch_up_names();
+  for (const std::shared_ptr<Inode>& file : names_->files()) catch_up(*file);
   for (Operation& operation : operations_) {
     if (!operation.in_use || operation.done) continue;
     // An operation on the page cache either has just happened or never happens.
@@ -239,6 +241,7 @@ void SimDisk::power_lost(Choices& choices) {
   PageCache::Loss total;
   const std::size_t lost_names = names_->power_loss(choices, [&](Inode& inode) {
     const PageCache::Loss loss = inode.cache.power_loss(choices);
+    inode.dirty_since = no_deadline;
     inode.failed_syncs = 0;
     inode.overcommitted = false;
     kernel_.record(host_.id, TraceKind::power_loss, inode.id, loss.pages);
@@ -249,6 +252,7 @@ void SimDisk::power_lost(Choices& choices) {
   for (std::size_t i = 0; i < lost_names; ++i) kernel_.faults.count(FaultKind::lost_name);
   for (std::size_t i = 0; i < total.pages; ++i) kernel_.faults.count(FaultKind::lost_page);
   for (std::size_t i = 0; i < total.torn; ++i) kernel_.faults.count(FaultKind::torn_page);
+  names_dirty_since_ = no_deadline;
   set_read_only(false);
 }
 
@@ -276,6 +280,7 @@ bool SimDisk::rot(std::string_view path) {
   std::erase_if(files, [&](const auto& file) { return file->path.find(path) == std::string::npos || file->cache.size() == 0; });
   if (files.empty()) return false;
   Inode& inode = *files[random_.rot.below(files.size())];
+  catch_up(inode);
   const std::uint64_t offset = random_.rot.below(inode.cache.size());
   const auto page = static_cast<std::uint32_t>(offset / page_bytes);
   const auto bit = static_cast<unsigned>(random_.rot.below(8));

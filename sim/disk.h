@@ -127,6 +127,11 @@ class SimDisk final : public Disk {
   void perform_sync_dir(Operation& operation);
   void names_fail(Operation& operation, FaultKind kind);
   void write_back(Inode& inode, std::uint64_t version);
+  // write_back.cc
+  bool is_written_back(Time dirty_since) const;
+  void catch_up(Inode& file);
+  void catch_up_names();
+
   void fail(Operation& operation, Errc code, FaultKind kind, std::string_view detail);
   bool fails(Ratio ratio, RandomStream& random) { return ratio.numerator != 0 && random.chance(ratio); }
   std::uint64_t free_bytes() const;
@@ -145,6 +150,7 @@ class SimDisk final : public Disk {
   std::unique_ptr<Names> names_;
   std::vector<Operation> operations_;
   std::vector<std::uint32_t> free_slots_;
+  Time names_dirty_since_ = no_deadline;
   Time stalled_until_{};
   Time free_at_{};  // when the device is idle; only with limited bandwidth
   std::uint32_t slowness_ = 1;

@@ -22,6 +22,13 @@ void SimDisk::names_fail(Operation& operation, FaultKind kind) {
 }
 
 void SimDisk::perform(Operation& operation) {
+  if (operation.kind == Kind::write || operation.kind == Kind::truncate || operation.kind == Kind::sync) {
+    catch_up(*operation.inode);
+    operation.inode->dirty_since = std::min(operation.inode->dirty_since, kernel_.now);
+  } else if (operation.kind != Kind::read) {
+    catch_up_names();
+    names_dirty_since_ = std::min(names_dirty_since_, kernel_.now);
+  }
   switch (operation.kind) {
     case Kind::open: return perform_open(operation);
     case Kind::read: return perform_read(operation);
@@ -154,6 +161,7 @@ void SimDisk::write_back(Inode& inode, std::uint64_t version) {
       kernel_.fault(FaultKind::latent_error, host_.id, no_node, no_deadline, where());
     }
   }
+  if (version == cache.version()) inode.dirty_since = no_deadline;
   cache.settle_size(version);
   cache.sweep();
 }

@@ -128,6 +128,11 @@ void Names::settle(const Inode& directory, std::uint64_t version) {
   });
 }
 
+void Names::settle_all() {
+  for (const Change& change : pending_) make_durable(change);
+  pending_.clear();
+}
+
 /// The inode whose last name the change removes; nothing if that name was not durable.
 std::shared_ptr<Inode> Names::removed_by(const Change& change) {
   if (change.edits.size() != 1 || change.edits.front().becomes != nullptr) return nullptr;

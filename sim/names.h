@@ -29,10 +29,11 @@ struct Inode {
 
   const std::uint64_t id;
   const bool is_directory;
-  std::string path;  // the last one it had, for reports
-  PageCache cache;   // of a file
-  Entries entries;   // of a directory, as the kernel sees it
-  Entries durable;   // of a directory, on the disk
+  std::string path;                // the last one it had, for reports
+  PageCache cache;                 // of a file
+  Entries entries;                 // of a directory, as the kernel sees it
+  Entries durable;                 // of a directory, on the disk
+  Time dirty_since = no_deadline;  // of a file: its oldest change that the kernel has yet to write back
   std::uint64_t failed_syncs = 0;
   bool overcommitted = false;  // it was written when the disk was full, and the next sync will fail
 };
@@ -51,6 +52,8 @@ class Names {
   std::uint64_t version() const { return version_; }
   /// Makes the changes up to `version` that touch `directory` durable, and the earlier ones that they depend on.
   void settle(const Inode& directory, std::uint64_t version);
+  /// Makes every change durable.
+  void settle_all();
   /// Whether settle() would make a new name durable.
   bool adds_to(const Inode& directory, std::uint64_t version) const;
   /// Decides what is left of the names, and then of the content of each file that is left. `visit(inode)` sees each of those.

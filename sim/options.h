@@ -55,6 +55,7 @@ struct DiskOptions {
   Delay sync_time{100us, 400us, 50ms};
   Delay metadata_time{10us, 20us, 10ms};
   std::uint64_t bytes_per_second = 0;  // of reads and writes; 0 is unlimited
+  Duration write_back_after = 30s;     // vm.dirty_expire_centisecs: see write_back.cc
 
   Ratio stall{};  // of operations that take stall_time longer
   Delay stall_time{100ms, 900ms, 10s};

@@ -51,6 +51,25 @@ struct TwoLives {
 
 }  // namespace
 
+TEST_CASE("disk: the kernel writes a file back by itself after 30 to 35 s, and not before") {
+  const auto survivals = [](Duration age) {
+    int survived = 0;
+    for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+      TwoLives lives({.seed = seed});
+      lives.run(
+          [&](Env& env) {
+            REQUIRE(sleep_until(at(100s - age)).has_value());
+            auto file = env.disk.open("a", OpenMode::create, no_deadline).value();
+            REQUIRE(write(*file, 0, "never synced").has_value());
+          },
+          [&] { lives.world.crash(lives.id); }, [&](Env& env) { survived += content(env.disk, "a") == "never synced" ? 1 : 0; });
+    }
+    return survived;
+  };
+  CHECK(survivals(36s) == 20);
+  CHECK(survivals(29s) < 20);
+}
+
 TEST_CASE("disk: what was synced survives a power cut, with its name") {
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     TwoLives lives({.seed = seed});
