@@ -31,6 +31,9 @@ struct ClusterConfig {
   BackoffConfig retry{100ms, 1s};          // retry.backoff.ms, retry.backoff.max.ms
   BackoffConfig reconnect{50ms, 1s};       // reconnect.backoff.ms, reconnect.backoff.max.ms
   bool auto_create_topics_allowed = true;  // allow.auto.create.topics
+  /// Has no key. The client retries as Kafka's Java client does, also where that reorders or duplicates records. Scenarios that
+  /// ask about Kafka set it (docs/testing/scenarios.md#whose-behaviour).
+  bool like_java = false;
 
   /// Errors: invalid_argument; the detail names the setting.
   Result<> validate() const;

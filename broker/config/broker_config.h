@@ -24,6 +24,15 @@ namespace faultline {
 /// The one value of authorizer.class.name.
 inline constexpr std::string_view standard_authorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
+/// What this broker does and Apache Kafka does not. These have no keys: a scenario that asks about Kafka switches them off
+/// (docs/internals/decisions/0035-like-kafka.md).
+struct OwnFeatures {
+  bool fast_failover = true;          // a process that has ended loses its session at once (decision 15)
+  bool eligible_leaders = true;       // KIP-966, which Kafka has from 4.1 on
+  bool compares_logs = true;          // if no replica is known to have all records, the longest log leads
+  bool syncs_internal_topics = true;  // whatever log.flush.interval.messages says
+};
+
 struct BrokerConfig {
   std::int32_t node_id = 1;
   std::string process_roles = "broker,controller";
@@ -121,6 +130,7 @@ struct BrokerConfig {
   std::int64_t transaction_coordinator_max_bytes = 134'217'728;
   bool transaction_partition_verification_enable = true;
   TopicConfig topic_defaults;
+  OwnFeatures own;
   std::optional<ClusterKey> cluster_key;  // is no setting, so that no client can ask for it: the program reads it from its file
   bool log_cleaner_enable = true;
   std::int64_t log_cleaner_backoff_ms = 15'000;

@@ -17,9 +17,9 @@ protocol::CreateTopicsRequest::Topic internal_topic(const BrokerConfig& config, 
   topic.replication_factor = static_cast<std::int16_t>(config.is_alone() ? 1 : replicas);
   topic.configs = {{"cleanup.policy", "compact"},
                    {"compression.type", "producer"},
-                   {"flush.messages", "1"},
                    {"segment.bytes", std::to_string(segment_bytes)},
                    {"unclean.leader.election.enable", "false"}};
+  if (config.own.syncs_internal_topics) topic.configs.insert(topic.configs.begin() + 2, {"flush.messages", "1"});
   if (!offsets) topic.configs.push_back({"min.insync.replicas", std::to_string(config.transaction_state_log_min_isr)});
   return topic;
 }

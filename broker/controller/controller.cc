@@ -42,7 +42,7 @@ void Controller::lead(Time now, ClusterImage committed, std::optional<LastContro
   footprint_ = Footprint::of(image_);
   for (const auto& [id, broker] : image_.brokers()) {
     if (broker.fenced) continue;
-    const bool was_controller = last && last->node == id;
+    const bool was_controller = config_.fast_failover && last && last->node == id;
     sessions_.touch(id, was_controller ? std::max(last->heard, now - config_.session_timeout / 2) : now, 0);
   }
   if (image_.features().empty()) begin_features();
@@ -95,6 +95,8 @@ ElectionRules Controller::rules_of(const PartitionRecord& partition) const {
   ElectionRules rules{image_};
   rules.min_insync_replicas = min_insync_replicas(partition.topic_id);
   rules.unclean_allowed = flag_in(image_.config(ConfigScope::topic, image_.topic(partition.topic_id)->name), of_all);
+  rules.eligible_leaders = config_.eligible_leaders;
+  rules.compares_logs = config_.compares_logs;
   const TopicIdPartition id{partition.topic_id, partition.partition};
   rules.longest_log = longest_log(id, partition.replicas);
   std::vector<BrokerId> established = partition.replicas;

@@ -47,6 +47,10 @@ struct ControllerConfig {
   std::int32_t default_min_insync_replicas = 1;
   bool default_unclean_election = false;
   std::int64_t default_flush_messages = 1;
+  // OwnFeatures of broker/config/broker_config.h.
+  bool fast_failover = true;
+  bool eligible_leaders = true;
+  bool compares_logs = true;
   std::int32_t producer_id_block = 1000;
   Uuid producer_id_secret;  // becomes the cluster's, if that has none yet
   MetadataLimits limits;

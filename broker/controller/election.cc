@@ -69,6 +69,8 @@ class Settlement {
     const auto still_has_all = [&](BrokerId id) { return contains(next_.replicas, id) && !contains(next_.isr, id) && !lost(id); };
     next_.elr = filtered(had_all, still_has_all);
     if (bug(bugs::kip_966)) trust_the_last();
+    if (!rules_.eligible_leaders) trust_the_last();
+    if (!rules_.compares_logs) return remember_last_leader(had_all);
     // These replicas had all committed records, and nothing was committed since. If no replica has all of them any more, it is
     // worth waiting for what these have kept.
     const std::vector<BrokerId> worth_asking =
@@ -79,7 +81,15 @@ class Settlement {
     });
   }
 
-  // Known bug: the last member of the ISR may lead again, whatever has happened to its disk, and no other replica may.
+  // The last leader is the first member of the ELR for as long as it is eligible.
+  void remember_last_leader(const std::vector<BrokerId>& had_all) {
+    if (!next_.isr.empty()) return;
+    std::vector<BrokerId> last = before_.last_known_elr;
+    if (last.empty() && !had_all.empty()) last = {had_all.front()};
+    next_.last_known_elr = filtered(last, [&](BrokerId id) { return contains(next_.replicas, id) && !contains(next_.elr, id); });
+  }
+
+  // Before KIP-966, the last member of the ISR may lead again, whatever has happened to its disk, and no other replica may.
   void trust_the_last() {
     next_.elr.clear();
     if (!next_.isr.empty()) return;
@@ -96,6 +106,10 @@ class Settlement {
 
   BrokerId unclean_candidate() const {
     if (change_.elect_unclean != no_broker && present(change_.elect_unclean)) return change_.elect_unclean;
+    if (!rules_.compares_logs && next_.elr.empty()) {
+      const auto last = std::ranges::find_if(next_.last_known_elr, [&](BrokerId id) { return present(id); });
+      if (last != next_.last_known_elr.end()) return *last;
+    }
     bool allowed = rules_.unclean_allowed || change_.election == Election::unclean;
     if (bug(bugs::kafka_0_8)) allowed = true;
     if (!allowed) return no_broker;

@@ -43,6 +43,8 @@ struct ElectionRules {
   // For an unclean election: the replicas with the longest logs, as far as that is known.
   BrokerId longest_log = no_broker;
   BrokerId longest_established = no_broker;  // of those that are not only being added
+  bool eligible_leaders = true;              // false: only the last member of the ISR may lead again, as in Kafka 3
+  bool compares_logs = true;                 // false: without an ISR and an ELR the last leader leads again, as in Kafka 4
 };
 
 /// A change of a partition. Fields that are not set stay as they are.

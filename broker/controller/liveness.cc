@@ -84,6 +84,7 @@ bool Controller::may_shut_down(BrokerId broker) {
 }
 
 std::vector<TopicIdPartition> Controller::log_ends_wanted(BrokerId broker) const {
+  if (!config_.compares_logs) return {};
   if (all_led_at_ == image_.applied()) return {};  // each heartbeat asks
   std::vector<TopicIdPartition> wanted;
   bool all_led = true;

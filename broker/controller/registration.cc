@@ -71,6 +71,9 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
     return ApiError(ErrorCode::duplicate_broker_registration,
                     fmt::format("another process is alive as broker {}", request.broker_id));
   }
+  // Kafka takes no successor before it has fenced the predecessor.
+  if (!config_.fast_failover && !again && known != nullptr && !known->fenced)
+    return ApiError(ErrorCode::duplicate_broker_registration, fmt::format("broker {} has a session", request.broker_id));
 
   BrokerRecord record = again ? *known : BrokerRecord{};
   record.broker_id = request.broker_id;

@@ -167,6 +167,8 @@ class PartitionLog {
   EpochEnd end_offset_for_epoch(std::int32_t epoch) const { return epochs_.end_offset_for(epoch, log_end_); }
   const std::vector<EpochStart>& epoch_starts() const { return epochs_.entries(); }
   const EpochCache& epochs() const { return epochs_; }
+  /// The newest batches, for an observer that must not suspend.
+  const TailCache& tail() const { return tail_; }
 
   // --- producers ---
 

@@ -207,6 +207,7 @@ Result<> Broker::join_quorum() {
   node.raft.election_timeout = milliseconds(config_.controller_quorum_fetch_timeout_ms);
   node.raft.heartbeat_interval = node.raft.election_timeout / heartbeats_per_timeout;
   node.raft.max_append_bytes = static_cast<std::size_t>(config_.controller_quorum_fetch_max_bytes);
+  node.notices_departures = config_.own.fast_failover;
   node.raft.votes_only = !config_.has_controller_role();
   for (const auto& [id, endpoint] : TRY(config_.bootstrap_servers())) {
     node.bootstrap[raft::NodeId(id)] = endpoint;
@@ -236,7 +237,11 @@ controller::ControllerConfig Broker::controller_config() const {
   config.cluster_id = directory_->cluster_id();
   // A broker survives a pause that is shorter than the setting. The pause may begin just before a heartbeat is due, and that
   // heartbeat still has to travel.
-  config.session_timeout = milliseconds(config_.broker_session_timeout_ms) + heartbeat_times(config_).interval * 3 / 2;
+  config.session_timeout = milliseconds(config_.broker_session_timeout_ms);
+  if (config_.own.fast_failover) config.session_timeout += heartbeat_times(config_).interval * 3 / 2;
+  config.fast_failover = config_.own.fast_failover;
+  config.eligible_leaders = config_.own.eligible_leaders;
+  config.compares_logs = config_.own.compares_logs;
   config.leader_balance_interval = std::chrono::seconds(config_.leader_imbalance_check_interval_seconds);
   config.leader_balance = config_.auto_leader_rebalance_enable;
   config.default_partitions = config_.num_partitions;
@@ -264,6 +269,7 @@ Result<> Broker::open_replicas() {
   replicas.disk_timeout = milliseconds(config_.disk_timeout_ms);
   replicas.lag_time_max = milliseconds(config_.replica_lag_time_max_ms);
   replicas.fetch_wait_max = milliseconds(config_.replica_fetch_wait_max_ms);
+  if (!config_.own.fast_failover) replicas.fetch_backoff = 1s;  // Kafka's replica.fetch.backoff.ms
   replicas.fetch_bytes_max = config_.replica_fetch_response_max_bytes;
   replicas.follower_bytes_per_second = config_.follower_replication_throttled_rate;
   replicas.leader_bytes_per_second = config_.leader_replication_throttled_rate;
@@ -281,7 +287,7 @@ Result<> Broker::open_replicas() {
   peers.read = [this](metadata::BrokerId broker, const protocol::FetchRequest& request, Time deadline) {
     return peers_->read(broker, request, deadline);
   };
-  peers.interrupt_fetch = [this](metadata::BrokerId broker) { peers_->interrupt_fetch(broker); };
+  if (config_.own.fast_failover) peers.interrupt_fetch = [this](metadata::BrokerId broker) { peers_->interrupt_fetch(broker); };
   peers.alter_partition = [this](const protocol::AlterPartitionRequest& request, Time deadline, bool& repeated) {
     return channel_->call(request, deadline, &repeated);
   };

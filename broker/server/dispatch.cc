@@ -98,7 +98,7 @@ Result<FinishRequest> defer_fetch(BrokerCall deferred) {
   });
 }
 
-Result<FinishRequest> start_produce_request(BrokerCall call) {
+Result<FinishRequest> append_produced(BrokerCall call) {
   protocol::ProduceRequest request;
   MemoryCharge memory = TRY(decode_call(call, request));
   const bool answered = request.acks != 0;
@@ -109,6 +109,16 @@ Result<FinishRequest> start_produce_request(BrokerCall call) {
     protocol::ProduceResponse response = TRY(finish());
     response.throttle_time_ms = throttle_time_ms(caller, header);  // also with acks=0, to charge the time
     return answered ? reply_to(header, response) : Reply{};
+  });
+}
+
+// Kafka appends only when it has answered the connection's previous request. After a failover, a request that waits for a
+// follower therefore holds back the appends that would end this follower's long poll.
+Result<FinishRequest> start_produce_request(BrokerCall call) {
+  if (call.context.broker.config().own.fast_failover) return append_produced(std::move(call));
+  return defer(std::move(call), [](const BrokerCall& deferred) -> Result<Reply> {
+    const FinishRequest finish = TRY(append_produced(deferred));
+    return finish();
   });
 }
 

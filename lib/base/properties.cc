@@ -39,8 +39,9 @@ Result<> parse_properties(std::string_view file_name, std::string_view text, con
       joined += take_line(text);
     }
     const std::string_view line = joined;
+    // The error does not quote the line, because it may be part of a password or a key.
     const std::size_t equals = line.find('=');
-    const Result<> visited = equals == std::string_view::npos ? Error(Errc::malformed, "expected key=value, got '" + joined + "'")
+    const Result<> visited = equals == std::string_view::npos ? Error(Errc::malformed, "expected key=value")
                                                               : visit(without_blanks(line.substr(0, equals)),
                                                                       unescaped(without_blanks(line.substr(equals + 1))));
     if (visited) continue;

@@ -234,7 +234,9 @@ void Consumer::accept_divergence(Partition& partition, const TopicPartition& nam
 /// After an error of a partition: tries again after a pause, or gives the error to the user at the next poll.
 void Consumer::fail(Partition& partition, const TopicPartition& name, ClientError error) {
   ++partition.failures;
-  partition.not_before = after(clock_.now(), cluster_.retry_delay(partition.failures));
+  // The Java client pauses before it connects to the same broker again, but not before it fetches from a new leader.
+  const bool grows = !config_.cluster.like_java || !error.is_transport();
+  partition.not_before = after(clock_.now(), cluster_.retry_delay(grows ? partition.failures : 1));
   partition.fetched = {};
   if (partition.near_until > clock_.now()) partition.far_until = after(clock_.now(), far_time);
   partition.near_until = {};

@@ -26,6 +26,8 @@ struct GroupConfig {
   GroupProtocol protocol = GroupProtocol::classic;  // group.protocol, partition.assignment.strategy
   std::vector<std::string> topics;
   Duration rebalance_timeout{5min};  // max.poll.interval.ms: how long the group waits for this member to give up partitions
+  /// The other half of max.poll.interval.ms: a member that does not poll for so long leaves its group. Empty: it stays.
+  std::optional<Duration> poll_interval_max;
   // Classic and cooperative members only. The coordinator decides both for the others.
   Duration session_timeout{45s};    // session.timeout.ms
   Duration heartbeat_interval{3s};  // heartbeat.interval.ms

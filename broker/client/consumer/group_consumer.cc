@@ -36,12 +36,14 @@ GroupConsumer::GroupConsumer(const Env& env, const ConsumerConfig& config, Group
       coordinator_(cluster_, CoordinatorKind::group, config_.group_id),
       consumer_(env, config, name),
       parts_{config_, cluster_config_, cluster_, coordinator_, membership_},
-      tasks_(env.tasks) {
+      tasks_(env.tasks),
+      watchdog_(env.tasks) {
   ENSURE(config_.validate().has_value());
   membership_.identity.group_id = config_.group_id;
   membership_.identity.instance_id = config_.instance_id;
   membership_.wake_user = [this] { consumer_.wake(); };
   tasks_.spawn("consumer.member", [this, ids = env.random.child(name).stream("client.member_id")] { keep_membership(ids); });
+  if (config_.poll_interval_max) watchdog_.spawn("consumer.watchdog", [this] { leave_when_idle(); });
 }
 
 void GroupConsumer::keep_membership(RandomStream ids) {
@@ -51,7 +53,25 @@ void GroupConsumer::keep_membership(RandomStream ids) {
   membership_.assign({});
 }
 
+void GroupConsumer::leave_when_idle() {
+  const auto due = [this] { return after(std::min(idle_since_, cluster_.clock().now()), *config_.poll_interval_max); };
+  while (cluster_.clock().now() < due()) {
+    if (!sleep_until(due())) return;
+  }
+  tasks_.cancel();
+  tasks_.join();
+  ended_ = ClientError(ErrorCode::unknown_member_id, "no poll came within max.poll.interval.ms");
+  static_cast<void>(end_membership(parts_.request_deadline()));  // if that fails, the session ends the membership
+}
+
 ClientResult<Polled> GroupConsumer::poll(Duration wait_max, std::size_t records_max) {
+  idle_since_ = no_deadline;
+  ClientResult<Polled> polled = poll_owned(wait_max, records_max);
+  idle_since_ = cluster_.clock().now();
+  return polled;
+}
+
+ClientResult<Polled> GroupConsumer::poll_owned(Duration wait_max, std::size_t records_max) {
   follow_assignment();
   if (ended_.has_value()) return *ended_;
   if (const ClientResult<> placed = place_new_partitions(); !placed) {
@@ -101,11 +121,17 @@ void GroupConsumer::rewind() {
 }
 
 ClientResult<> GroupConsumer::leave(Time deadline) {
+  watchdog_.cancel();
+  watchdog_.join();
   if (!membership_.lost && !owned().empty()) hooks_.before_revoking();
   tasks_.cancel();
   tasks_.join();
   follow_assignment();
   ended_ = Error(Errc::closed, "the consumer has left its group");
+  return end_membership(deadline);
+}
+
+ClientResult<> GroupConsumer::end_membership(Time deadline) {
   if (identity().member_id.empty()) return {};
   const bool is_classic = config_.protocol != GroupProtocol::consumer;
   const ClientResult<> left = is_classic ? end_classic_membership(parts_, deadline) : end_consumer_membership(parts_, deadline);

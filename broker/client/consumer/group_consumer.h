@@ -36,7 +36,8 @@ class GroupConsumer {
   GroupConsumer& operator=(const GroupConsumer&) = delete;
 
   /// As Consumer::poll(). Returns early when partitions are to change hands.
-  /// Errors: those that end the membership, such as FENCED_INSTANCE_ID or INCONSISTENT_GROUP_PROTOCOL; cancelled.
+  /// Errors: those that end the membership, such as FENCED_INSTANCE_ID or INCONSISTENT_GROUP_PROTOCOL;
+  ///         UNKNOWN_MEMBER_ID after poll_interval_max; cancelled.
   ClientResult<Polled> poll(Duration wait_max, std::size_t records_max = 500);
   /// Gives up all partitions and tells the coordinator. After that poll() fails. Suspends.
   ClientResult<> leave(Time deadline);
@@ -61,6 +62,9 @@ class GroupConsumer {
 
  private:
   void keep_membership(RandomStream ids);
+  void leave_when_idle();
+  ClientResult<> end_membership(Time deadline);
+  ClientResult<Polled> poll_owned(Duration wait_max, std::size_t records_max);
   void follow_assignment();
   ClientResult<> place_new_partitions();
 
@@ -76,7 +80,9 @@ class GroupConsumer {
   const MemberParts parts_;
   PartitionSet placed_;               // owned, and being read
   std::optional<ClientError> ended_;  // why this is no member any more
+  Time idle_since_ = no_deadline;     // when the last poll() returned; no_deadline during one
   TaskGroup tasks_;
+  TaskGroup watchdog_;  // it ends `tasks_`
 };
 
 }  // namespace faultline::client

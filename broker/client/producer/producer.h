@@ -13,6 +13,8 @@
 //                number only if it is certainly in no log. After the last of 32768 epochs comes a new producer id, which fences
 //                nothing.
 //   errors       A record that failed has a definite error only if none of its attempts can have been appended.
+//   like_java    Batches follow each other without waiting, numbered or not. One without a number that has failed goes to the
+//                front of its queue, so that retries reorder. After a gap even a batch that may be in a log gets a new epoch.
 //   back-pressure send() waits while buffer_bytes are taken by records that are not settled yet.
 #pragma once
 

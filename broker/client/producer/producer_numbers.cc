@@ -75,10 +75,13 @@ bool Producer::goes_again(Queue& queue, Batch& batch, const ClientError& error) 
   if (!batch.number.has_value() || !(gap || fenced)) return error.retriable();
   // This producer has ended the batch's epoch while the batch was under way.
   const bool outdated = !queue.numbering.has_value() || !batch.number->same_epoch(*queue.numbering);
-  if (outdated && !batch.maybe_appended) return true;
+  const bool may_renumber = config_.cluster.like_java && !transaction_.has_value();
+  if (outdated && may_renumber) batch.number.reset();
+  if (outdated && (!batch.maybe_appended || may_renumber)) return true;
   if (fenced) return false;
   if (&batch != queue.batches.front().get()) return true;
-  if (batch.maybe_appended) {
+  if (may_renumber) batch.number.reset();
+  if (batch.maybe_appended && !may_renumber) {
     cluster_.mark_stale(queue.partition.topic);
     if (!batch.gap_deadline) batch.gap_deadline = after(clock_.now(), config_.cluster.connection.request_timeout);
     return clock_.now() < *batch.gap_deadline;

@@ -107,7 +107,7 @@ std::shared_ptr<Producer::Batch> Producer::next_batch(const Queue& queue, Time n
   Time ready_at = batch.not_before;
   const bool is_first = found == queue.batches.begin();
   const bool grows = !batch.sealed && flushing_ == 0 && !closed_;
-  if (grows && !is_first) return nullptr;
+  if (grows && !is_first && !config_.cluster.like_java) return nullptr;
   if (grows) ready_at = std::max(ready_at, after(batch.created, config_.linger));
   if (ready_at > now) {
     next = std::min(next, ready_at);
@@ -121,6 +121,7 @@ std::shared_ptr<Producer::Batch> Producer::next_batch(const Queue& queue, Time n
 /// not know the producer accepts any number, so until a leader has acknowledged a batch of the epoch, only one is under way. A
 /// batch that was numbered earlier may be followed by others, and is sent alone, too.
 bool Producer::may_follow(const Queue& queue, const Batch& batch, const Leader& leader) const {
+  if (config_.cluster.like_java && !config_.idempotent()) return true;
   if (!config_.idempotent() || !queue.numbering.has_value() || batch.number.has_value()) return false;
   const Batch& oldest = *queue.batches.front();
   const bool known = queue.known_by == leader && clock_.now() < after(queue.known_at, brokers_remember_for);
@@ -250,6 +251,10 @@ void Producer::settle(Queue& queue, Batch& batch, ClientError error) {
   trace_.emit(gives_up ? failed_point : retry_point,
               {{"partition", to_string(queue.partition)}, {"attempts", batch.attempts}, {"error", to_string(error)}});
   if (gives_up) return finish(queue, batch, std::move(error).indefinite_if(batch.maybe_appended));
+  if (config_.cluster.like_java && !config_.idempotent()) {
+    const auto place = std::ranges::find_if(queue.batches, [&](const auto& other) { return other.get() == &batch; });
+    std::rotate(queue.batches.begin(), place, place + 1);
+  }
   // One that has others before it waits for those anyway.
   if (&batch == queue.batches.front().get()) batch.not_before = again;
   changed_.notify_all();

@@ -55,7 +55,8 @@ ClientResult<ResponseTo<Request>> TransactionalProducer::ask(Coordinator& coordi
                                                              const CallOptions& options, ErrorOf error_of) {
   ClientResult<ResponseTo<Request>> outcome = producer_.cluster_.retrying(options.deadline, [&] {
     ClientResult<ResponseTo<Request>> response = coordinator.call(request, options, error_of);
-    if (version_ == 1 && !response && !response.error().definite) needs_epoch_ = true;
+    const bool may_arrive_late = version_ == 1 && !response && !response.error().definite;
+    if (may_arrive_late && !producer_.config_.cluster.like_java) needs_epoch_ = true;
     return response;
   });
   if (!outcome) transaction_.fail(outcome.error());

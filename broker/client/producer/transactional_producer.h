@@ -4,7 +4,8 @@
 //   version 2   the partition's leader does that, and each transaction ends with a new epoch (KIP-890)
 //
 // Under version 1 brokers cannot tell a delayed request of one transaction from a request of the next (KAFKA-17754). So after a
-// request whose outcome is not known, this producer asks for a new epoch before it begins another transaction.
+// request whose outcome is not known, this producer asks for a new epoch before it begins another transaction. With
+// `like_java` it goes on in the same epoch.
 //
 // After an error inside a transaction, abort() it. If that fails, or commit() does, only init() helps: it ends the open
 // transaction, and fences every other producer of the transactional id. One fiber at a time calls this class; all calls suspend.

@@ -29,6 +29,7 @@ void wait_for_own_part(HandlerContext context, std::int64_t applied, Time deadli
 void wait_for_likely_failover(HandlerContext context) {
   constexpr Duration step = 5ms;
   constexpr int steps_max = 60;
+  if (!context.broker.config().own.fast_failover) return;
   for (int steps = 0; steps < steps_max && context.broker.peers().failover_is_likely(); ++steps) {
     if (!sleep_until(after(context.env.clock.now(), step))) return;
   }

@@ -21,6 +21,7 @@ constexpr int refusals_needed = 2;
 }  // namespace
 
 bool Node::has_departed(raft::NodeId node, const Endpoint& listener) {
+  if (!config_.notices_departures) return false;
   int refusals = 0;
   for (const Duration pause : probe_pauses) {
     if (!sleep_until(after(env_.clock.now(), pause)) || transport_.has_link(node)) return false;
@@ -35,11 +36,11 @@ bool Node::has_departed(raft::NodeId node, const Endpoint& listener) {
 }
 
 void Node::link_lost(raft::NodeId node) {
-  if (link_listener_) link_listener_(node);
+  if (link_listener_ && config_.notices_departures) link_listener_(node);
   if (!core_.leader() || core_.leader()->node != node) return;
   const std::optional<Endpoint> listener = endpoint_of(node, transport_.missed(node));
   step(raft::LeaderLinkLost{});
-  if (!listener) return;
+  if (!listener || !config_.notices_departures) return;
   tasks_.spawn("quorum probe", [this, node, listener = *listener, suspected = view()] {
     const bool is_gone = has_departed(node, listener);
     if (view() != suspected) return;

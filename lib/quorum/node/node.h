@@ -48,6 +48,8 @@ struct NodeConfig {
   std::size_t piece_bytes = std::size_t{256} << 10;
   /// Whether a leader proposes the commands that other nodes forward to it.
   bool accepts_forwards = false;
+  /// Whether refused connections show that a process has ended (departure.cc). If not, only timeouts do.
+  bool notices_departures = true;
 };
 
 class Node {

@@ -52,7 +52,7 @@ TEST_CASE("config: what is wrong is told with file, line, key and remedy") {
         "server.properties:1: auto.create.topics.enable: expected true or false, got 'yes'");
   CHECK(complaint("log.cleanup.policy=keep") ==
         "server.properties:1: log.cleanup.policy: expected 'delete' or 'compact', got 'keep'");
-  CHECK(complaint("broker") == "server.properties:1: expected key=value, got 'broker'");
+  CHECK(complaint("broker") == "server.properties:1: expected key=value");
   CHECK(complaint("zookeeper.connect=localhost:2181") == "server.properties:1: unknown configuration key 'zookeeper.connect'");
 }
 

@@ -35,6 +35,21 @@ TEST_CASE(
   CHECK_FALSE(cluster.at(orders).recovering);
 }
 
+TEST_CASE("controller: like Kafka, the last leader leads again after a power loss, unless Kafka 4 has an eligible replica") {
+  ControllerConfig config = test_config();
+  config.eligible_leaders = GENERATE(false, true);
+  config.compares_logs = false;
+  Cluster cluster = three_brokers(config);
+  const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3}, {{"min.insync.replicas", "2"}, {"flush.messages", "100"}});
+  for (const BrokerId id : {3, 2, 1}) cluster.fall_silent(id);
+  cluster.come_back(3);
+  CHECK(cluster.at(orders).leader == no_broker);
+  cluster.come_back(1);
+  CHECK(cluster.at(orders).leader == (config.eligible_leaders ? no_broker : 1));
+  cluster.come_back(2);  // it has lost its page cache too, so that nobody is eligible
+  CHECK(cluster.at(orders).leader == 1);
+}
+
 TEST_CASE("controller: a replica that may have lost data is neither in the ISR nor eligible") {
   const auto lose_all_but = [](auto&& edit, const std::vector<ConfigEdit>& topic_config) {
     Cluster cluster = three_brokers();
