@@ -28,6 +28,7 @@ Harm& Harm::operator+=(const Harm& other) {
   acks_all += other.acks_all;
   acks_1 += other.acks_1;
   acks_0 += other.acks_0;
+  by_groups += other.by_groups;
   return *this;
 }
 
@@ -37,6 +38,10 @@ std::string harm_text(const Harm& harm) {
   std::string text = acknowledged.gone > 0 ? loss_text(acknowledged, "acknowledged records") : "";
   if (harm.acks_1.gone > 0) text += harm.acks_all.gone == 0 ? " (acks=1)" : fmt::format(" ({} with acks=1)", harm.acks_1.gone);
   if (harm.acks_0.gone > 0) text += (text.empty() ? "" : ", and ") + loss_text(harm.acks_0, "records sent with acks=0");
+  if (const Loss& skipped = harm.by_groups; skipped.gone > 0) {
+    text +=
+        fmt::format("{}a group never processed {} of {} records", text.empty() ? "" : ", and ", skipped.gone, skipped.records);
+  }
   return text;
 }
 
@@ -46,7 +51,7 @@ std::string verdict_text(std::string_view verdict, const Harm& harm) {
 
 bool is_loss(std::string_view rule) {
   constexpr std::array losses{anomaly::lost_write, anomaly::unseen,      anomaly::lost_beyond_bound, anomaly::deleted_early,
-                              anomaly::key_lost,   anomaly::lost_acks_1, anomaly::lost_acks_0};
+                              anomaly::key_lost,   anomaly::lost_acks_1, anomaly::lost_acks_0,       anomaly::lost_by_group};
   return std::ranges::find(losses, rule) != losses.end();
 }
 

@@ -21,11 +21,13 @@ struct Loss {
 };
 
 struct Harm {
-  Loss acks_all{};  // acknowledged with the promise that they stay
-  Loss acks_1{};    // acknowledged by the leader alone
-  Loss acks_0{};    // sent without a request for an acknowledgement
+  Loss acks_all{};   // acknowledged with the promise that they stay
+  Loss acks_1{};     // acknowledged by the leader alone
+  Loss acks_0{};     // sent without a request for an acknowledgement
+  Loss by_groups{};  // in the log before the committed offset of a group; gone if the group never processed them
 
-  bool any() const { return acks_all.gone + acks_1.gone + acks_0.gone > 0; }
+  std::uint64_t gone() const { return acks_all.gone + acks_1.gone + acks_0.gone + by_groups.gone; }
+  bool any() const { return gone() > 0; }
 
   Harm& operator+=(const Harm& other);
   bool operator==(const Harm&) const = default;

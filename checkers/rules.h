@@ -144,6 +144,8 @@ inline constexpr std::string_view commit_went_back = "commit-went-back";
 inline constexpr std::string_view lost_commit = "lost-commit";
 inline constexpr std::string_view processed_twice = "processed-twice";
 inline constexpr std::string_view never_processed = "never-processed";
+inline constexpr std::string_view lost_by_group = "lost-by-group";
+inline constexpr std::string_view redelivered = "redelivered";
 
 // Objects and transactions over several keys.
 inline constexpr std::string_view not_linearizable = "not-linearizable";

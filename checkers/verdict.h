@@ -13,6 +13,7 @@
 
 #include "base/random.h"
 #include "base/time.h"
+#include "checkers/cycle.h"
 #include "checkers/harm.h"
 #include "checkers/rules.h"
 #include "checkers/sentence.h"
@@ -41,6 +42,7 @@ struct Finding {
   /// anomaly and variant are equal. Two ways to observe the same harm are one variant.
   std::string variant{};
   std::vector<Subject> also_about{};  // besides `subject`: the consumer group
+  std::vector<CycleNode> cycle{};     // of an anomaly that is a cycle of dependencies
 };
 
 /// How often an anomaly occurred; the findings list only the first few of each.

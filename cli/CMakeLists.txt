@@ -17,7 +17,8 @@ set_source_files_properties(zookeeper/znode.cc PROPERTIES SKIP_UNITY_BUILD_INCLU
 target_include_directories(faultline PRIVATE ${root})
 target_compile_definitions(faultline PRIVATE FAULTLINE_VERSION="${PROJECT_VERSION}")
 target_link_libraries(faultline PRIVATE faultline_warnings CLI11::CLI11 nlohmann_json::nlohmann_json fmt::fmt
-  faultline::commands faultline::kafka faultline::formats faultline::log_checker faultline::linearizability faultline::isolation
+  faultline::commands faultline::kafka faultline::assess
+  faultline::formats faultline::log_checker faultline::linearizability faultline::isolation
   faultline::server faultline::health faultline::client faultline::asio faultline::zookeeper_system)
 faultline_compile(faultline cold)
 # The loader resolves all symbols at the start and makes their table read-only, so that a stray write cannot redirect a call.

@@ -3,6 +3,7 @@
 
 #include "cli/admin/options.h"
 #include "cli/app/options.h"
+#include "cli/assess/options.h"
 #include "cli/client/options.h"
 #include "cli/cluster/options.h"
 #include "cli/histories/options.h"
@@ -20,6 +21,7 @@ void add_all_commands(CLI::App& app, CommandLine& line) {
   app.description("Faultline: a deterministic simulator, with a Kafka-compatible broker and a ZooKeeper-compatible service");
   app.set_version_flag("--version", "faultline " FAULTLINE_VERSION);
   add_app_command(app, line);
+  add_assess_command(app, line);
   add_testing_commands(app, line, {&harness::kafka_system(), &harness::zookeeper_system()});
   add_history_commands(app, line);
   add_node_commands(app, line);

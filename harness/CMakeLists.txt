@@ -35,4 +35,5 @@ endfunction()
 
 add_subdirectory(systems/quorum)
 add_subdirectory(systems/kafka)
+add_subdirectory(systems/kafka/assess)
 add_subdirectory(systems/zookeeper)

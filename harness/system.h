@@ -164,6 +164,9 @@ class System {
   virtual reports::Decoder decoder() const { return reports::decode_as_bytes; }
   /// The settings of a drawn scenario: "brokers=3". Default: the plain values of its own tables that are not the default.
   virtual std::vector<std::string> settings_in_words(const Scenario& drawn) const;
+  /// What a reader has to know before trusting the figures of a run: whose behaviour it shows, and which timeouts are shorter
+  /// than in production. Every report has these rows.
+  virtual std::vector<reports::Row> conditions(const Scenario& /*scenario*/) const { return {}; }
   /// What else `run --verbose` says of a drawn scenario, besides its nodes and settings.
   virtual std::vector<reports::Row> setup_rows(const Scenario& /*drawn*/) const { return {}; }
   /// For causal chains and pages that know more of the system than its events (why/explainer.h); nullptr: the general one.

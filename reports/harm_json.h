@@ -22,6 +22,7 @@ void from_json(const Json& json, Loss& loss) {
 template <class Json>
 void to_json(Json& json, const Harm& harm) {
   json = Json{{"acks_all", harm.acks_all}, {"acks_1", harm.acks_1}, {"acks_0", harm.acks_0}};
+  if (harm.by_groups.records > 0) json["by_groups"] = harm.by_groups;
 }
 
 template <class Json>
@@ -29,6 +30,7 @@ void from_json(const Json& json, Harm& harm) {
   json.at("acks_all").get_to(harm.acks_all);
   json.at("acks_1").get_to(harm.acks_1);
   json.at("acks_0").get_to(harm.acks_0);
+  if (json.contains("by_groups")) json.at("by_groups").get_to(harm.by_groups);
 }
 
 }  // namespace faultline::checkers

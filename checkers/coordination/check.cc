@@ -170,4 +170,34 @@ std::vector<checkers::Finding> check(const History& history) {
   return in_order;
 }
 
+std::vector<checkers::Examined> examined_in(const History& history) {
+  using namespace anomaly;
+  using checkers::examined;
+  std::map<Step::Kind, std::uint64_t> steps;
+  std::uint64_t responses = 0;
+  std::uint64_t watches = 0;
+  for (const SessionHistory& session : history.sessions) {
+    for (const Step& step : session.steps) {
+      ++steps[step.kind];
+      responses += step.kind != Step::Kind::connected && step.kind != Step::Kind::event ? 1 : 0;
+      watches += step.watch != Watch::none ? 1 : 0;
+    }
+  }
+  std::uint64_t ended = 0;
+  std::uint64_t expired = 0;
+  for (const Transaction& transaction : history.transactions) {
+    ended += transaction.ended != 0 ? 1 : 0;
+    expired += transaction.is_expiry && history.has_true_clocks ? 1 : 0;
+  }
+  return {examined({"connections", {session_replaced}}, steps[Step::Kind::connected]),
+          examined({"responses", {session_went_back}}, responses),
+          examined({"reads compared with the tree", {wrong_read}}, steps[Step::Kind::read] + steps[Step::Kind::listed]),
+          examined({"sequential znodes", {wrong_sequence}}, steps[Step::Kind::numbered]),
+          examined({"watches that were set", {event_lost}}, watches),
+          examined({"watch events", {event_invented, event_without_right}}, steps[Step::Kind::event]),
+          examined({"sessions that ended", {ephemeral_outlives_session}}, ended),
+          examined({"sessions that expired under true clocks", {session_expired_early}}, expired),
+          examined({"writes under a lock", {two_lock_holders, former_holder_accepted}}, history.guarded_writes.size())};
+}
+
 }  // namespace faultline::coordination

@@ -224,7 +224,7 @@ class Check {
         step.dependency = static_cast<Dependency>(edge.edge);
       }
       prove(cycle, versions);
-      Finding finding{.witness = {}, .sentence = cycle_text(history_, cycle)};
+      Finding finding{.witness = {}, .sentence = cycle_text(history_, cycle), .cycle = cycle_nodes(history_, cycle)};
       for (const CycleStep& step : cycle.steps) finding.witness.push_back(step.transaction);
       if (!component_cycle.shortest) finding.sentence += " (There may be a shorter one.)";
       cycles_.push_back(std::move(cycle));

@@ -12,7 +12,21 @@ namespace {
 constexpr std::uint32_t list_elements_shown = 12;
 constexpr std::uint32_t operations_shown = 8;
 
-std::string text_of(const TransactionHistory& history, const MicroOperation& operation) {
+std::string operations_text(const TransactionHistory& history, std::uint32_t transaction) {
+  const auto operations = history.operations_of(transaction);
+  std::string text;
+  for (std::size_t i = 0; i < operations.size(); ++i) {
+    if (i == operations_shown && operations.size() > operations_shown + 1) {
+      return text + " ... " + std::to_string(operations.size() - i) + " more";
+    }
+    text += (i == 0 ? "" : " ") + operation_text(history, operations[i]);
+  }
+  return text;
+}
+
+}  // namespace
+
+std::string operation_text(const TransactionHistory& history, const MicroOperation& operation) {
   const std::string key(history.key_name(operation.key()));
   switch (operation.function()) {
     case Function::append: return "append(" + key + ", " + history.value_text(operation.value()) + ")";
@@ -23,20 +37,6 @@ std::string text_of(const TransactionHistory& history, const MicroOperation& ope
   }
   return {};
 }
-
-std::string operations_text(const TransactionHistory& history, std::uint32_t transaction) {
-  const auto operations = history.operations_of(transaction);
-  std::string text;
-  for (std::size_t i = 0; i < operations.size(); ++i) {
-    if (i == operations_shown && operations.size() > operations_shown + 1) {
-      return text + " ... " + std::to_string(operations.size() - i) + " more";
-    }
-    text += (i == 0 ? "" : " ") + text_of(history, operations[i]);
-  }
-  return text;
-}
-
-}  // namespace
 
 std::string list_text(const TransactionHistory& history, const MicroOperation& read) {
   const auto list = history.list_of(read);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <optional>
 
 #include "checkers/isolation/versions.h"
 
@@ -46,7 +47,61 @@ void for_each_shown(const Cycle& cycle, std::size_t most, Visit visit) {
   }
 }
 
+bool returned(const TransactionHistory& history, const MicroOperation& read, Value version) {
+  if (read.function() == Function::read_register) return read.value() == version;
+  return read.function() == Function::read_list && (read.count == 0 ? nil : Value(history.list_of(read).back())) == version;
+}
+
+// The operation of `transaction` that wrote or read this version of the key. If none did, as where a list was read with the
+// transaction's own appends at its end, the first write or read of the key.
+std::optional<std::size_t> place_of_access(const TransactionHistory& history, std::uint32_t transaction, bool writes, Key key,
+                                           std::optional<Value> version) {
+  const auto operations = history.operations_of(transaction);
+  std::optional<std::size_t> first;
+  for (std::size_t i = 0; i < operations.size(); ++i) {
+    const MicroOperation& operation = operations[i];
+    if (operation.key() != key || operation.is_write() != writes) continue;
+    if (version && (writes ? operation.value() == *version : returned(history, operation, *version))) return i;
+    if (!first) first = i;
+  }
+  return first;
+}
+
+// The operation of `transaction` at one end of the edge of `step`.
+std::optional<std::size_t> end_of_edge(const TransactionHistory& history, const CycleStep& step, std::uint32_t transaction,
+                                       bool is_source) {
+  if (step.transaction == initial_state) return std::nullopt;
+  const Value version = is_source ? step.value : step.newer;
+  switch (step.dependency) {
+    case Dependency::ww: return place_of_access(history, transaction, true, step.key, version);
+    case Dependency::wr: return place_of_access(history, transaction, is_source, step.key, step.value);
+    case Dependency::rw: return place_of_access(history, transaction, !is_source, step.key, version);
+    case Dependency::commit: return place_of_access(history, transaction, true, step.key, std::nullopt);
+    case Dependency::process:
+    case Dependency::realtime: break;
+  }
+  return std::nullopt;
+}
+
 }  // namespace
+
+std::vector<checkers::CycleNode> cycle_nodes(const TransactionHistory& history, const Cycle& cycle) {
+  const std::size_t length = cycle.steps.size();
+  return checkers::list_cycle(length, [&](std::size_t i) {
+    const CycleStep& step = cycle.steps[i];
+    checkers::CycleNode node{
+        .name = "the initial state", .dependency = std::string(to_string(step.dependency)), .because = step.text};
+    if (step.transaction == initial_state) return node;
+    const Transaction& transaction = history.transactions[step.transaction];
+    node.name = short_name(i);
+    node.origin = "op " + std::to_string(transaction.source) + ", process " + std::to_string(transaction.process);
+    node.entered_at = end_of_edge(history, cycle.steps[(i + length - 1) % length], step.transaction, false);
+    node.left_at = end_of_edge(history, step, step.transaction, true);
+    const auto operations = history.operations_of(step.transaction);
+    list_operations(node, operations.size(), [&](std::size_t place) { return operation_text(history, operations[place]); });
+    return node;
+  });
+}
 
 std::string cycle_text(const TransactionHistory& history, const Cycle& cycle) {
   std::string text = "Let";

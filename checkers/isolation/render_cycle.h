@@ -1,7 +1,8 @@
-// A cycle for people and for programs: in prose with a proof of each edge, as JSON, and as Graphviz.
+// A cycle for people and for programs: in prose with a proof of each edge, as JSON, as Graphviz, and for a page.
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "checkers/isolation/check_transactions.h"
 
@@ -10,6 +11,9 @@ namespace faultline::transactions {
 /// "Let T1 = op 3 {...} and T2 = op 5 {...}. T1 read ... and not yet 4, which T2 appended (rw: T1 before T2)."
 /// Of a long cycle the middle is left out.
 std::string cycle_text(const TransactionHistory& history, const Cycle& cycle);
+
+/// The cycle as a page draws it.
+std::vector<checkers::CycleNode> cycle_nodes(const TransactionHistory& history, const Cycle& cycle);
 
 /// One line of JSON: {"anomaly", "failure", "steps": [{"op", "process", "transaction", "dependency", "key", "value", "newer",
 /// "because"}]}; a step leads to the next one and the last to the first. A step of kind "commit" has the op of the "reader"

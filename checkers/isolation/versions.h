@@ -27,4 +27,7 @@ std::string name_of(const TransactionHistory& history, std::uint32_t transaction
 /// The list that `read` returned as "[1 2 3]"; the middle of a long one is left out.
 std::string list_text(const TransactionHistory& history, const MicroOperation& read);
 
+/// "append(x, 3)", "read(y) -> [1 2]".
+std::string operation_text(const TransactionHistory& history, const MicroOperation& operation);
+
 }  // namespace faultline::transactions

@@ -10,6 +10,7 @@
 #include "base/check.h"
 #include "checkers/isolation/components.h"
 #include "checkers/isolation/cycle_kind.h"
+#include "checkers/isolation/render_cycle.h"
 #include "checkers/isolation/shortest_cycle.h"
 #include "checkers/isolation/visibility_reads.h"
 
@@ -115,7 +116,7 @@ class VisibilityCheck {
     Cycle cycle = cycle_of(found, axiom, sessions);
     cycle.anomaly = anomaly;
     cycle.failure = !found_.is_tolerated(anomaly);
-    Finding result;
+    Finding result{.cycle = cycle_nodes(history_, cycle)};
     std::string names = "Let";
     std::string proof;
     for (std::size_t i = 0; i < std::min(cycle.steps.size(), steps_told); ++i) {

@@ -6,10 +6,10 @@
 //
 // Sends with acks=1 have a time of their own, because a leader without followers acknowledges them while it takes no other write.
 // Sends with acks=0 wait for nothing.
-#include <optional>
 #include <vector>
 
 #include "checkers/log/log_rules.h"
+#include "checkers/service.h"
 
 namespace faultline::checkers {
 
@@ -32,7 +32,7 @@ class Availability {
           begin(wait, event.operation);
         } else {
           end(wait, event.operation, record.partition.value());
-          if (operation.outcome == Outcome::ok && acks_1_wait.under_way == 0) acks_1_wait.since.reset();
+          if (operation.outcome == Outcome::ok) acks_1_wait.timer.forget_failures();
         }
       }
     }
@@ -40,31 +40,27 @@ class Availability {
 
  private:
   struct Wait {
-    std::uint32_t under_way = 0;  // records that were sent and are not answered
-    std::optional<Time> since{};
+    OutageTimer timer;
     std::uint32_t first = no_row;  // the send from which the time runs, or that had just been acknowledged
     bool reported = false;
   };
 
   void begin(Wait& wait, std::uint32_t index) const {
-    ++wait.under_way;
-    if (!wait.since) start(wait, check_.history.operations[index].invoked, index);
+    if (!wait.timer.since()) start(wait, index);
+    wait.timer.request(check_.history.operations[index].invoked);
   }
 
   void end(Wait& wait, std::uint32_t index, std::uint32_t partition) const {
     const LogOperation& send = check_.history.operations[index];
-    --wait.under_way;
-    if (!wait.reported && send.completed - *wait.since > bound_) {
+    if (!wait.reported && send.completed - *wait.timer.since() > bound_) {
       wait.reported = true;
       report(wait, index, partition);
     }
-    if (send.told() != Outcome::ok) return;
-    wait.since.reset();
-    if (wait.under_way > 0) start(wait, send.completed, index);
+    wait.timer.response(send.completed, send.told() == Outcome::ok);
+    if (send.told() == Outcome::ok) start(wait, index);
   }
 
-  static void start(Wait& wait, Time since, std::uint32_t index) {
-    wait.since = since;
+  static void start(Wait& wait, std::uint32_t index) {
     wait.first = index;
     wait.reported = false;
   }
@@ -75,7 +71,7 @@ class Availability {
           .subject = check_.history.subject(partition),
           .witness = {wait.first, index},
           .sentence = say("{} took no write from {}, {}, to {}, {}, though there were some to take",
-                          check_.history.partitions[partition], part::Instant{*wait.since}, part::Operation{wait.first},
+                          check_.history.partitions[partition], part::Instant{*wait.timer.since()}, part::Operation{wait.first},
                           part::Instant{check_.history.operations[index].completed}, part::Operation{index})};
     });
   }

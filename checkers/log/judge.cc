@@ -64,6 +64,7 @@ Verdict judge_log(const LogHistory& history, const LogPromises& promises, std::s
   const LogCheck check{history, model, promises, owed_from, found, doubts, nullptr, &lost};
   for (const LogRule rule : rules) rule(check);
   verdict.harm = count_harm(check);
+  verdict.harm.by_groups = check_deliveries(check);
   if (rules.empty()) return verdict;
   if (found.has_failure()) {
     verdict.outcome = Verdict::Outcome::invalid;

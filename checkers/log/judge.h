@@ -99,7 +99,9 @@ struct LogPromises {
   std::optional<Duration> write_bound{};      // a partition that clients write to takes a write within this
   std::optional<Duration> produce_p99{};      // 99 of 100 sends are acknowledged within this
   std::optional<Duration> ownership_bound{};  // every partition of a group is owned this long after the last change
-  std::vector<std::string> exactly_once_groups{};  // their transactions process each record once
+  std::vector<std::string> exactly_once_groups{};   // their transactions process each record once
+  std::vector<std::string> at_least_once_groups{};  // their polls return each record before their last committed offset
+  std::vector<std::string> at_most_once_groups{};   // their polls return no record twice
   /// Groups whose members each have an epoch of their own in place of a common generation (KIP-848). A member keeps its
   /// partitions, and may commit them, while others have higher epochs.
   std::vector<std::string> member_epoch_groups{};

@@ -8,6 +8,7 @@
 #include <algorithm>
 
 #include "checkers/log/log_rules.h"
+#include "checkers/service.h"
 
 namespace faultline::checkers {
 
@@ -40,8 +41,7 @@ void find_slow_produce(const LogCheck& check) {
     check.step();
   }
   if (waits.empty()) return;
-  // The nearest rank: the fastest of those that at least 99 of 100 do not exceed.
-  const std::size_t rank = (waits.size() * 99 + 99) / 100 - 1;
+  const std::size_t rank = nearest_rank(waits.size(), 99);
   std::sort(waits.begin(), waits.end());
   if (waits[rank].time <= *check.promises.produce_p99) return;
   check.found.add(anomaly::slow_produce, [&] {

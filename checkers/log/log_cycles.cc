@@ -12,7 +12,9 @@
 
 #include <algorithm>
 #include <bit>
+#include <optional>
 
+#include "checkers/isolation/check_transactions.h"
 #include "checkers/isolation/cycles.h"
 #include "checkers/log/log_rules.h"
 
@@ -118,63 +120,107 @@ class Cycles {
     for (std::uint32_t i = 0; i < operation_count(); ++i) {
       const LogOperation& read = history_.operations[i];
       if (read.outcome != Outcome::ok || read.end_offset == no_offset) continue;
-      add(i, first_writer_from(read.end_partition.value(), read.end_offset), EdgeKind::rw);
+      const std::uint32_t value_row = first_value_from(read.end_partition.value(), read.end_offset);
+      if (value_row != no_row) add(i, writer_of(value_row), EdgeKind::rw);
     }
   }
 
-  // The operation that sent the first record at or beyond `offset`, or no_row.
-  std::uint32_t first_writer_from(std::uint32_t partition, std::int64_t offset) const {
+  // The row of the first value at or beyond `offset` whose writer takes part, or no_row.
+  std::uint32_t first_value_from(std::uint32_t partition, std::int64_t offset) const {
     const auto begin = model_.by_index.begin() + model_.partition_base[partition];
     const auto end = begin + model_.index_count(partition);
     auto row = std::partition_point(begin, end, [&](std::uint32_t at) { return model_.offsets[at].offset < offset; });
     for (; row != end; ++row) {
-      if (const std::uint32_t writer = writer_of(model_.offsets[*row].value_row); writer != no_row) return writer;
+      if (const std::uint32_t value_row = model_.offsets[*row].value_row; writer_of(value_row) != no_row) return value_row;
     }
     return no_row;
   }
 
+  // Why one operation precedes another, and the places that show it in the records of each. The place behind the last record of a
+  // read stands for the end that it found.
+  struct EdgeProof {
+    Sentence sentence;
+    std::optional<std::size_t> from{};
+    std::optional<std::size_t> to{};
+  };
+
   void report(const transactions::ComponentCycle& cycle) {
     check_.found.add(cycle_name(cycle.cycle_class.kind, cycle.cycle_class.order), [&] {
       Finding finding;
-      for (std::size_t i = 0; i < cycle.edges.size(); ++i) {
+      const std::size_t length = cycle.edges.size();
+      std::vector<EdgeProof> proofs;
+      for (std::size_t i = 0; i < length; ++i) {
         const std::uint32_t from = cycle.edges[i].transaction;
-        const std::uint32_t to = cycle.edges[(i + 1) % cycle.edges.size()].transaction;
+        proofs.push_back(proof(cycle.edges[i].edge, from, cycle.edges[(i + 1) % length].transaction));
         finding.witness.push_back(from);
-        finding.sentence += say("{}{} {}", i == 0 ? "" : "; ", part::Operation{from}, proof(cycle.edges[i].edge, from, to));
+        finding.sentence += say("{}{} {}", i == 0 ? "" : "; ", part::Operation{from}, proofs.back().sentence);
       }
       finding.sentence += ": a cycle";
+      finding.cycle = list_cycle(
+          length, [&](std::size_t i) { return node_of(cycle.edges[i], proofs[(i + length - 1) % length], proofs[i]); });
       return finding;
     });
   }
 
-  Sentence proof(EdgeKind kind, std::uint32_t from, std::uint32_t to) const {
+  CycleNode node_of(const transactions::CycleEdge& edge, const EdgeProof& entering, const EdgeProof& leaving) const {
+    const LogOperation& operation = history_.operations[edge.transaction];
+    CycleNode node{.name = fmt::format("op {}", edge.transaction),
+                   .origin = history_.names.process(operation.process),
+                   .entered_at = entering.to,
+                   .left_at = leaving.from,
+                   .dependency = std::string(to_string(static_cast<transactions::Dependency>(edge.edge))),
+                   .because = to_text(say("{} {}", part::Operation{edge.transaction}, leaving.sentence), history_.names)};
+    const std::span<const LogRecord> records = history_.records_of(operation);
+    list_operations(node, records.size() + (operation.end_offset == no_offset ? 0 : 1), [&](std::size_t place) {
+      if (place == records.size())
+        return fmt::format("end({}) -> {}", history_.partition_name(operation.end_partition), operation.end_offset);
+      const std::string_view partition = history_.partition_name(records[place].partition);
+      const std::string value = history_.names.value(records[place].value);
+      return place < history_.sent_by(operation).size() ? fmt::format("send({}, {})", partition, value)
+                                                        : fmt::format("poll({}) -> {}", partition, value);
+    });
+    return node;
+  }
+
+  // The place of a value among the records that `operation` sent.
+  std::optional<std::size_t> place_of_send(std::uint32_t operation, std::uint32_t value_row) const {
+    const RecordRange sent = history_.sent_range(history_.operations[operation]);
+    for (std::uint32_t r = sent.begin; r < sent.end; ++r) {
+      if (model_.value_rows[r] == value_row) return r - sent.begin;
+    }
+    return std::nullopt;
+  }
+
+  EdgeProof proof(EdgeKind kind, std::uint32_t from, std::uint32_t to) const {
     switch (kind) {
       case EdgeKind::wr: return read_proof(from, to);
       case EdgeKind::ww: return write_proof(from, to);
       case EdgeKind::rw: {
         const LogOperation& read = history_.operations[from];
-        return say("found the end of {} at {}, before {} wrote there", history_.partition_name(read.end_partition),
-                   part::Offset{read.end_offset}, part::Operation{to});
+        return {say("found the end of {} at {}, before {} wrote there", history_.partition_name(read.end_partition),
+                    part::Offset{read.end_offset}, part::Operation{to}),
+                read.record_count, place_of_send(to, first_value_from(read.end_partition.value(), read.end_offset))};
       }
-      case EdgeKind::process: return say("had ended when its process began {}", part::Operation{to});
+      case EdgeKind::process: return {say("had ended when its process began {}", part::Operation{to})};
       case EdgeKind::realtime:
       case EdgeKind::relay: break;
     }
-    return say("had ended before {} began", part::Operation{to});
+    return {say("had ended before {} began", part::Operation{to})};
   }
 
-  Sentence read_proof(std::uint32_t from, std::uint32_t to) const {
+  EdgeProof read_proof(std::uint32_t from, std::uint32_t to) const {
     const RecordRange polled = history_.polled_range(history_.operations[to]);
     for (std::uint32_t r = polled.begin; r < polled.end; ++r) {
       const LogModel::Value& value = model_.values[model_.value_rows[r]];
-      if (value.writer == from)
-        return say("sent value {} to {}, which {} read", part::Value{value.value}, history_.partitions[value.partition],
-                   part::Operation{to});
+      if (value.writer != from) continue;
+      return {say("sent value {} to {}, which {} read", part::Value{value.value}, history_.partitions[value.partition],
+                  part::Operation{to}),
+              place_of_send(from, model_.value_rows[r]), r - history_.operations[to].first_record};
     }
-    return say("was read by {}", part::Operation{to});
+    return {say("was read by {}", part::Operation{to})};
   }
 
-  Sentence write_proof(std::uint32_t from, std::uint32_t to) const {
+  EdgeProof write_proof(std::uint32_t from, std::uint32_t to) const {
     const RecordRange sent = history_.sent_range(history_.operations[from]);
     for (std::uint32_t r = sent.begin; r < sent.end; ++r) {
       const LogModel::Value& value = model_.values[model_.value_rows[r]];
@@ -184,12 +230,13 @@ class Cycles {
         const std::uint32_t writer = writer_of(next.value_row);
         if (writer == no_row) continue;
         if (writer != to) break;
-        return say("sent value {} to {} at offset {}, before value {} of {} at offset {}", part::Value{value.value},
-                   history_.partitions[value.partition], part::Offset{model_.offsets[value.offset_row].offset},
-                   part::Value{model_.values[next.value_row].value}, part::Operation{to}, part::Offset{next.offset});
+        return {say("sent value {} to {} at offset {}, before value {} of {} at offset {}", part::Value{value.value},
+                    history_.partitions[value.partition], part::Offset{model_.offsets[value.offset_row].offset},
+                    part::Value{model_.values[next.value_row].value}, part::Operation{to}, part::Offset{next.offset}),
+                r - sent.begin, place_of_send(to, next.value_row)};
       }
     }
-    return say("wrote before {}", part::Operation{to});
+    return {say("wrote before {}", part::Operation{to})};
   }
 
   const LogCheck& check_;

@@ -58,5 +58,7 @@ void check_linearizability(const LogCheck& check);
 /// Counts the records that are gone, and reports those that had no promise: lost-acks-1, lost-acks-0.
 /// Requires: the rules have run, and `check.lost` has what they found.
 Harm count_harm(const LogCheck& check);
+/// Reports lost-by-group and redelivered. Returns: what the groups have passed over.
+Loss check_deliveries(const LogCheck& check);
 
 }  // namespace faultline::checkers

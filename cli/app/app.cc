@@ -18,10 +18,12 @@
 #include "harness/systems/kafka/programs/diagnosis.h"
 #include "harness/systems/kafka/programs/mistakes.h"
 #include "harness/systems/kafka/programs/oracle.h"
+#include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/spec.h"
 #include "harness/systems/kafka/system.h"
 #include "reports/explanation_text.h"
 #include "reports/json_text.h"
+#include "reports/text.h"
 
 namespace faultline::cli {
 namespace {
@@ -51,6 +53,9 @@ Result<harness::Scenario> calm_scenario(const AppOptions& options) {
   spec.cluster.config = {{"default.replication.factor", {"3"}},
                          {"min.insync.replicas", {"2"}},
                          {"num.partitions", {std::to_string(options.partitions)}}};
+  spec.like = *harness::named<harness::Like>(options.like);
+  // Otherwise all the input would be there before the program has joined its group, and it would read everything at once.
+  if (is_like_kafka(scenario)) spec.cluster.config["group.initial.rebalance.delay.ms"] = {"100"};
   harness::Program& program = spec.programs.emplace_back(options.tested);
   program.directory = std::filesystem::current_path().string();
   program.input_time = Duration(options.input_time_ns);
@@ -127,6 +132,7 @@ class AppTest {
   Result<> search() {
     const std::vector<const harness::AimedKind*> kinds = TRY(chosen_kinds(options_.faults));
     const harness::Scenario calm = TRY(calm_scenario(options_));
+    conditions_ = calm.system->conditions(calm);
     if (options_.tested.real_time)
       fmt::print(
           stderr,
@@ -212,6 +218,7 @@ class AppTest {
     row("none", "", options_.tested.confirms.empty() ? "2" : "1",
         fmt::format("{}{} out{}", input, oracle_->output.size(), unwritten_topics()));
     for (const KindResult& kind : search_.kinds) row(kind.name, kind.what, std::to_string(kind.runs), result_of_kind(kind));
+    fmt::print(to_, "\n{}", reports::rows_text(conditions_));
     if (search_.repeats == false)
       fmt::print(
           to_,
@@ -230,6 +237,7 @@ class AppTest {
     nlohmann::ordered_json json{{"verdict", verdict()},
                                 {"exit_code", static_cast<int>(exit_code())},
                                 {"guarantee", options_.guarantee},
+                                {"like", options_.like},
                                 {"without_faults", {{"input", oracle_->input.size()}, {"output", oracle_->output.size()}}},
                                 {"runs", search_.runs},
                                 {"wall_seconds", seconds()}};
@@ -269,6 +277,7 @@ class AppTest {
   const std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
   // Volatile.
   const harness::Observation* oracle_ = nullptr;
+  std::vector<reports::Row> conditions_;
   AppSearch search_;
   RunFinding finding_;
   std::optional<harness::Failure> failure_;

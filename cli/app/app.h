@@ -15,6 +15,7 @@ struct AppOptions {
   std::string program;  // Faultline itself, as it was called
   harness::Program tested;
   std::string guarantee = "at-least-once";
+  std::string like = "kafka-4";
   std::int64_t input_time_ns = Duration(harness::Program().input_time).count();
   std::int64_t partitions = 3;
   std::vector<std::string> environment;  // NAME=VALUE

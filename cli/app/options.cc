@@ -46,6 +46,10 @@ void add_app_command(CLI::App& app, CommandLine& line) {
       ->type_name("N")
       ->capture_default_str();
   sub->add_option("--env", options.environment, "Besides your own environment")->type_name("NAME=VALUE")->allow_extra_args(false);
+  sub->add_option("--like", options.like, "Whose timeouts and failover the brokers have: kafka-4, kafka-3 or faultline")
+      ->check(CLI::IsMember({"kafka-4", "kafka-3", "faultline"}).description(""))
+      ->type_name("NAME")
+      ->capture_default_str();
   std::string kinds;
   for (const harness::AimedKind& kind : harness::aimed_kinds()) kinds += (kinds.empty() ? "" : ", ") + std::string(kind.name);
   add_list("--faults", options.faults, "KIND", "Only these kinds, with commas between them, of:\n" + kinds);

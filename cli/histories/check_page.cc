@@ -6,6 +6,7 @@
 
 #include "checkers/formats/names.h"
 #include "harness/campaign/files.h"
+#include "reports/page/group_story.h"
 #include "reports/page/page.h"
 
 namespace faultline::cli {
@@ -21,11 +22,12 @@ bool changes_state(const formats::Event& event) {
 }
 
 reports::Diagram diagram_of_log(const checkers::LogHistory& history, const checkers::Finding& finding) {
-  reports::Diagram diagram{.subject = finding.subject.name};
+  reports::Diagram diagram{.subject = finding.subject.name, .subjects_title = "Partitions", .counted = "records"};
   diagram.has_clock =
       std::ranges::any_of(history.operations, [](const checkers::LogOperation& done) { return done.completed != Time{}; });
   if (diagram.has_clock) diagram.faults = history.faults;
   set_operations(diagram, reports::operations_of(history, diagram.has_clock), finding.witness);
+  diagram.group = reports::group_story(diagram, history, reports::group_of(finding), finding.subject.name);
   return diagram;
 }
 
@@ -76,7 +78,7 @@ Result<> Transcript::add(const formats::Event& event, const formats::EventReader
 }
 
 reports::Diagram Transcript::diagram(std::span<const std::uint32_t> witness) && {
-  reports::Diagram diagram{.has_clock = zero_.has_value(), .faults = std::move(faults_).take(now_)};
+  reports::Diagram diagram{.has_clock = zero_.has_value(), .faults = std::move(faults_).take(now_), .subjects_title = "Keys"};
   set_operations(diagram, std::move(operations_), witness);
   return diagram;
 }
@@ -85,8 +87,10 @@ Result<> write_check_page(const FileTask& task, const Judgement& judgement, cons
   const checkers::Verdict& verdict = judgement.verdict;
   const bool broken = !verdict.findings.empty() && verdict.findings.front().failure;
   const checkers::Finding finding = broken ? verdict.findings.front() : checkers::Finding();
-  const reports::Diagram diagram =
+  reports::Diagram diagram =
       judgement.history ? diagram_of_log(*judgement.history, finding) : std::move(transcript).diagram(finding.witness);
+  diagram.cycle = finding.cycle;
+  diagram.plots_waits = diagram.cycle.empty() && diagram.group.name.empty();
   reports::Summary summary{.name = task.name(),
                            .verdict = std::string(to_string(report.outcome)),
                            .headline = "The history keeps every promise that was checked",

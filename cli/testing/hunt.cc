@@ -19,6 +19,7 @@
 #include "harness/hunt/profiles.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/scenario/text_values.h"
+#include "reports/text.h"
 
 namespace faultline::cli {
 namespace {
@@ -132,6 +133,9 @@ void print_hunt(const TestProgram& program, const harness::Tally& tally, const s
   if (tally.harm.any()) fmt::print("{}\n", tally.headline());
   fmt::print("{} runs in {:.0f} s ({} forked, {} tested nothing), {:.0f} s simulated; {} states{}\n", tally.runs, tally.seconds,
              tally.forked, tally.vacuous, tally.simulated_seconds, tally.states.size(), probes_text(tally));
+  std::vector<reports::Row> conditions;
+  for (const auto& [label, text] : tally.conditions) conditions.push_back({label, text});
+  fmt::print("{}", reports::rows_text(conditions));
   // A hunt that its first finding has cut short has not looked for the other probes.
   std::vector<std::string> missed = cut_short ? std::vector<std::string>() : tally.never_reached();
   if (!missed.empty()) fmt::print("\nnever reached:\n");

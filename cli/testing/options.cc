@@ -46,7 +46,8 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
       ->type_name("N|A..B");
   sub->add_option("--jobs,-j", options.jobs, "Processes that share the seeds; 0 is one per core")->capture_default_str();
   sub->add_flag("--twice", options.twice, "Run every seed twice; if the two differ, show the first event that does");
-  sub->add_option("--out", options.out, "Folder for the report of the seed that is shown")->type_name("DIR");
+  sub->add_option("--out", options.out, "Folder for the report of the seed that is shown; of several seeds, also for index.html")
+      ->type_name("DIR");
   sub->add_option("--trace", options.trace, "File for every event of the run; one seed at a time")->type_name("FILE");
   sub->add_flag("--shrink", options.shrink, "Shrink the failure to the end, as `shrink` does; default: for a few seconds");
   sub->add_flag("--no-shrink", options.no_shrink, "Report the failure as it was found")->excludes("--shrink");

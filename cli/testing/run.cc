@@ -27,6 +27,7 @@
 #include "harness/campaign/seed_report.h"
 #include "harness/campaign/worker_pool.h"
 #include "harness/report/artifact.h"
+#include "harness/report/index.h"
 #include "harness/report/live.h"
 #include "harness/run/run.h"
 #include "reports/json_text.h"
@@ -100,13 +101,16 @@ std::string divergence_of(const harness::Scenario& scenario, std::uint64_t seed,
                      divergence->first, divergence->second);
 }
 
-std::string command_for(const RunOptions& options, const std::string& file, std::uint64_t seed, bool with_settings) {
-  std::string command = shell_quote(options.program.name) + " run " + shell_quote(file) + " --seed " + std::to_string(seed);
+std::string command_for(const RunOptions& options, const std::string& file, const std::string& seed) {
+  std::string command = shell_quote(options.program.name) + " run " + shell_quote(file) + " --seed " + seed;
   if (options.twice) command += " --twice";
-  if (!with_settings) return command;
   for (const std::string& setting : options.settings) command += " --set " + shell_quote(setting);
   for (const std::string& name : options.bugs) command += " --bug " + shell_quote(name);
   return command;
+}
+
+std::string command_for(const RunOptions& options, const std::string& file, std::uint64_t seed) {
+  return command_for(options, file, std::to_string(seed));
 }
 
 std::string artifact_folder(const RunOptions& options, const harness::Scenario& scenario, std::uint64_t seed) {
@@ -121,7 +125,7 @@ harness::Failure failure_to_show(const RunOptions& options, const RunInput& inpu
   harness::Failure failure = input.failure;
   if (report.seed != failure.seed)
     failure = {.scenario = failure.scenario, .seed = report.seed, .program = failure.program, .settings = failure.settings};
-  failure.command = command_for(options, input.file, report.seed, true);
+  failure.command = command_for(options, input.file, report.seed);
   if (!report.divergence.empty()) failure.rule = harness::failure::not_deterministic;
   // SIGKILL comes from the user, or from the kernel for lack of memory: neither wants more runs than the artifact takes.
   const bool killed = harness::died_of(report.crash, SIGKILL);
@@ -237,6 +241,7 @@ bool is_failure(ExitCode code) { return code != ExitCode::ok && code != ExitCode
 RunOutput output_of(const RunOptions& options, const RunInput& input, const RunTotals& totals, nlohmann::ordered_json& json) {
   const harness::Campaign& campaign = totals.campaign;
   RunOutput output{.figures = campaign.rows(totals.seconds)};
+  output.conditions = input.failure.scenario.system->conditions(input.failure.scenario);
   if (!input.failure.hash.empty() && !totals.interrupted)
     output.notes = comparison_with_page(input.failure, campaign.report(input.failure.seed));
   const harness::SeedReport* shown = campaign.seed_to_show();
@@ -247,7 +252,7 @@ RunOutput output_of(const RunOptions& options, const RunInput& input, const RunT
   const auto began = std::chrono::steady_clock::now();
   const harness::Failure failure = failure_to_show(options, input, *shown, totals.interrupted);
   output.show(campaign, *shown, failure);
-  output.command = command_for(options, input.file, shown->seed, true);
+  output.command = command_for(options, input.file, shown->seed);
   if (options.json && !failure.explanation.chain.empty()) json["why"] = nlohmann::ordered_json::parse(explained_json(failure));
   if (!failure.written_to.empty()) output.notes.push_back({"report", failure.written_to + "/report.html"});
   if (!options.shrink || !failure.shrunk) return output;
@@ -265,8 +270,22 @@ RunOutput output_of(const RunOptions& options, const RunInput& input, const RunT
   return output;
 }
 
+bool has_campaign_page(const RunOptions& options, const RunInput& input) {
+  return !options.out.empty() && input.seeds.size() > 1;
+}
+
+Result<> save_campaign(const RunOptions& options, const RunInput& input, const RunTotals& totals) {
+  return harness::save_overview(options.out, totals.campaign.overview(totals.seconds, command_for(options, input.file, "SEED")));
+}
+
+// The page links to the reports, so it is written after them. `saved`: the result of saving its campaigns.
+reports::Row write_campaign_page(const RunOptions& options, const Result<>& saved) {
+  const Result<> written = saved ? harness::write_index(options.out) : saved;
+  return {written ? "campaign" : "no page", written ? options.out + "/index.html" : written.error().detail};
+}
+
 std::vector<reports::TestCase> cases_of(const RunOptions& options, const RunInput& input, const harness::Campaign& campaign) {
-  return campaign.test_cases(input.file, [&](std::uint64_t seed) { return command_for(options, input.file, seed, true); });
+  return campaign.test_cases(input.file, [&](std::uint64_t seed) { return command_for(options, input.file, seed); });
 }
 
 ExitCode run_one(const RunOptions& options, const RunInput& input) {
@@ -280,6 +299,8 @@ ExitCode run_one(const RunOptions& options, const RunInput& input) {
   print_at_once(options, verdict_line(stream_for_people(options), campaign) + "\n");
   nlohmann::ordered_json json = options.json ? campaign.json(totals->seconds) : nlohmann::ordered_json();
   RunOutput output = output_of(options, input, *totals, json);
+  if (has_campaign_page(options, input))
+    output.notes.push_back(write_campaign_page(options, save_campaign(options, input, *totals)));
   if (options.verbose && !options.live && input.seeds.size() == 1)
     output.details.insert(0, "\n" + drawn_text(scenario, input.seeds.first));
   output.print(stream_for_people(options), options.verbose);
@@ -302,6 +323,7 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
   double seconds = 0;
   std::vector<reports::TestCase> cases;
   nlohmann::ordered_json all = nlohmann::ordered_json::array();
+  Result<> saved;
   std::optional<Interruption> interruption;
   for (const RunInput& input : inputs) {
     interruption.emplace();
@@ -316,6 +338,7 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
       if (options.verbose) output.print(to, true);
       print_at_once(options, options.verbose ? "\n" : reports::rows_text(output.notes));
     }
+    if (has_campaign_page(options, input) && saved) saved = save_campaign(options, input, *totals);
     for (reports::TestCase& test : cases_of(options, input, campaign)) {
       test.name = input.file + ": " + test.name;
       cases.push_back(std::move(test));
@@ -323,7 +346,7 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
     const ExitCode code = campaign.exit_code();
     const harness::SeedReport* shown = campaign.seed_to_show();
     if (is_failure(code) && harness::worse_of(worst, code) != worst)
-      command = command_for(options, input.file, shown != nullptr ? shown->seed : input.seeds.first, true);
+      command = command_for(options, input.file, shown != nullptr ? shown->seed : input.seeds.first);
     worst = harness::worse_of(worst, code);
     as_expected += code == ExitCode::ok ? 1 : 0;
     with_loss += campaign.harm().any() ? 1 : 0;
@@ -333,6 +356,8 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
       break;
     }
   }
+  if (has_campaign_page(options, inputs.front()))
+    print_at_once(options, reports::rows_text(std::vector{write_campaign_page(options, saved)}));
   const Colour colour = is_failure(worst)                         ? Colour::red
                         : worst == ExitCode::ok && with_loss == 0 ? Colour::green
                                                                   : Colour::yellow;

@@ -105,6 +105,7 @@ void RunOutput::print(std::FILE* to, bool verbose) const {
   for (const reports::Row& row : figures) {
     if (verbose || row.brief) rows.push_back({row.label, verbose ? row.text : clipped(row.text)});
   }
+  for (const reports::Row& row : conditions) rows.push_back({row.label, verbose || cause.empty() ? row.text : clipped(row.text)});
   std::string rest = "\n" + reports::rows_text(rows);
   for (const reports::Row& note : notes) rest += fmt::format("  {:<12}  {}\n", note.label, note.text);
   if (verbose) rest += details;

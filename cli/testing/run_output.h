@@ -22,7 +22,8 @@ std::string drawn_text(const harness::Scenario& scenario, std::uint64_t seed);
 /// All that follows the first line.
 struct RunOutput {
   std::vector<reports::Row> figures{};
-  std::vector<reports::Row> notes{};  // they name files, so they are never shortened
+  std::vector<reports::Row> conditions{};  // System::conditions(); they are shortened only to make space for a cause
+  std::vector<reports::Row> notes{};       // they name files, so they are never shortened
   // The following are about the seed that is shown, and empty if there is none.
   std::string cause{};
   std::string details{};  // for --verbose

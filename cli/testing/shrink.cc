@@ -88,6 +88,7 @@ std::string shrunk_text(const ShrunkFile& result) {
     text += fmt::format("Without any one of them it does not fail with {}.\n",
                         shrunk.tries == 1 ? "that seed" : fmt::format("any of {} seeds", shrunk.tries));
   }
+  text += conditions_text(shrunk.scenario);
   return text + fmt::format("\n{} is that scenario. To repeat it:\n{}\n", result.file, result.command);
 }
 

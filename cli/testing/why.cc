@@ -15,6 +15,7 @@
 #include "reports/harm_json.h"
 #include "reports/json_text.h"
 #include "reports/page/summary.h"
+#include "reports/text.h"
 
 namespace faultline::cli {
 namespace {
@@ -39,6 +40,11 @@ std::string origin_text(const harness::Failure& failure) {
   std::string text = failure.origin.empty() ? "" : failure.origin + "\n";
   for (const std::string& need : failure.needs) text += "  " + need + "\n";
   return text;
+}
+
+std::string conditions_text(const harness::Scenario& scenario) {
+  const std::vector<reports::Row> rows = scenario.system->conditions(scenario);
+  return rows.empty() ? "" : "\n" + reports::rows_text(rows);
 }
 
 std::string explained_json(const harness::Failure& failure) {
@@ -85,6 +91,7 @@ ExitCode why(const WhyOptions& options) {
                explanation.complete && !failure->origin.empty() ? failure->origin + "\n" : origin_text(*failure),
                explanation.runs, failure->seed, explanation.complete ? "" : "; stopped before the end (--budget)",
                reports::explanation_text(explanation));
+    fmt::print("{}", conditions_text(failure->scenario));
   }
   if (!failure->written_to.empty()) {
     fmt::print(options.json ? stderr : stdout, "\nreport: {}/report.html\n", failure->written_to);

@@ -26,6 +26,9 @@ ExitCode why(const WhyOptions& options);
 /// harness::investigate() with its progress on stderr. Ctrl-C ends it with what is known; 0 jobs are one per core.
 Result<harness::Failure> investigate_in_terminal(harness::Failure failure, harness::InvestigateOptions options);
 
+/// An empty line and System::conditions(); nothing if there are none.
+std::string conditions_text(const harness::Scenario& scenario);
+
 /// Where the failure comes from, and what is left in its scenario; empty if it was not shrunk.
 std::string origin_text(const harness::Failure& failure);
 /// The keys of report.json that say what was run and why it failed.

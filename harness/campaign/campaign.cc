@@ -53,11 +53,6 @@ std::string anomalies_text(const std::map<std::uint64_t, SeedReport>& reports) {
   return fmt::format("{}", fmt::join(failures, ", "));
 }
 
-std::string verdict_word(const SeedReport& report) {
-  if (!report.crash.empty()) return "crashed";
-  return report.divergence.empty() ? verdict_text(to_string(report.outcome), report.harm) : "not deterministic";
-}
-
 std::string counts_text(const std::map<std::string, std::uint64_t>& counts) {
   std::string text;
   for (const auto& [name, count] : counts) text += fmt::format("{}{} {}", text.empty() ? "" : ", ", count, name);
@@ -80,6 +75,8 @@ std::pair<std::string, std::string> complaint_about(const SeedReport& report, co
 
 void Campaign::add(SeedReport report) {
   if (exit_code_of(report) != ExitCode::ok) ++violations_;
+  statistics_ += statistics_of(report, report.seed);
+  report.examined = {};  // the sums are enough, and a campaign may have a million seeds
   reports_.emplace(report.seed, std::move(report));
 }
 
@@ -233,13 +230,22 @@ std::string Campaign::time_text(double wall_seconds) const {
                      simulated / seconds, static_cast<double>(reports_.size()) / seconds);
 }
 
+// The cause of a failure needs the screen, so the numbers are brief only without one. Beside the cause of a
+// tolerated loss there is room for those of one seed, or for the outages of many.
+std::vector<reports::Row> Campaign::service_rows() const {
+  const bool is_single = size() == 1 && reports_.begin()->second.service;
+  std::vector<reports::Row> rows =
+      is_single ? reports::service_rows(*reports_.begin()->second.service) : reports::distribution_rows(statistics_);
+  const std::size_t room = violations_ > 0 || !statistics_.broken.empty() ? 0 : is_single || !harm().any() ? rows.size() : 2;
+  for (std::size_t i = 0; i < rows.size(); ++i) rows[i].brief = i < room;
+  return rows;
+}
+
 std::vector<reports::Row> Campaign::rows(double wall_seconds) const {
   std::map<std::string, std::uint64_t> verdicts;
-  std::map<std::string, std::uint64_t> ordered;
   std::map<std::string, std::uint64_t> faults;
   for (const auto& [seed, report] : reports_) {
     ++verdicts[verdict_word(report)];
-    for (const harness::FaultCount& fault : report.ordered) ordered[fault.kind] += fault.count;
     for (const harness::FaultCount& fault : report.faults) faults[fault.kind] += fault.count;
   }
   std::string name = scenario_.name;
@@ -249,8 +255,9 @@ std::vector<reports::Row> Campaign::rows(double wall_seconds) const {
   rows.push_back({"seeds", counts_text(verdicts), verdicts.size() > 1});
   if (const std::string anomalies = anomalies_text(reports_); !anomalies.empty()) rows.push_back({"found", anomalies, true});
   std::ranges::move(tested_rows(reports_), std::back_inserter(rows));
-  rows.push_back({"injected", counts_text(ordered), true});
+  rows.push_back({"injected", counts_text(statistics_.faults), true});
   rows.push_back({"effects", counts_text(faults)});
+  std::ranges::move(service_rows(), std::back_inserter(rows));
   rows.push_back({"time", time_text(wall_seconds), seed_to_show() == nullptr || size() > 1});
   return rows;
 }
@@ -266,8 +273,29 @@ nlohmann::ordered_json Campaign::json(double wall_seconds) const {
                               {"seeds_not_run", seeds_left_},
                               {"wall_seconds", wall_seconds},
                               {"seeds", nlohmann::ordered_json::array()}};
+  for (const reports::Row& row : scenario_.system->conditions(scenario_)) json["conditions"][row.label] = row.text;
   for (const auto& [seed, report] : reports_) json["seeds"].push_back(public_json(report));
   return json;
+}
+
+reports::Overview Campaign::overview(double wall_seconds, std::string command) const {
+  const ExitCode code = exit_code();
+  const auto [word, figures] = verdict();
+  std::vector<reports::Row> facts = tested_rows(reports_);
+  if (seeds_left_ > 0) facts.insert(facts.begin(), {"interrupted", interruption_text()});
+  facts.push_back({"time", time_text(wall_seconds)});
+  reports::Overview overview{.name = scenario_.name,
+                             .verdict = word,
+                             .headline = figures,
+                             .failed = code != ExitCode::ok && code != ExitCode::interrupted,
+                             .warns = code == ExitCode::interrupted || seed_to_show() != nullptr,
+                             .conditions = reports::facts_of(scenario_.system->conditions(scenario_)),
+                             .facts = reports::facts_of(facts),
+                             .command = std::move(command),
+                             .statistics = statistics_};
+  for (const std::string& bug : scenario_.bugs) overview.conditions.emplace_back("planted bug", bug);
+  for (const checkers::Rule& rule : scenario_.system->catalog().rules) overview.own_rules.emplace_back(rule.anomaly);
+  return overview;
 }
 
 std::vector<reports::TestCase> Campaign::test_cases(const std::string& file,

@@ -11,6 +11,7 @@
 #include "harness/scenario/scenario.h"
 #include "reports/exit_code.h"
 #include "reports/page/ci.h"
+#include "reports/page/overview.h"
 #include "reports/text.h"
 
 namespace faultline::harness {
@@ -44,6 +45,8 @@ class Campaign {
   /// What was found, tested and injected. `wall_seconds`: how long it all took.
   std::vector<reports::Row> rows(double wall_seconds) const;
   nlohmann::ordered_json json(double wall_seconds) const;
+  /// What its page shows. `command`: as Overview::command.
+  reports::Overview overview(double wall_seconds, std::string command) const;
   /// A case for each seed, and one for the finding that the scenario expects. `command`: what repeats a seed of `file`.
   std::vector<reports::TestCase> test_cases(const std::string& file,
                                             const std::function<std::string(std::uint64_t)>& command) const;
@@ -60,10 +63,12 @@ class Campaign {
   std::string headline() const;
   std::string interruption_text() const;
   std::string expectation_text() const;
+  std::vector<reports::Row> service_rows() const;
   std::string time_text(double wall_seconds) const;
 
   const harness::Scenario& scenario_;
   std::map<std::uint64_t, SeedReport> reports_;  // by seed
+  reports::Statistics statistics_;
   std::size_t violations_ = 0;
   std::uint64_t seeds_left_ = 0;
 };

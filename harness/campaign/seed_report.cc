@@ -12,6 +12,7 @@
 #include "reports/harm_json.h"
 #include "reports/json.h"
 #include "reports/json_text.h"
+#include "reports/service_json.h"
 #include "reports/text.h"
 
 namespace faultline::harness {
@@ -107,9 +108,26 @@ SeedReport report_of(const harness::RunResult& result) {
   report.vacuity = result.log.vacuity;
   report.figures = result.figures;
   report.exemptions = result.exemptions;
+  report.examined = result.examined;
+  report.service = result.service;
   if (!result.findings.empty() || report.harm.any()) report.details = details_of(result);
   report.findings = reports::json_text(examples_of(result));
   return report;
+}
+
+std::string verdict_word(const SeedReport& report) {
+  if (!report.crash.empty()) return "crashed";
+  return report.divergence.empty() ? verdict_text(to_string(report.outcome), report.harm) : "not deterministic";
+}
+
+reports::Statistics statistics_of(const SeedReport& report, std::optional<std::uint64_t> seed) {
+  reports::Statistics statistics{.outcomes = {{verdict_word(report), 1}}, .examined = report.examined};
+  if (seed) statistics.outcomes.front().seeds = {*seed};
+  for (const checkers::AnomalyCount& count : report.counts)
+    (count.failure ? statistics.broken : statistics.tolerated)[count.anomaly] = 1;
+  for (const FaultCount& fault : report.ordered) statistics.faults[fault.kind] += fault.count;
+  if (report.service) statistics.distributions = reports::distributions_of(*report.service, seed);
+  return statistics;
 }
 
 ordered_json public_json(const SeedReport& report) {
@@ -121,6 +139,7 @@ ordered_json public_json(const SeedReport& report) {
   }
   json["verdict"] = to_string(report.outcome);
   json["harm"] = report.harm;
+  if (std::optional<checkers::Service> service = report.service) reports::JsonFields{json, false}("service", service);
   json["hash"] = fmt::format("0x{:016x}", report.hash);
   json["events"] = report.events;
   json["simulated_ns"] = report.simulated_ns;
@@ -151,11 +170,13 @@ std::string to_json(const SeedReport& report) {
   json["details"] = report.details;
   for (const Figure& figure : report.figures) json["figures"][figure.id] = figure.noun;
   json["divergence"] = report.divergence;
+  std::vector<checkers::Examined> examined = report.examined;
+  reports::JsonFields{json, false}("examined", examined);
   return reports::json_text(json);
 }
 
 SeedReport seed_report_from_json(const std::string& text) {
-  const ordered_json json = ordered_json::parse(text);
+  ordered_json json = ordered_json::parse(text);
   SeedReport report;
   json.at("seed").get_to(report.seed);
   report.outcome = static_cast<SeedReport::Outcome>(json.at("outcome").get<int>());
@@ -178,6 +199,7 @@ SeedReport seed_report_from_json(const std::string& text) {
   for (const auto& [subject_name, reason] : exemptions.items()) report.exemptions.push_back({subject_name, reason});
   json.at("details").get_to(report.details);
   json.at("divergence").get_to(report.divergence);
+  reports::JsonFields{json, true}("service", report.service)("examined", report.examined);
   return report;
 }
 

@@ -9,6 +9,7 @@
 
 #include "checkers/verdict.h"
 #include "harness/run/run.h"
+#include "reports/statistics.h"
 
 namespace faultline::harness {
 
@@ -29,6 +30,8 @@ struct SeedReport {
   bool is_log = false;  // else `vacuity` is empty
   std::vector<Figure> figures;
   std::vector<Exemption> exemptions;
+  std::vector<checkers::Examined> examined;
+  std::optional<checkers::Service> service;
   std::string findings;    // an example of each broken rule: a JSON array of what reports/finding.h makes
   std::string details;     // findings in prose and the faults of the run, if there were findings or harm
   std::string divergence;  // of a second run, with --twice; empty if there was none
@@ -40,6 +43,11 @@ struct SeedReport {
 SeedReport report_of(const harness::RunResult& result);
 /// Of a seed whose worker has died.
 SeedReport report_of_crash(std::uint64_t seed, std::string how);
+
+/// "valid, with loss", "crashed".
+std::string verdict_word(const SeedReport& report);
+/// What the run adds to the statistics of many. `seed`: nothing if the seed alone does not repeat the run.
+reports::Statistics statistics_of(const SeedReport& report, std::optional<std::uint64_t> seed);
 
 std::string to_json(const SeedReport& report);
 /// Requires: made by to_json.

@@ -47,6 +47,9 @@ std::string no_such_node(const std::string& word) {
 std::optional<Miss> miss_of_node(const Topology& topology, FaultKind kind, const std::string& node) {
   const NodeSpan struck = nodes_meant_by(topology, node);
   if (struck.empty()) return Miss{"node", no_such_node(node)};
+  const auto is_client = [&](const std::string& name) { return is_among(topology.clients, name); };
+  if (std::ranges::any_of(struck, is_client) && !std::ranges::all_of(struck, is_client))
+    return Miss{"node", "a list has only servers or only clients: write two faults"};
   const bool is_program = is_among(topology.programs, struck.front());
   if (strikes_response(kind) && !is_program)
     return Miss{"node", "'" + std::string(info_of(kind).name) + "' strikes programs only: say node = \"clients\""};

@@ -311,6 +311,10 @@ bool Nemesis::any_in_force(FaultKind kind, const std::string& node) const {
 }
 
 bool Nemesis::is_peer(const FaultSpec& fault, const std::string& node) const {
+  if (fault.peer.empty() || fault.peer == "servers") {
+    const NodeSet* struck = find_set(topology_, fault.node);
+    if (struck != nullptr && struck->is_one_place && std::ranges::count(struck->nodes, node) > 0) return false;
+  }
   if (fault.peer.empty() || fault.peer == node) return true;
   const NodeSet* set = find_set(topology_, fault.peer);
   return set != nullptr && std::ranges::count(set->nodes, node) > 0;

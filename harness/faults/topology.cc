@@ -2,15 +2,41 @@
 
 #include <algorithm>
 
+#include "base/text.h"
 #include "harness/system.h"
 
 namespace faultline::harness {
+
+namespace {
+
+// A list becomes a set of those of its nodes that exist: a seed may have drawn fewer servers than the list names.
+void add_lists(Topology& topology, const FaultParameters& fault) {
+  for (const std::string* word : {&fault.node, &fault.peer}) {
+    if (word->find(',') == std::string::npos || find_set(topology, *word) != nullptr) continue;
+    NodeNames nodes;
+    for (const std::string& name : names_in_list(*word)) {
+      const bool exists = std::ranges::count(topology.servers, name) + std::ranges::count(topology.clients, name) > 0;
+      if (exists && std::ranges::count(nodes, name) == 0) nodes.push_back(name);
+    }
+    topology.sets.push_back({*word, std::move(nodes), true, true});
+  }
+}
+
+}  // namespace
+
+NodeNames names_in_list(std::string_view word) {
+  NodeNames names;
+  for (const std::string_view name : list_items(word, ",")) names.emplace_back(name);
+  return names;
+}
 
 Topology topology_of(const Scenario& scenario) {
   Topology topology = scenario.system->topology(scenario);
   topology.sets.push_back({"servers", topology.servers});
   topology.sets.push_back({"all servers", topology.servers, true});
   topology.sets.push_back({"clients", topology.clients});
+  for (const FaultSpec& fault : scenario.faults) add_lists(topology, fault);
+  for (const auto& [name, family] : scenario.chaos.families) add_lists(topology, family);
   if (topology.usual_victims.empty()) topology.usual_victims = topology.servers;
   for (NodeRole& role : topology.roles) {
     if (role.holders.empty()) role.holders = topology.servers;

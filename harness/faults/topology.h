@@ -1,6 +1,7 @@
 // Topology: the nodes of a scenario, and the words by which a fault names them.
 //
 //   a name     "broker-0"
+//   a list     "broker-0, broker-3" means each of them
 //   a set      "clients" means one of the clients, which the seed picks before the run. "all servers" means each of them
 //   a role     "leader of orders-0". The deployment says who has it at the moment when the fault strikes
 //
@@ -21,7 +22,8 @@ using NodeNames = std::vector<std::string>;
 struct NodeSet {
   std::string word;
   NodeNames nodes;
-  bool means_all = false;  // else one of them
+  bool means_all = false;     // else one of them
+  bool is_one_place = false;  // a rack or a list: a fault that cuts it off from the other nodes leaves its own links alone
 };
 
 struct NodeRole {
@@ -52,6 +54,9 @@ inline constexpr std::string_view subject = "subject";
 
 /// The topology of the scenario's system, with what it has left out filled in.
 Topology topology_of(const Scenario& scenario);
+
+/// The names in a list of nodes; only `word` itself if it is no list.
+NodeNames names_in_list(std::string_view word);
 
 /// nullptr if the word is no such thing. A role may be written with "the" in front.
 const NodeSet* find_set(const Topology& topology, std::string_view word);

@@ -52,6 +52,25 @@ Result<> add_shard(Tally& sum, const fs::path& shard, const fs::path& folder) {
   return !fs::exists(shard / "corpus", absent) ? Result<>() : copy_folder(shard / "corpus", folder / "corpus");
 }
 
+reports::Overview overview_of(const Tally& tally) {
+  const std::size_t found = tally.causes.size();
+  const bool is_vacuous = found == 0 && tally.runs == tally.vacuous;
+  reports::Overview overview{.name = "hunt",
+                             .verdict = found > 0 ? "failed" : verdict_text(is_vacuous ? "tested nothing" : "valid", tally.harm),
+                             .headline = fmt::format("{} finding{} in {} runs", found, found == 1 ? "" : "s", tally.runs),
+                             .failed = found > 0 || is_vacuous,
+                             .warns = tally.harm.any(),
+                             .conditions = {tally.conditions.begin(), tally.conditions.end()},
+                             .own_rules = {tally.own_rules.begin(), tally.own_rules.end()},
+                             .statistics = tally.statistics};
+  if (tally.harm.any()) overview.facts.emplace_back("lost", tally.headline());
+  overview.facts.emplace_back("runs", fmt::format("{} in {:.0f} s", tally.runs, tally.seconds));
+  overview.facts.emplace_back("states of the system", std::to_string(tally.states.size()));
+  overview.facts.emplace_back("code never reached", reports::list_row("", tally.never_reached()).text);
+  for (const Cause& cause : tally.causes) overview.causes.push_back({cause.folder, cause.all_symptoms, cause.failures});
+  return overview;
+}
+
 }  // namespace
 
 Tally inherited_tally(const fs::path& folder, std::span<const harness::Scenario> profiles) {
@@ -88,12 +107,8 @@ Result<> report_cause(const fs::path& folder, const std::string& program, Cause&
 
 Result<> save_tally(const fs::path& folder, const Tally& tally) {
   TRY(harness::save_text(folder / "hunt.json", tally_json(tally)));
-  const std::vector<std::string> missed = tally.never_reached();
-  reports::Facts facts{{"runs", fmt::format("{} in {:.0f} s", tally.runs, tally.seconds)},
-                       {"states of the system", std::to_string(tally.states.size())},
-                       {"code never reached", missed.empty() ? "none" : fmt::format("{}", fmt::join(missed, ", "))}};
-  if (tally.harm.any()) facts.emplace(facts.begin(), "lost", tally.headline());
-  return harness::write_index(folder.string(), facts);
+  TRY(save_overview(folder.string(), overview_of(tally)));
+  return write_index(folder.string());
 }
 
 Result<Tally> merge(std::span<const std::string> shards, const fs::path& folder) {

@@ -46,6 +46,8 @@ class Hunt {
     for (const harness::Scenario& profile : options.profiles) {
       profiles_.push_back({&profile, Corpus(options.corpus, profile)});
       tally_.states.insert(profiles_.back().corpus.states().begin(), profiles_.back().corpus.states().end());
+      for (const reports::Row& row : profile.system->conditions(profile)) tally_.add_condition(row.label, row.text);
+      for (const checkers::Rule& rule : profile.system->catalog().rules) tally_.own_rules.emplace(rule.anomaly);
       for (const Probe* probe : profile.system->catalog().probes) {
         if (profile.system->can_reach(*probe, profile)) tally_.probes[std::string(probe->name)];
       }
@@ -128,6 +130,7 @@ class Hunt {
     tally_.vacuous += run.vacuous ? 1 : 0;
     tally_.harmed += run.harm.any() ? 1 : 0;
     tally_.harm += run.harm;
+    tally_.statistics += run.statistics;
     tally_.simulated_seconds += std::chrono::duration<double>(Duration(run.simulated_ns)).count();
     ++profile.finished;
     profile.events += run.events > 0 ? run.events : profile.guess();

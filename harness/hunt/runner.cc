@@ -9,6 +9,7 @@
 
 #include "checkers/rules.h"
 #include "harness/campaign/branching.h"
+#include "harness/campaign/seed_report.h"
 #include "harness/hunt/coverage.h"
 #include "harness/hunt/tally.h"
 #include "harness/run/run.h"
@@ -17,7 +18,8 @@
 
 namespace faultline::harness {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HuntOutcome, states, probes, events, simulated_ns, vacuous, harm, symptoms, rule, sentence)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HuntOutcome, states, probes, events, simulated_ns, vacuous, harm, statistics, symptoms, rule,
+                                   sentence)
 
 namespace {
 
@@ -42,6 +44,7 @@ std::string answer_of(const harness::RunResult& result, const Coverage& coverage
   outcome.simulated_ns = result.simulated.count();
   outcome.vacuous = result.outcome == harness::RunResult::Outcome::vacuous;
   outcome.harm = result.log.harm;
+  outcome.statistics = statistics_of(report_of(result), std::nullopt);
   for (const checkers::Finding& finding : result.findings) {
     if (checkers::rule_of(finding.anomaly).severity == checkers::Severity::vacuous) continue;
     if (outcome.symptoms.empty()) {
@@ -70,6 +73,7 @@ Result<HuntOutcomes> collect(const Runner& runner, std::size_t count,
     HuntOutcome& outcome = outcomes[place].emplace();
     outcome.rule = died_of(how, SIGVTALRM) ? endless_run : harness::failure::crash;
     outcome.symptoms = {how};
+    outcome.statistics = statistics_of(report_of_crash(0, how), std::nullopt);
     outcome.sentence = "the process was " + how;
   };
   const auto failed = [](const std::optional<HuntOutcome>& outcome) { return outcome && !outcome->symptoms.empty(); };

@@ -12,6 +12,7 @@
 
 #include "base/result.h"
 #include "harness/hunt/strategies.h"
+#include "reports/statistics.h"
 
 namespace faultline::harness {
 
@@ -23,6 +24,7 @@ struct HuntOutcome {
   std::int64_t simulated_ns = 0;
   bool vacuous = false;
   checkers::Harm harm;
+  reports::Statistics statistics;
   // As in a Cause; empty unless the run failed.
   std::vector<std::string> symptoms;
   std::string rule;

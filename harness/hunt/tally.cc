@@ -11,22 +11,50 @@
 namespace faultline::harness {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Cause, symptoms, rule, sentence, profile, strategy, first_run, first_seconds, failures, folder,
-                                   harm)
+                                   harm, all_symptoms)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Tally, profiles, runs, forked, vacuous, harmed, harm, seconds, simulated_seconds, states,
-                                   probes, causes)
+                                   probes, causes, statistics, conditions, own_rules)
 
-bool Cause::explains(const Cause& other) const {
-  return std::ranges::count(symptoms, other.symptoms.front()) + std::ranges::count(other.symptoms, symptoms.front()) > 0;
+namespace {
+
+bool shows(const Cause& cause, const std::string& symptom) {
+  return cause.all_symptoms.contains(symptom) || std::ranges::count(cause.symptoms, symptom) > 0;
 }
+
+void absorb(Cause& known, const Cause& other) {
+  for (const auto& [symptom, count] : other.failures) known.failures[symptom] += count;
+  known.all_symptoms.insert(other.symptoms.begin(), other.symptoms.end());
+  known.all_symptoms.insert(other.all_symptoms.begin(), other.all_symptoms.end());
+}
+
+}  // namespace
+
+bool Cause::explains(const Cause& other) const { return shows(*this, other.symptoms.front()) || shows(other, symptoms.front()); }
 
 bool Tally::add(const Cause& cause) {
   const auto known = std::ranges::find_if(causes, [&](const Cause& one) { return one.explains(cause); });
   if (known == causes.end()) {
     causes.push_back(cause);
+    causes.back().all_symptoms.insert(cause.symptoms.begin(), cause.symptoms.end());
     return true;
   }
-  for (const auto& [symptom, count] : cause.failures) known->failures[symptom] += count;
+  absorb(*known, cause);
+  // The cause that was found first keeps its report. Erasing behind `known` leaves that iterator valid.
+  for (auto later = known + 1; later != causes.end();) {
+    if (known->explains(*later)) {
+      absorb(*known, *later);
+      causes.erase(later);
+      later = known + 1;
+    } else {
+      ++later;
+    }
+  }
   return false;
+}
+
+void Tally::add_condition(const std::string& label, const std::string& text) {
+  std::string& known = conditions.try_emplace(label, text).first->second;
+  if (known != text) known = "depends on the profile; each report has its own";
 }
 
 void Tally::add_figures(const Tally& other) {
@@ -35,6 +63,9 @@ void Tally::add_figures(const Tally& other) {
   vacuous += other.vacuous;
   harmed += other.harmed;
   harm += other.harm;
+  statistics += other.statistics;
+  for (const auto& [label, text] : other.conditions) add_condition(label, text);
+  own_rules.insert(other.own_rules.begin(), other.own_rules.end());
   seconds += other.seconds;
   simulated_seconds += other.simulated_seconds;
   states.insert(other.states.begin(), other.states.end());

@@ -10,6 +10,7 @@
 
 #include "base/result.h"
 #include "checkers/harm.h"
+#include "reports/statistics.h"
 
 namespace faultline::harness {
 
@@ -30,9 +31,10 @@ struct Cause {
   std::map<std::string, std::uint64_t> failures;  // how many, by their first symptom
   std::string folder;                             // of its report, in that of the hunt; empty: there is none
   checkers::Harm harm{};                          // of the first failure
+  std::set<std::string> all_symptoms{};           // of all its failures
 
-  /// One mistake breaks now this rule first and now that. Two failures are taken for one if either shows the other's first
-  /// symptom.
+  /// One mistake breaks now this rule first and now that. Two causes are taken for one if a failure of either shows the symptom
+  /// with which the other was found.
   bool explains(const Cause& other) const;
 };
 
@@ -48,9 +50,13 @@ struct Tally {
   std::set<std::uint64_t> states;
   std::map<std::string, std::uint64_t> probes;  // of the catalog, and how many runs reached each
   std::vector<Cause> causes;
+  reports::Statistics statistics;
+  std::map<std::string, std::string> conditions;  // System::conditions() of the profiles, by label
+  std::set<std::string> own_rules;                // of the system
 
-  /// Returns: whether the cause is new; it is the last of `causes` then.
+  /// Returns: whether the cause is new; it is the last of `causes` then. Known causes that it links become one.
   bool add(const Cause& cause);
+  void add_condition(const std::string& label, const std::string& text);
   /// Everything but the causes.
   void add_figures(const Tally& other);
   std::vector<std::string> never_reached() const;

@@ -6,6 +6,27 @@
 #include "harness/campaign/files.h"
 
 namespace faultline::harness {
+namespace {
+
+constexpr std::string_view overview_suffix = ".overview.json";
+
+// Failures come first. A file that cannot be read is shown as a failure, like a damaged report.
+std::vector<reports::Overview> overviews_in(const std::string& folder) {
+  std::vector<reports::Overview> overviews;
+  std::error_code failure;  // reports_below() returns it
+  for (std::filesystem::directory_iterator at(folder, failure), end; !failure && at != end; at.increment(failure)) {
+    const std::string name = at->path().filename().string();
+    if (!name.ends_with(overview_suffix)) continue;
+    const Result<std::string> text = load_text(at->path());
+    Result<reports::Overview> read = text ? reports::read_overview(*text) : text.error();
+    if (!read) read = reports::Overview{.name = name, .verdict = "damaged", .headline = read.error().detail, .failed = true};
+    overviews.push_back(std::move(*read));
+  }
+  std::ranges::sort(overviews, {}, [](const reports::Overview& one) { return std::pair(!one.failed, one.name); });
+  return overviews;
+}
+
+}  // namespace
 
 Result<std::vector<reports::IndexEntry>> reports_below(const std::string& folder) {
   std::vector<reports::IndexEntry> entries;
@@ -24,13 +45,15 @@ Result<std::vector<reports::IndexEntry>> reports_below(const std::string& folder
   return entries;
 }
 
-Result<> write_index(const std::string& folder, const reports::Facts& facts) {
-  std::string rows;
-  for (const auto& [name, value] : facts) rows += name + "  " + value + "\n";
-  if (!rows.empty()) TRY(save_text(folder + "/index.txt", rows));
-  const Result<std::string> kept = load_text(folder + "/index.txt");
+Result<> write_index(const std::string& folder) {
   const std::vector<reports::IndexEntry> entries = TRY(reports_below(folder));
-  return save_text(folder + "/index.html", reports::index_html(folder, entries, kept ? reports::facts_in(*kept) : facts));
+  return save_text(folder + "/index.html", reports::index_html(folder, entries, overviews_in(folder)));
+}
+
+Result<> save_overview(const std::string& folder, const reports::Overview& overview) {
+  std::string name = overview.name;
+  std::ranges::replace(name, '/', '-');
+  return save_text(folder + "/" + name + std::string(overview_suffix), reports::overview_json(overview));
 }
 
 }  // namespace faultline::harness

@@ -1,5 +1,5 @@
-// The index of a folder of artifacts, such as a hunt leaves. It is made from the pages alone, so folders can be merged by
-// copying.
+// The index of a folder of artifacts, such as a campaign or a hunt leaves. It is made from the files in the folder alone, so
+// folders can be merged by copying.
 #pragma once
 
 #include <string>
@@ -14,8 +14,10 @@ namespace faultline::harness {
 /// Errors: io_error.
 Result<std::vector<reports::IndexEntry>> reports_below(const std::string& folder);
 
-/// Writes index.html into `folder`. `facts`: about the search; they are kept in index.txt for later calls without any.
-/// Errors: as reports_below().
-Result<> write_index(const std::string& folder, const reports::Facts& facts = {});
+/// Writes index.html into `folder`: its reports, and the overviews that were saved there. Errors: as reports_below().
+Result<> write_index(const std::string& folder);
+
+/// Keeps `overview` in `folder`, in place of an earlier one with its name. Errors: io_error.
+Result<> save_overview(const std::string& folder, const reports::Overview& overview);
 
 }  // namespace faultline::harness

@@ -11,8 +11,10 @@
 namespace faultline::harness {
 namespace {
 
-// Messages are recorded for about so many events of the simulator around the decisive instants.
+// Messages are recorded for about so many events of the simulator around the decisive instants and the faults.
 constexpr std::uint64_t events_recorded = 300'000;
+
+bool begins_audit(const RunEvent& event) { return event.role == RunEvent::Role::phase && event.kind == audit_phase; }
 
 // The same as reports::decisive_instants(), before there is a diagram.
 std::vector<Time> instants_of(const reports::Explanation& explanation, const RunRecord& record) {
@@ -20,8 +22,24 @@ std::vector<Time> instants_of(const reports::Explanation& explanation, const Run
   for (const reports::Cause& cause : explanation.chain) instants.emplace(cause.at);
   if (const Violation* violation = record.violation_of(explanation.rule))
     instants.insert(violation->witness_times.begin(), violation->witness_times.end());
-  if (instants.empty()) instants.emplace(record.simulated - record.set_up_time);
-  return {instants.begin(), instants.end()};
+  if (!instants.empty()) return {instants.begin(), instants.end()};
+  const auto audit = std::ranges::find_if(record.events, begins_audit);
+  return {audit == record.events.end() ? Time(record.simulated - record.set_up_time) : audit->at};
+}
+
+std::vector<Time> fault_instants(std::span<const RunEvent> events) {
+  std::vector<Time> instants;
+  for (const RunEvent& event : events) {
+    if (begins_audit(event)) break;
+    if (event.role == RunEvent::Role::fault) instants.push_back(event.at);
+  }
+  return instants;
+}
+
+// Latency and unavailability explain a stall, and show the failover in which a log went wrong.
+bool waits_matter(const reports::Diagram& diagram, const checkers::Finding& finding) {
+  if (finding.anomaly.empty() || !diagram.log.states.empty()) return true;
+  return checkers::rule_of(finding.anomaly).severity != checkers::Severity::safety;
 }
 
 // The audit and the end of the world kill all processes. The diagram ends before that, unless the finding was made then.
@@ -29,7 +47,7 @@ void add_phases(reports::Diagram& diagram, std::span<const RunEvent> events, Tim
   for (const RunEvent& event : events) {
     if (event.role != RunEvent::Role::phase) continue;
     diagram.marks.push_back({.at = event.at, .kind = reports::Mark::Kind::phase, .text = event.text});
-    if (event.kind == audit_phase && event.at >= last_instant) diagram.end = event.at;
+    if (begins_audit(event) && event.at >= last_instant) diagram.end = event.at;
   }
   const auto too_late = [&](const auto& item) { return item.at >= diagram.end; };
   std::erase_if(diagram.marks, too_late);
@@ -44,13 +62,15 @@ DrawnRun run_for_diagram(const Failure& failure, const RunRecord& record) {
   const std::vector<Time> instants = instants_of(failure.explanation, record);
   reports::Diagram diagram;
   if (instants.front() < Time{}) diagram.begin = Time(-record.set_up_time);
+  diagram.recorded_around = reports::detailed_instants(instants, fault_instants(record.events));
+  const std::span<const Time> detailed = diagram.recorded_around;
   if (record.trace_events > events_recorded)
     diagram.message_reach =
-        record.simulated / static_cast<std::int64_t>(2 * instants.size() * record.trace_events / events_recorded);
+        record.simulated / static_cast<std::int64_t>(2 * detailed.size() * record.trace_events / events_recorded);
 
   std::optional<reports::Capture> capture;
   DiagramSources sources;
-  const auto keeps = [&](Time at) { return reports::distance_to(instants, at, at) <= diagram.message_reach; };
+  const auto keeps = [&](Time at) { return reports::distance_to(detailed, at, at) <= diagram.message_reach; };
   RunOptions options{.keep_trace = true};
   options.on_built = [&](sim::World& world, const auto&) {
     capture.emplace(world, reports::CaptureOptions{sources.decoder, Time(record.set_up_time), keeps});
@@ -66,7 +86,9 @@ DrawnRun run_for_diagram(const Failure& failure, const RunRecord& record) {
   for (const std::string& server : topology_of(result.drawn).servers) diagram.lanes.push_back({server, false});
   const checkers::Finding finding = finding_to_report(failure, result);
   set_operations(diagram, result.is_log ? reports::operations_of(result.history) : result.operations, finding.witness);
+  diagram.cycle = finding.cycle;
   if (sources.fill) sources.fill(diagram, result, finding);
+  diagram.plots_waits = waits_matter(diagram, finding);
   for (const reports::Lane& lane : captured.lanes) {
     if (std::ranges::count(diagram.lanes, lane.name, &reports::Lane::name) == 0) diagram.lanes.push_back(lane);
   }

@@ -12,6 +12,7 @@
 #include "harness/why/explainer.h"
 #include "reports/finding.h"
 #include "reports/json_text.h"
+#include "reports/statistics.h"
 #include "reports/text.h"
 
 namespace faultline::harness {
@@ -49,6 +50,7 @@ reports::Summary summary_of_setup(const Failure& failure, harness::Scenario draw
 reports::Facts covered_by(const harness::RunResult& result) {
   reports::Facts rows;
   if (result.is_log) rows = reports::facts_in(reports::vacuity_text(result.log.vacuity));
+  for (const reports::Row& row : result.drawn.system->conditions(result.drawn)) rows.emplace_back(row.label, row.text);
   if (!result.figures.empty()) rows.emplace_back("counted", figures_text(result.figures));
   std::vector<std::string> kinds;
   for (const harness::FaultCount& fault : result.ordered) kinds.push_back(fmt::format("{} {}", fault.count, fault.kind));
@@ -92,6 +94,7 @@ reports::Summary summary_of(const Failure& failure, const harness::RunResult& re
   set_harm(summary, result.log.harm, failure.harm_as_found);
   summary.hash = fmt::format("0x{:016x}", result.hash);
   summary.details = details_of(result);
+  if (result.service) summary.service = reports::facts_of(reports::service_rows(*result.service));
   summary.covered = covered_by(result);
   nlohmann::ordered_json findings = nlohmann::ordered_json::array();
   for (const checkers::Finding& each : result.findings) findings.push_back(reports::finding_json(each, result.log_history()));

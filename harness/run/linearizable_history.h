@@ -20,6 +20,8 @@
 
 namespace faultline::harness {
 
+inline constexpr checkers::RuleSet linearizable_operations{"operations on objects", {checkers::anomaly::not_linearizable}};
+
 template <class Model>
 class LinearizableHistory {
  public:
@@ -68,6 +70,7 @@ class LinearizableHistory {
     checkers::Verdict verdict = to_verdict(judged, is_tolerated);
     if (const std::optional<std::string> sentence = sentence_of(judged)) verdict.findings.at(0).sentence = *sentence;
     run_.report(verdict);
+    run_.count(linearizable_operations, possible.size());
     if (succeeded == 0) run_.report({.anomaly = std::string(checkers::anomaly::vacuous), .sentence = "no operation succeeded"});
     add_figure({"operations", "operations", operations_.size()});
     add_figure({"operations_ok", "of them ok", succeeded});

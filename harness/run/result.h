@@ -3,11 +3,14 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "checkers/examined.h"
 #include "checkers/history.h"
+#include "checkers/service.h"
 #include "checkers/verdict.h"
 #include "harness/scenario/scenario.h"
 #include "reports/page/diagram.h"
@@ -64,6 +67,8 @@ struct RunResult {
   checkers::Verdict log;  // of the history
   std::vector<Figure> figures;
   std::vector<Exemption> exemptions;
+  std::vector<checkers::Examined> examined;  // how often the rules were applied
+  std::optional<checkers::Service> service;  // if check() leaves it empty, the harness measures it from `operations`
 
   /// nullptr unless `is_log`.
   const checkers::LogHistory* log_history() const { return is_log ? &history : nullptr; }

@@ -4,6 +4,8 @@
 #include <iterator>
 #include <utility>
 
+#include "harness/run/operation_service.h"
+
 namespace faultline::harness {
 namespace {
 
@@ -66,6 +68,7 @@ sim::Options world_options_of(const DrawnScenario& drawn, const RunOptions& opti
   world.disk.write_time = delay_of(scenario.disk.write_latency);
   world.disk.sync_time = delay_of(scenario.disk.sync_latency);
   world.disk.capacity_bytes = static_cast<std::uint64_t>(scenario.disk.capacity_bytes);
+  world.disk.write_back_after = scenario.disk.write_back_after;
   if (scenario.buggify) world.buggify = rare_paths;
   world.random_schedule = scenario.random_schedule;
   world.trace_keep = options.keep_trace ? sim::TraceKeep::all : sim::TraceKeep::none;
@@ -118,6 +121,15 @@ void Run::report(const checkers::Verdict& verdict) {
   }
   if (verdict.outcome != checkers::Verdict::Outcome::unknown) return;
   report({.anomaly = std::string(checkers::anomaly::surprise), .sentence = verdict.reason, .variant = "no-verdict"});
+}
+
+void Run::count(const checkers::RuleSet& set, std::uint64_t things) {
+  for (auto& [known, count] : counted_) {
+    if (known != &set) continue;
+    count += things;
+    return;
+  }
+  counted_.emplace_back(&set, things);
 }
 
 bool Run::begin(Deployment& deployment) {
@@ -228,6 +240,8 @@ RunResult Run::conclude() {
     std::ranges::move(rule.findings, std::back_inserter(result.findings));
   }
   result.outcome = worst_of(result.findings);
+  for (const auto& [set, count] : counted_) result.examined.push_back(checkers::examined(*set, count));
+  if (!result.service && !result.operations.empty()) result.service = service_of(result.operations, Time(scenario.duration));
   return std::move(result);
 }
 

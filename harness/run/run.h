@@ -14,6 +14,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/faults/nemesis.h"
@@ -90,6 +91,9 @@ class Run {
   void report(checkers::Finding finding);
   /// Reports all that a checker has found. The verdict says by itself what is tolerated.
   void report(const checkers::Verdict& verdict);
+  /// Counts that the rules of `set` were applied to so many things. A set whose count stays 0 is shown as never exercised.
+  /// Requires: `set` outlives the run.
+  void count(const checkers::RuleSet& set, std::uint64_t things = 1);
 
   // --- the phases, for System::run() ---
 
@@ -124,6 +128,7 @@ class Run {
   std::map<std::string, sim::NodeId> nodes_;  // of the topology
   std::optional<Nemesis> nemesis_;
   std::map<std::size_t, Broken> broken_;  // by the rank of the rule
+  std::vector<std::pair<const checkers::RuleSet*, std::uint64_t>> counted_;
   Time began_{};
   Time settled_ = no_deadline;
   bool is_watched_ = false;  // from the start of the workload to the audit

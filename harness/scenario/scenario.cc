@@ -11,8 +11,8 @@ constexpr Limits rule_name{.names_rule = true, .fixed = true};
 constexpr Limits a_millisecond{.min = 1'000'000, .fixed = true};
 
 void describe_parameters(Fields& fields, FaultParameters& fault) {
-  fields.add("node", fault.node);
-  fields.add("peer", fault.peer);
+  fields.add("node", fault.node, {.may_be_list = true});
+  fields.add("peer", fault.peer, {.may_be_list = true});
   fields.add("when", fault.when);
   fields.add("delay", fault.delay);
   fields.add("for", fault.lasts);
@@ -62,6 +62,7 @@ void describe(Fields& fields, Scenario& scenario) {
   disk.add("read_latency", scenario.disk.read_latency);
   disk.add("write_latency", scenario.disk.write_latency);
   disk.add("sync_latency", scenario.disk.sync_latency);
+  disk.add("write_back_after", scenario.disk.write_back_after);
   disk.add("capacity_bytes", scenario.disk.capacity_bytes);
 
   fields.table("checks").add("tolerate", scenario.tolerate, rule_name);

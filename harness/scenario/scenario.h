@@ -33,13 +33,14 @@ struct DiskModel {
   Range<Duration> write_latency{20us, 100us};
   Range<Duration> sync_latency{200us, 2ms};
   std::int64_t capacity_bytes = 0;  // 0: unlimited
+  Duration write_back_after = 30s;  // the kernel writes a file to the disk when it has been dirty for so long
 
   bool operator==(const DiskModel&) const = default;
 };
 
 /// A fault with those parameters that the scenario states; the rest is in fault_infos().
 struct FaultParameters {
-  std::string node;                      // a name, a set of nodes or a role (faults/topology.h); empty: one of the usual victims
+  std::string node;                      // a name, a list, a set or a role (faults/topology.h); empty: one of the usual victims
   std::string peer;                      // the other end of a link: a name or a set of nodes; empty: all other nodes
   std::string when;                      // the fault waits until a node reaches the probe of this name; empty: it does not wait
   std::optional<Range<Duration>> delay;  // from the moment when the awaited probe or role is there to the fault

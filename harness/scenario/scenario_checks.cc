@@ -134,10 +134,15 @@ class ScenarioChecker {
 
   void check_node(const std::string& path, const std::string& node, bool may_be_role) {
     if (node.empty()) return;
-    std::vector<std::string_view> known;
-    for (const NodeSet& set : topology_.sets) known.push_back(set.word);
-    known.insert(known.end(), topology_.servers.begin(), topology_.servers.end());
+    std::vector<std::string_view> known(topology_.servers.begin(), topology_.servers.end());
     known.insert(known.end(), topology_.clients.begin(), topology_.clients.end());
+    if (node.find(',') != std::string::npos) {
+      for (const std::string& name : names_in_list(node)) {
+        if (std::ranges::count(known, name) == 0) problems_.add(path, unknown_word("node", name, known));
+      }
+      return;
+    }
+    for (auto set = topology_.sets.rbegin(); set != topology_.sets.rend(); ++set) known.insert(known.begin(), set->word);
     if (std::ranges::find(known, node) != known.end()) return;
     if (may_be_role) {
       for (const NodeRole& role : topology_.roles) known.push_back(role.word);

@@ -90,6 +90,14 @@ std::vector<std::pair<std::string, Source>> Source::settings() const {
 }
 
 void read_value(const Source& source, std::string& value) {
+  if (source.limits.may_be_list && source.node.kind == Node::Kind::array) {
+    if (source.node.items.empty()) return source.complain("expected at least one name");
+    std::vector<std::string> items;
+    read_value({source.problems, source.node, source.path}, items);
+    value.clear();
+    for (const std::string& item : items) value += (value.empty() ? "" : ", ") + item;
+    return;
+  }
   if (source.node.kind != Node::Kind::text) return source.expected("a text");
   value = source.node.text;
   if (!source.limits.names_rule) return;

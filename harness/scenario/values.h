@@ -28,8 +28,9 @@ struct Limits {
   std::int64_t min = 0;
   std::int64_t max = std::numeric_limits<std::int64_t>::max();
   bool required = false;
-  bool names_rule = false;  // the text is the name of a finding (checkers/rules.h)
-  bool fixed = false;       // the shrinker does not set it back to its default: it is a name, a size, a time or a check
+  bool names_rule = false;   // the text is the name of a finding (checkers/rules.h)
+  bool fixed = false;        // the shrinker does not set it back to its default: it is a name, a size, a time or a check
+  bool may_be_list = false;  // a text may be written as an array of texts, which are joined with commas
 };
 
 inline constexpr Limits required{.required = true};
@@ -58,6 +59,15 @@ std::string_view name_of(Enum value) {
     if (candidate == value) return name;
   }
   return "?";
+}
+
+/// The value that is written as `word`; nothing if there is none.
+template <class Enum>
+std::optional<Enum> named(std::string_view word) {
+  for (const auto& [value, name] : names_of(Enum{})) {
+    if (name == word) return value;
+  }
+  return std::nullopt;
 }
 
 /// A value that is being read.

@@ -3,9 +3,13 @@ faultline_component(page reports/page COLD DEPS reports checkers base PRIVATE_LI
 include(Embed)
 find_file(FAULTLINE_DYGRAPHS dygraph.min.js PATHS /usr/share/javascript/dygraphs REQUIRED
   DOC "The charting library: Debian's libjs-dygraphs, or dist/dygraph.min.js of dygraphs 2")
+set(scripts common labels time_scale drawing diagram replicas story_axis lifetimes group transactions cycle plots main)
+list(TRANSFORM scripts REPLACE "(.+)" "web/\\1.js")
+list(JOIN scripts , scripts)
 faultline_embed(faultline_page reports/page/assets.h faultline::reports::assets
   report_html=web/report.html
   index_html=web/index.html
+  assessment_html=web/assessment.html
   styles=web/page.css,web/charts.css
-  script=web/common.js,web/time_scale.js,web/drawing.js,web/diagram.js,web/replicas.js,web/lifetimes.js,web/plots.js,web/main.js
+  script=${scripts}
   dygraphs=${FAULTLINE_DYGRAPHS})

@@ -8,6 +8,7 @@ namespace faultline::reports::assets {
 
 extern const std::string_view report_html;
 extern const std::string_view index_html;
+extern const std::string_view assessment_html;
 extern const std::string_view styles;
 extern const std::string_view script;
 extern const std::string_view dygraphs;

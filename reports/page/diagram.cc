@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "reports/page/markup.h"
 #include "reports/scene.h"
@@ -13,6 +14,8 @@ namespace {
 
 // Of a larger witness the latest operations are marked.
 constexpr std::size_t max_offending = 16;
+// All instants share the budgets of a page, so each further fault leaves fewer details to the others.
+constexpr std::size_t max_detailed_faults = 8;
 constexpr std::size_t max_link_bytes = 300;
 
 std::vector<std::string> lanes_among(const Diagram& diagram, std::string_view list) {
@@ -97,6 +100,16 @@ std::vector<Time> decisive_instants(const Diagram& diagram, std::span<const Caus
     if (operation.offending) instants.insert(operation.end);
   }
   if (instants.empty()) instants.insert(diagram.end);
+  return {instants.begin(), instants.end()};
+}
+
+std::vector<Time> detailed_instants(std::span<const Time> decisive, std::vector<Time> faults) {
+  std::ranges::sort(faults, {}, [&](Time at) { return std::pair(distance_to(decisive, at, at), at); });
+  std::set<Time> instants(decisive.begin(), decisive.end());
+  const std::size_t most = instants.size() + max_detailed_faults;
+  for (const Time at : faults) {
+    if (instants.size() < most) instants.insert(at);
+  }
   return {instants.begin(), instants.end()};
 }
 

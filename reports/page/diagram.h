@@ -1,7 +1,7 @@
 // Diagram: all that a report draws, as plain data: lanes, what happened on and between them, logs of replicas, plots.
 //
-// It holds no positions: they follow from time and lane, as in Lamport's space-time diagrams (1978). Nothing in it is Kafka's,
-// so a Kafka run, a user's own system and a recorded history fill in what they have, and the page shows what is there.
+// It holds no positions: they follow from time and lane, as in Lamport's space-time diagrams (1978). Every part is optional:
+// a Kafka run, a user's own system and a recorded history fill in what they have, and the page shows what is there.
 #pragma once
 
 #include <cstdint>
@@ -11,8 +11,10 @@
 #include <vector>
 
 #include "base/time.h"
+#include "checkers/cycle.h"
 #include "checkers/history.h"
 #include "reports/explanation.h"
+#include "reports/page/coordination.h"
 
 namespace faultline::reports {
 
@@ -135,13 +137,20 @@ struct Diagram {
   std::string subject{};  // of the finding
   std::vector<Lane> lanes{};
   std::vector<Message> messages{};
-  Duration message_reach = Duration::max();  // messages further than this from every decisive instant were not recorded
+  Duration message_reach = Duration::max();  // messages further than this from all of `recorded_around` were not recorded
+  std::vector<Time> recorded_around{};       // ascending; empty: the page chooses the instants whose details it keeps
   std::vector<Operation> operations{};
   std::vector<Mark> marks{};
   std::vector<checkers::FaultInterval> faults{};
   LogStory log{};
   std::vector<Lifetime> lifetimes{};
+  GroupStory group{};
+  TransactionStory transactions{};
+  std::vector<checkers::CycleNode> cycle{};
   std::vector<Plot> plots{};
+  bool plots_waits = true;                  // whether latency and unavailability may say something about the finding
+  std::string subjects_title = "Subjects";  // what operations and messages are about: "Partitions", "Keys"
+  std::string counted = "operations";       // what Operation::records counts
 };
 
 /// The operations of a history, in its order. Without a clock their times are the numbers of their events.
@@ -155,6 +164,10 @@ std::vector<Cause> witness_chain(const Diagram& diagram);
 
 /// When the links of the chain and the offending operations happened, ascending; without any, the end of the run.
 std::vector<Time> decisive_instants(const Diagram& diagram, std::span<const Cause> chain);
+
+/// The instants around which the page of a long run keeps its details, ascending: the ascending `decisive` ones, and those few of
+/// the beginnings of `faults` that are nearest to them.
+std::vector<Time> detailed_instants(std::span<const Time> decisive, std::vector<Time> faults);
 
 /// How far the time from `begin` to `end` is from the nearest of the ascending `instants`.
 Duration distance_to(std::span<const Time> instants, Time begin, Time end);

@@ -11,6 +11,7 @@
 #include "reports/page/markup.h"
 #include "reports/page/plots.h"
 #include "reports/page/snapshots.h"
+#include "reports/page/transaction_story.h"
 
 namespace faultline::reports {
 namespace {
@@ -22,6 +23,7 @@ constexpr std::size_t operation_budget = 500'000;
 constexpr std::size_t list_budget = 200'000;  // of every other list
 constexpr std::size_t max_text_bytes = 1500;
 constexpr std::size_t max_idle_lanes = 300;
+constexpr std::size_t batches_around = 40;  // on each side of the batch of a finding, and of its marker
 
 double in_seconds(Duration time) { return std::chrono::duration<double>(time).count(); }
 double in_seconds(Time time) { return in_seconds(time.time_since_epoch()); }
@@ -48,10 +50,17 @@ Json nearest(const std::vector<Duration>& distances, const std::function<Json(st
   return result;
 }
 
+std::vector<Time> instants_to_detail(const Diagram& diagram, std::span<const Time> decisive) {
+  if (!diagram.recorded_around.empty()) return diagram.recorded_around;
+  std::vector<Time> faults;
+  for (const checkers::FaultInterval& fault : diagram.faults) faults.push_back(fault.begin);
+  return detailed_instants(decisive, std::move(faults));
+}
+
 class DiagramWriter {
  public:
   DiagramWriter(const Diagram& diagram, std::span<const Cause> chain)
-      : diagram_(diagram), instants_(decisive_instants(diagram, chain)) {
+      : diagram_(diagram), instants_(decisive_instants(diagram, chain)), detailed_(instants_to_detail(diagram, instants_)) {
     for (const Operation& operation : diagram.operations) {
       if (operation.offending) answers_.insert(answer_to(diagram, operation));
     }
@@ -62,7 +71,10 @@ class DiagramWriter {
               {"end", in_seconds(diagram_.end)},
               {"hasClock", diagram_.has_clock},
               {"subject", shortened(diagram_.subject, max_text_bytes)},
+              {"subjectsTitle", diagram_.subjects_title},
+              {"cycle", Json::array()},
               {"plots", Json::array()}};
+    for (const Time at : detailed_) json["detailed"].push_back(in_seconds(at));
     for (const Time at : instants_) json["instants"].push_back(in_seconds(at));
     json["messages"] = list(diagram_.messages, message_budget);
     json["messages"]["reach"] = std::min(json["messages"]["reach"].get<double>(), in_seconds(diagram_.message_reach));
@@ -77,7 +89,12 @@ class DiagramWriter {
                    {"offsets", log.offsets},
                    {"leaders", list(log.leaders, list_budget)},
                    {"snapshots", list(snapshots_of(log, instants_), list_budget)}};
-    for (const Plot& plot : client_plots(diagram_)) json["plots"].push_back(of(plot));
+    json["group"] = {{"name", shortened(diagram_.group.name, max_text_bytes)},
+                     {"owners", list(diagram_.group.owners, list_budget)},
+                     {"offsets", list(diagram_.group.offsets, list_budget)}};
+    json["transactions"] = of(diagram_.transactions);
+    for (const checkers::CycleNode& node : diagram_.cycle) json["cycle"].push_back(of(node));
+    for (const Plot& plot : client_plots(diagram_, detailed_)) json["plots"].push_back(of(plot));
     for (const Plot& plot : diagram_.plots) json["plots"].push_back(of(plot));
     return json;
   }
@@ -102,15 +119,17 @@ class DiagramWriter {
     return json;
   }
 
-  Duration distance(const Message& it) const { return distance_to(instants_, it.sent, it.arrived.value_or(it.sent)); }
-  Duration distance(const Operation& it) const { return it.offending ? -1ns : distance_to(instants_, it.begin, it.end); }
-  Duration distance(const checkers::FaultInterval& it) const { return distance_to(instants_, it.begin, it.end); }
-  Duration distance(const Leadership& it) const { return distance_to(instants_, it.at, it.at); }
+  Duration distance(const Message& it) const { return distance_to(detailed_, it.sent, it.arrived.value_or(it.sent)); }
+  Duration distance(const Operation& it) const { return it.offending ? -1ns : distance_to(detailed_, it.begin, it.end); }
+  Duration distance(const checkers::FaultInterval& it) const { return distance_to(detailed_, it.begin, it.end); }
+  Duration distance(const Leadership& it) const { return distance_to(detailed_, it.at, it.at); }
   Duration distance(const Lifetime& it) const { return it.offending ? -1ns : distance_to(instants_, it.begin, it.end); }
+  Duration distance(const Ownership& it) const { return it.offending ? -1ns : distance_to(instants_, it.begin, it.end); }
+  Duration distance(const GroupOffset& it) const { return it.offending ? -1ns : distance_to(instants_, it.at, it.at); }
   Duration distance(const Snapshot& it) const { return distance_to(instants_, it.at, it.at); }
   Duration distance(const Mark& it) const {
     const bool milestone = it.kind == Mark::Kind::phase || (it.kind != Mark::Kind::event && it.subject == diagram_.log.name);
-    return distance_to(instants_, it.at, it.at) / (milestone ? 1000 : 1);
+    return distance_to(detailed_, it.at, it.at) / (milestone ? 1000 : 1);
   }
 
   Json of(const Message& it) const {
@@ -176,6 +195,70 @@ class DiagramWriter {
     }
     return {{"at", in_seconds(it.at)}, {"replicas", replicas}};
   }
+  static Json of(const Ownership& it) {
+    return {{"partition", it.partition},     {"member", it.member},       {"generation", it.generation},
+            {"begin", in_seconds(it.begin)}, {"end", in_seconds(it.end)}, {"offending", it.offending}};
+  }
+  static Json of(const GroupOffset& it) {
+    return {{"partition", it.partition},        {"member", it.member},   {"generation", it.generation},
+            {"at", in_seconds(it.at)},          {"offset", it.offset},   {"operation", it.operation},
+            {"outcome", to_string(it.outcome)}, {"fetched", it.fetched}, {"offending", it.offending}};
+  }
+  static Json of(const LogBatch& it) {
+    constexpr std::array kinds{"plain", "transactional", "commit", "abort"};
+    Json json{{"appended", in_seconds(it.appended)},
+              {"first", it.first},
+              {"last", it.last},
+              {"kind", kinds.at(static_cast<std::size_t>(it.kind))},
+              {"producer", it.producer < 0 ? "" : std::to_string(it.producer)},  // too large for a number of JavaScript
+              {"epoch", it.epoch}};
+    if (it.removed) json["removed"] = in_seconds(*it.removed);
+    if (it.operation) json.update({{"sender", it.sender}, {"operation", *it.operation}, {"told", to_string(it.told)}});
+    return json;
+  }
+  // The batches around the offset of the finding and around its marker, and the leader's offsets at each instant.
+  Json of(const TransactionStory& it) const {
+    Json json{{"partition", it.partition}, {"offset", it.offset}};
+    json["batches"] = json["leader"] = json["reads"] = Json::array();
+    const auto found = std::ranges::find_if(it.batches, [&](const LogBatch& batch) { return batch.last >= it.offset; });
+    const auto focus = static_cast<std::size_t>(found - it.batches.begin());
+    const std::size_t its_marker = found == it.batches.end() ? focus : marker_of(it, focus).value_or(focus);
+    for (std::size_t i = 0; i < it.batches.size(); ++i) {
+      const auto is_near = [&](std::size_t other) { return std::max(i, other) - std::min(i, other) <= batches_around; };
+      if (!is_near(focus) && !is_near(its_marker)) continue;
+      json["batches"].push_back(of(it.batches[i]));
+      if (const std::optional<std::size_t> marker = marker_of(it, i)) json["batches"].back()["marker"] = of(it.batches[*marker]);
+    }
+    for (const Time at : instants_) {
+      if (const LeaderOffsets* leader = leader_at(it, at)) {
+        json["leader"].push_back(
+            {{"at", in_seconds(at)}, {"stable", leader->last_stable}, {"watermark", leader->watermark}, {"end", leader->end}});
+      }
+    }
+    for (const OffendingRead& read : it.reads) json["reads"].push_back(of(read, json["batches"]));
+    return json;
+  }
+  // The first and the last offset that it returned of each of `batches`. A final read returns a whole log.
+  static Json of(const OffendingRead& it, const Json& batches) {
+    Json ranges = Json::array();
+    for (const Json& batch : batches) {
+      const auto first = std::ranges::lower_bound(it.offsets, batch["first"].get<std::int64_t>());
+      const auto end = std::ranges::upper_bound(it.offsets, batch["last"].get<std::int64_t>());
+      if (first != end) ranges.push_back({{"first", *first}, {"last", *std::prev(end)}});
+    }
+    return {{"at", in_seconds(it.at)}, {"reader", it.reader}, {"ranges", ranges}};
+  }
+  static Json of(const checkers::CycleNode& it) {
+    Json json{{"name", it.name},
+              {"origin", shortened(it.origin, max_text_bytes)},
+              {"operations", Json::array()},
+              {"dependency", it.dependency},
+              {"because", shortened(it.because, max_text_bytes)}};
+    for (const std::string& operation : it.operations) json["operations"].push_back(shortened(operation, max_text_bytes));
+    if (it.entered_at) json["enteredAt"] = *it.entered_at;
+    if (it.left_at) json["leftAt"] = *it.left_at;
+    return json;
+  }
   static Json of(const Plot& it) {
     Json rows = Json::array();
     for (const Plot::Row& row : it.rows) {
@@ -187,6 +270,7 @@ class DiagramWriter {
 
   const Diagram& diagram_;
   const std::vector<Time> instants_;
+  const std::vector<Time> detailed_;
   std::set<const Message*> answers_;  // to offending operations
 };
 

@@ -36,6 +36,12 @@ std::string markup(std::string_view text) {
 
 std::string element(std::string_view tag, std::string_view text) { return fmt::format("<{0}>{1}</{0}>", tag, markup(text)); }
 
+std::string facts_html(std::span<const std::pair<std::string, std::string>> facts) {
+  std::string html;
+  for (const auto& [name, value] : facts) html += element("dt", name) + element("dd", value) + "\n";
+  return html;
+}
+
 std::string shortened(std::string_view text, std::size_t bytes) {
   if (text.size() <= bytes) return std::string(text);
   while (bytes > 0 && (static_cast<unsigned char>(text[bytes]) & 0xc0) == 0x80) --bytes;  // not inside a character

@@ -2,8 +2,10 @@
 #pragma once
 
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace faultline::reports {
 
@@ -12,6 +14,9 @@ std::string markup(std::string_view text);
 
 /// <tag>text</tag>
 std::string element(std::string_view tag, std::string_view text);
+
+/// The terms and values of a <dl>.
+std::string facts_html(std::span<const std::pair<std::string, std::string>> facts);
 
 /// At most `bytes` of `text`, and an ellipsis if there was more.
 std::string shortened(std::string_view text, std::size_t bytes);

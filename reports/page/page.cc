@@ -2,8 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <cctype>
+#include <map>
 
 #include "reports/explanation_text.h"
 #include "reports/page/assets.h"
@@ -20,12 +22,6 @@ constexpr std::size_t max_shown_bytes = 60'000;
 std::string list_items(std::span<const std::string> items) {
   std::string html;
   for (const std::string& item : items) html += element("li", item);
-  return html;
-}
-
-std::string facts_html(const Facts& facts) {
-  std::string html;
-  for (const auto& [name, value] : facts) html += element("dt", name) + element("dd", value) + "\n";
   return html;
 }
 
@@ -81,7 +77,13 @@ std::string_view tone_of(const Summary& summary) {
   return summary.harm.any() ? "harmed" : "good";
 }
 
-std::string entry_html(const IndexEntry& entry) {
+std::string verdict_html(const Overview& overview) {
+  const std::string_view tone = overview.failed ? "bad" : overview.warns ? "harmed" : "good";
+  return fmt::format(R"(<b class="verdict {}">{}</b> {})", tone, markup(overview.verdict), element("code", overview.name));
+}
+
+// `more`: markup about the other failures of its cause.
+std::string entry_html(const IndexEntry& entry, std::string_view more) {
   const Summary& summary = entry.summary;
   std::string chain;
   for (const Cause& cause : summary.explanation.chain) chain += element("li", cause.text);
@@ -89,10 +91,39 @@ std::string entry_html(const IndexEntry& entry) {
   for (const std::string& mistake : summary.mistakes) origin += " Planted for this run: " + mistake + ".";
   return fmt::format(
       R"(<article class="card"><p class="facts"><b class="verdict {}">{}</b> {} {} {}</p>)"
-      R"(<h2><a href="{}/report.html">{}</a></h2><ol>{}</ol><p class="aside">{}</p><pre class="command">{}</pre></article>)",
+      R"(<h2><a href="{}/report.html">{}</a></h2><ol>{}</ol><p class="aside">{}</p>{}<pre class="command">{}</pre></article>)",
       tone_of(summary), markup(verdict_text(summary.verdict, summary.harm)), element("code", summary.anomaly),
       element("span", summary.name), summary.seed ? fmt::format("<span>seed {}</span>", *summary.seed) : "",
-      url_path(entry.folder), markup(summary.headline), chain, markup(origin), markup(summary.command));
+      url_path(entry.folder), markup(summary.headline), chain, markup(origin), more, markup(summary.command));
+}
+
+// A cause is listed once. Other reports with one of its symptoms, from shards or earlier hunts, are links in its entry.
+std::string entries_html(std::span<const IndexEntry> entries, std::span<const Overview> overviews) {
+  std::vector<FailureGroup> causes;
+  for (const Overview& overview : overviews) causes.insert(causes.end(), overview.causes.begin(), overview.causes.end());
+  std::erase_if(causes, [&](const auto& cause) { return std::ranges::count(entries, cause.folder, &IndexEntry::folder) == 0; });
+  std::map<std::string, std::string> more;  // by the folder of a cause
+  for (const FailureGroup& cause : causes) {
+    std::vector<std::string> counts;
+    for (const auto& [symptom, count] : cause.failures) counts.push_back(fmt::format("{} × {}", count, symptom));
+    more[cause.folder] = markup(fmt::format("Failures with this cause, by their first finding: {}.", fmt::join(counts, ", ")));
+  }
+  std::vector<const IndexEntry*> listed;
+  for (const IndexEntry& entry : entries) {
+    const auto cause =
+        std::ranges::find_if(causes, [&](const auto& one) { return one.symptoms.contains(entry.summary.anomaly); });
+    if (cause == causes.end() || more.contains(entry.folder)) {
+      listed.push_back(&entry);
+    } else {
+      more[cause->folder] +=
+          fmt::format(R"( See also <a href="{}/report.html">{}</a>.)", url_path(entry.folder), markup(entry.folder));
+    }
+  }
+  std::string html;
+  for (const IndexEntry* entry : listed)
+    html +=
+        entry_html(*entry, more.contains(entry->folder) ? R"(<p class="aside">)" + more.at(entry->folder) + "</p>" : "") + "\n";
+  return html;
 }
 
 }  // namespace
@@ -121,6 +152,7 @@ std::string page_html(const Summary& summary, const Diagram& diagram) {
                      {"scenario", shown(summary.scenario)},
                      {"command", shown(summary.command)},
                      {"picture", picture_svg(diagram, chain)},
+                     {"service", facts_html(summary.service)},
                      {"covered", facts_html(summary.covered)},
                      {"details", shown(summary.details)},
                      {"build", shown(summary.build)},
@@ -145,13 +177,22 @@ Result<std::string> picture_in(std::string_view page) {
   return std::string(svg) + "</svg>\n";
 }
 
-std::string index_html(std::string_view title, std::span<const IndexEntry> entries, const Facts& facts) {
-  std::string html;
-  for (const IndexEntry& entry : entries) html += entry_html(entry) + "\n";
+std::string index_html(std::string_view title, std::span<const IndexEntry> entries, std::span<const Overview> overviews) {
+  // One campaign is the subject of the page. Of several, each is a line that can be opened.
+  const bool is_single = overviews.size() == 1;
+  std::string campaigns;
+  for (const Overview& overview : overviews) {
+    campaigns += is_single ? overview_html(overview)
+                           : fmt::format("<details class=\"campaign\"><summary>{} {}</summary>\n{}</details>\n",
+                                         verdict_html(overview), markup(overview.headline), overview_html(overview));
+  }
+  std::string headline = fmt::format("{} report{}", entries.size(), entries.size() == 1 ? "" : "s");
+  if (overviews.size() > 1) headline = fmt::format("{} campaigns, {}", overviews.size(), headline);
   return fill_slots(assets::index_html, {{"title", markup(title)},
-                                         {"count", fmt::format("{} report{}", entries.size(), entries.size() == 1 ? "" : "s")},
-                                         {"entries", html},
-                                         {"facts", facts_html(facts)},
+                                         {"verdict", is_single ? verdict_html(overviews.front()) : ""},
+                                         {"headline", markup(is_single ? overviews.front().headline : headline)},
+                                         {"entries", entries_html(entries, overviews)},
+                                         {"campaigns", campaigns},
                                          {"build", markup(assets::build)},
                                          {"styles", std::string(assets::styles)}});
 }

@@ -8,6 +8,7 @@
 
 #include "base/result.h"
 #include "reports/page/diagram.h"
+#include "reports/page/overview.h"
 #include "reports/page/summary.h"
 
 namespace faultline::reports {
@@ -25,7 +26,7 @@ struct IndexEntry {
   Summary summary;
 };
 
-/// `facts`: about the search that found them.
-std::string index_html(std::string_view title, std::span<const IndexEntry> entries, const Facts& facts);
+/// The page of a folder: the campaigns or the hunt that have filled it, and its reports.
+std::string index_html(std::string_view title, std::span<const IndexEntry> entries, std::span<const Overview> overviews);
 
 }  // namespace faultline::reports

@@ -8,31 +8,52 @@ namespace faultline::reports {
 namespace {
 
 constexpr std::int64_t plot_steps = 150;
+// Of a step that is divided.
+constexpr std::int64_t max_parts = 20;
+constexpr Duration shortest_part = 200ms;
 
 double in_ms(Duration time) { return std::chrono::duration<double, std::milli>(time).count(); }
 
-struct Steps {
-  Time begin;
-  Duration width;
+class Steps {
+ public:
+  Steps(const Diagram& diagram, std::span<const Time> detailed) {
+    const Duration width = (diagram.end - diagram.begin) / plot_steps + 1ns;
+    for (std::int64_t i = 0; i < plot_steps; ++i) {
+      const Time begin = diagram.begin + width * i;
+      // The effects of a fault follow it, so the step after an instant is divided too.
+      const bool is_detailed = distance_to(detailed, begin - width, begin + width) == Duration{};
+      const std::int64_t parts = is_detailed ? std::clamp<std::int64_t>(width / shortest_part, 1, max_parts) : 1;
+      for (std::int64_t part = 0; part < parts; ++part) edges_.push_back(begin + width / parts * part);
+    }
+    edges_.push_back(diagram.begin + width * plot_steps);
+  }
 
   std::size_t of(Time at) const {
-    return static_cast<std::size_t>(std::clamp<std::int64_t>((at - begin) / width, 0, plot_steps - 1));
+    return static_cast<std::size_t>(std::upper_bound(edges_.begin() + 1, edges_.end() - 1, at) - edges_.begin() - 1);
+  }
+  Time end(std::size_t step) const { return edges_[step + 1]; }
+  /// Adds `count` things that happened at `at` to a series that counts them per second.
+  void add_rate(Plot& plot, std::size_t series, Time at, double count) const {
+    const std::size_t step = of(at);
+    plot.rows[step].values[series] += count * 1000.0 / in_ms(end(step) - edges_[step]);
   }
   Plot filled(Plot plot, double value) const {
-    for (std::int64_t i = 0; i < plot_steps; ++i)
-      plot.rows.push_back({begin + width * i, std::vector(plot.series.size(), value)});
+    for (std::size_t i = 0; i + 1 < edges_.size(); ++i) plot.rows.push_back({edges_[i], std::vector(plot.series.size(), value)});
     return plot;
   }
+
+ private:
+  std::vector<Time> edges_;  // ascending; one more than there are steps
 };
 
 Plot throughput(const Diagram& diagram, const Steps& steps) {
   std::vector<std::string> series{"written", "read"};
   if (std::ranges::any_of(diagram.operations, &Operation::unanswered)) series.emplace_back("sent with acks=0");
-  Plot plot = steps.filled({"Throughput", "records a second", std::move(series)}, 0);
+  Plot plot = steps.filled({"Throughput", diagram.counted + " a second", std::move(series)}, 0);
   for (const Operation& operation : diagram.operations) {
     if (operation.outcome != checkers::Outcome::ok || operation.final_read) continue;
     const std::size_t column = operation.unanswered ? 2 : operation.writes ? 0 : 1;
-    plot.rows[steps.of(operation.end)].values[column] += operation.records * 1000.0 / in_ms(steps.width);
+    steps.add_rate(plot, column, operation.end, operation.records);
   }
   return plot;
 }
@@ -55,7 +76,7 @@ Plot latency(const Diagram& diagram, const Steps& steps) {
 // A wait begins with a write and ends with the next acknowledgement of any write to the same subject.
 void add_waits(Plot& plot, const Steps& steps, const std::vector<const Operation*>& writes) {
   std::vector<Time> ends;
-  Time last = steps.begin;
+  Time last = Time::min();
   for (const Operation* write : writes) {
     if (write->outcome == checkers::Outcome::ok) ends.push_back(write->end);
     last = std::max(last, write->end);
@@ -66,7 +87,7 @@ void add_waits(Plot& plot, const Steps& steps, const std::vector<const Operation
     const Time until = *std::ranges::lower_bound(ends, std::min(write->begin, last));
     for (std::size_t step = steps.of(write->begin); step <= steps.of(until); ++step) {
       Plot::Row& row = plot.rows[step];
-      row.values[0] = std::max(row.values[0], in_ms(std::min(until, after(row.at, steps.width)) - write->begin));
+      row.values[0] = std::max(row.values[0], in_ms(std::min(until, steps.end(step)) - write->begin));
     }
   }
 }
@@ -85,22 +106,44 @@ Plot unavailability(const Diagram& diagram, const Steps& steps) {
 
 Plot traffic(const Diagram& diagram, const Steps& steps) {
   Plot plot = steps.filled({"Traffic", "messages a second", {"sent", "arrived"}}, 0);
-  const double each = 1000.0 / in_ms(steps.width);
   for (const Message& message : diagram.messages) {
-    plot.rows[steps.of(message.sent)].values[0] += each;
-    if (message.arrived) plot.rows[steps.of(*message.arrived)].values[1] += each;
+    steps.add_rate(plot, 0, message.sent, 1);
+    if (message.arrived) steps.add_rate(plot, 1, *message.arrived, 1);
+  }
+  return plot;
+}
+
+// The largest distance in each step, so that a short transaction is not missed.
+Plot unstable_records(const TransactionStory& story, const Steps& steps) {
+  Plot plot = steps.filled({"Last stable offset of " + story.partition,
+                            "offsets behind the high watermark, which read_committed consumers have to wait for",
+                            {"held back"}},
+                           0);
+  for (std::size_t i = 0; i < story.leader.size(); ++i) {
+    const LeaderOffsets& offsets = story.leader[i];
+    const std::size_t last = steps.of(i + 1 < story.leader.size() ? story.leader[i + 1].at : Time::max());
+    for (std::size_t step = steps.of(offsets.at); step <= last; ++step) {
+      double& value = plot.rows[step].values[0];
+      value = std::max(value, static_cast<double>(offsets.watermark - offsets.last_stable));
+    }
   }
   return plot;
 }
 
 }  // namespace
 
-std::vector<Plot> client_plots(const Diagram& diagram) {
+std::vector<Plot> client_plots(const Diagram& diagram, std::span<const Time> detailed) {
   if (!diagram.has_clock) return {};
-  const Steps steps{diagram.begin, (diagram.end - diagram.begin) / plot_steps + 1ns};
-  if (!diagram.operations.empty()) return {throughput(diagram, steps), latency(diagram, steps), unavailability(diagram, steps)};
-  if (!diagram.messages.empty() && diagram.message_reach == Duration::max()) return {traffic(diagram, steps)};
-  return {};
+  const Steps steps(diagram, detailed);
+  std::vector<Plot> plots;
+  if (!diagram.transactions.partition.empty()) plots.push_back(unstable_records(diagram.transactions, steps));
+  if (diagram.operations.empty()) {
+    if (!diagram.messages.empty() && diagram.message_reach == Duration::max()) plots.push_back(traffic(diagram, steps));
+    return plots;
+  }
+  plots.push_back(throughput(diagram, steps));
+  if (diagram.plots_waits) plots.insert(plots.end(), {latency(diagram, steps), unavailability(diagram, steps)});
+  return plots;
 }
 
 }  // namespace faultline::reports

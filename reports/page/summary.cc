@@ -40,6 +40,12 @@ void set_harm(Summary& summary, const checkers::Harm& harm, const std::optional<
   }
 }
 
+Facts facts_of(const std::vector<Row>& rows) {
+  Facts facts;
+  for (const Row& row : rows) facts.emplace_back(row.label, row.text);
+  return facts;
+}
+
 Facts facts_in(std::string_view text) {
   const auto trimmed = [](std::string_view part) { return part.substr(std::min(part.size(), part.find_first_not_of(' '))); };
   Facts facts;

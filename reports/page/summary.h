@@ -15,6 +15,7 @@
 #include "checkers/verdict.h"
 #include "reports/explanation.h"
 #include "reports/page/assets.h"
+#include "reports/row.h"
 
 namespace faultline::reports {
 
@@ -46,6 +47,7 @@ struct Summary {
   std::string origin{};                 // "Shrunk from 12 faults to 3."
   std::vector<std::string> needs{};     // the parts of a shrunk scenario
   std::string command{};
+  Facts service{};  // what the clients experienced
   Facts covered{};
 };
 
@@ -57,6 +59,7 @@ void set_harm(Summary& summary, const checkers::Harm& harm, const std::optional<
 
 /// The rows of a text in which two or more spaces part a name from its value, as in vacuity_text().
 Facts facts_in(std::string_view text);
+Facts facts_of(const std::vector<Row>& rows);
 
 std::string summary_json(const Summary& summary);
 /// Errors: malformed.

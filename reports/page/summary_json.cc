@@ -36,7 +36,8 @@ void list_fields(const JsonFields& field, Summary& it) {
   field("harm", it.harm)("harm_as_found", it.harm_as_found)("caveat", it.caveat);
   field("promise", it.promise)("source", it.source)("command", it.command)("build", it.build)("seed", it.seed);
   field("hash", it.hash)("settings", it.settings)("mistakes", it.mistakes)("origin", it.origin)("needs", it.needs);
-  field("explanation", it.explanation)("covered", it.covered)("details", it.details)("scenario", it.scenario);
+  field("explanation", it.explanation)("service", it.service)("covered", it.covered);
+  field("details", it.details)("scenario", it.scenario);
 }
 
 std::string summary_json(const Summary& summary) {

@@ -6,10 +6,15 @@ foreach(name scenarios_smoke exit_codes)
   set_tests_properties(${name} PROPERTIES LABELS program)
 endforeach()
 
-foreach(name run_program shrink_program why_program loss_program)
+foreach(name run_program shrink_program why_program loss_program assess_program)
   add_test(NAME ${name} COMMAND ${FAULTLINE_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py $<TARGET_FILE:faultline>)
   set_tests_properties(${name} PROPERTIES LABELS program)
 endforeach()
+
+# The profile of Kafka against the recorded runs of Apache Kafka.
+add_test(NAME fidelity COMMAND ${FAULTLINE_PYTHON} -B -m bench.fidelity --program $<TARGET_FILE:faultline> --recorded
+  WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/tests)
+set_tests_properties(fidelity PROPERTIES LABELS program)
 
 # The generated pages, the completion, and the notification of systemd.
 add_test(NAME reference_program

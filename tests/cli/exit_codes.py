@@ -113,7 +113,7 @@ with tempfile.TemporaryDirectory() as name:
 
     inside = scratch / "inside"
     expect("a finding that no client saw", run(folder / "known-bugs/kafka-7786.toml", "--seeds", "1..8", "--out", inside), 0)
-    timeline = next(inside.iterdir()).joinpath("timeline.txt").read_text()
+    timeline = next(inside.glob("*/timeline.txt")).read_text()
     for part in ("no-progress:\n", "! partition of ", "the workload is over", "broker-0 is fenced",
                  " in leader epoch 1, ISR: ", "> no-progress: "):
         assert part in timeline, f"no {part!r} in\n{timeline}"
@@ -123,7 +123,7 @@ with tempfile.TemporaryDirectory() as name:
     command = shlex.split(found.stdout.splitlines()[-1])
     again = subprocess.run(command, capture_output=True, text=True)
     expect("the command of the last line", again, 1)
-    (artifact,) = (scratch / "out").iterdir()
+    (artifact,) = (scratch / "out").glob("*-seed-*")
     assert {path.name for path in artifact.iterdir()} == {
         "scenario.toml", "report.txt", "history.jsonl", "events.txt", "timeline.txt", "finding.dot",
         "report.html", "report.json", "trace.txt"}

@@ -39,7 +39,10 @@ class Hunt(unittest.TestCase):
         self.assertEqual(merged["runs"], first["runs"] + second["runs"])
         (cause,) = merged["causes"]
         self.assertEqual(sum(cause["failures"].values()), 2)
-        self.assertIn(cause["folder"], (self.folder / "hunt/index.html").read_text())
+        page = (self.folder / "hunt/index.html").read_text()
+        self.assertRegex(page, rf"(?s)1 finding in {merged['runs']} runs.*{cause['folder']}.*write outage.*Rules that held")
+        self.assertEqual(page.count("<article"), 1)
+        self.assertEqual(sum(outcome["runs"] for outcome in merged["statistics"]["outcomes"]), merged["runs"])
         again = subprocess.run([PROGRAM, "run", self.folder / "hunt" / cause["folder"] / "report.html", "--no-shrink"],
                                cwd=self.folder, capture_output=True, text=True)
         self.assertIn(cause["rule"] + ":", again.stdout)

@@ -101,6 +101,8 @@ class Loss(unittest.TestCase):
         junit = ElementTree.parse(self.folder / "junit.xml").find("testsuite")
         self.assertEqual((junit.get("tests"), junit.get("skipped")), (str(done + 1), "1"))
         self.assertRegex(self.summary("out/isolated-seed-1")["headline"], GONE)
+        self.assertRegex((self.folder / "out/index.html").read_text(),
+                         rf"(?s)isolated-seed-1/report.html.*after {done} of 1000000")
 
 
 def wait_for_a_seed(run):

@@ -38,6 +38,25 @@ def arrows():
     return browser.visible("#diagram .message", "element.describe().join(' ')")
 
 
+def plot_titles():
+    return browser.visible(".plot", "element.ariaLabel.split(',')[0]")
+
+
+def collisions():
+    """The pairs of texts of one picture that overlap. The box of a text is higher than its letters."""
+    return browser.evaluate("""[...document.querySelectorAll('.scripted svg')].flatMap(svg => {
+        const texts = [...svg.querySelectorAll('text')].map(text => [text.textContent, text.getBoundingClientRect()]);
+        const overlap = (a, b) => Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1 &&
+                                  Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 4;
+        return texts.flatMap(([one, a], i) => texts.slice(0, i).filter(([, b]) => overlap(a, b)).map(([other]) => [one, other]));
+    })""")
+
+
+def open_report_of(scenario):
+    call("report", sources / f"scenarios/{scenario}.toml", "--out", "one.html")
+    browser.open("one.html")
+
+
 def everything_is_visible():
     browser.open(PAGE)
     require_visible(*WORDS, "#parts li", "#scenario", "#diagram .message", "#diagram .band.network", "#diagram .band.process",
@@ -47,7 +66,8 @@ def everything_is_visible():
     assert {"broker-0", "broker-1", "final-reader"} <= set(browser.visible("#diagram .lane"))
     assert min(browser.visible("#diagram .lane", "element.getBBox().x")) > -2
     assert not browser.evaluate("run.messages.items.filter(message => message.kind === 'Unreadable')")
-    titles = browser.visible(".plot", "element.ariaLabel.split(',')[0]")
+    assert not browser.visible("#group, #transactions, #cycle")
+    titles = plot_titles()
     assert titles == ["Probability of the violation", "Throughput", "Latency", "Unavailability", "Replication lag"], titles
     # Lines are opaque and coloured; axes are grey, and the bands of faults translucent.
     has_line = """element.getContext('2d').getImageData(0, 0, element.width, element.height).data
@@ -153,6 +173,45 @@ def histories_of_other_systems_get_the_same_page():
     assert len(browser.visible("article a")) == len(names)
 
 
+def a_cycle_joins_the_operations_that_prove_it():
+    expected = {"list-G2-item.edn": {("read(y) -> []", "rw", "append(y, 1)"), ("read(x) -> []", "rw", "append(x, 1)")},
+                "list-G-single-realtime.edn": {("read(x) -> []", "rw", "append(x, 1)"), ("T2", "realtime", "T1")},
+                "register-G1c.edn": {("write(x, 1)", "wr", "read(x) -> 1"), ("write(y, 1)", "wr", "read(y) -> 1")},
+                "kafka-G1c.edn": {("send(0, 1)", "wr", "poll(0) -> 1"), ("send(1, 2)", "wr", "poll(1) -> 2")}}
+    call("check", *(sources / "checkers/corpus" / name for name in expected), "--out", "cycles", status=1)
+    # The texts of the boxes that lie just beyond both ends of the drawn line.
+    ends = """(shaft => [[0, -5], [shaft.getTotalLength(), 12]].map(([length, beyond]) => {
+        const {x, y} = shaft.getPointAtLength(length);
+        const boxes = [...document.querySelectorAll('#cycle .transaction rect')];
+        return boxes.find(box => box.isPointInFill(new DOMPoint(x, y + beyond))).nextSibling.textContent;
+    }))(element.firstChild).toSpliced(1, 0, element.textContent)"""
+    for name, edges in expected.items():
+        browser.open(f"cycles/{name}/report.html")
+        assert {tuple(edge) for edge in browser.visible("#cycle svg .dependency", ends)} == edges, name
+        assert len(browser.visible("#cycle li")) == 2 and not collisions()
+
+
+def a_failure_of_a_group_shows_owners_and_offsets():
+    open_report_of("known-bugs/kafka-16147")
+    require_visible("#group rect.owner.offending", "#group .committed", "#group .commit.offending", "#group .badge.violation")
+    assert not browser.visible("#replicas, #leaders, #transactions") and plot_titles() == ["Throughput"]
+
+
+def a_failure_of_a_transaction_shows_markers_and_the_last_stable_offset():
+    open_report_of("known-bugs/read-past-last-stable")
+    require_visible("#transactions .is-open", "#transactions .is-aborted", "#transactions .marker.is-abort")
+    (read,) = browser.visible("#transactions rect.read", "box.right")[-1:]
+    assert min(browser.visible("#transactions path.stable", "box.right")) < read
+    assert not browser.visible("#replicas, #group") and plot_titles()[0].startswith("Last stable offset")
+
+
+def a_page_of_zookeeper_has_no_words_of_kafka():
+    open_report_of("zookeeper/lock-without-fencing")
+    require_visible("#lifetimes .band")
+    words = " ".join(browser.visible("#filters, #plots h3"))
+    assert "Znodes" in words and not re.search("Partitions|records|ISR", words), words
+
+
 def a_broken_property_is_plotted():
     call("report", sources / "scenarios/replication/promises.toml", "--set", "fault[0].kind=power_loss", "--out", "promise.html")
     browser.open("promise.html")
@@ -175,6 +234,8 @@ def a_million_events_open_in_three_seconds():
     require_visible("#diagram .message.offending")
     browser.click("#show-all")
     require_visible("#diagram .omitted")
+    browser.click("#faults .band")
+    assert span() < 60 and arrows()
 
 
 with tempfile.TemporaryDirectory() as scratch, Browser() as browser:
@@ -183,8 +244,11 @@ with tempfile.TemporaryDirectory() as scratch, Browser() as browser:
     for test in (everything_is_visible, without_scripts_the_story_is_there, zoom_and_pan_move_the_view,
                  filters_take_away_what_they_name, a_message_is_decoded_on_hover, the_keyboard_is_enough,
                  light_dark_and_paper_are_readable, histories_of_other_systems_get_the_same_page,
+                 a_cycle_joins_the_operations_that_prove_it, a_failure_of_a_group_shows_owners_and_offsets,
+                 a_failure_of_a_transaction_shows_markers_and_the_last_stable_offset, a_page_of_zookeeper_has_no_words_of_kafka,
                  a_broken_property_is_plotted, a_late_message_that_causes_a_step_stands_out,
                  a_million_events_open_in_three_seconds):
         test()
         assert not browser.problems(), browser.problems()
+        assert not collisions(), collisions()
         print(test.__name__.replace("_", " "))

@@ -52,6 +52,27 @@ class Run(unittest.TestCase):
                          "NOT as expected: lost-write in 0 of 1 seed, at least 1 expected")
         self.assertRegex(self.screen(0, "unclean-election")[0], f"^safety violated, as expected: {GONE}$")
 
+    def test_a_passing_run_gives_its_numbers(self):
+        down = ["mine/calm.toml", "--set", "duration=4s", "--set", 'group=[{ name = "g", commit_every = "1m" }]',
+                "--set", 'fault=[{ at = "1s", kind = "pause", node = "broker-0", for = "2s" }]']
+        said = "\n".join(self.screen(0, *down))
+        self.assertRegex(said, r"\n  outage +(2|1\.9)[.\d]* s without writes, .* s without reads\n"
+                               r"  produce +median .*\n  delivery ")
+        self.assertRegex(said, r"\n  records +0 duplicated, 0 reordered, \d+ of [1-9]\d* given to a group more than once")
+        seeds = json.loads(self.call(0, *down, "--seeds", "1..3", "--json").stdout)["seeds"]
+        worst = max(seeds, key=lambda seed: seed["service"]["write_outage_ns"])
+        self.assertRegex("\n".join(self.screen(0, *down, "--seeds", "1..3")),
+                         rf"\n  write outage  median .* s, p90 .* s, worst .* s \(seed {worst['seed']}\)\n")
+
+    def test_a_campaign_gets_a_page_with_what_held_and_what_was_never_exercised(self):
+        self.assertIn("  campaign      out/index.html", self.screen(0, "mine/calm.toml", "--seeds", "1..2", "--out", "out"))
+        page = (self.folder / "out/index.html").read_text()
+        self.assertRegex(page, r"(?s)<h1>2 of 2 seeds.*write outage.*Rules that held.*>lost-write<"
+                               r".*never exercised.*>lost-commit<")
+        self.call(1, "mine/bad/losing.toml", "--seeds", "2..3", "--out", "out")
+        page = (self.folder / "out/index.html").read_text()
+        self.assertRegex(page, r'(?s)2 campaigns, 1 report.*href="losing-seed-2/report.html".*seeds 2, 3.*were broken.*calm')
+
     def test_verbose_has_the_rest(self):
         said = self.call(1, "mine/bad/losing.toml", "--verbose").stdout
         self.assertRegex(said,

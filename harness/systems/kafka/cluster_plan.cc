@@ -1,22 +1,12 @@
 #include "harness/systems/kafka/cluster_plan.h"
 
 #include <algorithm>
-#include <array>
 
 #include "harness/systems/kafka/secure_cluster.h"
+#include "harness/systems/kafka/spec/like.h"
 
 namespace faultline::harness {
 namespace {
-
-// A run lasts seconds: what Kafka gives a cluster half a minute for must happen in one. A scenario's own values come on top.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 6> quick{{
-    {"broker.heartbeat.interval.ms", "300"},
-    {"broker.session.timeout.ms", "1500"},
-    {"controller.quorum.fetch.timeout.ms", "500"},
-    {"replica.lag.time.max.ms", "1500"},
-    {"controlled.shutdown.max.wait.ms", "2000"},
-    {"leader.imbalance.check.interval.seconds", "3"},
-}};
 
 Uuid draw_id(const RandomSource& source, std::string_view name) {
   RandomStream random = source.stream(name);
@@ -47,16 +37,15 @@ class Plan {
     config.node_id = server_id(name);
     config.listeners = "0.0.0.0:" + std::to_string(broker_port);
     config.advertised_listeners = name + ":" + std::to_string(broker_port);
-    if (spec_of(scenario_).cluster.racks.high > 0 && is_broker(name)) {
-      config.rack = "rack-" + std::to_string(config.node_id % spec_of(scenario_).cluster.racks.high);
-    }
+    if (is_broker(name)) config.rack = rack_of(scenario_, name);
+    config.own = own_features(spec_of(scenario_).like);
     // A clock that a fault has set back by days stays there, and its broker would refuse every record until the end.
     config.topic_defaults.message_timestamp_after_max_ms = INT64_MAX;
     // A disk without a limit has one while `disk_full` lasts, and a node that starts meanwhile would size its reserve by that.
     if (scenario_.disk.capacity_bytes == 0) config.disk_reserve_bytes = 0;
     fit_coordinators(config);
+    for (const auto& [key, value] : server_defaults(scenario_)) TRY(set_broker_config(config, key, value));
     if (is_cluster(scenario_)) {
-      for (const auto& [key, value] : quick) TRY(set_broker_config(config, key, value));
       join(server);
       if (spec_of(scenario_).cluster.secure) TRY(plan_security(server));
     }
@@ -65,16 +54,12 @@ class Plan {
     return server;
   }
 
-  // Each partition of an internal topic costs as much as one of the scenario, and sessions have to end within a run.
+  // Each partition of an internal topic costs as much as one of the scenario.
   void fit_coordinators(BrokerConfig& config) const {
     const auto replicas = static_cast<std::int16_t>(replication_of(scenario_, Topic()));
     config.offsets_topic_num_partitions = config.transaction_state_log_num_partitions = 2;
     config.offsets_topic_replication_factor = config.transaction_state_log_replication_factor = replicas;
     config.transaction_state_log_min_isr = std::min<std::int16_t>(replicas, 2);
-    config.group_initial_rebalance_delay_ms = 100;
-    config.group_min_session_timeout_ms = 1;
-    config.group_consumer_session_timeout_ms = 1500;
-    config.group_consumer_heartbeat_interval_ms = 300;
   }
 
   void join(Server& server) const {

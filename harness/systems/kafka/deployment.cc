@@ -24,6 +24,7 @@
 #include "harness/systems/kafka/monitors/transaction_monitor.h"
 #include "harness/systems/kafka/secure_cluster.h"
 #include "harness/systems/kafka/sole_topic.h"
+#include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/workloads/admin_load.h"
 #include "harness/systems/kafka/workloads/consumer_load.h"
@@ -87,9 +88,9 @@ class ClusterDeployment final : public KafkaDeployment {
 
   bool set_up() override {
     // Topics are spread over the brokers that there are: all of them first.
-    const bool brokers_serve = run_.wait_until([this] { return all_brokers_serve(); }, within(run_.scenario.liveness_bound));
+    const bool brokers_serve = run_.wait_until([this] { return all_brokers_serve(); }, within(catch_up_bound(run_.scenario)));
     world_.restart(setup_, Duration{});
-    is_set_up_ = brokers_serve && run_.wait_until([this] { return topics_exist_; }, within(run_.scenario.liveness_bound));
+    is_set_up_ = brokers_serve && run_.wait_until([this] { return topics_exist_; }, within(catch_up_bound(run_.scenario)));
     return is_set_up_;
   }
 
@@ -110,13 +111,14 @@ class ClusterDeployment final : public KafkaDeployment {
       majority_has_failed_ = !core_->run();
     }
     state_.stopping = true;
+    work_end_ = world_.now();
     demand_progress_of_groups(state_);
     if (core_) core_->thaw();
   }
 
   void settle() override {
     if (majority_has_failed_) return;
-    const Time deadline = within(run_.scenario.liveness_bound);
+    const Time deadline = within(catch_up_bound(run_.scenario));
     const auto all_finished = [this] {
       for (const auto& client : clients_) {
         if (world_.is_running(client->node)) return false;
@@ -170,12 +172,14 @@ class ClusterDeployment final : public KafkaDeployment {
       figures.push_back({"access_passed", "users' attempts that passed", security_->attempts_passed});
       figures.push_back({"access_refused", "users' attempts that were refused", security_->attempts_refused});
     }
+    std::ranges::move(cluster_monitor_.votes().examined(), std::back_inserter(run_.result.examined));
     if (core_ && is_set_up_) core_->add_to(run_.result);
     judge(state_, {.retention = retention_,
                    .reads = reads_,
                    .not_converged = not_converged_,
                    .core_failure = core_ ? core_->failure() : Shortfall(),
                    .proof = {run_.began(), std::min(proved_, world_.now())},
+                   .work_end = work_end_,
                    .set_up = is_set_up_,
                    .clients_finished = clients_finished_,
                    .clients_achieved = clients_achieved_});
@@ -227,6 +231,7 @@ class ClusterDeployment final : public KafkaDeployment {
   // Logs that move and elections are checked as soon as they do.
   void on_tick() override {
     for (const auto& host : hosts_) host->tick();
+    if (state_.stopping && is_like_kafka(run_.scenario)) forgive_lost_records();
     if (!spec_.checks.invariants) return;
     cluster_monitor_.check(running_servers(hosts_));
     const bool calm = state_.stopping || (!core_ && run_.faults_in_force().empty());
@@ -303,6 +308,21 @@ class ClusterDeployment final : public KafkaDeployment {
   }
 
   Time within(Duration time) const { return after(world_.now(), time); }
+
+  // A group cannot reach records that the log has lost. The final reads report those.
+  void forgive_lost_records() {
+    for (const RunningServer& server : running_servers(hosts_)) {
+      if (!server.broker->config().has_broker_role()) continue;
+      for (auto& [group, partitions] : state_.groups.owed) {
+        for (auto& [partition, offset] : partitions) {
+          const metadata::TopicImage* topic = server.broker->image().topic(partition.topic);
+          if (topic == nullptr) continue;
+          const auto replica = server.broker->replicas().partition(topic->id, partition.partition);
+          if (replica && (*replica)->leads()) offset = std::min(offset, (*replica)->log_end_offset());
+        }
+      }
+    }
+  }
 
   void check_refusal(sim::NodeId node, const BatchOutOfOrder& batch) {
     if (!spec_.checks.invariants) return;
@@ -405,6 +425,7 @@ class ClusterDeployment final : public KafkaDeployment {
   bool is_set_up_ = false;
   bool majority_has_failed_ = false;
   bool clients_finished_ = false;
+  Time work_end_{};
   bool clients_achieved_ = false;
   bool at_work_ = false;  // from the first client to the audit
 };

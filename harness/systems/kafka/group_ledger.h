@@ -6,7 +6,9 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <string_view>
 
 #include "base/topic_partition.h"
 #include "harness/systems/kafka/shortfall.h"
@@ -26,6 +28,9 @@ struct MemberLife {
   std::function<void()> close_transaction;
 };
 
+/// The variant of no-progress in which a group has not committed what it owes.
+inline constexpr std::string_view group_behind = "group-behind";
+
 struct GroupLedger {
   /// Why the groups have not proven that they work again; empty if they have.
   Shortfall missing_progress() const {
@@ -33,7 +38,7 @@ struct GroupLedger {
       if (partitions.empty()) continue;
       const auto& [partition, offset] = *partitions.begin();
       const auto error = last_errors.find(group);
-      return {"group-behind",
+      return {std::string(group_behind),
               "group " + group + " had not committed " + to_string(partition) + " up to offset " + std::to_string(offset) +
                   "; the last error was: " + (error == last_errors.end() ? "none" : error->second),
               partition};
@@ -44,7 +49,8 @@ struct GroupLedger {
   std::map<std::string, MemberLife> members;  // by node
   /// By group, from the moment of healing: the offsets that it has yet to reach with a commit.
   std::map<std::string, std::map<TopicPartition, std::int64_t>> owed;
-  std::map<std::string, std::string> last_errors;  // by group
+  std::set<std::pair<std::string, TopicPartition>> ever_committed;  // group and partition
+  std::map<std::string, std::string> last_errors;                   // by group
   // What has succeeded before the healing.
   std::uint64_t assignments = 0;
   std::uint64_t commits = 0;

@@ -2,10 +2,14 @@
 
 #include <algorithm>
 
+#include "checkers/log/examined_log.h"
 #include "checkers/log/judge.h"
+#include "checkers/log/measure_service.h"
 #include "harness/scenario/text_values.h"
 #include "harness/systems/kafka/compacted_topics.h"
+#include "harness/systems/kafka/programs/diagnosis.h"
 #include "harness/systems/kafka/secure_cluster.h"
+#include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/tolerance.h"
 
 namespace faultline::harness {
@@ -38,6 +42,11 @@ checkers::LogPromises promises_of(RunState& state) {
   promises.write_bound = spec_of(scenario).liveness.write_stall;
   promises.ownership_bound = spec_of(scenario).liveness.ownership;
   for (const Pipeline& pipeline : spec_of(scenario).pipelines) promises.exactly_once_groups.push_back(pipeline.name);
+  for (const Group& group : spec_of(scenario).groups) {
+    if (may_skip(scenario, group)) promises.at_least_once_groups.push_back(group.name);
+    if (std::ranges::count(spec_of(scenario).checks.forbid, anomaly::redelivered) > 0)
+      promises.at_most_once_groups.push_back(group.name);
+  }
   for (const Members* group : groups_of(scenario)) {
     if (std::ranges::count(group->protocols, GroupProtocol::consumer) > 0) promises.member_epoch_groups.push_back(group->name);
   }
@@ -46,7 +55,7 @@ checkers::LogPromises promises_of(RunState& state) {
 
 /// Why the healed system is not where it should be; empty if it is.
 Shortfall missing_progress(const Scenario& scenario, const GroupLedger& ledger, const Evidence& evidence) {
-  const std::string bound = format_duration(scenario.liveness_bound);
+  const std::string bound = format_duration(catch_up_bound(scenario));
   const auto after_healing = [&](Shortfall missing) {
     missing.text = bound + " after everything had healed, " + missing.text;
     return missing;
@@ -78,6 +87,18 @@ checkers::Verdict seen_inside(RunState& state) {
   return verdict;
 }
 
+// Every set of rules gets a count, so that those that were never applied can be named.
+void count_examined(const RunState& state, const checkers::LogPromises& promises, const Evidence& evidence) {
+  Run& run = state.run;
+  for (const checkers::RuleSet* set : rule_sets::all) run.count(*set, 0);
+  for (const checkers::RuleSet* set : {&program_rules::runs, &program_rules::output}) run.count(*set, 0);
+  if (evidence.set_up) run.count(rule_sets::healed_clusters);
+  for (checkers::Examined& set : checkers::examined_in(run.result.history, promises)) {
+    if (!state.spec.checks.log) set.count = 0;
+    run.result.examined.push_back(std::move(set));
+  }
+}
+
 }  // namespace
 
 void report_surprises(const RunState& state) {
@@ -104,6 +125,8 @@ void judge(RunState& state, const Evidence& evidence) {
   result.history.faults = result.fault_times;
   result.is_log = true;
   result.log = spec_of(scenario).checks.log ? judge_log(result.history, promises) : judge_log(result.history, promises, {});
+  result.service = checkers::measure_service(result.history, run.since_begin(evidence.work_end));
+  count_examined(state, promises, evidence);
   run.report(result.log);
   run.report(seen_inside(state));
   if (const Shortfall missing = missing_progress(scenario, state.groups, evidence); !missing.empty()) {

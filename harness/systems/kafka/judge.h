@@ -14,6 +14,7 @@ struct Evidence {
   const Shortfall& not_converged;  // why not all replicas were in sync when time was up; empty if they were
   Shortfall core_failure;          // what was promised to the core and did not come; empty if all did
   checkers::Sighting proof;        // from the begin of the workload to when time was up
+  Time work_end{};                 // when the clients were told to stop
   bool set_up = false;             // the topics came into being
   bool clients_finished = false;   // within the bound
   bool clients_achieved = false;   // during the workload: a record was acknowledged, or read

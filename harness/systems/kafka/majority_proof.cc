@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include "harness/systems/kafka/spec/like.h"
 
 namespace faultline::harness {
 namespace {
@@ -35,7 +36,7 @@ bool CoreProof::run() {
   for (const auto& host : hosts_) {
     if (!core_.has(host->name())) freeze(*host);
   }
-  failure_ = missing_at(after(state_.now(), state_.scenario.liveness_bound));
+  failure_ = missing_at(after(state_.now(), catch_up_bound(state_.scenario)));
   return failure_.empty();
 }
 

@@ -5,6 +5,7 @@
 
 #include "harness/systems/kafka/cluster_plan.h"
 #include "harness/systems/kafka/secure_cluster.h"
+#include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/record_number.h"
 
@@ -73,6 +74,11 @@ void RunState::report(std::vector<checkers::Finding> findings) {
   seen_inside.add(std::move(findings));
 }
 
+void RunState::report(const checkers::RuleSet& set, std::vector<checkers::Finding> findings, std::uint64_t things) {
+  run.count(set, things);
+  report(std::move(findings));
+}
+
 void RunState::judge_error(const std::string& node, const client::ClientError& error) {
   const bool unforeseen = error.code == protocol::ErrorCode::unknown_server_error;
   const bool nonsense = error.is_transport() && (error.transport == Errc::malformed || error.transport == Errc::unsupported ||
@@ -104,6 +110,17 @@ client::ClusterConfig RunState::cluster_config(const std::string& client_id, Dur
   config.retry = quick_backoff;
   config.reconnect = quick_backoff;
   config.auto_create_topics_allowed = false;
+  return config;
+}
+
+client::ClusterConfig RunState::application_config(const std::string& client_id, Duration request_timeout) const {
+  client::ClusterConfig config = cluster_config(client_id, request_timeout);
+  if (!is_like_kafka(scenario)) return config;
+  const client::ClusterConfig java;
+  config.connection.setup_timeout = java.connection.setup_timeout;
+  config.retry = java.retry;
+  config.reconnect = java.reconnect;
+  config.like_java = true;
   return config;
 }
 

@@ -24,6 +24,7 @@
 #include "harness/run/run.h"
 #include "harness/systems/kafka/damage_ledger.h"
 #include "harness/systems/kafka/group_ledger.h"
+#include "harness/systems/kafka/monitors/rule_sets.h"
 #include "harness/systems/kafka/remade_topics.h"
 #include "harness/systems/kafka/setting_changes.h"
 #include "harness/systems/kafka/spec/spec.h"
@@ -72,11 +73,15 @@ struct RunState {
   void surprise_at(const std::string& node, const client::ClientError& error, const std::string& context = {});
   /// Takes down what a look at the system from the inside has found just now.
   void report(std::vector<checkers::Finding> findings);
+  /// The same for a look that has applied the rules of `set` to so many things, which are counted.
+  void report(const checkers::RuleSet& set, std::vector<checkers::Finding> findings, std::uint64_t things = 1);
   /// Notes errors that a client must never see, whatever the faults.
   void judge_error(const std::string& node, const client::ClientError& error);
   /// All partitions of those topics (of all topics if there are none), in order.
   std::vector<TopicPartition> partitions_of(const std::vector<std::string>& topics) const;
   client::ClusterConfig cluster_config(const std::string& client_id, Duration request_timeout) const;
+  /// The same for a client of the workload, which behaves as the scenario's `like` says.
+  client::ClusterConfig application_config(const std::string& client_id, Duration request_timeout) const;
   /// Whether the topic syncs before it acknowledges.
   bool syncs(const std::string& topic) const;
   std::int32_t min_insync_replicas(const std::string& topic) const;

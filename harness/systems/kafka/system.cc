@@ -53,6 +53,7 @@ Spec KafkaSystem::default_spec() const { return Spec(KafkaSpec()); }
 std::vector<std::string> KafkaSystem::settings_in_words(const Scenario& drawn) const {
   const KafkaSpec& spec = spec_of(drawn);
   std::vector<std::string> settings{fmt::format("brokers={}", spec.cluster.brokers.low)};
+  if (spec.like != Like::faultline) settings.insert(settings.begin(), fmt::format("like={}", name_of(spec.like)));
   if (const Program* program = program_of(drawn))
     settings.insert(settings.begin(),
                     {fmt::format("{}", fmt::join(program->command, " ")), std::string(name_of(program->guarantee))});

@@ -36,6 +36,7 @@ class KafkaSystem : public System {
   void add_usual_faults(Scenario& scenario) const override;
 
   std::vector<std::string> settings_in_words(const Scenario& drawn) const override;
+  std::vector<reports::Row> conditions(const Scenario& scenario) const override;
   std::vector<reports::Row> setup_rows(const Scenario& drawn) const override;
   const Explainer* explainer() const override;
 };

@@ -21,6 +21,14 @@ void VoteMonitor::stepped(const raft::Core& core, const raft::Effects& effects) 
   check_log(core);
 }
 
+std::vector<checkers::Examined> VoteMonitor::examined() const {
+  using namespace checkers::anomaly;
+  return {checkers::examined({"votes for another node", {vote_for_older_log}}, votes_given_),
+          checkers::examined({"messages with a vote", {two_votes_in_term, vote_not_durable}}, votes_told_),
+          checkers::examined({"changes of the voters", {voters_changed_too_early}}, voter_changes_),
+          checkers::examined({"commits of the quorum's leader", {committed_of_older_term, committed_by_minority}}, commits_)};
+}
+
 // A vote counts once another node was told of it: a crash may take it back before that. A candidate tells of its own vote by
 // asking for others.
 void VoteMonitor::check_votes(const raft::Core& core, const raft::Effects& effects) {
@@ -32,6 +40,7 @@ void VoteMonitor::check_votes(const raft::Core& core, const raft::Effects& effec
     if (candidate == self) {
       watch_.stands(self, term, last);
     } else {
+      ++votes_given_;
       report_(watch_.decides(self, term, candidate, last));
     }
   }
@@ -41,6 +50,7 @@ void VoteMonitor::check_votes(const raft::Core& core, const raft::Effects& effec
     const bool grants = reply != nullptr && reply->kind == raft::VoteKind::real && reply->granted;
     const bool stands = request != nullptr && request->kind == raft::VoteKind::real;
     if (!grants && !stands) continue;
+    ++votes_told_;
     report_(watch_.promises(self, message.term.value(), grants ? elector(message.to) : self));
     if (message.term == core.term()) report_(checkers::check_vote_told(self, message.term.value(), core.vote_is_durable()));
   }
@@ -53,6 +63,7 @@ void VoteMonitor::check_voters(const raft::Core& core, const raft::Effects& effe
   std::int64_t open_changes = 0;
   for (raft::Index at = raft::next_after(commit); at < core.log().last().index; ++at)
     open_changes += changes_voters(core.log().at(at)) ? 1 : 0;
+  ++voter_changes_;
   report_(checkers::check_voter_change(elector(core.self()), core.term().value(), position({*core.log().term_at(commit), commit}),
                                        open_changes));
 }
@@ -70,6 +81,7 @@ void VoteMonitor::check_log(const raft::Core& core) {
   if (!committed) return;
   std::vector<checkers::Elector> voters;
   for (const raft::Voter& voter : core.voters()) voters.push_back(elector(voter.key));
+  ++commits_;
   report_(watch_.commits(elector(core.self()), core.term().value(), position({*committed, core.commit_index()}), voters));
 }
 

@@ -1,11 +1,13 @@
 // Sits beside each node of the quorum and shows its steps to the watch over votes and commits (checkers/invariants/vote_watch.h).
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <utility>
 #include <vector>
 
+#include "checkers/examined.h"
 #include "checkers/invariants/vote_watch.h"
 #include "quorum/raft/core.h"
 
@@ -18,6 +20,8 @@ class VoteMonitor {
 
   /// A node has made a step, of which no other node has heard yet. Does not suspend.
   void stepped(const raft::Core& core, const raft::Effects& effects);
+  /// How often it has applied its rules.
+  std::vector<checkers::Examined> examined() const;
 
  private:
   /// Of a directory, as of its last step.
@@ -32,6 +36,10 @@ class VoteMonitor {
   const std::function<void(std::vector<checkers::Finding>)> report_;
   std::map<raft::ReplicaKey, Mark> marks_;
   checkers::VoteWatch watch_;
+  std::uint64_t votes_given_ = 0;
+  std::uint64_t votes_told_ = 0;
+  std::uint64_t voter_changes_ = 0;
+  std::uint64_t commits_ = 0;
 };
 
 }  // namespace faultline::harness

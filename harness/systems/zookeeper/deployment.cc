@@ -13,6 +13,8 @@
 namespace faultline::harness::zk {
 namespace {
 
+constexpr checkers::RuleSet awaited_states{"states that a healed ensemble had to reach", {checkers::anomaly::no_progress}};
+
 class EnsembleDeployment final : public Deployment {
  public:
   explicit EnsembleDeployment(Run& run)
@@ -74,6 +76,8 @@ class EnsembleDeployment final : public Deployment {
     if (has(Workload::registers)) state_.registers.check();
     if (has(Workload::multi)) state_.multis.check();
     add_figures();
+    run.result.examined = coordination::examined_in(history);
+    std::ranges::move(votes_.examined(), std::back_inserter(run.result.examined));
   }
 
   NodeNames resolve(std::string_view word) const override {
@@ -147,6 +151,7 @@ class EnsembleDeployment final : public Deployment {
   /// Returns: whether `missing` came to say nothing in time.
   bool await(const std::function<std::string()>& missing, Duration extra = {}) {
     Run& run = state_.run;
+    run.count(awaited_states);
     if (run.wait_until([&] { return missing().empty(); }, after(world().now(), run.scenario.liveness_bound + extra))) return true;
     run.report({.anomaly = std::string(checkers::anomaly::no_progress),
                 .sentence = fmt::format("after {} s without faults, {}", (run.scenario.liveness_bound + extra) / 1s, missing())});

@@ -62,6 +62,7 @@ DiagramSources ZooKeeperExplainer::add_diagram_sources(RunOptions&, const Scenar
                                                        const reports::Explanation&) const {
   return {scenario.system->decoder(), [&record](reports::Diagram& diagram, const RunResult&, const checkers::Finding& finding) {
             diagram.subject = finding.subject.name;
+            diagram.subjects_title = "Znodes and sessions";
             diagram.marks.clear();  // the servers' log lines say the same in other words
             add_marks(diagram, record.events, finding);
             add_lifetimes(diagram, record.events, finding);

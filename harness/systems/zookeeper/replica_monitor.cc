@@ -39,6 +39,8 @@ std::vector<coordination::Change> changes_of(const zookeeper::Outcome& outcome, 
   return changes;
 }
 
+constexpr checkers::RuleSet compared_trees{"trees compared between servers", {coordination::anomaly::trees_differ}};
+
 }  // namespace
 
 void ReplicaMonitor::applied(const std::string& server, const zookeeper::State& replica, const zookeeper::Command& command,
@@ -72,6 +74,7 @@ void ReplicaMonitor::applied(const std::string& server, const zookeeper::State& 
 void ReplicaMonitor::compare(const std::string& server, const zookeeper::State& replica) {
   const std::uint64_t hash = hash_of(replica);
   const Digest& first = digests_.try_emplace(replica.zxid, Digest{server, hash}).first->second;
+  if (first.server != server) state_.run.count(compared_trees);
   if (first.hash != hash) report(server, replica.zxid, fmt::format("other znodes or sessions than {} had there", first.server));
 }
 

@@ -60,6 +60,21 @@ function addBadge(parent, step, x, y) {
   return explained(badge, step.at, () => [`Step ${step.number}`, timeText(step.at, 1e-6), step.text]);
 }
 
+// The badges of steps that are close in time stand side by side, between `left` and `right`. Returns: their x.
+function badgePlaces(wanted, left, right) {
+  const room = 25;  // a halo touches the next badge
+  let x = left - room;
+  return wanted.map((place, i) => (x = clamp(place, x + room, right - room * (wanted.length - 1 - i))));
+}
+
+// `keys`: texts by the class that they explain. A class that the section does not have is left out.
+function addLegend(section, keys, remark) {
+  const used = Object.entries(keys).filter(([key]) => section.querySelector(`svg .${key}`));
+  const legend = add(section, "p", {class: "legend"});
+  for (const [key, text] of used) add(legend, "span", {class: `key ${key}`}, text);
+  add(legend, "span", {}, remark);
+}
+
 // Gives `element` a tooltip. `describe` returns its title, a line about time, and its text.
 function explained(element, at, describe) {
   element.classList.add("item");

@@ -6,11 +6,14 @@ const typicalTime = median(run.messages.items.map(message => message.arrived - m
   median(run.operations.items.map(operation => operation.end - operation.begin).filter(time => time > 0)) ??
   (run.hasClock ? 0.1 : 1);
 
+const kindOfMark = mark => ({election: "elections", isr: "changes of the ISR"})[mark.kind] ?? "other events";
+
 // A menu of checkboxes.
 class Filter {
   constructor(name, options, chosen, onChange) {
     Object.assign(this, {name, options, boxes: []});
-    const menu = add(byId("filters"), "details", {class: "filter", id: `filter-${name.toLowerCase()}`, name: "filter"});
+    const id = `filter-${name.split(" ")[0].toLowerCase()}`;
+    const menu = add(byId("filters"), "details", {class: "filter", id, name: "filter"});
     menu.hidden = !options.length;
     this.summary = add(menu, "summary");
     const list = add(menu, "div");
@@ -99,21 +102,21 @@ class SpaceTime {
     const subjects = distinct([...named, ...run.marks.items.map(mark => mark.subject)]).filter(Boolean).sort(byName);
     const told = [run.subject, ...run.operations.items.filter(it => it.offending).flatMap(it => it.subjects)];
     const atFirst = subject => told.includes(subject) || !subjects.includes(run.subject);
-    this.subjects = new Filter("Partitions", subjects, atFirst, redraw);
+    this.subjects = new Filter(run.subjectsTitle, subjects, atFirst, redraw);
     const kinds = distinct(run.messages.items.map(message => message.kind)).sort(byName);
-    this.kinds = new Filter("Kinds", ["faults", "operations", "elections and ISR", "other events", ...kinds], () => true, redraw);
+    const others = ["faults", "operations"].filter(name => run[name].items.length).concat(run.marks.items.map(kindOfMark).sort());
+    this.kinds = new Filter("Kinds", [...distinct(others), ...kinds], () => true, redraw);
   }
 
-  // What is about no partition passes the filter of partitions.
+  // What is about no subject passes the filter of subjects.
   filtered() {
     const on = lane => this.nodes.has(lane) || this.clients.has(lane);
     const about = subjects => !subjects.some(Boolean) || subjects.some(subject => this.subjects.has(subject));
-    const kindOf = mark => (mark.kind === "election" || mark.kind === "isr" ? "elections and ISR" : "other events");
     return {
       lanes: this.lanes.filter(lane => on(lane.name)),
       messages: run.messages.items.filter(it => on(it.from) && on(it.to) && about(it.subjects) && this.kinds.has(it.kind)),
       operations: run.operations.items.filter(it => on(it.lane) && about(it.subjects) && this.kinds.has("operations")),
-      marks: run.marks.items.filter(it => (!it.lane || on(it.lane)) && about([it.subject]) && this.kinds.has(kindOf(it))),
+      marks: run.marks.items.filter(it => (!it.lane || on(it.lane)) && about([it.subject]) && this.kinds.has(kindOfMark(it))),
       faults: this.kinds.has("faults") ? run.faults.items : [],
     };
   }
@@ -131,6 +134,11 @@ class SpaceTime {
     const margin = typicalTime * (run.messages.items.length ? 8 + 24 / instants.length : 3);
     this.scale = TimeScale.around(instants, margin, run.begin, run.end);
     this.draw();
+  }
+
+  showMoments(instants) {
+    this.showStory(instants);
+    this.svg.focus();
   }
 
   showAll() {

@@ -22,8 +22,9 @@ function addLaneName(parent, name, style, y) {
 class Drawing {
   // `shown`: what the filters leave: {lanes, messages, operations, marks, faults}.
   constructor(svg, scale, shown) {
-    Object.assign(this, {scale, shown, begin: scale.timeAt(0), end: scale.timeAt(1), taken: [], named: [], rows: new Map()});
+    Object.assign(this, {scale, shown, begin: scale.timeAt(0), end: scale.timeAt(1), named: [], rows: new Map()});
     this.width = Math.max(svg.parentElement.clientWidth, 700);
+    this.labels = new Labels(GUTTER, this.width);
     this.top = steps.length ? 92 : 4;
     this.bottom = this.top + 14;
     for (const lane of shown.lanes) {
@@ -32,7 +33,7 @@ class Drawing {
       this.rows.set(lane.name, this.bottom + height / 2);
       this.bottom += height;
     }
-    this.bottom += 16;
+    this.bottom += 22;
     svg.replaceChildren();
     svg.setAttribute("viewBox", `0 0 ${this.width} ${this.bottom + 24}`);
     add(add(svg, "clipPath", {id: "plot-area"}), "rect", {x: GUTTER, width: this.width - GUTTER, height: this.bottom + 24});
@@ -44,6 +45,7 @@ class Drawing {
     const {lanes, faults, marks, operations} = this.shown;
     const pieces = this.scale.pieces.filter(piece => this.sees(piece.begin, piece.end)).map(piece => this.inView(piece));
     pieces.forEach(piece => this.drawAxis(piece));
+    this.drawOmissions();
     lanes.forEach(lane => this.drawLane(lane));
     this.drawSteps(steps.filter(step => this.sees(step.at)));
     pieces.forEach(piece => this.drawMilestones(piece));
@@ -53,7 +55,6 @@ class Drawing {
     marks.forEach(mark => mark.kind === "phase" && this.drawPhase(mark));
     this.shown.messages.filter(isLateCause).forEach(message => this.drawLateCause(message));
     pieces.forEach(piece => this.drawTraffic(piece));
-    this.drawOmissions();
   }
 
   x(time) {
@@ -70,42 +71,22 @@ class Drawing {
     return {gap: stretch.gap, begin, end, x: this.x(begin), width: this.x(end) - this.x(begin)};
   }
 
-  // Takes a box if it is free. Returns: whether it was.
-  claim(left, right, y) {
-    const free = !this.taken.some(box => box.left < right && left < box.right && Math.abs(box.y - y) < 12);
-    if (free) this.taken.push({left, right, y});
-    return free;
-  }
-
-  // Writes `text` beside x, at the first of the `heights` that has room.
   label(text, style, x, heights) {
-    const width = text.length * (style.startsWith("minor") ? 5.6 : 6.7) + 4;
-    for (const y of heights) {
-      const fits = left => left >= GUTTER && left + width <= this.width && this.claim(left, left + width, y);
-      const left = [x + 4, x - width].find(fits);
-      if (left === undefined) continue;
-      const place = left > x ? {x: left} : {x: x - 4, "text-anchor": "end"};
-      add(this.front, "text", {class: `label ${style}`, y, ...place}, text);
-      return;
-    }
+    this.labels.beside(this.front, text, style, x, heights);
   }
 
   drawAxis({gap, begin, end, x, width}) {
-    const y = this.bottom + 16;
-    const write = (text, at) => {
-      const [left, right] = [at - text.length * 3.3, at + text.length * 3.3];
-      if (right <= this.width && this.claim(left, right, y)) add(this.frame, "text", {class: "tick", x: at, y}, text);
-    };
+    const write = (text, at, y) => this.labels.write(this.frame, text, "tick", FONTS.plain, size => [[at - size / 2, y]]);
     if (width < 1) return;
     if (gap) add(this.frame, "rect", {class: "gap", x, width, y: this.top, height: this.bottom - this.top});
     if (gap && width < 200) {
-      if (width > 36) add(this.frame, "text", {class: "tick", x: x + width / 2, y: this.bottom - 4}, durationText(end - begin));
+      if (width > 36) write(durationText(end - begin), x + width / 2, this.bottom - 4);
       return;
     }
     const {step, times} = roundTimes(begin, end, Math.max(width / 70, 2.5));
     for (const time of times) {
       add(this.frame, "path", {class: "grid", d: `M${this.x(time)} ${this.top}V${this.bottom + 4}`});
-      write(timeText(time, step), this.x(time));
+      if (run.hasClock || time >= 0) write(timeText(time, step), this.x(time), this.bottom + 16);
     }
   }
 
@@ -115,26 +96,35 @@ class Drawing {
     add(this.frame, "path", {class: "life", d: `M${GUTTER} ${y}H${this.width}`});
   }
 
-  // Each link of the chain has a badge where it happened, and a thread from there to its sentence above the lanes.
+  // Each link of the chain has a badge where it happened, and a thread from there to its sentence above the lanes. Where the
+  // sentences would be too narrow to read, the decisive step and the last ones get theirs.
   drawSteps(seen) {
-    const width = Math.min(280, this.width / seen.length);
-    let free = 0;
+    const byImportance = [...seen].sort((a, b) => b.decisive - a.decisive || b.number - a.number);
+    const captioned = byImportance.slice(0, Math.floor(this.width / 108));
+    const width = Math.min(280, this.width / captioned.length);
+    let [free, remaining] = [0, captioned.length];
     seen.forEach((step, i) => {
-      const left = clamp(this.x(step.at) - width / 2, free, this.width - (seen.length - i) * width);
-      free = left + width;
-      const box = add(this.frame, "foreignObject", {x: left + 2, y: 0, width: Math.max(width - 4, 1), height: 70});
-      const caption = box.appendChild(document.createElement("div"));
-      caption.className = `caption ${step.kind}${step.decisive ? " decisive" : ""}`;
-      add(add(caption, "p"), "b", {}, `${step.number}: `).after(step.text);
       const y = this.rows.get(step.node) ?? this.top + 10;
-      let x = this.x(step.at);
-      while (!this.claim(x - 10, x + 10, y + 4)) x += 4;
-      const [foot, knee] = [clamp(x, left + 14, free - 14), (70 + this.top) / 2];
-      const d = `M${foot} 70C${foot} ${knee} ${x} ${knee} ${x} ${this.top}V${y}`;
-      add(this.frame, "path", {class: `thread ${step.kind}`, d});
+      const later = seen.slice(i + 1).filter(other => other.node === step.node);
+      const half = step.decisive ? 14 : 10;
+      let x = Math.min(this.x(step.at), this.width - 15 - 24 * later.length);
+      while (!this.labels.claim(x - half, x + half, y - half, y + half)) x += 2;
       addBadge(this.front, step, x, y);
       if (step.decisive) this.label("decided here", "offending", x, [y - 20, y + 29]);
+      if (!captioned.includes(step)) return;
+      const left = clamp(x - width / 2, free, this.width - remaining-- * width);
+      free = left + width;
+      this.drawCaption(step, left, width, x, y);
     });
+  }
+
+  drawCaption(step, left, width, x, y) {
+    const box = add(this.frame, "foreignObject", {x: left + 2, y: 0, width: width - 4, height: 70});
+    const caption = box.appendChild(document.createElement("div"));
+    caption.className = `caption ${step.kind}${step.decisive ? " decisive" : ""}`;
+    add(add(caption, "p"), "b", {}, `${step.number}: `).after(step.text);
+    const [foot, knee] = [clamp(x, left + 14, left + width - 14), (70 + this.top) / 2];
+    add(this.frame, "path", {class: `thread ${step.kind}`, d: `M${foot} 70C${foot} ${knee} ${x} ${knee} ${x} ${this.top}V${y}`});
   }
 
   drawFault(fault) {
@@ -148,7 +138,7 @@ class Drawing {
       explainFault(add(this.back, "rect", box), fault);
       if (!labelled || this.named.some(near => near.name === fault.name && near.y === y && Math.abs(near.x - x) < 120)) continue;
       this.named.push({name: fault.name, x, y});
-      this.label(faultName(fault), family, x + 13, [y + 4, y + 26, y - 19]);
+      this.label(faultName(fault), family, x + 15, [y + 4, y + 26, y - 19]);
     }
   }
 
@@ -241,17 +231,17 @@ class Drawing {
     this.label(`${kind} ${gist}`, `minor ${tone}`, x0 + (x1 - x0) * along, [y0 + (y1 - y0) * along + 4]);
   }
 
-  // The page of a long run holds only what is near the decisive instants. The rest must not look like silence.
+  // The page of a long run holds only what is near the decisive instants and the faults. The rest must not look like silence.
   drawOmissions() {
     const reach = Math.min(run.messages.reach, run.operations.reach, run.faults.reach);
-    const edges = [-Infinity, ...run.instants, Infinity];
+    const edges = [-Infinity, ...run.detailed, Infinity];
     for (let i = 1; i < edges.length; ++i) {
       const omitted = {begin: edges[i - 1] + reach, end: edges[i] - reach};
       if (omitted.end <= omitted.begin || !this.sees(omitted.begin, omitted.end)) continue;
       const {x, width} = this.inView(omitted);
-      if (width < 200) continue;
-      add(this.back, "path", {class: "phase", d: `M${x} ${this.bottom - 1}h${width}`});
-      add(this.back, "text", {class: "tick omitted", x: x + width / 2, y: this.bottom - 5}, "this page omits details here");
+      add(this.back, "path", {class: "unrecorded", d: `M${x} ${this.bottom - 1}h${width}`});
+      if (width < 170) continue;
+      this.labels.centred(this.front, "this page omits details here", "tick omitted", x + width / 2, this.bottom - 5);
     }
   }
 }

@@ -5,10 +5,7 @@ function linkChain(spaceTime) {
     item.tabIndex = 0;
     item.title = "Show this moment in the diagram";
     item.onkeydown = event => event.key === "Enter" && item.click();
-    item.onclick = () => {
-      spaceTime.showStory([steps[index].at]);
-      spaceTime.svg.focus();
-    };
+    item.onclick = () => spaceTime.showMoments([steps[index].at]);
   });
 }
 
@@ -37,9 +34,12 @@ function listenForPrinting(redraw) {
 function main() {
   for (const part of document.querySelectorAll(".scripted")) part.hidden = false;
   const spaceTime = new SpaceTime();
+  drawCycle();
+  drawGroup();
+  drawTransactions();
   drawReplicas();
   drawLifetimes();
-  const plots = new Plots();
+  const plots = new Plots(instants => spaceTime.showMoments(instants));
   const redraw = () => {
     spaceTime.draw();
     plots.resize();

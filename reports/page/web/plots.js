@@ -10,7 +10,7 @@ function probabilityPlots() {
   const rows = explanation.curve.map(outlook => [outlook.at_ns / 1e9, percent(outlook.calm), percent(outlook.as_planned)]);
   const plot = {
     title: "Probability of the violation",
-    unit: "% of runs that go on from each instant with new random numbers. Where it jumps, the failure was decided.",
+    unit: "% of runs that go on from each instant with new random numbers",
     series: ["with no further fault", "with the remaining faults"],
     options: {valueRange: [0, 101], drawPoints: true, pointSize: 2.5, stepPlot: false, colors: ["#e5534b", "#8892a2"]},
     rows,
@@ -20,15 +20,19 @@ function probabilityPlots() {
 }
 
 class Plots {
-  constructor() {
+  // `showMoments` is called with the beginning and the end of a fault that the reader clicks.
+  constructor(showMoments) {
+    this.showMoments = showMoments;
     this.box = byId("plots");
     this.whole = [run.begin, run.end + Math.max(run.end - run.begin, 1e-8) / 80];
     // A short run may have a long, quiet end.
-    const busy = run.plots[0]?.rows.findLast(row => row.slice(1).some(Boolean))?.[0] ?? run.end;
+    const load = run.plots.find(plot => /Throughput|Traffic/.test(plot.title));
+    const busy = load?.rows.findLast(row => row.slice(1).some(Boolean))?.[0] ?? run.end;
     this.range = [run.begin, Math.min(this.whole[1], run.begin + 1.3 * (Math.max(busy, ...run.instants) - run.begin) + 0.1)];
-    const plots = [...probabilityPlots(), ...run.plots].filter(plot => plot.rows.length);
+    // A plot that is zero throughout says nothing.
+    const plots = [...probabilityPlots(), ...run.plots.filter(plot => plot.rows.some(row => row.slice(1).some(Boolean)))];
     byId("over-time").hidden = !plots.length && !run.faults.items.length;
-    this.faults = this.addStrip("faults", "Faults", "and the steps of the story");
+    this.faults = this.addStrip("faults", "Faults", steps.length ? "and the steps of the story" : "");
     if (run.log.leaders.items.length) {
       const hint = run.log.quorum ? "" : "by the metadata. Thick: the leader and its epoch; thin: in the ISR; dotted: out of it";
       this.leaders = this.addStrip("leaders", `Leader ${run.log.quorum ? "" : "and in-sync replicas "}of ${run.log.name}`, hint);
@@ -128,7 +132,7 @@ class Plots {
     const bar = add(svg, "g");
     if (end < this.range[0] || begin > this.range[1]) return bar;
     add(bar, "rect", {x, width: Math.max(width, 2), y: y - height / 2, height, ...style});
-    const name = names.find(text => text.length * 6.5 < width);
+    const name = fitting(names, width - 4);
     if (name) add(bar, "text", {class: "inside", x: x + width / 2, y: y + 4}, name);
     return bar;
   }
@@ -142,20 +146,21 @@ class Plots {
   drawFaults() {
     const y = this.rowsOf(this.faults, ["", ...distinct(run.faults.items.map(faultName))]);
     const ends = new Map();  // by row: a bar that lies on another gets no name
+    const named = [];
     for (const fault of run.faults.items) {
       const row = faultName(fault);
       const twins = run.faults.items.filter(other => other.name === fault.name && other.begin === fault.begin);
       const lanes = distinct(twins.flatMap(twin => twin.lanes));
       const names = fault.begin < ends.get(row) ? [] : [lanes.join(", "), ...(lanes.length > 1 ? [`${lanes.length} nodes`] : [])];
       ends.set(row, Math.max(fault.end, ends.get(row) ?? -Infinity));
-      explainFault(this.addBar(this.faults, fault, y(row), 16, {class: `band ${faultFamily(fault)}`}, names), fault);
+      const bar = this.addBar(this.faults, fault, y(row), 16, {class: `band ${faultFamily(fault)}`}, names);
+      explainFault(bar, fault).onclick = () => this.showMoments([fault.begin, fault.end]);
+      if (names.length) named.push(bar);
     }
+    this.faults.append(...named);  // in front of the bars that overlap them
     const seen = steps.filter(step => step.at >= this.range[0] && step.at <= this.range[1]);
-    let x = 0;
-    seen.forEach((step, i) => {
-      x = clamp(this.x(step.at), x + 20, this.width + 9 - 20 * (seen.length - i));
-      addBadge(this.faults, step, x, y(""));
-    });
+    const places = badgePlaces(seen.map(step => this.x(step.at)), GUTTER, this.width - 15);
+    seen.forEach((step, i) => addBadge(this.faults, step, places[i], y("")));
   }
 
   drawLeaders(decisions) {

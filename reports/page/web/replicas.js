@@ -1,7 +1,7 @@
 
 // The logs of all replicas at the decisive instants, side by side. All panels share one axis of offsets. It is logarithmic
 // between the offsets at which something differs: five lost records must be visible beside a thousand that survived.
-const PANEL = {width: 400, left: 98, right: 366, top: 16, row: 40};
+const PANEL = {width: 400, left: 98, right: 360, top: 16, row: 46};
 const logWords = run.log.quorum
   ? {epoch: "term", watermark: "end of what is committed", offset: "index"}
   : {epoch: "epoch", watermark: "high watermark", offset: "offset"};
@@ -29,7 +29,7 @@ function replicaText(replica) {
   ].join("\n");
 }
 
-function drawReplica(svg, replica, snapshot, x, y) {
+function drawReplica(svg, labels, replica, snapshot, x, y) {
   const {node, role, start, end, durable, watermark, epochs, lostFrom, lostUntil} = replica;
   const row = add(svg, "g", {class: `replica ${role}`});
   const standing = role + (snapshot.isr.includes(node) ? ", in ISR" : "");
@@ -41,18 +41,18 @@ function drawReplica(svg, replica, snapshot, x, y) {
     const [from, until] = [Math.max(first, start), Math.min(epochs[i + 1]?.start ?? end, end)];
     if (until <= from) return;
     box(from, until, {class: "records", fill: epochColour(epoch)});
-    const name = [`${logWords.epoch} ${epoch}`, `${epoch}`].find(text => text.length * 6.5 + 4 < x(until) - x(from));
+    const name = fitting([`${logWords.epoch} ${epoch}`, `${epoch}`], x(until) - x(from) - 6);
     if (name) add(row, "text", {x: x(from) + 4, y: y + 13}, name);
   });
   if (durable < end) box(Math.max(durable, start), end, {class: "unsynced", y: y + 14, height: 4});
   if (lostUntil) {
     box(lostFrom, lostUntil, {class: "truncated"});
-    const middle = clamp((x(lostFrom) + x(lostUntil)) / 2, PANEL.left + 36, PANEL.right - 20);
-    add(row, "text", {class: "inside loss", x: middle, y: y + 30}, `lost ${offsetRange(lostFrom, lostUntil)}`);
+    labels.centred(row, `lost ${offsetRange(lostFrom, lostUntil)}`, "loss", (x(lostFrom) + x(lostUntil)) / 2, y + 30);
   }
   add(row, "path", {class: "watermark", d: `M${x(watermark)} ${y + 18}v-19l-3 -5h6l-3 5`});
-  if (watermark !== end) add(row, "text", {class: "minor", x: x(watermark) + 5, y: y - 2}, watermark);
-  add(row, "text", {class: "minor", x: x(end) + 4, y: y + 13}, end);
+  const crossesLoss = width => lostUntil > end && x(lostUntil) < x(end) + width + 6;
+  labels.write(row, `${end}`, "minor", FONTS.minor, width => [[x(crossesLoss(width) ? lostUntil : end) + 4, y + 13]]);
+  if (watermark !== end) labels.beside(row, `${watermark}`, "minor", x(watermark) + 1, [y - 3]);
 }
 
 function drawSnapshot(snapshot, x, isLast) {
@@ -72,7 +72,8 @@ function drawSnapshot(snapshot, x, isLast) {
     add(svg, "path", {class: "thread violation", d: `M${x(offset)} 6V${height - 6}`});
     add(svg, "text", {class: "inside offending", x: x(offset), y: height + 4}, `${logWords.offset} ${offset}`);
   }
-  snapshot.replicas.forEach((replica, i) => drawReplica(svg, replica, snapshot, x, PANEL.top + PANEL.row * i));
+  const labels = new Labels(PANEL.left, PANEL.width);
+  snapshot.replicas.forEach((replica, i) => drawReplica(svg, labels, replica, snapshot, x, PANEL.top + PANEL.row * i));
 }
 
 // Instants at which nothing differs share a panel.
@@ -95,8 +96,6 @@ function drawReplicas() {
   section.querySelector("h2").textContent = `What each replica of ${run.log.name} held`;
   const x = offsetAxis(snapshots);
   for (const snapshot of snapshots) drawSnapshot(snapshot, x, snapshot === snapshots.at(-1));
-  const legend = section.querySelector(".legend");
   const keys = {watermark: logWords.watermark, unsynced: "not synced yet", truncated: "cut off or lost since the step before"};
-  for (const [key, text] of Object.entries(keys)) add(legend, "span", {class: `key ${key}`}, text);
-  add(legend, "span", {}, "The number after a log is its end. Lengths are not to scale.");
+  addLegend(section, keys, "The number after a log is its end. Lengths are not to scale.");
 }

@@ -140,18 +140,22 @@ class Kafka(Cluster):
     JVM = ["-Xms1G", "-Xmx1G", "-server", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-XX:InitiatingHeapOccupancyPercent=35",
            "-XX:+ExplicitGCInvokesConcurrent", "-XX:MaxInlineLevel=15"]
 
-    def __init__(self, program, directory, jars, settings=(), jvm=JVM, nodes=NODES):
-        """Formats the data directories, so that start() does not pay for three more virtual machines."""
+    def __init__(self, program, directory, jars, settings=(), jvm=JVM, nodes=NODES, dedicated_controllers=()):
+        """Formats the data directories, so that start() does not pay for three more virtual machines.
+
+        `dedicated_controllers` are node ids. Without them, every broker is a controller too."""
         super().__init__(program, directory, settings, nodes)
         self.jars, self.jvm, self.processes = jars, jvm, {}
-        addresses = free_addresses(2 * len(self.nodes))
+        self.dedicated_controllers = dedicated_controllers
+        voters = dedicated_controllers or self.nodes
+        addresses = free_addresses(len(self.nodes) + len(voters))
         self.addresses = dict(zip(self.nodes, addresses))
-        controllers = dict(zip(self.nodes, addresses[len(self.nodes):]))
-        for node in self.nodes:
+        controllers = dict(zip(voters, addresses[len(self.nodes):]))
+        for node in (*dedicated_controllers, *self.nodes):
             self._format(node, controllers)
 
     def start(self):
-        for node in self.nodes:
+        for node in (*self.dedicated_controllers, *self.nodes):
             self._launch(node)
 
     def start_again(self, node):
@@ -167,8 +171,11 @@ class Kafka(Cluster):
         return self.directory / f"{node}.properties"
 
     def _format(self, node, controllers):
-        settings = {"node.id": node, "process.roles": "broker,controller", "log.dirs": self.directory / str(node),
-                    "listeners": f"PLAINTEXT://{self.addresses[node]},CONTROLLER://{controllers[node]}",
+        listeners = {"broker": f"PLAINTEXT://{self.addresses[node]}"} if node in self.addresses else {}
+        if node in controllers:
+            listeners["controller"] = f"CONTROLLER://{controllers[node]}"
+        settings = {"node.id": node, "process.roles": ",".join(listeners), "log.dirs": self.directory / str(node),
+                    "listeners": ",".join(listeners.values()),
                     "controller.listener.names": "CONTROLLER",
                     "controller.quorum.voters": ",".join(f"{voter}@{address}" for voter, address in controllers.items())}
         settings.update(setting.split("=", 1) for setting in self.settings)
@@ -178,5 +185,6 @@ class Kafka(Cluster):
 
     def _launch(self, node):
         command = ["java", *self.jvm, "-cp", self.jars.class_path, "kafka.Kafka", self._properties(node)]
-        self.processes[node] = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        with open(self.directory / f"{node}.log", "a") as log:
+            self.processes[node] = subprocess.Popen(command, stdout=log, stderr=log)
         self.pids[node] = self.processes[node].pid

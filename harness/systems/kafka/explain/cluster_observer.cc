@@ -65,6 +65,7 @@ void ClusterObserver::attach(sim::World& world, harness::BrokerOn broker_on) {
 
 void ClusterObserver::add_to(reports::Diagram& diagram) && {
   diagram.log = std::move(log_);
+  diagram.transactions = std::move(transactions_).take();
   diagram.marks.insert(diagram.marks.end(), marks_.begin(), marks_.end());
   diagram.plots.push_back(std::move(lag_));
 }
@@ -85,7 +86,9 @@ void ClusterObserver::check_one(sim::NodeId node) {
   check_quorum(name, broker->quorum().core());
   if (!partition_ || !broker->config().has_broker_role()) return;
   for (const std::shared_ptr<Partition>& partition : broker->replicas().partitions()) {
-    if (partition->topic_partition() == *partition_) note_state(name, state_of(*partition));
+    if (partition->topic_partition() != *partition_) continue;
+    note_state(name, state_of(*partition));
+    transactions_.check(*partition, now());
   }
 }
 

@@ -11,6 +11,7 @@
 #include "harness/run/run.h"
 #include "harness/systems/kafka/deployment.h"
 #include "harness/systems/kafka/explain/kafka_decoder.h"
+#include "harness/systems/kafka/explain/transaction_observer.h"
 #include "harness/why/run_record.h"
 #include "reports/page/diagram.h"
 #include "sim/world.h"
@@ -52,6 +53,7 @@ class ClusterObserver {
   // What is taken down.
   TopicNames topics_;
   reports::LogStory log_;
+  TransactionObserver transactions_;
   std::vector<reports::Mark> marks_;
   reports::Plot lag_{"Replication lag", "records behind the leader", {"in-sync replicas", "all replicas"}};
 };

@@ -1,4 +1,5 @@
-// The part of the explainer that draws a cluster: its servers, the operations of its clients, the replicas of one log, and plots.
+// The part of the explainer that draws a cluster: its servers, the operations of its clients, the replicas of one log, a group,
+// the transactions of a partition, and plots. It leaves out the parts that say nothing about the finding.
 #include <algorithm>
 #include <memory>
 #include <optional>
@@ -9,8 +10,12 @@
 #include "harness/systems/kafka/explain/explainer.h"
 #include "harness/systems/kafka/explain/property_plot.h"
 #include "harness/systems/kafka/explain/subjects.h"
+#include "harness/systems/kafka/explain/transaction_events.h"
+#include "harness/systems/kafka/group_ledger.h"
 #include "harness/systems/kafka/programs/programs.h"
 #include "reports/finding.h"
+#include "reports/page/group_story.h"
+#include "reports/page/transaction_story.h"
 
 namespace faultline::harness {
 namespace {
@@ -24,6 +29,10 @@ std::optional<TopicPartition> log_to_follow(const Scenario& scenario, const RunR
     const auto is_about_it = [&](const RunEvent& event) { return event.is_about(about::partition(name)); };
     return !name.empty() && std::ranges::any_of(record.events, is_about_it) ? parse_partition_directory(name) : std::nullopt;
   };
+  if (!explanation.chain.empty() && explanation.rule == checkers::anomaly::transaction_overdue) {
+    const Time found_at(explanation.chain.back().at);
+    if (auto partition = partition_called(partition_of_open_transaction(record.events, found_at))) return partition;
+  }
   if (!explanation.chain.empty()) {
     if (auto partition = partition_called(explanation.chain.back().subject); partition || of_quorum) return partition;
   }
@@ -32,6 +41,31 @@ std::optional<TopicPartition> log_to_follow(const Scenario& scenario, const RunR
   }
   if (spec_of(scenario).topics.empty()) return std::nullopt;
   return TopicPartition{spec_of(scenario).topics.front().name, 0};
+}
+
+void add_coordination(reports::Diagram& diagram, const checkers::LogHistory& history, const checkers::Finding& finding,
+                      Time found_at) {
+  std::string group = reports::group_of(finding);
+  const bool has_one_group = history.groups.size() == 2;  // the first is the empty one
+  if (finding.variant == group_behind && has_one_group) group = history.groups.back();
+  diagram.group = reports::group_story(diagram, history, group, finding.subject.name);
+  diagram.transactions = reports::transaction_story(std::move(diagram.transactions), history, finding, found_at);
+}
+
+// Where a group or a transaction has failed, the replicas matter only if one of them has lost records.
+bool replicas_matter(const reports::Diagram& diagram, Time found_at) {
+  if (diagram.subject.empty()) return false;
+  if (diagram.group.name.empty() && diagram.transactions.partition.empty()) return true;
+  const auto is_loss = [&](const reports::Mark& mark) { return mark.kind == reports::Mark::Kind::loss && mark.at <= found_at; };
+  return std::ranges::any_of(diagram.marks, is_loss);
+}
+
+// The leaders and the plot of the replication lag may still explain a stall.
+void leave_out_replicas(reports::Diagram& diagram, const checkers::Finding& finding) {
+  diagram.log.states.clear();
+  if (checkers::rule_of(finding.anomaly).severity != checkers::Severity::safety) return;
+  diagram.log.leaders.clear();
+  diagram.plots.clear();
 }
 
 }  // namespace
@@ -52,7 +86,8 @@ DiagramSources KafkaExplainer::add_diagram_sources(RunOptions& options, const Sc
   };
   const auto fill = [observer, plots, &record, chain = explanation.chain](reports::Diagram& diagram, const RunResult& run,
                                                                           const checkers::Finding& finding) {
-    diagram.plots = std::move(*plots);
+    diagram.subjects_title = "Partitions";
+    diagram.counted = "records";
     std::move(*observer).add_to(diagram);
     for (const RunEvent& event : record.events) {
       if (event.is_about(about_program())) diagram.marks.push_back({.at = event.at, .lane = event.node, .text = event.text});
@@ -61,6 +96,14 @@ DiagramSources KafkaExplainer::add_diagram_sources(RunOptions& options, const Sc
     if (finding.subject.partition || diagram.log.quorum || in_chain) diagram.subject = diagram.log.name;
     if (const std::int64_t offset = reports::record_of(finding, run.history); offset != checkers::no_offset)
       diagram.log.offsets = {offset};
+    const Time found_at = chain.empty() ? diagram.end : Time(chain.back().at);
+    if (program_of(run.drawn) == nullptr) {
+      add_coordination(diagram, run.history, finding, found_at);
+    } else {
+      diagram.transactions = {};  // the witness of a program is no part of a history
+    }
+    if (!finding.anomaly.empty() && !replicas_matter(diagram, found_at)) leave_out_replicas(diagram, finding);
+    diagram.plots.insert(diagram.plots.begin(), plots->begin(), plots->end());
   };
   return {kafka_decoder(observer->topics()), fill};
 }

@@ -8,6 +8,9 @@
 namespace faultline::harness {
 namespace {
 
+constexpr std::string_view abort_marker_written = "marker.abort";
+constexpr std::string_view commit_marker_written = "marker.commit";
+
 std::vector<std::int64_t> offsets_since(const replication::ProducerEntry& entry, std::int64_t from) {
   std::vector<std::int64_t> offsets;
   const auto add = [&](std::int64_t first, std::int64_t last) {
@@ -26,6 +29,19 @@ std::string span_text(const std::vector<std::int64_t>& offsets) {
 
 }  // namespace
 
+std::string partition_of_open_transaction(std::span<const RunEvent> events, Time at) {
+  std::vector<const RunEvent*> open;
+  for (const RunEvent& event : events) {
+    if (event.at > at) break;
+    if (event.kind == transactional_append) open.push_back(&event);
+    if (event.kind != abort_marker_written && event.kind != commit_marker_written) continue;
+    std::erase_if(open, [&](const RunEvent* append) {
+      return append->subjects == event.subjects && std::ranges::count(event.offsets, append->offsets.front()) > 0;
+    });
+  }
+  return open.empty() ? std::string() : open.front()->subjects.front().name;
+}
+
 std::vector<RunEvent> TransactionEvents::appended(const std::string& partition, const replication::ProducerStates& producers,
                                                   std::int64_t from) {
   std::vector<RunEvent> events;
@@ -42,7 +58,7 @@ std::vector<RunEvent> TransactionEvents::appended(const std::string& partition, 
     std::erase_if(open, [&](std::int64_t offset) { return offset >= from; });  // an earlier leader had them
     if (!open.empty() && entry.transaction_start.value_or(INT64_MAX) > open.back()) {
       const bool aborted = producers.transactions().aborted_at(id, open.back()) != nullptr;
-      add(aborted ? "marker.abort" : "marker.commit", open,
+      add(aborted ? abort_marker_written : commit_marker_written, open,
           fmt::format("wrote {} marker for {} of {}", aborted ? "an abort" : "a commit", span_text(open), partition));
       open.clear();
     }

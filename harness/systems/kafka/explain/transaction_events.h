@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,6 +15,9 @@ namespace faultline::harness {
 
 /// The kind of the event that records of a transaction were appended.
 inline constexpr std::string_view transactional_append = "leader.appended_in_transaction";
+
+/// The partition of the oldest transaction that has no marker in `events` by the time `at`; empty if there is none.
+std::string partition_of_open_transaction(std::span<const RunEvent> events, Time at);
 
 class TransactionEvents {
  public:

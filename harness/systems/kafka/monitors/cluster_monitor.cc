@@ -10,6 +10,7 @@
 #include "harness/systems/kafka/cluster_plan.h"
 #include "harness/systems/kafka/compacted_topics.h"
 #include "harness/systems/kafka/replaceable.h"
+#include "harness/systems/kafka/spec/like.h"
 #include "sim/hash.h"
 
 namespace faultline::harness {
@@ -81,7 +82,7 @@ ClusterMonitor::ClusterMonitor(RunState& state)
 
 void ClusterMonitor::check(std::span<const RunningServer> servers) {
   check_newest(servers);
-  state_.report(metadata_.check(servers));
+  state_.report(metadata_.check(state_.run, servers));
   for (const RunningServer& server : servers) {
     if (server.broker->config().has_broker_role()) check_broker(server);
   }
@@ -134,9 +135,9 @@ void ClusterMonitor::check_views(const metadata::ClusterImage& image) {
       checkers::PartitionView view = view_of(image, topic.name, record);
       view.partition = state_.remade.subject({topic.name, record.partition}, id);
       if (view.recovering) decided_.elected_uncleanly.insert(view.partition);
-      state_.report(checkers::check_view(view));
+      state_.report(rule_sets::views, checkers::check_view(view));
       const auto [before, is_new] = decided_.partitions.try_emplace({id, record.partition});
-      if (!is_new) state_.report(checkers::check_view_progress(before->second, view));
+      if (!is_new) state_.report(rule_sets::view_steps, checkers::check_view_progress(before->second, view));
       if (is_new || before->second.leader_epoch != view.leader_epoch || before->second.isr != view.isr) note(view);
       before->second = std::move(view);
     }
@@ -146,11 +147,12 @@ void ClusterMonitor::check_views(const metadata::ClusterImage& image) {
 void ClusterMonitor::check_broker(const RunningServer& server) {
   Broker& broker = *server.broker;
   if (broker.lifecycle().epoch() >= 0)
-    state_.report(watch_.observe_broker(broker.node_id(), server.incarnation, broker.lifecycle().epoch()));
+    state_.report(rule_sets::brokers, watch_.observe_broker(broker.node_id(), server.incarnation, broker.lifecycle().epoch()));
   const auto known = decided_.broker_epochs.find(broker.node_id());
   const bool decided_of_it = known != decided_.broker_epochs.end() && known->second == broker.lifecycle().epoch();
   if (decided_of_it && !decided_.fenced.contains(broker.node_id()))
-    state_.report(checkers::check_unfenced(broker.node_id(), known->second, broker.replicas().applied()));
+    state_.report(rule_sets::unfenced_brokers,
+                  checkers::check_unfenced(broker.node_id(), known->second, broker.replicas().applied()));
   check_roles(broker);
   for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) {
     if (!partition->leads()) continue;
@@ -158,7 +160,8 @@ void ClusterMonitor::check_broker(const RunningServer& server) {
     replica.node = broker.node_id();
     replica.leads = true;
     replica.leader_epoch = partition->leader_epoch();
-    state_.report(watch_.observe_leader(subject_with_id(partition->topic_partition(), partition->topic_id()), replica));
+    state_.report(rule_sets::leaders,
+                  watch_.observe_leader(subject_with_id(partition->topic_partition(), partition->topic_id()), replica));
   }
 }
 
@@ -186,7 +189,7 @@ void ClusterMonitor::check_roles(Broker& broker) {
       replica.settings.push_back(
           {"retention.bytes", std::to_string(told.retention_bytes), std::to_string(in_force.retention_bytes)});
     }
-    state_.report(checkers::check_carried_out(replica));
+    state_.report(rule_sets::roles, checkers::check_carried_out(replica));
   }
 }
 
@@ -221,17 +224,17 @@ void ClusterMonitor::check_quorum(std::span<const RunningServer> servers) {
   std::vector<checkers::QuorumSnapshot> nodes;
   for (const RunningServer& server : servers) {
     nodes.push_back(snapshot_of(server));
-    state_.report(elections_.observe(nodes.back()));
+    state_.report(rule_sets::quorum_nodes, elections_.observe(nodes.back()));
     // A node that lost its directory is another one.
     QuorumMark& before = quorum_[server.name + " " + to_string(server.broker->directory_id())];
     if (before.snapshot.incarnation != 0) {
       if (state_.damage.struck_quorum(server.broker->node_id())) before.durable_index = 0;  // its log may be lost
       if (before.snapshot.incarnation != server.incarnation) forget_volatile(before);
-      state_.report(checkers::check_quorum_progress(before.snapshot, nodes.back()));
+      state_.report(rule_sets::quorum_steps, checkers::check_quorum_progress(before.snapshot, nodes.back()));
     }
     before = {nodes.back(), server.broker->quorum().core().durable_index().value()};
   }
-  state_.report(checkers::check_quorum(nodes));
+  state_.report(rule_sets::quorum_logs, checkers::check_quorum(nodes), nodes.size() > 1 ? 1 : 0);
 }
 
 void ClusterMonitor::before_power_loss(std::span<const RunningServer> servers) {
@@ -282,9 +285,10 @@ void ClusterMonitor::judge_partition(const TopicIdPartition& key, const LogMonit
   checkers::ReplicationRules rules;
   rules.unclean_election = state_.allows_unclean_election(name);
   judge_compacted(key, logs->second, replicas);
-  state_.report(checkers::check_replication(view->second, replicas, rules));
+  state_.report(rule_sets::recovered_partitions, checkers::check_replication(view->second, replicas, rules));
   const auto acknowledged = acknowledged_.find(key);
   if (acknowledged == acknowledged_.end()) return;
+  state_.run.count(rule_sets::replicated_records, acknowledged->second.size());
   records_looked_up_ += acknowledged->second.size();
   std::int64_t highest = 0;
   for (const auto& [node, watermark] : watermarks_.at(key)) highest = std::max(highest, watermark);
@@ -342,9 +346,10 @@ std::vector<std::int32_t> ids_of(const Target& target, std::span<const RunningSe
       if (target.kind == Target::Kind::leader) {
         return record.leader < 0 ? std::vector<std::int32_t>{} : std::vector{record.leader};
       }
-      for (const std::int32_t replica : record.replicas) {
-        if (replica != record.leader) return {replica};
-      }
+      std::vector<std::int32_t> followers = record.replicas;
+      std::erase(followers, record.leader);
+      if (target.kind == Target::Kind::follower && !followers.empty()) followers.resize(1);
+      return followers;
     }
   }
   return {};
@@ -383,7 +388,8 @@ Shortfall not_as_asked(const Scenario& scenario, std::span<const TopicPartition>
                   std::to_string(wanted),
               partition};
     }
-    if (record.leader != record.replicas.front())
+    // Kafka gives a partition back to its preferred leader only every five minutes.
+    if (record.leader != record.replicas.front() && !is_like_kafka(scenario))
       return {"preferred-leader", to_string(partition) + " is not led by its preferred leader", partition};
   }
   return {};

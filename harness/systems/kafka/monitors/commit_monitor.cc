@@ -126,6 +126,8 @@ std::vector<checkers::Finding> CommitMonitor::judge(const checkers::PartitionVie
     const auto epoch = broker_epochs.find(marks.node);
     marks.registered = epoch != broker_epochs.end() && epoch->second == server->broker->lifecycle().epoch();
   }
+  state_.run.count(rule_sets::replica_sets);
+  if (with_producers && replicas.size() > 1) state_.run.count(rule_sets::replica_producers);
   const auto gone = state_.gone_below.find(name);
   return watch_.observe(view, replicas, acknowledged_end(name), gone == state_.gone_below.end() ? 0 : gone->second);
 }
@@ -144,6 +146,7 @@ std::vector<checkers::Finding> CommitMonitor::judge_minimum(const checkers::Subj
                                       .in_sync = known.isr.size(),
                                       .high_watermark = partition->high_watermark()};
     const auto minimum = static_cast<std::size_t>(state_.min_insync_replicas(partition->topic_partition().topic));
+    state_.run.count(rule_sets::watermarks);
     for (checkers::Finding& finding : minimum_watch_.observe(subject, marks, minimum)) findings.push_back(std::move(finding));
   }
   return findings;

@@ -97,7 +97,10 @@ void DecisionMonitor::follow(const raft::Entry& entry) {
 
 void DecisionMonitor::take(const metadata::Record& record) {
   if (const auto* partition = std::get_if<metadata::PartitionRecord>(&record)) judge(*partition);
-  if (const auto* ids = std::get_if<metadata::ProducerIdsRecord>(&record)) add(watch_.gave_producer_ids(ids->next_producer_id));
+  if (const auto* ids = std::get_if<metadata::ProducerIdsRecord>(&record)) {
+    state_.run.count(rule_sets::producer_ids);
+    add(watch_.gave_producer_ids(ids->next_producer_id));
+  }
   if (const auto* broker = std::get_if<metadata::BrokerRecord>(&record)) {
     const auto known = brokers_.find(broker->broker_id);
     if (known == brokers_.end() || known->second.epoch != broker->broker_epoch) registered_.push_back(broker->broker_id);
@@ -126,6 +129,7 @@ void DecisionMonitor::judge(const metadata::PartitionRecord& record) {
   add(checkers::DecisionWatch::admitted(from, to, brokers_, vouched_for));
   if (to.recovering) elected_uncleanly_.insert(to.partition);
   from.partition = to.partition = subject_with_id({topic->name, record.partition}, record.topic_id);
+  state_.run.count(rule_sets::partition_decisions);
   add(watch_.decided(from, to, brokers_, state_.allows_unclean_election(topic->name)));
 }
 
@@ -141,6 +145,7 @@ void DecisionMonitor::judge_registration(const metadata::BrokerRecord& record) {
     }
   }
   const auto before = brokers_before_.find(record.broker_id);
+  state_.run.count(rule_sets::registrations);
   add(watch_.registered(before == brokers_before_.end() ? nullptr : &before->second, view_of(record), partitions));
 }
 
@@ -152,8 +157,9 @@ void DecisionMonitor::judge_damage(const RunningServer& server) {
   if (server.broker->lifecycle().fenced()) return;
   for (const TopicIdPartition& name : server.broker->replicas().damaged()) {
     const auto partition = asked->second.partitions.find({name.topic_id, name.partition});
-    if (partition != asked->second.partitions.end())
-      add(checkers::DecisionWatch::reported_damage(asked->first, asked->second.broker_epoch, partition->second));
+    if (partition == asked->second.partitions.end()) continue;
+    state_.run.count(rule_sets::damaged_logs);
+    add(checkers::DecisionWatch::reported_damage(asked->first, asked->second.broker_epoch, partition->second));
   }
   to_be_asked_.erase(asked);
 }
@@ -171,6 +177,7 @@ void DecisionMonitor::judge_beliefs(const RunningServer& server) {
     belief.leader_epoch = committed.leader_epoch;
     belief.partition_epoch = committed.partition_epoch;
     belief.isr = committed.isr;
+    state_.run.count(rule_sets::beliefs);
     add(watch_.believed(server.broker->node_id(), belief));
   }
 }

@@ -81,13 +81,14 @@ void LogMonitor::check(std::uint64_t incarnation, Broker& broker) {
 void LogMonitor::check_one(std::int32_t node, std::uint64_t incarnation, const std::shared_ptr<Partition>& partition) {
   if (partition->being_cut()) return;
   checkers::PartitionSnapshot now = marks_of(node, incarnation, *partition);
-  state_.report(checkers::check_snapshot(now));
+  state_.report(rule_sets::logs, checkers::check_snapshot(now));
   if (const std::optional<std::string> broken = partition->log().check_invariants()) state_.report({at_odds(now, *broken)});
   Marks& before = last_marks_[{node, now.partition}];
   // A follower of a compacted log may have to give up committed records, and copy them anew.
   const std::uint64_t times_started_over = partition->log().times_started_over();
   const bool copies_anew = partition->log().config().compaction && before.times_started_over != times_started_over;
-  if (before.replica.lock() == partition && !copies_anew) state_.report(checkers::check_progress(before.snapshot, now));
+  if (before.replica.lock() == partition && !copies_anew)
+    state_.report(rule_sets::log_steps, checkers::check_progress(before.snapshot, now));
   before = {partition, std::move(now), times_started_over};
   ++checks_;
 }
@@ -106,7 +107,7 @@ void LogMonitor::check_all(std::uint64_t incarnation, Broker& broker) {
     checkers::PartitionSnapshot now = marks_of(node, incarnation, partition);
     now.partition = state_.remade.subject(partition.topic_partition(), partition.topic_id());
     now.batches = std::move(contents.batches);
-    state_.report(checkers::check_snapshot(now));
+    state_.report(rule_sets::batches, checkers::check_snapshot(now), now.batches->size());
     // Only now: the batches of a compacted log follow each other like any others.
     now.compacted = compacts(state_.scenario, partition.topic_partition().topic);
     Recovered& log = recovered_[partition.topic_id()][partition.id().partition][node];
@@ -131,6 +132,7 @@ void LogMonitor::check_producers(Broker& broker) {
 }
 
 void LogMonitor::compare_producers(std::int32_t node, const Partition& partition, Contents& contents) {
+  state_.run.count(rule_sets::numbered_batches, contents.numbered.size());
   state_.report(checkers::check_producers({.node = node,
                                            .partition = partition.topic_partition(),
                                            .log_start = partition.log_start_offset(),
@@ -146,6 +148,7 @@ void LogMonitor::check_refusal(Broker& broker, const BatchOutOfOrder& batch) {
   refused.last_sequence = batch.last_sequence;
   for_each_partition(broker, [&](const std::shared_ptr<Partition>& partition) {
     if (partition->name() != batch.partition) return;
+    state_.run.count(rule_sets::refusals);
     if (auto finding =
             checkers::check_refusal(broker.node_id(), partition->topic_partition(), refused, remembered_by(*partition)))
       state_.report({*std::move(finding)});
@@ -167,13 +170,15 @@ void LogMonitor::judge_acknowledged(const Partition& partition, const checkers::
   if (!state_.remade.is_newest(partition.topic_partition().topic, partition.topic_id())) return;  // on its way out
   std::vector<checkers::RecordAt> acknowledged = state_.acknowledged_in(partition.topic_partition());
   if (log.compacted) leave_out_removed(acknowledged, *log.compacted);
+  state_.run.count(rule_sets::recovered_records, acknowledged.size());
   records_looked_up_ += acknowledged.size();
   state_.report(checkers::check_acknowledged(now, acknowledged, log.records));
 }
 
 void LogMonitor::compare(checkers::PartitionSnapshot now) {
   const auto [before, is_first] = last_whole_.try_emplace({now.node, now.partition});
-  if (!is_first && state_.syncs(now.partition.partition->topic)) state_.report(checkers::check_progress(before->second, now));
+  if (!is_first && state_.syncs(now.partition.partition->topic))
+    state_.report(rule_sets::reread_logs, checkers::check_progress(before->second, now));
   before->second = std::move(now);
 }
 

@@ -51,7 +51,7 @@ std::uint64_t restored_digest(const metadata::ClusterImage& image) {
 
 }  // namespace
 
-std::vector<checkers::Finding> MetadataMonitor::check(std::span<const RunningServer> servers) {
+std::vector<checkers::Finding> MetadataMonitor::check(Run& run, std::span<const RunningServer> servers) {
   std::vector<checkers::Finding> findings;
   std::size_t looked = 0;
   for (std::size_t i = 0; i < servers.size() && looked < images_per_look; ++i) {
@@ -62,7 +62,7 @@ std::vector<checkers::Finding> MetadataMonitor::check(std::span<const RunningSer
     // The only broker of a cluster that comes back on an empty disk founds another one.
     if (std::exchange(cluster_id_, server.broker->cluster_id()) != server.broker->cluster_id()) watch_ = {};
     ++looked;
-    std::vector<checkers::Finding> found = check_one(server.broker->node_id(), image);
+    std::vector<checkers::Finding> found = check_one(run, server.broker->node_id(), image);
     std::move(found.begin(), found.end(), std::back_inserter(findings));
   }
   ++first_;
@@ -70,8 +70,9 @@ std::vector<checkers::Finding> MetadataMonitor::check(std::span<const RunningSer
 }
 
 // Processes with as many records have the same metadata, so that only the first one is asked for more than that.
-std::vector<checkers::Finding> MetadataMonitor::check_one(std::int32_t node, const metadata::ClusterImage& image) {
+std::vector<checkers::Finding> MetadataMonitor::check_one(Run& run, std::int32_t node, const metadata::ClusterImage& image) {
   const checkers::MetadataSnapshot now{.node = node, .applied = image.applied(), .digest = digest_of(image)};
+  run.count(watch_.knows(now.applied) ? rule_sets::image_copies : rule_sets::images);
   if (watch_.knows(now.applied)) return watch_.observe(now);
   watch_.observe(now);
   return checkers::check_metadata(now, image.broken_invariants(), restored_digest(image));

@@ -18,10 +18,10 @@ namespace faultline::harness {
 class MetadataMonitor {
  public:
   /// Looks at those whose metadata have moved since it looked at them last; of many, at some in turn. Does not suspend.
-  std::vector<checkers::Finding> check(std::span<const RunningServer> servers);
+  std::vector<checkers::Finding> check(Run& run, std::span<const RunningServer> servers);
 
  private:
-  std::vector<checkers::Finding> check_one(std::int32_t node, const metadata::ClusterImage& image);
+  std::vector<checkers::Finding> check_one(Run& run, std::int32_t node, const metadata::ClusterImage& image);
 
   std::map<std::string, std::pair<std::uint64_t, std::int64_t>> seen_;  // incarnation and records, by server
   std::string cluster_id_;                                              // of the cluster that is watched

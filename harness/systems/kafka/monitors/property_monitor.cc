@@ -66,6 +66,7 @@ void PropertyMonitor::judge(const OnSamples& on_samples) {
     const Measure measure = watch.property->measure;
     if (!is_seen_inside(measure)) watch.samples = client_samples(measure, state_.recorder.history(), watch.span);
     if (on_samples) on_samples(*watch.property, watch.samples);
+    state_.run.count(rule_sets::properties, watch.samples.size());
     std::optional<checkers::Finding> finding = judge_samples(*watch.property, watch.samples);
     if (!finding) continue;
     if (watch.samples.empty()) finding->seen = {watch.span.from, watch.span.until};

@@ -30,6 +30,7 @@ void check_shard(RunState& state, std::int32_t node, coordinator::Shard& shard) 
   if (!replayed) return;  // the shard is over, or its disk fails
   const std::vector<std::string> held = sorted_state(shard.machine<coordinator::StateMachine>());
   const std::vector<std::string> logged = sorted_state(**replayed);
+  state.run.count(rule_sets::coordinators);
   if (held == logged) return;
   const auto [in_memory, in_log] = std::ranges::mismatch(held, logged);
   const std::string one = in_memory == held.end() ? "" : *in_memory;

@@ -41,6 +41,7 @@ std::vector<checkers::Finding> RestartMonitor::check_recovered(Broker& broker) {
   for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) {
     const Ended* log = before(partition->id());
     if (log == nullptr) continue;
+    state_.run.count(rule_sets::restarted_logs);
     std::ranges::move(check_restart(node, log->partition, log->marks, marks_of(partition->log())), std::back_inserter(findings));
   }
   if (state_.damage.extents.contains(node)) return findings;

@@ -45,7 +45,7 @@ void RetentionMonitor::judge(const LogName& log, Broker* broker, const Retention
   announced_[log] = step.log_start;
   std::vector<checkers::Finding> found = checkers::check_retention(step);
   const bool allowed = found.empty();
-  state_.report(std::move(found));
+  state_.report(rule_sets::deletions, std::move(found));
   const bool of_scenario = std::ranges::any_of(state_.spec.topics, [&](const Topic& topic) { return topic.name == name.topic; });
   if (!allowed || !of_scenario) return;
   std::int64_t& deleted_below = state_.deleted_below[name];

@@ -63,9 +63,11 @@ void TransactionMonitor::check(RunState& state, std::span<const RunningServer> s
   }
   if (sight.shards < coordinating->partitions.size()) return watch_.observe_trouble();
   std::erase_if(sight.open, [&](const checkers::OpenTransaction& open) { return !keeps_markers(state, open.partition.topic); });
-  if (keeps_markers(state, coordinating->name)) state.report(checkers::check_open_transactions(sight.open, sight.coordinated));
+  if (keeps_markers(state, coordinating->name))
+    state.report(rule_sets::open_transactions, checkers::check_open_transactions(sight.open, sight.coordinated),
+                 sight.open.size());
   if (!calm || !sight.whole) return watch_.observe_trouble();
-  state.report(watch_.observe_calm(state.now(), sight.coordinated));
+  state.report(rule_sets::calm_transactions, watch_.observe_calm(state.now(), sight.coordinated), sight.coordinated.size());
 }
 
 }  // namespace faultline::harness

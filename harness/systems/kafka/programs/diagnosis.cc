@@ -33,6 +33,10 @@ class ProgramJudge {
 
   void judge() {
     add_operations();
+    // The operations are only the requests that tell the program's story, so they do not show how long it waited.
+    run_.result.service.emplace();
+    run_.count(program_rules::runs);
+    run_.count(program_rules::output, owed_.size());
     if (!evidence_.has_caught_up) {
       const std::string what =
           difference_.lost.empty() ? "has not finished its work" : "has not written " + share_of(difference_.lost);

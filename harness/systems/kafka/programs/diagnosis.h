@@ -21,6 +21,9 @@ inline constexpr std::string_view duplicated = "output-duplicated";
 inline constexpr std::string_view unexpected = "output-unexpected";
 inline constexpr std::string_view reordered = "output-reordered";
 
+inline constexpr checkers::RuleSet runs{"runs of a program", {not_run, stalled}};
+inline constexpr checkers::RuleSet output{"records that a program owed", {lost, wrong_value, duplicated, unexpected, reordered}};
+
 std::span<const checkers::Rule> all();
 }  // namespace program_rules
 

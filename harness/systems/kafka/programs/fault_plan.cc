@@ -6,6 +6,7 @@
 #include "harness/faults/topology.h"
 #include "harness/systems/kafka/programs/programs.h"
 #include "harness/systems/kafka/programs/request_probes.h"
+#include "harness/systems/kafka/spec/like.h"
 
 namespace faultline::harness {
 namespace {
@@ -29,6 +30,9 @@ constexpr AimedKind all_aimed_kinds[] = {
 constexpr Duration late_by = 65s;
 constexpr Duration default_session = 45s;
 constexpr Duration outage_time = 320s;
+// Each outlasts an election of the controller and the session of a broker.
+constexpr Duration cut_off_time = 8s;
+constexpr Duration kafka_cut_off_time = 20s;
 
 constexpr std::int64_t random_faults_per_run = 6;  // of which the swarm switches off half
 
@@ -40,7 +44,7 @@ struct Moment {
 };
 
 // Nothing if the kind makes no sense at that moment.
-std::optional<FaultSpec> aimed_fault(Aim aim, const Moment& moment, const Observation& oracle) {
+std::optional<FaultSpec> aimed_fault(Aim aim, const Moment& moment, const Scenario& calm, const Observation& oracle) {
   const auto exactly = [](Duration time) { return Range<Duration>{time, time}; };
   FaultSpec fault;
   fault.when = moment.probe().name;
@@ -65,7 +69,7 @@ std::optional<FaultSpec> aimed_fault(Aim aim, const Moment& moment, const Observ
     case Aim::cut_off:
       fault.kind = FaultKind::partition;
       fault.peer = "all brokers";
-      fault.lasts = exactly(8s);
+      fault.lasts = exactly(is_like_kafka(calm) ? kafka_cut_off_time : cut_off_time);
       break;
     case Aim::outage:
       // Before a request, only its broker is away, and the program stays in its group if another broker coordinates that.
@@ -111,7 +115,7 @@ class Planner {
   void add_round(const std::vector<Moment>& moments, Ratio place) {
     for (const AimedKind* kind : kinds_) {
       for (const Moment& moment : moments) {
-        std::optional<FaultSpec> fault = aimed_fault(aim_of(kind), moment, oracle_);
+        std::optional<FaultSpec> fault = aimed_fault(aim_of(kind), moment, calm_, oracle_);
         if (!fault) continue;
         const std::vector<Time>& times = oracle_.moments.at(&moment.probe());
         const auto busy =
@@ -136,7 +140,7 @@ class Planner {
     scenario.chaos.until = std::chrono::ceil<std::chrono::seconds>(busy_until());
     scenario.duration = *scenario.chaos.until + oracle_.wire.session_timeout + 10s;
     const auto add = [&](const AimedKind* kind, const Moment& moment, bool waits) {
-      const std::optional<FaultSpec> fault = aimed_fault(aim_of(kind), moment, oracle_);
+      const std::optional<FaultSpec> fault = aimed_fault(aim_of(kind), moment, calm_, oracle_);
       if (!fault) return;
       FaultFamily family{*fault, fault->kind};
       if (family.lasts) family.lasts = {{100ms, std::min(family.lasts->high, scenario.duration)}};

@@ -137,6 +137,7 @@ const Result<Observation>& oracle_of(const Scenario& drawn) {
   calm.duration = 1s;
   calm.network = drawn.network;
   calm.disk = drawn.disk;
+  spec_of(calm).like = spec_of(drawn).like;
   spec_of(calm).cluster = spec_of(drawn).cluster;
   spec_of(calm).topics = spec_of(drawn).topics;
   spec_of(calm).programs = spec_of(drawn).programs;

@@ -211,9 +211,11 @@ class LossStory {
     const std::string text = fmt::format("{}, and {} before it had written {}", committed, how_it_ended(start), them());
     if (start.exit && commit_->sent >= start.terminated.value_or(*start.ended - closing_time))
       return with(mistakes::commit_on_close, text);
-    return with(has_written_later_record() ? mistakes::parallel_commit
-                : record_.topic.empty()    ? mistakes::early_commit
-                                           : mistakes::no_flush,
+    // A record that was on its way is no unfinished work, even if one for another partition has overtaken it.
+    const bool is_unfinished = sends_.empty() && has_written_later_record();
+    return with(is_unfinished           ? mistakes::parallel_commit
+                : record_.topic.empty() ? mistakes::early_commit
+                                        : mistakes::no_flush,
                 text);
   }
 

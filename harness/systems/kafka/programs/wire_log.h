@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/time.h"
+#include "base/uuid.h"
 #include "broker/protocol/any_message.h"
 #include "broker/protocol/error_code.h"
 #include "harness/systems/kafka/programs/identity.h"

@@ -6,6 +6,7 @@
 #include "broker/config/topic_config.h"
 #include "harness/systems/kafka/programs/programs.h"
 #include "harness/systems/kafka/spec/group_checks.h"
+#include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/property_bounds.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
@@ -83,7 +84,7 @@ class SpecChecker {
       const Producer& producer = spec_.producers[i];
       const std::string path = item_path("producer", i);
       if (producer.tombstones.numerator != 0 && producer.keys == 0) problems_.add(path + ".tombstones", "tombstones need keys");
-      if (producer.keys > 0 && producer.idempotent && producer.acks == Acks::all) continue;
+      if (producer.keys > 0 && is_idempotent(producer)) continue;
       for (const Topic& topic : spec_.topics) {
         const bool writes = producer.topics.empty() || std::ranges::count(producer.topics, topic.name) > 0;
         if (writes && compacts(scenario_, topic.name))
@@ -120,6 +121,9 @@ class SpecChecker {
 
   void check_config() {
     BrokerConfig broker;
+    if (is_like_kafka(scenario_)) {
+      for (const auto& [key, value] : server_defaults(scenario_)) ENSURE(set_broker_config(broker, key, value).has_value());
+    }
     bool fits = problems_.was_read("cluster.config");
     for (const auto& [key, value] : spec_.cluster.config) {
       fits = told("cluster.config." + quote_key(key), set_broker_config(broker, key, value.text)) && fits;
@@ -178,7 +182,8 @@ class SpecChecker {
         problems_.add("checks.forbid", "'" + name + "' is also in 'tolerate'");
     }
     const std::string& expected = scenario_.expect.finding;
-    const bool unpromised = expected == checkers::anomaly::lost_acks_1 || expected == checkers::anomaly::lost_acks_0;
+    const bool unpromised = expected == checkers::anomaly::lost_acks_1 || expected == checkers::anomaly::lost_acks_0 ||
+                            expected == checkers::anomaly::lost_by_group || expected == checkers::anomaly::redelivered;
     if (unpromised && problems_.was_read("checks.forbid") && std::ranges::count(checks.forbid, expected) == 0)
       problems_.add("expect.finding", "'" + expected + "' is a failure only if 'checks.forbid' lists it");
   }

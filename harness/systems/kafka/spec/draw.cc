@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/system.h"
@@ -20,8 +21,8 @@ class SpecDrawing {
     draw_shape();
     draw_core_kind();
     draw_knobs();
-    // The monitors know only the records of our own clients.
-    if (!spec_.programs.empty()) spec_.checks.invariants = false;
+    // The monitors know only the records of our own clients, and the rules of our own broker.
+    if (!spec_.programs.empty() || is_like_kafka(drawn_.scenario)) spec_.checks.invariants = false;
   }
 
  private:

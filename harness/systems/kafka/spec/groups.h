@@ -18,6 +18,15 @@ struct Scenario;
 
 enum class GroupProtocol : std::uint8_t { classic, cooperative, consumer };
 enum class Assignor : std::uint8_t { uniform, range };
+enum class StartAt : std::uint8_t { earliest, latest };
+
+/// When a member commits the records of a poll.
+enum class CommitMode : std::uint8_t {
+  after,       // when it has processed them; it waits for the response
+  before,      // before it processes them; it waits for the response
+  automatic,   // Java's enable.auto.commit: between two polls, without waiting
+  background,  // librdkafka's enable.auto.commit: at any moment, also while it is still processing them
+};
 
 /// `count` clients that are the members of the group `name`.
 struct Members {
@@ -34,17 +43,22 @@ struct Members {
   std::int64_t batch = 20;                // records of a poll, at most
   std::optional<Range<Duration>> stay;    // until a member leaves; empty: it does not
   Range<Duration> away{100ms, 1s};        // until it comes back, also after it was fenced
-  Duration session_timeout = 1500ms;
-  Duration heartbeat = 300ms;
-  Duration rebalance_timeout = 3s;
-  Duration request_timeout = 1s;
+  // Empty: see times_of() in like.h.
+  std::optional<Duration> session_timeout{};
+  std::optional<Duration> heartbeat{};
+  std::optional<Duration> rebalance_timeout{};
+  std::optional<Duration> max_poll_interval{};
+  std::optional<Duration> request_timeout{};
+  std::optional<Duration> metadata_max_age{};
+  std::optional<StartAt> reset{};  // auto.offset.reset
 
   bool operator==(const Members&) const = default;
 };
 
 /// Members that read and commit.
 struct Group : Members {
-  Duration commit_every = 200ms;
+  std::optional<CommitMode> commit{};
+  std::optional<Duration> commit_every{};
 
   bool operator==(const Group&) const = default;
 };
@@ -52,12 +66,12 @@ struct Group : Members {
 /// Members that write a record to the topic `to` for each one that they read, in transactions.
 struct Pipeline : Members {
   std::string to;
-  std::int64_t keys = 0;                  // distinct keys of what they write; 0: no keys
-  std::vector<std::int64_t> versions{2};  // of the transaction protocol; one is drawn for each start of a process
-  std::int64_t transactional_ids = 0;     // the members share so many, and fence each other; 0: each has its own
-  Ratio abort{1, 10};                     // of the transactions, on purpose
-  Duration transaction_timeout = 3s;
-  Duration delivery_timeout = 3s;
+  std::int64_t keys = 0;               // distinct keys of what they write; 0: no keys
+  std::vector<std::int64_t> versions;  // of the transaction protocol; one is drawn for each start. Empty: the newest
+  std::int64_t transactional_ids = 0;  // the members share so many, and fence each other; 0: each has its own
+  Ratio abort{1, 10};                  // of the transactions, on purpose
+  std::optional<Duration> transaction_timeout{};
+  std::optional<Duration> delivery_timeout{};
 
   bool operator==(const Pipeline&) const = default;
 };

@@ -15,6 +15,20 @@ static EnumNames<Acks> names_of(Acks) {
   return names;
 }
 
+EnumNames<Like> names_of(Like) {
+  using enum Like;
+  static constexpr auto names =
+      std::to_array<std::pair<Like, std::string_view>>({{faultline, "faultline"}, {kafka_3, "kafka-3"}, {kafka_4, "kafka-4"}});
+  return names;
+}
+
+static EnumNames<CommitMode> names_of(CommitMode) {
+  using enum CommitMode;
+  static constexpr auto names = std::to_array<std::pair<CommitMode, std::string_view>>(
+      {{after, "after"}, {before, "before"}, {automatic, "auto"}, {background, "background"}});
+  return names;
+}
+
 EnumNames<Codec> names_of(Codec) {
   using enum Codec;
   static constexpr auto names = std::to_array<std::pair<Codec, std::string_view>>(
@@ -129,8 +143,13 @@ static void describe(Fields& fields, Producer& producer) {
   fields.add("idempotent", producer.idempotent);
   fields.add("codecs", producer.codecs);
   fields.add("in_flight", producer.in_flight, {.min = 1, .max = 1000});
+  fields.add("requests_in_flight", producer.requests_in_flight, {.min = 1, .max = 1'000'000});
+  fields.add("retries", producer.retries, {.max = INT32_MAX});
+  fields.add("linger", producer.linger);
   fields.add("request_timeout", producer.request_timeout, at_least_one);
   fields.add("delivery_timeout", producer.delivery_timeout, at_least_one);
+  fields.add("metadata_max_age", producer.metadata_max_age, at_least_one);
+  fields.add("from", producer.from);
   fields.add("sends", producer.sends);
 }
 
@@ -170,11 +189,15 @@ static void describe_members(Fields& fields, Members& members) {
   fields.add("session_timeout", members.session_timeout, at_least_one);
   fields.add("heartbeat", members.heartbeat, at_least_one);
   fields.add("rebalance_timeout", members.rebalance_timeout, at_least_one);
+  fields.add("max_poll_interval", members.max_poll_interval, at_least_one);
+  fields.add("reset", members.reset);
   fields.add("request_timeout", members.request_timeout, at_least_one);
+  fields.add("metadata_max_age", members.metadata_max_age, at_least_one);
 }
 
 static void describe(Fields& fields, Group& group) {
   describe_members(fields, group);
+  fields.add("commit", group.commit);
   fields.add("commit_every", group.commit_every);
 }
 
@@ -235,6 +258,7 @@ static void describe(Fields& fields, Liveness& liveness) {
 }
 
 void describe(Fields& fields, KafkaSpec& spec) {
+  fields.add("like", spec.like, fixed);
   fields.add("cluster", spec.cluster);
   fields.table("disk").add("spare_last_copy", spec.spare_last_copy);
   fields.add("knobs", spec.knobs);

@@ -3,6 +3,7 @@
 // Nodes and partitions are named by their number. So those that stay are numbered from 0 again, and faults follow them to their
 // new names. A fault that strikes a node which has left makes the scenario invalid.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
@@ -39,8 +40,11 @@ class Renumbering {
 
   void rename_nodes(Scenario& scenario) const {
     for (FaultSpec& fault : scenario.faults) {
-      fault.node = name_now(fault.node);
-      fault.peer = name_now(fault.peer);
+      for (std::string* word : {&fault.node, &fault.peer}) {
+        NodeNames names = names_in_list(*word);
+        for (std::string& name : names) name = name_now(name);
+        *word = fmt::format("{}", fmt::join(names, ", "));
+      }
     }
   }
 

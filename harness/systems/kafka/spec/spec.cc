@@ -47,6 +47,12 @@ std::vector<std::string> voter_names(const Scenario& scenario) {
                                                               : numbered("broker", count);
 }
 
+std::string rack_of(const Scenario& scenario, const std::string& server) {
+  const std::int64_t racks = spec_of(scenario).cluster.racks.high;
+  const std::int64_t id = std::stoll(server.substr(server.find('-') + 1));
+  return racks == 0 ? "" : "rack-" + std::to_string(id % first_controller_id % racks);
+}
+
 std::int64_t replication_of(const Scenario& scenario, const Topic& topic) {
   return std::min(topic.replication == 0 ? usual : topic.replication, spec_of(scenario).cluster.brokers.high);
 }

@@ -18,6 +18,9 @@ namespace faultline::harness {
 
 using ConfigMap = Named<ConfigText>;
 
+/// Whose behaviour the servers and the clients show (like.h).
+enum class Like : std::uint8_t { faultline, kafka_3, kafka_4 };
+
 struct Cluster {
   Range<std::int64_t> brokers{1, 1};
   Range<std::int64_t> voters{0, 0};       // of the quorum; 0: as many as brokers, three at most, an odd number
@@ -57,14 +60,18 @@ struct Producer {
   bool idempotent = true;                  // where acks is all
   std::vector<Codec> codecs{Codec::none};  // one is drawn for each send
   std::int64_t in_flight = 1;              // sends that may be under way at once
-  Duration request_timeout = 1s;
-  Duration delivery_timeout = 5s;
+  std::int64_t requests_in_flight = 5;     // max.in.flight.requests.per.connection
+  std::int64_t retries = INT32_MAX;
+  // Empty: see times_of() in like.h.
+  std::optional<Duration> request_timeout{};
+  std::optional<Duration> delivery_timeout{};
+  std::optional<Duration> linger{};
+  std::optional<Duration> metadata_max_age{};
+  Duration from{};         // it sends nothing before this time of the workload
   std::int64_t sends = 0;  // how many in all; 0: until the end
 
   bool operator==(const Producer&) const = default;
 };
-
-enum class StartAt : std::uint8_t { earliest, latest };
 
 /// `count` clients that each read every partition of their topics, by assignment.
 struct Consumer {
@@ -175,6 +182,7 @@ struct Liveness {
 };
 
 struct KafkaSpec {
+  Like like = Like::faultline;
   Cluster cluster;
   bool spare_last_copy = false;  // damage strikes only data of which a good copy remains (damage_guard.h)
   std::vector<Topic> topics;
@@ -191,6 +199,7 @@ struct KafkaSpec {
 };
 
 void describe(Fields& fields, KafkaSpec& spec);
+EnumNames<Like> names_of(Like);
 EnumNames<Codec> names_of(Codec);
 EnumNames<Measure> names_of(Measure);
 EnumNames<CoreKind> names_of(CoreKind);
@@ -212,6 +221,8 @@ std::vector<std::string> broker_names(const Scenario& scenario);
 std::vector<std::string> server_names(const Scenario& scenario);
 /// Those servers that are the quorum's first voters.
 std::vector<std::string> voter_names(const Scenario& scenario);
+/// "rack-0"; empty without racks. Brokers and dedicated controllers are each spread over all racks.
+std::string rack_of(const Scenario& scenario, const std::string& server);
 /// How many replicas the partitions of a topic have.
 std::int64_t replication_of(const Scenario& scenario, const Topic& topic);
 std::vector<std::string> client_names(const Scenario& scenario);

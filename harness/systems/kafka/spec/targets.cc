@@ -9,7 +9,7 @@ std::optional<Target> parse_target(std::string_view text) {
   for (const auto& [word, kind] : target_words) {
     if (word.ends_with(' ') ? !text.starts_with(word) : text != word) continue;
     const std::string name(text.substr(word.size()));
-    const bool is_replica = kind == Target::Kind::leader || kind == Target::Kind::follower;
+    const bool is_replica = kind == Target::Kind::leader || kind == Target::Kind::follower || kind == Target::Kind::followers;
     return is_replica ? Target{.kind = kind, .partition = name} : Target{.kind = kind, .key = name};
   }
   return std::nullopt;

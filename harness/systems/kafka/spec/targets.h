@@ -18,6 +18,7 @@ struct Target {
     next_controller,  // the fault waits until a controller was elected and has committed nothing yet
     leader,
     follower,                 // the first replica that does not lead
+    followers,                // all of those
     group_coordinator,        // of a group or a pipeline
     transaction_coordinator,  // of a transactional id
     replaceable_broker,       // one whose disk holds no last copy; without one, the fault is left out
@@ -33,6 +34,7 @@ inline constexpr auto target_words = std::to_array<std::pair<std::string_view, T
      {"replaceable broker", Target::Kind::replaceable_broker},
      {"leader of ", Target::Kind::leader},
      {"follower of ", Target::Kind::follower},
+     {"followers of ", Target::Kind::followers},
      {"coordinator of ", Target::Kind::group_coordinator},
      {"transaction coordinator of ", Target::Kind::transaction_coordinator}});
 

@@ -2,6 +2,7 @@
 #include "broker/metadata/topic_name.h"
 
 #include <string>
+#include "harness/systems/kafka/spec/like.h"
 
 namespace faultline::harness {
 
@@ -12,7 +13,11 @@ std::string_view topic_setting(const Scenario& scenario, std::string_view topic,
     if (const auto own = candidate.config.find(key); own != candidate.config.end()) return own->second.text;
   }
   const auto common = spec_of(scenario).cluster.config.find(broker_key);
-  return common == spec_of(scenario).cluster.config.end() ? standard : common->second.text;
+  if (common != spec_of(scenario).cluster.config.end()) return common->second.text;
+  for (const auto& [name, value] : server_defaults(scenario)) {
+    if (name == broker_key) return value;
+  }
+  return standard;
 }
 
 bool syncs(const Scenario& scenario, std::string_view topic) {

@@ -49,7 +49,8 @@ std::string why_vacant(const Scenario& scenario, Target::Kind kind, std::string_
   std::vector<std::string> keys;
   switch (kind) {
     case Target::Kind::leader: return why_no_replica(scenario, name, false);
-    case Target::Kind::follower: return why_no_replica(scenario, name, true);
+    case Target::Kind::follower:
+    case Target::Kind::followers: return why_no_replica(scenario, name, true);
     case Target::Kind::group_coordinator:
       for (const Members* group : groups_of(scenario)) keys.push_back(group->name);
       return keys.empty() ? "there is no [[group]] and no [[pipeline]]" : why_unknown("group", name, keys);
@@ -111,6 +112,12 @@ Topology KafkaSystem::topology(const Scenario& scenario) const {
   for (const Members* group : groups_of(scenario)) {
     NodeSet& members = topology.sets.emplace_back(NodeSet{"member of " + group->name, {}});
     for (std::int64_t i = 0; i < group->count; ++i) members.nodes.push_back(group->name + "-" + std::to_string(i));
+  }
+  for (const std::string& server : topology.servers) {
+    const std::string rack = rack_of(scenario, server);
+    if (rack.empty()) continue;
+    if (find_set(topology, rack) == nullptr) topology.sets.push_back({rack, {}, true, true});
+    std::ranges::find(topology.sets, rack, &NodeSet::word)->nodes.push_back(server);
   }
   for (const auto& [word, kind] : target_words) {
     const bool is_next = kind == Target::Kind::next_controller;

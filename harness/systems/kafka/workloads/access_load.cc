@@ -175,7 +175,7 @@ void AccessLoad::try_acl(const SimulatedUser& user, const SimulatedUser::Acl& ac
 
 void AccessLoad::judge(const checkers::Right& right, const std::string& broker, Time known_until, bool passed) {
   ++(passed ? state_.security->attempts_passed : state_.security->attempts_refused);
-  state_.report(check_access(right, {server_id(broker), known_until, state_.now(), passed}));
+  state_.report(rule_sets::accesses, check_access(right, {server_id(broker), known_until, state_.now(), passed}));
 }
 
 }  // namespace faultline::harness

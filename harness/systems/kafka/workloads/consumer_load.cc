@@ -3,6 +3,7 @@
 #include <map>
 #include <utility>
 
+#include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/payload.h"
 #include "runtime/sync.h"
@@ -47,10 +48,10 @@ class ConsumerLoad {
 
   client::ConsumerConfig config() const {
     client::ConsumerConfig config;
-    config.cluster = state_.cluster_config(node_, 1s + spec_.max_wait);
+    config.cluster = state_.application_config(node_, times_of(state_.scenario, Group()).request + spec_.max_wait);
     config.offset_reset = client::OffsetReset::none;  // a jump that the history lacks would look like lost records
     const std::int64_t racks = state_.spec.cluster.racks.high;
-    if (racks > 0) config.rack = "rack-" + std::to_string(process_ % racks);
+    if (racks > 0 && !is_like_kafka(state_.scenario)) config.rack = "rack-" + std::to_string(process_ % racks);
     if (reads_committed()) config.isolation = client::Isolation::read_committed;
     config.fetch_bytes_min = static_cast<std::size_t>(spec_.min_bytes);
     config.fetch_bytes_max = static_cast<std::size_t>(spec_.max_bytes);

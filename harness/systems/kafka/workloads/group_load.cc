@@ -16,44 +16,74 @@ class GroupLoad {
         state_(state),
         spec_(spec),
         life_(life),
-        member_(env, state, spec, life),
+        mode_(commit_mode_of(state.scenario, spec)),
+        member_(env, state, spec, times_of(state.scenario, spec), life),
         checks_(member_.stream("check")) {}
 
   void run() {
-    const auto finish_work = [this] {
-      member_.spend(spec_.work);
-      commit();
-    };
-    member_.run({.process = [this](const auto& records) { process(records); }, .before_revoking = finish_work});
+    Member::Work work{.process = [this](const auto& records) { process(records); },
+                      .before_revoking =
+                          [this] {
+                            member_.spend(spec_.work);
+                            commit();
+                          }};
+    if (commits_by_timer()) work.beside = [this] { commit_by_timer(); };
+    member_.run(work);
   }
 
  private:
+  bool commits_by_timer() const { return mode_ == CommitMode::automatic || mode_ == CommitMode::background; }
+
   void process(const std::vector<client::ConsumerRecord>& records) {
-    if (!records.empty()) {
-      record_poll(records);
-      member_.spend(spec_.work);
-    }
-    if (member_.consumer().owned().empty() || (clock_.now() < next_commit_ && !member_.can_pay())) return;
-    if (checks_.chance(checked_commits)) static_cast<void>(member_.fetch_offsets(member_.consumer().owned()));
+    if (!records.empty()) work_on(records);
+    const bool is_due = mode_ == CommitMode::after && clock_.now() >= next_commit_;
+    if (member_.consumer().owned().empty() || (!is_due && !member_.can_pay())) return;
+    const bool checks = checks_.chance(checked_commits) && !is_like_kafka(state_.scenario);
+    if (checks) static_cast<void>(member_.fetch_offsets(member_.consumer().owned()));
     commit();
   }
 
+  // If a commit can come before the work is done, the history has the poll only afterwards. So a member that dies in between has
+  // never had the records.
+  void work_on(const std::vector<client::ConsumerRecord>& records) {
+    const std::int32_t generation = member_.consumer().identity().generation;
+    const bool may_commit_early = mode_ == CommitMode::before || mode_ == CommitMode::background;
+    if (mode_ == CommitMode::before && clock_.now() >= next_commit_) commit();
+    if (!may_commit_early) record_poll(records, generation);
+    is_working_ = true;
+    member_.spend(spec_.work);
+    is_working_ = false;
+    work_done_.notify_all();
+    if (may_commit_early) record_poll(records, generation);
+  }
+
   // In the history a poll takes no time, since the rebalances inside of it come before its records.
-  void record_poll(const std::vector<client::ConsumerRecord>& records) {
+  void record_poll(const std::vector<client::ConsumerRecord>& records, std::int32_t generation) {
     const checkers::OperationId operation = state_.recorder.invoke_poll(*life_.process, state_.now());
-    state_.recorder.set_group(operation, spec_.name, member_.consumer().identity().generation);
+    state_.recorder.set_group(operation, spec_.name, generation);
     state_.recorder.set_read_committed(operation);
     HistoryRecords given;
     given.add(state_, records);
     state_.recorder.complete_poll(operation, state_.now(), checkers::Outcome::ok, given.records, {}, given.attributes);
   }
 
+  void commit_by_timer() {
+    while (sleep_until(after(clock_.now(), member_.times().commit_every)) && !state_.stopping) {
+      if (mode_ == CommitMode::automatic && !work_done_.wait_until([this] { return !is_working_; })) return;
+      if (!is_committing_) commit();
+    }
+  }
+
+  // One commit at a time, so that an older one does not overtake a newer one.
   void commit() {
-    if (member_.consumer().positions().empty()) return;
+    if (!commit_done_.wait_until([this] { return !is_committing_; }) || member_.consumer().positions().empty()) return;
+    is_committing_ = true;
     const BegunCommit begun = member_.begin_commit();
     const client::ClientResult<> result = member_.consumer().commit(begun.offsets, member_.deadline());
     begun.complete(state_, history_outcome(result), member_.note(result));
-    next_commit_ = after(clock_.now(), spec_.commit_every);
+    next_commit_ = after(clock_.now(), member_.times().commit_every);
+    is_committing_ = false;
+    commit_done_.notify_all();
   }
 
   // Constant after construction.
@@ -61,10 +91,15 @@ class GroupLoad {
   RunState& state_;
   const Group& spec_;
   const MemberLife& life_;
+  const CommitMode mode_;
   // Volatile.
   Member member_;
   RandomStream checks_;
   Time next_commit_{};
+  bool is_working_ = false;
+  bool is_committing_ = false;
+  Condition work_done_;
+  Condition commit_done_;
 };
 
 }  // namespace

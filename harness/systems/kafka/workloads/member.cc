@@ -17,6 +17,7 @@ constexpr Duration member_fetch_wait = 500ms;
 constexpr Range<Duration> catching_up_pause{5ms, 20ms};  // a poll ends with a segment, which may hold few records
 constexpr std::size_t catching_up_records = 500;         // of a poll
 constexpr int requests_of_a_call = 3;                    // so many may time out before the call is given up
+constexpr Duration java_call_time = 60s;                 // default.api.timeout.ms and max.block.ms
 
 // What coordinators and leaders say to a client that they have moved on without.
 bool is_fencing(ErrorCode code) {
@@ -45,6 +46,11 @@ bool lacks_assignor(const Members& spec, ErrorCode code) {
          std::ranges::count(spec.protocols, GroupProtocol::cooperative) > 0;
 }
 
+// Kafka does not sync the topic of the offsets, so a power loss can take a whole group.
+bool has_lost_group(const Scenario& scenario, ErrorCode code) {
+  return code == ErrorCode::group_id_not_found && is_like_kafka(scenario);
+}
+
 // The first member subscribes to all topics, so that the group owes all of them. The others keep their choice over restarts: a
 // classic group does not notice when a static member comes back with another one.
 std::vector<std::string> draw_topics(const RunState& state, const Members& spec, const MemberLife& life) {
@@ -65,6 +71,7 @@ Outcome history_outcome(const client::ClientResult<>& result) {
 void BegunCommit::complete(RunState& state, Outcome outcome, std::string_view error) const {
   state.recorder.complete(operation, state.now(), outcome, error);
   if (outcome != Outcome::ok) return;
+  for (const auto& [partition, offset] : offsets) state.groups.ever_committed.emplace(group, partition);
   if (!after_healing) {
     ++state.groups.commits;
     return;
@@ -75,10 +82,11 @@ void BegunCommit::complete(RunState& state, Outcome outcome, std::string_view er
   });
 }
 
-Member::Member(Env& env, RunState& state, const Members& spec, MemberLife& life)
+Member::Member(Env& env, RunState& state, const Members& spec, const ClientTimes& times, MemberLife& life)
     : env_(env),
       state_(state),
       spec_(spec),
+      times_(times),
       life_(life),
       source_(state.client_source(life.node).child(std::to_string(life.starts++))),
       topics_(draw_topics(state, spec, life)),
@@ -106,12 +114,16 @@ void Member::run(const Work& work) {
 
 client::ConsumerConfig Member::consumer_config() const {
   client::ConsumerConfig config;
-  config.cluster = state_.cluster_config(life_.node, spec_.request_timeout);
-  config.offset_reset = client::OffsetReset::none;
+  config.cluster = state_.application_config(life_.node, times_.request);
+  config.cluster.metadata_age_max = times_.metadata_age;
+  const std::optional<StartAt> reset = reset_of(state_.scenario, spec_);
+  using enum client::OffsetReset;
+  config.offset_reset = !reset ? none : reset == StartAt::earliest ? earliest : latest;
   config.isolation = client::Isolation::read_committed;
   config.fetch_wait_max = member_fetch_wait;
   const std::int64_t racks = state_.spec.cluster.racks.high;
-  if (racks > 0) config.rack = "rack-" + std::to_string(life_.index % racks);
+  // Kafka's consumers read from leaders, unless both sides are set up for KIP-392.
+  if (racks > 0 && !is_like_kafka(state_.scenario)) config.rack = "rack-" + std::to_string(life_.index % racks);
   return config;
 }
 
@@ -120,9 +132,10 @@ client::GroupConfig Member::draw_config() {
   config.group_id = spec_.name;
   if (spec_.is_static) config.instance_id = life_.node;
   config.topics = topics_;
-  config.session_timeout = spec_.session_timeout;
-  config.heartbeat_interval = spec_.heartbeat;
-  config.rebalance_timeout = spec_.rebalance_timeout;
+  config.session_timeout = times_.session;
+  config.heartbeat_interval = times_.heartbeat;
+  config.rebalance_timeout = times_.rebalance;
+  config.poll_interval_max = times_.max_poll;
   const GroupProtocol drawn = stays_.pick(std::span<const GroupProtocol>(spec_.protocols));
   config.protocol = static_cast<client::GroupProtocol>(drawn);  // both are in the same order
   if (drawn != GroupProtocol::consumer) return config;
@@ -142,6 +155,8 @@ void Member::stay(const Work& work) {
   };
   client::GroupConsumer consumer(env_, consumer_config(), draw_config(), hooks, "member-" + std::to_string(joins_++));
   consumer_ = &consumer;
+  TaskGroup beside(env_.tasks);
+  if (work.beside) beside.spawn("load.beside", work.beside);
   const Time leaves = spec_.stay ? after(env_.clock.now(), stays_.between(spec_.stay->low, spec_.stay->high)) : no_deadline;
   while (!is_done() && (state_.stopping || env_.clock.now() < leaves)) {
     const std::size_t records_max = state_.stopping ? catching_up_records : static_cast<std::size_t>(spec_.batch);
@@ -158,7 +173,11 @@ void Member::stay(const Work& work) {
   note(consumer.leave(deadline()));
 }
 
-Time Member::deadline() const { return after(env_.clock.now(), spec_.request_timeout * requests_of_a_call); }
+Time Member::deadline() const {
+  const Duration longest =
+      is_like_kafka(state_.scenario) ? std::max(java_call_time, times_.request) : times_.request * requests_of_a_call;
+  return after(env_.clock.now(), longest);
+}
 
 void Member::rest(const Range<Duration>& time) {
   const Duration wait = pauses_.between(time.low, time.high);
@@ -190,8 +209,7 @@ BegunCommit Member::begin_commit() {
 client::ClientResult<client::Offsets> Member::fetch_offsets(const client::PartitionSet& partitions) {
   const OperationId operation = state_.recorder.invoke_listing(OperationKind::offset_fetch, *life_.process, state_.now());
   state_.recorder.set_group(operation, spec_.name);
-  client::ClientResult<client::Offsets> offsets =
-      consumer_->committed(partitions, after(env_.clock.now(), spec_.request_timeout));
+  client::ClientResult<client::Offsets> offsets = consumer_->committed(partitions, after(env_.clock.now(), times_.request));
   if (offsets) {
     state_.recorder.complete_listing(operation, state_.now(), Outcome::ok, listed(partitions, *offsets));
   } else {
@@ -203,7 +221,12 @@ client::ClientResult<client::Offsets> Member::fetch_offsets(const client::Partit
 client::ClientResult<client::Places> Member::find_places(const client::PartitionSet& partitions) {
   client::Offsets offsets = TRY(fetch_offsets(partitions));
   client::Places places;
-  for (const TopicPartition& partition : partitions) places[partition] = client::Place::offset(offsets[partition]);
+  for (const TopicPartition& partition : partitions) {
+    // A new group begins at the start, so that it owes every record. `reset` decides when a group has lost its offsets.
+    const bool is_lost = !offsets.contains(partition) && state_.groups.ever_committed.contains({spec_.name, partition});
+    const bool jumps = is_lost && reset_of(state_.scenario, spec_) == StartAt::latest;
+    places[partition] = jumps ? client::Place::latest() : client::Place::offset(offsets[partition]);
+  }
   record(OperationKind::seek, listed(partitions, offsets));
   return places;
 }
@@ -228,7 +251,8 @@ std::string Member::note(const client::ClientResult<>& result) {
   const client::ClientError& error = result.error();
   if (error.is_transport()) {
     state_.judge_error(life_.node, error);
-  } else if (!error.retriable() && !is_fencing(error.code) && !lacks_assignor(spec_, error.code)) {
+  } else if (!error.retriable() && !is_fencing(error.code) && !lacks_assignor(spec_, error.code) &&
+             !has_lost_group(state_.scenario, error.code)) {
     state_.surprise_at(life_.node, error);
   }
   return state_.groups.last_errors[spec_.name] = to_string(error);

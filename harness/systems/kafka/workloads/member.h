@@ -11,6 +11,7 @@
 
 #include "broker/client/consumer/group_consumer.h"
 #include "harness/systems/kafka/run_state.h"
+#include "harness/systems/kafka/spec/like.h"
 
 namespace faultline::harness {
 
@@ -31,9 +32,10 @@ class Member {
   struct Work {
     std::function<void(const std::vector<client::ConsumerRecord>&)> process;  // what a poll has returned, which may be nothing
     std::function<void()> before_revoking;
+    std::function<void()> beside{};  // runs in a fiber of its own while the member is in its group; may be empty
   };
 
-  Member(Env& env, RunState& state, const Members& spec, MemberLife& life);
+  Member(Env& env, RunState& state, const Members& spec, const ClientTimes& times, MemberLife& life);
 
   /// Returns when the group owes nothing any more.
   void run(const Work& work);
@@ -41,6 +43,7 @@ class Member {
   // For the work.
 
   client::GroupConsumer& consumer() { return *consumer_; }
+  const ClientTimes& times() const { return times_; }
   RandomStream stream(std::string_view name) const { return source_.stream(name); }
   /// When a call to a coordinator that begins now is given up.
   Time deadline() const;
@@ -71,6 +74,7 @@ class Member {
   Env& env_;
   RunState& state_;
   const Members& spec_;
+  const ClientTimes times_;
   MemberLife& life_;
   const RandomSource source_;
   const std::vector<std::string> topics_;

@@ -42,7 +42,7 @@ class PipelineLoad {
         spec_(spec),
         life_(life),
         partitions_(state.partitions_of({spec.to})),
-        member_(env, state, spec, life),
+        member_(env, state, spec, times_of(state.scenario, spec), life),
         targets_(member_.stream("target")),
         aborts_(member_.stream("abort")),
         producer_(env, producer_config(), transaction_config()) {
@@ -59,15 +59,16 @@ class PipelineLoad {
  private:
   client::ProducerConfig producer_config() const {
     client::ProducerConfig config;
-    config.cluster = state_.cluster_config(life_.node, spec_.request_timeout);
+    config.cluster = state_.application_config(life_.node, member_.times().request);
     config.batch_bytes = 1024;  // a batch has to fit into a segment, and scenarios make those small
-    config.delivery_timeout = config.block_max = std::max(spec_.delivery_timeout, spec_.request_timeout);
+    config.delivery_timeout = config.block_max = std::max(member_.times().delivery, member_.times().request);
     return config;
   }
 
   client::TransactionConfig transaction_config() const {
-    const std::int64_t version = member_.stream("version").pick(std::span<const std::int64_t>(spec_.versions));
-    return {transactional_id_of(spec_, life_.index), spec_.transaction_timeout, static_cast<std::int16_t>(version)};
+    const std::vector<std::int64_t> versions = transaction_versions_of(state_.scenario, spec_);
+    const std::int64_t version = member_.stream("version").pick(std::span<const std::int64_t>(versions));
+    return {transactional_id_of(spec_, life_.index), member_.times().transaction, static_cast<std::int16_t>(version)};
   }
 
   void process(const std::vector<client::ConsumerRecord>& records) {
@@ -95,7 +96,7 @@ class PipelineLoad {
     if (begun->may_commit) {
       result = producer_.commit(member_.deadline());
     } else {
-      member_.note(producer_.abort(after(member_.deadline(), spec_.delivery_timeout)));
+      member_.note(producer_.abort(after(member_.deadline(), member_.times().delivery)));
     }
     life_.close_transaction = nullptr;
     const Outcome outcome = begun->may_commit ? history_outcome(result) : Outcome::fail;

@@ -6,6 +6,7 @@
 #include "broker/client/producer/producer.h"
 #include "broker/protocol/partitioner.h"
 #include "harness/systems/kafka/cluster_plan.h"
+#include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/payload.h"
 #include "harness/systems/kafka/workloads/record_number.h"
@@ -49,11 +50,13 @@ class ProducerLoad {
         sends_(env.tasks) {
     state.name_sender(number, node);
     for (const Codec codec : spec.codecs) add_producer(codec);
-    if (idempotent()) state.idempotent_processes.push_back(process_);
+    if (is_idempotent(spec)) state.idempotent_processes.push_back(process_);
   }
 
   void run() {
     const auto limit = static_cast<std::uint64_t>(spec_.sends);
+    const Duration idle = after(state_.run.began(), std::min(spec_.from, state_.scenario.duration)) - state_.now();
+    if (idle > 0s && !sleep_until(after(env_.clock.now(), idle))) return;
     for (std::uint64_t sends = 0; !state_.stopping && (limit == 0 || sends < limit); ++sends) {
       if (!slots_.acquire() || !pause()) return;
       if (state_.stopping) break;
@@ -72,25 +75,31 @@ class ProducerLoad {
     return state_.client_source(node_).child(std::to_string(sent_)).stream(what);
   }
 
-  bool idempotent() const { return spec_.idempotent && spec_.acks == Acks::all; }
-
   // What one of several replicas has alone may be gone with its leadership, acknowledged or not.
   bool promises() const { return spec_.acks == Acks::all || (spec_.acks == Acks::leader && !is_cluster(state_.scenario)); }
 
   void add_producer(Codec codec) {
     client::ProducerConfig config;
-    config.cluster = state_.cluster_config(node_, spec_.request_timeout);
+    const ClientTimes times = times_of(state_.scenario, spec_);
+    config.cluster = state_.application_config(node_, times.request);
+    config.cluster.metadata_age_max = times.metadata_age;
     config.acks = acks_of(spec_.acks);
-    config.idempotence = idempotent();
+    config.idempotence = is_idempotent(spec_);
     config.compression = static_cast<protocol::Codec>(codec);  // both are numbered as on the wire
-    config.delivery_timeout = std::max(spec_.delivery_timeout, spec_.request_timeout);
-    config.block_max = spec_.delivery_timeout;
+    config.delivery_timeout = std::max(times.delivery, times.request + times.linger);
+    config.block_max = times.delivery;
+    config.linger = times.linger;
+    config.retries = static_cast<std::uint32_t>(spec_.retries);
+    // Brokers remember the last five batches of an idempotent producer, and the client keeps to that by itself.
+    config.requests_in_flight_max = static_cast<std::uint32_t>(spec_.requests_in_flight);
     // All records of a send go together; with several sends under way the largest value fills a batch, which then does not wait
     // for others.
     constexpr std::int64_t around_a_value = 128;  // bytes, at most
     const std::int64_t value_bytes = spec_.value_bytes.high;
     const std::int64_t batch_bytes = spec_.in_flight > 1 ? value_bytes : spec_.batch.high * (value_bytes + around_a_value);
-    config.batch_bytes = static_cast<std::size_t>(batch_bytes);
+    // A producer that lingers collects the records of several sends, up to Kafka's batch.size.
+    const bool collects = times.linger > 0s || is_like_kafka(state_.scenario);
+    config.batch_bytes = std::max(static_cast<std::size_t>(batch_bytes), collects ? config.batch_bytes : 0);
     config.request_bytes_max = std::max(config.request_bytes_max, config.batch_bytes * 2);
     producers_.push_back(std::make_unique<client::Producer>(env_, config, name_of(codec)));
   }

@@ -198,6 +198,7 @@ class FinalReader {
     if (!entries) return failed(entries.error());
     const auto entry = std::ranges::find(*entries, key, &client::ConfigEntry::name);
     const std::string value = entry == entries->end() ? "" : entry->value.value_or("");
+    state_.run.count(rule_sets::settings);
     if (state_.settings.may_be(topic, key, value)) return true;
     if (env_.clock.now() < give_up) return false;
     state_.report({{.anomaly = std::string(checkers::anomaly::wrong_setting),

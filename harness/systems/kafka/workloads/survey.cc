@@ -42,6 +42,7 @@ void Survey::add(std::string_view anomaly, const TopicPartition& partition, cons
 ClientResult<> Survey::ask(const TopicPartition& partition, const Records& records) {
   if (records.empty()) return {};
   const auto gone = state_.gone_below.find(partition);
+  if (gone != state_.gone_below.end()) state_.run.count(rule_sets::deleted_starts);
   if (gone != state_.gone_below.end() && records.front().offset < gone->second) {
     add(checkers::anomaly::deleted_record_returned, partition,
         say("offset {} was read at the end, and everything below {} had been deleted", Offset{records.front().offset},
@@ -51,6 +52,7 @@ ClientResult<> Survey::ask(const TopicPartition& partition, const Records& recor
   if (has_transactions(state_.scenario, partition.topic)) return {};
   const auto asked = state_.deleted_below.find(partition);
   const std::int64_t deleted_below = asked == state_.deleted_below.end() ? 0 : asked->second;
+  if (!compacts(state_.scenario, partition.topic)) state_.run.count(rule_sets::log_starts);
   if (records.front().offset > deleted_below && !compacts(state_.scenario, partition.topic)) {
     add(checkers::anomaly::deleted_unasked, partition,
         say("the first record is at offset {}, and only what is below {} was to be deleted", Offset{records.front().offset},
@@ -83,6 +85,7 @@ ClientResult<> Survey::ask_by_time(const TopicPartition& partition, const Record
   const std::int64_t wanted = records[records.size() / 2].timestamp_ms;
   const ConsumerRecord& first = *std::ranges::find_if(records, [&](const auto& record) { return record.timestamp_ms >= wanted; });
   const client::FoundOffset answer = TRY(look_up(partition, wanted));
+  state_.run.count(rule_sets::time_lookups);
   if (answer.offset == first.offset) return {};
   return doubt(checkers::anomaly::wrong_time_lookup, partition,
                say("the first record at or after {} ms is at offset {}, and ListOffsets answers {}", wanted, Offset{first.offset},
@@ -106,6 +109,7 @@ ClientResult<> Survey::ask_for_epochs(const TopicPartition& partition, const Rec
       cluster_.mark_stale(partition.topic);
       return client::ClientError(answer.error_code, "OffsetForLeaderEpoch");
     }
+    state_.run.count(rule_sets::epoch_ends);
     // Something of which no client knows the outcome may still have come after the newest record.
     const bool is_newest = epoch == records.back().leader_epoch;
     const bool is_end = answer.end_offset == end || (is_newest && answer.end_offset > end);
@@ -146,6 +150,7 @@ void Survey::read_from_followers(const TopicPartition& partition, const Records&
     if (!batches || !batches->take(partition, records.size(), decompressed_bytes_max, position, given)) continue;
     for (const ConsumerRecord& record : given) {
       if (record.offset > records.back().offset) break;
+      state_.run.count(rule_sets::follower_reads);
       const auto same = std::ranges::lower_bound(records, record.offset, {}, &ConsumerRecord::offset);
       if (same != records.end() && same->offset == record.offset && is_same(*same, record)) continue;
       if (same->offset != record.offset && compacts(state_.scenario, partition.topic)) continue;  // the leader has removed it

@@ -101,6 +101,15 @@ TEST_CASE("hunt: a failure joins the cause that has shown its first symptom, but
   CHECK_FALSE(tally_from_json(tally_json(tally)).has_value());
 }
 
+TEST_CASE("hunt: two causes become one when a later failure of the first shows the symptom of the second") {
+  Tally tally;
+  CHECK(tally.add(cause_with({"member-lacks-committed"})));
+  CHECK(tally.add(cause_with({"lost-write"})));
+  CHECK_FALSE(tally.add(cause_with({"member-lacks-committed", "lost-write"})));
+  REQUIRE(tally.causes.size() == 1);
+  CHECK(tally.causes.front().failures == std::map<std::string, std::uint64_t>{{"lost-write", 1}, {"member-lacks-committed", 2}});
+}
+
 TEST_CASE("hunt: the same options give the same hunt, and another shard another") {
   Options options;
   options.profiles = {small_profile("chaos.kill.every = '500ms'")};

@@ -1,0 +1,33 @@
+// A cycle of dependencies between transactions, in the form in which a report draws it: each transaction with its operations, and
+// each edge between the two operations that prove it. Elle draws its anomalies in the same way.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace faultline::checkers {
+
+/// A transaction of a cycle, and the edge from it to the next one. The edge of the last node leads to the first.
+struct CycleNode {
+  std::string name{};                     // as `because` calls it: "T1"
+  std::string origin{};                   // "op 17, process 2"
+  std::vector<std::string> operations{};  // "append(x, 3)"
+  /// The operations at which the edge from the previous node ends, and at which the edge to the next node begins. None: the edge
+  /// concerns the whole transaction.
+  std::optional<std::size_t> entered_at{};
+  std::optional<std::size_t> left_at{};
+  std::string dependency{};  // "ww", "realtime"; empty if the node stands for transactions that are left out
+  std::string because{};
+};
+
+/// Gives `node` the texts of its `count` operations. Of many it lists the first one and those that the edges touch, and says how
+/// many lie between them. `entered_at` and `left_at` count all operations before the call, and the listed ones after it.
+void list_operations(CycleNode& node, std::size_t count, const std::function<std::string(std::size_t)>& text_of);
+
+/// The nodes of a cycle of `length` transactions. One node stands for the middle of a long cycle.
+std::vector<CycleNode> list_cycle(std::size_t length, const std::function<CycleNode(std::size_t)>& node_at);
+
+}  // namespace faultline::checkers

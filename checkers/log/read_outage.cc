@@ -1,0 +1,163 @@
+// How long a reader got no record of a partition although records were waiting. A reader is a group, or a consumer without one.
+//
+// Each record waits from its send. Its wait ends
+//   - when the reader gets it;
+//   - if the reader skips it: when the reader has moved past its offset;
+//   - if it is in no log: with its send, or with the next send if the partition was not storing writes in between.
+// Waits that overlap are joined, and each delivery of any record cuts them. The longest piece is the outage.
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "checkers/log/log_model.h"
+#include "checkers/log/measure_service.h"
+
+namespace faultline::checkers {
+namespace {
+
+constexpr Time not_yet = Time::max();
+
+struct SentRecord {
+  const LogOperation* send = nullptr;
+  std::uint32_t value_row = 0;
+  bool stored = false;  // a poll has returned it, or a final read
+};
+
+// One reader in one partition.
+struct Reading {
+  std::vector<Time> deliveries;                       // ascending
+  std::vector<std::pair<std::int64_t, Time>> passed;  // when it had moved past all offsets below one; both ascend
+
+  void pass(std::int64_t offset, Time at) {
+    if (passed.empty() || offset > passed.back().first) passed.emplace_back(offset, at);
+  }
+  Time time_past(std::int64_t offset) const {
+    const auto step = std::ranges::upper_bound(passed, offset, {}, &std::pair<std::int64_t, Time>::first);
+    return step == passed.end() ? not_yet : step->second;
+  }
+};
+
+struct Reader {
+  Time subscribed = not_yet;
+  Time joined = not_yet;  // a group: when a member first owned a partition
+  Time end{};
+  std::map<std::uint32_t, Reading> partitions;
+  std::vector<Time> first_got;  // per value
+};
+
+class ReadOutage {
+ public:
+  ReadOutage(const LogHistory& history, const LogModel& model, Time work_end)
+      : history_(history), model_(model), work_end_(work_end), sent_(history.partitions.size()) {
+    for (const LogOperation& operation : history.operations) {
+      if (operation.completion_index == no_event || operation.final_read) continue;
+      add_sent(operation);
+      if (operation.kind != OperationKind::send) add_read(operation);
+    }
+  }
+
+  std::optional<Duration> longest() const {
+    std::optional<Duration> longest;
+    for (const auto& [id, reader] : readers_) {
+      if (reader.subscribed >= work_end_) continue;
+      for (const auto& [partition, reading] : reader.partitions)
+        longest = std::max(longest.value_or(Duration{}), longest_in(reader, reading, sent_[partition]));
+    }
+    return longest;
+  }
+
+ private:
+  // No consumer waits for the records of a transaction that did not commit.
+  void add_sent(const LogOperation& operation) {
+    if (operation.invoked >= work_end_) return;
+    for (auto [record, end] = history_.sent_range(operation); record < end; ++record) {
+      const std::uint32_t row = model_.value_rows[record];
+      const bool stored = model_.values[row].first_ok_read != no_row;
+      if (stored || operation.kind == OperationKind::send)
+        sent_[model_.values[row].partition].push_back({&operation, row, stored});
+    }
+  }
+
+  // The seeks of a member name no group, so a process belongs to the group that it named last. A group lives on when its members
+  // die. A consumer without one ends with its last operation.
+  Reader& reader_of(const LogOperation& operation) {
+    std::uint32_t& group = groups_[operation.process];
+    if (const std::uint32_t named = history_.details_of(operation).group; named != 0) group = named;
+    Reader& reader = readers_[{group, group == 0 ? operation.process : 0}];
+    reader.end = group == 0 ? std::min(operation.completed, work_end_) : work_end_;
+    return reader;
+  }
+
+  void add_read(const LogOperation& operation) {
+    Reader& reader = reader_of(operation);
+    if (has_values(operation.kind)) return add_deliveries(reader, operation);
+    for (const LogRecord& listed : history_.records_of(operation)) {
+      if (operation.kind == OperationKind::rebalance) reader.joined = std::min(reader.joined, operation.completed);
+      if (operation.kind == OperationKind::assign || operation.kind == OperationKind::subscribe) {
+        reader.subscribed = std::min(reader.subscribed, operation.invoked);
+        reader.partitions.try_emplace(listed.partition.value());
+      }
+      if (operation.kind == OperationKind::assign || operation.kind == OperationKind::seek)
+        reader.partitions[listed.partition.value()].pass(listed.offset, operation.completed);
+    }
+  }
+
+  void add_deliveries(Reader& reader, const LogOperation& operation) const {
+    const Time at = delivery_time(operation);
+    for (auto [record, end] = history_.polled_range(operation); record < end; ++record) {
+      Reading& reading = reader.partitions[history_.records[record].partition.value()];
+      if (reading.deliveries.empty() || reading.deliveries.back() < at) reading.deliveries.push_back(at);
+      reading.pass(history_.records[record].offset + 1, at);
+      reader.first_got.resize(model_.values.size(), not_yet);
+      Time& first = reader.first_got[model_.value_rows[record]];
+      first = std::min(first, at);
+    }
+  }
+
+  // `next`: the record that was sent to the same partition after this one, or nullptr.
+  Time end_of_wait(const Reader& reader, const Reading& reading, const SentRecord& record, const SentRecord* next) const {
+    if (!reader.first_got.empty() && reader.first_got[record.value_row] != not_yet) return reader.first_got[record.value_row];
+    const LogOperation& send = *record.send;
+    if (send.invoked < reader.subscribed) return send.invoked;  // the reader may have begun at the end of the log
+    const std::uint32_t place = model_.values[record.value_row].offset_row;
+    if (record.stored && place != no_row) return reading.time_past(model_.offsets[place].offset);
+    const bool lasts = next != nullptr && (send.told() != Outcome::ok || !next->stored);
+    return lasts ? std::max(send.completed, next->send->invoked) : send.completed;
+  }
+
+  Duration longest_in(const Reader& reader, const Reading& reading, const std::vector<SentRecord>& sent) const {
+    // The time that a group takes to form at first is no outage, unless it never forms.
+    const Time begin = reader.joined < work_end_ ? reader.joined : reader.subscribed;
+    Duration longest{};
+    Time since = begin;
+    Time covered = begin;  // records have been waiting from `since` to here
+    auto delivery = reading.deliveries.begin();
+    for (std::size_t i = 0; i < sent.size(); ++i) {
+      const Time until =
+          std::min(end_of_wait(reader, reading, sent[i], i + 1 < sent.size() ? &sent[i + 1] : nullptr), reader.end);
+      if (sent[i].send->invoked > covered) since = covered = sent[i].send->invoked;
+      covered = std::max(covered, until);
+      for (; delivery != reading.deliveries.end() && *delivery <= covered; ++delivery) {
+        longest = std::max(longest, *delivery - since);
+        since = std::max(since, *delivery);
+      }
+      longest = std::max(longest, covered - since);
+    }
+    return longest;
+  }
+
+  const LogHistory& history_;
+  const LogModel& model_;
+  const Time work_end_;
+  std::vector<std::vector<SentRecord>> sent_;                         // per partition, in the order of their sends
+  std::map<std::int32_t, std::uint32_t> groups_;                      // by process
+  std::map<std::pair<std::uint32_t, std::int32_t>, Reader> readers_;  // by group, or else by process
+};
+
+}  // namespace
+
+std::optional<Duration> measure_read_outage(const LogHistory& history, const LogModel& model, Time work_end) {
+  return ReadOutage(history, model, work_end).longest();
+}
+
+}  // namespace faultline::checkers

@@ -1,0 +1,72 @@
+// Service: what the clients of a run experienced, whether a rule was broken or not.
+//
+// A verdict says whether the promises were kept, and the harm says how much is gone. The service says how long the clients waited
+// and what they got twice. checkers/log/measure_service.cc measures it for a log. Definitions: docs/testing/scenarios.md.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "base/time.h"
+
+namespace faultline::checkers {
+
+/// The place, from 0, of a percentile among `count` sorted samples: the first that `percent` of 100 do not exceed.
+/// Requires: count > 0, percent > 0.
+constexpr std::size_t nearest_rank(std::size_t count, std::size_t percent) { return (count * percent + 99) / 100 - 1; }
+
+struct Latency {
+  std::uint64_t samples = 0;  // 0: nothing was measured, and the times are zero
+  Duration median{};
+  Duration p99{};
+  Duration worst{};
+
+  bool operator==(const Latency&) const = default;
+};
+
+Latency latency_of(std::vector<Duration> samples);
+
+struct Service {
+  bool is_log = false;       // else the counts of records say nothing
+  bool has_writers = false;  // else `write_outage` says nothing
+  bool has_readers = false;  // else `read_outage` says nothing
+  /// The longest time in which a partition acknowledged no write although a producer was waiting for one.
+  Duration write_outage{};
+  /// The longest time in which a consumer or a group got no record of a partition although records were waiting to be read, or
+  /// to be written.
+  Duration read_outage{};
+  Latency produce_latency{};      // of the sends that were acknowledged, retries included
+  Latency end_to_end_latency{};   // from the send of a record to its first read
+  Latency operation_latency{};    // of a system that is not a log: of the operations that succeeded
+  std::uint64_t duplicated = 0;   // extra copies of records in the logs
+  std::uint64_t reordered = 0;    // records whose first copy lies behind a later record of the same producer process
+  std::uint64_t delivered = 0;    // records that a group was given; a record counts once for each group
+  std::uint64_t redelivered = 0;  // ... of which the group was given more than once
+
+  bool operator==(const Service&) const = default;
+};
+
+/// Times the waits of clients for one resource. A wait begins with a request, lasts while requests fail, and ends with a success.
+/// If other requests are under way then, the next wait begins at once. Requires: the calls come in the order of their times.
+class OutageTimer {
+ public:
+  void request(Time at);
+  /// Requires: a request is under way.
+  void response(Time at, bool success);
+  /// Ends a wait in which no request is under way, without counting it.
+  void forget_failures();
+
+  /// When the current wait began; nothing if no client waits.
+  std::optional<Time> since() const { return since_; }
+  /// The longest wait. One that has not ended counts up to `end`.
+  Duration longest(Time end) const;
+
+ private:
+  std::uint32_t under_way_ = 0;
+  std::optional<Time> since_;
+  Duration longest_{};
+};
+
+}  // namespace faultline::checkers

@@ -1,0 +1,92 @@
+// An assessment as a page. reports/page/web/assessment.html is its pattern.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "cli/assess/assessment.h"
+#include "harness/faults/words.h"
+#include "reports/page/assets.h"
+#include "reports/page/markup.h"
+
+namespace faultline::cli {
+namespace {
+
+using reports::element;
+using reports::markup;
+
+// A cell has space for the settings, but not for their scopes and costs. Those are under the table.
+std::string remedy_link(const Assessment& assessment, std::size_t index) {
+  std::string text;
+  for (const harness::assess::Change& change : assessment.remedies[index].changes)
+    text += element("span", change.key.name.starts_with("--") ? std::string(change.needs) : change.key.name + "=" + change.value);
+  return fmt::format(R"(<a class="remedy" href="#remedy-{}">{}</a>)", index, text.empty() ? "no setting mends this" : text);
+}
+
+std::string cell_html(const Assessment& assessment, const Assessment::FaultRow& row, Assessment::Column column) {
+  const std::string text = markup(median_and_worst(row, column));
+  const Assessment::BadCell* cell = assessment.bad_cell(row, column);
+  if (cell == nullptr) return fmt::format("<td{}>{}</td>", text == "0" ? R"( class="zero")" : "", text);
+  const std::string figure = cell->page.empty() ? text : fmt::format(R"(<a href="{}">{}</a>)", markup(cell->page), text);
+  return fmt::format(R"(<td class="{}"><b>{}</b>{}</td>)", column == Assessment::Column::lost ? "loss" : "harm", figure,
+                     cell->remedy ? remedy_link(assessment, *cell->remedy) : "");
+}
+
+std::string table_html(const Assessment& assessment) {
+  std::string html;
+  for (const Assessment::FaultRow& row : assessment.rows) {
+    html +=
+        fmt::format(R"(<tr><th><a href="{}.toml">{}</a>{}{}</th>)", row.fault->name, markup(row.fault->title),
+                    assessment.is_compared(row) ? "" : " *", row.troubled() == nullptr ? "" : element("mark", trouble_text(row)));
+    for (const Assessment::Column column : harness::assess::all_columns) html += cell_html(assessment, row, column);
+    html += "</tr>\n";
+  }
+  return html;
+}
+
+std::string remedies_html(const Assessment& assessment) {
+  std::string html;
+  for (std::size_t i = 0; i < assessment.remedies.size(); ++i) {
+    const Assessment::Remedy& remedy = assessment.remedies[i];
+    std::string cells;
+    std::optional<Assessment::Column> last;
+    for (const Assessment::BadCell& cell : assessment.bad_cells) {
+      if (cell.remedy != i) continue;
+      cells += cell.column == last ? "; " : fmt::format("{}{}<dd>", last ? "</dd>" : "", element("dt", to_string(cell.column)));
+      cells += markup(cell.row->fault->title);
+      last = cell.column;
+    }
+    const std::string costs = remedy.changes.empty() ? "" : element("dt", "it costs") + element("dd", costs_text(remedy));
+    html += fmt::format(R"(<h3 id="remedy-{}">{}</h3><dl>{}</dd>{}</dl>)", i, markup(remedy_text(remedy, *last)), cells, costs);
+  }
+  return html;
+}
+
+}  // namespace
+
+std::string assessment_html(const Assessment& assessment) {
+  const auto [verdict, sentence] = assessment.verdict();
+  std::string model;
+  for (const reports::Row& row : assessment.model) model += element("dt", row.label) + element("dd", row.text);
+  std::string requirements;
+  for (const Assessment::Requirement& requirement : assessment.requirements)
+    requirements += element("dt", requirement.name) + element("dd", assessment.result_of(requirement));
+  const bool is_lossless = assessment.faults_with({Assessment::Column::lost}).empty() &&
+                           std::ranges::none_of(assessment.rows, &Assessment::FaultRow::troubled);
+  const std::size_t seeds = assessment.rows.front().runs.size();
+  return reports::fill_slots(reports::assets::assessment_html, {{"styles", std::string(reports::assets::styles)},
+                                                                {"tone", is_lossless ? "good" : ""},
+                                                                {"verdict", markup(verdict)},
+                                                                {"sentence", markup(sentence)},
+                                                                {"behaviour", markup(assessment.model.front().text)},
+                                                                {"rows", table_html(assessment)},
+                                                                {"seeds", std::to_string(seeds)},
+                                                                {"proofs", std::to_string(2 * seeds)},
+                                                                {"fault_time", harness::in_seconds(harness::assess::fault_time)},
+                                                                {"comparison", markup(assessment.comparison_note())},
+                                                                {"requirements", requirements},
+                                                                {"remedies", remedies_html(assessment)},
+                                                                {"model", model},
+                                                                {"build", markup(reports::assets::build)}});
+}
+
+}  // namespace faultline::cli

@@ -1,0 +1,13 @@
+// From the command line to a Setup: first the running cluster, then the files, then the options. A later value wins.
+#pragma once
+
+#include "cli/assess/assess.h"
+#include "harness/systems/kafka/assess/setup.h"
+
+namespace faultline::cli {
+
+/// Returns: `ok`, or the exit status after a message on stderr. The cluster gets only DescribeCluster, Metadata and
+/// DescribeConfigs.
+ExitCode read_setup(const AssessOptions& options, harness::assess::Setup& setup);
+
+}  // namespace faultline::cli

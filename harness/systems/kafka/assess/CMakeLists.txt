@@ -1,0 +1,4 @@
+faultline_component(assess harness/systems/kafka/assess COLD
+  DEPS kafka harness campaign checkers base
+  PRIVATE_LIBS fmt::fmt nlohmann_json::nlohmann_json)
+faultline_fuzzer(assess_properties ${PROJECT_SOURCE_DIR}/tests/fuzz/assess_properties.cc DEPS assess)

@@ -1,0 +1,227 @@
+#include "harness/systems/kafka/assess/model.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "harness/faults/words.h"
+#include "harness/scenario/scenario_file.h"
+#include "harness/systems/kafka/spec/like.h"
+#include "harness/systems/kafka/spec/topic_settings.h"
+#include "harness/systems/kafka/system.h"
+
+namespace faultline::harness::assess {
+namespace {
+
+using enum Scope;
+
+// The defaults of librdkafka that differ from Java's.
+constexpr Duration librdkafka_socket_timeout = 60s;
+constexpr Duration librdkafka_message_timeout = 300s;
+constexpr std::int64_t librdkafka_in_flight = 1'000'000;
+
+constexpr std::int64_t idempotent_in_flight_max = 5;
+
+Error contradiction(std::string what) { return {Errc::invalid_argument, std::move(what)}; }
+
+std::optional<Duration> time_in(const Setup& setup, Scope scope, std::string_view name) {
+  const std::optional<std::int64_t> count = setup.number(scope, name);
+  return count ? std::optional<Duration>(std::chrono::milliseconds(*count)) : std::nullopt;
+}
+
+std::optional<Duration> request_timeout_of(const Setup& setup, Scope client) {
+  if (!setup.librdkafka.contains(client)) return time_in(setup, client, "request.timeout.ms");
+  return time_in(setup, client, "socket.timeout.ms").value_or(librdkafka_socket_timeout);
+}
+
+// 0 if no setting says how many replicas the topic has.
+std::int64_t stated_replication(const Setup& setup) {
+  const std::int64_t of_brokers = setup.number(broker, "default.replication.factor").value_or(0);
+  return setup.number(topic, "replication.factor").value_or(std::max<std::int64_t>(of_brokers, 0));
+}
+
+std::int64_t partitions_of(const Setup& setup) {
+  return setup.number(topic, "partitions").value_or(setup.number(broker, "num.partitions").value_or(setup.brokers));
+}
+
+Result<> add_cluster(const Setup& setup, KafkaSpec& spec) {
+  const std::int64_t brokers = std::min(setup.brokers, most_simulated);
+  if (setup.racks > setup.brokers) return contradiction("there are more racks than brokers");
+  if (stated_replication(setup) > brokers)
+    return contradiction(fmt::format("the topic has {} replicas, and there are {} brokers", stated_replication(setup), brokers));
+  if (setup.number(broker, "offsets.topic.replication.factor") > brokers && brokers > 1)
+    return contradiction(fmt::format("offsets.topic.replication.factor is greater than the number of brokers, {}", brokers));
+  const bool is_dedicated = setup.text(broker, "process.roles") != "broker,controller";
+  const std::int64_t racks = std::min(setup.racks, brokers);
+  spec.cluster.brokers = {brokers, brokers};
+  spec.cluster.racks = {racks, racks};
+  spec.cluster.dedicated_controllers = {is_dedicated, is_dedicated};
+  const std::int64_t partitions = std::min(partitions_of(setup), most_simulated);
+  Topic& orders = spec.topics.emplace_back(Topic{topic_name, {partitions, partitions}, stated_replication(setup), {}});
+  for (const auto& [key, value] : setup.values) {
+    const auto is_used_above = key.name == "process.roles" || key.name.ends_with("partitions") ||
+                               key.name == "replication.factor" || key.name == "default.replication.factor";
+    const bool is_moot = brokers == 1 && key.name == "offsets.topic.replication.factor";
+    if (is_used_above || is_moot || key.name == "controlled.shutdown.enable") continue;
+    if (key.scope == broker) spec.cluster.config[key.name] = {value};
+    if (key.scope == topic) orders.config[key.name] = {value};
+  }
+  // Such a broker closes its logs in good order, but does not hand its partitions over first.
+  if (setup.text(broker, "controlled.shutdown.enable") == "false") spec.cluster.config["controlled.shutdown.max.wait.ms"] = {"0"};
+  return {};
+}
+
+Result<Producer> producer_of(const Setup& setup) {
+  const bool is_librdkafka = setup.librdkafka.contains(producer);
+  Producer writer{.name = "writer", .topics = {}, .every = {20ms, 80ms}, .batch = {1, 2}, .in_flight = 1000};
+  const std::string acks = setup.text(producer, "acks").value_or("all");
+  writer.acks = acks == "all" ? Acks::all : acks == "1" ? Acks::leader : Acks::none;
+  writer.retries = setup.number(producer, "retries").value_or(writer.retries);
+  writer.codecs = {*named<Codec>(setup.text(producer, "compression.type").value_or("none"))};
+  writer.linger = time_in(setup, producer, "linger.ms");
+  writer.request_timeout = request_timeout_of(setup, producer);
+  writer.metadata_max_age = time_in(setup, producer, "metadata.max.age.ms");
+  writer.delivery_timeout = time_in(setup, producer, "delivery.timeout.ms");
+  if (is_librdkafka) {
+    // For librdkafka, 0 means for ever. It also ends a request when the request's records expire.
+    if (writer.delivery_timeout == 0s) writer.delivery_timeout = std::chrono::milliseconds(INT32_MAX);
+    writer.delivery_timeout = writer.delivery_timeout.value_or(librdkafka_message_timeout);
+    writer.request_timeout = std::min(*writer.request_timeout, *writer.delivery_timeout);
+  }
+
+  // Java turns idempotence off by itself if the other settings do not allow it. librdkafka has it off unless it is asked for.
+  const std::optional<std::int64_t> in_flight = setup.number(producer, "max.in.flight.requests.per.connection");
+  const bool may_be_idempotent = writer.acks == Acks::all && writer.retries > 0 && in_flight <= idempotent_in_flight_max;
+  const std::optional<std::string> idempotence = setup.text(producer, "enable.idempotence");
+  if (idempotence == "true" && !may_be_idempotent)
+    return contradiction("enable.idempotence=true needs acks=all, retries above 0, and at most 5 requests in flight");
+  writer.idempotent = idempotence ? idempotence == "true" : may_be_idempotent && !is_librdkafka;
+  const std::int64_t usual_in_flight = is_librdkafka && !writer.idempotent ? librdkafka_in_flight : writer.requests_in_flight;
+  writer.requests_in_flight = std::min(in_flight.value_or(usual_in_flight), librdkafka_in_flight);
+  return writer;
+}
+
+Group group_of(const Setup& setup) {
+  Group group;
+  group.name = group_name;
+  group.count = 2;
+  group.every = {1ms, 5ms};
+  group.work = setup.work;
+  group.batch = std::min<std::int64_t>(setup.number(consumer, "max.poll.records").value_or(500), 10'000);
+  group.is_static = setup.text(consumer, "group.instance.id").has_value();
+  group.request_timeout = request_timeout_of(setup, consumer);
+  group.metadata_max_age = time_in(setup, consumer, "metadata.max.age.ms");
+  group.max_poll_interval = time_in(setup, consumer, "max.poll.interval.ms");
+  if (setup.text(consumer, "auto.offset.reset") == "earliest") group.reset = StartAt::earliest;
+  if (setup.text(consumer, "group.protocol") == "consumer") {
+    group.protocols = {GroupProtocol::consumer};
+  } else {
+    if (setup.text(consumer, "partition.assignment.strategy") == "cooperative") group.protocols = {GroupProtocol::cooperative};
+    group.session_timeout = time_in(setup, consumer, "session.timeout.ms");
+    group.heartbeat = time_in(setup, consumer, "heartbeat.interval.ms");
+  }
+  if (setup.text(consumer, "enable.auto.commit") == "false") {
+    group.commit = setup.commits_first ? CommitMode::before : CommitMode::after;
+  } else {
+    const bool stores_early = setup.librdkafka.contains(consumer) && setup.text(consumer, "enable.auto.offset.store") != "false";
+    if (stores_early) group.commit = CommitMode::background;
+    group.commit_every = time_in(setup, consumer, "auto.commit.interval.ms");
+  }
+  return group;
+}
+
+Result<> check_times(const Setup& setup, const Scenario& model) {
+  const Producer& writer = spec_of(model).producers.front();
+  const ClientTimes sending = times_of(model, writer);
+  if (writer.delivery_timeout && sending.delivery < sending.request + sending.linger && !setup.librdkafka.contains(producer))
+    return contradiction("delivery.timeout.ms must be at least linger.ms + request.timeout.ms");
+  const ClientTimes reading = times_of(model, spec_of(model).groups.front());
+  if (reading.heartbeat >= reading.session) return contradiction("heartbeat.interval.ms must be less than session.timeout.ms");
+  const Duration shortest = time_in(setup, broker, "group.min.session.timeout.ms").value_or(6s);
+  const Duration longest = time_in(setup, broker, "group.max.session.timeout.ms").value_or(30min);
+  if (reading.session < shortest || reading.session > longest)
+    return contradiction("session.timeout.ms must lie between group.min.session.timeout.ms and group.max.session.timeout.ms");
+  return {};
+}
+
+std::string commit_text(const Scenario& model, const Group& group) {
+  const std::string every = in_seconds(times_of(model, group).commit_every);
+  switch (commit_mode_of(model, group)) {
+    case CommitMode::after: return "commits each poll after processing it";
+    case CommitMode::before: return "commits each poll before processing it";
+    case CommitMode::automatic: return "auto-commit of what it has processed, every " + every;
+    case CommitMode::background: return "auto-commit of what it has polled, every " + every;
+  }
+  return {};
+}
+
+// The stated settings of a scope, except those that `told` has already.
+reports::Row row_of(const Setup& setup, Scope scope, std::string told) {
+  const std::vector<std::string> ignored = not_modelled(setup, scope);
+  const std::string before = told;
+  for (const auto& [key, value] : setup.values) {
+    const bool is_told = before.find(" " + key.name + "=") != std::string::npos || std::ranges::count(ignored, key.name) > 0;
+    if (key.scope == scope && !is_told && key.name != "partitions") told += fmt::format(", {}={}", key.name, value);
+  }
+  return {std::string(to_string(scope)), told};
+}
+
+}  // namespace
+
+Result<Scenario> model_of(const Setup& setup) {
+  Scenario model(kafka_system());
+  model.name = "assess";
+  KafkaSpec& spec = spec_of(model);
+  spec.like = setup.like;
+  TRY(add_cluster(setup, spec));
+  spec.producers.push_back(TRY(producer_of(setup)));
+  spec.groups.push_back(group_of(setup));
+  TRY(check_times(setup, model));
+  const std::vector<Problem> problems = problems_of(model);
+  if (!problems.empty()) return contradiction(problems.front().message);
+  return model;
+}
+
+std::vector<reports::Row> model_rows(const Setup& setup, const Scenario& model) {
+  const KafkaSpec& spec = spec_of(model);
+  const Topic& orders = spec.topics.front();
+  const Producer& writer = spec.producers.front();
+  const Group& group = spec.groups.front();
+  const auto library = [&](Scope client) { return setup.librdkafka.contains(client) ? "librdkafka's defaults" : "Java"; };
+  const auto of = [](std::int64_t simulated, std::int64_t real, std::string_view noun) {
+    return counted(simulated, noun) + (real > simulated ? fmt::format(" in place of {}", real) : "");
+  };
+  std::vector<reports::Row> rows{
+      row_of(setup, broker,
+             fmt::format("{}, {}, {}", of(spec.cluster.brokers.high, setup.brokers, "broker"),
+                         setup.racks == 0 ? "no broker.rack" : counted(spec.cluster.racks.high, "rack"),
+                         counted(std::ssize(voter_names(model)),
+                                 spec.cluster.dedicated_controllers.high ? "dedicated controller" : "controller"))),
+      row_of(setup, topic,
+             fmt::format("{}, replication.factor={}, min.insync.replicas={}, {}",
+                         of(orders.partitions.high, partitions_of(setup), "partition"), replication_of(model, orders),
+                         min_insync_replicas(model, topic_name),
+                         syncs(model, topic_name) ? "fsync before each acknowledgement" : "no fsync before an acknowledgement")),
+      row_of(setup, producer,
+             fmt::format("{}, acks={}, enable.idempotence={}", library(producer), setup.text(producer, "acks").value_or("all"),
+                         is_idempotent(writer))),
+      row_of(setup, consumer,
+             fmt::format("{}, 2 members, {}, auto.offset.reset={}", library(consumer), commit_text(model, group),
+                         reset_of(model, group) == StartAt::earliest ? "earliest" : "latest"))};
+  if (stated_replication(setup) == 0 && replication_of(model, orders) > 1) {
+    rows.push_back(
+        {"assumed", fmt::format("replication.factor={}, since no setting says otherwise. A topic that Kafka creates by itself "
+                                "has one replica: --topic replication.factor=1",
+                                replication_of(model, orders))});
+  }
+  std::vector<std::string> ignored;
+  for (const Scope scope : {broker, topic, producer, consumer}) {
+    const std::vector<std::string> names = not_modelled(setup, scope);
+    if (!names.empty()) ignored.push_back(fmt::format("{}: {}", to_string(scope), fmt::join(names, ", ")));
+  }
+  if (!ignored.empty()) rows.push_back({"not modelled", fmt::format("{}", fmt::join(ignored, "; "))});
+  return rows;
+}
+
+}  // namespace faultline::harness::assess

@@ -1,0 +1,95 @@
+#include "harness/systems/kafka/assess/runs.h"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+#include "harness/campaign/worker_pool.h"
+#include "harness/run/run.h"
+#include "harness/scenario/scenario_file.h"
+#include "harness/systems/kafka/assess/model.h"
+
+namespace faultline::harness::assess {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, seed, values, acknowledged, latency_us, rules, trouble)
+
+namespace {
+
+// A broken safety rule is no trouble here: the figures count what it has cost.
+std::string trouble_of(const RunResult& result) {
+  for (const checkers::Finding& finding : result.findings) {
+    if (checkers::rule_of(finding.anomaly).severity != checkers::Severity::safety) return finding.anomaly;
+  }
+  const auto has_struck = [&](const FaultSpec& fault) {
+    return std::ranges::count(result.ordered, info_of(fault.kind).name, &FaultCount::kind) > 0;
+  };
+  return std::ranges::all_of(result.drawn.faults, has_struck) ? "" : "the fault did not strike";
+}
+
+Measured measured_in(const RunResult& result) {
+  Measured measured{.seed = result.seed, .trouble = trouble_of(result)};
+  for (const checkers::AnomalyCount& count : result.counts) measured.rules.push_back(count.anomaly);
+  std::uint64_t failed = 0;
+  for (const checkers::LogOperation& operation : result.history.operations) {
+    const bool is_of_workload = operation.invoked < Time(result.drawn.duration);
+    if (is_of_workload && operation.told() != checkers::Outcome::ok) failed += result.history.sent_by(operation).size();
+  }
+  const checkers::Harm& harm = result.log.harm;
+  const checkers::Service service = result.service.value_or(checkers::Service());
+  const auto count = [](std::uint64_t records) { return static_cast<std::int64_t>(records); };
+  measured.values = {count(harm.gone()), count(service.duplicated),  count(service.reordered), count(service.redelivered),
+                     count(failed),      service.write_outage / 1ms, service.read_outage / 1ms};
+  measured.acknowledged = count(harm.acks_all.records + harm.acks_1.records + harm.acks_0.records);
+  measured.latency_us = service.produce_latency.median / 1us;
+  return measured;
+}
+
+}  // namespace
+
+std::string_view to_string(Column column) {
+  return std::array{
+      "lost", "duplicated", "reordered", "redelivered", "failed", "no writes", "no reads"}[static_cast<std::size_t>(column)];
+}
+
+Result<Scenario> scenario_of(const PlannedRun& run) {
+  std::optional<Scenario> scenario = with_fault(TRY(model_of(run.setup)), *run.fault, run.seed);
+  if (!scenario) return Error(Errc::not_found);
+  return *std::move(scenario);
+}
+
+Result<std::vector<Measured>> Runs::measure(std::span<const PlannedRun> planned) {
+  struct Missing {
+    std::string key;
+    Scenario scenario;
+    std::uint64_t seed;
+  };
+  std::vector<std::string> keys;
+  std::vector<Missing> missing;
+  for (const PlannedRun& run : planned) {
+    Scenario scenario = TRY(scenario_of(run));
+    const std::string& key = keys.emplace_back(std::to_string(run.seed) + write_scenario(scenario));
+    if (!known_.contains(key) && std::ranges::count(missing, key, &Missing::key) == 0)
+      missing.push_back({key, std::move(scenario), run.seed});
+  }
+  bool is_stopped = false;
+  const auto work = [&](std::uint64_t i) {
+    return nlohmann::json(measured_in(run_scenario(missing[i].scenario, missing[i].seed))).dump();
+  };
+  const PoolEvents events{
+      .on_answer = [&](std::uint64_t i, const std::string& answer) { known_[missing[i].key] = nlohmann::json::parse(answer); },
+      .on_crash = [&](std::uint64_t i,
+                      const std::string&) { known_[missing[i].key] = {.seed = missing[i].seed, .trouble = "crash"}; },
+      .on_tick = [&] { is_stopped = !goes_on_(count()); },
+      .enough = [&] { return is_stopped; },
+      .quiet = true};
+  if (!missing.empty()) run_in_workers({0, missing.size() - 1}, jobs_, work, events);
+  if (is_stopped) return Error(Errc::cancelled);
+  std::vector<Measured> results;
+  for (const std::string& key : keys) {
+    if (!known_.contains(key)) return Error(Errc::resource_exhausted, "no process could be started");
+    results.push_back(known_.at(key));
+  }
+  return results;
+}
+
+}  // namespace faultline::harness::assess

@@ -1,0 +1,75 @@
+// The runs of an assessment, and what is measured in each: the columns of its table.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/systems/kafka/assess/setup.h"
+#include "harness/systems/kafka/assess/standard_faults.h"
+
+namespace faultline::harness::assess {
+
+enum class Column : std::uint8_t {
+  lost,         // acknowledged records that are gone from the log, or that the group has passed over
+  duplicated,   // extra copies in the log
+  reordered,    // records behind a later record of their producer
+  redelivered,  // records that the group was given again
+  failed,       // records for which the producer got an error
+  no_writes,    // milliseconds: checkers::Service::write_outage
+  no_reads,     // milliseconds: checkers::Service::read_outage
+};
+inline constexpr std::array all_columns{Column::lost,   Column::duplicated, Column::reordered, Column::redelivered,
+                                        Column::failed, Column::no_writes,  Column::no_reads};
+
+/// "no writes".
+std::string_view to_string(Column column);
+inline bool is_outage(Column column) { return column == Column::no_writes || column == Column::no_reads; }
+
+struct Measured {
+  std::uint64_t seed = 0;
+  std::array<std::int64_t, all_columns.size()> values{};
+  std::int64_t acknowledged = 0;     // records
+  std::int64_t latency_us = 0;       // of a send: the median
+  std::vector<std::string> rules{};  // that were broken, tolerated ones too
+  std::string trouble{};             // why the figures are not the whole answer; empty if they are
+
+  std::int64_t operator[](Column column) const { return values[static_cast<std::size_t>(column)]; }
+};
+
+/// One run: a fault under a seed, with some settings.
+struct PlannedRun {
+  Setup setup;
+  const StandardFault* fault;
+  std::uint64_t seed;
+
+  bool operator==(const PlannedRun&) const = default;
+};
+
+/// Errors: invalid_argument, as model_of(); not_found: the fault cannot strike this cluster.
+Result<Scenario> scenario_of(const PlannedRun& run);
+
+/// Makes runs in worker processes, and none of them twice.
+class Runs {
+ public:
+  /// `goes_on` is called several times a second with the number of runs so far.
+  Runs(unsigned jobs, std::function<bool(std::uint64_t runs)> goes_on) : jobs_(jobs), goes_on_(std::move(goes_on)) {}
+
+  /// Returns: a result for each run, in their order. Requires: scenario_of() succeeds for each.
+  /// Errors: cancelled: `goes_on` has returned false; resource_exhausted: no process could be started.
+  Result<std::vector<Measured>> measure(std::span<const PlannedRun> planned);
+
+  std::uint64_t count() const { return known_.size(); }
+
+ private:
+  const unsigned jobs_;
+  const std::function<bool(std::uint64_t runs)> goes_on_;
+  std::map<std::string, Measured> known_;  // by seed and scenario
+};
+
+}  // namespace faultline::harness::assess

@@ -1,0 +1,41 @@
+// The table of an assessment: a row for each standard fault, and which of its cells are bad.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/systems/kafka/assess/runs.h"
+#include "harness/why/investigate.h"
+
+namespace faultline::harness::assess {
+
+struct FaultRow {
+  const StandardFault* fault;
+  std::vector<Measured> runs;  // by seed; never empty
+
+  std::int64_t median(Column column) const;
+  /// The first of the runs with the highest value.
+  const Measured& worst(Column column) const;
+  /// A run whose figures are not the whole answer; nullptr if there is none.
+  const Measured* troubled() const;
+};
+
+/// What counts as bad. Any record in one of the columns of records does.
+struct Standard {
+  /// An outage above this is bad. Empty: only one that lasts as long as its fault, although the cluster could have failed over.
+  std::optional<Duration> outage_max{};
+
+  /// The highest value that is not bad.
+  std::int64_t bound(const StandardFault& fault, Column column) const;
+  bool is_bad(const FaultRow& row, Column column) const { return row.worst(column)[column] > bound(*row.fault, column); }
+};
+
+/// Runs each of `faults` that can strike the cluster, under the seeds from 1 to `seeds`. Errors: as Runs::measure().
+Result<std::vector<FaultRow>> measure_rows(Runs& runs, const Setup& setup, std::span<const StandardFault* const> faults,
+                                           std::uint64_t seeds);
+
+/// The worst run of a bad cell, in a scenario that fails by what the column counts. investigate() can shrink it.
+Failure failure_of(const Setup& setup, const FaultRow& row, Column column, const Standard& standard);
+
+}  // namespace faultline::harness::assess

@@ -1,0 +1,30 @@
+// TransactionObserver: takes down the batches and markers that the leaders of one partition append, and their last stable offset.
+//
+// It reads the batches from the log's cache of its tail, because a read of the disk would change the run. A batch that does not
+// fit into that cache is missed, and the page shows a gap in its place.
+#pragma once
+
+#include <cstdint>
+#include <utility>
+
+#include "broker/replica/partition.h"
+#include "reports/page/coordination.h"
+
+namespace faultline::harness {
+
+class TransactionObserver {
+ public:
+  /// Call it for each replica of the partition after each turn of its process. It ignores followers and deposed leaders.
+  void check(const Partition& replica, Time now);
+  reports::TransactionStory take() && { return std::move(story_); }
+
+ private:
+  void remove_from(std::int64_t offset, Time now);
+  void note_appends(const TailCache& tail, Time now);
+
+  std::int32_t leader_epoch_ = -1;
+  std::int64_t end_ = 0;  // of what has been taken down
+  reports::TransactionStory story_;
+};
+
+}  // namespace faultline::harness

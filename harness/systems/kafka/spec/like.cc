@@ -1,0 +1,219 @@
+#include "harness/systems/kafka/spec/like.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+
+#include "harness/systems/kafka/cluster_plan.h"
+#include "harness/systems/kafka/system.h"
+
+namespace faultline::harness {
+namespace {
+
+using ServerDefault = std::pair<std::string_view, std::string_view>;
+
+// A run lasts seconds: what Kafka gives a cluster half a minute for must happen in one. A sole broker needs only the first four.
+constexpr std::size_t defaults_of_sole_broker = 4;
+constexpr auto quick_servers = std::to_array<ServerDefault>({{"group.initial.rebalance.delay.ms", "100"},
+                                                             {"group.min.session.timeout.ms", "1"},
+                                                             {"group.consumer.session.timeout.ms", "1500"},
+                                                             {"group.consumer.heartbeat.interval.ms", "300"},
+                                                             {"broker.heartbeat.interval.ms", "300"},
+                                                             {"broker.session.timeout.ms", "1500"},
+                                                             {"controller.quorum.fetch.timeout.ms", "500"},
+                                                             {"replica.lag.time.max.ms", "1500"},
+                                                             {"controlled.shutdown.max.wait.ms", "2000"},
+                                                             {"leader.imbalance.check.interval.seconds", "3"}});
+
+// The same in Kafka 3.9 and 4.4. Kafka has no key for the wait at a shutdown, and gives up after five minutes.
+constexpr auto kafka_servers = std::to_array<ServerDefault>({{"broker.session.timeout.ms", "9000"},
+                                                             {"broker.heartbeat.interval.ms", "2000"},
+                                                             {"replica.lag.time.max.ms", "30000"},
+                                                             {"controller.quorum.fetch.timeout.ms", "2000"},
+                                                             {"leader.imbalance.check.interval.seconds", "300"},
+                                                             {"controlled.shutdown.max.wait.ms", "300000"},
+                                                             {"group.initial.rebalance.delay.ms", "3000"},
+                                                             {"group.min.session.timeout.ms", "6000"},
+                                                             {"group.consumer.session.timeout.ms", "45000"},
+                                                             {"group.consumer.heartbeat.interval.ms", "5000"},
+                                                             {"log.flush.interval.messages", "9223372036854775807"}});
+
+constexpr ClientTimes quick_clients{1s, 5s, 0s, 1500ms, 300ms, 3s, std::nullopt, 200ms, 3s};
+constexpr Duration quick_pipeline_delivery = 3s;
+constexpr ClientTimes java_clients{30s, 120s, 5ms, 45s, 3s, 5min, 5min, 5s, 60s};
+
+ClientTimes client_defaults(const Scenario& scenario) {
+  ClientTimes times = is_like_kafka(scenario) ? java_clients : quick_clients;
+  if (spec_of(scenario).like == Like::kafka_3) times.linger = 0s;  // KIP-1030
+  return times;
+}
+
+ClientTimes member_times(const Scenario& scenario, const Members& members) {
+  ClientTimes times = client_defaults(scenario);
+  times.request = members.request_timeout.value_or(times.request);
+  times.session = members.session_timeout.value_or(times.session);
+  times.heartbeat = members.heartbeat.value_or(times.heartbeat);
+  times.rebalance = members.rebalance_timeout.value_or(members.max_poll_interval.value_or(times.rebalance));
+  times.metadata_age = members.metadata_max_age.value_or(times.metadata_age);
+  if (members.max_poll_interval) times.max_poll = members.max_poll_interval;
+  return times;
+}
+
+// What is in force for one of `kafka_servers`; nothing if the profile has no value, or the scenario's is no number.
+std::optional<std::int64_t> server_value(const Scenario& scenario, std::string_view key) {
+  std::string_view text;
+  for (const auto& [name, value] : server_defaults(scenario)) {
+    if (name == key) text = value;
+  }
+  const ConfigMap& stated = spec_of(scenario).cluster.config;
+  if (const auto found = stated.find(key); found != stated.end()) text = found->second.text;
+  const Result<std::int64_t> number = config_detail::parse_integer(key, text, 0, INT64_MAX);
+  return number ? std::optional(*number) : std::nullopt;
+}
+
+// The timeouts of a scenario that are below Kafka's defaults, as "key=value".
+class ShortenedTimeouts {
+ public:
+  explicit ShortenedTimeouts(const Scenario& scenario) : scenario_(scenario), spec_(spec_of(scenario)) {}
+
+  std::vector<std::string> list() && {
+    for (const auto& [key, value] : kafka_servers) add_of_server(key, std::stoll(std::string(value)));
+    for (const Producer& producer : spec_.producers) add_of_producer(times_of(scenario_, producer));
+    for (const Group& group : spec_.groups) add_of_member(times_of(scenario_, group));
+    for (const Pipeline& pipeline : spec_.pipelines) {
+      const ClientTimes times = times_of(scenario_, pipeline);
+      add_of_producer(times);
+      add_of_member(times);
+      add("transaction.timeout.ms", times.transaction, java_clients.transaction);
+    }
+    return std::move(found_);
+  }
+
+ private:
+  void add_of_server(std::string_view key, std::int64_t in_kafka) {
+    const bool has_groups = !groups_of(scenario_).empty() || !spec_.programs.empty();
+    if (key.starts_with("log.") || (key.starts_with("group.") && !has_groups)) return;
+    if (const auto knob = spec_.knobs.find(key); knob != spec_.knobs.end())
+      return found_.push_back(fmt::format("{} (drawn)", key));
+    const std::optional<std::int64_t> value = server_value(scenario_, key);
+    if (value && *value < in_kafka) found_.push_back(fmt::format("{}={}", key, *value));
+  }
+
+  void add_of_producer(const ClientTimes& times) {
+    add("request.timeout.ms", times.request, java_clients.request);
+    add("delivery.timeout.ms", times.delivery, java_clients.delivery);
+  }
+
+  void add_of_member(const ClientTimes& times) {
+    add("request.timeout.ms", times.request, java_clients.request);
+    add("session.timeout.ms", times.session, java_clients.session);
+    add("heartbeat.interval.ms", times.heartbeat, java_clients.heartbeat);
+    add("max.poll.interval.ms", std::min(times.rebalance, times.max_poll.value_or(times.rebalance)), java_clients.rebalance);
+  }
+
+  void add(std::string_view key, Duration value, Duration in_kafka) {
+    const std::string text = fmt::format("{}={}", key, value / 1ms);
+    if (value < in_kafka && std::ranges::count(found_, text) == 0) found_.push_back(text);
+  }
+
+  const Scenario& scenario_;
+  const KafkaSpec& spec_;
+  std::vector<std::string> found_;
+};
+
+}  // namespace
+
+std::string_view product_of(Like like) {
+  return like == Like::faultline ? "Faultline's broker" : like == Like::kafka_3 ? "Apache Kafka 3.9" : "Apache Kafka 4.4";
+}
+
+std::span<const ServerDefault> server_defaults(const Scenario& scenario) {
+  if (is_like_kafka(scenario)) return kafka_servers;
+  return std::span(quick_servers).first(is_cluster(scenario) ? quick_servers.size() : defaults_of_sole_broker);
+}
+
+OwnFeatures own_features(Like like) {
+  if (like == Like::faultline) return {};
+  return {
+      .fast_failover = false, .eligible_leaders = like == Like::kafka_4, .compares_logs = false, .syncs_internal_topics = false};
+}
+
+ClientTimes times_of(const Scenario& scenario, const Producer& producer) {
+  ClientTimes times = client_defaults(scenario);
+  times.request = producer.request_timeout.value_or(times.request);
+  times.delivery = producer.delivery_timeout.value_or(times.delivery);
+  times.linger = producer.linger.value_or(times.linger);
+  times.metadata_age = producer.metadata_max_age.value_or(times.metadata_age);
+  return times;
+}
+
+ClientTimes times_of(const Scenario& scenario, const Group& group) {
+  ClientTimes times = member_times(scenario, group);
+  const CommitMode mode = commit_mode_of(scenario, group);
+  const bool after_each_poll = mode == CommitMode::before || (mode == CommitMode::after && is_like_kafka(scenario));
+  times.commit_every = group.commit_every.value_or(after_each_poll ? 0s : times.commit_every);
+  return times;
+}
+
+ClientTimes times_of(const Scenario& scenario, const Pipeline& pipeline) {
+  ClientTimes times = member_times(scenario, pipeline);
+  times.delivery = pipeline.delivery_timeout.value_or(is_like_kafka(scenario) ? times.delivery : quick_pipeline_delivery);
+  times.transaction = pipeline.transaction_timeout.value_or(times.transaction);
+  return times;
+}
+
+CommitMode commit_mode_of(const Scenario& scenario, const Group& group) {
+  return group.commit.value_or(is_like_kafka(scenario) ? CommitMode::automatic : CommitMode::after);
+}
+
+std::optional<StartAt> reset_of(const Scenario& scenario, const Members& members) {
+  return members.reset || !is_like_kafka(scenario) ? members.reset : StartAt::latest;
+}
+
+std::vector<std::int64_t> transaction_versions_of(const Scenario& scenario, const Pipeline& pipeline) {
+  if (!pipeline.versions.empty()) return pipeline.versions;
+  return {spec_of(scenario).like == Like::kafka_3 ? 1 : 2};
+}
+
+bool is_idempotent(const Producer& producer) { return producer.idempotent && producer.acks == Acks::all && producer.retries > 0; }
+
+bool may_reorder(const Scenario& scenario, const Producer& producer) {
+  return is_like_kafka(scenario) && !is_idempotent(producer) && producer.requests_in_flight > 1;
+}
+
+bool may_skip(const Scenario& scenario, const Group& group) {
+  const CommitMode mode = commit_mode_of(scenario, group);
+  return mode == CommitMode::before || mode == CommitMode::background || reset_of(scenario, group).has_value();
+}
+
+Duration catch_up_bound(const Scenario& scenario) {
+  if (!is_like_kafka(scenario)) return scenario.liveness_bound;
+  const KafkaSpec& spec = spec_of(scenario);
+  const auto of_server = [&](std::string_view key) { return std::chrono::milliseconds(server_value(scenario, key).value_or(0)); };
+  Duration longest = of_server("group.consumer.session.timeout.ms");
+  const auto consider = [&](const auto& clients) {
+    for (const auto& client : clients) {
+      const ClientTimes times = times_of(scenario, client);
+      longest = std::max(longest, times.request + std::max(times.session, times.transaction));
+    }
+  };
+  consider(spec.producers);
+  consider(spec.groups);
+  consider(spec.pipelines);
+  return scenario.liveness_bound + of_server("broker.session.timeout.ms") + longest;
+}
+
+std::vector<reports::Row> KafkaSystem::conditions(const Scenario& scenario) const {
+  const Like like = spec_of(scenario).like;
+  const std::string whose = like == Like::faultline
+                                ? "of Faultline's broker; like = \"kafka-4\" shows that of Apache Kafka"
+                                : fmt::format("of {}, simulated (like = \"{}\")", product_of(like), name_of(like));
+  std::vector<reports::Row> rows{{"behaviour", whose, true}};
+  const std::vector<std::string> shortened = ShortenedTimeouts(scenario).list();
+  if (!shortened.empty()) rows.push_back({"shortened", fmt::format("{}", fmt::join(shortened, ", ")), true});
+  return rows;
+}
+
+}  // namespace faultline::harness

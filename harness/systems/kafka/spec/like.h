@@ -1,0 +1,61 @@
+// `like`: whose behaviour a scenario shows, that of Faultline's broker or that of Apache Kafka with its Java clients.
+//
+// A profile is a set of defaults. What the scenario states comes on top. Faultline's own profile has short timeouts, so that a
+// run of some seconds has many failovers. Those of Kafka have Kafka's defaults, and switch off what only our broker does.
+// docs/testing/fidelity.md compares them with Kafka itself.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string_view>
+#include <utility>
+
+#include "broker/config/broker_config.h"
+#include "harness/systems/kafka/spec/spec.h"
+
+namespace faultline::harness {
+
+inline bool is_like_kafka(const Scenario& scenario) { return spec_of(scenario).like != Like::faultline; }
+
+/// "Apache Kafka 4.4".
+std::string_view product_of(Like like);
+
+/// Settings of the servers, under the names of server.properties.
+std::span<const std::pair<std::string_view, std::string_view>> server_defaults(const Scenario& scenario);
+OwnFeatures own_features(Like like);
+
+/// The times of one client. Each kind of client uses some of them.
+struct ClientTimes {
+  Duration request;                  // request.timeout.ms
+  Duration delivery;                 // delivery.timeout.ms
+  Duration linger;                   // linger.ms
+  Duration session;                  // session.timeout.ms
+  Duration heartbeat;                // heartbeat.interval.ms
+  Duration rebalance;                // how long the group waits for a member
+  std::optional<Duration> max_poll;  // max.poll.interval.ms; empty: a member never leaves because it is slow
+  Duration commit_every;             // auto.commit.interval.ms
+  Duration transaction;              // transaction.timeout.ms
+  Duration metadata_age = 5min;      // metadata.max.age.ms
+};
+
+/// What the scenario states for the client, and else the defaults of its profile.
+ClientTimes times_of(const Scenario& scenario, const Producer& producer);
+ClientTimes times_of(const Scenario& scenario, const Group& group);
+ClientTimes times_of(const Scenario& scenario, const Pipeline& pipeline);
+
+CommitMode commit_mode_of(const Scenario& scenario, const Group& group);
+/// Where a member goes on if its position is not in the log, or its group has lost its offsets. Empty: it never jumps.
+std::optional<StartAt> reset_of(const Scenario& scenario, const Members& members);
+/// Those of which a process draws one.
+std::vector<std::int64_t> transaction_versions_of(const Scenario& scenario, const Pipeline& pipeline);
+
+bool is_idempotent(const Producer& producer);
+/// Whether retries of the producer can overtake each other.
+bool may_reorder(const Scenario& scenario, const Producer& producer);
+/// Whether the settings of the group allow it to pass over records.
+bool may_skip(const Scenario& scenario, const Group& group);
+
+/// How long the healed system may take to catch up. Like Kafka, `liveness.bound` counts from the end of the longest timeouts.
+Duration catch_up_bound(const Scenario& scenario);
+
+}  // namespace faultline::harness

@@ -1,0 +1,26 @@
+// Service and Examined as JSON and back, with reports/json_fields.h. Format: docs/testing/reports.md.
+#pragma once
+
+#include "checkers/examined.h"
+#include "checkers/service.h"
+#include "reports/json_fields.h"
+
+namespace faultline::checkers {
+
+inline void list_fields(const reports::JsonFields& field, Latency& it) {
+  field("samples", it.samples)("median_ns", it.median)("p99_ns", it.p99)("worst_ns", it.worst);
+}
+
+inline void list_fields(const reports::JsonFields& field, Service& it) {
+  field("is_log", it.is_log)("has_writers", it.has_writers)("has_readers", it.has_readers);
+  field("write_outage_ns", it.write_outage)("read_outage_ns", it.read_outage);
+  field("produce_latency", it.produce_latency)("end_to_end_latency", it.end_to_end_latency);
+  field("operation_latency", it.operation_latency);
+  field("duplicated", it.duplicated)("reordered", it.reordered)("delivered", it.delivered)("redelivered", it.redelivered);
+}
+
+inline void list_fields(const reports::JsonFields& field, Examined& it) {
+  field("what", it.noun)("count", it.count)("rules", it.rules);
+}
+
+}  // namespace faultline::checkers

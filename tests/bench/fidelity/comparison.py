@@ -1,0 +1,47 @@
+"""The two columns of an experiment, whether they agree, and the table of all experiments."""
+
+from dataclasses import asdict, dataclass
+from statistics import median
+
+OUTAGES = {"write_outage": "seconds without writes", "read_outage": "seconds without reads"}
+
+
+def times_agree(kafka, simulated):
+    """Within a quarter of Kafka's time, or within a second."""
+    return abs(simulated - kafka) <= max(kafka / 4, 1)
+
+
+@dataclass
+class Comparison:
+    name: str
+    kafka: list  # an Outcome for each run
+    simulated: list
+
+    def figures(self):
+        """Medians of the outages, and the number of runs that lost records."""
+        columns, figures = (self.kafka, self.simulated), {}
+        for key in OUTAGES:
+            kafka, simulated = (median(getattr(run, key) for run in runs) for runs in columns)
+            figures[key] = {"kafka": kafka, "simulated": simulated, "agree": times_agree(kafka, simulated)}
+        kafka, simulated = (sum(run.lost > 0 for run in runs) for runs in columns)
+        return figures | {"runs_with_loss": {"kafka": kafka, "simulated": simulated, "agree": bool(kafka) == bool(simulated)}}
+
+    def differences(self):
+        return [key for key, figure in self.figures().items() if not figure["agree"]]
+
+    def to_json(self):
+        return asdict(self) | self.figures()
+
+
+def table(comparisons):
+    heads = "".join(f"{head:>25}" for head in (*OUTAGES.values(), "runs with a loss"))
+    lines = [f"{'':<20}{heads}", f"{'experiment':<20}" + f"{'Kafka':>13}{'simulated':>12}" * 3]
+    for comparison in comparisons:
+        figures = comparison.figures()
+        cells = [f"{figures[key]['kafka']:>13.1f}{figures[key]['simulated']:>12.1f}" for key in OUTAGES]
+        for column, width in (("kafka", 13), ("simulated", 12)):
+            cells.append(f"{figures['runs_with_loss'][column]} of {len(getattr(comparison, column))}".rjust(width))
+        differences = comparison.differences()
+        verdict = f"DIFFER: {', '.join(differences)}" if differences else "agree"
+        lines.append(f"{comparison.name:<20}{''.join(cells)}   {verdict}")
+    return "\n".join(lines)

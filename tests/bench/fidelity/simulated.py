@@ -1,0 +1,28 @@
+"""Runs an experiment in the simulator."""
+
+import json
+import subprocess
+
+from bench.fidelity.experiments import Outcome, seconds
+from bench.versus.clusters import Failed
+
+# A simulated cluster always takes about the same time to start, so a fault at a fixed time would meet the heartbeats of brokers
+# and members in one phase. The runs delay their faults by even steps up to this time, as real.py does by a random time.
+PHASES_MS = 3000
+
+
+def simulate(program, experiment, runs):
+    return [run_seed(program, experiment, index + 1, index * PHASES_MS // runs) for index in range(runs)]
+
+
+def run_seed(program, experiment, seed, delay_ms):
+    times = {f"fault[{index}].at": fault["at"] for index, fault in enumerate(experiment.scenario["fault"])}
+    times["duration"] = experiment.scenario["duration"]
+    delays = [f"--set={key}={round(seconds(time) * 1000) + delay_ms}ms" for key, time in times.items()]
+    command = [program, "run", str(experiment.path), "--seed", str(seed), *delays, "--no-shrink", "--json"]
+    done = subprocess.run(command, capture_output=True, text=True)
+    if done.returncode != 0:
+        raise Failed(f"`{' '.join(command)}` ended with {done.returncode}: {done.stderr or done.stdout}")
+    result = json.loads(done.stdout)["seeds"][0]
+    writes, reads = (round(result["service"][key] / 1e9, 2) for key in ("write_outage_ns", "read_outage_ns"))
+    return Outcome(writes, reads, sum(loss["gone"] for loss in result["harm"].values()))
