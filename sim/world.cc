@@ -27,6 +27,11 @@ class CheckContext {
 
 }  // namespace
 
+FiberStackPool& stacks_of_thread() {
+  static thread_local FiberStackPool stacks;
+  return stacks;
+}
+
 World::World(const Options& options) : state_(std::make_unique<State>(options)) {}
 World::~World() = default;
 

@@ -12,6 +12,9 @@
 
 namespace faultline::sim {
 
+/// The worlds of a thread share their stacks, so that a run does not have to map and touch them again.
+FiberStackPool& stacks_of_thread();
+
 struct World::State {
   explicit State(const Options& options) : kernel(options), internet(kernel) {}
   ~State() {
@@ -53,7 +56,7 @@ struct World::State {
 
   Kernel kernel;
   Internet internet;
-  FiberStackPool stacks;
+  FiberStackPool& stacks = stacks_of_thread();
   DamageFilter may_damage;
   Ring<Node*> ready;
   std::uint64_t steps_at_this_instant = 0;

@@ -89,18 +89,22 @@ ClientResult<Version> Connection::try_version(Version version, Time deadline) {
     if (ours == nullptr) continue;
     const Version low = std::max(ours->min_version, api.min_version);
     const Version high = std::min(ours->max_version, api.max_version);
-    if (low <= high) core_->common_versions[api.api_key] = {low, high};
+    if (low > high) continue;
+    const auto number = static_cast<std::size_t>(api.api_key);
+    if (number >= core_->common_versions.size()) core_->common_versions.resize(number + 1);
+    core_->common_versions[number] = {low, high};
   }
   return version;
 }
 
 ClientResult<Version> Connection::version_of(ApiKey key, Version version_max) const {
-  const auto found = core_->common_versions.find(key);
-  if (found == core_->common_versions.end() || found->second.first > version_max) {
+  const auto number = static_cast<std::size_t>(key);
+  const auto common = number < core_->common_versions.size() ? core_->common_versions[number] : std::nullopt;
+  if (!common || common->first > version_max) {
     return Error(Errc::unsupported, fmt::format("{}: the broker at {} speaks no version of it that this client does",
                                                 protocol::to_string(key), to_string(peer())));
   }
-  return std::min(found->second.second, version_max);
+  return std::min(common->second, version_max);
 }
 
 ClientResult<Slice> Connection::exchange(const Sent& sent, std::vector<Slice> frame, const CallOptions& options) {

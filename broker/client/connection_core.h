@@ -2,7 +2,6 @@
 #pragma once
 
 #include <deque>
-#include <map>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -53,7 +52,7 @@ struct Connection::Core {
   const ConnectionConfig config;
   const std::unique_ptr<Stream> stream;
   // Constant after the versions were agreed on.
-  std::map<protocol::ApiKey, std::pair<protocol::Version, protocol::Version>> common_versions;
+  std::vector<std::optional<std::pair<protocol::Version, protocol::Version>>> common_versions;  // by the number of the API
   // Volatile.
   std::optional<Error> broken;
   std::deque<Queued> queued;

@@ -47,6 +47,20 @@ checkers::QuorumSnapshot snapshot_of(const RunningServer& server) {
   return snapshot;
 }
 
+// While none of these numbers changes, the snapshots of the quorum stay the same.
+std::vector<std::int64_t> positions_of(std::span<const RunningServer> servers) {
+  std::vector<std::int64_t> positions;
+  positions.reserve(servers.size() * 9);
+  for (const RunningServer& server : servers) {
+    const raft::Core& core = server.broker->quorum().core();
+    positions.insert(positions.end(),
+                     {server.broker->node_id(), static_cast<std::int64_t>(server.incarnation), core.term().value(),
+                      core.leads() ? 1 : 0, core.commit_index().value(), core.durable_index().value(),
+                      core.log().base().index.value(), core.log().last().index.value(), core.log().last().term.value()});
+  }
+  return positions;
+}
+
 /// Of two that believe to lead, the one with the newer term.
 const RunningServer* active_controller(std::span<const RunningServer> servers) {
   const RunningServer* active = nullptr;
@@ -221,6 +235,9 @@ void ClusterMonitor::forget_volatile(QuorumMark& mark) {
 }
 
 void ClusterMonitor::check_quorum(std::span<const RunningServer> servers) {
+  std::vector<std::int64_t> positions = positions_of(servers);
+  if (positions == quorum_positions_) return;
+  quorum_positions_ = std::move(positions);
   std::vector<checkers::QuorumSnapshot> nodes;
   for (const RunningServer& server : servers) {
     nodes.push_back(snapshot_of(server));

@@ -73,6 +73,7 @@ class ClusterMonitor {
   std::int64_t applied_ = -1;                                                    // by the newest image that was looked at
   std::map<TopicIdPartition, std::map<std::int32_t, std::int64_t>> watermarks_;  // before the power loss, by node
   std::map<std::string, QuorumMark> quorum_;                                     // as last seen, by name and directory
+  std::vector<std::int64_t> quorum_positions_;                                   // of all nodes, as last seen
   // Before the power loss, where a leader knew what was committed.
   std::map<TopicIdPartition, std::vector<checkers::RecordAt>> acknowledged_;
   CommitMonitor commits_;
