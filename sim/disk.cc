@@ -229,8 +229,7 @@ void SimDisk::power_lost() {
 
 void SimDisk::power_lost(Choices& choices) {
   process_ended();
-  catch_up_names();
-  for (const std::shared_ptr<Inode>& file : names_->files()) catch_up(*file);
+  catch_up_all();
   for (Operation& operation : operations_) {
     if (!operation.in_use || operation.done) continue;
     // An operation on the page cache either has just happened or never happens.

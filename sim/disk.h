@@ -42,13 +42,17 @@ class SimDisk final : public Disk {
   DiskOptions& options() { return options_; }
   void set_slowness(std::uint32_t factor) { slowness_ = factor; }
   /// Nothing completes before `until`.
-  void stall_until(Time until) { stalled_until_ = until; }
+  void stall_until(Time until) {
+    catch_up_all();
+    stalled_until_ = until;
+  }
   /// The next sync of a file whose path contains `path` fails.
   void fail_next_sync(std::string path) { failing_sync_ = std::move(path); }
   /// The next sync of the directory `path` ("" is the root) fails, and the disk is read-only from then on.
   void fail_next_sync_dir(std::string path) { failing_sync_dir_ = std::move(path); }
   /// When the disk can be written again its journal works, too: changes of names can become durable again.
   void set_read_only(bool read_only) {
+    catch_up_all();
     read_only_ = read_only;
     if (!read_only) names_stuck_ = false;
   }
@@ -131,6 +135,7 @@ class SimDisk final : public Disk {
   bool is_written_back(Time dirty_since) const;
   void catch_up(Inode& file);
   void catch_up_names();
+  void catch_up_all();
 
   void fail(Operation& operation, Errc code, FaultKind kind, std::string_view detail);
   bool fails(Ratio ratio, RandomStream& random) { return ratio.numerator != 0 && random.chance(ratio); }

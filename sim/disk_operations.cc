@@ -16,7 +16,7 @@ void SimDisk::fail(Operation& operation, Errc code, FaultKind kind, std::string_
 
 /// The file system's journal is broken. As on Linux, the file system is read-only from now on.
 void SimDisk::names_fail(Operation& operation, FaultKind kind) {
-  read_only_ = true;
+  set_read_only(true);
   names_stuck_ = true;
   fail(operation, Errc::io_error, kind, operation.inode == nullptr ? operation.path : operation.inode->path);
 }

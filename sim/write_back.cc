@@ -4,7 +4,8 @@
 // has been dirty for vm.dirty_expire_centisecs, 30 s by default. Changes of names follow the same rule here; ext4 commits them
 // sooner. Source: Documentation/admin-guide/sysctl/vm.rst.
 //
-// No event is scheduled for this. The disk catches up with a file before the next operation on it, and before a power loss.
+// No event is scheduled for this. The disk catches up with a file before the next operation on it, and before the disk stalls,
+// becomes read-only or loses power.
 #include "sim/disk.h"
 #include "sim/hash.h"
 #include "sim/node.h"
@@ -37,6 +38,11 @@ void SimDisk::catch_up_names() {
   if (!is_written_back(names_dirty_since_) || names_stuck_) return;
   names_->settle_all();
   names_dirty_since_ = no_deadline;
+}
+
+void SimDisk::catch_up_all() {
+  catch_up_names();
+  for (const std::shared_ptr<Inode>& file : names_->files()) catch_up(*file);
 }
 
 }  // namespace faultline::sim

@@ -241,6 +241,7 @@ class AppTest {
                                 {"without_faults", {{"input", oracle_->input.size()}, {"output", oracle_->output.size()}}},
                                 {"runs", search_.runs},
                                 {"wall_seconds", seconds()}};
+    for (const reports::Row& row : conditions_) json["conditions"][row.label] = row.text;
     if (search_.repeats) json["repeats"] = *search_.repeats;
     for (const KindResult& kind : search_.kinds) {
       nlohmann::ordered_json& row = json["faults"][kind.name] = {{"runs", kind.runs}, {"failures", kind.failures}};

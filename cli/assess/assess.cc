@@ -115,6 +115,8 @@ class AssessCommand {
     for (const StandardFault* fault : faults_) {
       if (!with_fault(model, *fault, 1)) impossible.emplace_back(fault->title);
     }
+    if (!impossible.empty() && !options_.faults.empty())
+      return Error(Errc::invalid_argument, fmt::format("--faults: '{}' is not possible in this cluster", impossible.front()));
     if (!impossible.empty()) assessment_.model.push_back(reports::list_row("not possible", impossible));
     return harness::prepare_folder(options_.out);
   }
@@ -143,7 +145,7 @@ class AssessCommand {
     TRY(write_page());
     if (options_.table_only || assessment_.bad_cells.empty()) return {};
     progress_.emplace("runs");
-    const Result<> searched = find_remedies();
+    Result<> searched = find_remedies();
     progress_.reset();
     fmt::print(to_, "{}", remedies_text(assessment_));
     std::fflush(to_);

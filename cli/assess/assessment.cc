@@ -32,6 +32,10 @@ std::vector<std::string> Assessment::faults_with(const std::vector<Column>& colu
 
 bool Assessment::is_compared(const FaultRow& row) const {
   if (setup.like == harness::Like::faultline) return true;  // the simulated broker is the real one
+  using harness::assess::Scope;
+  // The controller of the experiments is also a broker, and their group is a classic one.
+  if (row.fault->node == "active controller" && setup.text(Scope::broker, "process.roles") != "broker,controller") return false;
+  if (setup.text(Scope::consumer, "group.protocol") == "consumer") return false;
   return setup.like == harness::Like::kafka_4 && setup.librdkafka.empty() && row.fault->is_compared;
 }
 
@@ -44,7 +48,7 @@ std::pair<std::string, std::string> Assessment::verdict() const {
   if (!losing.empty())
     return {"records can be lost",
             fmt::format("under {} of {}: {}", losing.size(), harness::counted(faults, "fault"), fmt::join(losing, "; "))};
-  if (std::ranges::any_of(rows, &FaultRow::troubled)) return {"no verdict", "no record was lost, but some runs gave no answer"};
+  if (std::ranges::any_of(rows, &FaultRow::troubled)) return {"no verdict", "because some runs gave no answer"};
   std::string rest = fmt::format("under {}", harness::counted(faults, "fault"));
   for (const Column column : {Column::duplicated, Column::reordered, Column::redelivered, Column::failed}) {
     if (const std::size_t count = faults_with({column}).size()) rest += fmt::format("; {} under {}", to_string(column), count);
@@ -53,7 +57,7 @@ std::pair<std::string, std::string> Assessment::verdict() const {
 }
 
 std::string Assessment::comparison_note() const {
-  if (setup.like == harness::Like::faultline) return {};
+  if (std::ranges::all_of(rows, [this](const FaultRow& row) { return is_compared(row); })) return {};
   if (setup.like == harness::Like::kafka_3) return "not compared with real Apache Kafka: only the profile kafka-4 is";
   if (!setup.librdkafka.empty())
     return "not compared with real Apache Kafka: the simulated clients have librdkafka's defaults, but retry as Java's do";
@@ -62,7 +66,13 @@ std::string Assessment::comparison_note() const {
 
 std::string Assessment::result_of(const Requirement& requirement) const {
   const std::vector<std::string> faults = faults_with(requirement.columns);
-  return faults.empty() ? "met" : fmt::format("NOT met: {}", fmt::join(faults, "; "));
+  if (!faults.empty()) return fmt::format("NOT met: {}", fmt::join(faults, "; "));
+  if (std::ranges::any_of(rows, &FaultRow::troubled)) return "not known: some runs gave no answer";
+  std::vector<std::string_view> exempt;
+  for (const FaultRow& row : rows) {
+    if (is_outage(requirement.columns.front()) && !row.fault->allows_failover()) exempt.push_back(row.fault->title);
+  }
+  return exempt.empty() ? "met" : fmt::format("met; it does not apply to: {}", fmt::join(exempt, "; "));
 }
 
 std::string median_and_worst(const Assessment::FaultRow& row, Assessment::Column column) {

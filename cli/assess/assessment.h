@@ -1,7 +1,6 @@
 // Assessment: all that `faultline assess` has found out, and the words for it. The terminal, the page and JSON show this value.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -48,9 +47,9 @@ struct Assessment {
 
   /// "records can be lost" and its like, and the sentence behind it.
   std::pair<std::string, std::string> verdict() const;
-  /// What the mark of a row that is not compared means; empty if the profile is no Kafka.
+  /// What the mark of a row that is not compared means; empty if there is no such row.
   std::string comparison_note() const;
-  /// "met", or "NOT met: " and the faults.
+  /// "met", "not known", or "NOT met: " and the faults.
   std::string result_of(const Requirement& requirement) const;
 };
 

@@ -51,7 +51,8 @@ std::string assessment_json(const Assessment& assessment, int exit_code, double 
   for (const auto scope : {broker, topic, producer, consumer})
     json["not_modelled"][to_string(scope)] = not_modelled(assessment.setup, scope);
   for (const Assessment::Requirement& requirement : assessment.requirements)
-    json["required"][requirement.name] = assessment.faults_with(requirement.columns).empty();
+    json["required"][requirement.name] = assessment.faults_with(requirement.columns).empty() &&
+                                         std::ranges::none_of(assessment.rows, &Assessment::FaultRow::troubled);
   for (const Assessment::FaultRow& row : assessment.rows) {
     ordered_json& cells =
         json["faults"][row.fault->name] = {{"title", row.fault->title}, {"compared", assessment.is_compared(row)}};

@@ -13,11 +13,12 @@ namespace {
 using harness::assess::Scope;
 using harness::assess::Setup;
 
-// A topic's entries include what it inherits. Of the settings that are not modelled, only those that somebody has set are listed.
+// What a topic inherits is taken from the broker's entries, so that a file can override it. Of the settings that are not
+// modelled, only those that somebody has set are listed.
 Result<> take_entries(Setup& setup, Scope scope, const std::vector<client::ConfigEntry>& entries) {
   for (const client::ConfigEntry& entry : entries) {
     const bool is_modelled = harness::assess::is_modelled(scope, entry.name);
-    if (is_modelled ? entry.value.has_value() : !entry.is_default)
+    if (is_modelled && scope == Scope::broker ? entry.value.has_value() : !entry.is_default)
       TRY(add_setting(setup, scope, entry.name, entry.value.value_or("")));
   }
   return {};

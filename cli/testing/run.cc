@@ -274,8 +274,10 @@ bool has_campaign_page(const RunOptions& options, const RunInput& input) {
   return !options.out.empty() && input.seeds.size() > 1;
 }
 
-Result<> save_campaign(const RunOptions& options, const RunInput& input, const RunTotals& totals) {
-  return harness::save_overview(options.out, totals.campaign.overview(totals.seconds, command_for(options, input.file, "SEED")));
+Result<> save_campaign(const RunOptions& options, const RunInput& input, const RunTotals& totals, bool is_one_of_several) {
+  reports::Overview overview = totals.campaign.overview(totals.seconds, command_for(options, input.file, "SEED"));
+  if (is_one_of_several) overview.name = input.file;  // files of different folders may have the same name
+  return harness::save_overview(options.out, overview);
 }
 
 // The page links to the reports, so it is written after them. `saved`: the result of saving its campaigns.
@@ -300,7 +302,7 @@ ExitCode run_one(const RunOptions& options, const RunInput& input) {
   nlohmann::ordered_json json = options.json ? campaign.json(totals->seconds) : nlohmann::ordered_json();
   RunOutput output = output_of(options, input, *totals, json);
   if (has_campaign_page(options, input))
-    output.notes.push_back(write_campaign_page(options, save_campaign(options, input, *totals)));
+    output.notes.push_back(write_campaign_page(options, save_campaign(options, input, *totals, false)));
   if (options.verbose && !options.live && input.seeds.size() == 1)
     output.details.insert(0, "\n" + drawn_text(scenario, input.seeds.first));
   output.print(stream_for_people(options), options.verbose);
@@ -338,7 +340,7 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
       if (options.verbose) output.print(to, true);
       print_at_once(options, options.verbose ? "\n" : reports::rows_text(output.notes));
     }
-    if (has_campaign_page(options, input) && saved) saved = save_campaign(options, input, *totals);
+    if (has_campaign_page(options, input) && saved) saved = save_campaign(options, input, *totals, true);
     for (reports::TestCase& test : cases_of(options, input, campaign)) {
       test.name = input.file + ": " + test.name;
       cases.push_back(std::move(test));

@@ -1,5 +1,6 @@
 #include "base/properties.h"
 
+#include <algorithm>
 #include <string>
 
 #include "base/text.h"
@@ -9,7 +10,9 @@ namespace {
 
 std::string_view take_line(std::string_view& text) {
   const std::size_t end = text.find('\n');
-  const std::string_view line = without_blanks(text.substr(0, end));
+  std::string_view line = text.substr(0, end);
+  if (line.ends_with('\r')) line.remove_suffix(1);
+  line.remove_prefix(std::min(line.size(), line.find_first_not_of(" \t")));
   text = end == std::string_view::npos ? std::string_view() : text.substr(end + 1);
   return line;
 }
@@ -27,9 +30,21 @@ std::string unescaped(std::string_view value) {
   return plain;
 }
 
+// The error does not quote the line, because it may be part of a password or a key.
+Result<> visit_line(std::string_view line, const PropertyVisitor& visit) {
+  line = without_blanks(line);
+  const std::size_t key_end = line.find_first_of("=: \t");
+  if (key_end == std::string_view::npos) return Error(Errc::malformed, "expected key=value");
+  std::string_view value = without_blanks(line.substr(key_end));
+  if (value.starts_with('=') || value.starts_with(':')) value = without_blanks(value.substr(1));
+  return visit(line.substr(0, key_end), unescaped(value));
+}
+
 }  // namespace
 
 Result<> parse_properties(std::string_view file_name, std::string_view text, const PropertyVisitor& visit) {
+  constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
+  if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
   for (std::size_t lines_read = 0; !text.empty();) {
     const std::size_t line_number = ++lines_read;
     std::string joined(take_line(text));
@@ -38,12 +53,7 @@ Result<> parse_properties(std::string_view file_name, std::string_view text, con
       joined.pop_back();
       joined += take_line(text);
     }
-    const std::string_view line = joined;
-    // The error does not quote the line, because it may be part of a password or a key.
-    const std::size_t equals = line.find('=');
-    const Result<> visited = equals == std::string_view::npos ? Error(Errc::malformed, "expected key=value")
-                                                              : visit(without_blanks(line.substr(0, equals)),
-                                                                      unescaped(without_blanks(line.substr(equals + 1))));
+    const Result<> visited = visit_line(joined, visit);
     if (visited) continue;
     return Error(Errc::invalid_argument,
                  std::string(file_name) + ":" + std::to_string(line_number) + ": " + visited.error().detail);

@@ -1,5 +1,6 @@
-// Java's properties files, as far as Kafka's configuration uses them: "key=value" lines, blanks around both ignored, comments
-// from '#' or '!' to the end of the line. A backslash at the end of a line continues it; in a value it escapes the next letter.
+// Java's properties files, as far as Kafka's configuration uses them: "key=value", "key: value" or "key value" on each line,
+// comments from '#' or '!' to the end of the line, and perhaps a byte order mark at the start. A backslash at the end of a line
+// continues it; in a value it escapes the next letter.
 #pragma once
 
 #include <functional>

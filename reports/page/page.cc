@@ -110,6 +110,7 @@ std::string entries_html(std::span<const IndexEntry> entries, std::span<const Ov
   }
   std::vector<const IndexEntry*> listed;
   for (const IndexEntry& entry : entries) {
+    // A general rule, such as a surprise, has many symptoms, and its pages are not joined.
     const auto cause =
         std::ranges::find_if(causes, [&](const auto& one) { return one.symptoms.contains(entry.summary.anomaly); });
     if (cause == causes.end() || more.contains(entry.folder)) {

@@ -29,8 +29,8 @@ class Assess(unittest.TestCase):
         (self.folder / name).write_text(text)
         return f"--{name}", name
 
-    def assess(self, status, faults, *words):
-        return json.loads(self.call(status, "assess", "--faults", faults, "--seeds", "2", "--json", *words).stdout)
+    def assess(self, status, faults, *words, seeds=2):
+        return json.loads(self.call(status, "assess", "--faults", faults, "--seeds", str(seeds), "--json", *words).stdout)
 
     def test_acks_1_loses_and_the_remedy_holds_when_the_user_applies_it(self):
         producer = self.file("producer", "acks=1\n")
@@ -46,7 +46,7 @@ class Assess(unittest.TestCase):
 
     def test_eligible_leader_replicas_save_the_last_replica_only_in_kafka_4(self):
         for like, topic, loses in ("kafka-4", SAFE, False), ("kafka-3", SAFE, True), ("kafka-4", (), True):
-            told = self.assess(0, "last-replica", "--like", like, *topic, "--table-only")
+            told = self.assess(0, "last-replica", "--like", like, *topic, "--table-only", seeds=6)
             self.assertEqual(told["faults"]["last-replica"]["lost"]["bad"], loses, (like, topic))
 
     def test_an_outage_can_be_required_and_rows_without_a_comparison_are_marked(self):

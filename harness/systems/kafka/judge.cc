@@ -40,10 +40,12 @@ checkers::LogPromises promises_of(RunState& state) {
   promises.key_order =
       std::ranges::any_of(spec_of(scenario).producers, [](const Producer& producer) { return producer.keys > 0; });
   promises.write_bound = spec_of(scenario).liveness.write_stall;
-  promises.ownership_bound = spec_of(scenario).liveness.ownership;
+  if (const auto ownership = spec_of(scenario).liveness.ownership)
+    promises.ownership_bound = *ownership + longest_timeouts(scenario);
   for (const Pipeline& pipeline : spec_of(scenario).pipelines) promises.exactly_once_groups.push_back(pipeline.name);
   for (const Group& group : spec_of(scenario).groups) {
-    if (may_skip(scenario, group)) promises.at_least_once_groups.push_back(group.name);
+    if (may_skip(scenario, group) || std::ranges::count(spec_of(scenario).checks.forbid, anomaly::lost_by_group) > 0)
+      promises.at_least_once_groups.push_back(group.name);
     if (std::ranges::count(spec_of(scenario).checks.forbid, anomaly::redelivered) > 0)
       promises.at_most_once_groups.push_back(group.name);
   }

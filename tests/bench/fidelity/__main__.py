@@ -7,6 +7,7 @@ The exit status is 0 if all figures agree, 1 if one differs, and 5 if a run coul
 import argparse
 import json
 import signal
+import subprocess
 import sys
 
 from bench.fidelity import kafka_column
@@ -66,6 +67,6 @@ if __name__ == "__main__":
         signal.signal(ending, lambda number, _: sys.exit(128 + number))  # unwinds, so that no broker is left behind
     try:
         sys.exit(int(main()))
-    except (Failed, NoJava) as failure:
+    except (Failed, NoJava, subprocess.TimeoutExpired) as failure:
         print(f"bench: {failure}", file=sys.stderr)
         sys.exit(INTERNAL_ERROR)

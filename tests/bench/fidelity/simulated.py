@@ -25,4 +25,4 @@ def run_seed(program, experiment, seed, delay_ms):
         raise Failed(f"`{' '.join(command)}` ended with {done.returncode}: {done.stderr or done.stdout}")
     result = json.loads(done.stdout)["seeds"][0]
     writes, reads = (round(result["service"][key] / 1e9, 2) for key in ("write_outage_ns", "read_outage_ns"))
-    return Outcome(writes, reads, sum(loss["gone"] for loss in result["harm"].values()))
+    return Outcome(writes, reads, sum(loss["gone"] for kind, loss in result["harm"].items() if kind.startswith("acks")))

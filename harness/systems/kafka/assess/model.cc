@@ -96,6 +96,9 @@ Result<Producer> producer_of(const Setup& setup) {
   const std::optional<std::string> idempotence = setup.text(producer, "enable.idempotence");
   if (idempotence == "true" && !may_be_idempotent)
     return contradiction("enable.idempotence=true needs acks=all, retries above 0, and at most 5 requests in flight");
+  const bool only_in_flight_forbids = !may_be_idempotent && writer.acks == Acks::all && writer.retries > 0;
+  if (!idempotence && only_in_flight_forbids && !is_librdkafka && setup.like != Like::kafka_3)
+    return contradiction("with more than 5 requests in flight, the producer of Kafka 4 needs enable.idempotence=false");
   writer.idempotent = idempotence ? idempotence == "true" : may_be_idempotent && !is_librdkafka;
   const std::int64_t usual_in_flight = is_librdkafka && !writer.idempotent ? librdkafka_in_flight : writer.requests_in_flight;
   writer.requests_in_flight = std::min(in_flight.value_or(usual_in_flight), librdkafka_in_flight);
@@ -131,6 +134,34 @@ Group group_of(const Setup& setup) {
   return group;
 }
 
+// Faultline's profile has shortened timeouts. A real cluster has the broker's defaults, and its clients have Java's.
+void state_real_timeouts(Scenario& model) {
+  Scenario java = model;
+  spec_of(java).like = Like::kafka_4;
+  KafkaSpec& spec = spec_of(model);
+  for (const auto& [key, value] : server_defaults(model)) {
+    if (key.starts_with("leader.")) continue;  // the final check waits for the preferred leaders
+    spec.cluster.config.try_emplace(std::string(key),
+                                    broker_config_table().get(BrokerConfig(), *broker_config_table().find(key)));
+  }
+  Producer& writer = spec.producers.front();
+  const ClientTimes sending = times_of(java, writer);
+  writer.request_timeout = sending.request;
+  writer.delivery_timeout = std::max(sending.delivery, sending.request + sending.linger);
+  writer.linger = sending.linger;
+  Group& group = spec.groups.front();
+  const ClientTimes reading = times_of(java, group);
+  group.commit = commit_mode_of(java, group);
+  group.commit_every = reading.commit_every;
+  group.reset = reset_of(java, group);
+  group.request_timeout = reading.request;
+  group.max_poll_interval = reading.max_poll;
+  model.liveness_bound = catch_up_bound(java);
+  if (group.protocols.front() == GroupProtocol::consumer) return;
+  group.session_timeout = reading.session;
+  group.heartbeat = reading.heartbeat;
+}
+
 Result<> check_times(const Setup& setup, const Scenario& model) {
   const Producer& writer = spec_of(model).producers.front();
   const ClientTimes sending = times_of(model, writer);
@@ -138,8 +169,11 @@ Result<> check_times(const Setup& setup, const Scenario& model) {
     return contradiction("delivery.timeout.ms must be at least linger.ms + request.timeout.ms");
   const ClientTimes reading = times_of(model, spec_of(model).groups.front());
   if (reading.heartbeat >= reading.session) return contradiction("heartbeat.interval.ms must be less than session.timeout.ms");
+  if (setup.work.low >= reading.max_poll)
+    return contradiction("--work is longer than max.poll.interval.ms: each consumer leaves its group before it can commit");
   const Duration shortest = time_in(setup, broker, "group.min.session.timeout.ms").value_or(6s);
   const Duration longest = time_in(setup, broker, "group.max.session.timeout.ms").value_or(30min);
+  if (spec_of(model).groups.front().protocols.front() == GroupProtocol::consumer) return {};
   if (reading.session < shortest || reading.session > longest)
     return contradiction("session.timeout.ms must lie between group.min.session.timeout.ms and group.max.session.timeout.ms");
   return {};
@@ -177,6 +211,7 @@ Result<Scenario> model_of(const Setup& setup) {
   TRY(add_cluster(setup, spec));
   spec.producers.push_back(TRY(producer_of(setup)));
   spec.groups.push_back(group_of(setup));
+  if (setup.like == Like::faultline) state_real_timeouts(model);
   TRY(check_times(setup, model));
   const std::vector<Problem> problems = problems_of(model);
   if (!problems.empty()) return contradiction(problems.front().message);
@@ -188,7 +223,10 @@ std::vector<reports::Row> model_rows(const Setup& setup, const Scenario& model) 
   const Topic& orders = spec.topics.front();
   const Producer& writer = spec.producers.front();
   const Group& group = spec.groups.front();
-  const auto library = [&](Scope client) { return setup.librdkafka.contains(client) ? "librdkafka's defaults" : "Java"; };
+  const auto library = [&](Scope client) {
+    if (setup.librdkafka.contains(client)) return "librdkafka's defaults";
+    return setup.like == Like::faultline ? "Faultline's client with Java's defaults" : "Java";
+  };
   const auto of = [](std::int64_t simulated, std::int64_t real, std::string_view noun) {
     return counted(simulated, noun) + (real > simulated ? fmt::format(" in place of {}", real) : "");
   };
@@ -214,6 +252,11 @@ std::vector<reports::Row> model_rows(const Setup& setup, const Scenario& model) 
         {"assumed", fmt::format("replication.factor={}, since no setting says otherwise. A topic that Kafka creates by itself "
                                 "has one replica: --topic replication.factor=1",
                                 replication_of(model, orders))});
+  }
+  if (setup.left_out.contains({broker, "zookeeper.connect"})) {
+    rows.push_back({"warning",
+                    "a Kafka with ZooKeeper is not simulated. --like kafka-3 comes closest, but your brokers wait for "
+                    "zookeeper.session.timeout.ms, which is 18 s by default"});
   }
   std::vector<std::string> ignored;
   for (const Scope scope : {broker, topic, producer, consumer}) {

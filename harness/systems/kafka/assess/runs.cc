@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <set>
 
 #include "harness/campaign/worker_pool.h"
 #include "harness/run/run.h"
@@ -11,14 +12,15 @@
 
 namespace faultline::harness::assess {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, seed, values, acknowledged, latency_us, rules, trouble)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, seed, values, latency_us, rules, trouble)
 
 namespace {
 
 // A broken safety rule is no trouble here: the figures count what it has cost.
 std::string trouble_of(const RunResult& result) {
   for (const checkers::Finding& finding : result.findings) {
-    if (checkers::rule_of(finding.anomaly).severity != checkers::Severity::safety) return finding.anomaly;
+    if (checkers::rule_of(finding.anomaly).severity != checkers::Severity::safety)
+      return finding.anomaly + ": " + to_text(finding.sentence, result.history);
   }
   const auto has_struck = [&](const FaultSpec& fault) {
     return std::ranges::count(result.ordered, info_of(fault.kind).name, &FaultCount::kind) > 0;
@@ -39,7 +41,6 @@ Measured measured_in(const RunResult& result) {
   const auto count = [](std::uint64_t records) { return static_cast<std::int64_t>(records); };
   measured.values = {count(harm.gone()), count(service.duplicated),  count(service.reordered), count(service.redelivered),
                      count(failed),      service.write_outage / 1ms, service.read_outage / 1ms};
-  measured.acknowledged = count(harm.acks_all.records + harm.acks_1.records + harm.acks_0.records);
   measured.latency_us = service.produce_latency.median / 1us;
   return measured;
 }
@@ -65,11 +66,11 @@ Result<std::vector<Measured>> Runs::measure(std::span<const PlannedRun> planned)
   };
   std::vector<std::string> keys;
   std::vector<Missing> missing;
+  std::set<std::string> asked;
   for (const PlannedRun& run : planned) {
     Scenario scenario = TRY(scenario_of(run));
     const std::string& key = keys.emplace_back(std::to_string(run.seed) + write_scenario(scenario));
-    if (!known_.contains(key) && std::ranges::count(missing, key, &Missing::key) == 0)
-      missing.push_back({key, std::move(scenario), run.seed});
+    if (!known_.contains(key) && asked.insert(key).second) missing.push_back({key, std::move(scenario), run.seed});
   }
   bool is_stopped = false;
   const auto work = [&](std::uint64_t i) {

@@ -34,7 +34,6 @@ inline bool is_outage(Column column) { return column == Column::no_writes || col
 struct Measured {
   std::uint64_t seed = 0;
   std::array<std::int64_t, all_columns.size()> values{};
-  std::int64_t acknowledged = 0;     // records
   std::int64_t latency_us = 0;       // of a send: the median
   std::vector<std::string> rules{};  // that were broken, tolerated ones too
   std::string trouble{};             // why the figures are not the whole answer; empty if they are
@@ -47,8 +46,6 @@ struct PlannedRun {
   Setup setup;
   const StandardFault* fault;
   std::uint64_t seed;
-
-  bool operator==(const PlannedRun&) const = default;
 };
 
 /// Errors: invalid_argument, as model_of(); not_found: the fault cannot strike this cluster.

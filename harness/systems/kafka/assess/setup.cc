@@ -73,7 +73,7 @@ constexpr auto modelled_settings = std::to_array<Modelled>({
     {consumer, "enable.auto.offset.store", 0, 0, flag},
     {consumer, "auto.commit.interval.ms", 1},
     {consumer, "auto.offset.reset", 0, 0,
-     "earliest latest none smallest=earliest beginning=earliest largest=latest end=latest error=none"},
+     "earliest latest none smallest=earliest beginning=earliest largest=latest end=latest error=none by_duration=none"},
     {consumer, "group.protocol", 0, 0, "classic consumer"},
     {consumer, "partition.assignment.strategy", 0, 0, any_text},
     {consumer, "group.instance.id", 0, 0, any_text},
@@ -105,7 +105,22 @@ const Modelled* find_modelled(Scope scope, std::string_view name) {
 // Kafka's names are lower case, and all but a few have dots. A line of a key file or a password rarely looks like that.
 bool looks_like_setting(std::string_view name) {
   const bool has_plain_letters = name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789._-") == std::string_view::npos;
-  return has_plain_letters && (name.find('.') != std::string_view::npos || is_in("listeners partitioner debug ack retry", name));
+  return has_plain_letters &&
+         (name.find('.') != std::string_view::npos || is_in("listeners partitioner debug ack acks retry retries", name));
+}
+
+// Connect, MirrorMaker and Spring put a prefix before the settings of their clients, and Spring writes hyphens for dots.
+std::string without_prefix(Scope scope, std::string_view name) {
+  const std::string word = std::string(to_string(scope)) + ".";
+  const std::size_t at = name.rfind(word);
+  if (at == std::string_view::npos || (scope != producer && scope != consumer)) return std::string(name);
+  std::string_view rest = name.substr(at + word.size());
+  for (const std::string_view further : {"override.", "properties."}) {
+    if (rest.starts_with(further)) rest.remove_prefix(further.size());
+  }
+  std::string plain(rest);
+  std::ranges::replace(plain, '-', '.');
+  return std::string(find_modelled(scope, plain) != nullptr ? plain : name);
 }
 
 std::string plain_value(std::string_view name, const std::string& capitals) {
@@ -127,6 +142,7 @@ Result<std::string> checked_value(const Modelled& setting, std::string_view name
     if (number) return std::to_string(*number);
     return Error(Errc::invalid_argument, fmt::format("{}: expected a number from {} to {}", name, setting.min, setting.max));
   }
+  if (value.starts_with("by_duration:")) value = "by_duration";
   std::string expected;
   for (const std::string_view word : list_items(setting.words, " ")) {
     const std::size_t equals = word.find('=');
@@ -178,17 +194,30 @@ std::optional<std::int64_t> Setup::number(Scope scope, std::string_view name) co
 
 bool is_modelled(Scope scope, std::string_view name) { return find_modelled(scope, name) != nullptr; }
 
-Result<> add_setting(Setup& setup, Scope scope, std::string_view name, std::string_view value) {
+Result<> add_setting(Setup& setup, Scope scope, std::string_view written, std::string_view value) {
+  const std::string name = without_prefix(scope, written);
   const Modelled* setting = find_modelled(scope, name);
+  for (const Modelled& one : modelled_settings) {
+    if (one.scope == scope && one.name != name && in_capitals(one.name) == in_capitals(name))
+      return Error(Errc::invalid_argument, fmt::format("Kafka knows {} only in small letters", one.name));
+  }
+  if (name == "process.roles" && scope == broker && in_capitals(value) == "CONTROLLER")
+    return Error(Errc::invalid_argument, "process.roles: this is the file of a controller; give that of a broker");
   const bool is_client = scope == producer || scope == consumer;
-  if (is_client && (is_in(signs_of_librdkafka, name) || (setting != nullptr && setting->name != name)))
+  const bool has_word_of_librdkafka = name == "auto.offset.reset" && is_in("smallest largest beginning end error", value);
+  if (is_client && (is_in(signs_of_librdkafka, name) || has_word_of_librdkafka || (setting != nullptr && setting->name != name)))
     setup.librdkafka.insert(scope);
   if (setting == nullptr) {
     const bool may_be_shown = looks_like_setting(name);
-    setup.left_out[{scope, std::string(may_be_shown ? name : unnamed)}] = may_be_shown ? misspelt_setting(scope, name) : "";
+    setup.left_out[{scope, may_be_shown ? name : std::string(unnamed)}] = may_be_shown ? misspelt_setting(scope, name) : "";
     return {};
   }
   const Key key{scope, std::string(setting->name)};
+  // These mean "all the time" or "never", which the simulated clients cannot do.
+  if (is_in("metadata.max.age.ms auto.commit.interval.ms", key.name) && is_in("0 -1", value)) {
+    setup.left_out[{scope, name}] = "";
+    return {};
+  }
   setup.values[key] = TRY(checked_value(*setting, name, value));
   if (setup.values[key].empty()) setup.values.erase(key);
   return {};

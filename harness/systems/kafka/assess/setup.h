@@ -48,7 +48,7 @@ struct Setup {
 };
 
 /// Takes one setting under Java's name or librdkafka's. Errors: invalid_argument, with what was expected but without the value.
-Result<> add_setting(Setup& setup, Scope scope, std::string_view name, std::string_view value);
+Result<> add_setting(Setup& setup, Scope scope, std::string_view written, std::string_view value);
 /// Takes a properties file. Errors: invalid_argument, as "FILE:LINE: what is wrong".
 Result<> add_properties(Setup& setup, Scope scope, std::string_view file_name, std::string_view text);
 

@@ -13,7 +13,7 @@
 
 namespace faultline::harness::assess {
 
-/// How long a node is away. That is longer than every default timeout of Kafka and its Java clients.
+/// How long a node is away. That is longer than Kafka's default timeouts of sessions and requests.
 inline constexpr Duration fault_time = 60s;
 
 struct StandardFault {

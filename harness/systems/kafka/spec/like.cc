@@ -81,6 +81,7 @@ class ShortenedTimeouts {
   std::vector<std::string> list() && {
     for (const auto& [key, value] : kafka_servers) add_of_server(key, std::stoll(std::string(value)));
     for (const Producer& producer : spec_.producers) add_of_producer(times_of(scenario_, producer));
+    if (!spec_.consumers.empty()) add("request.timeout.ms", client_defaults(scenario_).request, java_clients.request);
     for (const Group& group : spec_.groups) add_of_member(times_of(scenario_, group));
     for (const Pipeline& pipeline : spec_.pipelines) {
       const ClientTimes times = times_of(scenario_, pipeline);
@@ -188,21 +189,22 @@ bool may_skip(const Scenario& scenario, const Group& group) {
   return mode == CommitMode::before || mode == CommitMode::background || reset_of(scenario, group).has_value();
 }
 
-Duration catch_up_bound(const Scenario& scenario) {
-  if (!is_like_kafka(scenario)) return scenario.liveness_bound;
+Duration longest_timeouts(const Scenario& scenario) {
+  if (!is_like_kafka(scenario)) return 0s;
   const KafkaSpec& spec = spec_of(scenario);
   const auto of_server = [&](std::string_view key) { return std::chrono::milliseconds(server_value(scenario, key).value_or(0)); };
   Duration longest = of_server("group.consumer.session.timeout.ms");
   const auto consider = [&](const auto& clients) {
     for (const auto& client : clients) {
       const ClientTimes times = times_of(scenario, client);
-      longest = std::max(longest, times.request + std::max(times.session, times.transaction));
+      // A JoinGroup whose coordinator has gone silent waits for the whole rebalance timeout.
+      longest = std::max(longest, times.request + std::max({times.session, times.transaction, times.rebalance}));
     }
   };
   consider(spec.producers);
   consider(spec.groups);
   consider(spec.pipelines);
-  return scenario.liveness_bound + of_server("broker.session.timeout.ms") + longest;
+  return of_server("broker.session.timeout.ms") + longest;
 }
 
 std::vector<reports::Row> KafkaSystem::conditions(const Scenario& scenario) const {

@@ -55,7 +55,9 @@ bool may_reorder(const Scenario& scenario, const Producer& producer);
 /// Whether the settings of the group allow it to pass over records.
 bool may_skip(const Scenario& scenario, const Group& group);
 
-/// How long the healed system may take to catch up. Like Kafka, `liveness.bound` counts from the end of the longest timeouts.
-Duration catch_up_bound(const Scenario& scenario);
+/// What Kafka's timeouts add to the bounds of `[liveness]`, which count from their end. 0 for Faultline's profile.
+Duration longest_timeouts(const Scenario& scenario);
+/// How long the healed system may take to catch up.
+inline Duration catch_up_bound(const Scenario& scenario) { return scenario.liveness_bound + longest_timeouts(scenario); }
 
 }  // namespace faultline::harness

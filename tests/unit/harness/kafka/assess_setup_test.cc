@@ -36,7 +36,7 @@ TEST_CASE("assess: Java turns idempotence off where the other settings forbid it
   CHECK(idempotent(""));
   CHECK_FALSE(idempotent("acks=1"));
   CHECK_FALSE(idempotent("retries=0"));
-  CHECK_FALSE(idempotent("max.in.flight.requests.per.connection=6"));
+  CHECK_THAT(refusal_of(Scope::producer, "max.in.flight.requests.per.connection=6"), Catch::Contains("Kafka 4"));
   CHECK_FALSE(idempotent("request.required.acks=-1"));
   CHECK(idempotent("request.required.acks=-1\nenable.idempotence=true"));
 }
@@ -50,6 +50,15 @@ TEST_CASE("assess: librdkafka's names mean what Java's do") {
   CHECK(writer.delivery_timeout == 9s);
   CHECK(assessed(Scope::consumer, "fetch.wait.max.ms=10").groups.front().commit == CommitMode::background);
   CHECK(assessed(Scope::consumer, "enable.auto.offset.store=false").groups.front().commit == std::nullopt);
+}
+
+TEST_CASE("assess: no way to write a setting lets it pass unseen") {
+  const std::string text = GENERATE(
+      "\xef\xbb\xbf"
+      "acks=0\r\n",
+      "acks: 0", "acks 0", "acks : 0 ", "password=a\\ \nacks=0", "producer.override.acks=0", "spring.kafka.producer.acks=0");
+  CHECK(assessed(Scope::producer, text).producers.front().acks == Acks::none);
+  CHECK_THAT(refusal_of(Scope::producer, "ACKS=0"), Catch::Contains("small letters"));
 }
 
 TEST_CASE("assess: what Kafka would refuse is refused, and no message has a value of the file") {
@@ -72,7 +81,7 @@ TEST_CASE("assess: each setting without an effect is listed, and a misspelt one 
 }
 
 TEST_CASE("assess: each standard fault strikes six brokers in three racks, and its scenario can be written and read") {
-  const assess::Setup setup{.brokers = 6, .racks = 3};
+  const assess::Setup setup{.like = GENERATE(Like::kafka_4, Like::faultline), .brokers = 6, .racks = 3};
   for (const assess::StandardFault& fault : assess::standard_faults()) {
     CAPTURE(fault.name);
     const Scenario scenario = scenario_of(assess::PlannedRun{setup, &fault, 1}).value();

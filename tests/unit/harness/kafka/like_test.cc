@@ -40,6 +40,17 @@ TEST_CASE("like: Kafka waits for the session of a killed leader, and Faultline d
   CHECK(outage < 11s);
 }
 
+TEST_CASE("like: the retries of a Java producer without idempotence overtake each other") {
+  const auto reordered = [](const std::string& setting) {
+    return run_with({R"(fault=[{ at = "1s", kind = "pause", node = "leader of t-0", for = "14s" }])", "like=kafka-4",
+                     "producer[0].request_timeout=2s", "producer[0].idempotent=false", setting})
+        .service->reordered;
+  };
+  CHECK(reordered("producer[0].requests_in_flight=5") > 0);
+  CHECK(reordered("producer[0].requests_in_flight=1") == 0);
+  CHECK(reordered("producer[0].idempotent=true") == 0);
+}
+
 TEST_CASE("like: the conditions name the profile, and each timeout that is shorter than Kafka's") {
   const auto conditions = [](const std::vector<std::string>& settings) {
     return kafka_system().conditions(small_cluster_with(settings).scenario);
@@ -70,11 +81,14 @@ TEST_CASE("faults: a rack and a list strike each of their nodes") {
 
 TEST_CASE("groups: a killed member loses records if it commits early, and else gets them again") {
   const std::string mode = GENERATE("before", "background", "after", "auto");
+  const bool is_early = mode == "before" || mode == "background";
   const RunResult result =
-      run_with({"group=[{ name = 'g', work = '400ms', every = '1ms', commit_every = '100ms', commit = '" + mode + "' }]",
+      run_with({is_early ? "checks.forbid=[]" : "checks.forbid=['lost-by-group']",
+                "group=[{ name = 'g', work = '400ms', every = '1ms', commit_every = '100ms', commit = '" + mode + "' }]",
                 "chaos.kill={ node = 'member of g', every = '3s' }"});
   CAPTURE(mode);
-  CHECK((result.log.harm.by_groups.gone > 0) == (mode == "before" || mode == "background"));
+  CHECK((result.log.harm.by_groups.gone > 0) == is_early);
+  CHECK(result.log.harm.by_groups.records > 0);
 }
 
 TEST_CASE("groups: a member that works for longer than max_poll_interval leaves, and its records come again") {
