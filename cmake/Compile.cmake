@@ -11,6 +11,10 @@ set(FAULTLINE_hot_OPTIONS ${FAULTLINE_PROFILE_OPTIONS})
 set(FAULTLINE_cold_OPTIONS -O0)
 set(FAULTLINE_test_OPTIONS -O0 $<$<BOOL:${FAULTLINE_SANITIZE}>:-fno-sanitize=all>)
 
+if(FAULTLINE_COVERAGE)
+  add_link_options(-fprofile-instr-generate)
+endif()
+
 function(faultline_precompiled_header KIND)
   set(target faultline_precompiled_${KIND})
   set(header ${PROJECT_SOURCE_DIR}/cmake/precompiled/${KIND}.h)
@@ -44,7 +48,15 @@ endif()
 # faultline_compile(TARGET KIND): the target's sources are compiled as hot, cold or test code. CMake's own REUSE_FROM would name
 # the precompiled header by the path of the clone, so that clones could not share what ccache has compiled.
 function(faultline_compile TARGET KIND)
-  target_compile_options(${TARGET} PRIVATE ${FAULTLINE_${KIND}_OPTIONS})
+  # These folders hold what tests/mutation/components.py lists. All else is compiled as always, and so comes from ccache.
+  file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
+  set(counted "^(lib/quorum|broker/(replica|log|compaction|controller|coordinator|security)|zookeeper/tree)")
+  if(FAULTLINE_COVERAGE AND folder MATCHES ${counted})
+    target_compile_options(${TARGET} PRIVATE -fprofile-instr-generate -fcoverage-mapping
+      "SHELL:-mllvm -runtime-counter-relocation" $<$<STREQUAL:${KIND},cold>:-O0>)
+  else()
+    target_compile_options(${TARGET} PRIVATE ${FAULTLINE_${KIND}_OPTIONS})
+  endif()
   if(TARGET faultline_precompiled_${KIND})
     target_compile_options(${TARGET} PRIVATE "SHELL:-include-pch CMakeFiles/faultline_precompiled_${KIND}.dir/cmake_pch.hxx.pch")
     add_dependencies(${TARGET} faultline_precompiled_${KIND}_header)

@@ -22,7 +22,7 @@ PATCH = HERE / "mutants.patch"
 COPY = ROOT / "build/mutants"
 EDIT = ROOT / "build/mutants-edit"
 SWITCH = "lib/base/mutant.h"
-INCLUDE = '#include "base/mutant.h"\n'
+INCLUDE = '#include "base/mutant.h"\n#line 1\n'
 
 
 def files_of_tree(*patterns):
@@ -35,18 +35,18 @@ def mutable_sources():
     return files_of_tree("lib/*.cc", "broker/*.cc")
 
 
-def copy_file(source, target):
+def write_file(target, content):
     """A file that is unchanged keeps its time, so that it is not compiled again."""
-    if target.exists() and target.read_bytes() == source.read_bytes():
+    if target.exists() and target.read_bytes() == content:
         return
     target.parent.mkdir(parents=True, exist_ok=True)
-    shutil.copy(source, target)
+    target.write_bytes(content)
 
 
 def mutate(folder):
     """Fills an empty folder outside any repository with the mutated sources. Returns: whether every hunk applied."""
     for name in mutable_sources():
-        copy_file(ROOT / name, folder / name)
+        write_file(folder / name, (ROOT / name).read_bytes())
     applied = subprocess.run(["git", "apply", "--unidiff-zero", "--reject", PATCH], cwd=folder, capture_output=True, text=True)
     for line in applied.stderr.splitlines():
         if re.match(r"fatal|error: (?!while searching)", line):
@@ -72,24 +72,28 @@ def check():
     check_names()
 
 
-def copy():
-    with tempfile.TemporaryDirectory() as scratch:
-        mutated = pathlib.Path(scratch)
-        mutate_or_exit(mutated)
-        sources = {name: ROOT / name for name in files_of_tree()}
-        for name in mutable_sources():
-            text = (mutated / name).read_text()
-            if "mutant(" in text:
-                (mutated / name).write_text(INCLUDE + text)
-                sources[name] = mutated / name
-        sources[SWITCH] = HERE / "mutant.h"
-        for name, source in sources.items():
-            copy_file(source, COPY / name)
+def copy_with(mutated):
+    """Brings COPY up to date. `mutated` has the texts of the sources with mutants, by their names."""
+    sources = {name: (ROOT / name).read_bytes() for name in files_of_tree()}
+    sources |= {name: (INCLUDE + text).encode() for name, text in mutated.items()}
+    sources[SWITCH] = (HERE / "mutant.h").read_bytes()
+    for name, content in sources.items():
+        write_file(COPY / name, content)
+    shutil.copymode(ROOT / "dev", COPY / "dev")
+    for script in files_of_tree("cmake/*"):
+        shutil.copymode(ROOT / script, COPY / script)
     # The build finds its sources by their folders, so a file that has left the tree must leave the copy.
     for part in COPY.iterdir():
         for file in part.rglob("*") if part.name != "build" else []:
             if file.is_file() and str(file.relative_to(COPY)) not in sources:
                 file.unlink()
+
+
+def copy():
+    with tempfile.TemporaryDirectory() as scratch:
+        mutate_or_exit(pathlib.Path(scratch))
+        texts = {name: (pathlib.Path(scratch) / name).read_text() for name in mutable_sources()}
+    copy_with({name: text for name, text in texts.items() if "mutant(" in text})
 
 
 def edit():

@@ -1,0 +1,32 @@
+"""The code whose mistakes the simulator has to find: generated mutants are drawn from it, and coverage is that of it."""
+
+from overlay import files_of_tree
+
+# A file belongs to the first component that has the beginning of its path.
+PATHS = {
+    "compaction": ("broker/compaction/", "broker/log/compaction/", "broker/replica/cleaner", "broker/replica/partition_compact"),
+    "replication": ("broker/replica/",),
+    "log": ("broker/log/",),
+    "quorum": ("lib/quorum/",),
+    "controller": ("broker/controller/",),
+    "coordinators": ("broker/coordinator/",),
+    "security": ("broker/security/",),
+    "zookeeper": ("zookeeper/tree/",),
+}
+# Tables of names, the code of a command that no server runs, and the checks of the log by itself.
+LEFT_OUT = ("lib/quorum/catalog/", "zookeeper/tree/import", "broker/log/check_invariants")
+# The systems of `faultline hunt` that run the code of a component.
+SYSTEMS = {"quorum": ("kafka", "zookeeper"), "zookeeper": ("zookeeper",)}
+
+
+def component_of(path):
+    """None if the file is in no component."""
+    return None if path.startswith(LEFT_OUT) else next((name for name, paths in PATHS.items() if path.startswith(paths)), None)
+
+
+def systems_of(component):
+    return SYSTEMS.get(component, ("kafka",))
+
+
+def sources():
+    return [path for path in files_of_tree("*.cc") if component_of(path)]
