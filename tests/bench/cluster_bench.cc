@@ -42,7 +42,7 @@ Result<harness::Scenario> load(const std::string& path) {
   if (!file) return Error(Errc::not_found, "cannot read " + path + ": run this from the root of the source tree");
   std::ostringstream text;
   text << file.rdbuf();
-  harness::ReadScenario read = harness::read_scenario(harness::kafka_system(), text.str(), path);
+  harness::ReadScenario read = harness::read_scenario(harness::kafka_system(), text.str(), "bench");
   if (!read.problems.empty()) return Error(Errc::malformed, harness::to_string(read.problems.front(), path));
   return std::move(read.scenario);
 }
