@@ -70,7 +70,7 @@ def mutants_of(path, text):
         if re.search(r";|//|\bauto\b|\bconst\b|^\S+ \w+ = ", code):
             continue  # it declares something
         found.append(mutant("negated", begin, end, f"(SWITCH != static_cast<bool>({code}))"))
-        found.append(mutant("true", begin, end, f"(static_cast<bool>({code}) | SWITCH)"))
+        found.append(mutant("true", begin, end, f"(static_cast<bool>({code}) || SWITCH)"))
         found += [mutant(operator, begin, end, f"(SWITCH ? static_cast<bool>({changed}) : static_cast<bool>({code}))")
                   for operator, changed in off_by_one(code)]
     for start in RETURN.finditer(text):
